@@ -2,6 +2,7 @@
 
 import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/health'
 import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'
+import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror/status'
 import type { Reassignment } from '@samsa/kafka-client/partitions'
 
 export type { PartitionProblem, Reassignment }
@@ -436,4 +437,14 @@ export interface TopicAccess {
 
 export interface Failure {
   readonly error: string
+}
+
+export type MirrorTopicRow = Omit<MirrorTopicStatus, 'partitions'>
+
+export interface MirrorRow extends Omit<MirrorStatus, 'topics'> {
+  readonly topics: readonly MirrorTopicRow[]
+}
+
+export interface MirrorsView {
+  readonly mirrors: readonly MirrorRow[]
 }

@@ -5,6 +5,7 @@ import { configRoutes } from './api/configs.ts'
 import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
 import { listedRecordRoutes } from './api/listed-records.ts'
+import { mirrorRoutes } from './api/mirrors.ts'
 import { overviewRoutes } from './api/overview.ts'
 import { partitionRoutes } from './api/partitions.ts'
 import { purgeRoutes } from './api/purge.ts'
@@ -28,5 +29,6 @@ export const routes: readonly Route[] = [
   ...configRoutes,
   ...groupRoutes,
   ...transactionRoutes,
+  ...mirrorRoutes,
   ...accessRoutes,
 ]

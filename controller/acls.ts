@@ -44,13 +44,13 @@ export function createAcls(
   { bindings }: CreateAcls,
   newUuid: () => string,
 ): Decision<Outcome[]> {
-  const known = new Set([...image.accessControlEntries.values()].map(keyOf))
+  const known = new Set([...image.accessControlEntries.values()].map(aclKey))
   const records: NewRecord[] = []
   const response = bindings.map((binding) =>
     outcomeOf(() => {
       if (bindings.length > changesMax) throw tooMany()
       check(binding)
-      const key = keyOf(binding)
+      const key = aclKey(binding)
       if (known.has(key)) return
       known.add(key)
       records.push(accessControlRecord({ id: newUuid(), ...binding }))
@@ -123,7 +123,7 @@ function matchesPattern(entry: AclBinding, { patternType, resourceName }: AclFil
   return isOfType && (resourceName === null || entry.resourceName === resourceName)
 }
 
-function keyOf(entry: AclBinding | AccessControlEntry): string {
+export function aclKey(entry: AclBinding | AccessControlEntry): string {
   const { resourceType, resourceName, patternType, principal, host } = entry
   const { operation, permissionType } = entry
   return JSON.stringify([

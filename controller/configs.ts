@@ -20,6 +20,7 @@ import {
   configOverrides,
   type MetadataImage,
 } from './image.ts'
+import { checkMirroredConfigs } from './mirrors/state.ts'
 import type { NewRecord, RecordOf } from './records/record.ts'
 import { hasEligibleLeaders, minInsyncReplicasConfig } from './replication/topic-rules.ts'
 import type { AlterConfigs, AlterConfigsResult, IncrementalAlterConfigs } from './requests.ts'
@@ -156,6 +157,7 @@ function alterEach<R extends ConfigResource>(
       checkMinInsyncReplicas(image, resource, { before, after: altered.after })
       checkConfigFeatures(image, resource, { before, after: altered.after })
       if (type === 'topic') {
+        checkMirroredConfigs(image, name, { before, after: altered.after })
         checkDeliveryTarget({ image, pending }, name, { before, after: altered.after })
         pending.set(name, altered.after)
       }

@@ -13,6 +13,7 @@ import {
   kafkaMetadataVersion,
   metadataLevelFeature,
   minInsyncReplicasUnset,
+  mirrorVersion,
   supportedFeatures,
 } from './features.ts'
 import { imageAfter } from './image/advance.ts'
@@ -92,7 +93,7 @@ function checkUpdate(
         'Delete such topics first, or accept that with an unsafe downgrade.',
     )
   }
-  if (name === metadataLevelFeature && level < present) {
+  if ((name === metadataLevelFeature || name === mirrorVersion.name) && level < present) {
     refuse(
       'Refusing to perform the requested downgrade because it might delete metadata information.',
     )

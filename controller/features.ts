@@ -40,6 +40,9 @@ export const shareVersion = { name: 'share.version', min: 0, max: 1 } as const
  */
 export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as const
 
+/** Mirrors (docs/MIRRORS.md). The first one finalizes it: earlier nodes cannot read its records. */
+export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 1 } as const
+
 export function hasHeldVersion({ features }: MetadataImage): boolean {
   return (features.get(heldVersion.name) ?? 0) >= 1
 }
@@ -66,6 +69,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: streamsVersion.name, minVersion: streamsVersion.min, maxVersion: streamsVersion.max },
   { name: shareVersion.name, minVersion: shareVersion.min, maxVersion: shareVersion.max },
   { name: heldVersion.name, minVersion: heldVersion.min, maxVersion: heldVersion.max },
+  { name: mirrorVersion.name, minVersion: mirrorVersion.min, maxVersion: mirrorVersion.max },
 ]
 
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */
@@ -157,4 +161,5 @@ export function replayCluster(draft: MetadataDraft, record: RecordOf<'cluster'>)
     )
   }
   draft.clusterId = record.clusterId
+  draft.recoveredAtMs = record.recoveredAtMs
 }

@@ -147,10 +147,51 @@ export interface Removal {
   readonly leaderEpoch: number
 }
 
+/** Follows another cluster: see docs/MIRRORS.md. */
+export interface MirrorImage {
+  readonly name: string
+  /** Bootstrap servers; empty once it is deleted. */
+  readonly source: string
+  readonly sourceClusterId: string
+  /** Secret: a `sourceAccess` of proto/kafka/mirrors.ts. */
+  readonly access: Buffer
+  readonly pattern: string
+  readonly bytesPerSecond: number
+  readonly followsRights: boolean
+  readonly isFinished: boolean
+  /** The ACLs and quotas that it has made, and so may remove. */
+  readonly aclIds: readonly string[]
+  readonly quotaKeys: readonly string[]
+}
+
+/** `stopped`: the source has diverged. `paused` and `aborting` are the two ways to `promoted`. */
+export const mirrorStates = ['mirroring', 'stopped', 'paused', 'aborting', 'promoted'] as const
+export type MirrorState = (typeof mirrorStates)[number]
+
+export interface MirrorTopic {
+  readonly name: string
+  readonly mirror: string
+  readonly sourceTopicId: TopicId
+  readonly state: MirrorState
+  /** Why it has stopped. */
+  readonly reason: string
+}
+
+export function isFollowing(mirror: MirrorImage | undefined): mirror is MirrorImage {
+  return mirror !== undefined && mirror.source !== '' && !mirror.isFinished
+}
+
+/** Whether the topic is read-only. Asked for each append. */
+export function isMirrored({ mirrorTopics }: MetadataImage, topic: string): boolean {
+  return mirrorTopics.size > 0 && (mirrorTopics.get(topic)?.state ?? 'promoted') !== 'promoted'
+}
+
 export interface MetadataImage {
   /** Offset of the last metadata record in this image; -1 for the empty image. */
   readonly offset: number
   readonly clusterId: string
+  /** When the quorum was founded by a recovery; 0 for the first quorum of the cluster. */
+  readonly recoveredAtMs: number
   /** The leader of the controller quorum; -1 when unknown. */
   readonly controllerId: BrokerId
   readonly brokers: ReadonlyMap<BrokerId, BrokerImage>
@@ -172,6 +213,9 @@ export interface MetadataImage {
   /** Keyed by scramKey. */
   readonly scramCredentials: ReadonlyMap<string, ScramCredential>
   readonly delegationTokens: ReadonlyMap<string, DelegationToken>
+  readonly mirrors: ReadonlyMap<string, MirrorImage>
+  /** By name. A promoted topic stays even if it is deleted, so that it is not mirrored again. */
+  readonly mirrorTopics: ReadonlyMap<string, MirrorTopic>
   /** Finalized feature levels by name. */
   readonly features: ReadonlyMap<string, number>
   /** The first producer id not yet allocated. */

@@ -13,8 +13,11 @@ export const recordsInFlightMax = 200_000
 
 /** Producer ids per allocated block, as in Kafka. */
 export const producerIdBlockSize = 1000
-/** Limited by JavaScript's safe integers; Kafka's ids go to 2^63. */
-export const producerIdMax = Number.MAX_SAFE_INTEGER
+/** The safe integers from here on are for mirrored batches; Kafka's ids go to 2^63. */
+export const producerIdMax = 2 ** 52
+
+/** Each has connections from every broker to every broker of its source. */
+export const mirrorsMax = 32
 
 /**
  * A snapshot is due when the records since the last one reach this size, or the size of that

@@ -18,6 +18,7 @@ import {
   uuid,
 } from '@samsa/proto/wire/types'
 import type { BrokerId } from './image.ts'
+import { mirrorStates } from './image.ts'
 import type { QuorumStatus } from './metadata-log.ts'
 import {
   brokerIds,
@@ -413,6 +414,61 @@ const declared = {
     }),
   ),
 
+  putMirror: repeatable<[requests.PutMirror], requests.Outcome>(
+    singleArgument(
+      struct({
+        name: string,
+        source: string,
+        sourceClusterId: string,
+        access: bytes,
+        pattern: string,
+        bytesPerSecond: int64,
+        followsRights: boolean,
+        validateOnly: boolean,
+      }),
+    ),
+    struct(outcome),
+  ),
+  setMirrorState: repeatable<[requests.SetMirrorState], requests.Outcome>(
+    singleArgument(
+      struct({
+        mirror: string,
+        topicIds: array(string),
+        state: oneOf(mirrorStates),
+        reason: string,
+      }),
+    ),
+    struct(outcome),
+  ),
+  endMirror: method<[requests.EndMirror], requests.Outcome>(
+    singleArgument(struct({ name: string, deletes: boolean })),
+    struct(outcome),
+  ),
+  followTopics: repeatable<[requests.FollowTopics], string[]>(
+    singleArgument(
+      struct({
+        mirror: string,
+        topics: array({
+          name: string,
+          sourceTopicId: uuid,
+          partitionCount: int32,
+          replicationFactor: int16,
+          configs: configEntries,
+        }),
+      }),
+    ),
+    array(string),
+  ),
+  followRights: repeatable<[requests.FollowRights], string[]>(
+    singleArgument(
+      struct({
+        mirror: string,
+        acls: array(aclBinding),
+        quotas: array({ entity: quotaEntity, values: array({ key: string, value: float64 }) }),
+      }),
+    ),
+    array(string),
+  ),
   registerController: repeatable<[requests.ControllerRegistration], void>(
     singleArgument(
       struct({

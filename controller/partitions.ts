@@ -6,6 +6,7 @@ import { MetadataRecordError } from './errors.ts'
 import type { MetadataDraft } from './image/draft.ts'
 import type { BrokerId, MetadataImage, PartitionImage, TopicImage } from './image.ts'
 import { recordsPerRequestMax } from './limits.ts'
+import { refuseIfMirrored } from './mirrors/state.ts'
 import { placeReplicas } from './placement.ts'
 import type { NewRecord, RecordOf } from './records/record.ts'
 import { sameLeader } from './records/records.ts'
@@ -97,6 +98,7 @@ export function createPartitions(
     if (duplicates.has(topic.name)) continue
     const added: NewRecord[] = []
     const outcome = outcomeOf(() => {
+      refuseIfMirrored(image, topic.name)
       addPartitions(image, topic, context, { records: added, recordCount: records.length })
       refuseExcess(records.length + added.length)
       records.push(...added)
@@ -111,7 +113,7 @@ export function refuseExcess(recordCount: number): void {
   throw new Refusal('POLICY_VIOLATION', 'Excessively large number of partitions per request.')
 }
 
-function addPartitions(
+export function addPartitions(
   image: MetadataImage,
   wanted: CreatePartitionsTopic,
   context: DecideContext,

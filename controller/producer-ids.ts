@@ -35,8 +35,11 @@ export function allocateProducerIds(
  * uses up a thousand ids a millisecond.
  */
 export function skipUsedProducerIds(image: MetadataImage, nowMs: number): NewRecord {
-  const nextProducerId = Math.max(image.nextProducerId, Math.floor(nowMs) * 1000)
-  return { type: 'producerIds', brokerId: -1, nextProducerId }
+  return { type: 'producerIds', brokerId: -1, nextProducerId: unusedProducerId(image, nowMs) }
+}
+
+export function unusedProducerId(image: MetadataImage, nowMs: number): number {
+  return Math.max(image.nextProducerId, Math.floor(nowMs) * 1000)
 }
 
 export function replayProducerIds(draft: MetadataDraft, record: RecordOf<'producerIds'>): void {

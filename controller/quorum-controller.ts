@@ -43,6 +43,8 @@ import {
   type QuorumLeader,
   type QuorumStatus,
 } from './metadata-log.ts'
+import { endMirror, putMirror, setMirrorState } from './mirrors/changes.ts'
+import { followRights, followTopics } from './mirrors/follow.ts'
 import { createPartitions } from './partitions.ts'
 import { allocateProducerIds, skipUsedProducerIds } from './producer-ids.ts'
 import { decodeRecord, encodeRecord } from './records/record.ts'
@@ -86,11 +88,16 @@ import type {
   DeleteTopics,
   ElectLeaders,
   ElectLeadersResult,
+  EndMirror,
   ExpireDelegationToken,
+  FollowRights,
+  FollowTopics,
   IncrementalAlterConfigs,
   Outcome,
   ProducerIdBlock,
+  PutMirror,
   RenewDelegationToken,
+  SetMirrorState,
   UpdateFeatureResult,
   UpdateFeatures,
   VoterReference,
@@ -339,6 +346,26 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   alterClientQuotas(request: AlterClientQuotas): Promise<AlterClientQuotasResult[]> {
     return this.#decide((image) => alterClientQuotas(image, request))
+  }
+
+  putMirror(request: PutMirror): Promise<Outcome> {
+    return this.#decide((image) => putMirror(image, request, this.#context))
+  }
+
+  setMirrorState(request: SetMirrorState): Promise<Outcome> {
+    return this.#decide((image) => setMirrorState(image, request))
+  }
+
+  endMirror(request: EndMirror): Promise<Outcome> {
+    return this.#decide((image) => endMirror(image, request))
+  }
+
+  followTopics(request: FollowTopics): Promise<string[]> {
+    return this.#decideConfigs((image) => followTopics(image, request, this.#context))
+  }
+
+  followRights(request: FollowRights): Promise<string[]> {
+    return this.#decide((image) => followRights(image, request, this.#context))
   }
 
   registerController(registration: ControllerRegistration): Promise<void> {

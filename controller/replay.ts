@@ -14,6 +14,7 @@ import { replayRegisterController } from './controllers.ts'
 import { replayDelegationToken, replayRemoveDelegationToken } from './delegation-tokens.ts'
 import { replayCluster, replayFeatureLevel } from './features.ts'
 import type { MetadataDraft } from './image/draft.ts'
+import { replayMirror, replayMirrorTopic } from './mirrors/state.ts'
 import { replayPartition, replayPartitionChange } from './partitions.ts'
 import { replayProducerIds } from './producer-ids.ts'
 import type { MetadataRecord } from './records/record.ts'
@@ -67,6 +68,10 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
       return replayDelegationToken(draft, record)
     case 'removeDelegationToken':
       return replayRemoveDelegationToken(draft, record)
+    case 'mirror':
+      return replayMirror(draft, record)
+    case 'mirrorTopic':
+      return replayMirrorTopic(draft, record)
     case 'noOp':
       draft.removals.push(...record.removals)
       return undefined

@@ -11,6 +11,8 @@ import type {
   DelegationToken,
   Endpoint,
   FeatureRange,
+  MirrorImage,
+  MirrorState,
   QuotaEntityPart,
   ScramCredential,
   TopicId,
@@ -364,3 +366,43 @@ export interface DirectoryAssignment {
 }
 
 export interface AssignDirectoriesResult extends Outcome, DirectoryAssignment {}
+
+export interface PutMirror extends Omit<MirrorImage, 'isFinished' | 'aclIds' | 'quotaKeys'> {
+  readonly validateOnly: boolean
+}
+
+export interface SetMirrorState {
+  readonly mirror: string
+  readonly topicIds: readonly string[]
+  readonly state: MirrorState
+  readonly reason: string
+}
+
+export interface EndMirror {
+  readonly name: string
+  /** Otherwise it stays listed, as promoted. */
+  readonly deletes: boolean
+}
+
+export interface SourceTopic {
+  readonly name: string
+  readonly sourceTopicId: string
+  readonly partitionCount: number
+  readonly replicationFactor: number
+  readonly configs: readonly ConfigEntry[]
+}
+
+export interface FollowTopics {
+  readonly mirror: string
+  readonly topics: readonly SourceTopic[]
+}
+
+/** All that the source has. */
+export interface FollowRights {
+  readonly mirror: string
+  readonly acls: readonly AclBinding[]
+  readonly quotas: readonly {
+    readonly entity: readonly QuotaEntityPart[]
+    readonly values: readonly { readonly key: string; readonly value: number }[]
+  }[]
+}

@@ -304,4 +304,6 @@ export function replayRemoveTopic(draft: MetadataDraft, record: RecordOf<'remove
     )
   }
   draft.removeTopic(topic)
+  if (draft.mirrorTopics.get(topic.name)?.state !== 'promoted')
+    draft.mirrorTopics.delete(topic.name)
 }

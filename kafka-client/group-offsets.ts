@@ -5,7 +5,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { saturated } from '@samsa/proto/wire/int64'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
-import { type CommittedOffset, type ListedGroup, offsetVersionMax } from './groups.ts'
+import { type ListedGroup, offsetVersionMax } from './groups.ts'
 import type { TopicPartition } from './offsets.ts'
 import { progressIn } from './share-backlog.ts'
 
@@ -14,17 +14,23 @@ export interface GroupOffset extends TopicPartition {
   readonly offset: number | null
   /** Of a share group, which finishes records out of order, if the broker reports it. */
   readonly lag?: number | null
+  readonly metadata?: string | null
 }
 
 type Found = Map<string, readonly GroupOffset[]>
 
 const groupsInRequest = 100
+const stableSince = 7
 const manyGroupsSince = 8
 
-/** A group that cannot be read now, or not by this user, is left out. */
+/**
+ * A group that cannot be read now, or not by this user, is left out. With `requireStable`, an
+ * offset that an open transaction may change is null.
+ */
 export async function offsetsOfGroups(
   cluster: Cluster,
   groups: readonly ListedGroup[],
+  { requireStable = false } = {},
 ): Promise<Found> {
   const found: Found = new Map()
   const byCoordinator = Map.groupBy(groups, ({ coordinator }) => coordinator)
@@ -33,7 +39,7 @@ export async function offsetsOfGroups(
       const part = coordinated.slice(from, from + groupsInRequest)
       const shared = part.filter(({ type }) => type.toLowerCase() === 'share')
       const others = part.filter((one) => !shared.includes(one)).map(({ groupId }) => groupId)
-      if (others.length > 0) await readPart(cluster, coordinator, others, found)
+      if (others.length > 0) await readPart(cluster, coordinator, others, found, requireStable)
       if (shared.length > 0) await readShared(cluster, coordinator, shared, found)
     }
   })
@@ -63,6 +69,7 @@ async function readPart(
   coordinator: number,
   groupIds: readonly string[],
   found: Found,
+  requireStable: boolean,
 ): Promise<void> {
   const [first = '', ...rest] = groupIds
   const { response, version } = await cluster.toBroker(
@@ -70,8 +77,8 @@ async function readPart(
     'offsetFetch',
     (agreed) =>
       agreed >= manyGroupsSince
-        ? { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable: false }
-        : { groupId: first, topics: null },
+        ? { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable }
+        : { groupId: first, topics: null, requireStable: requireStable && agreed >= stableSince },
     { versionMax: offsetVersionMax },
   )
   const answered = version >= manyGroupsSince ? response.groups : [{ ...response, groupId: first }]
@@ -79,7 +86,7 @@ async function readPart(
     if (errorCode === errorCodes.NONE) found.set(groupId, committedIn(topics))
   }
   if (version < manyGroupsSince && rest.length > 0) {
-    await readPart(cluster, coordinator, rest, found)
+    await readPart(cluster, coordinator, rest, found, requireStable)
   }
 }
 
@@ -93,12 +100,17 @@ interface AnsweredTopic {
   }[]
 }
 
-function committedIn(topics: readonly AnsweredTopic[]): CommittedOffset[] {
+function committedIn(topics: readonly AnsweredTopic[]): GroupOffset[] {
   return topics.flatMap(({ name, partitions }) =>
-    partitions.flatMap(({ partitionIndex, committedOffset, metadata, errorCode }) => {
-      const offset = saturated(committedOffset)
-      if (errorCode !== errorCodes.NONE || offset < 0) return []
-      return [{ topic: name, partition: partitionIndex, offset, metadata }]
-    }),
+    partitions.flatMap(
+      ({ partitionIndex, committedOffset, metadata, errorCode }): GroupOffset[] => {
+        if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) {
+          return [{ topic: name, partition: partitionIndex, offset: null }]
+        }
+        const offset = saturated(committedOffset)
+        if (errorCode !== errorCodes.NONE || offset < 0) return []
+        return [{ topic: name, partition: partitionIndex, offset, metadata }]
+      },
+    ),
   )
 }

@@ -1295,6 +1295,307 @@ spec:
             - rule: "self.spec.listeners.all(one, self.metadata.name.size() + (one.type == 'internal' ? 10 : one.name.size() + 11) <= 63 || oldSelf.spec.listeners.exists(old, old.name == one.name && old.type == one.type))"
               message: "the names of services, cluster-listener-bootstrap, have 63 characters at most"
 ---
+# Source: samsa/templates/crds/kafkamirrors.yaml
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: kafkamirrors.samsa.io
+spec:
+  group: samsa.io
+  scope: Namespaced
+  names:
+    kind: KafkaMirror
+    listKind: KafkaMirrorList
+    plural: kafkamirrors
+    singular: kafkamirror
+    shortNames:
+      - kmi
+    categories:
+      - samsa
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: ".spec.clusterRef.name"
+        - name: Topics
+          type: integer
+          jsonPath: ".status.topics"
+        - name: Lag
+          type: integer
+          jsonPath: ".status.lag"
+        - name: Ready
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Age
+          type: date
+          jsonPath: ".metadata.creationTimestamp"
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: "A mirror of another cluster's topics in a Samsa cluster."
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      minLength: 1
+                      description: "Name of the KafkaCluster."
+                  required:
+                    - name
+                  description: "The cluster that gets the topics, in this namespace."
+                  x-kubernetes-validations:
+                    - rule: "self == oldSelf"
+                      message: "a mirror cannot move to another cluster"
+                source:
+                  type: object
+                  properties:
+                    bootstrapServers:
+                      type: string
+                      maxLength: 4096
+                      minLength: 3
+                      description: "HOST:PORT, separated by commas."
+                    tls:
+                      type: object
+                      properties:
+                        trusted:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "The source's authorities in PEM; the public ones when absent."
+                        certificate:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "The mirror's own certificate in PEM, if the source asks for one."
+                        key:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "Its key in PEM."
+                      description: "Connects by TLS."
+                      x-kubernetes-validations:
+                        - rule: "has(self.certificate) == has(self.key)"
+                          message: "certificate and key go together"
+                    authentication:
+                      type: object
+                      properties:
+                        type:
+                          type: string
+                          enum:
+                            - scram-sha-512
+                            - scram-sha-256
+                            - plain
+                          description: "The SASL mechanism."
+                        username:
+                          type: string
+                          maxLength: 1024
+                          minLength: 1
+                          description: "A user of the source."
+                        password:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "That user's password."
+                      required:
+                        - type
+                        - username
+                        - password
+                      description: "Logs in by a password."
+                  required:
+                    - bootstrapServers
+                  description: "The cluster to follow: any Kafka."
+                topics:
+                  type: string
+                  maxLength: 4096
+                  default: ".*"
+                  description: "A regular expression for whole names."
+                rights:
+                  type: boolean
+                  default: true
+                  description: "Whether all ACLs and quotas follow."
+                throttleBytesPerSecond:
+                  type: integer
+                  format: int64
+                  minimum: 1
+                  description: "What each broker may fetch."
+                promote:
+                  type: object
+                  properties:
+                    topics:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 249
+                        minLength: 1
+                        pattern: "^[a-zA-Z0-9._-]+$"
+                        description: "The topic's name in Kafka."
+                        x-kubernetes-validations:
+                          - rule: "self != '.' && self != '..'"
+                            message: "a topic cannot be named '.' or '..'"
+                      maxItems: 1000
+                      minItems: 1
+                      x-kubernetes-list-type: atomic
+                      description: "All when absent."
+                    force:
+                      type: boolean
+                      description: "For a source that is gone: does not wait, and may lose records."
+                  description: "Makes topics writable once nothing is behind. This cannot be undone."
+              required:
+                - clusterRef
+                - source
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  description: "Generation of the spec that the status describes."
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 60
+                        description: "Name of the condition, as Ready."
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: "Whether the condition holds."
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        description: "Generation of the spec that it was determined for."
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 253
+                        format: date-time
+                        description: "Time of the last change of status."
+                      reason:
+                        type: string
+                        maxLength: 100
+                        description: "Cause as one word, for programs."
+                      message:
+                        type: string
+                        maxLength: 4096
+                        description: "Cause and remedy as a sentence, for people."
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  maxItems: 20
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: "State of the resource, in the form that `kubectl wait` understands."
+                topics:
+                  type: integer
+                  format: int32
+                  description: "Number of topics."
+                promoted:
+                  type: integer
+                  format: int32
+                  description: "Topics that are writable."
+                lag:
+                  type: integer
+                  format: int64
+                  description: "Offsets that the source is ahead; absent if not known."
+                leftOut:
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 253
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  description: "What the source has, and this cluster does not get."
+                usersWithoutPassword:
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 253
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  description: "The source's SCRAM users that this cluster lacks."
+                settingsHash:
+                  type: string
+                  maxLength: 253
+                  description: "Of the spec and the versions of its Secrets, as last applied."
+---
 # Source: samsa/templates/crds/kafkatopics.yaml
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -1901,13 +2202,13 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters, kafkatopics, kafkausers]
+    resources: [kafkaclusters, kafkatopics, kafkausers, kafkamirrors]
     verbs: [get, list, watch, patch, update]
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters/status, kafkatopics/status, kafkausers/status]
+    resources: [kafkaclusters/status, kafkatopics/status, kafkausers/status, kafkamirrors/status]
     verbs: [get, patch, update]
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters/finalizers, kafkatopics/finalizers, kafkausers/finalizers]
+    resources: [kafkaclusters/finalizers, kafkatopics/finalizers, kafkausers/finalizers, kafkamirrors/finalizers]
     verbs: [update]
   - apiGroups: [""]
     resources: [pods, services, secrets, serviceaccounts, persistentvolumeclaims]

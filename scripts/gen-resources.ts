@@ -4,6 +4,7 @@
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { kafkaCluster } from '@samsa/operator/resources/kafka-cluster'
+import { kafkaMirror } from '@samsa/operator/resources/kafka-mirror'
 import { kafkaTopic } from '@samsa/operator/resources/kafka-topic'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'
 import { openApi } from '@samsa/operator/resources/openapi'
@@ -14,7 +15,7 @@ import {
 import { yaml } from './yaml.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
-const resources: readonly ResourceDefinition[] = [kafkaCluster, kafkaTopic, kafkaUser]
+const resources: readonly ResourceDefinition[] = [kafkaCluster, kafkaTopic, kafkaUser, kafkaMirror]
 
 export interface MadeFile {
   readonly path: string

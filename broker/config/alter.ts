@@ -73,6 +73,33 @@ export function replaceOverrides(
   })
 }
 
+/** Sorts another cluster's overrides into those that are valid here, and the reasons of the rest. */
+export function acceptedOverrides(
+  broker: BrokerConfig,
+  resource: ConfigResource,
+  overrides: Overrides,
+): { accepted: Overrides; refused: ReadonlyMap<string, string> } {
+  const tried = (some: Iterable<readonly [string, string]>) =>
+    replaceOverrides(
+      broker,
+      resource,
+      Array.from(some, ([name, value]) => ({ name, value })),
+    )
+  const refused = new Map<string, string>()
+  if (tried(overrides).type === 'accepted') return { accepted: overrides, refused }
+  const accepted = new Map<string, string>()
+  // Twice, because one may be valid only together with a later one.
+  for (const [name, value] of [...overrides, ...overrides]) {
+    if (accepted.has(name)) continue
+    const result = tried([...accepted, [name, value]])
+    if (result.type === 'accepted') {
+      accepted.set(name, value)
+      refused.delete(name)
+    } else refused.set(name, result.message)
+  }
+  return { accepted, refused }
+}
+
 /** Limit of older versions of DescribeConfigs (KAFKA-18020). */
 const valueLengthMax = 32_767
 

@@ -141,6 +141,7 @@ export interface LogDescription {
 export interface LogManager {
   /** Ids of the online directories. */
   readonly onlineDirectoryIds: readonly string[]
+  readonly onlineDirectoryPaths: readonly string[]
   readonly damaged: readonly DamagedLog[]
   readonly strays: Strays
   /** Total of all logs, for back-pressure. */

@@ -37,6 +37,8 @@ export interface MetadataFollowerOptions {
   readonly events: Logger
   /** The metadata cannot be decoded or has a gap, so the node must stop. */
   readonly onFault: (error: Error) => void
+  /** That of the node's stored copy of the metadata. */
+  readonly recoveredAtMs?: number
 }
 
 const backoffMinMs = 20
@@ -87,9 +89,12 @@ export class MetadataFollower {
   #followedSinceMs = 0
   #lastUpdateMs = 0
   #closed = false
+  /** Of the latest quorum that this node knows; controllers of earlier ones are not followed. */
+  #recoveredAtMs: number
 
   constructor(options: MetadataFollowerOptions) {
     this.#options = options
+    this.#recoveredAtMs = options.recoveredAtMs ?? 0
     this.#warnings = new PeerWarnings({
       ...options,
       failing: 'the metadata cannot be fetched',
@@ -122,8 +127,9 @@ export class MetadataFollower {
     if (this.#stream === null) return 'no controller can be reached'
     if (this.#image.clusterId === '') return 'the controller quorum has not formed'
     if (this.#leader.nodeId === -1) return 'the controller quorum has no leader'
-    if (this.#image.offset < this.#committedOffset) return 'the metadata is being loaded'
-    return null
+    const { offset, recoveredAtMs } = this.#image
+    const isBehind = offset < this.#committedOffset || recoveredAtMs < this.#recoveredAtMs
+    return isBehind ? 'the metadata is being loaded' : null
   }
 
   start(): void {
@@ -230,6 +236,9 @@ export class MetadataFollower {
   }
 
   #take(update: MetadataUpdate): void {
+    if (update.update === 'leader' && update.leader.recoveredAtMs < this.#recoveredAtMs) {
+      return this.#disconnect('it is not in the quorum that was recovered')
+    }
     this.#warnings.worked('controllers')
     this.#lastUpdateMs = this.#options.clock.monotonicMs()
     try {
@@ -252,8 +261,10 @@ export class MetadataFollower {
     }
   }
 
-  #learnLeader({ leaderId, epoch, host, port }: QuorumLeader): void {
-    if (epoch < this.#leader.epoch) return
+  #learnLeader({ leaderId, epoch, host, port, recoveredAtMs }: QuorumLeader): void {
+    if (recoveredAtMs < this.#recoveredAtMs) return
+    if (recoveredAtMs > this.#recoveredAtMs) this.#recoveredAtMs = recoveredAtMs
+    else if (epoch < this.#leader.epoch) return
     const address = host === '' ? null : { host, port }
     if (leaderId === -1) this.#maybeCutOff(() => this.#leader.nodeId === -1)
     else this.#notCutOff()
@@ -279,10 +290,15 @@ export class MetadataFollower {
   /** Follows another controller, if there is one. */
   #leave(reason: string): void {
     if (this.#stream === null || this.#addressCount() < 2) return
+    this.#failures = this.#addressIndex
+    this.#disconnect(reason)
+  }
+
+  #disconnect(reason: string): void {
     const stream = this.#stream
     this.#stream = null
-    stream.cancel()
-    this.#failures = this.#addressIndex + 1
+    stream?.cancel()
+    this.#failures++
     this.#reconnect(reason)
   }
 

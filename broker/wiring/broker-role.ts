@@ -26,6 +26,7 @@ import { MetadataChanges } from './metadata-changes.ts'
 import { registerBrokerMetrics } from './metrics.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
+import { keepCopies, serveCurrentCopy } from './recovery/broker-copy.ts'
 import { Replication } from './replication.ts'
 import { openListenerTls } from './security.ts'
 import { makeServices, type NodeServices } from './services.ts'
@@ -113,6 +114,7 @@ export class BrokerRole {
     await opened.add(() => {
       for (const listener of tls.values()) listener.close()
     })
+    serveCurrentCopy(parts, logs)
     const grpcPort = await this.#openGrpc(services)
     await opened.add(() => replication.closeService())
     await opened.add(() => this.#leave())
@@ -134,6 +136,8 @@ export class BrokerRole {
     this.#session.start()
     await this.#session.unfenced()
     await server.open()
+    await opened.add(keepCopies(parts, logs))
+    await opened.add(services.mirrors.start(this.#options.onFault))
     await this.#tidyUpAfterStart(server)
     return { ports, grpcPort }
   }

@@ -39,6 +39,8 @@ export interface ControllerLinkOptions extends ClusterLinkOptions {
   /** This node's own controller, if it has one. */
   readonly own: ReachedController | null
   readonly keys: OpenedKeys
+  /** That of the broker's stored copy of the metadata. */
+  readonly recoveredAtMs: number
 }
 
 export function makeClusterLink(options: ControllerLinkOptions): ClusterLink {
@@ -59,6 +61,7 @@ export function makeClusterLink(options: ControllerLinkOptions): ClusterLink {
     timers: systemTimers,
     events,
     onFault,
+    recoveredAtMs: options.recoveredAtMs,
     requestTimeoutMs: () => requestTimeoutMs,
   })
   return { addresses, client }

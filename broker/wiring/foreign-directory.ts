@@ -17,7 +17,7 @@ import {
 
 const wayOn =
   'Nothing was changed. Give Samsa an empty directory, which needs no formatting; to bring ' +
-  'records along, copy them from the running Kafka (docs/MIGRATING.md)'
+  'records along, use samsa import or samsa mirror (docs/MIGRATING.md)'
 
 /** Java's `Properties.store` writes the date as a comment. */
 const javaDate = /^#\w{3} \w{3} \d\d \d\d:\d\d:\d\d /m

@@ -1,6 +1,7 @@
-// Checks for a node that is given its cluster's id (CLUSTER_ID). Such an id outlives the
-// controllers' disks, so unlike a random one it does not prove that the cluster is still the same.
+// Checks for a node that is given its cluster's id (CLUSTER_ID, or an import). Such an id outlives
+// the controllers' disks, so unlike a random one it does not prove that the cluster is the same.
 
+import { metadataLevelFeature } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { ConfigError } from '../config/value.ts'
@@ -33,4 +34,16 @@ export async function checkGivenCluster(
         'once without CLUSTER_ID, which keeps the partitions as stray logs',
     )
   }
+}
+
+/** For a broker without a copy of the metadata: its partitions would start empty. */
+export function requireImport({ nodeId, isBroker }: BrokerConfig, image: MetadataImage): void {
+  const features = image.brokers.get(nodeId)?.features ?? []
+  const isKafkas =
+    features.length > 0 && features.every(({ name }) => name !== metadataLevelFeature)
+  if (!isBroker || !isKafkas) return
+  throw new ConfigError(
+    `broker ${nodeId} was a broker of Apache Kafka, and its data has not been imported: run samsa ` +
+      `import here. To give up its replicas instead, run samsa cluster unregister ${nodeId}`,
+  )
 }

@@ -17,6 +17,7 @@ import { cleanShutdownFile } from '../log/file-names.ts'
 import { randomUuid } from '../runtime/uuid.ts'
 import { refuseForeignDirectory } from './foreign-directory.ts'
 import { requireCluster } from './given-cluster.ts'
+import { takeOverImported } from './import/marks.ts'
 
 export interface NodeIdentity {
   /** Null before the node has joined a cluster, unless it was given an id. */
@@ -28,9 +29,9 @@ export interface NodeIdentity {
 
 export async function readIdentity(config: BrokerConfig, givenId?: string): Promise<NodeIdentity> {
   const { metadataLogDir, nodeId } = config
-  for (const directory of new Set([metadataLogDir, ...config.logDirs])) {
-    await refuseForeignDirectory(directory)
-  }
+  const directories = new Set([metadataLogDir, ...config.logDirs])
+  await takeOverImported(directories)
+  for (const directory of directories) await refuseForeignDirectory(directory)
   const found = (await readMetaProperties(nodeDisk, metadataLogDir)) ?? {}
   requireOwner(found, metadataLogDir, nodeId)
   if (givenId !== undefined) requireCluster(found.clusterId ?? givenId, givenId)
@@ -54,7 +55,7 @@ async function newDirectoryId(
 }
 
 /** Read before the logs are opened, which deletes the clean shutdown files. */
-async function cleanStopEpoch(logDirs: readonly string[]): Promise<number> {
+export async function cleanStopEpoch(logDirs: readonly string[]): Promise<number> {
   const epochs = new Set<number>()
   for (const directory of logDirs) {
     // An unreadable directory goes offline when the logs are opened.

@@ -18,7 +18,7 @@ import { openNamed } from './named-files.ts'
 
 export interface NodeLogsOptions {
   readonly file: BrokerConfig
-  readonly current: CurrentConfig
+  readonly current: Pick<CurrentConfig, 'broker' | 'topic'>
   readonly image: () => MetadataImage
   readonly clock: Clock
   readonly heapBytesMax: number

@@ -13,7 +13,8 @@ import type { BrokerRole } from './broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './cluster-link.ts'
 import { startControllerThread } from './controller.ts'
 import type { ControllerThread } from './controller-thread/controller-thread.ts'
-import { checkGivenCluster } from './given-cluster.ts'
+import { quorumReplaced } from './controller-thread/messages.ts'
+import { checkGivenCluster, requireImport } from './given-cluster.ts'
 import { heapBytesMax } from './heap-limit.ts'
 import { openHttp } from './http.ts'
 import { type NodeIdentity, readIdentity } from './identity.ts'
@@ -78,6 +79,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   }
 }
 
+/** Whether a node that has failed with this error only has to be started again. */
+export function needsRestart(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === quorumReplaced
+}
+
 class Node {
   readonly #options: NodeOptions
   readonly #file: BrokerConfig
@@ -132,16 +138,20 @@ class Node {
     // The error is reported where the port is awaited.
     starting?.catch(() => {})
     // Loaded while the controller's thread starts, on another core.
-    const [{ makeClusterLink }, { BrokerRole: Broker }] = await Promise.all([
+    const [{ makeClusterLink }, { BrokerRole: Broker }, copies] = await Promise.all([
       import('./cluster-link.ts'),
       import('./broker-role.ts'),
+      import('./recovery/stored-copy.ts'),
     ])
+    const stored = (await copies.storedCopy(this.#file, this.#options.events)).header
     const own = await starting
-    const cluster = makeClusterLink({ ...this.#link, keys: this.#keys, own })
+    const link = { ...this.#link, keys: this.#keys }
+    const cluster = makeClusterLink({ ...link, own, recoveredAtMs: stored.recoveredAtMs })
     this.#cluster = cluster
     await this.#opened.add(() => cluster.client.close())
     const http = await this.#openHttp(cluster)
-    await cluster.client.start()
+    await copies.serveCopyUntil(cluster.client.start(), link)
+    if (stored.offset < 0) requireImport(this.#file, cluster.client.image())
     const { clusterId: givenId } = this.#options
     if (givenId !== undefined) await checkGivenCluster(this.#file, cluster.client.image(), givenId)
     const broker = this.#file.isBroker ? await this.#makeBroker(Broker, cluster) : null

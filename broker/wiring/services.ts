@@ -10,6 +10,7 @@ import type { Services } from '../protocols/kafka/services.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeDeadLetterTopics } from './dead-letter-topics.ts'
 import { makeEndOffsets } from './end-offsets.ts'
+import { MirrorService } from './mirrors.ts'
 import { makeAppends, type OwnAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 import { makeDelegationTokens, makeLogIn } from './security.ts'
@@ -19,6 +20,7 @@ import { makeSettleShares, makeSharePartitions } from './share-partitions.ts'
 export interface NodeServices extends Services {
   /** Appends the node's own batches to any partition, through its leader. */
   readonly ownAppends: OwnAppends
+  readonly mirrors: MirrorService
 }
 
 export function makeServices(
@@ -56,7 +58,7 @@ export function makeServices(
     }),
     events,
   })
-  return {
+  const services: Omit<NodeServices, 'mirrors'> = {
     nodeId,
     config: () => config.broker,
     topicConfig: (topic) => config.topic(topic),
@@ -94,4 +96,5 @@ export function makeServices(
     advertisedApis: advertised(handlers),
     supportedFeatures,
   }
+  return { ...services, mirrors: new MirrorService(services, parts) }
 }

@@ -214,6 +214,44 @@ export const commandGroups: readonly CommandGroup[] = [
         summary: 'Transfer leadership to another controller.',
         load: async () => (await import('../commands/quorum-transfer.ts')).quorumTransfer,
       },
+      {
+        name: 'quorum recover',
+        summary: 'Found a new quorum after controllers have lost their disks.',
+        outlivesReader: true,
+        load: async () => (await import('../commands/quorum-recover.ts')).quorumRecover,
+      },
+    ],
+  },
+  {
+    title: 'Moving in',
+    commands: [
+      {
+        name: 'import',
+        summary: "Build a node's directories from those of a stopped Apache Kafka.",
+        outlivesReader: true,
+        load: async () => (await import('../commands/import.ts')).importKafka,
+      },
+      {
+        name: 'mirror create',
+        summary: 'Follow the topics of a running cluster, at the same offsets.',
+        load: async () => (await import('../commands/mirror-create.ts')).mirrorCreate,
+      },
+      {
+        name: 'mirror status',
+        summary: 'Show how far mirrors are behind, and their problems.',
+        load: async () => (await import('../commands/mirror-status.ts')).mirrorStatus,
+      },
+      {
+        name: 'mirror promote',
+        summary: "Make a mirror's topics writable, once nothing is behind.",
+        outlivesReader: true,
+        load: async () => (await import('../commands/mirror-promote.ts')).mirrorPromote,
+      },
+      {
+        name: 'mirror delete',
+        summary: 'Stop a mirror; its topics stay.',
+        load: async () => (await import('../commands/mirror-create.ts')).mirrorDelete,
+      },
     ],
   },
   {
@@ -382,6 +420,11 @@ export const commandGroups: readonly CommandGroup[] = [
         name: 'kube reassign',
         summary: 'Balance replicas and leaders over the brokers.',
         load: async () => (await import('../kube/actions.ts')).kubeReassign,
+      },
+      {
+        name: 'kube recover',
+        summary: 'Found a new quorum after controllers have lost their volumes.',
+        load: async () => (await import('../kube/actions.ts')).kubeRecover,
       },
       {
         name: 'kube report',

@@ -6,7 +6,7 @@ import { annotationKeys, labelKeys } from '@samsa/operator/desired/names'
 import type { KubeClient } from '@samsa/operator/kube/client'
 import { kinds } from '@samsa/operator/kube/objects'
 import type { KafkaCluster } from '@samsa/operator/resources/kafka-cluster'
-import { integer } from '../command/options.ts'
+import { flag, integer } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note } from '../format/print.ts'
 import { defineKubeCommand } from './kube-command.ts'
@@ -74,6 +74,18 @@ of your own use samsa partition reassign.`,
     const annotations = { [annotationKeys.rebalance]: new Date().toISOString() }
     await change(client, cluster, { metadata: { annotations } }, io.signal)
     await note(io, `the replicas of ${cluster.metadata.name} are spread evenly`)
+  },
+})
+
+export const kubeRecover = defineKubeCommand({
+  options: { force: flag('Go on without the nodes that do not answer.') },
+  notes: `For when half or more of the controllers have lost their volumes for good. The first
+controller restarts, and founds a new quorum from the newest metadata that any node has. If a
+majority still has its volumes, nothing is changed. 'kubectl samsa status' shows the outcome.`,
+  async run({ options, client, cluster, io }) {
+    const annotations = { [annotationKeys.recover]: options.force ? 'force' : 'true' }
+    await change(client, cluster, { metadata: { annotations } }, io.signal)
+    await note(io, `the quorum of ${cluster.metadata.name} is founded again, if it has no majority`)
   },
 })
 

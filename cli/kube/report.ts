@@ -19,6 +19,7 @@ const logLinesMax = 2_000
 const parts: readonly (readonly [file: string, kind: Kind, isOwned: boolean])[] = [
   ['topics', kinds.kafkaTopic, false],
   ['users', kinds.kafkaUser, false],
+  ['mirrors', kinds.kafkaMirror, false],
   ['pods', kinds.pod, true],
   ['volume-claims', kinds.volumeClaim, true],
   ['services', kinds.service, true],

@@ -1,6 +1,7 @@
 // `kubectl samsa status`: shows a cluster's conditions, nodes and listeners, and what a rolling
 // restart or rebalance is waiting for.
 
+import { annotationKeys } from '@samsa/operator/desired/names'
 import { type Io, write } from '../command/io.ts'
 import { printJson, printTable } from '../format/print.ts'
 import { defineKubeCommand, type KubeInvocation } from './kube-command.ts'
@@ -29,13 +30,16 @@ export const kubeStatus = defineKubeCommand({
 })
 
 function summary({ metadata, spec, status }: Cluster): string {
-  const { generation } = metadata
+  const { generation, annotations = {} } = metadata
+  const recovery = annotations[annotationKeys.lastRecovery]
   const isNews = status?.observedGeneration !== generation
   const lines = [
     `KafkaCluster ${metadata.namespace}/${metadata.name}, generation ${generation}` +
       (isNews ? ' (not seen by the operator yet)' : ''),
     `cluster id ${status?.clusterId ?? 'not known yet'}, version ${status?.version ?? '-'}, ` +
       `${status?.readyBrokers ?? 0} of ${status?.brokers ?? 0} brokers ready`,
+    ...(annotationKeys.recover in annotations ? ['a recovery is asked for'] : []),
+    ...(recovery === undefined ? [] : [`last recovery: ${recovery}`]),
     ...(spec.paused ? ['paused: nothing is changed'] : []),
   ]
   return `${lines.join('\n')}\n`

@@ -6,7 +6,7 @@ import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { limitText } from '@samsa/broker/config/memory-budgets'
 import type { LoadedConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
-import { type RunningNode, startNode } from '@samsa/broker/wiring/node'
+import { needsRestart, type RunningNode, startNode } from '@samsa/broker/wiring/node'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
@@ -26,6 +26,16 @@ export interface ServeOptions extends NodeConfigOptions {
 
 /** Resolves when the node has stopped cleanly; throws when it cannot start or fails. */
 export async function serveNode(options: ServeOptions, io: Io): Promise<void> {
+  for (;;) {
+    try {
+      return await serveOnce(options, io)
+    } catch (error) {
+      if (!needsRestart((error as Error).cause)) throw error
+    }
+  }
+}
+
+async function serveOnce(options: ServeOptions, io: Io): Promise<void> {
   const limitBytes = memoryLimitBytes(io.env)
   // A restart would lose a signal that has come.
   if (!io.signal.aborted) restartWith(heapFlags(limitBytes, io.env), io.env ?? {})

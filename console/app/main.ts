@@ -11,6 +11,7 @@ import { Access } from './views/access.ts'
 import { Group } from './views/group.ts'
 import { Groups } from './views/groups.ts'
 import { LogIn } from './views/log-in.ts'
+import { Mirrors } from './views/mirrors.ts'
 import { Node } from './views/node.ts'
 import { Overview } from './views/overview.ts'
 import { ProblemPartitions } from './views/partitions.ts'
@@ -49,6 +50,8 @@ function viewOf({ path, query }: Place, mayChange: boolean): JSX.Element {
       return name === undefined
         ? h(Groups, { query })
         : h(Group, { key: name, name, part, mayChange })
+    case 'mirrors':
+      return h(Mirrors, {})
     case 'transactions':
       return h(Transactions, { mayChange })
     case 'access':

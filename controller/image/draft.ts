@@ -12,6 +12,8 @@ import type {
   DelegationToken,
   MetadataDelta,
   MetadataImage,
+  MirrorImage,
+  MirrorTopic,
   PartitionImage,
   Removal,
   ScramCredential,
@@ -36,12 +38,15 @@ interface PersistentImage extends MetadataImage {
   readonly accessControlEntries: PersistentMap<string, AccessControlEntry>
   readonly scramCredentials: PersistentMap<string, ScramCredential>
   readonly delegationTokens: PersistentMap<string, DelegationToken>
+  readonly mirrors: PersistentMap<string, MirrorImage>
+  readonly mirrorTopics: PersistentMap<string, MirrorTopic>
   readonly collidingNames: PersistentMap<string, readonly string[]>
 }
 
 export const emptyImage: MetadataImage = {
   offset: -1,
   clusterId: '',
+  recoveredAtMs: 0,
   controllerId: -1,
   brokers: PersistentMap.empty(),
   controllers: PersistentMap.empty(),
@@ -55,6 +60,8 @@ export const emptyImage: MetadataImage = {
   accessControlEntries: PersistentMap.empty(),
   scramCredentials: PersistentMap.empty(),
   delegationTokens: PersistentMap.empty(),
+  mirrors: PersistentMap.empty(),
+  mirrorTopics: PersistentMap.empty(),
   nextProducerId: 0,
   nextBrokerEpoch: 0,
   collidingNames: PersistentMap.empty(),
@@ -80,9 +87,12 @@ export class MetadataDraft {
   readonly accessControlEntries: MapDraft<string, AccessControlEntry>
   readonly scramCredentials: MapDraft<string, ScramCredential>
   readonly delegationTokens: MapDraft<string, DelegationToken>
+  readonly mirrors: MapDraft<string, MirrorImage>
+  readonly mirrorTopics: MapDraft<string, MirrorTopic>
   /** Those of this draft, without the base image's. */
   readonly removals: Removal[] = []
   clusterId: string
+  recoveredAtMs: number
   nextProducerId: number
   nextBrokerEpoch: number
 
@@ -101,6 +111,7 @@ export class MetadataDraft {
     const from = base as PersistentImage
     this.base = base
     this.clusterId = base.clusterId
+    this.recoveredAtMs = base.recoveredAtMs
     this.nextProducerId = base.nextProducerId
     this.nextBrokerEpoch = base.nextBrokerEpoch
     this.brokers = new MapDraft(from.brokers)
@@ -110,6 +121,8 @@ export class MetadataDraft {
     this.accessControlEntries = new MapDraft(from.accessControlEntries)
     this.scramCredentials = new MapDraft(from.scramCredentials)
     this.delegationTokens = new MapDraft(from.delegationTokens)
+    this.mirrors = new MapDraft(from.mirrors)
+    this.mirrorTopics = new MapDraft(from.mirrorTopics)
     this.#topicsByName = new MapDraft(from.topicsByName)
     this.#topicsById = new MapDraft(from.topicsById)
     this.#brokerIndex = new BrokerIndexDraft(from.replicasByBroker)
@@ -217,6 +230,7 @@ export class MetadataDraft {
     const image: PersistentImage = {
       offset,
       clusterId: this.clusterId,
+      recoveredAtMs: this.recoveredAtMs,
       controllerId,
       brokers: this.brokers.finish(),
       controllers: this.controllers.finish(),
@@ -230,6 +244,8 @@ export class MetadataDraft {
       accessControlEntries: this.accessControlEntries.finish(),
       scramCredentials: this.scramCredentials.finish(),
       delegationTokens: this.delegationTokens.finish(),
+      mirrors: this.mirrors.finish(),
+      mirrorTopics: this.mirrorTopics.finish(),
       nextProducerId: this.nextProducerId,
       nextBrokerEpoch: this.nextBrokerEpoch,
       collidingNames: this.#collidingNames.finish(),

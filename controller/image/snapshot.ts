@@ -23,7 +23,8 @@ const removalsPerRecord = 1_000
 export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, undefined> {
   const level = image.features.get(metadataLevelFeature)
   if (level !== undefined) yield featureRecord(metadataLevelFeature, level)
-  if (image.clusterId !== '') yield { type: 'cluster', clusterId: image.clusterId }
+  const { clusterId, recoveredAtMs } = image
+  if (clusterId !== '') yield { type: 'cluster', clusterId, recoveredAtMs }
   for (const [name, featureLevel] of image.features) {
     if (name !== metadataLevelFeature) yield featureRecord(name, featureLevel)
   }
@@ -44,6 +45,8 @@ export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, und
   for (const entry of image.accessControlEntries.values()) yield accessControlRecord(entry)
   for (const each of image.scramCredentials.values()) yield scramCredentialRecord(each)
   for (const token of image.delegationTokens.values()) yield delegationTokenRecord(token)
+  for (const mirror of image.mirrors.values()) yield { type: 'mirror', ...mirror }
+  for (const topic of image.mirrorTopics.values()) yield { type: 'mirrorTopic', ...topic }
   if (image.nextProducerId > 0) {
     yield { type: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId }
   }
@@ -83,7 +86,7 @@ function partitionRecord(topicId: string, partition: PartitionImage): NewRecord 
 }
 
 /** Reverses configKey. */
-function resourceOf(key: string): ConfigResource {
+export function resourceOf(key: string): ConfigResource {
   const colon = key.indexOf(':')
   return { type: key.slice(0, colon) as ConfigResourceType, name: key.slice(colon + 1) }
 }

@@ -68,8 +68,10 @@ export class Formation {
    */
   async mayFound(): Promise<boolean> {
     if (!this.isFounder) return false
-    const answers = await this.#answersOfOthers((answer) => !answer.blank)
-    return answers?.every(({ blank }) => blank) ?? false
+    // An empty log has a cluster if it awaits an imported or a recovered quorum.
+    const isNew = ({ blank, clusterId }: DescribeResponse) => blank && !clusterId
+    const answers = await this.#answersOfOthers((answer) => !isNew(answer))
+    return answers?.every(isNew) ?? false
   }
 
   /**

@@ -17,15 +17,21 @@ const joinWithinMs = 35_000
 
 export class Peers {
   readonly #credentials: NodeCredentials
+  readonly #onMet: (clusterId: string) => void
 
-  constructor(credentials: NodeCredentials) {
+  /** `onMet` gets the cluster id of each controller that describes itself. */
+  constructor(credentials: NodeCredentials, onMet: (clusterId: string) => void = () => {}) {
     this.#credentials = credentials
+    this.#onMet = onMet
   }
 
   /** Null when the controller does not answer. */
   async describe(address: Address, signal: AbortSignal): Promise<DescribeResponse | null> {
     try {
-      return await this.#call(address, Raft.describe, {}, { timeoutMs: describeWithinMs, signal })
+      const options = { timeoutMs: describeWithinMs, signal }
+      const answer = await this.#call(address, Raft.describe, {}, options)
+      this.#onMet(answer.clusterId)
+      return answer
     } catch {
       // The caller asks again later.
       return null

@@ -21,7 +21,7 @@ import {
 import type { RaftClock } from '@samsa/raft/driver/clock'
 import type { RaftDirectory } from '@samsa/raft/driver/directory'
 import { RefusedError } from '@samsa/raft/driver/errors'
-import { FileStorage } from '@samsa/raft/driver/file-storage'
+import type { FileStorage } from '@samsa/raft/driver/file-storage'
 import { type RaftListener, RaftNode } from '@samsa/raft/driver/raft-node'
 import type { OpenedStorage } from '@samsa/raft/driver/storage'
 import { StorageDamagedError } from '@samsa/raft/driver/storage/whole-file'
@@ -52,9 +52,8 @@ import {
 } from './quorum-service.ts'
 import { quorumStatus } from './quorum-status.ts'
 import { readSnapshot, snapshotChunks } from './snapshot-format.ts'
+import { logStorage } from './stored-log.ts'
 
-/** Small enough for a segment to be read in milliseconds at start. */
-const segmentBytesMax = 8 * 1024 * 1024
 const inboxMessagesMax = 10_000
 /** How long a sole voter may take to become leader at start. */
 const soleVoterReadyWithinMs = 30_000
@@ -79,6 +78,8 @@ export interface QuorumEvents {
   quorumChanged(voters: readonly VoterId[]): void
   /** A voter that was given up for its silence was alive. */
   misjudged?(misjudgment: Misjudgment): void
+  /** Another controller has told the id of its cluster. */
+  met?(clusterId: string): void
 }
 
 export interface QuorumOptions {
@@ -94,7 +95,7 @@ export interface QuorumOptions {
   readonly autoJoin: boolean
   /** Address of this node's Raft service, as the other nodes reach it. */
   readonly ownAddress: () => Address
-  /** Empty until known. */
+  /** Empty until known, and only then may a quorum be founded: see recovery/quorum-id.ts. */
   readonly clusterId: () => string
   /** The address that a controller registered in the metadata; null if there is none. */
   readonly registeredAddress: (nodeId: number) => Address | null
@@ -150,7 +151,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     this.#options = options
     this.id = voterId(nodeId, directoryId)
     this.addresses = new QuorumAddresses(voters, options.registeredAddress)
-    this.#storage = new FileStorage(options.directory, { segmentBytesMax })
+    this.#storage = logStorage(options.directory)
     this.#founded = new FoundedMark(options.directory)
     this.#transport = new GrpcTransport({
       id: this.id,
@@ -160,11 +161,11 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
       isNode: (call, nodeId) => options.isNode(call, nodeId),
       ownAddress: () => options.ownAddress(),
       clusterId: () => options.clusterId(),
-      onRefused: (peer, reason) => options.events.refused(peer, reason),
+      onRefused: (peer, reason) => this.#onRefused(peer, reason),
       onAttempt: (...attempt) => options.events.attempted?.(...attempt),
     })
     const signal = this.#stop.signal
-    this.#peers = new Peers(credentials)
+    this.#peers = new Peers(credentials, (id) => options.events.met?.(id))
     const members = () => this.#otherMembers
     const setup = { nodeId, voters, bootstrapServers, members, peers: this.#peers, clock, signal }
     this.#formation = new Formation(setup)
@@ -195,7 +196,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     await this.#founded.read()
     const { isAlone, isFounder } = this.#formation
     const { damaged } = opened.state
-    const mayFound = isBlank(opened) && !damaged
+    const mayFound = isBlank(opened) && !damaged && this.#options.clusterId() === ''
     if (isBlank(opened) && damaged && isAlone) {
       throw new StorageDamagedError(`the only voter cannot heal by itself: ${opened.damage}`)
     }
@@ -264,6 +265,20 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
       }
       await this.#formation.keepFollowing(of, { isPatient })
     })
+  }
+
+  /** Asks who is there instead: it may be of a quorum that has replaced this one. */
+  #onRefused(peer: VoterId, reason: string): void {
+    this.#options.events.refused(peer, reason)
+    for (const address of this.addresses.addressesOf(peer)) {
+      // Never rejects; the answer goes to `events.met`.
+      void this.#peers.describe(address, this.#stop.signal)
+    }
+  }
+
+  /** Whether this log has lost entries, and grants no votes. */
+  get isDamaged(): boolean {
+    return (this.#node?.status.damagedInTerm ?? null) !== null
   }
 
   get #otherMembers(): readonly Address[] {
@@ -457,7 +472,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     const leader = this.#leader === null ? undefined : this.#addressOf(this.#leader)
     const members = status === undefined ? [] : [...membersOf(status.configuration)]
     const addresses = members.map((voter) => ({ voter, ...this.#addressOf(voter) }))
-    const hasLog = (status?.last.index ?? 0) > 0 || (status?.damagedInTerm ?? null) !== null
+    const hasLog = (status?.last.index ?? 0) > 0 || this.isDamaged
     return {
       voter: this.id,
       blank: members.length === 0 && !hasLog,

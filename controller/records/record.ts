@@ -59,6 +59,13 @@ export function decodeRecord(bytes: Buffer): MetadataRecord {
   }
 }
 
+/** Without decoding the rest. */
+export function recordTypeId(bytes: Buffer): number {
+  const reader = new Reader(bytes)
+  reader.unsignedVarint()
+  return reader.unsignedVarint()
+}
+
 function decode(reader: Reader): MetadataRecord {
   const frame = reader.unsignedVarint()
   if (frame !== frameVersion) throw newerSoftware(`metadata record frame version ${frame}`)

@@ -225,7 +225,7 @@ const noOp = message(
 /** The cluster id; written in the first batch of a log. */
 const cluster = message(
   { name: 'ClusterRecord', versions: '0', flexible: '0+' },
-  { clusterId: string },
+  { clusterId: string, recoveredAtMs: tagged(0, int64) },
 )
 
 /**
@@ -235,6 +235,36 @@ const cluster = message(
 const nextBrokerEpoch = message(
   { name: 'NextBrokerEpochRecord', versions: '0', flexible: '0+' },
   { nextBrokerEpoch: int64 },
+)
+
+/** This and the next are written only once samsa.mirror.version is finalized. */
+const mirror = message(
+  { name: 'MirrorRecord', versions: '0', flexible: '0+' },
+  {
+    name: string,
+    source: string,
+    sourceClusterId: string,
+    access: bytes,
+    pattern: string,
+    bytesPerSecond: int64,
+    followsRights: boolean,
+    isFinished: boolean,
+    aclIds: array(uuid),
+    quotaKeys: array(string),
+    isRemoved: field(boolean),
+  },
+)
+
+const mirrorTopic = message(
+  { name: 'MirrorTopicRecord', versions: '0', flexible: '0+' },
+  {
+    name: string,
+    mirror: string,
+    sourceTopicId: uuid,
+    state: string,
+    reason: string,
+    isRemoved: field(boolean),
+  },
 )
 
 export const recordTypes = {
@@ -259,4 +289,6 @@ export const recordTypes = {
   registerController: { id: 27, schema: registerController },
   cluster: { id: 1000, schema: cluster },
   nextBrokerEpoch: { id: 1001, schema: nextBrokerEpoch },
+  mirror: { id: 1002, schema: mirror },
+  mirrorTopic: { id: 1003, schema: mirrorTopic },
 } as const

@@ -3,6 +3,9 @@
 
 import type { Acl } from '@samsa/kafka-client/acls'
 import type { BrokerSizes } from '@samsa/kafka-client/log-dirs'
+import type { Promotion } from '@samsa/kafka-client/mirror/promotion'
+import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
+import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import type { ScramCredential, ScramName } from '@samsa/kafka-client/users'
 import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
@@ -133,4 +136,10 @@ export interface ClusterAdmin {
     changes: Readonly<Record<string, number | null>>,
     signal: AbortSignal,
   ): Promise<void>
+
+  mirror(name: string, signal: AbortSignal): Promise<MirrorStatus | null>
+  putMirror(settings: MirrorSettings, signal: AbortSignal): Promise<void>
+  /** One attempt; resolves with what the next waits for. */
+  promoteMirror(promotion: Promotion, signal: AbortSignal): Promise<string[]>
+  deleteMirror(name: string, signal: AbortSignal): Promise<void>
 }

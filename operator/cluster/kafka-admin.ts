@@ -10,6 +10,14 @@ import { describeCluster, unregisterBroker } from '@samsa/kafka-client/cluster-s
 import { changeConfigs, describeConfigs } from '@samsa/kafka-client/configs'
 import { isUnknownTopic, KafkaError } from '@samsa/kafka-client/errors'
 import { replicaSizes } from '@samsa/kafka-client/log-dirs'
+import { type Promotion, tryToPromote } from '@samsa/kafka-client/mirror/promotion'
+import {
+  changeMirror,
+  describeMirrors,
+  type MirrorSettings,
+  putMirror,
+} from '@samsa/kafka-client/mirror/requests'
+import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import {
   alterReassignments,
   describePartitions,
@@ -277,6 +285,24 @@ export class KafkaAdmin implements ClusterAdmin {
     signal: AbortSignal,
   ): Promise<void> {
     return this.#ask(signal, (cluster) => alterQuota(cluster, userEntity(user), changes))
+  }
+
+  async mirror(name: string, signal: AbortSignal): Promise<MirrorStatus | null> {
+    return (await this.#ask(signal, describeMirrors)).find((one) => one.name === name) ?? null
+  }
+
+  async putMirror(settings: MirrorSettings, signal: AbortSignal): Promise<void> {
+    await this.#ask(signal, (cluster) => putMirror(cluster, settings, { validateOnly: false }))
+  }
+
+  promoteMirror(promotion: Promotion, signal: AbortSignal): Promise<string[]> {
+    return this.#ask(signal, (cluster) => tryToPromote(cluster, promotion))
+  }
+
+  async deleteMirror(name: string, signal: AbortSignal): Promise<void> {
+    await this.#ask(signal, (cluster) =>
+      changeMirror(cluster, { action: 'delete', name }).catch(unless('RESOURCE_NOT_FOUND')),
+    )
   }
 
   async #ask<T>(signal: AbortSignal, action: (cluster: Cluster) => Promise<T>): Promise<T> {

@@ -29,6 +29,10 @@ export const annotationKeys = {
   clusterId: 'samsa.io/cluster-id',
   /** Set by users on a cluster, to its id: a new, empty cluster may be founded in its place. */
   abandon: 'samsa.io/abandon-cluster-id',
+  /** Set by users on a cluster without a majority (steps/recovery.ts); on the pod that does it. */
+  recover: 'samsa.io/recover',
+  /** On a cluster: the outcome of the last such request. */
+  lastRecovery: 'samsa.io/last-recovery',
   /** Set by users on a volume claim whose machine is gone (steps/give-up-claims.ts). */
   giveUp: 'samsa.io/give-up',
   /** On pods: hash of all settings that need a restart. */

@@ -23,6 +23,7 @@ import {
   ports,
 } from './names.ts'
 import { prefixAnnotation, prefixOf } from './object-prefix.ts'
+import { type Recovery, recoveryParts } from './recovery.ts'
 import { restrictedContainer, restrictedPod } from './security-context.ts'
 import { dataRoot, type NodeProperties } from './server-properties.ts'
 import { asObject, merged, withTemplate } from './template.ts'
@@ -66,6 +67,7 @@ export interface PodFacts {
   readonly clusterId: string | null
   /** Annotation of the cluster by which users restart all pods. */
   readonly restartAt: string | undefined
+  readonly recovery?: Recovery | null
 }
 
 /**
@@ -115,16 +117,19 @@ export function pod(facts: PodFacts): KubeObject {
     metadata: { ...metadata, annotations },
     spec: whole,
   }
-  const made = withTemplate(built, node.pool.template?.pod) as Made
-  const { image } = made.spec.containers.find((one) => one.name === containerName) ?? {}
+  const usual = withTemplate(built, node.pool.template?.pod) as Made
+  const own = usual.spec.containers.find((one) => one.name === containerName) ?? {}
+  const made = facts.recovery ? (merged(usual, recoveryParts(facts.recovery, own)) as Made) : usual
   // Only the operator's own image is known to hold leases in its data directories; the spec may
   // name an older version.
-  if (image !== facts.image.name) return made
+  if (own.image !== facts.image.name) return made
   return merged(made, { metadata: { annotations: { [annotationKeys.leases]: 'true' } } }) as Made
 }
 
 interface Made extends KubeObject {
-  readonly spec: { readonly containers: readonly { name?: string; image?: string }[] }
+  readonly spec: {
+    readonly containers: readonly { name?: string; image?: string; args?: string[] }[]
+  }
 }
 
 function restartHash({ node, properties, restartAt }: PodFacts, spec: unknown): string {

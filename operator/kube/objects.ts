@@ -90,6 +90,7 @@ export const kinds = {
   kafkaCluster: { apiVersion: 'samsa.io/v1', kind: 'KafkaCluster', plural: 'kafkaclusters' },
   kafkaTopic: { apiVersion: 'samsa.io/v1', kind: 'KafkaTopic', plural: 'kafkatopics' },
   kafkaUser: { apiVersion: 'samsa.io/v1', kind: 'KafkaUser', plural: 'kafkausers' },
+  kafkaMirror: { apiVersion: 'samsa.io/v1', kind: 'KafkaMirror', plural: 'kafkamirrors' },
 } as const satisfies Record<string, Kind>
 
 /** Identifies an object among those of its kind. */

@@ -17,6 +17,15 @@ interface Termination {
   readonly message?: string
 }
 
+interface ContainerStatus {
+  readonly name?: string
+  readonly state?: {
+    readonly waiting?: { readonly reason?: string; readonly message?: string }
+    readonly terminated?: Termination
+  }
+  readonly lastState?: { readonly terminated?: Termination }
+}
+
 export interface Pod extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string
@@ -36,13 +45,8 @@ export interface Pod extends KubeObject {
       readonly reason?: string
       readonly message?: string
     }[]
-    readonly containerStatuses?: readonly {
-      readonly state?: {
-        readonly waiting?: { readonly reason?: string; readonly message?: string }
-        readonly terminated?: Termination
-      }
-      readonly lastState?: { readonly terminated?: Termination }
-    }[]
+    readonly initContainerStatuses?: readonly ContainerStatus[]
+    readonly containerStatuses?: readonly ContainerStatus[]
   }
 }
 
@@ -84,7 +88,8 @@ export function isOverdue(pod: Pod | undefined, nowMs: number): boolean {
 export function viewOf(pod: Pod | undefined): PodView {
   if (pod === undefined) return { state: 'missing', detail: null }
   if (pod.metadata.deletionTimestamp !== undefined) return { state: 'terminating', detail: null }
-  const { phase, reason: why, conditions = [], containerStatuses = [] } = pod.status ?? {}
+  const { phase, reason: why, conditions = [], ...rest } = pod.status ?? {}
+  const containerStatuses = [rest.initContainerStatuses ?? [], rest.containerStatuses ?? []].flat()
   // steps/lost-pods.ts deletes it.
   if (hasEnded(pod)) return { state: 'terminating', detail: why ?? `it has ${phase}` }
   const condition = (type: string) => conditions.find((one) => one.type === type)

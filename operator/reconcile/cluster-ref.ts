@@ -3,10 +3,13 @@
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
-import type { KafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding } from '../status/conditions.ts'
 
-type Referring = KafkaTopic | KafkaUser
+export interface Referring {
+  readonly metadata: KafkaTopic['metadata']
+  readonly spec: Pick<KafkaTopic['spec'], 'clusterRef'>
+  readonly status?: Pick<NonNullable<KafkaTopic['status']>, 'conditions'>
+}
 
 export function homeOf({ spec, metadata }: Referring): { namespace: string; name: string } {
   const { name, namespace = metadata.namespace } = spec.clusterRef

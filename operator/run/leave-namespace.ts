@@ -6,6 +6,7 @@ import type { Logger } from '@samsa/proto/logger'
 import { isNotFound, KubeError } from '../kube/errors.ts'
 import { type Kind, kinds } from '../kube/objects.ts'
 import { homeOf } from '../reconcile/cluster-ref.ts'
+import { mirrorFinalizer, reconcileMirror } from '../reconcile/mirror-reconciler.ts'
 import {
   reconcileTopic,
   type TopicReconcilerOptions,
@@ -13,6 +14,7 @@ import {
 } from '../reconcile/topic-reconciler.ts'
 import { type UserReconcilerOptions, userFinalizer } from '../reconcile/user-access.ts'
 import { reconcileUser } from '../reconcile/user-reconciler.ts'
+import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 
@@ -26,9 +28,11 @@ export type LeavingOptions = TopicReconcilerOptions &
 /** Does nothing unless the namespace is being deleted. */
 export async function leaveNamespace(options: LeavingOptions, namespace: string): Promise<void> {
   if (!(await isTerminating(options, namespace))) return
-  const [topics, users] = await Promise.all([
+  const [topics, users, mirrors] = await Promise.all([
     options.client.list<KafkaTopic>(kinds.kafkaTopic, { namespace }),
     options.client.list<KafkaUser>(kinds.kafkaUser, { namespace }),
+    // The definitions and rights of earlier releases lack them.
+    options.client.list<KafkaMirror>(kinds.kafkaMirror, { namespace }).catch(() => ({ items: [] })),
   ])
   const signal = AbortSignal.timeout(cleanUpWithinMs)
   const of = { ...options, namespace }
@@ -38,6 +42,9 @@ export async function leaveNamespace(options: LeavingOptions, namespace: string)
     ),
     release(of, kinds.kafkaUser, users.items, userFinalizer, (user) =>
       reconcileUser(options, user, signal),
+    ),
+    release(of, kinds.kafkaMirror, mirrors.items, mirrorFinalizer, (mirror) =>
+      reconcileMirror(options, mirror, signal),
     ),
   ])
 }
@@ -54,7 +61,7 @@ async function isTerminating({ client }: LeavingOptions, namespace: string): Pro
   }
 }
 
-async function release<T extends KafkaTopic | KafkaUser>(
+async function release<T extends KafkaTopic | KafkaUser | KafkaMirror>(
   { client, log, namespace }: LeavingOptions & { readonly namespace: string },
   kind: Kind,
   items: readonly T[],

@@ -9,6 +9,7 @@ import {
   Registry,
 } from '@samsa/broker/runtime/prometheus'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import { PreemptedError } from '../watch/work-queue.ts'
@@ -17,6 +18,7 @@ export interface MetricsSources {
   readonly clusters: () => Iterable<KafkaCluster>
   readonly topics: () => Iterable<KafkaTopic>
   readonly users: () => Iterable<KafkaUser>
+  readonly mirrors: () => Iterable<KafkaMirror>
   readonly isLeader: () => boolean
   readonly depths: () => ReadonlyMap<string, { readonly queued: number; readonly running: number }>
 }
@@ -76,11 +78,19 @@ interface GaugeSpec {
   readonly read: () => Iterable<readonly [labels: Record<string, string>, value: number]>
 }
 
-function gauges({ clusters, topics, users, isLeader, depths }: MetricsSources): GaugeSpec[] {
+function gauges({
+  clusters,
+  topics,
+  users,
+  mirrors,
+  isLeader,
+  depths,
+}: MetricsSources): GaugeSpec[] {
   const resources = function* () {
     for (const resource of clusters()) yield ['KafkaCluster', resource] as const
     for (const resource of topics()) yield ['KafkaTopic', resource] as const
     for (const resource of users()) yield ['KafkaUser', resource] as const
+    for (const resource of mirrors()) yield ['KafkaMirror', resource] as const
   }
   const eachResource = function* (value: (resource: Resource) => number) {
     for (const [kind, resource] of resources()) {
@@ -144,7 +154,7 @@ function register(registry: MetricsRegistry, { name, help, labelNames, read }: G
   })
 }
 
-type Resource = KafkaCluster | KafkaTopic | KafkaUser
+type Resource = KafkaCluster | KafkaTopic | KafkaUser | KafkaMirror
 
 function isReady({ status }: Resource): boolean {
   return status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false

@@ -11,8 +11,10 @@ import type { Logger } from '@samsa/proto/logger'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import type { NodeImage } from '../desired/image.ts'
 import { KubeClient } from '../kube/client.ts'
+import { isNotFound } from '../kube/errors.ts'
 import { EventRecorder } from '../kube/event-recorder.ts'
 import { LeaderLease } from '../kube/leader-lease.ts'
+import { kinds } from '../kube/objects.ts'
 import type { KubeTransport } from '../kube/transport.ts'
 import { prepareIssuing } from '../pki/issue.ts'
 import { Patience } from '../reconcile/patience.ts'
@@ -84,6 +86,7 @@ class RunningOperator implements Operator {
       clusters: () => this.#watches.clusters(),
       topics: () => this.#watches.topics(),
       users: () => this.#watches.users(),
+      mirrors: () => this.#watches.mirrors(),
       isLeader: () => this.isLeader,
       depths: () => this.#term?.depths ?? new Map(),
     })
@@ -203,9 +206,14 @@ class RunningOperator implements Operator {
       user: (key, now, before) => {
         if (isOtherSpec(now, before)) this.#term?.user(key, now, before)
       },
+      mirror: (key, now, before) => {
+        if (isOtherSpec(now, before)) this.#term?.mirror(key, now)
+      },
       owned: (clusterKey) => this.#term?.owned(clusterKey),
       ownedByUser: (userKey) => this.#term?.ownedByUser(userKey),
       trouble: (kind, error) => {
+        // The definitions of earlier releases lack it; the watch begins once it is there.
+        if (kind === kinds.kafkaMirror.kind && isNotFound(error)) return
         this.#metrics.watchTrouble(kind)
         log.warn({ kind, error }, 'a watch had to begin anew')
       },

@@ -1,4 +1,4 @@
-// The operator's work while it is the leader: the queues of clusters, topics and users, and their
+// The operator's work while it is the leader: a queue for each kind of resource, and their
 // passes. A term ends when the lease is lost or the operator stops; the next one begins with all
 // resources. Owns the queues.
 
@@ -10,11 +10,13 @@ import { EventRecorder } from '../kube/event-recorder.ts'
 import { keyOf } from '../kube/objects.ts'
 import { reconcileCluster } from '../reconcile/cluster-reconciler.ts'
 import { clusterKeyOf } from '../reconcile/cluster-ref.ts'
+import { reconcileMirror } from '../reconcile/mirror-reconciler.ts'
 import { Patience } from '../reconcile/patience.ts'
 import { nameInKafka, reconcileTopic } from '../reconcile/topic-reconciler.ts'
 import { reconcileUser } from '../reconcile/user-reconciler.ts'
 import { claimedName } from '../reconcile/user-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import type { Timers } from '../timers.ts'
@@ -48,6 +50,7 @@ const clustersAtOnce = 4
 /** Many at once, because their requests to a cluster are sent together (cluster/batch.ts). */
 const topicsAtOnce = 64
 const usersAtOnce = 8
+const mirrorsAtOnce = 4
 
 /** Whether the cluster did not answer in its last pass. */
 function isUnreachable(cluster: KafkaCluster | undefined): boolean {
@@ -62,6 +65,7 @@ export class Term {
   readonly #clusters: WorkQueue
   readonly #topics: WorkQueue
   readonly #users: WorkQueue
+  readonly #mirrors: WorkQueue
 
   constructor(options: TermOptions) {
     this.#options = options
@@ -88,6 +92,12 @@ export class Term {
       passTimeoutMs: topicPassTimeoutMs,
       work: (key, signal) => this.#reconcileUser(key, signal),
     })
+    this.#mirrors = this.#queue('KafkaMirror', {
+      concurrency: mirrorsAtOnce,
+      isSlow: (key) => this.#isOfUnreachable(watches.mirror(key)),
+      passTimeoutMs: clusterPassTimeoutMs,
+      work: (key, signal) => this.#reconcileMirror(key, signal),
+    })
   }
 
   get depths(): ReadonlyMap<string, { readonly queued: number; readonly running: number }> {
@@ -95,6 +105,7 @@ export class Term {
       ['KafkaCluster', this.#clusters.counts],
       ['KafkaTopic', this.#topics.counts],
       ['KafkaUser', this.#users.counts],
+      ['KafkaMirror', this.#mirrors.counts],
     ])
   }
 
@@ -103,6 +114,7 @@ export class Term {
     for (const cluster of watches.clusters()) this.#clusters.add(keyOf(cluster))
     for (const topic of watches.topics()) this.#topics.add(keyOf(topic))
     for (const user of watches.users()) this.#users.add(keyOf(user))
+    for (const mirror of watches.mirrors()) this.#mirrors.add(keyOf(mirror))
   }
 
   cluster(key: string, now: KafkaCluster | null, isSpec: boolean): void {
@@ -144,11 +156,17 @@ export class Term {
     if (this.#options.watches.user(userKey) !== undefined) this.#users.add(userKey)
   }
 
-  async close(): Promise<void> {
-    await Promise.all([this.#clusters.close(), this.#topics.close(), this.#users.close()])
+  mirror(key: string, now: KafkaMirror | null): void {
+    if (now === null) this.#mirrors.forget(key)
+    else this.#mirrors.add(key)
   }
 
-  #isOfUnreachable(resource: KafkaTopic | KafkaUser | undefined): boolean {
+  async close(): Promise<void> {
+    const queues = [this.#clusters, this.#topics, this.#users, this.#mirrors]
+    await Promise.all(queues.map((queue) => queue.close()))
+  }
+
+  #isOfUnreachable(resource: KafkaTopic | KafkaUser | KafkaMirror | undefined): boolean {
     const { watches } = this.#options
     return resource !== undefined && isUnreachable(watches.cluster(clusterKeyOf(resource)))
   }
@@ -187,10 +205,23 @@ export class Term {
   }
 
   async #reconcileTopic(key: string, signal: AbortSignal): Promise<number | null> {
+    const topic = this.#options.watches.topic(key)
+    return topic === undefined ? null : reconcileTopic(this.#ofResources(), topic, signal)
+  }
+
+  async #reconcileUser(key: string, signal: AbortSignal): Promise<number | null> {
+    const user = this.#options.watches.user(key)
+    return user === undefined ? null : reconcileUser(this.#ofResources(), user, signal)
+  }
+
+  async #reconcileMirror(key: string, signal: AbortSignal): Promise<number | null> {
+    const mirror = this.#options.watches.mirror(key)
+    return mirror === undefined ? null : reconcileMirror(this.#ofResources(), mirror, signal)
+  }
+
+  #ofResources() {
     const { bulkClient: client, watches, adminOf, wallMs } = this.#options
-    const topic = watches.topic(key)
-    if (topic === undefined) return null
-    const options = {
+    return {
       client,
       adminOf,
       wallMs,
@@ -198,23 +229,7 @@ export class Term {
       patience: this.#patience,
       clusterOf: (namespace: string, name: string) => watches.cluster(`${namespace}/${name}`),
       topicsNamed: (name: string) => watches.topicsNamed(name),
-    }
-    return await reconcileTopic(options, topic, signal)
-  }
-
-  async #reconcileUser(key: string, signal: AbortSignal): Promise<number | null> {
-    const { bulkClient: client, watches, adminOf, wallMs } = this.#options
-    const user = watches.user(key)
-    if (user === undefined) return null
-    const options = {
-      client,
-      adminOf,
-      wallMs,
-      events: this.#events,
-      patience: this.#patience,
-      clusterOf: (namespace: string, name: string) => watches.cluster(`${namespace}/${name}`),
       usersNamed: (name: string) => watches.usersNamed(name),
     }
-    return await reconcileUser(options, user, signal)
   }
 }

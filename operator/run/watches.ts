@@ -8,6 +8,7 @@ import { type Kind, type KubeObject, kinds } from '../kube/objects.ts'
 import { nameInKafka } from '../reconcile/topic-reconciler.ts'
 import { claimedName } from '../reconcile/user-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import type { Timers } from '../timers.ts'
@@ -17,6 +18,7 @@ export interface News {
   readonly cluster: (key: string, now: KafkaCluster | null, before: KafkaCluster | null) => void
   readonly topic: (key: string, now: KafkaTopic | null, before: KafkaTopic | null) => void
   readonly user: (key: string, now: KafkaUser | null, before: KafkaUser | null) => void
+  readonly mirror: (key: string, now: KafkaMirror | null, before: KafkaMirror | null) => void
   /** An object created for this cluster has changed. */
   readonly owned: (clusterKey: string) => void
   /** An object created for this user has changed. */
@@ -50,10 +52,11 @@ export class Watches {
   readonly #clusters: Informer<KafkaCluster & KubeObject>[]
   readonly #topics: Informer<KafkaTopic & KubeObject>[]
   readonly #users: Informer<KafkaUser & KubeObject>[]
+  readonly #mirrors: Informer<KafkaMirror & KubeObject>[]
   readonly #topicNames = new NameIndex<KafkaTopic>(nameInKafka)
   readonly #userNames = new NameIndex<KafkaUser>(claimedName)
   readonly #owned: Informer<KubeObject>[]
-  readonly #further: Informer<KubeObject>[]
+  readonly #further: Pick<Informer<KubeObject>, 'start' | 'close'>[]
   #isSynced = false
 
   constructor(options: WatchesOptions) {
@@ -84,7 +87,9 @@ export class Watches {
         labelKeys.cluster,
       )
     this.#owned = ownedKinds.flatMap(ofCluster)
-    this.#further = furtherKinds.flatMap(ofCluster)
+    // start() does not wait for these: the definitions may be those of an earlier release.
+    this.#mirrors = make(kinds.kafkaMirror, news.mirror)
+    this.#further = [...furtherKinds.flatMap(ofCluster), ...this.#mirrors]
     const ofUser = make<KubeObject>(
       kinds.secret,
       (_key, now, before) => {
@@ -121,6 +126,10 @@ export class Watches {
     return first(this.#users, key)
   }
 
+  mirror(key: string): KafkaMirror | undefined {
+    return first(this.#mirrors, key)
+  }
+
   /** The KafkaTopics with that topic name, of all clusters. */
   topicsNamed(name: string): Iterable<KafkaTopic> {
     return this.#topicNames.of(name)
@@ -140,6 +149,10 @@ export class Watches {
 
   *users(): Generator<KafkaUser> {
     for (const one of this.#users) yield* one.all()
+  }
+
+  *mirrors(): Generator<KafkaMirror> {
+    for (const one of this.#mirrors) yield* one.all()
   }
 
   async close(): Promise<void> {
@@ -186,8 +199,8 @@ function first<T extends KubeObject>(informers: readonly Informer<T>[], key: str
  * The operator's own status updates need no new pass.
  */
 export function isOtherSpec(
-  now: KafkaCluster | KafkaTopic | KafkaUser | null,
-  before: KafkaCluster | KafkaTopic | KafkaUser | null,
+  now: Pick<KafkaCluster, 'metadata'> | null,
+  before: Pick<KafkaCluster, 'metadata'> | null,
 ): boolean {
   if (now === null || before === null) return true
   const [a, b] = [now.metadata, before.metadata]

@@ -89,7 +89,10 @@ function lostMajority({ cluster, reached, claims, live, clusterId }: Pass): Find
   const restore =
     `If the old volumes still exist, run ${reserveCommand(['VOLUME'])} for each, then delete ` +
     'the new claims and their pods'
-  return bad('VolumesLost', `${cause}. ${restore}. ${anew(clusterId)}`)
+  const recover =
+    "Otherwise go on from the surviving nodes' metadata: kubectl samsa recover, or the annotation " +
+    `${annotationKeys.recover}=true`
+  return bad('VolumesLost', `${cause}. ${restore}. ${recover}. ${anew(clusterId)}`)
 }
 
 function anew(clusterId: string): string {

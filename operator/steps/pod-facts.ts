@@ -3,14 +3,17 @@
 
 import { annotationKeys, type ClusterNode, hasRole, type Listener } from '../desired/names.ts'
 import type { Account, PodFacts } from '../desired/pods.ts'
+import { recoveryBy } from '../desired/recovery.ts'
 import { nodeProperties } from './node-config.ts'
+import { hasLeader } from './recovery.ts'
 import type { Pass } from './step.ts'
 
 export function podFacts(pass: Pass, node: ClusterNode, account: Account): PodFacts {
   const { cluster, image, clusterId } = pass
   const properties = nodeProperties(pass, node)
   const restartAt = cluster.metadata.annotations?.[annotationKeys.restartAt]
-  return { cluster, node, image, account, properties, clusterId, restartAt }
+  const recovery = hasLeader(pass) ? null : recoveryBy(node.id, cluster, pass.reached)
+  return { cluster, node, image, account, properties, clusterId, restartAt, recovery }
 }
 
 /** External addresses that are not known yet. */

@@ -4,6 +4,7 @@
 import { annotationKeys, hasRole, isOwnedBy, podName } from '../desired/names.ts'
 import { prefixOf } from '../desired/object-prefix.ts'
 import { configSecret, type PodFacts, pod } from '../desired/pods.ts'
+import { requestedRecovery } from '../desired/recovery.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
 import { isOverdue, type Pod, viewOf } from '../observe/pods.ts'
@@ -18,6 +19,7 @@ import { doomedNodes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig } from './node-config.ts'
 import { applyOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
+import { recoverIfAsked } from './recovery.ts'
 import { keepServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 import { replaceable, unknownFields } from './try-pods.ts'
@@ -54,7 +56,10 @@ export const pods: Step = {
       .map((one) => rolloutNode(pass, one))
     await giveUpClaims(pass)
     await forceAwayLost(pass)
-    if (unconfigured.size === 0 && problem === null) await takeAwayAbandoned(pass)
+    if (unconfigured.size === 0 && problem === null) {
+      await takeAwayAbandoned(pass)
+      await recoverIfAsked(pass)
+    }
     const endedAgainMs = await takeAwayEnded(pass)
     const [unknownAddress] = waitsFor
     const held =
@@ -150,9 +155,20 @@ function rolloutNode(pass: Pass, facts: PodFacts): RolloutNode {
     isController: hasRole(node.pool, 'controller'),
     state: viewOf(present).state,
     isOverdue: isOverdue(present, pass.nowMs),
-    restartReason: present === undefined ? null : whyOutdated(present, facts),
+    restartReason:
+      present === undefined ? null : (whyOutdated(present, facts) ?? whyRecovered(pass, present)),
     staysBecause: whyPodStays(pass, node.id),
   }
+}
+
+/** Its first container would run again when its machine restarts. */
+function whyRecovered(pass: Pass, present: Pod): string | null {
+  const hasRecovered = present.metadata.annotations?.[annotationKeys.recover] !== undefined
+  if (!hasRecovered || requestedRecovery(pass.cluster) !== null) return null
+  // A request that was withdrawn leaves the pod stuck. Otherwise the new quorum needs it at first.
+  const controllers = pass.nodes.filter(({ pool }) => hasRole(pool, 'controller'))
+  const isSpare = controllers.every(({ id }) => pass.live?.quorum.caughtUp.includes(id))
+  return isSpare || viewOf(present).state === 'stuck' ? 'its recovery has ended' : null
 }
 
 function whyOutdated({ metadata: { annotations = {} } }: Pod, facts: PodFacts): string | null {

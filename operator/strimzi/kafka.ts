@@ -14,7 +14,7 @@ export function convertKafka(source: Source, sources: Sources): Plain[] {
   const { spec, root } = source
   const { suffix } = sources.choices
   const kafka = spec.part('kafka')
-  root.tell('note', '', 'the new cluster starts empty: no records or offsets are moved')
+  root.tell('note', '', 'the new cluster starts empty: a KafkaMirror brings records and offsets')
   if (suffix === '') {
     root.tell('note', '', "its objects have the names of Strimzi's: to run both, add --suffix")
   }

@@ -1,5 +1,5 @@
 // AlterReplicaLogDirs (key 34): moves replicas between the log directories of one broker. KIP-113.
-// Samsa's own tagged fields remove or adopt stray logs, which needs the same right.
+// Samsa's own tagged fields change stray logs and mirrors, which needs the same right.
 
 import { message } from '../wire/message.ts'
 import {
@@ -16,6 +16,7 @@ import {
   uuid,
 } from '../wire/types.ts'
 import { straysTag } from './describe-log-dirs.ts'
+import { mirrorChange, mirrorsAnswer, mirrorsTag } from './mirrors.ts'
 
 export const alterReplicaLogDirsRequest = message(
   { name: 'AlterReplicaLogDirsRequest', versions: '1-2', flexible: '2+' },
@@ -50,6 +51,10 @@ export const alterReplicaLogDirsRequest = message(
       ),
       { since: 2, default: null },
     ),
+    samsaMirror: tagged(mirrorsTag, nullable(taggedStruct(mirrorChange)), {
+      since: 2,
+      default: null,
+    }),
   },
 )
 
@@ -78,5 +83,9 @@ export const alterReplicaLogDirsResponse = message(
       ),
       { since: 2, default: null },
     ),
+    samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), {
+      since: 2,
+      default: null,
+    }),
   },
 )

@@ -12,7 +12,10 @@ import {
   int32,
   nullable,
   string,
+  tagged,
+  taggedStruct,
 } from '../wire/types.ts'
+import { mirrorsAnswer, mirrorsTag } from './mirrors.ts'
 
 export const describeClusterRequest = message(
   { name: 'DescribeClusterRequest', versions: '0-2', flexible: '0+' },
@@ -21,6 +24,7 @@ export const describeClusterRequest = message(
     // 1: brokers; 2: controllers.
     endpointType: field(int8, { since: 1, default: 1 }),
     includeFencedBrokers: field(boolean, { since: 2 }),
+    samsaMirrors: tagged(mirrorsTag, boolean),
   },
 )
 
@@ -41,5 +45,6 @@ export const describeClusterResponse = message(
       isFenced: field(boolean, { since: 2, ignorable: true }),
     }),
     clusterAuthorizedOperations: field(int32, { default: -2_147_483_648 }),
+    samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), { default: null }),
   },
 )

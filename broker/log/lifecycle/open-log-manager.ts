@@ -239,6 +239,10 @@ class DiskLogManager implements LogManager {
     return this.#directories.filter((directory) => directory.online)
   }
 
+  get onlineDirectoryPaths(): readonly string[] {
+    return this.#online.map((directory) => directory.path)
+  }
+
   get onlineDirectoryIds(): readonly string[] {
     return this.#online.map((directory) => directory.directoryId)
   }

@@ -16,7 +16,7 @@ import { scanChunkBytes } from '../limits.ts'
 import type { LogFile } from './open-files.ts'
 
 export interface ScanOptions {
-  readonly file: LogFile
+  readonly file: Pick<LogFile, 'use'>
   /** Start position; a batch must begin there. */
   readonly from: number
   /** End of the segment. */

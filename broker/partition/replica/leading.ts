@@ -136,8 +136,25 @@ export class Leading implements WriteWaiter {
     checks: Omit<AppendOptions, 'leaderEpoch' | 'origin'> = {},
   ): Append {
     if (this.#ended !== null) throw new BrokerError(this.#ended, 'the leadership has ended')
+    this.refuseIfMirrored()
     const { leaderEpoch } = this
-    const append = this.log.append(batch, { ...checks, leaderEpoch, origin })
+    return this.#watched(this.log.append(batch, { ...checks, leaderEpoch, origin }))
+  }
+
+  refuseIfMirrored(): void {
+    const { topic } = this.#options
+    if (!this.#context.isMirrored(topic)) return
+    const why = `topic ${topic} is a read-only mirror until samsa mirror promote`
+    throw new BrokerError('POLICY_VIOLATION', why)
+  }
+
+  /** Appends batches that have their offsets, and this leader epoch. */
+  appendMirrored(records: Buffer): Append {
+    if (this.#ended !== null) throw new BrokerError(this.#ended, 'the leadership has ended')
+    return this.#watched(this.log.appendAsFollower(records))
+  }
+
+  #watched(append: Append): Append {
     const { write, duplicate } = append
     if (duplicate || (write === this.#lastWrite && !write.isWritten)) return append
     this.#lastWrite = write

@@ -35,6 +35,8 @@ export interface PartitionContext {
   isRegistered(): boolean
   lagTimeMaxMs(): number
   minInsyncReplicas(topic: string): number
+  /** Whether only a mirror may write to the topic. */
+  isMirrored(topic: string): boolean
   /** Keeps the replica's log as a stray, and gives it a new one; ends its present role. */
   setAside(topicId: TopicId, index: number): void
   /** Sends an ISR change to the controller; the answer goes to the leader. */

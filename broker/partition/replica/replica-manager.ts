@@ -4,6 +4,7 @@
 
 import {
   type BrokerId,
+  isMirrored,
   isReservedDirectory,
   type MetadataDelta,
   type MetadataImage,
@@ -128,6 +129,7 @@ export class ReplicaManager {
       timeouts: this.#timeouts,
       metrics: this.metrics,
       minInsyncReplicas: (topic) => topicConfig(topic).minInsyncReplicas,
+      isMirrored: (topic) => isMirrored(image(), topic),
       brokers: {
         epochOf,
         isActive: (brokerId) => {

@@ -3,6 +3,7 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
+import type { MirrorChange, MirrorReport } from '@samsa/proto/kafka/mirrors'
 import type { Audit } from '../../access/audit/audit.ts'
 import type { Authorizer } from '../../access/authorization/authorizer.ts'
 import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
@@ -68,6 +69,11 @@ export interface BrokerServices {
   readonly sharePartitions: SharePartitions
   /** Delayed records that wait for delivery; null until the replicas exist. */
   held(): Pick<HeldTopics, 'find' | 'growthRefusal'> | null
+  readonly mirrors: {
+    reports(): Promise<MirrorReport[]>
+    /** Rejects with a BrokerError or a ControllerError. */
+    change(change: MirrorChange): Promise<MirrorReport[]>
+  }
   /** Enforces client quotas. */
   readonly quotas: ClientQuotas
   readonly clock: Clock

@@ -7,6 +7,8 @@ import { CopiesRounds } from '@samsa/controller/copies-rounds'
 import type { QuorumLeader } from '@samsa/controller/metadata-log'
 import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import { QuorumController } from '@samsa/controller/quorum-controller'
+import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
+import type { QuorumIdentity } from '@samsa/controller/recovery/quorum-id'
 import { hasAllCopies, hasLostCopies } from '@samsa/controller/replication/internal-copies'
 import { BrokerSessions } from '@samsa/controller/service/broker-sessions'
 import {
@@ -19,6 +21,7 @@ import { defaultSessionOptions } from '@samsa/controller/sessions/events'
 import type { Address } from '@samsa/proto/address'
 import { Raft } from '@samsa/proto/grpc/gen/raft'
 import type { Logger } from '@samsa/proto/logger'
+import { voterId } from '@samsa/raft/core/types'
 import { probe } from '@samsa/raft/grpc/probe'
 import { applyChanges, replaceOverrides } from '../../config/alter.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
@@ -30,6 +33,7 @@ import { nodeDisk } from '../../disk/node-disk.ts'
 import { ControllerAddresses } from '../../peer/controller-addresses.ts'
 import type { ControllerCaller } from '../../peer/controller-caller.ts'
 import { GrpcServer } from '../../peer/grpc-server.ts'
+import { serveMetadataCopy } from '../../peer/metadata-copies.ts'
 import { EventLoopDelay } from '../../runtime/event-loop-delay.ts'
 import { collectAll } from '../../runtime/garbage.ts'
 import { systemClock, systemTimers } from '../../runtime/system-time.ts'
@@ -37,10 +41,12 @@ import { randomUuid } from '../../runtime/uuid.ts'
 import { controllerEndpoints } from '../endpoints.ts'
 import { firstCredentials } from '../first-credentials.ts'
 import type { OpenedKeys } from '../node-keys.ts'
-import type { ControllerStatus } from './messages.ts'
+import { firstMetadata } from './imported-quorum.ts'
+import { type ControllerStatus, quorumReplaced } from './messages.ts'
 import { OwnBroker } from './own-broker.ts'
 import { makeQuorumLog, metadataLogPath } from './quorum-log.ts'
 import { Registrar } from './registrar.ts'
+import { Succession } from './succession.ts'
 import { checkVoterMark } from './voter-mark.ts'
 
 export interface ControllerNodeOptions {
@@ -97,6 +103,10 @@ export class ControllerNode {
   readonly #sweeper: ActiveRounds
   readonly #grower: ActiveRounds
   readonly #delay = new EventLoopDelay()
+  readonly #succession: Succession
+  readonly #closing = new AbortController()
+  #isStarted = false
+  #isReplaced = false
   #registrar: Registrar | null = null
   #leader: QuorumLeader = { leaderId: -1, epoch: -1 }
   #port = 0
@@ -119,7 +129,10 @@ export class ControllerNode {
     const isNode: GrpcServer['isNode'] = (call, nodeId) => this.#server.isNode(call, nodeId)
     const lease = () => this.#lease
     const shared = { config, directoryId, image, ownAddress, onDamage, events, lease }
-    this.#log = makeQuorumLog({ ...shared, credentials, isNode })
+    const quorum = () => this.#quorum
+    const onReplaced = (by: QuorumIdentity) => void this.#leaveFor(by).catch(options.onFault)
+    this.#log = makeQuorumLog({ ...shared, credentials, isNode, quorum, onReplaced })
+    this.#succession = new Succession(metadataLogPath(config), this.#log.id, events)
     this.#controller = this.#makeController()
     this.#addresses = new ControllerAddresses({
       own: null,
@@ -155,6 +168,7 @@ export class ControllerNode {
     const service = new ControllerService({ controller, feed, sessions, leader, events, isNode })
     this.#server.add(controllerServiceMethods, service.handlers())
     this.#server.add(Raft, this.#log.service)
+    serveMetadataCopy(this.#server, async () => this.#copy())
     const { calls } = options
     this.#ownBroker = calls === null ? null : new OwnBroker(calls, service)
   }
@@ -171,6 +185,7 @@ export class ControllerNode {
     this.#lock = lock
     this.#lease = lease
     void lock.lost.then(onFault)
+    await this.#succession.open()
     await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
     const [listener = ownListener] = this.#options.config.controllerListeners
     this.#port = await this.#server.start(listener, this.#options.keys.ofControllers)
@@ -197,9 +212,55 @@ export class ControllerNode {
     this.#scheduleTick()
     // A full collection pauses the thread for 50 to 80 ms: other nodes might think it has failed.
     if (config.isOnlyController) this.#cancelCollection = later(settledMs, collectAll)
+    if (!(await this.#foundIfImported())) return
     await this.#controller.start()
+    this.#isStarted = true
     this.#lock?.settled()
     this.#registrar.check()
+  }
+
+  /** False if the node was closed meanwhile. */
+  async #foundIfImported(): Promise<boolean> {
+    const { config, keys, events, onFault } = this.#options
+    const { imported } = this.#succession
+    if (imported === null) return true
+    const { signal } = this.#closing
+    const asking = { config, credentials: keys.toControllers, events, signal }
+    const first = await firstMetadata(imported, asking).catch((error: unknown) => {
+      if (signal.aborted) return null
+      throw error
+    })
+    if (first !== null && !signal.aborted) await this.#succession.found(first)
+    this.#controller.subscribe(({ offset }) => {
+      if (offset >= 0) this.#succession.forgetImport().catch(onFault)
+    })
+    return !signal.aborted
+  }
+
+  get #quorum(): QuorumIdentity {
+    return this.#succession.quorum ?? this.#controller.image()
+  }
+
+  async #leaveFor(quorum: QuorumIdentity): Promise<void> {
+    if (this.#isReplaced || this.#closing.signal.aborted) return
+    this.#isReplaced = true
+    await this.#succession.leaveFor(quorum)
+    const replaced = new Error('a recovered quorum has replaced that of this controller')
+    this.#options.events.warn(quorum, `${replaced.message}: the node starts again to join it`)
+    this.#options.onFault(Object.assign(replaced, { code: quorumReplaced }))
+  }
+
+  #copy(): MetadataCopy {
+    if (!this.#isStarted) throw new Error('the controller is starting')
+    const { leaderId, epoch, voters } = this.#log.status()
+    const header = {
+      nodeId: this.#options.config.nodeId,
+      epoch,
+      voter: this.#log.isDamaged ? '' : this.#log.id,
+      voters: voters.map(({ replicaId, directoryId }) => voterId(replicaId, directoryId)),
+      hasLeader: leaderId >= 0,
+    }
+    return this.#succession.imported ?? copyOf(this.#controller.image(), header)
   }
 
   #scheduleTick(): void {
@@ -232,6 +293,7 @@ export class ControllerNode {
 
   /** Limited in time. Hands over the leadership before closing. */
   async close(): Promise<void> {
+    this.#closing.abort()
     await this.#handOver()
     this.#registrar?.close()
     this.#rebalancer?.close()
@@ -334,7 +396,8 @@ export class ControllerNode {
   #leaderAndAddress() {
     const { leaderId, epoch } = this.#leader
     const address = this.#leaderAddress()
-    return { leaderId, epoch, host: address?.host ?? '', port: address?.port ?? 0 }
+    const { recoveredAtMs } = this.#quorum
+    return { leaderId, epoch, recoveredAtMs, host: address?.host ?? '', port: address?.port ?? 0 }
   }
 
   #leaderCaller(): ControllerCaller | null {

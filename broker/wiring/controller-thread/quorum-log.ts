@@ -4,6 +4,12 @@
 import { join } from 'node:path'
 import type { MetadataImage } from '@samsa/controller/image'
 import { type QuorumEvents, RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
+import {
+  parseQuorumId,
+  type QuorumIdentity,
+  quorumId,
+  replaces,
+} from '@samsa/controller/recovery/quorum-id'
 import { type Address, addressText } from '@samsa/proto/address'
 import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { Logger } from '@samsa/proto/logger'
@@ -21,6 +27,9 @@ export interface QuorumLogOptions {
   readonly config: BrokerConfig
   readonly directoryId: string
   readonly image: () => MetadataImage
+  readonly quorum: () => QuorumIdentity
+  /** Called, perhaps many times, once a recovered quorum is known to have replaced this one. */
+  readonly onReplaced: (by: QuorumIdentity) => void
   /** The address at which other controllers reach this one. */
   readonly ownAddress: () => Address
   /** Called when damaged files were found; they are restored from the other voters. */
@@ -51,7 +60,7 @@ export function makeQuorumLog(options: QuorumLogOptions): RaftMetadataLog {
     bootstrapServers: config.bootstrapServers,
     autoJoin: config.controllerQuorumAutoJoinEnable,
     ownAddress,
-    clusterId: () => image().clusterId,
+    clusterId: () => quorumId(options.quorum()),
     registeredAddress: (id) => image().controllers.get(id)?.endpoints[0] ?? null,
     credentials: options.credentials,
     isNode: options.isNode,
@@ -73,7 +82,7 @@ function timing({ electionTimeoutMinMs, electionTimeoutSpreadMs }: BrokerConfig)
   }
 }
 
-function quorumEvents({ events, onDamage }: QuorumLogOptions): QuorumEvents {
+function quorumEvents({ events, onDamage, quorum, onReplaced }: QuorumLogOptions): QuorumEvents {
   const warnings = new PeerWarnings({
     clock: systemClock,
     events,
@@ -85,6 +94,10 @@ function quorumEvents({ events, onDamage }: QuorumLogOptions): QuorumEvents {
       reason === null
         ? warnings.worked(peer)
         : warnings.failed(peer, { address: addressText(address), reason }),
+    met: (id) => {
+      const other = parseQuorumId(id)
+      if (replaces(other, quorum())) onReplaced(other)
+    },
     forming: () => events.info({}, 'waiting for the other controllers, to form a quorum'),
     founding: () => events.info({}, 'founding the controller quorum'),
     waiting: (asks) =>

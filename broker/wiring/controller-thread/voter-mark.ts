@@ -20,7 +20,8 @@ export async function checkVoterMark(
   const isBeside = (await disk.list(parent)).includes(mark)
   if (isBeside && ![mark, ...hardStateNames].some((name) => inside.includes(name))) {
     throw new StorageDamagedError(
-      `the metadata log is gone from ${folder}: put it back, or start as a new controller by ` +
+      `the metadata log is gone from ${folder}: put it back. If no majority of the controllers ` +
+        'has one, run samsa quorum recover. Or start as a new controller by ' +
         `deleting the line directory.id in ${join(parent, metaPropertiesFile)}. Unless other ` +
         'controllers have the metadata, that loses all topics, configs, users and ACLs; records ' +
         'are kept as stray logs, which samsa log adopt serves again',

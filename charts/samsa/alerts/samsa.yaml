@@ -39,6 +39,22 @@
       annotations:
         summary: A disk of {{ $labels.pod }} has logs that are not served
         description: Their records are kept, and may be the only copy. `samsa log strays` lists them.
+    - alert: SamsaMirrorNotFollowing
+      expr: sum by (namespace, cluster, mirror) (samsa_mirror_problems) > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Mirror {{ $labels.mirror }} does not follow its source
+        description: Records or offsets are not being copied. `samsa mirror status` has the reason.
+    - alert: SamsaMirrorBehind
+      expr: sum by (namespace, cluster, mirror) (samsa_mirror_lag_records) > 100000
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        summary: Mirror {{ $labels.mirror }} is far behind its source
+        description: These records would be lost with the source. Check the mirror's throttle and the network.
     - alert: SamsaNoActiveController
       expr: sum by (namespace, cluster) (samsa_active_controller_count) < 1
       for: 1m

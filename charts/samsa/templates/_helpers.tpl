@@ -99,13 +99,13 @@ it has been granted a constraint such as anyuid, which would assign none.
 {{/* The operator's RBAC rules for the namespaces that it watches. */}}
 {{- define "samsa.rules" -}}
 - apiGroups: [samsa.io]
-  resources: [kafkaclusters, kafkatopics, kafkausers]
+  resources: [kafkaclusters, kafkatopics, kafkausers, kafkamirrors]
   verbs: [get, list, watch, patch, update]
 - apiGroups: [samsa.io]
-  resources: [kafkaclusters/status, kafkatopics/status, kafkausers/status]
+  resources: [kafkaclusters/status, kafkatopics/status, kafkausers/status, kafkamirrors/status]
   verbs: [get, patch, update]
 - apiGroups: [samsa.io]
-  resources: [kafkaclusters/finalizers, kafkatopics/finalizers, kafkausers/finalizers]
+  resources: [kafkaclusters/finalizers, kafkatopics/finalizers, kafkausers/finalizers, kafkamirrors/finalizers]
   verbs: [update]
 - apiGroups: [""]
   resources: [pods, services, secrets, serviceaccounts, persistentvolumeclaims]

@@ -60,6 +60,7 @@ export type QuorumLeader = {
   host: string
   port: number
   committedOffset: number
+  recoveredAtMs: number
 }
 export interface QuorumLeaderInit {
   readonly leaderId?: number | null
@@ -67,6 +68,7 @@ export interface QuorumLeaderInit {
   readonly host?: string | null
   readonly port?: number | null
   readonly committedOffset?: number | null
+  readonly recoveredAtMs?: number | null
 }
 export const QuorumLeader: Codec<QuorumLeaderInit, QuorumLeader>
 

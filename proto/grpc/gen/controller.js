@@ -468,6 +468,7 @@ const samsa = $root.samsa = (() => {
             QuorumLeader.prototype.host = "";
             QuorumLeader.prototype.port = 0;
             QuorumLeader.prototype.committedOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            QuorumLeader.prototype.recoveredAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             QuorumLeader.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -486,6 +487,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(32).int32(message.port);
                 if (message.committedOffset != null && $Object.hasOwnProperty.call(message, "committedOffset") && (typeof message.committedOffset === "object" ? message.committedOffset.low || message.committedOffset.high : message.committedOffset !== 0))
                     writer.uint32(40).sint64(message.committedOffset);
+                if (message.recoveredAtMs != null && $Object.hasOwnProperty.call(message, "recoveredAtMs") && (typeof message.recoveredAtMs === "object" ? message.recoveredAtMs.low || message.recoveredAtMs.high : message.recoveredAtMs !== 0))
+                    writer.uint32(48).int64(message.recoveredAtMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -562,6 +565,15 @@ const samsa = $root.samsa = (() => {
                                 message.committedOffset = value;
                             else
                                 delete message.committedOffset;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.recoveredAtMs = value;
+                            else
+                                delete message.recoveredAtMs;
                             continue;
                         }
                     }

@@ -11,6 +11,7 @@ import { errors } from '@samsa/proto/kafka/errors'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { mirrorStates } from '../../../controller/image.ts'
 import { anyController } from '../../support/controller/any-controller.ts'
 
 const int16 = fc.integer({ min: -32_768, max: 32_767 })
@@ -339,6 +340,58 @@ const cases: {
       }),
     ),
     results({ ...outcome, name: text }),
+  ],
+  putMirror: [
+    only(
+      fc.record({
+        name: text,
+        source: text,
+        sourceClusterId: text,
+        access: secret,
+        pattern: text,
+        bytesPerSecond: int64,
+        followsRights: fc.boolean(),
+        validateOnly: fc.boolean(),
+      }),
+    ),
+    fc.record(outcome),
+  ],
+  setMirrorState: [
+    only(
+      fc.record({
+        mirror: text,
+        topicIds: list(uuid),
+        state: fc.constantFrom(...mirrorStates),
+        reason: text,
+      }),
+    ),
+    fc.record(outcome),
+  ],
+  endMirror: [only(fc.record({ name: text, deletes: fc.boolean() })), fc.record(outcome)],
+  followTopics: [
+    only(
+      fc.record({
+        mirror: text,
+        topics: results({
+          name: text,
+          sourceTopicId: uuid,
+          partitionCount: int32,
+          replicationFactor: int16,
+          configs: list(entry),
+        }),
+      }),
+    ),
+    list(text),
+  ],
+  followRights: [
+    only(
+      fc.record({
+        mirror: text,
+        acls: results(aclBinding),
+        quotas: results({ entity: quotaEntity, values: results({ key: text, value: int64 }) }),
+      }),
+    ),
+    list(text),
   ],
   registerController: [
     only(fc.record({ ...voter, incarnationId: uuid, endpoints: list(endpoint) })),

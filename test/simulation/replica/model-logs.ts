@@ -12,6 +12,7 @@ const noStrays = () => Promise.reject(new Error('a model keeps no stray logs'))
 
 export class ModelLogs implements LogManager {
   readonly onlineDirectoryIds: readonly string[]
+  readonly onlineDirectoryPaths = []
   readonly damaged = []
   readonly strays = { count: 0, remove: noStrays, offer: noStrays }
   readonly pendingBytes = 0

@@ -113,10 +113,11 @@ class Normalizer {
       return keyed.sort(([a], [b]) => (a < b ? -1 : Number(a > b))).map(([, element]) => element)
     }
     if (value === null || typeof value !== 'object') return value
-    const entries = Object.entries(value).map(([name, inner]): [string, unknown] => [
-      name,
-      this.#plain(inner, name),
-    ])
+    // Tagged fields of our own are sent only when they are asked for.
+    const sent = Object.entries(value).filter(
+      ([name, inner]) => !name.startsWith('samsa') || inner !== null,
+    )
+    const entries = sent.map(([name, inner]): [string, unknown] => [name, this.#plain(inner, name)])
     const plain = Object.fromEntries(entries)
     return plain['name'] === 'log.dirs' ? { ...plain, value: '<dirs>' } : plain
   }

@@ -136,6 +136,9 @@ export class ConnectWorker {
 }
 
 export interface MirrorOptions {
+  /** Of the JVM, and of MirrorMaker, in place of those that make tests quick. */
+  readonly flags?: readonly string[]
+  readonly settings?: Readonly<Record<string, string>>
   readonly dir: string
   /** Records are copied from `source` to `target`. */
   readonly source: { readonly alias: string; readonly bootstrap: string }
@@ -143,7 +146,7 @@ export interface MirrorOptions {
 }
 
 /** MirrorMaker 2 in dedicated mode; checks topics, groups and offsets every second. */
-export function startMirror({ dir, source, target }: MirrorOptions): ServerProcess {
+export function startMirror({ dir, source, target, ...more }: MirrorOptions): ServerProcess {
   mkdirSync(dir, { recursive: true })
   const flow = `${source.alias}->${target.alias}`
   const settings = {
@@ -172,11 +175,12 @@ export function startMirror({ dir, source, target }: MirrorOptions): ServerProce
     'offset.lag.max': '0',
     'offset.flush.interval.ms': '1000',
     'scheduled.rebalance.max.delay.ms': '0',
+    ...more.settings,
   }
   const file = join(dir, 'mirror.properties')
   writeFileSync(file, propertiesText(settings))
   const args = javaArguments('org.apache.kafka.connect.mirror.MirrorMaker', [file], {
-    flags,
+    flags: more.flags ?? flags,
     logLevel: 'warn',
   })
   return new ServerProcess('java', args, join(dir, 'mirror.log'), {})

@@ -18,7 +18,13 @@ interface FakeTopic {
   isr: (replicas: readonly number[], alive: ReadonlySet<number>) => number[]
 }
 
+const withoutMirrors = () => Promise.reject(new Error('mirrors are tested with real nodes'))
+
 export class FakeCluster implements ClusterAdmin {
+  readonly mirror = withoutMirrors
+  readonly putMirror = withoutMirrors
+  readonly promoteMirror = withoutMirrors
+  readonly deleteMirror = withoutMirrors
   clusterId = 'cluster-id'
   readonly topics = new Map<string, FakeTopic>()
   readonly groups = new Map<string, Record<string, string>>()

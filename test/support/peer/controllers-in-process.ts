@@ -116,6 +116,7 @@ export class ControllersInProcess {
     const { client, addresses } = makeClusterLink({
       config: this.config(id, 'broker'),
       identity,
+      recoveredAtMs: 0,
       incarnationId,
       events: this.events,
       onFault: (error) => {

@@ -171,7 +171,13 @@ const peer = [
       'proto/record',
       'proto/timers.ts',
     ],
-    ['@grpc/grpc-js', 'node:events', 'node:net', 'node:tls'],
+    ['@grpc/grpc-js', 'node:events', 'node:net', 'node:stream', 'node:tls'],
+  ),
+  // Follows another cluster as its client; loaded only if there is a mirror.
+  part(
+    'peer/mirror',
+    ['broker/config', 'broker/coordinator/key-partition.ts', 'controller', 'kafka-client', 'proto'],
+    ['node:events'],
   ),
   // The replication stream without grpc-js: HTTP/2 on a socket.
   part(
@@ -298,6 +304,7 @@ const wiring = [
       'broker/wiring/endpoints.ts',
       'broker/wiring/first-credentials.ts',
       'broker/wiring/node-keys.ts',
+      'broker/wiring/recovery/copy-file.ts',
       'controller',
       'proto/grpc',
       'proto/timers.ts',

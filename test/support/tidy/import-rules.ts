@@ -65,6 +65,11 @@ const controller: readonly Layer[] = [
     values: ['controller', 'raft', 'proto/grpc'],
     packages: ['@grpc/grpc-js', 'node:zlib'],
   },
+  {
+    path: 'controller/recovery',
+    values: ['controller', 'proto/grpc', 'proto/wire'],
+    packages: ['node:zlib'],
+  },
   // Streams and sockets around the pure session logic.
   {
     path: 'controller/sessions',
@@ -233,6 +238,13 @@ const cli: readonly Layer[] = [
     values: ['broker/disk'],
     packages: ['node:fs/promises', 'node:path'],
   },
+  // Commands on the disks of a stopped node.
+  {
+    path: 'cli/offline',
+    values: ['cli', 'kafka-client', 'broker/wiring/recovery', 'broker/wiring/import'],
+    types: ['broker/config'],
+    packages: ['node:fs/promises'],
+  },
   // Commands on Kubernetes resources; the operator carries them out.
   {
     path: 'cli/kube',
@@ -298,6 +310,11 @@ const tools: readonly Layer[] = [
   // Runs the tests' chaos simulation for any length of time.
   { path: 'scripts/chaos.ts', values: [...productFolders, 'test/support'], packages: ['*'] },
   { path: 'scripts/fuzz.ts', values: [...productFolders, 'test/fuzz'], packages: ['*'] },
+  {
+    path: 'scripts/gen-kafka-data.ts',
+    values: [...productFolders, 'test/support'],
+    packages: ['*'],
+  },
   { path: 'scripts/gen-rights.ts', values: [...productFolders, 'test/support'], packages: ['*'] },
   {
     path: 'scripts/gen-released-data.ts',

@@ -104,6 +104,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/reconcile',
     values: [
+      'kafka-client/mirror',
       'operator/cluster',
       'operator/desired',
       'operator/kube',
@@ -114,5 +115,6 @@ export const operator: readonly Layer[] = [
       'operator/steps',
     ],
     types: ['kafka-client/acls.ts', 'operator/resources'],
+    packages: ['node:crypto'],
   },
 ]

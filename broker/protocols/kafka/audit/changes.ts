@@ -123,7 +123,8 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
       })),
     )
   },
-  alterReplicaLogDirs: ({ dirs, samsaStrays }, { results, samsaStrays: answer }) => {
+  alterReplicaLogDirs: ({ dirs, samsaStrays, samsaMirror }, response) => {
+    const { results, samsaStrays: answer, samsaMirrors } = response
     const paths = new Map(
       dirs.flatMap(({ path, topics }) =>
         topics.flatMap(({ name, partitions }) =>
@@ -138,7 +139,11 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
         return { resource: `TOPIC:${topicName}`, change, errorCode }
       }),
     )
-    return [...moves, ...changesOfStrays(samsaStrays, answer?.errorCode ?? 0)]
+    return [
+      ...moves,
+      ...changesOfStrays(samsaStrays, answer?.errorCode ?? 0),
+      ...changesOfMirror(samsaMirror, samsaMirrors?.errorCode ?? 0),
+    ]
   },
   electLeaders: ({ electionType }, { replicaElectionResults }) =>
     replicaElectionResults.flatMap(({ topic, partitionResult }) =>
@@ -289,4 +294,18 @@ function changesOfStrays(
   if (adopt === null || adopt.validateOnly) return made
   const change = [`created from stray logs: id=${topicId}`, ...adopt.configs.map(shownConfig)]
   return [...made, { resource: `TOPIC:${adopt.name}`, change: change.join(' '), errorCode }]
+}
+
+function changesOfMirror(
+  asked: RequestOf<'alterReplicaLogDirs'>['samsaMirror'],
+  errorCode: number,
+): Change[] {
+  if (!asked || ['plan', 'sync', 'abort'].includes(asked.action)) return []
+  const { action, name, source, pattern, followsRights, users, topics } = asked
+  const settings = [`source=${source}`, `topics=${pattern}`, `rights=${followsRights}`]
+  const details =
+    action === 'put' ? [...settings, ...users.map((user) => `user=${user.name}`)] : topics
+  return [
+    { resource: cluster, change: [`mirror ${name}: ${action}`, ...details].join(' '), errorCode },
+  ]
 }

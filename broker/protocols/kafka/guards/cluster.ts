@@ -1,5 +1,5 @@
 // Guards of APIs for the whole cluster: a single right decides about the complete request.
-// DescribeCluster needs none, except for its authorized operations.
+// DescribeCluster needs none, except for its authorized operations and mirrors.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
 import type { Guard } from './guard.ts'
@@ -8,13 +8,17 @@ import { clusterOperations } from './topics.ts'
 const errorCode = errorCodes.CLUSTER_AUTHORIZATION_FAILED
 const errorMessage = errorByName('CLUSTER_AUTHORIZATION_FAILED').text
 
-export const describeCluster: Guard<'describeCluster'> = (request, rights) => ({
-  request,
-  complete: (response) => ({
-    ...response,
-    ...clusterOperations(response.clusterAuthorizedOperations, rights),
-  }),
-})
+export const describeCluster: Guard<'describeCluster'> = (request, rights) => {
+  const isRefused = request.samsaMirrors && !rights.canOnCluster('DESCRIBE')
+  return {
+    request: isRefused ? { ...request, samsaMirrors: false } : request,
+    complete: (response) => ({
+      ...response,
+      ...clusterOperations(response.clusterAuthorizedOperations, rights),
+      ...(isRefused && { samsaMirrors: { errorCode, errorMessage } }),
+    }),
+  }
+}
 
 export const describeAcls: Guard<'describeAcls'> = (request, rights) =>
   rights.canOnCluster('DESCRIBE')
@@ -42,10 +46,14 @@ export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, right
     topicName: name,
     partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
   }))
-  if (request.samsaStrays === null) return { response: { results } }
+  const response = {
+    results,
+    ...(request.samsaMirror && { samsaMirrors: { errorCode, errorMessage } }),
+  }
+  if (request.samsaStrays === null) return { response }
   const { topicId } = request.samsaStrays
   const samsaStrays = { errorCode, errorMessage, topicId, latestEpoch: -1 }
-  return { response: { results, samsaStrays } }
+  return { response: { ...response, samsaStrays } }
 }
 
 export const electLeaders: Guard<'electLeaders'> = (request, rights) => {

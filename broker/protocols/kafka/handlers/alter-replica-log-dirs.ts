@@ -9,6 +9,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { errorCodeOf } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Handler } from './handler.ts'
+import { mirrorsAnswer } from './shared/mirrors.ts'
 import { alterStrays } from './shared/stray-logs.ts'
 
 export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (request, services) => {
@@ -32,6 +33,10 @@ export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (reques
     topicName,
     partitions: partitions.map(({ partitionIndex, errorCode }) => ({ partitionIndex, errorCode })),
   }))
-  if (request.samsaStrays === null) return { results }
-  return { results, samsaStrays: await alterStrays(request.samsaStrays, services) }
+  const { samsaStrays: strays, samsaMirror: mirror } = request
+  return {
+    results,
+    ...(strays && { samsaStrays: await alterStrays(strays, services) }),
+    ...(mirror && { samsaMirrors: await mirrorsAnswer(services.mirrors.change(mirror), services) }),
+  }
 }

@@ -47,6 +47,7 @@ async function deleteBefore(services: Services, deletion: Deletion): Promise<num
     throw new BrokerError('POLICY_VIOLATION', `cleanup.policy of ${name} does not include delete`)
   }
   const leading = await partition.lead()
+  leading.refuseIfMirrored()
   const { log } = leading
   const target = offset === toHighWatermark ? log.highWatermark : offset
   if (target < 0 || target > log.highWatermark) {

@@ -8,6 +8,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { operationsNotAsked } from '../../../access/authorization/acl.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { allClusterOperations } from './shared/authorized-operations.ts'
+import { mirrorsAnswer } from './shared/mirrors.ts'
 import { endpointOf, ListenerView } from './shared/topic-view.ts'
 
 const endpointTypes = { broker: 1, controller: 2 } as const
@@ -20,7 +21,7 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, {
   const brokers = request.includeFencedBrokers
     ? [...image.brokers.values()]
     : view.aliveBrokers().map(({ broker }) => broker)
-  return {
+  const response = {
     errorCode: errorCodes.NONE,
     clusterId: image.clusterId,
     controllerId: view.controllerId(),
@@ -29,6 +30,9 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, {
       ? allClusterOperations
       : operationsNotAsked,
   }
+  if (!request.samsaMirrors) return response
+  const answer = mirrorsAnswer(services.mirrors.reports(), services)
+  return answer.then((samsaMirrors) => ({ ...response, samsaMirrors }))
 }
 
 function endpointTypeProblem(

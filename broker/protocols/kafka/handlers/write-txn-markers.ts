@@ -3,6 +3,8 @@
 // the same. Returns when the markers are committed. KIP-1228 transaction version (v2).
 // Differs from Kafka: a marker repeated in the same coordinator epoch is not written again.
 
+import { isMirrored } from '@samsa/controller/image'
+import { producerIdMax } from '@samsa/controller/limits'
 import { isInternalTopic, offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { MarkerBatch } from '../../../coordinator/partition-writer.ts'
@@ -61,6 +63,10 @@ async function end(
   // Sent through the group coordinator, to keep the order with its own writes.
   if (name === offsetsTopic) return services.groups.endTransaction(index, marker)
   if (isInternalTopic(name)) return 'INVALID_TOPIC_EXCEPTION'
+  // The transaction's records were refused, and a marker would take an offset of the source.
+  if (isMirrored(services.metadata(), name)) {
+    return marker.producerId < producerIdMax ? 'NONE' : 'POLICY_VIOLATION'
+  }
   try {
     const leading = await partition.lead()
     const append = appendTo(leading, {

@@ -1,0 +1,29 @@
+// What the mirrors of a broker use of it.
+
+import type { Controller } from '@samsa/controller/controller'
+import type { MetadataImage } from '@samsa/controller/image'
+import type { Logger } from '@samsa/proto/logger'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import type { Persister } from '../../coordinator/share/persister.ts'
+import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
+import type { EndOffsets } from '../end-offsets.ts'
+
+export interface MirrorContext {
+  readonly nodeId: number
+  config(): BrokerConfig
+  metadata(): MetadataImage
+  readonly controller: Controller
+  readonly replicas: ReplicaManager
+  readonly groups: GroupCoordinator
+  readonly sharePersister: Persister
+  readonly endOffsets: EndOffsets
+  readonly matchPattern: MatchPattern
+  /** Unless it exists. */
+  readonly createOffsetsTopic: () => Promise<unknown>
+  readonly onBytes: (mirror: string, count: number) => void
+  readonly clock: Clock
+  readonly events: Logger
+}

@@ -1,0 +1,203 @@
+// Fetches a mirror's partitions as a consumer does, with one request in progress to each broker of
+// the source. Owns which of those leads each partition. One partition's failure holds up no other.
+
+import type { Topic } from '@samsa/kafka-client/cluster'
+import type { ResponseOf } from '@samsa/kafka-client/connection'
+import { throwIfError } from '@samsa/kafka-client/errors'
+import { earliestTimestamp, latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
+import { pauseQuietly } from '@samsa/kafka-client/retry'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { zeroUuid } from '@samsa/proto/wire/types'
+import type { Clock } from '../../runtime/clock.ts'
+import { TokenBucket } from '../../runtime/token-bucket.ts'
+import { fetchBytesMax, fetchPartitionBytesMax, fetchWaitMs, retryMs } from './limits.ts'
+import { DivergedError, type MirroredPartition } from './mirrored-partition.ts'
+import { reasonOf, type Source } from './source.ts'
+
+export interface FetcherOptions {
+  readonly source: Source
+  /** 0 is no limit. */
+  readonly bytesPerSecond: number
+  /** The partitions to fetch now. */
+  readonly partitions: () => readonly MirroredPartition[]
+  readonly sourceTopicId: (topic: string) => string
+  readonly onDiverged: (partition: MirroredPartition, reason: string) => void
+  readonly onBytes: (count: number) => void
+  readonly clock: Clock
+}
+
+interface Place {
+  readonly leader: number
+  readonly leaderEpoch: number
+  readonly topicId: string
+}
+
+interface Asked extends Place {
+  readonly partition: MirroredPartition
+  readonly offset: number
+}
+
+type Answer = ResponseOf<'fetch'>['responses'][number]['partitions'][number]
+
+const leaderChanges: readonly number[] = [
+  errorCodes.NOT_LEADER_OR_FOLLOWER,
+  errorCodes.FENCED_LEADER_EPOCH,
+]
+
+export class Fetcher {
+  readonly #options: FetcherOptions
+  /** In the order of the next request. A partition loses its place when a fetch fails. */
+  readonly #places = new Map<MirroredPartition, Place>()
+  readonly #busyLeaders = new Set<number>()
+  readonly #rate: TokenBucket | null
+
+  constructor(options: FetcherOptions) {
+    const { bytesPerSecond: rate, clock } = options
+    this.#options = options
+    const terms = { rate, savedSecondsMax: 1, owedSecondsMax: 3_600 }
+    this.#rate = rate > 0 ? new TokenBucket(terms, clock.monotonicMs(), 0) : null
+  }
+
+  /** Until the source is closed; never rejects. */
+  async run(): Promise<void> {
+    const { signal } = this.#options.source
+    while (!signal.aborted) {
+      await this.#findLeaders()
+      for (const { leader } of this.#places.values()) {
+        // Never rejects.
+        if (!this.#busyLeaders.has(leader)) void this.#fetchFrom(leader)
+      }
+      await pauseQuietly(retryMs, signal)
+    }
+  }
+
+  async #findLeaders(): Promise<void> {
+    const wanted = new Set(this.#options.partitions())
+    for (const one of this.#places.keys()) if (!wanted.delete(one)) this.#places.delete(one)
+    if (wanted.size === 0) return
+    try {
+      const names = new Set([...wanted].map(({ topic }) => topic))
+      const found = await this.#options.source.topics([...names])
+      const topics = new Map(found.map((topic) => [topic.name, topic]))
+      for (const partition of wanted) this.#place(partition, topics.get(partition.topic))
+    } catch (error) {
+      for (const partition of wanted) this.#failed(partition, error)
+    }
+  }
+
+  #place(partition: MirroredPartition, topic: Topic | undefined): void {
+    if (topic === undefined) {
+      return partition.interrupted(
+        "the source has no such topic, or hides it from the mirror's user",
+      )
+    }
+    // Before Kafka 2.8 topics have no ids.
+    const known = this.#options.sourceTopicId(topic.name)
+    if (topic.id !== known && topic.id !== zeroUuid && known !== zeroUuid) {
+      return this.#failed(
+        partition,
+        new DivergedError('the source has deleted the topic, and made it again'),
+      )
+    }
+    const { leader = -1, leaderEpoch = -1 } = topic.partitions[partition.leading.index] ?? {}
+    partition.interrupted(leader < 0 ? 'it has no leader at the source' : null)
+    if (leader >= 0) this.#places.set(partition, { leader, leaderEpoch, topicId: topic.id })
+  }
+
+  async #fetchFrom(leader: number): Promise<void> {
+    const { source, clock, onBytes } = this.#options
+    this.#busyLeaders.add(leader)
+    while (!source.signal.aborted) {
+      const asked = [...this.#places]
+        .filter(([partition, place]) => place.leader === leader && partition.wantsRecords)
+        .map(([partition, place]) => ({ ...place, partition, offset: partition.fetchOffset }))
+      if (asked.length === 0) break
+      const bytes = await this.#fetch(leader, asked).catch((error: unknown) => {
+        for (const { partition } of asked) this.#failed(partition, error)
+        return 0
+      })
+      onBytes(bytes)
+      this.#rate?.spend(bytes, clock.monotonicMs())
+      // Each request names all partitions, so at the log's end records are left to gather.
+      const gatherMs = bytes < fetchPartitionBytesMax / 4 ? 5 + asked.length / 10 : 0
+      const pauseMs = Math.max(gatherMs, this.#rate?.waitMs(clock.monotonicMs()) ?? 0)
+      if (pauseMs > 0) await pauseQuietly(pauseMs, source.signal)
+    }
+    this.#busyLeaders.delete(leader)
+  }
+
+  /** Resolves with the bytes of the response. */
+  async #fetch(leader: number, asked: readonly Asked[]): Promise<number> {
+    const { source, bytesPerSecond } = this.#options
+    const topics = [...Map.groupBy(asked, ({ partition }) => partition.topic)]
+    const body = {
+      maxWaitMs: fetchWaitMs,
+      minBytes: 1,
+      maxBytes: Math.min(fetchBytesMax, bytesPerSecond || fetchBytesMax),
+      isolationLevel: 0,
+      topics: topics.map(([topic, own]) => ({
+        topic,
+        topicId: own[0]?.topicId ?? zeroUuid,
+        partitions: own.map(({ partition, leaderEpoch, offset }) => ({
+          partition: partition.leading.index,
+          currentLeaderEpoch: leaderEpoch,
+          fetchOffset: offset,
+          partitionMaxBytes: fetchPartitionBytesMax,
+        })),
+      })),
+    }
+    const hasIds = asked.every(({ topicId }) => topicId !== zeroUuid)
+    const call = { lane: 'fetch', ...(!hasIds && { versionMax: namesUntil }) }
+    const { response, version } = await source.cluster.toBroker(leader, 'fetch', body, call)
+    throwIfError(response.errorCode, `broker ${leader} of the source`)
+    const answers = new Map<string, Answer>()
+    for (const { topic, topicId, partitions } of response.responses) {
+      for (const one of partitions) answers.set(`${topic || topicId} ${one.partitionIndex}`, one)
+    }
+    const taken = asked.map((one) => {
+      const { topic, leading } = one.partition
+      const answer = answers.get(`${version > namesUntil ? one.topicId : topic} ${leading.index}`)
+      // A source that throttles its client answers with nothing.
+      return answer === undefined ? Promise.resolve(0) : this.#take(one, answer)
+    })
+    return (await Promise.all(taken)).reduce((sum, bytes) => sum + bytes, 0)
+  }
+
+  async #take({ partition, offset, ...place }: Asked, answer: Answer): Promise<number> {
+    const { errorCode } = answer
+    const bytes = answer.records?.length ?? 0
+    try {
+      if (leaderChanges.includes(errorCode)) this.#places.delete(partition)
+      else if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {
+        await partition.outOfRange(await this.#rangeOf(partition))
+      } else {
+        throwIfError(errorCode, 'the source')
+        await partition.take(offset, answer)
+        // Partitions take turns at being first.
+        if (bytes > 0 && this.#places.delete(partition)) this.#places.set(partition, place)
+      }
+    } catch (error) {
+      this.#failed(partition, error)
+    }
+    return bytes
+  }
+
+  async #rangeOf({ topic, leading }: MirroredPartition): Promise<{ start: number; end: number }> {
+    const find = async (timestamp: number) => {
+      const query = { topic, partition: leading.index, timestamp }
+      const [found] = await listOffsets(this.#options.source.cluster, [query])
+      return found?.offset ?? -1
+    }
+    return { start: await find(earliestTimestamp), end: await find(latestTimestamp) }
+  }
+
+  #failed(partition: MirroredPartition, error: unknown): void {
+    if (this.#options.source.signal.aborted) return
+    this.#places.delete(partition)
+    partition.interrupted(reasonOf(error))
+    if (error instanceof DivergedError) this.#options.onDiverged(partition, error.message)
+  }
+}
+
+/** The last version of Fetch with the names of topics. */
+const namesUntil = 12

@@ -1,0 +1,116 @@
+// Brings the source's offsets of the groups that this broker coordinates. An offset never passes
+// the mirror's end. It goes back only while the group lives at the source: one that has moved here
+// first keeps its progress.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import { offsetsTopic } from '@samsa/controller/topic-names'
+import { ClientError } from '@samsa/kafka-client/client-error'
+import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
+import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
+import type { MirrorReport } from '@samsa/proto/kafka/mirrors'
+import { keyPartition } from '../../coordinator/key-partition.ts'
+import type { MirrorContext } from './context.ts'
+import { LocalGroup, type Position } from './local-group.ts'
+import { reasonOf, type Source } from './source.ts'
+
+export type OffsetsRound = Pick<MirrorReport, 'groupPartitions' | 'unsettledGroups' | 'problems'>
+
+type Ends = (topic: string) => Promise<ReadonlyMap<number, number | string>>
+
+const keyOf = ({ topic, partition }: GroupOffset) => `${topic} ${partition}`
+
+export class GroupOffsets {
+  readonly #mirror: string
+  readonly #source: Source
+  readonly #context: MirrorContext
+  /** The source's offsets when each group was last brought. */
+  #seen = new Map<string, ReadonlyMap<string, number | null>>()
+
+  constructor(mirror: string, source: Source, context: MirrorContext) {
+    this.#mirror = mirror
+    this.#source = source
+    this.#context = context
+  }
+
+  /** With `requireStable`, a group that has offsets in an open transaction is unsettled. */
+  async round({ requireStable }: { readonly requireStable: boolean }): Promise<OffsetsRound> {
+    const { cluster } = this.#source
+    await this.#context.createOffsetsTopic()
+    const image = this.#context.metadata()
+    const partitions = image.topicsByName.get(offsetsTopic)?.partitions ?? []
+    const led = partitions.filter(({ leader }) => leader === this.#context.nodeId)
+    const groupPartitions = led.map(({ index }) => index)
+    const round: OffsetsRound = { groupPartitions, unsettledGroups: [], problems: [] }
+    if (led.length === 0) return round
+
+    const lack = await whyGroupsMayLack(cluster)
+    if (lack !== null) throw new ClientError(lack)
+    const groups = (await listGroups(cluster)).filter(({ groupId }) =>
+      groupPartitions.includes(keyPartition(groupId, partitions.length)),
+    )
+    const found = await offsetsOfGroups(cluster, groups, { requireStable })
+    const ends = this.#endsIn(image)
+    for (const group of groups) {
+      const offsets = found.get(group.groupId)?.filter(({ topic }) => this.#follows(topic))
+      if (offsets?.length === 0) continue
+      try {
+        if (offsets === undefined) throw new ClientError('the source does not tell its offsets')
+        const why = await this.#bring(group, offsets, ends)
+        const topics = [...new Set(offsets.map(({ topic }) => topic))]
+        if (why !== null)
+          round.unsettledGroups.push({ reason: `group ${group.groupId} ${why}`, topics })
+      } catch (error) {
+        round.problems.push(`group ${group.groupId}: ${reasonOf(error)}`)
+      }
+    }
+    this.#seen = new Map([...this.#seen].filter(([groupId]) => found.has(groupId)))
+    return round
+  }
+
+  #follows(topic: string): boolean {
+    const { mirror, state } = this.#context.metadata().mirrorTopics.get(topic) ?? {}
+    return mirror === this.#mirror && (state === 'mirroring' || state === 'paused')
+  }
+
+  /** Asks the leaders once for each topic. */
+  #endsIn(image: MetadataImage): Ends {
+    const asked = new Map<string, ReturnType<Ends>>()
+    return async (name) => {
+      const topic = image.topicsByName.get(name)
+      if (topic === undefined) return new Map()
+      const ends = asked.get(name) ?? this.#context.endOffsets(topic, [...topic.partitions.keys()])
+      asked.set(name, ends)
+      return ends
+    }
+  }
+
+  /** Returns why these are not the group's last offsets; null if they are. */
+  async #bring(
+    group: ListedGroup,
+    offsets: readonly GroupOffset[],
+    ends: Ends,
+  ): Promise<string | null> {
+    const local = new LocalGroup(group, this.#context, this.#source.signal)
+    const here = new Map((await local.positions()).map((one) => [keyOf(one), one.offset]))
+    const seen = this.#seen.get(group.groupId)
+    // Brokers before Kafka 2.6 tell no state.
+    const isActive = !['', 'Empty', 'Dead'].includes(group.state)
+    let why = isActive ? 'has members at the source: stop them' : null
+    const moves: Position[] = []
+    for (const one of offsets) {
+      const end = (await ends(one.topic)).get(one.partition)
+      if (one.offset === null || typeof end !== 'number') {
+        why ??= `has no settled offset of ${one.topic}:${one.partition} yet`
+        continue
+      }
+      const offset = Math.min(one.offset, end)
+      const before = here.get(keyOf(one)) ?? -1
+      const mayGoBack = isActive || one.offset !== (seen?.get(keyOf(one)) ?? one.offset)
+      if (offset > before || (offset < before && mayGoBack)) moves.push({ ...one, offset })
+    }
+    const isMoved = await local.move(moves.filter(({ topic }) => this.#follows(topic)))
+    if (!isMoved) return 'has members here, and other offsets at the source'
+    this.#seen.set(group.groupId, new Map(offsets.map((one) => [keyOf(one), one.offset])))
+    return why
+  }
+}

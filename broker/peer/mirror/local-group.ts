@@ -1,0 +1,126 @@
+// Reads and moves the offsets of a group that this broker coordinates, as an admin tool would:
+// committed offsets, or the start offsets of a share group.
+
+import { throwIfError } from '@samsa/kafka-client/errors'
+import type { GroupOffset } from '@samsa/kafka-client/group-offsets'
+import type { ListedGroup } from '@samsa/kafka-client/groups'
+import { groupByTopic } from '@samsa/kafka-client/offsets'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { zeroUuid } from '@samsa/proto/wire/types'
+import type { GroupCaller } from '../../coordinator/group/group-coordinator.ts'
+import type { MirrorContext } from './context.ts'
+
+export interface Position extends GroupOffset {
+  readonly offset: number
+}
+
+const noEpoch = -1
+const hasMembers: readonly number[] = [
+  errorCodes.UNKNOWN_MEMBER_ID,
+  errorCodes.REBALANCE_IN_PROGRESS,
+  errorCodes.NON_EMPTY_GROUP,
+]
+
+export class LocalGroup {
+  readonly #groupId: string
+  readonly #isShare: boolean
+  readonly #context: MirrorContext
+  readonly #caller: GroupCaller
+
+  constructor({ groupId, type }: ListedGroup, context: MirrorContext, signal: AbortSignal) {
+    this.#groupId = groupId
+    this.#isShare = type.toLowerCase() === 'share'
+    this.#context = context
+    this.#caller = { apiVersion: 9, clientId: 'mirror', clientHost: '', principal: '', signal }
+  }
+
+  positions(): Promise<Position[]> {
+    return this.#isShare ? this.#startOffsets() : this.#committed()
+  }
+
+  /** False if the group has members. */
+  async move(positions: readonly Position[]): Promise<boolean> {
+    if (positions.length === 0) return true
+    const codes = await (this.#isShare ? this.#start(positions) : this.#commit(positions))
+    if (codes.some((code) => hasMembers.includes(code))) return false
+    for (const code of codes) throwIfError(code, 'its offsets here')
+    return true
+  }
+
+  async #committed(): Promise<Position[]> {
+    const all = { groupId: this.#groupId, memberId: null, memberEpoch: noEpoch, topics: null }
+    const answer = await this.#context.groups.fetchOffsets(
+      all,
+      { requireStable: false },
+      this.#caller,
+    )
+    throwIfError(answer.errorCode ?? 0, 'its offsets here')
+    return answer.topics.flatMap(({ name: topic = '', partitions }) =>
+      partitions.map((one) => ({
+        topic,
+        partition: one.partitionIndex,
+        offset: Number(one.committedOffset),
+      })),
+    )
+  }
+
+  async #commit(positions: readonly Position[]): Promise<number[]> {
+    const { topicsByName } = this.#context.metadata()
+    const request = {
+      groupId: this.#groupId,
+      generationIdOrMemberEpoch: noEpoch,
+      memberId: '',
+      groupInstanceId: null,
+      retentionTimeMs: -1,
+      topics: groupByTopic(positions).map(([name, own]) => ({
+        name,
+        topicId: topicsByName.get(name)?.id ?? zeroUuid,
+        partitions: own.map(({ partition, offset, metadata = null }) => ({
+          partitionIndex: partition,
+          committedOffset: offset,
+          // A consumer would wait for the source's epoch, or take ours for a truncation.
+          committedLeaderEpoch: noEpoch,
+          committedMetadata: metadata,
+        })),
+      })),
+    }
+    const { topics } = await this.#context.groups.commitOffsets(request, this.#caller)
+    return topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
+  }
+
+  async #startOffsets(): Promise<Position[]> {
+    const { groups, sharePersister } = this.#context
+    const groupId = this.#groupId
+    const state = await groups.shareState(groupId, this.#caller)
+    if (state === 'GROUP_ID_NOT_FOUND') return []
+    if (typeof state === 'string') throw new Error(`its state here: ${state}`)
+    const positions = [...state].flatMap(([topicId, { partitions }]) =>
+      [...partitions].map(async (partition) => {
+        const summary = await sharePersister.readSummary({ groupId, topicId, partition }, noEpoch)
+        if (typeof summary === 'string') throw new Error(`its state here: ${summary}`)
+        const topic = this.#context.metadata().topicsById.get(topicId)?.name ?? ''
+        return { topic, partition, offset: summary.startOffset }
+      }),
+    )
+    return Promise.all(positions)
+  }
+
+  async #start(positions: readonly Position[]): Promise<number[]> {
+    const topics = groupByTopic(positions).map(([topicName, own]) => ({
+      topicName,
+      partitions: own.map(({ partition, offset }) => ({
+        partitionIndex: partition,
+        startOffset: offset,
+      })),
+    }))
+    const request = { groupId: this.#groupId, topics }
+    const { errorCode, responses } = await this.#context.groups.alterShareOffsets(
+      request,
+      this.#caller,
+    )
+    return [
+      errorCode,
+      ...responses.flatMap(({ partitions }) => partitions.map((one) => one.errorCode)),
+    ]
+  }
+}

@@ -1,0 +1,177 @@
+// Reads what a mirror follows besides records and offsets: topics with their configs, ACLs, quotas
+// and the names of users. Changes nothing.
+
+import { configOverrides, type MetadataImage, type MirrorImage } from '@samsa/controller/image'
+import { isOwnConfig } from '@samsa/controller/mirrors/state'
+import type { FollowRights, SourceTopic } from '@samsa/controller/requests'
+import { isInternalTopic } from '@samsa/controller/topic-names'
+import { InputError } from '@samsa/kafka-client/client-error'
+import type { Topic } from '@samsa/kafka-client/cluster'
+import { resourceTypes } from '@samsa/kafka-client/configs'
+import type { ResponseOf } from '@samsa/kafka-client/connection'
+import { KafkaError, throwIfError } from '@samsa/kafka-client/errors'
+import { describeQuotas } from '@samsa/kafka-client/quotas'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { acceptedOverrides } from '../../config/alter.ts'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import { topicText } from '../../config/topic-configs.ts'
+import type { MirrorContext } from './context.ts'
+import type { Source } from './source.ts'
+
+/** Some milliseconds of decoding. */
+const topicsAtOnce = 100
+/** The protocol's code for a config that is set on the topic. */
+const ofTopic = 1
+/** These decide which records a topic keeps and takes, so the source's defaults count, too. */
+const inherited =
+  /^(cleanup\.policy|(delete\.)?retention\.\w+|m..\.compaction\.lag\.ms|max\.message\.bytes|message\.timestamp\.type)$/
+/** With these, this cluster would write to the topic, or deliver its records once more. */
+const writing = /^(queue|delivery)\./
+
+export interface SourceTopics {
+  readonly topics: SourceTopic[]
+  readonly leftOut: string[]
+  readonly problems: string[]
+}
+
+/** The topics that the mirror has, and those that it would get. */
+export async function readTopics(
+  source: Source,
+  { name: mirror, pattern }: Pick<MirrorImage, 'name' | 'pattern'>,
+  context: MirrorContext,
+): Promise<SourceTopics> {
+  const all = (await source.topics(null)).filter(
+    (one) => !one.isInternal && !isInternalTopic(one.name),
+  )
+  const names = all.map(({ name }) => name)
+  const { problem, texts } = await context.matchPattern(pattern, names)
+  if (problem !== null) throw new InputError(`the pattern of topics is invalid: ${problem}`)
+  const matching = new Set(texts)
+  const { mirrorTopics, topicsByName } = context.metadata()
+  const found: SourceTopics = { topics: [], leftOut: [], problems: [] }
+  const chosen = all.filter(({ name }) => {
+    const known = mirrorTopics.get(name)
+    if (known?.mirror === mirror) return known.state === 'mirroring' || known.state === 'paused'
+    const isTaken = known !== undefined || topicsByName.has(name)
+    if (isTaken && matching.has(name)) {
+      found.problems.push(`topic ${name} exists here: delete it, or take it out of the pattern`)
+    }
+    return matching.has(name) && !isTaken
+  })
+  for (let from = 0; from < chosen.length; from += topicsAtOnce) {
+    await addTopics(source, chosen.slice(from, from + topicsAtOnce), context.config(), found)
+  }
+  return found
+}
+
+async function addTopics(
+  { cluster }: Source,
+  topics: readonly Topic[],
+  broker: BrokerConfig,
+  found: SourceTopics,
+): Promise<void> {
+  const resources = topics.map(({ name }) => ({
+    resourceType: resourceTypes.topic,
+    resourceName: name,
+    configurationKeys: null,
+  }))
+  const body = { resources, includeSynonyms: false, includeDocumentation: false }
+  const { results } = (await cluster.toAny('describeConfigs', body)).response
+  for (const { name, id, partitions } of topics) {
+    const result = results.find(({ resourceName }) => resourceName === name)
+    // With this cluster's defaults, retention could delete what the source keeps.
+    if (result?.errorCode !== errorCodes.NONE) {
+      found.problems.push(new KafkaError(result?.errorCode ?? -1, `configs of ${name}`).reason)
+      continue
+    }
+    const given = overridesOf(result.configs, broker)
+    const wanted = new Map([...given].filter(([key]) => !writing.test(key)))
+    const { accepted, refused } = acceptedOverrides(broker, { type: 'topic', name }, wanted)
+    const vital = [...refused].find(([key]) => inherited.test(key))
+    if (vital !== undefined) {
+      found.problems.push(`configs of ${name}: ${vital[1]}`)
+      continue
+    }
+    for (const [key, value] of given) {
+      if (!accepted.has(key)) found.leftOut.push(`${key}=${value} of topic ${name}`)
+    }
+    found.topics.push({
+      name,
+      sourceTopicId: id,
+      partitionCount: partitions.length,
+      replicationFactor: partitions[0]?.replicas.length ?? 1,
+      configs: [...accepted].map(([key, value]) => ({ name: key, value })),
+    })
+  }
+}
+
+function overridesOf(
+  configs: ResponseOf<'describeConfigs'>['results'][number]['configs'],
+  broker: BrokerConfig,
+): Map<string, string> {
+  const overrides = new Map<string, string>()
+  for (const { name, value, configSource } of configs) {
+    if (value === null || isOwnConfig(name)) continue
+    const differs = inherited.test(name) && value !== topicText(broker, new Map(), name)
+    if (configSource === ofTopic || differs) overrides.set(name, value)
+  }
+  return overrides
+}
+
+export function isUpToDate({ name, partitionCount, configs }: SourceTopic, image: MetadataImage) {
+  const overrides = configOverrides(image, 'topic', name)
+  const followed = [...overrides.keys()].filter((key) => !isOwnConfig(key))
+  return (
+    (image.topicsByName.get(name)?.partitions.length ?? 0) >= partitionCount &&
+    followed.length === configs.length &&
+    configs.every((config) => overrides.get(config.name) === config.value)
+  )
+}
+
+export interface SourceRights extends Omit<FollowRights, 'mirror'> {
+  readonly users: readonly string[]
+}
+
+export async function readRights(source: Source): Promise<SourceRights> {
+  const { cluster } = source
+  const hasQuotas = await cluster.serves('describeClientQuotas')
+  const quotas = hasQuotas ? await describeQuotas(cluster, [], { strict: false }) : []
+  return {
+    acls: await readAcls(source),
+    quotas: quotas.map(({ entity, values }) => ({
+      entity,
+      values: Object.entries(values).map(([key, value]) => ({ key, value })),
+    })),
+    users: await readUsers(source),
+  }
+}
+
+async function readAcls({ cluster }: Source): Promise<FollowRights['acls']> {
+  const any = 1
+  const { response } = await cluster.toAny('describeAcls', {
+    resourceTypeFilter: any,
+    resourceNameFilter: null,
+    patternTypeFilter: any,
+    principalFilter: null,
+    hostFilter: null,
+    operation: any,
+    permissionType: any,
+  })
+  if (response.errorCode === errorCodes.SECURITY_DISABLED) return []
+  throwIfError(response.errorCode, 'ACLs')
+  return response.resources.flatMap(({ acls, ...resource }) =>
+    acls.map((acl) => ({ ...resource, ...acl })),
+  )
+}
+
+async function readUsers({ cluster }: Source): Promise<string[]> {
+  if (!(await cluster.serves('describeUserScramCredentials'))) return []
+  const { response } = await cluster.toAny('describeUserScramCredentials', { users: null })
+  throwIfError(response.errorCode, 'SCRAM users')
+  return response.results.map(({ user }) => user)
+}
+
+export function withoutPassword(users: readonly string[], image: MetadataImage): string[] {
+  const known = new Set([...image.scramCredentials.values()].map(({ name }) => name))
+  return users.filter((name) => !known.has(name)).toSorted()
+}

@@ -1,0 +1,65 @@
+// Starts the broker's mirrors. Their code, and the Kafka client in it, is loaded on first use.
+
+import { offsetsTopic } from '@samsa/controller/topic-names'
+import type { MirrorChange, MirrorReport } from '@samsa/proto/kafka/mirrors'
+import type { MirrorContext } from '../peer/mirror/context.ts'
+import { registerMirrorMetrics } from '../peer/mirror/metrics.ts'
+import type { Mirrors } from '../peer/mirror/mirrors.ts'
+import { autoCreateTopics } from '../protocols/shared/auto-create.ts'
+import type { BrokerServices } from '../protocols/shared/services.ts'
+import type { BrokerParts } from './parts.ts'
+
+export class MirrorService {
+  readonly #context: MirrorContext
+  #loading: Promise<Mirrors> | null = null
+  #mirrors: Mirrors | null = null
+
+  constructor(services: Omit<BrokerServices, 'mirrors'>, { registry, events }: BrokerParts) {
+    this.#context = {
+      ...services,
+      events,
+      onBytes: registerMirrorMetrics(registry, () => this.#mirrors?.reports() ?? []),
+      createOffsetsTopic: async () =>
+        services.metadata().topicsByName.has(offsetsTopic) ||
+        autoCreateTopics(services, [offsetsTopic]),
+    }
+  }
+
+  /** Returns the function that stops them. */
+  start(onFault: (error: Error) => void): () => Promise<void> {
+    const update = () => {
+      if (this.#mirrors !== null) this.#mirrors.update()
+      else if (this.#isUsed) this.#load().catch(onFault)
+    }
+    const unsubscribe = this.#context.controller.subscribe(update)
+    update()
+    return async () => {
+      unsubscribe()
+      await this.#loading
+      this.#mirrors?.close()
+    }
+  }
+
+  async reports(): Promise<MirrorReport[]> {
+    return this.#isUsed ? (await this.#load()).reports() : []
+  }
+
+  async change(change: MirrorChange): Promise<MirrorReport[]> {
+    const mirrors = await this.#load()
+    const { changeMirror } = await import('../peer/mirror/changes.ts')
+    return changeMirror(change, mirrors, this.#context)
+  }
+
+  get #isUsed(): boolean {
+    return this.#context.metadata().mirrors.size > 0
+  }
+
+  #load(): Promise<Mirrors> {
+    this.#loading ??= import('../peer/mirror/mirrors.ts').then((loaded) => {
+      this.#mirrors = new loaded.Mirrors(this.#context)
+      this.#mirrors.update()
+      return this.#mirrors
+    })
+    return this.#loading
+  }
+}

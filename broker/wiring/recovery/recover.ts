@@ -1,0 +1,117 @@
+// Plans the recovery of a quorum on one controller's machine, and leaves the file from which that
+// controller founds it at its next start (controller-thread/succession.ts).
+
+import { join } from 'node:path'
+import { copyOf, imageOfCopy } from '@samsa/controller/recovery/copy'
+import { epochGap, type Refounded, refound } from '@samsa/controller/recovery/refound'
+import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
+import { voterId } from '@samsa/raft/core/types'
+import { DirectoryLockedError } from '../../disk/directory-lock.ts'
+import type { DirectoryLock } from '../../disk/disk.ts'
+import { lockAndLease, waitingForLease } from '../../disk/lease/leased-disk.ts'
+import { nodeDisk } from '../../disk/node-disk.ts'
+import { ForeignDirectoryError } from '../../log/checkpoint/meta-properties.ts'
+import { systemClock } from '../../runtime/system-time.ts'
+import { metadataLogPath } from '../controller-thread/quorum-log.ts'
+import { type NodeIdentity, readIdentity } from '../identity.ts'
+import { openKeys } from '../node-keys.ts'
+import { nextQuorumFile, writeCopyFile } from './copy-file.ts'
+import { copyAtPath, type Sighting, type Survey, type SurveyOptions, survey } from './survey.ts'
+import { directoriesOf, judge, unheard, type Verdict } from './verdict.ts'
+
+export interface RecoveryOptions extends Omit<SurveyOptions, 'keys' | 'isStopped'> {
+  /** A file to found the quorum from, in place of the newest copy. */
+  readonly chosen: string | undefined
+}
+
+export interface RecoveryPlan {
+  readonly sightings: readonly Sighting[]
+  readonly unheard: readonly Sighting[]
+  readonly verdict: Verdict
+  readonly isStopped: boolean
+  /** Null unless the verdict is `lost`. */
+  readonly founding: Founding | null
+}
+
+export interface Founding {
+  readonly source: string
+  readonly header: CopyHeader
+  readonly perils: Refounded['perils']
+  /** Only for a stopped node. */
+  execute(): Promise<void>
+}
+
+/** The node cannot start until `use` has settled. */
+export async function withRecoveryPlan(
+  options: RecoveryOptions,
+  use: (plan: RecoveryPlan) => Promise<void>,
+): Promise<void> {
+  const { config, events, chosen } = options
+  const keys = await openKeys(config, events)
+  let lock: DirectoryLock | null = null
+  try {
+    const identity = await readIdentity(config)
+    lock = await lockIfStopped(options)
+    const isStopped = lock !== null
+    const paths = options.paths.concat(chosen ?? [])
+    const { sightings, newest } = await survey({ ...options, paths, keys, isStopped })
+    const judged = judge(sightings)
+    const isOverruled = chosen !== undefined && judged.kind === 'whole'
+    const verdict: Verdict = isOverruled ? { kind: 'lost' } : judged
+    const base =
+      chosen === undefined ? newest : { source: chosen, copy: await copyAtPath(chosen, events) }
+    const isNeeded = verdict.kind === 'lost' && base !== null
+    const founding = isNeeded ? foundingOf(base, sightings, identity, options) : null
+    await use({
+      sightings,
+      unheard: unheard(sightings, config.nodeId),
+      verdict,
+      isStopped,
+      founding,
+    })
+  } finally {
+    await lock?.release()
+    keys.close()
+  }
+}
+
+async function lockIfStopped({ config, events }: RecoveryOptions): Promise<DirectoryLock | null> {
+  const folder = metadataLogPath(config)
+  await nodeDisk.makeDirectory(folder)
+  try {
+    const onWait = (directory: string) => events.warn({ directory }, waitingForLease)
+    return (await lockAndLease(nodeDisk, folder, { onWait })).lock
+  } catch (error) {
+    if (error instanceof DirectoryLockedError) return null
+    throw error
+  }
+}
+
+function foundingOf(
+  { source, copy }: NonNullable<Survey['newest']>,
+  sightings: readonly Sighting[],
+  { clusterId, directoryId }: NodeIdentity,
+  { config, chosen }: RecoveryOptions,
+): Founding {
+  if (clusterId !== null && clusterId !== copy.header.clusterId) {
+    throw new ForeignDirectoryError(
+      `${config.metadataLogDir} belongs to cluster ${clusterId}, ${source} to ${copy.header.clusterId}`,
+    )
+  }
+  const headers = sightings.flatMap(({ header }) => header ?? [])
+  const highest = (field: 'recoveredAtMs' | 'epoch' | 'offset') =>
+    Math.max(...headers.map((header) => header[field]))
+  const nowMs = Math.floor(systemClock.nowMs())
+  // A chosen file may be old, and its disks gone.
+  const current = sightings.flatMap((one) => (one.source === chosen ? [] : (one.header ?? [])))
+  const { image, perils } = refound(imageOfCopy(copy), {
+    nowMs,
+    recoveredAtMs: Math.max(nowMs, highest('recoveredAtMs') + 1, highest('offset') + 1),
+    directories: directoriesOf(current),
+  })
+  const { nodeId } = config
+  const voter = voterId(nodeId, directoryId)
+  const next = copyOf(image, { nodeId, epoch: highest('epoch') + epochGap, voter, voters: [voter] })
+  const path = join(metadataLogPath(config), nextQuorumFile)
+  return { source, header: copy.header, perils, execute: () => writeCopyFile(nodeDisk, path, next) }
+}

@@ -1,0 +1,88 @@
+// Shows the plan of an import, and its progress.
+
+import { executeImport } from '@samsa/broker/wiring/import/execute'
+import { readMetadataFolder } from '@samsa/broker/wiring/import/kafka-directory'
+import { readKafkaMetadata } from '@samsa/broker/wiring/import/kafka-metadata'
+import { type DirectoryImport, type ImportPlan, planImport } from '@samsa/broker/wiring/import/plan'
+import { counted } from '@samsa/kafka-client/counted'
+import type { Logger } from '@samsa/proto/logger'
+import { type Io, write } from '../command/io.ts'
+import { CommandError } from '../errors.ts'
+import { note, printTable } from '../format/print.ts'
+import { StatusLine } from '../format/status-line.ts'
+import type { Column } from '../format/table.ts'
+import { formatSize } from '../units.ts'
+import { type NodeArguments, onStoppedNode } from './stopped-node.ts'
+
+export interface ImportArguments extends NodeArguments {
+  readonly from: string
+  readonly execute: boolean
+}
+
+export function importNode(options: ImportArguments, io: Io): Promise<void> {
+  return onStoppedNode(options, io, async (config, events) => {
+    const from = options.from.split(',').map((path) => path.trim())
+    const plan = await planImport(from.filter(Boolean), config)
+    await printPlan(plan, io)
+    if (!options.execute) return note(io, "--execute imports this; Kafka's files are not changed")
+    await execute(plan, events, io)
+    await note(io, `node ${config.nodeId} is imported; when all are, start them by samsa node`)
+  })
+}
+
+const columns: readonly Column<DirectoryImport>[] = [
+  { title: 'FROM', value: ({ from }) => from.path },
+  { title: 'TO', value: ({ to }) => to },
+  { title: 'REPLICAS', value: ({ from }) => from.logs.length },
+  { title: 'SIZE', value: ({ bytes }) => formatSize(bytes) },
+]
+
+async function printPlan(plan: ImportPlan, io: Io): Promise<void> {
+  const { image, config, logDirectories } = plan
+  const users = new Set([...image.scramCredentials.values()].map(({ name }) => name))
+  const contents = [
+    counted(image.brokers.size, 'broker'),
+    counted(image.topicsById.size, 'topic'),
+    counted(image.accessControlEntries.size, 'ACL'),
+    counted(users.size, 'SCRAM user'),
+    counted(image.clientQuotas.size, 'quota'),
+  ]
+  const node = `node ${config.nodeId} of cluster ${image.clusterId}`
+  await write(io.stdout, `${node}: ${contents.join(', ')}\n`)
+  if (logDirectories.length > 0) await printTable(io, columns, logDirectories)
+  for (const what of plan.leftOut) await write(io.stdout, `left out: ${what}\n`)
+  for (const warning of plan.warnings) await note(io, `warning: ${warning}`)
+}
+
+async function execute(plan: ImportPlan, events: Logger, io: Io): Promise<void> {
+  const totalBytes = plan.logDirectories.reduce((sum, { bytes }) => sum + bytes, 0)
+  const logCount = plan.logDirectories.reduce((sum, { from }) => sum + from.logs.length, 0)
+  const status = new StatusLine(io)
+  let [copiedBytes, checked] = [0, 0]
+  try {
+    await executeImport(plan, {
+      events,
+      signal: io.signal,
+      onCopied(bytes) {
+        copiedBytes += bytes
+        status.show(`copied ${formatSize(copiedBytes)} of ${formatSize(totalBytes)}`)
+      },
+      onChecking: () => status.show(`checking replica ${++checked} of ${logCount}`),
+    })
+  } catch (error) {
+    if (!io.signal.aborted) throw error
+    throw new CommandError('interrupted: run it again to go on', 1, { cause: error })
+  } finally {
+    status.close()
+  }
+}
+
+/** The SCRAM credentials in a directory of Kafka, or in its folder `__cluster_metadata-0`. */
+export async function readUsers(path: string) {
+  try {
+    const { image } = await readKafkaMetadata(await readMetadataFolder(path))
+    return [...image.scramCredentials.values()]
+  } catch (error) {
+    throw new CommandError(`no users in ${path}: ${(error as Error).message}`, 1, { cause: error })
+  }
+}

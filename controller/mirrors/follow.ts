@@ -1,0 +1,154 @@
+// Decides how topics, ACLs and quotas follow a mirror's source. A mirror changes and removes only
+// what it has made itself. Each decision answers with what it had to leave out, and why. Pure.
+
+import { aclKey, createAcls } from '../acls.ts'
+import { alterClientQuotas } from '../client-quota-changes.ts'
+import { quotaEntityKey } from '../client-quotas.ts'
+import { configRecord } from '../configs.ts'
+import { type DecideContext, type Decision, outcomeOf, Refusal } from '../decision.ts'
+import { configOverrides, isFollowing, type MetadataImage, type MirrorImage } from '../image.ts'
+import { addPartitions, refuseExcess } from '../partitions.ts'
+import type { NewRecord } from '../records/record.ts'
+import type { FollowRights, FollowTopics, SourceTopic } from '../requests.ts'
+import { checkedConfigs, createTopics } from '../topics.ts'
+import { isOwnConfig } from './state.ts'
+
+export function followTopics(
+  image: MetadataImage,
+  { mirror, topics }: FollowTopics,
+  context: DecideContext,
+): Decision<string[]> {
+  const records: NewRecord[] = []
+  const response: string[] = []
+  if (!isFollowing(image.mirrors.get(mirror))) return { records, response }
+  for (const topic of new Map(topics.map((one) => [one.name, one])).values()) {
+    const { error, message } = outcomeOf(() => {
+      const follow = image.mirrorTopics.has(topic.name) ? changedTopic : newTopic
+      const more = follow(image, mirror, topic, context)
+      refuseExcess(records.length + more.length)
+      records.push(...more)
+    })
+    if (error !== 'NONE') response.push(`topic ${topic.name}: ${message ?? error}`)
+  }
+  return { records, response }
+}
+
+function newTopic(
+  image: MetadataImage,
+  mirror: string,
+  { name, sourceTopicId, partitionCount, replicationFactor, configs }: SourceTopic,
+  context: DecideContext,
+): NewRecord[] {
+  const possible = Math.min(replicationFactor, image.brokers.size)
+  const topic = {
+    name,
+    numPartitions: partitionCount,
+    replicationFactor: Math.max(context.replicationFactorDefault, possible),
+    assignments: [],
+    configs,
+  }
+  const { records, response } = createTopics(
+    image,
+    { topics: [topic], validateOnly: false },
+    context,
+  )
+  for (const { error, message } of response) if (error !== 'NONE') throw new Refusal(error, message)
+  const state = 'mirroring'
+  return [...records, { type: 'mirrorTopic', name, mirror, sourceTopicId, state, reason: '' }]
+}
+
+function changedTopic(
+  image: MetadataImage,
+  mirror: string,
+  topic: SourceTopic,
+  context: DecideContext,
+): NewRecord[] {
+  const { name, partitionCount: count } = topic
+  const known = image.mirrorTopics.get(name)
+  const isSame = known?.mirror === mirror && known.sourceTopicId === topic.sourceTopicId
+  if (!isSame || (known.state !== 'mirroring' && known.state !== 'paused')) return []
+  const records: NewRecord[] = []
+  if (count > (image.topicsByName.get(name)?.partitions.length ?? 0)) {
+    addPartitions(image, { name, count, assignments: null }, context, { records, recordCount: 0 })
+  }
+  const before = configOverrides(image, 'topic', name)
+  const after = checkedConfigs({ image, pending: new Map() }, topic, context)
+  for (const key of new Set([...before.keys(), ...after.keys()])) {
+    if (isOwnConfig(key) || before.get(key) === after.get(key)) continue
+    records.push(configRecord({ type: 'topic', name }, key, after.get(key) ?? null))
+  }
+  return records
+}
+
+export function followRights(
+  image: MetadataImage,
+  request: FollowRights,
+  { newUuid }: DecideContext,
+): Decision<string[]> {
+  const mirror = image.mirrors.get(request.mirror)
+  if (!isFollowing(mirror) || !mirror.followsRights) return { records: [], response: [] }
+  const acls = followAcls(image, mirror, request, newUuid)
+  const quotas = followQuotas(image, mirror, request)
+  const records = [...acls.records, ...quotas.records]
+  if (records.length > 0) {
+    records.push({ type: 'mirror', ...mirror, aclIds: acls.owned, quotaKeys: quotas.owned })
+  }
+  return { records, response: [...acls.refused, ...quotas.refused] }
+}
+
+interface Followed {
+  readonly records: readonly NewRecord[]
+  readonly owned: readonly string[]
+  readonly refused: readonly string[]
+}
+
+function followAcls(
+  image: MetadataImage,
+  { aclIds }: MirrorImage,
+  { acls }: FollowRights,
+  newUuid: () => string,
+): Followed {
+  const wanted = new Set(acls.map(aclKey))
+  const present = new Set([...image.accessControlEntries.values()].map(aclKey))
+  const bindings = acls.filter((acl) => !present.has(aclKey(acl)))
+  const own = aclIds.flatMap((id) => image.accessControlEntries.get(id) ?? [])
+  const gone = own.filter((entry) => !wanted.has(aclKey(entry)))
+  const { records, response } = createAcls(image, { bindings }, newUuid)
+  return {
+    records: [
+      ...records,
+      ...gone.map(({ id }) => ({ type: 'removeAccessControlEntry', id }) as const),
+    ],
+    owned: [
+      ...own.filter((entry) => wanted.has(aclKey(entry))).map(({ id }) => id),
+      ...records.flatMap((record) => (record.type === 'accessControlEntry' ? record.id : [])),
+    ],
+    refused: response.flatMap(({ error, message }, index) =>
+      error === 'NONE' ? [] : `an ACL of ${bindings[index]?.principal}: ${message}`,
+    ),
+  }
+}
+
+function followQuotas(
+  image: MetadataImage,
+  { quotaKeys }: MirrorImage,
+  { quotas }: FollowRights,
+): Followed {
+  const own = new Set(quotaKeys)
+  const wanted = new Map(quotas.map((quota) => [quotaEntityKey(quota.entity), quota]))
+  const owned = [...wanted.keys()].filter((key) => own.has(key) || !image.clientQuotas.has(key))
+  const alterations = [...new Set([...own, ...owned])].flatMap((entityKey) => {
+    const before = image.clientQuotas.get(entityKey)
+    const { entity = before?.entity, values = [] } = wanted.get(entityKey) ?? {}
+    const removals = [...(before?.values.keys() ?? [])]
+      .filter((key) => values.every((one) => one.key !== key))
+      .map((key) => ({ key, value: 0, remove: true }))
+    const ops = [...values.map((one) => ({ ...one, remove: false })), ...removals]
+    return entity === undefined ? [] : [{ entity, ops }]
+  })
+  const { records, response } = alterClientQuotas(image, { alterations, validateOnly: false })
+  const refused = response.flatMap(({ error, message }) =>
+    error === 'NONE' ? [] : `a quota: ${message}`,
+  )
+  return { records, owned, refused }
+}

@@ -1,0 +1,21 @@
+// The name by which voters tell their quorum from others. It stands where they exchange the cluster
+// id, so that a recovered quorum and the one that it replaced refuse each other in every release.
+
+export interface QuorumIdentity {
+  readonly clusterId: string
+  /** 0 for the first quorum of a cluster. */
+  readonly recoveredAtMs: number
+}
+
+export function quorumId({ clusterId, recoveredAtMs }: QuorumIdentity): string {
+  return recoveredAtMs === 0 ? clusterId : `${clusterId}/${recoveredAtMs}`
+}
+
+export function parseQuorumId(id: string): QuorumIdentity {
+  const [, clusterId = id, recoveredAtMs = 0] = /^(.+)\/(\d{1,15})$/.exec(id) ?? []
+  return { clusterId, recoveredAtMs: Number(recoveredAtMs) }
+}
+
+export function replaces(later: QuorumIdentity, earlier: QuorumIdentity): boolean {
+  return later.clusterId === earlier.clusterId && later.recoveredAtMs > earlier.recoveredAtMs
+}

@@ -1,0 +1,114 @@
+// Creates, describes and changes mirrors (docs/MIRRORS.md). Only Samsa has them.
+
+import type { MirrorChangeInit, MirrorsAnswer } from '@samsa/proto/kafka/mirrors'
+import { ClientError } from '../client-error.ts'
+import type { Cluster } from '../cluster.ts'
+import { IncompatibleError, KafkaError, throwIfError } from '../errors.ts'
+import type { ClientSecurity } from '../security.ts'
+import { encodeAccess } from './access.ts'
+import { type MirrorStatus, statusOf } from './status.ts'
+
+export interface MirrorSettings extends Pick<MirrorChangeInit, 'name' | 'users'> {
+  readonly source: string
+  readonly security: ClientSecurity
+  readonly pattern: string
+  readonly bytesPerSecond: number
+  readonly followsRights: boolean
+}
+
+/** Creates the mirror or replaces its settings; returns what a broker has found at the source. */
+export async function putMirror(
+  cluster: Cluster,
+  { security, ...settings }: MirrorSettings,
+  { validateOnly }: { readonly validateOnly: boolean },
+) {
+  const action = validateOnly ? 'plan' : 'put'
+  const answer = await changeMirror(cluster, {
+    ...settings,
+    action,
+    access: encodeAccess(security),
+  })
+  const [plan] = answer.mirrors
+  if (plan === undefined) throw new IncompatibleError('the broker has not described the mirror')
+  return plan
+}
+
+export function changeMirror(cluster: Cluster, change: MirrorChangeInit): Promise<MirrorsAnswer> {
+  return cluster.retrying(async () => {
+    const body = { dirs: [], samsaMirror: change }
+    const { samsaMirrors } = await cluster.toController('alterReplicaLogDirs', body)
+    return checked(samsaMirrors, `mirror ${change.name}`)
+  })
+}
+
+/** None for a cluster that does not know mirrors. */
+export async function describeMirrors(cluster: Cluster): Promise<MirrorStatus[]> {
+  if (!(await cluster.serves('describeCluster'))) return []
+  const body = { includeClusterAuthorizedOperations: false, samsaMirrors: true }
+  const { samsaMirrors: any } = (
+    await cluster.retrying(() => cluster.toAny('describeCluster', body))
+  ).response
+  if (any === null || checked(any, 'mirrors').mirrors.length === 0) return []
+  return askAll(cluster, async (broker) => {
+    const { response } = await cluster.toBroker(broker, 'describeCluster', body)
+    return checked(response.samsaMirrors, 'mirrors')
+  })
+}
+
+/** Has every broker do its part of the action. */
+export async function runOnMirror(
+  cluster: Cluster,
+  name: string,
+  action: 'sync' | 'abort',
+): Promise<MirrorStatus> {
+  const body = { dirs: [], samsaMirror: { action, name } }
+  const [status] = await askAll(cluster, async (broker) => {
+    const { response } = await cluster.toBroker(broker, 'alterReplicaLogDirs', body, {
+      lane: 'mirror',
+    })
+    return checked(response.samsaMirrors, `mirror ${name}`)
+  })
+  if (status === undefined) throw new IncompatibleError('no broker has described the mirror')
+  return status
+}
+
+function checked(answer: MirrorsAnswer | null, about: string): MirrorsAnswer {
+  if (answer === null)
+    throw new IncompatibleError('this cluster has no mirrors: it needs Samsa 0.3.0')
+  throwIfError(answer.errorCode, about, answer.errorMessage)
+  return answer
+}
+
+/** Rejects only if no broker answers. */
+async function askAll(
+  cluster: Cluster,
+  ask: (broker: number) => Promise<MirrorsAnswer>,
+): Promise<MirrorStatus[]> {
+  await cluster.retrying(() => cluster.refresh([]))
+  const answers: MirrorsAnswer[] = []
+  const failures = new Map<number, ClientError>()
+  const asked = cluster.brokers.map(async ({ id }) => {
+    try {
+      answers.push(await ask(id))
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error
+      failures.set(id, error)
+    }
+  })
+  await Promise.all(asked)
+  const [failure] = failures.values()
+  if (answers.length === 0 && failure !== undefined) throw failure
+  const silent = [...failures].map(([id, error]) =>
+    error instanceof KafkaError ? `broker ${id}: ${error.reason}` : `broker ${id} does not answer`,
+  )
+  const groupPartitionCount = Math.max(...answers.map((one) => one.groupPartitionCount))
+  const byName = Map.groupBy(
+    answers.flatMap(({ mirrors }) => mirrors),
+    ({ name }) => name,
+  )
+  return [...byName.values()]
+    .flatMap(([first, ...rest]) =>
+      first ? statusOf([first, ...rest], { groupPartitionCount, silent }) : [],
+    )
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+}

@@ -1,0 +1,60 @@
+// The pod of the controller that founds a recovered quorum: `samsa quorum recover` runs before its
+// node starts, with the same volumes and keys. Pure.
+
+import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import { annotationKeys, type ClusterNode, hasRole, hostOf, ports } from './names.ts'
+
+export const recoveryContainerName = 'recover'
+
+export interface Recovery {
+  /** `force` goes on without the nodes that do not answer. */
+  readonly request: 'true' | 'force'
+  /** The gRPC addresses of the other brokers. */
+  readonly brokers: readonly string[]
+}
+
+export function requestedRecovery({ metadata }: KafkaCluster): Recovery['request'] | null {
+  const value = metadata.annotations?.[annotationKeys.recover]
+  return value === 'true' || value === 'force' ? value : null
+}
+
+export function founderId(nodes: readonly ClusterNode[]): number {
+  return Math.min(...nodes.filter(({ pool }) => hasRole(pool, 'controller')).map(({ id }) => id))
+}
+
+/** Null unless a recovery is requested, and this node is to found the quorum. */
+export function recoveryBy(
+  nodeId: number,
+  cluster: KafkaCluster,
+  nodes: readonly ClusterNode[],
+): Recovery | null {
+  const request = requestedRecovery(cluster)
+  if (request === null || nodeId !== founderId(nodes)) return null
+  const others = nodes.filter(({ id, pool }) => id !== nodeId && hasRole(pool, 'broker'))
+  return { request, brokers: others.map((node) => `${hostOf(cluster, node)}:${ports.grpc}`) }
+}
+
+/** Fields that an init container must not have. */
+const ofServers = ['ports', 'livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle']
+
+/** What to merge into the pod whose node runs in `container`. */
+export function recoveryParts(
+  { request, brokers }: Recovery,
+  container: { readonly args?: readonly string[] },
+): unknown {
+  const [, ...configuration] = container.args ?? []
+  const args = [
+    'quorum',
+    'recover',
+    ...configuration,
+    '--execute',
+    '--report',
+    '/dev/termination-log',
+    ...brokers.flatMap((address) => ['--from', address]),
+    ...(request === 'force' ? ['--force'] : []),
+  ]
+  const shared = Object.entries(container).filter(([field]) => !ofServers.includes(field))
+  const first = { ...Object.fromEntries(shared), name: recoveryContainerName, args }
+  const annotations = { [annotationKeys.recover]: request }
+  return { metadata: { annotations }, spec: { initContainers: [first] } }
+}

@@ -1,0 +1,66 @@
+// The settings of a KafkaMirror, with the contents of the Secrets that it names.
+
+import { createHash } from 'node:crypto'
+import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
+import { pemText, trustOf } from '@samsa/proto/text'
+import type { KubeClient } from '../kube/client.ts'
+import { type KubeObject, kinds } from '../kube/objects.ts'
+import type { KafkaMirror } from '../resources/kafka-mirror.ts'
+
+export class SecretMissingError extends Error {
+  override readonly name = 'SecretMissingError'
+}
+
+interface Secret extends KubeObject {
+  readonly data?: Readonly<Record<string, string>>
+}
+
+interface SecretKey {
+  readonly name: string
+  readonly key: string
+}
+
+const mechanisms = {
+  'scram-sha-512': 'SCRAM-SHA-512',
+  'scram-sha-256': 'SCRAM-SHA-256',
+  plain: 'PLAIN',
+} as const
+
+/** The hash has the Secrets' versions and not their contents, as it is shown in the status. */
+export async function settingsOf(
+  client: KubeClient,
+  { metadata, spec }: KafkaMirror,
+  signal: AbortSignal,
+): Promise<{ settings: MirrorSettings; hash: string }> {
+  const { promote: _, ...applied } = spec
+  const hash = createHash('sha256').update(JSON.stringify(applied))
+  const read = async ({ name, key }: SecretKey) => {
+    const secret = await client.get<Secret>(kinds.secret, metadata.namespace, name, signal)
+    const [, value] = Object.entries(secret?.data ?? {}).find(([one]) => one === key) ?? []
+    if (!value) throw new SecretMissingError(`there is no Secret ${name} with the key ${key}`)
+    hash.update(` ${secret?.metadata.resourceVersion}`)
+    return Buffer.from(value, 'base64')
+  }
+  const pem = async (where: SecretKey) => pemText(await read(where))
+  const { bootstrapServers, tls: given, authentication: user } = spec.source
+  const tls = given && {
+    ...(given.trusted && trustOf(await pem(given.trusted))),
+    ...(given.certificate && { cert: await pem(given.certificate) }),
+    ...(given.key && { key: await pem(given.key) }),
+  }
+  const logIn = user && {
+    mechanism: mechanisms[user.type],
+    username: user.username,
+    password: (await read(user.password)).toString(),
+    isToken: false,
+  }
+  const settings = {
+    name: metadata.name,
+    source: bootstrapServers,
+    security: { tls: tls ?? null, logIn: logIn ?? null },
+    pattern: spec.topics,
+    bytesPerSecond: spec.throttleBytesPerSecond ?? 0,
+    followsRights: spec.rights,
+  }
+  return { settings, hash: hash.digest('hex').slice(0, 32) }
+}

@@ -1,0 +1,131 @@
+// Samsa's own tagged fields for mirrors (docs/MIRRORS.md). DescribeCluster reports them, and
+// AlterReplicaLogDirs changes them: it goes to a single broker, and needs ALTER on the cluster.
+
+import { type Decoded, message } from '../wire/message.ts'
+import {
+  array,
+  boolean,
+  bytes,
+  errorText,
+  field,
+  type Infer,
+  type InferInput,
+  int8,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  struct,
+} from '../wire/types.ts'
+
+export const mirrorsTag = 10_100
+
+/** How brokers connect to the source: keys as PEM, never as paths. No response has it. */
+export const sourceAccess = message(
+  { name: 'MirrorSourceAccess', versions: '0', flexible: '0+' },
+  {
+    tls: nullable(
+      struct({
+        /** Empty for the defaults of Node, as are the other texts. */
+        ca: bytes,
+        crl: array(bytes),
+        allowPartialTrustChain: boolean,
+        key: bytes,
+        cert: bytes,
+        passphrase: string,
+        minVersion: string,
+        maxVersion: string,
+        ciphers: string,
+        checksHost: boolean,
+      }),
+    ),
+    logIn: nullable(
+      struct({ mechanism: string, username: string, password: string, isToken: boolean }),
+    ),
+  },
+)
+export type SourceAccess = Decoded<typeof sourceAccess>
+
+const settings = {
+  /** Bootstrap servers; empty for a deleted mirror that has left read-only topics. */
+  source: field(string),
+  pattern: field(string),
+  /** For each broker; 0 is no limit. */
+  bytesPerSecond: field(int64),
+  /** Whether ACLs and quotas follow. */
+  followsRights: field(boolean),
+}
+
+export const mirrorChange = {
+  /**
+   * `plan` and `put` take the settings. `mirroring`, `paused`, `aborting` and `promoted` give
+   * `topics` that state. `sync` brings this broker's part up to date, and `abort` ends its open
+   * transactions in aborting topics. `finish` and `delete` end the mirror.
+   */
+  action: string,
+  name: string,
+  ...settings,
+  /** A versioned `sourceAccess`. */
+  access: field(bytes),
+  /** Added unless the cluster has a user of that name. */
+  users: field(
+    array({
+      name: string,
+      mechanism: int8,
+      salt: bytes,
+      storedKey: bytes,
+      serverKey: bytes,
+      iterations: int32,
+    }),
+  ),
+  topics: field(array(string)),
+}
+export type MirrorChange = Infer<typeof mirrorChange>
+export type MirrorChangeInit = InferInput<typeof mirrorChange>
+
+const partitionReport = {
+  index: int32,
+  /** The high watermark. */
+  endOffset: int64,
+  /** -1 until the source has answered. */
+  sourceEndOffset: int64,
+  openTransactions: int32,
+  /** All that was appended is committed. */
+  isCommitted: boolean,
+  problem: nullable(errorText),
+}
+export type PartitionReport = Infer<typeof partitionReport>
+
+/** What one broker knows of a mirror. */
+const mirrorReport = {
+  name: string,
+  ...settings,
+  /** All its topics are promoted, and nothing follows any more. */
+  isFinished: boolean,
+  problems: array(errorText),
+  /** What the source has, and this cluster does not get. */
+  leftOut: array(errorText),
+  usersWithoutPassword: array(string),
+  /** The partitions of `__consumer_offsets` whose groups the last round has covered. */
+  groupPartitions: array(int32),
+  /** Groups whose last offsets of these topics cannot be brought yet. */
+  unsettledGroups: array({ reason: errorText, topics: array(string) }),
+  topics: array({
+    name: string,
+    state: string,
+    reason: errorText,
+    partitionCount: int32,
+    /** Those that this broker leads. */
+    partitions: array(partitionReport),
+  }),
+}
+export type MirrorReport = Infer<typeof mirrorReport>
+
+export const mirrorsAnswer = {
+  errorCode: int16,
+  errorMessage: nullable(errorText),
+  groupPartitionCount: field(int32),
+  mirrors: field(array(mirrorReport)),
+}
+export type MirrorsAnswer = Infer<typeof mirrorsAnswer>

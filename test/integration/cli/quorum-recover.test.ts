@@ -1,0 +1,240 @@
+// Real nodes lose a majority of the controllers' disks, or all, and get back by docs/RECOVERY.md.
+
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import { runSamsa, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
+import { SamsaProcess } from '../../support/cli/samsa-process.ts'
+import { freePort } from '../../support/conformance/ports.ts'
+import { propertiesText } from '../../support/conformance/server.ts'
+import { pageCommand } from '../../support/docs/page-command.ts'
+
+let root: string
+let base: number
+const running = new Map<number, SamsaProcess>()
+const patience = { timeout: 90_000, interval: 300 }
+const timeoutMs = 400_000
+
+beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), 'samsa-recover-'))
+  base = await freePort(Array.from({ length: 15 }, (_, index) => index + 1))
+})
+afterEach(async ({ task }) => {
+  for (const [id, node] of running) if (task.result?.state === 'fail') console.log(id, node.stderr)
+  await stop('SIGKILL', ...running.keys())
+  rmSync(root, { recursive: true, force: true })
+})
+
+const at = (offset: number) => (id: number) => `127.0.0.1:${base + offset + id}`
+const [client, controller, grpc] = [at(0), at(5), at(10)]
+const data = (id: number) => join(root, `data-${id}`)
+const file = (id: number) => join(root, `${id}.properties`)
+const samsa = (id: number, line: string, input = '') =>
+  samsaOutput(client(id), line.split(' '), { input })
+const recover = (...more: string[]) => runSamsa(['quorum', 'recover', '--config', file(1), ...more])
+const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i)
+const write = (id: number, values: number[]) =>
+  samsa(id, 'produce -t orders', `${values.join('\n')}\n`)
+
+async function read(id: number): Promise<number[]> {
+  const text = await samsa(id, 'consume -t orders --from-beginning --until-end --quiet')
+  return text
+    .trim()
+    .split('\n')
+    .map(Number)
+    .sort((a, b) => a - b)
+}
+
+function configure(controllers: number[], brokers: number[]): void {
+  for (const id of new Set([...controllers, ...brokers])) {
+    const roles = [
+      ...(brokers.includes(id) ? [['broker', `PLAINTEXT://${client(id)}`]] : []),
+      ...(controllers.includes(id) ? [['controller', `CONTROLLER://${controller(id)}`]] : []),
+    ]
+    const settings = {
+      'node.id': String(id),
+      'process.roles': roles.map(([role]) => role).join(),
+      listeners: roles.map(([, listener]) => listener).join(),
+      'controller.listener.names': 'CONTROLLER',
+      'controller.quorum.voters': controllers.map((one) => `${one}@${controller(one)}`).join(),
+      'samsa.grpc.listener': grpc(id),
+      'log.dirs': data(id),
+      'default.replication.factor': String(brokers.length),
+      'min.insync.replicas': String(Math.min(2, brokers.length)),
+      'offsets.topic.num.partitions': '1',
+      'group.initial.rebalance.delay.ms': '0',
+    }
+    writeFileSync(file(id), propertiesText(settings))
+  }
+}
+
+function launch(...ids: number[]): void {
+  for (const id of ids) running.set(id, SamsaProcess.fromSource('node', '--config', file(id)))
+}
+
+async function start(...ids: number[]): Promise<void> {
+  launch(...ids)
+  for (const node of running.values()) await node.ready()
+}
+
+async function stop(signal: NodeJS.Signals, ...ids: number[]): Promise<void> {
+  await Promise.all(ids.map(async (id) => running.get(id)?.stop(signal)))
+  for (const id of ids) running.delete(id)
+}
+
+async function loseDisks(...ids: number[]): Promise<void> {
+  await stop('SIGKILL', ...ids)
+  for (const id of ids) renameSync(data(id), `${data(id)}.lost`)
+}
+
+const untilDone = (id: number, args: string[]) =>
+  expect.poll(() => samsaOutput(client(id), args), patience).toBeDefined()
+const untilWell = (id: number) => untilDone(id, pageCommand('RECOVERY.md', /cluster status/))
+
+async function fill(id: number): Promise<void> {
+  await samsa(id, 'topic create orders --partitions 6 --config retention.ms=-1')
+  await write(id, numbers(0, 300))
+  await samsa(id, 'consume -t orders --group billing --from-beginning --max-messages 300')
+  await untilWell(id)
+}
+
+async function expectWhole(id: number): Promise<void> {
+  await untilWell(id)
+  await write(id, [300])
+  expect(await read(id)).toEqual(numbers(0, 301))
+  expect(await samsa(id, 'consume -t orders --group billing --max-messages 1')).toBe('300\n')
+  expect(await samsa(id, 'config get --topic orders')).toMatch(/retention.ms +-1/)
+}
+
+it(
+  'goes on from the one of three nodes that has kept its disk',
+  async () => {
+    configure([1, 2, 3], [1, 2, 3])
+    await start(1, 2, 3)
+    await fill(3)
+    expect(succeeded(await recover('--execute')).stderr).toContain('nothing to recover')
+
+    await loseDisks(1, 2)
+    await expect
+      .poll(() => recover('--execute'), patience)
+      .toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining(`--force (${controller(2)}`),
+      })
+    launch(2)
+    await expect.poll(async () => (await recover()).stderr, patience).toContain('--execute founds')
+    const { stdout, stderr } = succeeded(await recover('--execute'))
+    expect(stdout).toMatch(/^ +3 .* a controller's log$/m)
+    expect(stderr).toContain('every partition has an in-sync replica left')
+    expect(succeeded(await recover('--execute')).stderr).toContain('nothing to recover')
+
+    await start(1)
+    for (const id of ['2', '3']) await untilDone(1, pageCommand('RECOVERY.md', /add/, { 2: id }))
+    await expectWhole(1)
+    expect(readdirSync(join(data(3), '__cluster_metadata-0')).join()).toContain('former-')
+
+    await stop('SIGKILL', 1)
+    await untilDone(2, 'topic create later --replication-factor 2 --if-not-exists'.split(' '))
+    expect(await read(2)).toEqual(numbers(0, 301))
+  },
+  timeoutMs,
+)
+
+it(
+  "goes on from the brokers' copies, and shuts out the voters that return",
+  async () => {
+    configure([1, 2, 3], [4, 5])
+    await start(1, 2, 3, 4, 5)
+    await fill(4)
+    await loseDisks(1, 2, 3)
+    // One broker runs on, and the other has only its disk.
+    await stop('SIGKILL', 5)
+    launch(5)
+    expect((await recover()).stderr).toContain('name a broker by --from')
+    const values = { 'server.properties': file(1), 'broker-4:10092': grpc(5) }
+    const plan = async () => (await runSamsa(pageCommand('RECOVERY.md', /recover/, values))).stdout
+    await expect.poll(plan, patience).toMatch(/^ +4 .* running broker.*\n +5 .* a copy of 20/m)
+    succeeded(await runSamsa([...pageCommand('RECOVERY.md', /--execute/, values), '--force']))
+    await start(1)
+    await expectWhole(4)
+
+    // The former majority elects a leader, and is all that a starting broker can reach.
+    await stop('SIGTERM', 5)
+    await stop('SIGTERM', 1)
+    for (const id of [2, 3]) renameSync(`${data(id)}.lost`, data(id))
+    await start(2, 3)
+    launch(5)
+    await expect.poll(() => running.get(5)?.stderr, patience).toContain('cannot be fetched')
+    expect(running.get(5)?.stdout).toBe('')
+    await start(1)
+    for (const id of ['2', '3']) await untilDone(4, ['quorum', 'add', id])
+    await untilWell(5)
+    expect(await read(5)).toEqual(numbers(0, 301))
+  },
+  timeoutMs,
+)
+
+it(
+  'gives a single node its metadata back, and keeps the logs that an old copy lacks',
+  async () => {
+    configure([1], [1])
+    await start(1)
+    await fill(1)
+    await stop('SIGTERM', 1)
+    expect((await recover('--execute')).stderr).toContain('a majority has its logs')
+    const old = join(root, 'old.copy')
+    cpSync(join(data(1), 'metadata.copy'), old)
+    rmSync(join(data(1), '__cluster_metadata-0'), { recursive: true })
+    succeeded(await recover('--execute'))
+    await start(1)
+    await expectWhole(1)
+
+    await samsa(1, 'produce -t later', 'kept\n')
+    await stop('SIGTERM', 1)
+    succeeded(await recover('--use', old, '--execute'))
+    await start(1)
+    await expect.poll(() => readdirSync(data(1)).join(), patience).toMatch(/copy\.\d+\.former/)
+    await untilDone(1, 'log adopt later --execute'.split(' '))
+    expect(await samsa(1, 'consume -t later --from-beginning --until-end')).toBe('kept\n')
+    expect(await read(1)).toEqual(numbers(0, 301))
+  },
+  timeoutMs,
+)
+
+it(
+  'restores a cluster from copies of stopped nodes, and of one moment',
+  async () => {
+    const all = [1, 2, 3]
+    const copy = (name: string) => {
+      for (const id of all) cpSync(data(id), `${data(id)}.${name}`, { recursive: true })
+    }
+    configure(all, all)
+    await start(...all)
+    await fill(1)
+    for (const node of running.values()) node.child.kill('SIGSTOP')
+    copy('frozen')
+    for (const node of running.values()) node.child.kill('SIGCONT')
+    await stop('SIGTERM', ...all)
+    copy('cold')
+    for (const name of ['cold', 'frozen']) {
+      for (const id of all) {
+        rmSync(data(id), { recursive: true })
+        renameSync(`${data(id)}.${name}`, data(id))
+        expect(existsSync(join(data(id), '.kafka_cleanshutdown'))).toBe(name === 'cold')
+      }
+      await start(...all)
+      await expectWhole(2)
+      await stop('SIGKILL', ...all)
+    }
+  },
+  timeoutMs,
+)
