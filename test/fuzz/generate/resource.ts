@@ -84,9 +84,9 @@ function fieldsOf(schema: ObjectSchema, source: Source): object {
   return Object.fromEntries(made)
 }
 
-/** Caps replicas: the schema allows hundreds, and the fake API server would create each pod. */
+/** Caps node counts: the schema allows hundreds, and the fake API server would create each pod. */
 function bounded(name: string, value: unknown): unknown {
-  return name === 'replicas' ? Math.min(Number(value), replicasMax) : value
+  return ['replicas', 'scaleTo'].includes(name) ? Math.min(Number(value), replicasMax) : value
 }
 
 function textOf(schema: StringSchema, random: Random): string {
