@@ -8,7 +8,7 @@ import { resetOffsets } from '@samsa/kafka-client/groups'
 import { alterReassignments } from '@samsa/kafka-client/partitions'
 import type { Route } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
-import { runSamsa } from '../../support/cli/run-cli.ts'
+import { runSamsa, samsaOutput } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { expectFigure } from '../../support/conformance/figures.ts'
 import { freePort } from '../../support/conformance/ports.ts'
@@ -19,7 +19,7 @@ import { consoleUrlOf, eventually, type Stage } from '../../support/console/stag
 import { inspect } from './console-pages.ts'
 
 export function clusterTests(stage: Stage): void {
-  it('of samsa dev receives a first record from the console at the printed URL', async () => {
+  it('of samsa dev receives a first record at the printed URL, and shows a mirror', async () => {
     const { browser } = stage
     const folder = mkdtempSync(join(tmpdir(), 'samsa-console-'))
     const port = await freePort([5_000, 10_000, 20_000])
@@ -40,6 +40,15 @@ export function clusterTests(stage: Stage): void {
     expect((await runSamsa(['consume', ...read])).stdout).toBe('the first one\n')
     await browser.open(new URL('/access?user=anybody&name=greetings', url))
     await browser.shows('Yes. Authorization is disabled')
+
+    const source = ['--source', stage.cluster.bootstrap, '--topics', 'orders', '--without-rights']
+    await samsaOutput(port, ['mirror', 'create', 'east', ...source, '--execute'])
+    await browser.open(new URL('/mirrors', url))
+    const row = browser.rows('Topics of mirror east', 'orders')
+    await eventually(() => row.innerText()).toMatch(/mirroring\s+\d+\s+0$/)
+    await inspect(browser, 'mirrors')
+    // This page polls, and its node is about to stop.
+    await stage.open('/')
   })
 
   it('lets a hanging transaction be aborted, but not an ongoing one', async () => {

@@ -44,6 +44,7 @@ const pages: readonly Visit[] = [
   ['group-members', `${groupPath(hostile('classic').text)}/members`, hostile('client').shown],
   ['group-settings', `${groupPath(hostile('consumer').text)}/settings`, 'consumer.session'],
   ['transactions', '/transactions', hostile('payer').shown],
+  ['no-mirrors', '/mirrors', 'No mirrors.'],
   ['rights', '/access?user=billing&name=orders', 'An ACL allows it.'],
   ['users', '/access/users', hostile('user').shown],
   ['quotas', '/access/quotas', hostile('quota').shown],
