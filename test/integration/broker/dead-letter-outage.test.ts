@@ -72,11 +72,14 @@ it('writes each dead letter once when its topic is back', { timeout }, async () 
   await cluster.node(3).start()
   await expect.poll(() => metric('archiving_records'), patience).toBe(0)
   const all = ['--from-beginning', '--until-end', '--show', 'headers', '--format', 'json']
-  const lines = (await samsa(['consume', '-t', 'dlq.mails', ...all])).trim().split('\n')
-  const letters = lines.map((line) => {
-    const { value, headers } = JSON.parse(line) as Letter
-    const offset = headers.find(({ key }) => key === deadLetterHeaders.offset)?.value
-    return { offset: Number(offset), value }
-  })
-  expect(letters).toEqual(rejected.map((value, offset) => ({ offset, value })))
+  const letters = async () => {
+    const lines = (await samsa(['consume', '-t', 'dlq.mails', ...all])).trim().split('\n')
+    return lines.map((line) => {
+      const { value, headers } = JSON.parse(line) as Letter
+      const offset = headers.find(({ key }) => key === deadLetterHeaders.offset)?.value
+      return { offset: Number(offset), value }
+    })
+  }
+  // The gauge is also absent while its partition is loaded again.
+  await expect.poll(letters, patience).toEqual(rejected.map((value, offset) => ({ offset, value })))
 })
