@@ -17,8 +17,11 @@ export function hasLeader({ live }: Pass): boolean {
 
 export async function recoverIfAsked(pass: Pass): Promise<void> {
   const { cluster, client, reached, signal } = pass
+  if (cluster.metadata.annotations?.[annotationKeys.recover] === undefined) return
   const request = requestedRecovery(cluster)
-  if (request === null) return
+  if (request === null) {
+    return finish(pass, `refused: ${annotationKeys.recover} must be true or force`)
+  }
   const id = founderId(reached)
   const pod = pass.pods.get(id)
   const isAsked = pod?.metadata.annotations?.[annotationKeys.recover] === request

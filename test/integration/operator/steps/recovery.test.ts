@@ -30,6 +30,17 @@ it('touches no pod of a cluster that has a leader', async () => {
   expect(annotations()).toEqual({ 'samsa.io/last-recovery': expect.stringContaining('nothing to') })
 })
 
+it('refuses another value, and names those that it takes', async () => {
+  vi.spyOn(stage.cluster, 'describe').mockRejectedValue(new Error('no leader'))
+  const pods = stage.podUids()
+  stage.annotate({ 'samsa.io/recover': 'yes' })
+  await stage.passes(3)
+  const refusal = 'refused: samsa.io/recover must be true or force'
+  expect(annotations()).toEqual({ 'samsa.io/last-recovery': refusal })
+  expect(stage.events('RecoveryEnded')).toEqual([refusal])
+  expect(stage.podUids()).toEqual(pods)
+})
+
 it('runs the command in one pod, reports its outcome, and leaves no pod that runs it again', async () => {
   const silent = vi.spyOn(stage.cluster, 'describe').mockRejectedValue(new Error('no leader'))
   stage.annotate({ 'samsa.io/recover': 'true' })
