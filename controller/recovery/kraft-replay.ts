@@ -2,6 +2,7 @@
 // file has the differences. A record that is not known is refused, never skipped. Pure.
 
 import { Reader } from '@samsa/proto/wire/reader'
+import { zeroUuid } from '@samsa/proto/wire/types'
 import { MetadataRecordError } from '../errors.ts'
 import { emptyImage, MetadataDraft } from '../image/draft.ts'
 import type { MetadataImage } from '../image.ts'
@@ -27,7 +28,6 @@ const taggedVersions = new Map<number, number>([
 
 /** The frame version, the type and its version, each of which is below 128. */
 const headerBytes = 3
-const unassignedDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 export class KraftReplay {
   #draft = new MetadataDraft(emptyImage)
@@ -86,7 +86,7 @@ export class KraftReplay {
       for (const partition of topic.partitions) {
         // Metadata versions before 3.7-IV2 have no directories.
         if (partition.directories.length === partition.replicas.length) continue
-        const directories = partition.replicas.map(() => unassignedDirectory)
+        const directories = partition.replicas.map(() => zeroUuid)
         this.#draft.setPartition(topic, { ...partition, directories })
       }
     }
