@@ -74,9 +74,9 @@ async function keep(pass: Pass): Promise<Finding> {
   const before = await admin.mirror(name, signal)
   // A promotion goes first: its source and Secrets may be gone.
   const waitsFor = before === null ? [] : await promote(pass, before)
-  const promoted = await admin.mirror(name, signal)
-  if (promoted?.state !== 'promoted') await keepSettings(pass, promoted)
-  const now = await admin.mirror(name, signal)
+  const promoted = mirror.spec.promote ? await admin.mirror(name, signal) : before
+  const isChanged = promoted?.state !== 'promoted' && (await keepSettings(pass, promoted))
+  const now = isChanged ? await admin.mirror(name, signal) : promoted
   if (now === null || before === null) return bad('Starting', 'the mirror is being created')
   Object.assign(pass.fields, {
     topics: now.topics.length,
@@ -95,15 +95,18 @@ function firstOf(lines: readonly string[]): string {
   return lines.slice(0, 5).join('; ').slice(0, 1_000)
 }
 
-async function keepSettings(pass: Pass, now: MirrorStatus | null): Promise<void> {
+/** Returns whether it has changed the mirror. */
+async function keepSettings(pass: Pass, now: MirrorStatus | null): Promise<boolean> {
   const { client, mirror, admin, fields, signal } = pass
   const { settings, hash } = await settingsOf(client, mirror, signal)
   const shown = ['source', 'pattern', 'bytesPerSecond', 'followsRights'] as const
   const isSame = hash === fields.settingsHash && shown.every((one) => now?.[one] === settings[one])
   // A promotion that was withdrawn may have left them so.
   const isPaused = !mirror.spec.promote && now?.topics.some(({ state }) => state === 'paused')
-  if (!isSame || isPaused) await admin.putMirror(settings, signal)
+  if (isSame && !isPaused) return false
+  await admin.putMirror(settings, signal)
   Object.assign(fields, { settingsHash: hash })
+  return true
 }
 
 /** Returns what the promotion waits for. */

@@ -162,11 +162,10 @@ export class Link {
 
   async #findEnds(): Promise<void> {
     const all = this.#partitions()
-    const names = (await this.#source.topics([...new Set(all.map(({ topic }) => topic))])).map(
-      ({ name }) => name,
-    )
+    const topics = await this.#source.topics([...new Set(all.map(({ topic }) => topic))])
+    const names = new Set(topics.map(({ name }) => name))
     // A topic that the source has deleted must not keep the others from being promoted.
-    const present = all.filter(({ topic }) => names.includes(topic))
+    const present = all.filter(({ topic }) => names.has(topic))
     const queries = present.map(({ topic, leading }) => ({
       topic,
       partition: leading.index,
