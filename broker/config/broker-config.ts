@@ -4,6 +4,7 @@
 
 import type { Endpoint } from '@samsa/controller/image'
 import { plainAddress } from '../runtime/address.ts'
+import { bucketFields } from './bucket.ts'
 import { readFirstUsers } from './first-users.ts'
 import { readHttpConfig } from './http.ts'
 import { BrokerValues, type ConfigLayers, type Overrides, usableDynamic } from './layers.ts'
@@ -80,6 +81,7 @@ export function brokerConfigOf(values: BrokerValues) {
     ...transactionFields(values),
     ...clusterFields(values),
     ...samsaFields(values),
+    ...bucketFields(values),
   }
 }
 

@@ -4,6 +4,7 @@
 import { type ConfigDefinition, ConfigTable } from './definition.ts'
 import { groupCoordinatorConfigs } from './tables/broker-group-coordinator.ts'
 import { topicDefaultConfigs } from './tables/broker-topic-defaults.ts'
+import { bucketConfigs } from './tables/bucket.ts'
 import { nextGenerationGroupConfigs } from './tables/consumer-groups.ts'
 import { controllerConfigs } from './tables/controller.ts'
 import { logConfigs } from './tables/log.ts'
@@ -38,6 +39,7 @@ export const brokerConfigs = new ConfigTable([
   ...saslConfigs,
   ...oauthConfigs,
   ...samsaConfigs,
+  ...bucketConfigs,
 ])
 
 /**

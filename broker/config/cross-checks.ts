@@ -4,6 +4,7 @@
 import { isIP } from 'node:net'
 import type { Endpoint } from '@samsa/controller/image'
 import type { BrokerConfig } from './broker-config.ts'
+import { checkBucket } from './bucket.ts'
 import { Findings } from './findings.ts'
 import { checkGroupDefaults } from './group-configs.ts'
 import type { BrokerValues } from './layers.ts'
@@ -33,6 +34,7 @@ export function brokerConfigProblems(config: BrokerConfig): string[] {
   checkTimes(values, config, demand)
   checkCordonedDirs(config, demand)
   checkEncryption(config, demand)
+  checkBucket(config, demand)
   checkConnections(values, demand)
   findings.attempt(null, () => checkListeners(config, demand))
   findings.attempt(null, () => checkNodeSecurity(config))

@@ -5,6 +5,7 @@ import type { BrokerConfig } from './broker-config.ts'
 import { ConfigTable, defaultText, formatConfig, parseConfig } from './definition.ts'
 import { type Overrides, toNumber } from './layers.ts'
 import { topicConfigs as rows } from './tables/per-topic-configs.ts'
+import { checkTiering, type TopicTiering, topicTiering } from './tiered-topics.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
 export const topicConfigs = new ConfigTable(rows)
@@ -118,6 +119,8 @@ export interface TopicConfig {
   readonly segmentMs: number
   /** errors.deadletterqueue.group.enable */
   readonly takesDeadLetters: boolean
+  /** Null without remote.storage.enable. */
+  readonly tiering: TopicTiering | null
   readonly uncleanLeaderElectionEnable: boolean
 }
 
@@ -132,9 +135,11 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
   // Delays count from the append, so the log must store the append time.
   const timestampType = deliveryTarget === '' ? value('message.timestamp.type') : 'LogAppendTime'
   const holdsRecords = deliveryTarget !== '' || overrides.has('queue.enable')
-  // Compaction would remove waiting records. validateTopicOverrides refuses the combination, but
-  // the broker's default policy can change afterwards, so an inherited `compact` is ignored.
-  const compact = policy.includes('compact') && (!holdsRecords || overrides.has('cleanup.policy'))
+  const tiering = topicTiering(value)
+  // Compaction goes with neither. validateTopicOverrides refuses the combination, but the broker's
+  // default policy can change afterwards, so an inherited `compact` is ignored.
+  const mayCompact = (!holdsRecords && tiering === null) || overrides.has('cleanup.policy')
+  const compact = policy.includes('compact') && mayCompact
   return {
     cleanupPolicy: { compact, delete: policy.includes('delete') },
     compressionType: value('compression.type') as CompressionType,
@@ -174,6 +179,7 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
     segmentJitterMs: number('segment.jitter.ms'),
     segmentMs: number('segment.ms'),
     takesDeadLetters: value('errors.deadletterqueue.group.enable') === true,
+    tiering,
     uncleanLeaderElectionEnable: value('unclean.leader.election.enable') === true,
   }
 }
@@ -262,12 +268,7 @@ export function validateTopicOverrides(broker: BrokerConfig, overrides: Override
     )
   }
   checkDelivery(broker, overrides)
-  if (overrides.get('remote.storage.enable')?.trim().toLowerCase() === 'true') {
-    throw new ConfigError(
-      'Tiered Storage functionality is disabled in the broker. ' +
-        'Topic cannot be configured with remote log storage.',
-    )
-  }
+  checkTiering((name) => topicValue(broker, overrides, name), broker.tiering.isOn)
 }
 
 /** Whether the target exists is for the controller to check: controller/delivery-target.ts. */

@@ -32,6 +32,7 @@ export type LogConfig = Pick<
   | 'segmentIndexBytes'
   | 'segmentJitterMs'
   | 'segmentMs'
+  | 'tiering'
 >
 
 /** What a log with delivery.target or queue.enable must know of the cluster to take a batch. */

@@ -1,5 +1,5 @@
 // AlterReplicaLogDirs (key 34): moves replicas between the log directories of one broker. KIP-113.
-// Samsa's own tagged fields change stray logs and mirrors, which needs the same right.
+// Samsa's own tagged fields change stray logs, mirrors and the bucket, which needs the same right.
 
 import { message } from '../wire/message.ts'
 import {
@@ -15,6 +15,7 @@ import {
   taggedStruct,
   uuid,
 } from '../wire/types.ts'
+import { bucketAnswer, bucketChange, bucketTag } from './bucket.ts'
 import { straysTag } from './describe-log-dirs.ts'
 import { mirrorChange, mirrorsAnswer, mirrorsTag } from './mirrors.ts'
 
@@ -55,6 +56,10 @@ export const alterReplicaLogDirsRequest = message(
       since: 2,
       default: null,
     }),
+    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketChange)), {
+      since: 2,
+      default: null,
+    }),
   },
 )
 
@@ -84,6 +89,10 @@ export const alterReplicaLogDirsResponse = message(
       { since: 2, default: null },
     ),
     samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), {
+      since: 2,
+      default: null,
+    }),
+    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketAnswer)), {
       since: 2,
       default: null,
     }),

@@ -15,6 +15,7 @@ import {
   tagged,
   taggedStruct,
 } from '../wire/types.ts'
+import { bucketAnswer, bucketQuery, bucketTag } from './bucket.ts'
 import { mirrorsAnswer, mirrorsTag } from './mirrors.ts'
 
 export const describeClusterRequest = message(
@@ -25,6 +26,7 @@ export const describeClusterRequest = message(
     endpointType: field(int8, { since: 1, default: 1 }),
     includeFencedBrokers: field(boolean, { since: 2 }),
     samsaMirrors: tagged(mirrorsTag, boolean),
+    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketQuery)), { default: null }),
   },
 )
 
@@ -46,5 +48,6 @@ export const describeClusterResponse = message(
     }),
     clusterAuthorizedOperations: field(int32, { default: -2_147_483_648 }),
     samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), { default: null }),
+    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketAnswer)), { default: null }),
   },
 )

@@ -95,11 +95,11 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   long('local.retention.bytes', -2, 'medium', {
     check: atLeast(-2),
-    accepted: "Bytes of a tiered partition kept on the broker's disk; -2 follows retention.bytes.",
+    effective: "Bytes of a tiered partition kept on the broker's disk; -2 follows retention.bytes.",
   }),
   long('local.retention.ms', -2, 'medium', {
     check: atLeast(-2),
-    accepted: "Age of tiered segments kept on the broker's disk; -2 follows retention.ms.",
+    effective: "Age of tiered segments kept on the broker's disk; -2 follows retention.ms.",
   }),
   long('max.compaction.lag.ms', longMax, 'medium', {
     check: atLeast(1),
@@ -149,13 +149,13 @@ export const topicConfigs: readonly ConfigDefinition[] = [
     effective: 'Share of records that leave a trace, with queue.enable or delivery.target.',
   }),
   flag('remote.log.copy.disable', false, 'medium', {
-    accepted: 'Whether a tiered topic stops copying segments to the store.',
+    effective: 'Whether a tiered topic stops copying segments to the store.',
   }),
   flag('remote.log.delete.on.disable', false, 'medium', {
-    accepted: 'Whether tiered segments go when tiering is switched off.',
+    effective: 'Whether tiered segments go when tiering is switched off.',
   }),
   flag('remote.storage.enable', false, 'medium', {
-    accepted: 'Whether the topic is tiered; tiered storage is not served, so that true is refused.',
+    effective: 'Whether the topic is tiered: kept in the bucket, and on disks only for a while.',
   }),
   long('retention.bytes', -1, 'medium', {
     effective: 'Size of a partition above which its oldest segments are deleted; -1 is no limit.',

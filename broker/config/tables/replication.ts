@@ -66,7 +66,7 @@ export const replicationConfigs: readonly ConfigDefinition[] = [
   }),
   flag('follower.fetch.last.tiered.offset.enable', false, 'medium', {
     dynamic: 'cluster-wide',
-    accepted: 'Whether a new follower of a tiered topic starts at the last tiered offset.',
+    effective: 'Whether new followers of tiered topics start where the uploads end; on unless set.',
   }),
   int('controller.socket.timeout.ms', 30_000, 'medium', {
     accepted: "How long a broker waits for the controller's answer.",

@@ -1,11 +1,11 @@
-// Broker configs: tiered storage (KIP-405), which is not supported.
+// Broker configs: tiered storage (KIP-405). The store is named in bucket.ts, not by Java classes.
 
 import { atLeast, between, nonEmptyString } from '../checks.ts'
 import { type ConfigDefinition, double, flag, int, long, longMax, string } from '../definition.ts'
 
 export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   flag('remote.log.storage.system.enable', false, 'medium', {
-    refused: 'Whether topics may be tiered.',
+    effective: 'Whether topics may be tiered. Unless set, they may if there is a samsa.bucket.',
   }),
   string('remote.log.storage.manager.class.name', null, 'medium', {
     check: nonEmptyString,
@@ -73,7 +73,7 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   }),
   long('remote.log.manager.task.interval.ms', 30_000, 'low', {
     check: atLeast(1),
-    accepted: 'Time between two runs of the tiering work.',
+    effective: 'Time between two runs of the tiering work.',
   }),
   long('remote.log.manager.task.retry.backoff.ms', 500, 'low', {
     check: atLeast(1),
@@ -93,7 +93,7 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   long('remote.log.manager.copy.max.bytes.per.second', longMax, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    accepted: 'Most bytes a second copied to the store.',
+    effective: 'Most bytes a second copied to the store.',
   }),
   int('remote.log.manager.copy.quota.window.num', 11, 'medium', {
     check: atLeast(1),
@@ -106,7 +106,7 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   long('remote.log.manager.fetch.max.bytes.per.second', longMax, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    accepted: 'Most bytes a second fetched from the store.',
+    effective: 'Most bytes a second fetched from the store.',
   }),
   int('remote.log.manager.fetch.quota.window.num', 11, 'medium', {
     check: atLeast(1),
@@ -123,26 +123,26 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   }),
   int('remote.log.reader.max.pending.tasks', 100, 'medium', {
     check: atLeast(1),
-    accepted: 'Reads from the store that may wait.',
+    effective: 'Reads from the store that may wait.',
   }),
   int('remote.fetch.max.wait.ms', 500, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    accepted: 'Longest that a fetch waits for the store.',
+    effective: 'Time that a fetch without other records waits for the store, at least.',
   }),
   long('remote.list.offsets.request.timeout.ms', 30_000, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    accepted: 'Timeout for the remote store when an offset is looked up.',
+    effective: 'Timeout for the remote store when an offset is looked up.',
   }),
   long('log.local.retention.bytes', -2, 'medium', {
     check: atLeast(-2),
     dynamic: 'cluster-wide',
-    accepted: 'Bytes of a tiered partition kept on this disk; -2 follows log.retention.bytes.',
+    effective: 'Bytes of a tiered partition kept on this disk; -2 follows log.retention.bytes.',
   }),
   long('log.local.retention.ms', -2, 'medium', {
     check: atLeast(-2),
     dynamic: 'cluster-wide',
-    accepted: 'Age of tiered segments kept on this disk; -2 follows log.retention.ms.',
+    effective: 'Age of tiered segments kept on this disk; -2 follows log.retention.ms.',
   }),
 ]

@@ -1,0 +1,67 @@
+// Samsa's own broker configs for the bucket, backups and restores (docs/TIERED.md).
+
+import { atLeast, listOf, oneOf } from '../checks.ts'
+import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
+
+export const bucketConfigs: readonly ConfigDefinition[] = [
+  string('samsa.bucket', null, 'high', {
+    effective: 'Store of tiered topics and backups: s3://NAME/PREFIX, or a folder that all share.',
+  }),
+  string('samsa.bucket.endpoint', null, 'medium', {
+    effective: "URL of an S3 server that is not Amazon's; by default AWS_ENDPOINT_URL.",
+  }),
+  string('samsa.bucket.region', null, 'medium', {
+    effective: 'Region of the bucket; by default AWS_REGION, or us-east-1.',
+  }),
+  string('samsa.bucket.ca.file', null, 'low', {
+    effective: 'PEM file with the authorities that the endpoint is trusted by.',
+  }),
+  flag('samsa.bucket.path.style.enable', null, 'low', {
+    effective:
+      "Whether the bucket's name is in the path, not the host; by default with an endpoint.",
+  }),
+  string('samsa.bucket.access.key.id', null, 'medium', {
+    effective: 'Static key for S3; by default those of the AWS_ variables, IRSA or Pod Identity.',
+  }),
+  password('samsa.bucket.secret.access.key', null, 'medium', {
+    effective: 'The secret of that key.',
+  }),
+  flag('samsa.bucket.instance.role.enable', false, 'low', {
+    effective: 'Whether credentials may come from the metadata service of this EC2 instance.',
+  }),
+  string('samsa.bucket.checksum', 'crc32c', 'low', {
+    check: oneOf('crc32c', 'md5'),
+    effective: 'How S3 checks uploads; md5 for servers that lack crc32c.',
+  }),
+  string('samsa.bucket.encryption.key.file', null, 'medium', {
+    effective:
+      'Keys for the objects, as in samsa.log.encryption.key.file; the same on all brokers.',
+  }),
+  long('samsa.bucket.cache.bytes', 134_217_728, 'medium', {
+    check: atLeast(16_777_216),
+    dynamic: 'cluster-wide',
+    effective: 'Memory for downloaded objects. Unless set, at most an eighth of the memory limit.',
+  }),
+  long('samsa.bucket.deleted.topic.retention.ms', 86_400_000, 'medium', {
+    check: atLeast(0),
+    dynamic: 'cluster-wide',
+    effective: 'Time for which a deleted topic stays in the bucket, and can be restored.',
+  }),
+  long('samsa.backup.max.lag.ms', 600_000, 'medium', {
+    check: atLeast(1),
+    dynamic: 'cluster-wide',
+    effective: 'How far the backup may be behind: what a restore can lose.',
+  }),
+  string('samsa.restore.from', null, 'medium', {
+    effective: 'Makes a new cluster restore a backup in its bucket: `latest`, or a cluster id.',
+  }),
+  int('samsa.restore.brokers', null, 'low', {
+    check: atLeast(1),
+    effective: 'Brokers that a restore waits for; by default as many as the backup had.',
+  }),
+  list('samsa.restore.retired.clusters', [], 'low', {
+    check: listOf({ empty: 'allowed' }),
+    dynamic: 'cluster-wide',
+    effective: 'Ids of restored clusters that are gone for good, so that their objects may expire.',
+  }),
+]

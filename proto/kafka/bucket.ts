@@ -1,0 +1,109 @@
+// Samsa's own tagged fields for the bucket (docs/TIERED.md). DescribeCluster reports what one broker
+// knows, and AlterReplicaLogDirs asks it to act, as for mirrors.
+
+import {
+  array,
+  boolean,
+  errorText,
+  field,
+  type Infer,
+  type InferInput,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  uuid,
+} from '../wire/types.ts'
+
+export const bucketTag = 10_101
+
+export const bucketQuery = {
+  /** The topics whose partitions are reported one by one. */
+  topics: field(array(string)),
+}
+
+export const bucketChange = {
+  /**
+   * `positions` and `records` begin to upload what this broker leads: groups' positions, and
+   * everything. They are done when `completeAtMs` has reached the `nowMs` of their answer.
+   * `metadata` uploads that before it answers. `claim` accepts a bucket that lacks this cluster's
+   * objects. `restore-topic` brings back the deleted topic `topicId` as `name`.
+   */
+  action: string,
+  topicId: field(uuid),
+  name: field(string),
+}
+
+export type BucketChange = Infer<typeof bucketChange>
+
+const usage = {
+  localBytes: int64,
+  remoteBytes: int64,
+  /** Committed, and not in the bucket. */
+  pendingBytes: int64,
+  /** The bucket has all that was committed before this time; -1 if no such time is known. */
+  completeAtMs: int64,
+  problem: nullable(errorText),
+}
+
+const partitionReport = {
+  index: int32,
+  ...usage,
+  startOffset: int64,
+  localStartOffset: int64,
+  /** The first offset that is not in the bucket. */
+  uploadedEndOffset: int64,
+}
+
+export type BucketPartition = Infer<typeof partitionReport>
+
+export const bucketAnswer = {
+  errorCode: int16,
+  errorMessage: nullable(errorText),
+  /** Empty for a broker without one. */
+  bucket: field(string),
+  nowMs: field(int64),
+  maxLagMs: field(int64),
+  /** Why this broker cannot use the bucket, or back up the metadata. */
+  problem: field(nullable(errorText), { default: null }),
+  /** When the metadata was last backed up; 0 for never. A restore sees no later upload. */
+  metadataAtMs: field(int64),
+  /** Topics that go to the bucket. The figures cover the partitions that this broker leads. */
+  topics: field(
+    array({
+      name: string,
+      /** Otherwise it is only backed up, and stays whole on the disks. */
+      isTiered: boolean,
+      /** remote.log.copy.disable */
+      isPaused: boolean,
+      partitionCount: int32,
+      ledCount: int32,
+      ...usage,
+      partitions: array(partitionReport),
+    }),
+  ),
+  /** Topics that a restore would bring back empty. */
+  localTopics: field(array(string)),
+  /** Those that can still be restored. */
+  deletedTopics: field(
+    array({
+      name: string,
+      topicId: uuid,
+      deletedAtMs: int64,
+      expiresAtMs: int64,
+      remoteBytes: int64,
+      /** The time of its last upload: later records are lost. */
+      uploadedAtMs: int64,
+    }),
+  ),
+  /** The cluster that this one was restored from; empty if none. */
+  restoredFrom: field(string),
+  /** What that has brought back and lost, in sentences. */
+  restoreReport: field(array(errorText)),
+  /** Restored clusters whose objects are kept until samsa.restore.retired.clusters has them. */
+  keptClusters: field(array(string)),
+}
+
+export type BucketAnswer = Infer<typeof bucketAnswer>
+export type BucketReport = Omit<InferInput<typeof bucketAnswer>, 'errorCode' | 'errorMessage'>
