@@ -24,6 +24,7 @@ const entries = {
   'held-thread': 'broker/queues/held-thread/worker.ts',
   'pattern-thread': 'broker/runtime/pattern-thread/worker.ts',
   'unpacking-thread': 'broker/partition/unpacking-thread/worker.ts',
+  'bucket-thread': 'broker/disk/bucket/worker.ts',
 }
 /** Packages that are bundled, because their many files would be loaded one by one. */
 const inlined: readonly string[] = [

@@ -97,6 +97,11 @@ const disk = [
     ['node:fs/promises', 'node:os', 'node:path'],
   ),
   part('disk/encryption', ['broker/disk', native], ['node:crypto', 'node:zlib']),
+  part(
+    'disk/bucket',
+    [...threads, 'broker/disk', 'proto/record/crc32c.ts'],
+    ['node:crypto', 'node:fs', 'node:path', 'node:worker_threads'],
+  ),
 ]
 
 const access = [

@@ -1,0 +1,87 @@
+// The entry of the bucket's thread: checks keys, puts objects into their envelope and takes them out
+// of it, and calls the store.
+
+import { parentPort, workerData } from 'node:worker_threads'
+import type { BucketAccess } from '../../config/bucket.ts'
+import { assertNever } from '../../runtime/assert.ts'
+import { freeBuffer } from '../../runtime/free-buffer.ts'
+import { lowerThreadPriority } from '../../runtime/thread-priority.ts'
+import { Envelope } from './envelope.ts'
+import { FolderStore } from './folder-store.ts'
+import { checkKey, checkPrefix } from './keys.ts'
+import {
+  asBuffer,
+  type Call,
+  type FromBucketThread,
+  forTransfer,
+  messageOf,
+  type ToBucketThread,
+} from './messages.ts'
+import type { Store } from './store.ts'
+
+const access = workerData as BucketAccess
+const envelope = new Envelope(access.keyFile)
+const store = await openStore()
+
+async function openStore(): Promise<Store> {
+  const { location } = access
+  if (location.kind === 'folder') return new FolderStore(location.path)
+  throw new Error('only a folder can be the store')
+}
+
+async function put(key: string, parts: readonly Buffer[]): Promise<void> {
+  let sealed = parts
+  try {
+    checkKey(key)
+    sealed = await envelope.seal(key, parts)
+    if (access.keyFile !== null) parts.forEach(freeBuffer)
+    await store.put(key, sealed)
+  } finally {
+    sealed.forEach(freeBuffer)
+  }
+}
+
+async function get(key: string): Promise<Buffer | null> {
+  checkKey(key)
+  const stored = await store.get(key)
+  if (stored === null) return null
+  const content = await envelope.open(key, stored)
+  if (content.buffer !== stored.buffer) freeBuffer(stored)
+  return content
+}
+
+function run(call: Call): Promise<unknown> {
+  switch (call.type) {
+    case 'put':
+      return put(call.key, call.parts.map(asBuffer))
+    case 'get':
+      return get(call.key)
+    case 'list':
+      checkPrefix(call.prefix)
+      return store.list(call.prefix, call.after)
+    case 'remove':
+      call.keys.forEach(checkKey)
+      return store.remove(call.keys)
+    default:
+      return assertNever(call)
+  }
+}
+
+function send(answer: FromBucketThread, moved: ArrayBuffer[] = []): void {
+  parentPort?.postMessage(answer, moved)
+}
+
+async function serve({ id, call }: ToBucketThread): Promise<void> {
+  try {
+    const result = await run(call)
+    if (!(result instanceof Uint8Array)) return send({ id, type: 'done', result })
+    const { parts, moved } = forTransfer([result])
+    send({ id, type: 'done', result: parts[0] }, moved)
+  } catch (error) {
+    send({ id, type: 'failed', message: messageOf(error) })
+  }
+}
+
+lowerThreadPriority()
+// `serve` answers with its errors.
+parentPort?.on('message', (message: ToBucketThread) => void serve(message))
