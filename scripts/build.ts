@@ -41,6 +41,7 @@ const inlined: readonly string[] = [
   'croner',
   'node-forge',
   'js-yaml',
+  '@aws-sdk/client-s3',
   // Bundled into the console's page.
   'preact',
   'uplot',

@@ -1,10 +1,10 @@
 // Installs the foreign clients that the conformance suites drive and that npm does not bring: kcat
 // and Chromium (Debian's packages), confluent-kafka and grpcio (a Python environment in
-// .cache/venv), franz-go (test/go) and grpcurl (.cache/bin).
+// .cache/venv), franz-go (test/go), grpcurl and the S3 server MinIO (.cache/bin).
 // Idempotent: leaves alone what is there. Nothing that ships needs any of it.
 
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -14,6 +14,7 @@ const python = join(venvDir, 'bin/python')
 const pythonPackages = ['confluent-kafka==2.16.1', 'grpcio==1.85.1', 'grpcio-tools==1.85.1']
 const binDir = join(root, '.cache/bin')
 const grpcurl = 'github.com/fullstorydev/grpcurl/cmd/grpcurl@v1.9.3'
+const minio = 'minio-server=2025.01.20.14.49.07'
 /** Shares a lock with test/kube, which may be set up concurrently: apt-get does not wait. */
 const aptGet = ['/run/lock/samsa-apt', 'apt-get']
 
@@ -24,6 +25,7 @@ function main(): void {
   setUpPython()
   setUpGo()
   setUpGrpcurl()
+  setUpMinio()
 }
 
 /** The suites use apt's package index as real input; it exists once the lists are downloaded. */
@@ -68,6 +70,24 @@ function setUpGrpcurl(): void {
   if (works(join(binDir, 'grpcurl'), ['-version'])) return report('grpcurl', 'there')
   must('go', ['install', grpcurl], root, { GOBIN: binDir })
   report('grpcurl', 'installed')
+}
+
+function setUpMinio(): void {
+  const program = join(binDir, 'minio')
+  if (works(program, ['--version'])) return report('minio', 'there')
+  if (!works('micromamba', ['--version'])) {
+    return report('minio', `NOT installed: install micromamba, or put MinIO at ${program}`)
+  }
+  const env = join(root, '.cache/minio')
+  rmSync(env, { recursive: true, force: true })
+  const channel = ['--override-channels', '--channel', 'conda-forge']
+  must('micromamba', ['create', '--yes', '--quiet', '--prefix', env, ...channel, minio])
+  mkdirSync(binDir, { recursive: true })
+  rmSync(program, { force: true })
+  // The program needs nothing else of its environment.
+  copyFileSync(join(env, 'bin/minio'), program)
+  rmSync(env, { recursive: true })
+  report('minio', 'installed')
 }
 
 function works(command: string, args: readonly string[]): boolean {

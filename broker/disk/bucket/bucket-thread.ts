@@ -2,6 +2,7 @@
 // starts with the first call, and again after it has died. Owns the thread and the pending calls.
 
 import { Worker } from 'node:worker_threads'
+import { setTimeout } from '@samsa/proto/timers'
 import type { BucketAccess } from '../../config/bucket.ts'
 import { threadEntry } from '../../runtime/thread-entry.ts'
 import { type Bucket, BucketError, type Listing } from './bucket.ts'
@@ -14,6 +15,8 @@ import {
   type Results,
   type ToBucketThread,
 } from './messages.ts'
+import type { Variables } from './s3/settings.ts'
+import type { Finding } from './store.ts'
 
 const entry = threadEntry(import.meta.url, 'bucket-thread')
 /** Limits of the heap; the objects are outside of it. */
@@ -29,6 +32,7 @@ interface Pending {
 
 export class BucketThread implements Bucket {
   readonly #access: BucketAccess
+  readonly #env: Variables | undefined
   readonly #pending = new Map<number, Pending>()
   #worker: Worker | null = null
   #nextId = 0
@@ -38,8 +42,10 @@ export class BucketThread implements Bucket {
   #hang: string | null = null
   #isClosed = false
 
-  constructor(access: BucketAccess) {
+  /** `env` has the AWS_ variables; by default those of the process. */
+  constructor(access: BucketAccess, env?: Variables) {
     this.#access = access
+    this.#env = env
   }
 
   async put(key: string, given: readonly Buffer[]): Promise<void> {
@@ -58,6 +64,11 @@ export class BucketThread implements Bucket {
 
   async remove(keys: readonly string[]): Promise<void> {
     if (keys.length > 0) await this.#ask({ type: 'remove', keys })
+  }
+
+  /** See `Store.inspect`. */
+  inspect(key: string): Promise<Finding[]> {
+    return this.#ask({ type: 'inspect', key })
   }
 
   /** Pending and later calls fail. */
@@ -91,7 +102,12 @@ export class BucketThread implements Bucket {
   }
 
   #start(): Worker {
-    const worker = new Worker(entry, { name: 'bucket', workerData: this.#access, resourceLimits })
+    const worker = new Worker(entry, {
+      name: 'bucket',
+      workerData: this.#access,
+      env: this.#env,
+      resourceLimits,
+    })
     let reason = ''
     worker.on('message', (answer: FromBucketThread) => this.#settle(answer))
     worker.on('error', (error) => {

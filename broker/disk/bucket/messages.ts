@@ -2,18 +2,21 @@
 
 import { isMarkedAsUntransferable } from 'node:worker_threads'
 import { BucketError, type Listing } from './bucket.ts'
+import type { Finding } from './store.ts'
 
 export type Call =
   | { readonly type: 'put'; readonly key: string; readonly parts: readonly Uint8Array[] }
   | { readonly type: 'get'; readonly key: string }
   | { readonly type: 'list'; readonly prefix: string; readonly after: string }
   | { readonly type: 'remove'; readonly keys: readonly string[] }
+  | { readonly type: 'inspect'; readonly key: string }
 
 export interface Results {
   readonly put: unknown
   readonly get: Uint8Array | null
   readonly list: Listing
   readonly remove: unknown
+  readonly inspect: Finding[]
 }
 
 export interface ToBucketThread {

@@ -3,5 +3,15 @@
 
 import type { Bucket } from './bucket.ts'
 
+/** A row of `samsa bucket check`. */
+export interface Finding {
+  readonly check: string
+  readonly verdict: 'ok' | 'warning' | 'unknown' | 'failed'
+  readonly note: string
+}
+
 /** `put` no longer uses its parts when it ends, and the result of `get` is the caller's. */
-export type Store = Omit<Bucket, 'close'>
+export interface Store extends Omit<Bucket, 'close'> {
+  /** The checks of this kind of store. They may leave an object at `key`. */
+  inspect?(key: string): Promise<Finding[]>
+}

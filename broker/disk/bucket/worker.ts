@@ -1,5 +1,5 @@
-// The entry of the bucket's thread: checks keys, puts objects into their envelope and takes them out
-// of it, and calls the store.
+// The entry of the bucket's thread: checks keys, puts objects into their envelope and takes them
+// out of it, and calls the store.
 
 import { parentPort, workerData } from 'node:worker_threads'
 import type { BucketAccess } from '../../config/bucket.ts'
@@ -17,19 +17,23 @@ import {
   messageOf,
   type ToBucketThread,
 } from './messages.ts'
+import { s3Settings, withoutInstanceRole } from './s3/settings.ts'
 import type { Store } from './store.ts'
 
 const access = workerData as BucketAccess
 const envelope = new Envelope(access.keyFile)
-const store = await openStore()
+let opened: Promise<Store> | undefined
 
 async function openStore(): Promise<Store> {
   const { location } = access
   if (location.kind === 'folder') return new FolderStore(location.path)
-  throw new Error('only a folder can be the store')
+  // The variables of a thread are its own copy.
+  if (!access.usesInstanceRole) Object.assign(process.env, withoutInstanceRole)
+  const { S3Store } = await import('./s3/s3-store.ts')
+  return new S3Store(s3Settings(access, location, process.env))
 }
 
-async function put(key: string, parts: readonly Buffer[]): Promise<void> {
+async function put(store: Store, key: string, parts: readonly Buffer[]): Promise<void> {
   let sealed = parts
   try {
     checkKey(key)
@@ -41,7 +45,7 @@ async function put(key: string, parts: readonly Buffer[]): Promise<void> {
   }
 }
 
-async function get(key: string): Promise<Buffer | null> {
+async function get(store: Store, key: string): Promise<Buffer | null> {
   checkKey(key)
   const stored = await store.get(key)
   if (stored === null) return null
@@ -50,18 +54,21 @@ async function get(key: string): Promise<Buffer | null> {
   return content
 }
 
-function run(call: Call): Promise<unknown> {
+async function run(store: Store, call: Call): Promise<unknown> {
   switch (call.type) {
     case 'put':
-      return put(call.key, call.parts.map(asBuffer))
+      return put(store, call.key, call.parts.map(asBuffer))
     case 'get':
-      return get(call.key)
+      return get(store, call.key)
     case 'list':
       checkPrefix(call.prefix)
       return store.list(call.prefix, call.after)
     case 'remove':
       call.keys.forEach(checkKey)
       return store.remove(call.keys)
+    case 'inspect':
+      checkKey(call.key)
+      return store.inspect?.(call.key) ?? []
     default:
       return assertNever(call)
   }
@@ -73,7 +80,8 @@ function send(answer: FromBucketThread, moved: ArrayBuffer[] = []): void {
 
 async function serve({ id, call }: ToBucketThread): Promise<void> {
   try {
-    const result = await run(call)
+    opened ??= openStore()
+    const result = await run(await opened, call)
     if (!(result instanceof Uint8Array)) return send({ id, type: 'done', result })
     const { parts, moved } = forTransfer([result])
     send({ id, type: 'done', result: parts[0] }, moved)

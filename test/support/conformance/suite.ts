@@ -7,7 +7,7 @@ import { beforeAll, describe } from 'vitest'
 import { chromiumIsThere } from './browser.ts'
 import { javaIsSetUp } from './java.ts'
 import { streamsIsSetUp } from './streams-app.ts'
-import { grpcurlPath, isCi, pythonPath, targetKind } from './target.ts'
+import { grpcurlPath, isCi, minioPath, pythonPath, targetKind } from './target.ts'
 
 export type Tool =
   | 'chromium'
@@ -17,6 +17,7 @@ export type Tool =
   | 'streams'
   | 'go'
   | 'grpcurl'
+  | 'minio'
   | 'apt-cache'
 
 const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
@@ -29,6 +30,7 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   },
   streams: { isThere: streamsIsSetUp, howToGet: 'npm run setup:java' },
   grpcurl: { isThere: () => runs(grpcurlPath, ['-version']), howToGet: 'npm run setup:clients' },
+  minio: { isThere: () => existsSync(minioPath), howToGet: 'npm run setup:clients' },
   go: { isThere: () => runs('go', ['version']), howToGet: 'install Go' },
   'apt-cache': {
     isThere: packageIndexIsThere,

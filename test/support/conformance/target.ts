@@ -14,6 +14,7 @@ export const streamsDir = join(cacheDir, 'kafka/streams')
 export const pythonPath = join(cacheDir, 'venv/bin/python')
 /** Installed by `npm run setup:clients`. */
 export const grpcurlPath = join(repositoryDir, '.cache/bin/grpcurl')
+export const minioPath = join(repositoryDir, '.cache/bin/minio')
 export const pythonScriptsDir = join(repositoryDir, 'test/support/conformance/python')
 export const goModuleDir = join(repositoryDir, 'test/go')
 

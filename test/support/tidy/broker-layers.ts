@@ -99,8 +99,18 @@ const disk = [
   part('disk/encryption', ['broker/disk', native], ['node:crypto', 'node:zlib']),
   part(
     'disk/bucket',
-    [...threads, 'broker/disk', 'proto/record/crc32c.ts'],
+    [...threads, 'broker/disk', 'proto/record/crc32c.ts', 'proto/timers.ts'],
     ['node:crypto', 'node:fs', 'node:path', 'node:worker_threads'],
+  ),
+  part(
+    'disk/bucket/s3',
+    ['broker/disk/bucket', 'proto/timers.ts'],
+    ['node:fs', 'node:https', 'node:tls'],
+  ),
+  part(
+    'disk/bucket/s3/client.ts',
+    ['broker/disk/bucket'],
+    ['@aws-sdk/client-s3', 'node:crypto', 'node:https', 'node:stream'],
   ),
 ]
 

@@ -28,6 +28,11 @@ export const exceptions: readonly Exception[] = [
     reason: 'hands it to commands, which read from it the cluster that they talk to',
   },
   {
+    rule: 'environment',
+    path: 'broker/disk/bucket/worker.ts',
+    reason: "has the AWS_ variables, which are the only way to steer the SDK's credentials",
+  },
+  {
     rule: 'only or skip',
     path: 'test/support/conformance/suite.ts',
     reason: 'skips a suite, loudly, where its tools are missing; in CI it fails instead',
