@@ -220,6 +220,12 @@ export const commandGroups: readonly CommandGroup[] = [
         outlivesReader: true,
         load: async () => (await import('../commands/quorum-recover.ts')).quorumRecover,
       },
+      {
+        name: 'bucket check',
+        summary: 'Try the rights, the reach and the checksums of a bucket.',
+        outlivesReader: true,
+        load: async () => (await import('../commands/bucket-check.ts')).bucketCheck,
+      },
     ],
   },
   {

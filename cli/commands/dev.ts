@@ -8,10 +8,11 @@ import { noSecurity } from '@samsa/kafka-client/security'
 import { propertiesText } from '@samsa/proto/text'
 import { defineCommand } from '../command/command.ts'
 import { type Io, write } from '../command/io.ts'
-import { integer, text, withDefault } from '../command/options.ts'
+import { flag, integer, text, withDefault } from '../command/options.ts'
 import { chosenRegistry } from '../command/schema-registry.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import type { Beside } from '../serve/beside.ts'
+import { type DevBucket, prepareBucket, withBucket } from '../serve/dev-bucket.ts'
 import { type DevCluster, devProperties, logDirOf, nodesOf } from '../serve/dev-properties.ts'
 
 const host = '127.0.0.1'
@@ -35,6 +36,8 @@ export const dev = defineCommand({
       9092,
     ),
     dataDir: withDefault(text('DIR', 'Where the nodes keep their data.'), './data'),
+    bucket: text('DIR|URL', 'For tiered topics and backups: a folder, or s3://NAME/PREFIX.'),
+    restore: flag("Restore the bucket's latest backup into a new data directory."),
   },
   notes: `Node n keeps its data, its server.properties and its pid in DIR/node-n. With P as the
 first Kafka port, its ports are P + n - 1 for Kafka; ${grpcPortOffset} above that for gRPC;
@@ -46,7 +49,10 @@ grows: the new nodes join. To go back to one node, give every topic one replica 
 __consumer_offsets too: samsa partition reassign TOPIC... --brokers 1 --replication-factor 1
 --execute; take the others out of the controllers: samsa quorum remove N; stop, and remove their
 directories. Records of a partition that was not moved are lost with them.
-A node that was killed comes back with: samsa node --config DIR/node-n/server.properties`,
+A node that was killed comes back with: samsa node --config DIR/node-n/server.properties
+
+--bucket and --restore are written to each server.properties, and hold for later starts. S3 is
+reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.`,
   async run({ options, io }) {
     const { port } = options
     const dataDir = resolve(options.dataDir)
@@ -64,10 +70,12 @@ A node that was killed comes back with: samsa node --config DIR/node-n/server.pr
       controllerPort: port + controllerPortOffset,
       httpPort: port + httpPortOffset,
     }
-    const nodesBefore = nodesIn(dataDir) ?? nodes
+    const first = firstProperties(dataDir)
+    const nodesBefore = first === null ? nodes : nodesOf(first)
+    const bucket = prepareBucket({ ...options, nodes, dataDir, first: first ?? '' })
     const prepared = Array.from({ length: nodes }, (_, index) => ({
       id: index + 1,
-      configFile: prepareNode(index + 1, cluster, dataDir),
+      configFile: prepareNode(index + 1, cluster, dataDir, bucket),
     }))
     const [only] = prepared
     if (nodes === 1 && only !== undefined) {
@@ -78,7 +86,13 @@ A node that was killed comes back with: samsa node --config DIR/node-n/server.pr
     const addresses = prepared.map(({ id }) => `${host}:${port + id - 1}`).join(',')
     const { serveCluster } = await import('../serve/serve-cluster.ts')
     const hint = nodesBefore < Math.min(3, nodes) ? replicationHint(port, nodes) : null
-    await serveCluster(prepared, { addresses, hint, io, beside: () => openDevConsole(port, io) })
+    await serveCluster(prepared, {
+      addresses,
+      bucket: bucket?.url ?? null,
+      hint,
+      io,
+      beside: () => openDevConsole(port, io),
+    })
   },
 })
 
@@ -105,10 +119,9 @@ async function openDevConsole(port: number, io: Io): Promise<Beside> {
   }
 }
 
-/** The number of nodes that the directory was last started with. */
-function nodesIn(dataDir: string): number | null {
+function firstProperties(dataDir: string): string | null {
   const file = join(dataDir, 'node-1', 'server.properties')
-  return existsSync(file) ? nodesOf(readProperties(file)) : null
+  return existsSync(file) ? readProperties(file) : null
 }
 
 function readProperties(file: string): string {
@@ -148,14 +161,22 @@ function nodesToStart(asked: number | undefined, dataDir: string): number {
 }
 
 /** Creates a node's directory and configuration file, and returns the file's path. */
-function prepareNode(id: number, cluster: DevCluster, dataDir: string): string {
+function prepareNode(
+  id: number,
+  cluster: DevCluster,
+  dataDir: string,
+  bucket: DevBucket | null,
+): string {
   const nodeDir = join(dataDir, `node-${id}`)
   const configFile = join(nodeDir, 'server.properties')
   const existing = existsSync(configFile) ? readProperties(configFile) : undefined
   try {
     mkdirSync(nodeDir, { recursive: true })
     const node = { cluster, id, logDir: logDirOf(nodeDir) }
-    writeFileSync(configFile, devProperties(node, existing))
+    const properties = devProperties(node, existing)
+    if (bucket === null) writeFileSync(configFile, properties)
+    // It may get the first node's secret key.
+    else writeFileSync(configFile, withBucket(properties, bucket), { mode: 0o600 })
   } catch (error) {
     throw new CommandError(`cannot write to ${nodeDir}: ${(error as Error).message}`, 1)
   }

@@ -142,6 +142,6 @@ function isUntouched(line: string, settings: ReadonlyMap<string, string>): boole
   return line === `${key}=${settings.get(key) ?? ''}` && settings.has(key)
 }
 
-function keyOf(line: string): string {
+export function keyOf(line: string): string {
   return line.split(/[=:\s]/, 1)[0] ?? ''
 }

@@ -24,6 +24,7 @@ const stopMs = 30_000
 
 export interface ServeClusterOptions {
   readonly addresses: string
+  readonly bucket: string | null
   /** Printed once all nodes are ready; null for nothing. */
   readonly hint: string | null
   readonly io: Io
@@ -37,7 +38,7 @@ export interface ServeClusterOptions {
  */
 export async function serveCluster(
   nodes: readonly ClusterNode[],
-  { addresses, hint, io, beside }: ServeClusterOptions,
+  { addresses, bucket, hint, io, beside }: ServeClusterOptions,
 ): Promise<void> {
   const limitBytes = shareOf(memoryLimitBytes(io.env), nodes.length)
   const processes = nodes.map(({ id, configFile }) => {
@@ -54,7 +55,8 @@ export async function serveCluster(
     if (failure !== undefined) throw failure
     if (!io.signal.aborted) {
       const seconds = (performance.now() / 1000).toFixed(2)
-      const line = `samsa ready: ${nodes.length} nodes at ${addresses}, in ${seconds} s\n`
+      const at = bucket === null ? addresses : `${addresses}, bucket ${bucket}`
+      const line = `samsa ready: ${nodes.length} nodes at ${at}, in ${seconds} s\n`
       await write(io.stdout, line)
       if (hint !== null) await write(io.stderr, `samsa: ${hint}\n`)
       opened = await beside()

@@ -157,7 +157,8 @@ function readyLine(config: BrokerConfig, node: RunningNode): string {
   const memory = limitBytes === null ? '' : `, memory limit ${limitText(limitBytes)}`
   // Includes the process's own start-up time.
   const seconds = (performance.now() / 1000).toFixed(2)
-  const at = `${listeners.join(',')}${http}`
+  const bucket = config.bucket === null ? '' : `, bucket ${config.bucket.url}`
+  const at = `${listeners.join(',')}${http}${bucket}`
   const native = `C module ${node.nativeModule}`
   return `samsa ready: node ${config.nodeId} at ${at}${memory}, in ${seconds} s, ${native}\n`
 }
