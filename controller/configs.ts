@@ -1,6 +1,7 @@
 // Decides AlterConfigs and IncrementalAlterConfigs, and replays their records. The broker defines
 // the valid names and values (ConfigRules); this file checks that the resource exists.
 
+import { disablingRecords } from './bucket/state.ts'
 import { checkConfigFeatures } from './config-features.ts'
 import {
   type ConfigOutcome,
@@ -159,6 +160,7 @@ function alterEach<R extends ConfigResource>(
       if (type === 'topic') {
         checkMirroredConfigs(image, name, { before, after: altered.after })
         checkDeliveryTarget({ image, pending }, name, { before, after: altered.after })
+        records.push(...disablingRecords(image, name, altered.after))
         pending.set(name, altered.after)
       }
       records.push(...recordsOf(resource, before, altered))

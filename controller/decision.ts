@@ -81,6 +81,15 @@ export function outcomeOf(decide: () => void): Outcome {
   }
 }
 
+/** The decision about a request of one item: its records, or its Refusal. */
+export function decided(decide: () => readonly NewRecord[]): Decision<Outcome> {
+  let records: readonly NewRecord[] = []
+  const response = outcomeOf(() => {
+    records = decide()
+  })
+  return { records, response }
+}
+
 export function duplicatesOf(names: readonly string[]): ReadonlySet<string> {
   const seen = new Set<string>()
   const duplicates = new Set<string>()

@@ -7,6 +7,7 @@ import { holderOfFeature, holderOfRecords } from './config-features.ts'
 import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import {
+  bucketVersion,
   eligibleLeaders,
   featureRecord,
   heldVersion,
@@ -56,6 +57,19 @@ export function updateFeatures(
   return { records, response }
 }
 
+/** Turns a feature on for its first record, which earlier releases could not read. */
+export function finalized(
+  image: MetadataImage,
+  name: string,
+  context: Pick<DecideContext, 'topicDefaults'>,
+): readonly NewRecord[] {
+  const updates = [{ name, maxVersionLevel: 1, upgradeType: 'upgrade' } as const]
+  const { records, response } = updateFeatures(image, { updates, validateOnly: false }, context)
+  const refusal = response.find(({ error }) => error !== 'NONE')
+  if (refusal) throw new Refusal(refusal.error, `Upgrade all nodes first. ${refusal.message}`)
+  return records
+}
+
 function levelOf(image: MetadataImage, name: string): number {
   return image.features.get(name) ?? 0
 }
@@ -93,7 +107,10 @@ function checkUpdate(
         'Delete such topics first, or accept that with an unsafe downgrade.',
     )
   }
-  if ((name === metadataLevelFeature || name === mirrorVersion.name) && level < present) {
+  if (
+    [metadataLevelFeature, mirrorVersion.name, bucketVersion.name].includes(name) &&
+    level < present
+  ) {
     refuse(
       'Refusing to perform the requested downgrade because it might delete metadata information.',
     )

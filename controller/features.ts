@@ -43,6 +43,9 @@ export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as con
 /** Mirrors (docs/MIRRORS.md). The first one finalizes it: earlier nodes cannot read its records. */
 export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 1 } as const
 
+/** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors. */
+export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 1 } as const
+
 export function hasHeldVersion({ features }: MetadataImage): boolean {
   return (features.get(heldVersion.name) ?? 0) >= 1
 }
@@ -70,6 +73,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: shareVersion.name, minVersion: shareVersion.min, maxVersion: shareVersion.max },
   { name: heldVersion.name, minVersion: heldVersion.min, maxVersion: heldVersion.max },
   { name: mirrorVersion.name, minVersion: mirrorVersion.min, maxVersion: mirrorVersion.max },
+  { name: bucketVersion.name, minVersion: bucketVersion.min, maxVersion: bucketVersion.max },
 ]
 
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */

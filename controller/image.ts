@@ -2,6 +2,8 @@
 // change creates a new image that shares the unchanged parts. Controllers and brokers each build
 // their images by replaying the log (replay.ts); other code only reads them.
 
+import type { Backup, DeletedTopic, RemoteLog } from './bucket/fields.ts'
+
 export type BrokerId = number
 /** A topic's UUID, as Kafka prints it: 22 characters of URL-safe base64. */
 export type TopicId = string
@@ -216,6 +218,11 @@ export interface MetadataImage {
   readonly mirrors: ReadonlyMap<string, MirrorImage>
   /** By name. A promoted topic stays even if it is deleted, so that it is not mirrored again. */
   readonly mirrorTopics: ReadonlyMap<string, MirrorTopic>
+  /** What the bucket has of each partition, keyed by remoteLogKey. */
+  readonly remoteLogs: ReadonlyMap<string, RemoteLog>
+  /** Deleted topics that still have remote logs. */
+  readonly restorableTopics: ReadonlyMap<TopicId, DeletedTopic>
+  readonly backup: Backup
   /** Finalized feature levels by name. */
   readonly features: ReadonlyMap<string, number>
   /** The first producer id not yet allocated. */

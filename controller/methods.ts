@@ -17,6 +17,7 @@ import {
   struct,
   uuid,
 } from '@samsa/proto/wire/types'
+import { bucketMethods } from './bucket/methods.ts'
 import type { BrokerId } from './image.ts'
 import { mirrorStates } from './image.ts'
 import type { QuorumStatus } from './metadata-log.ts'
@@ -469,6 +470,7 @@ const declared = {
     ),
     array(string),
   ),
+  ...bucketMethods,
   registerController: repeatable<[requests.ControllerRegistration], void>(
     singleArgument(
       struct({

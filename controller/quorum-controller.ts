@@ -6,6 +6,9 @@ import { randomInt } from 'node:crypto'
 import { createAcls, deleteAcls } from './acls.ts'
 import { adoptTopic } from './adoption.ts'
 import { assert } from './assert.ts'
+import { commitBackup, commitUploads, expireTopic } from './bucket/commits.ts'
+import type * as bucket from './bucket/fields.ts'
+import { restorePart, restoreTopic } from './bucket/restore.ts'
 import { alterClientQuotas } from './client-quota-changes.ts'
 import {
   beginControlledShutdown,
@@ -241,7 +244,7 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   deleteTopics(request: DeleteTopics): Promise<DeleteTopicResult[]> {
-    return this.#decide((image) => deleteTopics(image, request))
+    return this.#decide((image) => deleteTopics(image, request, this.#nowMs()))
   }
 
   createPartitions(request: CreatePartitions): Promise<CreatePartitionsResult[]> {
@@ -366,6 +369,26 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   followRights(request: FollowRights): Promise<string[]> {
     return this.#decide((image) => followRights(image, request, this.#context))
+  }
+
+  commitUploads(request: bucket.CommitUploads) {
+    return this.#decide((image) => commitUploads(image, request, this.#context))
+  }
+
+  commitBackup(request: bucket.CommitBackup): Promise<Outcome> {
+    return this.#decide((image) => commitBackup(image, request, this.#context))
+  }
+
+  expireTopic(request: bucket.ExpireTopic): Promise<Outcome> {
+    return this.#decide((image) => expireTopic(image, request, this.#nowMs()))
+  }
+
+  restoreTopic(request: bucket.RestoreTopic): Promise<Outcome> {
+    return this.#decide((image) => restoreTopic(image, request, this.#context))
+  }
+
+  restorePart(request: bucket.RestorePart): Promise<Outcome> {
+    return this.#decide((image) => restorePart(image, request, this.#context, this.#nowMs()))
   }
 
   registerController(registration: ControllerRegistration): Promise<void> {

@@ -8,6 +8,7 @@ import {
   replayRegisterBroker,
   replayUnregisterBroker,
 } from './broker-records.ts'
+import { replayBackup, replayDeletedTopic, replayRemoteLog } from './bucket/state.ts'
 import { replayClientQuota } from './client-quotas.ts'
 import { replayConfig } from './configs.ts'
 import { replayRegisterController } from './controllers.ts'
@@ -72,6 +73,12 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
       return replayMirror(draft, record)
     case 'mirrorTopic':
       return replayMirrorTopic(draft, record)
+    case 'remoteLog':
+      return replayRemoteLog(draft, record)
+    case 'deletedTopic':
+      return replayDeletedTopic(draft, record)
+    case 'backup':
+      return replayBackup(draft, record)
     case 'noOp':
       draft.removals.push(...record.removals)
       return undefined

@@ -2,6 +2,7 @@
 // records. Each topic of a request succeeds or fails by itself.
 
 import { zeroUuid } from '@samsa/proto/wire/types'
+import { deletionRecords } from './bucket/state.ts'
 import { checkConfigFeatures } from './config-features.ts'
 import { accepted, configRecord } from './configs.ts'
 import {
@@ -231,6 +232,7 @@ function noLeader(topic: NewTopic, partitionIndex: number, replicationFactor: nu
 export function deleteTopics(
   image: MetadataImage,
   request: DeleteTopics,
+  nowMs: number,
 ): Decision<DeleteTopicResult[]> {
   const duplicateNames = duplicatesOf(request.topics.flatMap(({ name }) => name ?? []))
   const duplicateIds = duplicatesOf(request.topics.flatMap(({ topicId }) => topicId ?? []))
@@ -264,7 +266,10 @@ export function deleteTopics(
   }
   const records: NewRecord[] = []
   for (const topic of doomed.values()) {
-    records.push({ type: 'removeTopic', topicId: topic.id })
+    records.push(...deletionRecords(image, topic, nowMs), {
+      type: 'removeTopic',
+      topicId: topic.id,
+    })
     response.push({ name: topic.name, topicId: topic.id, ...noError })
   }
   return { records, response }

@@ -1,6 +1,7 @@
 // A mutable draft of the next image; it produces the new image and the delta. Only replay functions
 // change drafts. The base image is never modified, so a draft can be discarded at any time.
 
+import { type Backup, type DeletedTopic, noBackup, type RemoteLog } from '../bucket/fields.ts'
 import type {
   AccessControlEntry,
   BrokerId,
@@ -40,6 +41,8 @@ interface PersistentImage extends MetadataImage {
   readonly delegationTokens: PersistentMap<string, DelegationToken>
   readonly mirrors: PersistentMap<string, MirrorImage>
   readonly mirrorTopics: PersistentMap<string, MirrorTopic>
+  readonly remoteLogs: PersistentMap<string, RemoteLog>
+  readonly restorableTopics: PersistentMap<TopicId, DeletedTopic>
   readonly collidingNames: PersistentMap<string, readonly string[]>
 }
 
@@ -47,6 +50,7 @@ export const emptyImage: MetadataImage = {
   offset: -1,
   clusterId: '',
   recoveredAtMs: 0,
+  backup: noBackup,
   controllerId: -1,
   brokers: PersistentMap.empty(),
   controllers: PersistentMap.empty(),
@@ -62,6 +66,8 @@ export const emptyImage: MetadataImage = {
   delegationTokens: PersistentMap.empty(),
   mirrors: PersistentMap.empty(),
   mirrorTopics: PersistentMap.empty(),
+  remoteLogs: PersistentMap.empty(),
+  restorableTopics: PersistentMap.empty(),
   nextProducerId: 0,
   nextBrokerEpoch: 0,
   collidingNames: PersistentMap.empty(),
@@ -89,10 +95,13 @@ export class MetadataDraft {
   readonly delegationTokens: MapDraft<string, DelegationToken>
   readonly mirrors: MapDraft<string, MirrorImage>
   readonly mirrorTopics: MapDraft<string, MirrorTopic>
+  readonly remoteLogs: MapDraft<string, RemoteLog>
+  readonly restorableTopics: MapDraft<TopicId, DeletedTopic>
   /** Those of this draft, without the base image's. */
   readonly removals: Removal[] = []
   clusterId: string
   recoveredAtMs: number
+  backup: Backup
   nextProducerId: number
   nextBrokerEpoch: number
 
@@ -112,6 +121,7 @@ export class MetadataDraft {
     this.base = base
     this.clusterId = base.clusterId
     this.recoveredAtMs = base.recoveredAtMs
+    this.backup = base.backup
     this.nextProducerId = base.nextProducerId
     this.nextBrokerEpoch = base.nextBrokerEpoch
     this.brokers = new MapDraft(from.brokers)
@@ -123,6 +133,8 @@ export class MetadataDraft {
     this.delegationTokens = new MapDraft(from.delegationTokens)
     this.mirrors = new MapDraft(from.mirrors)
     this.mirrorTopics = new MapDraft(from.mirrorTopics)
+    this.remoteLogs = new MapDraft(from.remoteLogs)
+    this.restorableTopics = new MapDraft(from.restorableTopics)
     this.#topicsByName = new MapDraft(from.topicsByName)
     this.#topicsById = new MapDraft(from.topicsById)
     this.#brokerIndex = new BrokerIndexDraft(from.replicasByBroker)
@@ -231,6 +243,7 @@ export class MetadataDraft {
       offset,
       clusterId: this.clusterId,
       recoveredAtMs: this.recoveredAtMs,
+      backup: this.backup,
       controllerId,
       brokers: this.brokers.finish(),
       controllers: this.controllers.finish(),
@@ -246,6 +259,8 @@ export class MetadataDraft {
       delegationTokens: this.delegationTokens.finish(),
       mirrors: this.mirrors.finish(),
       mirrorTopics: this.mirrorTopics.finish(),
+      remoteLogs: this.remoteLogs.finish(),
+      restorableTopics: this.restorableTopics.finish(),
       nextProducerId: this.nextProducerId,
       nextBrokerEpoch: this.nextBrokerEpoch,
       collidingNames: this.#collidingNames.finish(),

@@ -2,6 +2,7 @@
 // so that writing a large snapshot can be paused; the image is immutable.
 
 import { brokerRecord } from '../broker-records.ts'
+import { noBackup } from '../bucket/fields.ts'
 import { clientQuotaRecords } from '../client-quotas.ts'
 import { configRecord } from '../configs.ts'
 import { controllerRecord } from '../controllers.ts'
@@ -47,6 +48,9 @@ export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, und
   for (const token of image.delegationTokens.values()) yield delegationTokenRecord(token)
   for (const mirror of image.mirrors.values()) yield { type: 'mirror', ...mirror }
   for (const topic of image.mirrorTopics.values()) yield { type: 'mirrorTopic', ...topic }
+  for (const log of image.remoteLogs.values()) yield { type: 'remoteLog', ...log }
+  for (const topic of image.restorableTopics.values()) yield { type: 'deletedTopic', ...topic }
+  if (image.backup !== noBackup) yield { type: 'backup', ...image.backup }
   if (image.nextProducerId > 0) {
     yield { type: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId }
   }

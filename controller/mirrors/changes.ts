@@ -1,21 +1,13 @@
 // Decides the life of mirrors: their settings, the states of their topics, and their end. Pure.
 
-import { type DecideContext, type Decision, outcomeOf, Refusal } from '../decision.ts'
-import { updateFeatures } from '../feature-updates.ts'
+import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
+import { finalized } from '../feature-updates.ts'
 import { mirrorVersion } from '../features.ts'
 import type { MetadataImage, MirrorImage, MirrorState, MirrorTopic } from '../image.ts'
 import { mirrorsMax } from '../limits.ts'
 import type { NewRecord } from '../records/record.ts'
 import type { EndMirror, Outcome, PutMirror, SetMirrorState } from '../requests.ts'
 import { topicNameProblem } from '../topic-names.ts'
-
-function decided(decide: () => readonly NewRecord[]): Decision<Outcome> {
-  let records: readonly NewRecord[] = []
-  const response = outcomeOf(() => {
-    records = decide()
-  })
-  return { records, response }
-}
 
 export function putMirror(
   image: MetadataImage,
@@ -26,15 +18,7 @@ export function putMirror(
     const known = image.mirrors.get(wanted.name)
     const problem = problemOf(image, wanted, known)
     if (problem !== null) throw new Refusal('INVALID_REQUEST', problem)
-    // Brokers of earlier releases could not read the record.
-    const update = { name: mirrorVersion.name, maxVersionLevel: 1, upgradeType: 'upgrade' } as const
-    const { records, response } = updateFeatures(
-      image,
-      { updates: [update], validateOnly },
-      context,
-    )
-    const refusal = response.find(({ error }) => error !== 'NONE')
-    if (refusal) throw new Refusal(refusal.error, `Upgrade all nodes first. ${refusal.message}`)
+    const records = finalized(image, mirrorVersion.name, context)
     const mirror = { isFinished: false, aclIds: [], quotaKeys: [], ...known, ...wanted }
     // Those of a promotion that was given up.
     const resumed = topicsOfMirror(image, wanted.name)

@@ -6,9 +6,9 @@ import type { MetadataDraft } from '../image/draft.ts'
 import { type ConfigOverrides, isMirrored, type MetadataImage, mirrorStates } from '../image.ts'
 import type { RecordOf } from '../records/record.ts'
 
-/** Configs of a mirror topic that name brokers, and so belong to each cluster itself. */
+/** Configs of a mirror topic that concern brokers or the bucket, and so belong to each cluster itself. */
 export function isOwnConfig(name: string): boolean {
-  return name.endsWith('.replication.throttled.replicas')
+  return /^remote\.|^local\.retention\.|\.replication\.throttled\.replicas$/.test(name)
 }
 
 export function refuseIfMirrored(image: MetadataImage, topic: string): void {

@@ -19,6 +19,7 @@ import {
   uint16,
   uuid,
 } from '@samsa/proto/wire/types'
+import { backupFields, deletedTopicFields, remoteLogFields } from '../bucket/fields.ts'
 
 /** A broker process registered, with its endpoints and online log directories. */
 const registerBroker = message(
@@ -267,6 +268,20 @@ const mirrorTopic = message(
   },
 )
 
+/** These three are written only once samsa.bucket.version is finalized. */
+const remoteLog = message(
+  { name: 'RemoteLogRecord', versions: '0', flexible: '0+' },
+  remoteLogFields,
+)
+
+/** Its removal also removes its remote logs. */
+const deletedTopic = message(
+  { name: 'DeletedTopicRecord', versions: '0', flexible: '0+' },
+  { ...deletedTopicFields, isRemoved: field(boolean) },
+)
+
+const backup = message({ name: 'BackupRecord', versions: '0', flexible: '0+' }, backupFields)
+
 export const recordTypes = {
   registerBroker: { id: 0, schema: registerBroker },
   unregisterBroker: { id: 1, schema: unregisterBroker },
@@ -291,4 +306,7 @@ export const recordTypes = {
   nextBrokerEpoch: { id: 1001, schema: nextBrokerEpoch },
   mirror: { id: 1002, schema: mirror },
   mirrorTopic: { id: 1003, schema: mirrorTopic },
+  remoteLog: { id: 1004, schema: remoteLog },
+  deletedTopic: { id: 1005, schema: deletedTopic },
+  backup: { id: 1006, schema: backup },
 } as const

@@ -94,7 +94,7 @@ const requests: fc.Arbitrary<Request> = fc.oneof(
   names.map(
     (name): Request =>
       (image) =>
-        deleteTopics(image, { topics: [{ name, topicId: null }] }),
+        deleteTopics(image, { topics: [{ name, topicId: null }] }, 0),
   ),
   fc
     .record({ name: names, count: fc.integer({ min: 0, max: 8 }) })
@@ -253,7 +253,7 @@ describe('the metadata image', () => {
     const first = advance(base, decided(base, request)).image
     const second = advance(
       first,
-      decided(first, (image) => deleteTopics(image, { topics: [{ name: 'a', topicId: null }] })),
+      decided(first, (image) => deleteTopics(image, { topics: [{ name: 'a', topicId: null }] }, 0)),
     ).image
     expect(second.topicsByName.get('b')).toBe(first.topicsByName.get('b'))
     expect(second.brokers).toBe(first.brokers)

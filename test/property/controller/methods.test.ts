@@ -13,6 +13,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { mirrorStates } from '../../../controller/image.ts'
 import { anyController } from '../../support/controller/any-controller.ts'
+import { bucketRequests } from '../../support/controller/bucket-values.ts'
 
 const int16 = fc.integer({ min: -32_768, max: 32_767 })
 const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })
@@ -368,6 +369,11 @@ const cases: {
     fc.record(outcome),
   ],
   endMirror: [only(fc.record({ name: text, deletes: fc.boolean() })), fc.record(outcome)],
+  commitUploads: [only(bucketRequests.commitUploads), list(outcome.error)],
+  commitBackup: [only(bucketRequests.commitBackup), fc.record(outcome)],
+  expireTopic: [only(bucketRequests.expireTopic), fc.record(outcome)],
+  restoreTopic: [only(bucketRequests.restoreTopic), fc.record(outcome)],
+  restorePart: [only(bucketRequests.restorePart), fc.record(outcome)],
   followTopics: [
     only(
       fc.record({

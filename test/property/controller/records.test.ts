@@ -5,6 +5,7 @@ import { decodeRecord, encodeRecord, type NewRecord } from '@samsa/controller/re
 import { recordTypes } from '@samsa/controller/records/records'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { bucketRecords } from '../../support/controller/bucket-values.ts'
 
 const int8 = fc.integer({ min: -128, max: 127 })
 const int16 = fc.integer({ min: -32_768, max: 32_767 })
@@ -193,6 +194,7 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     reason: text,
     isRemoved: fc.boolean(),
   }),
+  ...bucketRecords,
   fc.record({ type: fc.constant('nextBrokerEpoch' as const), nextBrokerEpoch: int64 }),
 )
 

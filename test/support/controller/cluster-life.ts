@@ -162,7 +162,7 @@ export class ClusterLife {
       }
       case 'deleteTopic': {
         const topics = [{ name: topic.name, topicId: null }]
-        return picks.oneIn(3) ? deleteTopics(image, { topics }) : nothing
+        return picks.oneIn(3) ? deleteTopics(image, { topics }, 0) : nothing
       }
       case 'alterConfig':
         return this.#alterConfig(topic, picks)

@@ -53,7 +53,7 @@ describe('one request', () => {
   it('cannot close a cycle by creating deleted targets again', () => {
     const linked = applied(four, alter(four, { a: 'b', c: 'd' }).records)
     const topics = ['b', 'd'].map((topic) => ({ name: topic, topicId: null }))
-    const image = applied(linked, deleteTopics(linked, { topics }).records)
+    const image = applied(linked, deleteTopics(linked, { topics }, 0).records)
     expect(create(image, { b: 'c', d: 'a' }).response).toMatchObject([
       { error: 'NONE' },
       { error: 'INVALID_CONFIG', message: 'delivery.target makes a loop: d -> a -> b -> c -> d' },

@@ -93,7 +93,7 @@ describe('CreateTopics', () => {
     )
     const both = create(image, [newTopic('c.d'), newTopic('c_d')])
     expect(both.response.map(({ error }) => error)).toEqual(['NONE', 'NONE'])
-    const removal = deleteTopics(image, { topics: [{ name: 'a.b', topicId: null }] })
+    const removal = deleteTopics(image, { topics: [{ name: 'a.b', topicId: null }] }, 0)
     const without = applied(image, removal.records)
     expect(create(without, [newTopic('a_b')]).response[0]?.error).toBe('NONE')
   })
@@ -119,7 +119,7 @@ describe('DeleteTopics', () => {
     const configs = [{ name: 'retention.ms', value: '5' }]
     const { image } = create(twoBrokers, [newTopic('t', { configs })])
     expect(image.configs.size).toBe(1)
-    const { records } = deleteTopics(image, { topics: [{ name: 't', topicId: null }] })
+    const { records } = deleteTopics(image, { topics: [{ name: 't', topicId: null }] }, 0)
     const without = applied(image, records)
     expect([without.topicsByName.size, without.topicsById.size, without.configs.size]).toEqual([
       0, 0, 0,

@@ -1,0 +1,118 @@
+// Decides what counts in the bucket. An upload counts only for the current leader, and only from
+// the sequence that it was based on: so a stale broker can leave orphans, and nothing worse. Pure.
+
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { checkedEpoch } from '../broker-epoch.ts'
+import { type DecideContext, type Decision, decided, outcomeOf, Refusal } from '../decision.ts'
+import { finalized } from '../feature-updates.ts'
+import { bucketVersion } from '../features.ts'
+import type { BrokerId, MetadataImage } from '../image.ts'
+import type { NewRecord } from '../records/record.ts'
+import type { Outcome } from '../requests.ts'
+import {
+  type CommitBackup,
+  type CommitUploads,
+  type ExpireTopic,
+  emptyUpload,
+  type RemoteChange,
+  type RemoteLog,
+  remoteLogKey,
+} from './fields.ts'
+import { cleared, isTiered } from './state.ts'
+
+type Context = Pick<DecideContext, 'topicDefaults'>
+
+export function commitUploads(
+  image: MetadataImage,
+  { brokerId, brokerEpoch, changes }: CommitUploads,
+  context: Context,
+): Decision<KafkaErrorName[]> {
+  checkedEpoch(image, brokerId, brokerEpoch)
+  const feature = decided(() => finalized(image, bucketVersion.name, context))
+  const { error } = feature.response
+  if (error !== 'NONE') return { records: [], response: changes.map(() => error) }
+  const changed = new Map<string, RemoteLog>()
+  const response = changes.map((change) => {
+    const key = remoteLogKey(change)
+    return outcomeOf(() => {
+      checkLeader(image, brokerId, change)
+      const before = changed.get(key) ?? image.remoteLogs.get(key)
+      const after = changedLog(before, change, image.offset + 1)
+      if (after !== before) changed.set(key, after)
+    }).error
+  })
+  const records = [...changed.values()].map((log): NewRecord => ({ type: 'remoteLog', ...log }))
+  return { records: [...feature.records, ...records], response }
+}
+
+function checkLeader(image: MetadataImage, brokerId: BrokerId, change: RemoteChange): void {
+  const topic = image.topicsById.get(change.topicId)
+  const partition = topic?.partitions[change.partition]
+  if (topic === undefined || partition === undefined) throw new Refusal('UNKNOWN_TOPIC_ID', null)
+  if (partition.leader !== brokerId || partition.leaderEpoch !== change.leaderEpoch) {
+    throw new Refusal('NOT_LEADER_OR_FOLLOWER', null)
+  }
+  if (isTiered(image, topic.name) !== change.isTiered) throw outdated()
+}
+
+const outdated = () => new Refusal('FENCED_STATE_EPOCH', 'The metadata has changed meanwhile.')
+
+function changedLog(
+  before: RemoteLog | undefined,
+  change: RemoteChange,
+  committedOffset: number,
+): RemoteLog {
+  const { upload, leaderEpoch: _, ...given } = change
+  if (before?.isTiered !== change.isTiered) {
+    if (upload !== null) throw outdated()
+    const fresh = {
+      ...emptyUpload(0),
+      folder: remoteLogKey(change),
+      restoredEnd: 0,
+      committedOffset,
+    }
+    const empty = before === undefined ? fresh : cleared(before, committedOffset)
+    return { ...empty, ...given, endOffset: change.startOffset }
+  }
+  // DeleteRecords may have overtaken an upload. A backup follows its log, wherever that starts.
+  const startOffset = change.isTiered
+    ? Math.max(before.startOffset, change.startOffset)
+    : change.startOffset
+  if (upload === null) {
+    return change.isTiered && startOffset > before.startOffset ? { ...before, startOffset } : before
+  }
+  const { afterSequence, ...next } = upload
+  const isRepeated = next.sequence === before.sequence && next.manifest === before.manifest
+  if (isRepeated) return before
+  if (afterSequence !== before.sequence || next.sequence <= afterSequence) throw outdated()
+  return { ...before, ...given, ...next, startOffset, committedOffset }
+}
+
+export function commitBackup(
+  image: MetadataImage,
+  { afterSequence, ...next }: CommitBackup,
+  context: Context,
+): Decision<Outcome> {
+  return decided(() => {
+    const { backup } = image
+    if (next.sequence === backup.sequence && next.atMs === backup.atMs) return []
+    if (afterSequence !== backup.sequence) throw outdated()
+    const records = finalized(image, bucketVersion.name, context)
+    // A copy that lacks only these records needs no successor.
+    const offset = next.offset === image.offset ? image.offset + records.length + 1 : next.offset
+    return [...records, { type: 'backup', ...backup, ...next, offset }]
+  })
+}
+
+export function expireTopic(
+  image: MetadataImage,
+  { topicId, isEmptied }: ExpireTopic,
+  nowMs: number,
+): Decision<Outcome> {
+  return decided(() => {
+    const topic = image.restorableTopics.get(topicId)
+    if (topic === undefined || isEmptied !== topic.expiredAtMs > 0) return []
+    const expiredAtMs = Math.floor(nowMs)
+    return [{ type: 'deletedTopic', ...topic, expiredAtMs, isRemoved: isEmptied }]
+  })
+}

@@ -1,0 +1,39 @@
+// The rows of ../methods.ts that concern the bucket.
+
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { array, boolean, int64, string, struct, uuid } from '@samsa/proto/wire/types'
+import { errorName, method, outcome, repeatable, singleArgument } from '../method-codecs.ts'
+import type { Outcome } from '../requests.ts'
+import {
+  type CommitBackup,
+  type CommitUploads,
+  commitFields,
+  type ExpireTopic,
+  metadataBackupFields,
+  type RestorePart,
+  type RestoreTopic,
+  restoreFields,
+} from './fields.ts'
+
+export const bucketMethods = {
+  commitUploads: repeatable<[CommitUploads], KafkaErrorName[]>(
+    singleArgument<CommitUploads>(struct(commitFields)),
+    array(errorName),
+  ),
+  commitBackup: repeatable<[CommitBackup], Outcome>(
+    singleArgument(struct({ afterSequence: int64, ...metadataBackupFields })),
+    struct(outcome),
+  ),
+  expireTopic: repeatable<[ExpireTopic], Outcome>(
+    singleArgument(struct({ topicId: uuid, isEmptied: boolean })),
+    struct(outcome),
+  ),
+  restoreTopic: method<[RestoreTopic], Outcome>(
+    singleArgument(struct({ topicId: uuid, name: string })),
+    struct(outcome),
+  ),
+  restorePart: repeatable<[RestorePart], Outcome>(
+    singleArgument<RestorePart>(struct(restoreFields)),
+    struct(outcome),
+  ),
+}

@@ -1,0 +1,115 @@
+// Decides the return of topics from the bucket: of a deleted one, and of a whole cluster, in parts
+// that may be repeated. Replicas are placed anew, and their leaders catch up from the bucket. Pure.
+
+import { configRecord } from '../configs.ts'
+import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
+import { finalized } from '../feature-updates.ts'
+import { bucketVersion, mirrorVersion } from '../features.ts'
+import type { MetadataImage } from '../image.ts'
+import { newPartition, placeNew } from '../partitions.ts'
+import { skipUsedProducerIds, unusedProducerId } from '../producer-ids.ts'
+import { decodeRecord, type MetadataRecord, type NewRecord } from '../records/record.ts'
+import type { Outcome } from '../requests.ts'
+import { scramKey } from '../security.ts'
+import { auditTopic } from '../topic-names.ts'
+import { checkName } from '../topics.ts'
+import type { RemoteLog, RestorePart, RestoreTopic, StoredTopic } from './fields.ts'
+import { remoteLogsOf } from './state.ts'
+
+/** With a new id, because brokers that were down will still delete the logs of the old one. */
+export function restoreTopic(
+  image: MetadataImage,
+  { topicId, name }: RestoreTopic,
+  context: DecideContext,
+): Decision<Outcome> {
+  return decided(() => {
+    const deleted = image.restorableTopics.get(topicId)
+    if (deleted === undefined || deleted.expiredAtMs > 0) {
+      throw new Refusal('UNKNOWN_TOPIC_ID', 'The bucket has no such deleted topic any more.')
+    }
+    const topic = { ...deleted, name, topicId: context.newUuid() }
+    return [
+      ...topicRecords(image, { ...topic, logs: remoteLogsOf(image, deleted) }, context),
+      { type: 'deletedTopic', ...deleted, isRemoved: true },
+    ]
+  })
+}
+
+/** Whether a restore may begin. The audit log is written from a node's start on. */
+export function isNewCluster({ topicsByName, restorableTopics }: MetadataImage): boolean {
+  return topicsByName.size + restorableTopics.size === Number(topicsByName.has(auditTopic))
+}
+
+export function restorePart(
+  image: MetadataImage,
+  { topics, records: encoded, ...outcome }: RestorePart,
+  context: DecideContext,
+  nowMs: number,
+): Decision<Outcome> {
+  return decided(() => {
+    const { backup } = image
+    if (backup.restoreReport.length > 0) return []
+    const [begun] = backup.formerClusters
+    if (begun === undefined ? !isNewCluster(image) : begun !== outcome.formerClusters[0]) {
+      throw new Refusal('INVALID_REQUEST', 'Only a new cluster can be restored.')
+    }
+    const records = encoded.map(decodeRecord).filter((record) => isWanted(image, record, nowMs))
+    const hasMirror = records.some(({ type }) => type === 'mirror')
+    const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
+    return [
+      ...finalized(image, bucketVersion.name, context),
+      ...(hasMirror ? finalized(image, mirrorVersion.name, context) : []),
+      skipUsedProducerIds(image, nowMs),
+      ...records,
+      ...missing.flatMap((topic) => topicRecords(image, topic, context)),
+      { type: 'backup', ...backup, ...outcome },
+    ]
+  })
+}
+
+function isWanted(image: MetadataImage, record: MetadataRecord, nowMs: number): boolean {
+  if (record.type === 'accessControlEntry') return !image.accessControlEntries.has(record.id)
+  // The new cluster's first users keep their passwords.
+  if (record.type === 'userScramCredential') return !image.scramCredentials.has(scramKey(record))
+  return record.type !== 'producerIds' || record.nextProducerId > unusedProducerId(image, nowMs)
+}
+
+function topicRecords(
+  image: MetadataImage,
+  topic: StoredTopic & { readonly logs: readonly RemoteLog[] },
+  context: DecideContext,
+): NewRecord[] {
+  const { name, topicId, partitionCount, logs } = topic
+  checkName(image, name)
+  const replicationFactor = Math.min(topic.replicationFactor, image.brokers.size)
+  const leaderEpoch = Math.max(topic.leaderEpoch + 1, context.firstLeaderEpoch(name))
+  const ends = new Map(logs.map((log) => [log.partition, restoredEndOf(log)]))
+  const partitions = placeNew(image, { partitionCount, replicationFactor }, context).map(
+    (replicas, partitionId): NewRecord => {
+      const record = newPartition(image, { topicId, partitionId, leaderEpoch }, replicas)
+      if (record?.type !== 'partition') {
+        throw new Refusal('BROKER_NOT_AVAILABLE', 'All brokers are fenced or stopping.')
+      }
+      // The others are in sync only once they have the log from the leader.
+      return ends.get(partitionId) ? { ...record, isr: record.isr.slice(0, 1) } : record
+    },
+  )
+  return [
+    { type: 'topic', name, topicId },
+    ...topic.configs.map((one) => configRecord({ type: 'topic', name }, one.name, one.value)),
+    ...logs.map(
+      (log): NewRecord => ({
+        type: 'remoteLog',
+        ...log,
+        topicId,
+        restoredEnd: restoredEndOf(log),
+        committedOffset: image.offset + 1,
+      }),
+    ),
+    ...partitions,
+  ]
+}
+
+function restoredEndOf({ startOffset, endOffset }: RemoteLog): number {
+  return Math.max(startOffset, endOffset)
+}
