@@ -7,6 +7,7 @@ import { LogAppender } from './append/log-appender.ts'
 import { writePartitionMetadata } from './checkpoint/partition-metadata.ts'
 import { LogCleaning } from './cleaner/log-cleaning.ts'
 import { CurrentEnvironment } from './current-environment.ts'
+import type { AbortedTxn } from './index/transaction-index.ts'
 import type { LoadedLog } from './lifecycle/log-loader.ts'
 import type { LogConfig } from './log-config.ts'
 import type { LogEnvironment } from './log-environment.ts'
@@ -23,24 +24,28 @@ import type {
   LogRange,
   LogRead,
   Overdue,
-  PartitionLog,
   RangeOptions,
   ReadOptions,
   TailOptions,
+  TieredLog,
   TimestampedOffset,
   TopicId,
   UnpackBatch,
   WrittenBatches,
 } from './partition-log.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
+import type { ProducerState } from './producer/producer-state.ts'
 import type { GuardedBatch, TransactionGuard } from './producer/transaction-guards.ts'
 import { LogReader } from './read/log-reader.ts'
 import type { FoundRecord } from './read/time-lookup.ts'
 import { RecoverySnapshots } from './recovery/take-snapshot.ts'
+import type { LocalLog, TierLog } from './remote/local-log.ts'
 import { DiskLogCheck } from './upkeep/log-check.ts'
+import { producersAt } from './upkeep/log-truncation.ts'
 import { LogUpkeep } from './upkeep/log-upkeep.ts'
+import { decideRetention, endOf, wholeLimits } from './upkeep/retention.ts'
 
-export class DiskPartitionLog implements PartitionLog {
+export class DiskPartitionLog implements LocalLog {
   readonly #state: LogState
   readonly #environment: CurrentEnvironment
   readonly #reader: LogReader
@@ -49,6 +54,7 @@ export class DiskPartitionLog implements PartitionLog {
   readonly cleaning: LogCleaning
   readonly moving: LogMoving
   readonly recoverySnapshots: RecoverySnapshots
+  #tier: TierLog | null = null
 
   constructor(
     identity: LogIdentity,
@@ -116,6 +122,10 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#state.cleanedTo
   }
 
+  get cleanings(): number {
+    return this.#state.segments.replacements
+  }
+
   get sizeBytes(): number {
     return this.#state.segments.sizeBytes
   }
@@ -178,6 +188,16 @@ export class DiskPartitionLog implements PartitionLog {
 
   setConfig(config: LogConfig): void {
     this.#state.config = config
+    this.#state.tiered = config.tiering && (this.tiered ?? this.#tier?.(this) ?? null)
+  }
+
+  tierBy(tier: TierLog): void {
+    this.#tier = tier
+    this.setConfig(this.config)
+  }
+
+  get tiered(): TieredLog | null {
+    return this.#state.tiered
   }
 
   append(batch: Buffer, options: AppendOptions): Append {
@@ -189,6 +209,16 @@ export class DiskPartitionLog implements PartitionLog {
   }
 
   async read(options: ReadOptions): Promise<LogRead> {
+    const within = this.#within(options)
+    return this.#look(() => this.#reader.read(within))
+  }
+
+  async readStored(options: ReadOptions): ReturnType<LocalLog['readStored']> {
+    const within = this.#within(options)
+    return this.#look(() => this.#reader.readStored(within))
+  }
+
+  #within(options: ReadOptions): ReadOptions {
     const { logStartOffset, logEndOffset } = this.#state
     if (options.offset < logStartOffset || options.offset > logEndOffset) {
       throw new BrokerError(
@@ -197,8 +227,45 @@ export class DiskPartitionLog implements PartitionLog {
           `[${logStartOffset}, ${logEndOffset}]`,
       )
     }
-    const upTo = Math.min(options.upTo, logEndOffset)
-    return this.#look(() => this.#reader.read({ ...options, upTo }))
+    return { ...options, upTo: Math.min(options.upTo, logEndOffset) }
+  }
+
+  abortedWithin(from: number, to: number): Promise<readonly AbortedTxn[]> {
+    return this.#look(() => this.#reader.abortedWithin(from, to))
+  }
+
+  async producersAt(offset: number): Promise<ProducerState> {
+    const { first } = this.#state.segments
+    const producers = await this.#look(() => producersAt(this.#state, this.#environment, offset))
+    if (first.baseOffset === this.#state.segments.first.baseOffset) return producers
+    throw storageError(`${this.directory} lost segments while its producers were read`)
+  }
+
+  get firstOpenTransaction(): number | null {
+    return this.#state.producers.firstOngoingOffset
+  }
+
+  segmentAt(offset: number): ReturnType<LocalLog['segmentAt']> {
+    const { segments } = this.#state
+    const index = segments.indexFor(offset)
+    return { index, baseOffset: segments.at(index).baseOffset }
+  }
+
+  async bytesFrom(offset: number): Promise<number> {
+    const { sizeBytes } = this
+    return Math.max(0, sizeBytes - (await this.bytesWithin(0, offset, sizeBytes)))
+  }
+
+  async expiredEnd(): Promise<number> {
+    const state = this.#state
+    const { first } = state.segments
+    // Records that arrive during the decision are not old.
+    const ends = state.segments.all.map((_, index) => endOf(state, index))
+    const nowMs = this.#environment.clock.nowMs()
+    const isWanted = () => first === state.segments.first
+    const old = await this.#look(() => decideRetention(state, nowMs, isWanted, wholeLimits(state)))
+    if (old.overdue !== undefined) this.onOverdue?.(old.overdue)
+    return isWanted() ? (ends[old.count - 1] ?? -1) : -1
   }
 
   readTail(options: TailOptions): LogRead | null {
@@ -296,8 +363,8 @@ export class DiskPartitionLog implements PartitionLog {
     return this.#upkeep.truncateTo(offset)
   }
 
-  truncateFullyAndStartAt(offset: number): Promise<void> {
-    return this.#upkeep.restartAt(offset)
+  truncateFullyAndStartAt(offset: number, producers?: Buffer): Promise<void> {
+    return this.#upkeep.restartAt(offset, producers)
   }
 
   check(): LogCheck {

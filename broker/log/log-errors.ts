@@ -51,6 +51,17 @@ export class NoBatchError extends RecordError {
   }
 }
 
+/** The records are on their way from the bucket. The partition's listeners hear of their arrival. */
+export class DownloadingError extends BrokerError {
+  /** Resolves when another read is worth trying. */
+  readonly arrival: Promise<void>
+
+  constructor(arrival: Promise<void>) {
+    super('KAFKA_STORAGE_ERROR', 'the records are being downloaded')
+    this.arrival = arrival
+  }
+}
+
 export function storageError(message: string, cause?: unknown): BrokerError {
   return new BrokerError('KAFKA_STORAGE_ERROR', message, { cause })
 }

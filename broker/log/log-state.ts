@@ -6,7 +6,7 @@ import { assert } from '../runtime/assert.ts'
 import type { LeaderEpochs } from './checkpoint/leader-epochs.ts'
 import type { LoadedLog } from './lifecycle/log-loader.ts'
 import type { LogConfig } from './log-config.ts'
-import type { TopicId } from './partition-log.ts'
+import type { TieredLog, TopicId } from './partition-log.ts'
 import type { ProducerState } from './producer/producer-state.ts'
 import type { SnapshotFiles } from './producer/snapshot-files.ts'
 import type { SegmentList } from './segment/segment-list.ts'
@@ -45,6 +45,8 @@ export class LogState {
    */
   isStartLowered: boolean
   onStartMoved: (() => void) | null = null
+  /** Null unless the topic is tiered, and until the log has a partition. */
+  tiered: TieredLog | null = null
   #logStartOffset: number
   #highWatermark: number
   #logEndOffset: number
@@ -96,6 +98,11 @@ export class LogState {
 
   get logStartOffset(): number {
     return this.#logStartOffset
+  }
+
+  /** The start that clients are told. */
+  get wholeStartOffset(): number {
+    return this.tiered?.logStartOffset ?? this.#logStartOffset
   }
 
   get highWatermark(): number {

@@ -79,6 +79,8 @@ export interface ReadOptions {
   readonly forConsumer?: boolean
   /** Also find out `isOutOfOrder`, which may take a second, small read. Not for consumers. */
   readonly checkOrder?: boolean
+  /** Reject with a DownloadingError instead of waiting for the bucket. */
+  readonly isImpatient?: boolean | undefined
   /**
    * Returns the buffer to read into, with at least `size` bytes. By default a new one is allocated.
    */
@@ -198,6 +200,34 @@ export interface Overdue {
   readonly bytes: number
 }
 
+/** A log as clients see it. For a tiered topic that includes what only the bucket has. */
+export type WholeLog = Pick<
+  PartitionLog,
+  | 'logStartOffset'
+  | 'read'
+  | 'bytesWithin'
+  | 'offsetForTimestamp'
+  | 'offsetOfMaxTimestamp'
+  | 'endOffsetForEpoch'
+  | 'epochForOffset'
+  | 'deleteRecords'
+>
+
+/** Where a replica with an empty log begins. */
+export interface ReplicaStart {
+  readonly offset: number
+  /** A snapshot of the producers before that offset. */
+  readonly producers: Buffer
+}
+
+export interface TieredLog extends WholeLog {
+  /** The bucket has all records from the start to here; -1 before the first upload. */
+  readonly uploadedEnd: number
+  /** Works while the store is down, too. */
+  replicaStart(): Promise<ReplicaStart>
+}
+
+/** What this broker's disk has; see `wholeLog`. */
 export interface PartitionLog {
   readonly topic: string
   readonly topicId: TopicId
@@ -245,6 +275,8 @@ export interface PartitionLog {
   keepFrom?: number
   /** Called by each check of retention that `keepFrom` holds up. Null if unused. */
   onOverdue?: ((overdue: Overdue) => void) | null
+  /** Null unless the topic is tiered. */
+  readonly tiered?: TieredLog | null
 
   /**
    * Appends one batch as leader. Writes the offset, leader epoch and append time into `batch`,
@@ -316,7 +348,8 @@ export interface PartitionLog {
   deleteRecords(beforeOffset: number): Promise<number>
   /** Deletes everything from `offset` on, on a follower whose log diverged. */
   truncateTo(offset: number): Promise<void>
-  truncateFullyAndStartAt(offset: number): Promise<void>
+  /** `producers` is a snapshot of those before the offset; without it none is known. */
+  truncateFullyAndStartAt(offset: number, producers?: Buffer): Promise<void>
 
   /** Starts a check for damage at the first batch. The caller requests each piece. */
   check(): LogCheck
@@ -333,4 +366,8 @@ export interface PartitionLog {
   guardFor(batch: GuardedBatch): TransactionGuard | null
   /** Resolves once everything appended so far is on the disk. */
   flush(): Promise<void>
+}
+
+export function wholeLog(log: PartitionLog): WholeLog {
+  return log.tiered ?? log
 }

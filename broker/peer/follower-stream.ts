@@ -12,6 +12,7 @@ import {
   type LeaderMessageInit,
 } from '@samsa/proto/grpc/gen/replication'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { PartitionLog, ReplicaStart } from '../log/partition-log.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { type JoinedPieces, Outbox } from './outbox.ts'
 import { Feed, type FeedStream, type PartitionChannel } from './partition-channel.ts'
@@ -100,7 +101,7 @@ export class FollowerStream implements FeedStream {
     }
   }
 
-  #follow(start: FollowStart): void {
+  #follow(start: FollowStart, maySkip = true): void {
     const channel = this.#host.channelOf(start)
     if (channel instanceof Promise) {
       // The leadership is starting.
@@ -112,6 +113,15 @@ export class FollowerStream implements FeedStream {
     }
     if (typeof channel === 'string') return this.#refuse(start.slot, channel, null)
     const { slot, leaderEpoch, logEndOffset, lastEpoch, throttled: isThrottled } = start
+    const { log, leaderEpoch: ownEpoch } = channel.leading
+    const isEmpty = logEndOffset === start.logStartOffset && leaderEpoch === ownEpoch
+    if (maySkip && isEmpty && logEndOffset < (log.tiered?.uploadedEnd ?? -1)) {
+      this.#host.dropIfUnused(channel)
+      return this.#withReplicaStart(slot, log, (from) => {
+        if (from.offset > logEndOffset) this.#restart(slot, log, from)
+        else this.#follow(start, false)
+      })
+    }
     const feed = new Feed(this, channel, { slot, nextOffset: logEndOffset, isThrottled })
     const member = { brokerId: this.brokerId, brokerEpoch: this.brokerEpoch }
     this.#bySlot.get(start.slot)?.drop()
@@ -141,9 +151,34 @@ export class FollowerStream implements FeedStream {
   }
 
   #refuse(slot: number, error: KafkaErrorName, channel: PartitionChannel | null): void {
-    const logStartOffset = channel?.leading.log.logStartOffset ?? 0
-    const logEndOffset = channel?.leading.log.logEndOffset ?? 0
+    const log = channel?.leading.log
+    if (error === 'OFFSET_OUT_OF_RANGE' && log?.tiered) {
+      return this.#withReplicaStart(slot, log, (from) => this.#restart(slot, log, from))
+    }
+    const logStartOffset = log?.logStartOffset ?? 0
+    const logEndOffset = log?.logEndOffset ?? 0
     const refused = { slot, error: errorCodes[error], logStartOffset, logEndOffset }
+    this.#pushMessage({ events: [{ refused }] })
+  }
+
+  #withReplicaStart(slot: number, log: PartitionLog, use: (from: ReplicaStart) => void): void {
+    const isWanted = () => this.#waitingSlots.delete(slot) && !this.#isClosed
+    this.#waitingSlots.add(slot)
+    // After a failure the follower asks again.
+    void log.tiered?.replicaStart().then(
+      (from) => isWanted() && use(from),
+      () => isWanted() && this.#refuse(slot, 'KAFKA_STORAGE_ERROR', null),
+    )
+  }
+
+  /** The follower need not copy what the bucket has (KIP-1023). */
+  #restart(
+    slot: number,
+    { logEndOffset }: PartitionLog,
+    { offset, producers }: ReplicaStart,
+  ): void {
+    const error = errorCodes.OFFSET_OUT_OF_RANGE
+    const refused = { slot, error, logStartOffset: offset, logEndOffset, producers }
     this.#pushMessage({ events: [{ refused }] })
   }
 

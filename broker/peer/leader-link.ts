@@ -336,7 +336,9 @@ export class LeaderLink implements PeerLink {
       }
       case 'refused': {
         const { slot, error, logStartOffset, logEndOffset } = event.refused
-        const refusal = { error: errorByCode(error).name, logStartOffset, logEndOffset }
+        const producers =
+          event.refused.producers.length > 0 ? Buffer.from(event.refused.producers) : undefined
+        const refusal = { error: errorByCode(error).name, logStartOffset, logEndOffset, producers }
         this.#onSlotEnd(slot, ({ subscriber, follow }) => subscriber.onRefused(follow, refusal))
         break
       }

@@ -9,6 +9,7 @@ import { nodeDisk } from '../disk/node-disk.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { NetworkServer } from '../network/server.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import type { Tiering } from '../partition/tiering/tiering.ts'
 import { BrokerSession } from '../peer/broker-session.ts'
 import { PublicServices } from '../protocols/grpc/public-services.ts'
 import type { Services } from '../protocols/kafka/services.ts'
@@ -32,6 +33,7 @@ import { openListenerTls } from './security.ts'
 import { makeServices, type NodeServices } from './services.ts'
 import { expireInBackground } from './share-expiry.ts'
 import { followShareVersion, serveShareLeaders } from './share-partitions.ts'
+import { makeTiering } from './tiering.ts'
 import { writeTraces } from './traces.ts'
 
 /** Time for requests in progress to be answered when the node stops. */
@@ -56,6 +58,7 @@ export interface OpenedPorts {
   /** The port of each client listener, by its name. */
   readonly ports: ReadonlyMap<string, number>
   readonly grpcPort: number | null
+  readonly restoreReport: readonly string[]
 }
 
 export class BrokerRole {
@@ -100,15 +103,25 @@ export class BrokerRole {
     const [parts, opened] = [this.#parts, this.#opened]
     const { file, events } = parts
     this.#changes.refreshConfig()
+    const { tiering, ...bucket } = makeTiering(parts, {
+      replicas: () => this.#replicas(),
+      brokerEpoch: () => this.#session.epoch,
+      isRegistered: () => this.#isRegistered(),
+    })
+    await opened.add(bucket.close)
     const descriptors = await descriptorShares(nodeDisk)
     const logs = await this.#openLogs(descriptors.logFiles)
     this.#phase = 'the partitions are being opened'
-    const replication = await this.#startReplication(logs)
+    const replication = await this.#startReplication(logs, tiering)
     const { patterns, coordinators, brokers, auditTopic, largeBatches } = parts
     for (const part of [patterns, coordinators, brokers, auditTopic, largeBatches]) {
       await opened.add(() => part.close())
     }
-    const services = makeServices(parts, replication.replicas, () => this.#held)
+    const services = makeServices(parts, {
+      replicas: replication.replicas,
+      held: () => this.#held,
+      tiering,
+    })
     await this.#startQueues(services)
     const tls = await openListenerTls(parts.security)
     await opened.add(() => {
@@ -135,11 +148,22 @@ export class BrokerRole {
     this.#phase = null
     this.#session.start()
     await this.#session.unfenced()
+    // No client may see a cluster that is half restored.
+    const restoreReport = await tiering.restore((phase) => {
+      this.#phase = phase
+    })
+    this.#phase = null
+    bucket.start(this.#options.onFault)
     await server.open()
     await opened.add(keepCopies(parts, logs))
     await opened.add(services.mirrors.start(this.#options.onFault))
     await this.#tidyUpAfterStart(server)
-    return { ports, grpcPort }
+    return { ports, grpcPort, restoreReport }
+  }
+
+  #isRegistered(): boolean {
+    const { image, nodeId } = this.#parts
+    return image().brokers.get(nodeId)?.incarnationId === this.#options.incarnationId
   }
 
   /** Collects the garbage of the start, which V8 would keep while the node is idle. */
@@ -185,7 +209,7 @@ export class BrokerRole {
     return logs
   }
 
-  async #startReplication(logs: LogManager): Promise<Replication> {
+  async #startReplication(logs: LogManager, tiering: Tiering): Promise<Replication> {
     const { nodeId, config, image, client, coordinators, grpc, events } = this.#parts
     const replication = new Replication({
       nodeId,
@@ -193,10 +217,8 @@ export class BrokerRole {
       config,
       image,
       brokerEpoch: () => this.#session.epoch,
-      isRegistered: () => {
-        const registered = image().brokers.get(nodeId)
-        return registered?.incarnationId === this.#options.incarnationId
-      },
+      isRegistered: () => this.#isRegistered(),
+      tiering,
       alterPartition: (request) => client.alterPartition(request),
       assignDirectories: (request) => client.assignDirectories(request),
       inContact: () => this.#inContact(),

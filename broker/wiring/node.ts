@@ -45,6 +45,8 @@ export interface RunningNode {
   /** Port of this node's controller; null if it has none. */
   readonly controllerPort: number | null
   readonly clusterId: string
+  /** What this start has restored from the bucket, and lost, in sentences; else empty. */
+  readonly restoreReport: readonly string[]
   readonly nativeModule: ReturnType<typeof nativeState>
   /** Resolves with the reason when the node cannot continue and should be stopped. */
   readonly failed: Promise<Error>
@@ -164,6 +166,7 @@ class Node {
       grpcPort: opened?.grpcPort ?? null,
       controllerPort: own?.port ?? null,
       clusterId: cluster.client.image().clusterId,
+      restoreReport: opened?.restoreReport ?? [],
       nativeModule: nativeState(),
       failed: this.#failed,
       close: () => this.close(),

@@ -27,6 +27,7 @@ type FromNode =
   | 'alterPartition'
   | 'inContact'
   | 'leadership'
+  | 'tiering'
 
 export interface ReplicationOptions extends Pick<ReplicaManagerOptions, FromNode> {
   readonly logs: LogManager
@@ -69,6 +70,7 @@ export class Replication {
       alterPartition: options.alterPartition,
       inContact: options.inContact,
       leadership: options.leadership,
+      tiering: options.tiering,
       links: this.#links,
     })
     this.#service = new ReplicationServer({

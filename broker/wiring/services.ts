@@ -25,8 +25,7 @@ export interface NodeServices extends Services {
 
 export function makeServices(
   parts: BrokerParts,
-  replicas: ReplicaManager,
-  held: Services['held'],
+  { replicas, held, tiering }: Pick<Services, 'held' | 'tiering'> & { replicas: ReplicaManager },
 ): NodeServices {
   const { nodeId, config, image, brokers, largeBatches, events } = parts
   const delegationTokens = makeDelegationTokens(parts.security)
@@ -87,6 +86,7 @@ export function makeServices(
       brokers,
       here: countSharesHere({ replicas, sharePartitions, held }),
     }),
+    tiering,
     held,
     quotas: parts.quotas,
     clock: systemClock,

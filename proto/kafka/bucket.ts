@@ -26,9 +26,9 @@ export const bucketQuery = {
 export const bucketChange = {
   /**
    * `positions` and `records` begin to upload what this broker leads: groups' positions, and
-   * everything. They are done when `completeAtMs` has reached the `nowMs` of their answer.
-   * `metadata` uploads that before it answers. `claim` accepts a bucket that lacks this cluster's
-   * objects. `restore-topic` brings back the deleted topic `topicId` as `name`.
+   * all else. They are done when `completeAtMs` has reached the `nowMs` of their answer.
+   * `metadata` uploads that before it answers. `claim`, sent to all, accepts a bucket that lacks
+   * this cluster's objects. `restore-topic` brings back the deleted topic `topicId` as `name`.
    */
   action: string,
   topicId: field(uuid),
@@ -44,6 +44,8 @@ const usage = {
   pendingBytes: int64,
   /** The bucket has all that was committed before this time; -1 if no such time is known. */
   completeAtMs: int64,
+  /** The same for what a restore would find: uploads count once the metadata is backed up. */
+  backedUpAtMs: int64,
   problem: nullable(errorText),
 }
 
@@ -67,7 +69,7 @@ export const bucketAnswer = {
   maxLagMs: field(int64),
   /** Why this broker cannot use the bucket, or back up the metadata. */
   problem: field(nullable(errorText), { default: null }),
-  /** When the metadata was last backed up; 0 for never. A restore sees no later upload. */
+  /** When the metadata was last backed up; 0 for never. */
   metadataAtMs: field(int64),
   /** Topics that go to the bucket. The figures cover the partitions that this broker leads. */
   topics: field(

@@ -90,7 +90,7 @@ export class LogAppender implements WriteHost {
       lastOffset: state.nextOffset - 1,
       // The time of the check, which may have been earlier, in another thread.
       logAppendTimeMs: hasLogAppendTime(batch, 0) ? Number(maxTimestamp(batch, 0)) : -1,
-      logStartOffset: state.logStartOffset,
+      logStartOffset: state.wholeStartOffset,
       duplicate: false,
     })
   }
@@ -103,7 +103,7 @@ export class LogAppender implements WriteHost {
   }
 
   #duplicate(batch: ProducerBatch): Append {
-    const { config, logEndOffset, logStartOffset } = this.#state
+    const { config, logEndOffset, wholeStartOffset: logStartOffset } = this.#state
     const isWritten = batch.lastOffset < logEndOffset
     // Writes complete in order, so the last queued one covers the original batch.
     return new Appended(isWritten ? alreadyWritten : this.#lastWrite(), {

@@ -60,7 +60,7 @@ export async function latestTimes({ unpack, onBatch, ...range }: TimesOptions): 
   }
 }
 
-async function latestInside(batch: Buffer, unpack: UnpackBatch): Promise<Timestamp> {
+export async function latestInside(batch: Buffer, unpack: UnpackBatch): Promise<Timestamp> {
   try {
     return await inTimeSlices(latestOf(batch, await unpack(batch)))
   } catch (error) {

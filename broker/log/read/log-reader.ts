@@ -51,9 +51,9 @@ export class LogReader {
   /** `upTo` must not exceed the log's end. */
   async read(options: ReadOptions): Promise<LogRead> {
     if (options.forConsumer === true) {
-      return readForConsumer((stored) => this.#readStored(stored), this.#unseen, options)
+      return readForConsumer((stored) => this.readStored(stored), this.#unseen, options)
     }
-    const { records, nextOffset, aborted, isOutOfOrder } = await this.#readStored(options)
+    const { records, nextOffset, aborted, isOutOfOrder } = await this.readStored(options)
     const read = { records, nextOffset, abortedTransactions: abortedSince(records, aborted) }
     return isOutOfOrder === true ? { ...read, isOutOfOrder } : read
   }
@@ -78,7 +78,7 @@ export class LogReader {
     return segment === undefined ? null : readExcerpt(segment, excerpt)
   }
 
-  async #readStored(options: ReadOptions): Promise<StoredRead & Order> {
+  async readStored(options: ReadOptions): Promise<StoredRead & Order> {
     // One snapshot of the list for both the records and the aborted transactions: retention may
     // remove segments meanwhile.
     const segments = this.#segments.all.slice(this.#segments.indexFor(options.offset))
@@ -93,6 +93,10 @@ export class LogReader {
       return { records, nextOffset, hasEmpty, aborted, isOutOfOrder: found?.isOutOfOrder ?? false }
     }
     return { records: withoutHeld(records), nextOffset, hasEmpty: true, aborted }
+  }
+
+  abortedWithin(from: number, to: number): Promise<readonly AbortedTxn[]> {
+    return abortedWithin(this.#segments.all.slice(this.#segments.indexFor(from)), from, to)
   }
 
   async #readRecords(

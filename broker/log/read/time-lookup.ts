@@ -68,7 +68,10 @@ async function nextCandidate(
   return candidate
 }
 
-async function firstInBatch(batch: Buffer, sought: SoughtRecord): Promise<FoundRecord | null> {
+export async function firstInBatch(
+  batch: Buffer,
+  sought: SoughtRecord,
+): Promise<FoundRecord | null> {
   const here = cursorHere(batch, sought.unpack !== undefined)
   if (here !== null) return inTimeSlices(firstOf(here, batch, sought))
   const unpacked = (await sought.unpack?.(batch)) ?? batch

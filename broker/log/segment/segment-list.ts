@@ -6,6 +6,8 @@ import type { Segment } from './segment.ts'
 
 export class SegmentList {
   #segments: Segment[]
+  /** Counts the calls of `replace`. */
+  replacements = 0
 
   constructor(segments: readonly Segment[]) {
     assert(segments.length > 0, 'a log has at least one segment')
@@ -77,6 +79,7 @@ export class SegmentList {
     const isRun = first >= 0 && old.every((segment, at) => this.#segments[first + at] === segment)
     assert(isRun, 'segments that are replaced are next to each other')
     this.#segments = this.#segments.toSpliced(first, old.length, fresh)
+    this.replacements++
   }
 
   /** Replaces all segments by one. */

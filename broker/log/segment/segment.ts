@@ -164,10 +164,10 @@ export class Segment extends SegmentFiles {
   /** The time from which retention.ms counts. */
   async retentionTimestamp(): Promise<Timestamp> {
     const largest = await this.largestTimestamp()
-    return largest !== null && largest.timestamp >= 0 ? largest.timestamp : this.#writtenMs()
+    return largest !== null && largest.timestamp >= 0 ? largest.timestamp : this.writtenMs()
   }
 
-  async #writtenMs(): Promise<number> {
+  async writtenMs(): Promise<number> {
     const status = await this.disk.status(this.file.path)
     return status?.modifiedMs ?? this.#createdMs
   }
@@ -176,7 +176,7 @@ export class Segment extends SegmentFiles {
   async hidesSince(timestamp: Timestamp, unpack?: UnpackBatch): Promise<boolean> {
     if (this.#doubtfulBytes > 0) {
       // Records are very unlikely to be newer than the file's modification time.
-      if ((await this.#writtenMs()) < timestamp) return false
+      if ((await this.writtenMs()) < timestamp) return false
       await this.#findHidden(unpack)
     }
     return this.#hidden !== null && this.#hidden.timestamp >= timestamp

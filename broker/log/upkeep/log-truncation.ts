@@ -4,8 +4,10 @@
 
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
+import { decodeSnapshot } from '../producer/producer-snapshot.ts'
 import { ProducerState } from '../producer/producer-state.ts'
 import { reloadProducers } from '../producer/reload.ts'
+import type { LoadedSnapshot } from '../producer/snapshot-files.ts'
 import { readRecoveryStart } from '../recovery/read-snapshot.ts'
 import { Segment } from '../segment/segment.ts'
 import { locateBatch } from '../segment/segment-locate.ts'
@@ -29,18 +31,28 @@ export async function truncateLog(
   const log = { directory: identity.directory, segment: active, recoveryPoint, epochs }
   const known = await readRecoveryStart(environment.context.files.disk, log)
   // Rebuilt apart, because readers rely on the last stable offset meanwhile.
+  state.producers.replaceBy(await producersAt(state, environment, offset, known))
+  state.producers.onHighWatermark(state.highWatermark)
+}
+
+/** The producers before the offset. Reads the log from the nearest snapshot on. */
+export async function producersAt(
+  state: LogState,
+  environment: LogEnvironment,
+  offset: number,
+  known: LoadedSnapshot | null = null,
+): Promise<ProducerState> {
   const producers = new ProducerState()
   await reloadProducers({
     producers,
     snapshots: state.snapshots,
     known,
-    segments: segments.all,
+    segments: [...state.segments.all],
     endOffset: offset,
     nowMs: environment.clock.nowMs(),
     expirationMs: environment.producerIdExpirationMs,
   })
-  state.producers.replaceBy(producers)
-  state.producers.onHighWatermark(state.highWatermark)
+  return producers
 }
 
 /**
@@ -59,17 +71,24 @@ export async function restartLog(
   state: LogState,
   environment: LogEnvironment,
   offset: number,
+  producers?: Buffer,
 ): Promise<void> {
   const { segments, identity } = state
+  const entries = producers === undefined ? [] : decodeSnapshot(producers)
   for (const segment of segments.removeFrom(0).toReversed()) await segment.remove()
   const birth = { createdMs: environment.clock.nowMs(), jitterMs: 0 }
   const fresh = new Segment(environment.context, identity.directory, offset, birth)
+  if (producers !== undefined) {
+    // First, so that no crash leaves a log that begins here without them.
+    await state.snapshots.removeAbove(-1)
+    await state.snapshots.write(offset, producers, 'durable')
+  }
   // After a restart, the file's name tells where the log begins.
   await fresh.make()
   await environment.context.files.disk.syncDirectory(identity.directory)
   segments.restart(fresh)
-  await state.snapshots.removeAbove(-1)
-  state.producers.clear(offset)
+  if (producers === undefined) await state.snapshots.removeAbove(-1)
+  state.producers.restore(entries, offset)
   state.epochs.clear()
   state.cut(offset, offset)
 }

@@ -17,7 +17,7 @@ import type { LogReader } from '../read/log-reader.ts'
 import { Segment } from '../segment/segment.ts'
 import { Background } from './background.ts'
 import { LogFlusher } from './log-flusher.ts'
-import { restartLog, truncateLog } from './log-truncation.ts'
+import { producersAt, restartLog, truncateLog } from './log-truncation.ts'
 import { decideRetention, endOf, type RetentionDecision } from './retention.ts'
 
 export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
@@ -179,22 +179,29 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       await this.#lowerCleaned(offset)
       // No records remain, so the log restarts at `offset`. That may lie within a batch: then a
       // segment that begins below it would restore a wrong end after a crash.
-      if (offset <= logStartOffset) return this.#restart(offset)
+      if (offset <= logStartOffset) return this.#restart(offset, await this.#keptProducers(offset))
       await truncateLog(this.#state, this.#environment, offset)
     })
   }
 
-  async restartAt(offset: number): Promise<void> {
+  /** A tiered log has records before its first segment, whose producers may still retry. */
+  async #keptProducers(offset: number): Promise<Buffer | undefined> {
+    const { config, segments } = this.#state
+    if (config.tiering === null || offset < segments.first.baseOffset) return undefined
+    return encodeSnapshot((await producersAt(this.#state, this.#environment, offset)).entries())
+  }
+
+  async restartAt(offset: number, producers?: Buffer): Promise<void> {
     await this.#cut(async () => {
       await this.#lowerRecoveryPoint(0)
       await this.#lowerCleaned(0)
-      await this.#restart(offset)
+      await this.#restart(offset, producers)
     })
   }
 
-  async #restart(offset: number): Promise<void> {
+  async #restart(offset: number, producers?: Buffer): Promise<void> {
     const { logStartOffset } = this.#state
-    await restartLog(this.#state, this.#environment, offset)
+    await restartLog(this.#state, this.#environment, offset, producers)
     // Otherwise, after a crash, the log would begin at the old start, behind the new records.
     if (offset < logStartOffset) this.#state.isStartLowered = true
     if (this.#state.isStartLowered) await this.#checkpointLogStart()

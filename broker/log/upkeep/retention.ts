@@ -1,6 +1,6 @@
 // Decides which of a log's oldest segments to delete: by retention.ms, retention.bytes or the log
 // start offset. Never a segment with an offset at or above the high watermark, or with a delayed
-// record that is not delivered yet (broker/queues/held).
+// record that is not delivered yet (broker/queues/held). Of a tiered log, only what is uploaded.
 
 import type { LogState } from '../log-state.ts'
 import type { Overdue } from '../partition-log.ts'
@@ -13,6 +13,29 @@ export interface RetentionDecision {
   readonly overdue?: Overdue
 }
 
+interface Limits {
+  readonly retentionMs: number
+  readonly retentionBytes: number
+  /** Only segments that end here or before may go. */
+  readonly upTo: number
+  /** They are the local.retention configs: the records stay in the bucket. */
+  readonly isLocal: boolean
+}
+
+export function wholeLimits({ config }: LogState): Limits {
+  const upTo = config.cleanupPolicy.delete ? Number.POSITIVE_INFINITY : -1
+  const { retentionMs, retentionBytes } = config
+  return { retentionMs, retentionBytes, upTo, isLocal: false }
+}
+
+/** The whole retention of a tiered log is its leader's decision, and arrives as a new start. */
+function limitsOf(state: LogState): Limits {
+  const { tiering } = state.config
+  if (tiering === null) return wholeLimits(state)
+  const { localRetentionMs: retentionMs, localRetentionBytes: retentionBytes } = tiering
+  return { retentionMs, retentionBytes, upTo: state.tiered?.uploadedEnd ?? -1, isLocal: true }
+}
+
 /**
  * `isWanted` is called before each segment, since checking one may read it; false ends the search.
  */
@@ -20,8 +43,9 @@ export async function decideRetention(
   state: LogState,
   nowMs: number,
   isWanted = () => true,
+  limits = limitsOf(state),
 ): Promise<RetentionDecision> {
-  const old = await decideOld(state, nowMs, isWanted)
+  const old = await decideOld(state, nowMs, isWanted, limits)
   if (!state.config.holdsRecords) return old
   const oldCount = Math.min(old.count, state.segments.count)
   let count = 0
@@ -36,19 +60,21 @@ async function decideOld(
   state: LogState,
   nowMs: number,
   isWanted: () => boolean,
+  limits: Limits,
 ): Promise<RetentionDecision> {
-  const { config, segments } = state
+  const { segments } = state
+  const name = limits.isLocal ? 'local.retention' : 'retention'
   const byStart = countWhile(state, (index) => endOf(state, index) <= state.logStartOffset)
-  if (!config.cleanupPolicy.delete) return { count: byStart, reason: 'below the log start' }
-  const byTime = await countOlder(state, nowMs, isWanted)
-  const bySize = countOversize(state)
+  if (limits.upTo < 0) return { count: byStart, reason: 'below the log start' }
+  const byTime = await countOlder(state, nowMs, isWanted, limits)
+  const bySize = countOversize(state, limits)
   const count = Math.max(byStart, byTime, bySize)
   // The count may include the active segment, by time or size; the caller then rolls the log.
   const reason =
     count === byTime && byTime > 0
-      ? `older than retention.ms ${config.retentionMs}`
+      ? `older than ${name}.ms ${limits.retentionMs}`
       : count === bySize && bySize > 0
-        ? `log larger than retention.bytes ${config.retentionBytes}`
+        ? `log larger than ${name}.bytes ${limits.retentionBytes}`
         : 'below the log start'
   return { count: Math.min(count, segments.count), reason }
 }
@@ -59,11 +85,11 @@ export function endOf(state: LogState, index: number): number {
   return index + 1 < segments.count ? segments.at(index + 1).baseOffset : logEndOffset
 }
 
-function mayGo(state: LogState, index: number): boolean {
+function mayGo(state: LogState, index: number, upTo = Number.POSITIVE_INFINITY): boolean {
   const segment = state.segments.at(index)
   const isEmptyActive = index === state.segments.count - 1 && segment.sizeBytes === 0
   const end = endOf(state, index)
-  return !isEmptyActive && end <= state.highWatermark
+  return !isEmptyActive && end <= Math.min(upTo, state.highWatermark)
 }
 
 function countWhile(state: LogState, holds: (index: number) => boolean): number {
@@ -77,26 +103,27 @@ async function countOlder(
   state: LogState,
   nowMs: number,
   isWanted: () => boolean,
+  { retentionMs, upTo, isLocal }: Limits,
 ): Promise<number> {
-  const { retentionMs } = state.config
   if (retentionMs < 0) return 0
   let count = 0
-  while (count < state.segments.count && mayGo(state, count) && isWanted()) {
+  while (count < state.segments.count && mayGo(state, count, upTo) && isWanted()) {
     const segment = state.segments.at(count)
     const oldestMs = nowMs - retentionMs
-    if ((await segment.retentionTimestamp()) >= oldestMs) break
-    if (await segment.hidesSince(oldestMs)) break
+    // A timestamp in the future must not keep an uploaded segment on the disk.
+    const isNew = (await segment.retentionTimestamp()) >= oldestMs
+    if (isNew && !(isLocal && (await segment.writtenMs()) < oldestMs)) break
+    if (!isLocal && (await segment.hidesSince(oldestMs))) break
     count++
   }
   return count
 }
 
-function countOversize(state: LogState): number {
-  const { retentionBytes } = state.config
+function countOversize(state: LogState, { retentionBytes, upTo }: Limits): number {
   if (retentionBytes < 0) return 0
   let over = state.segments.sizeBytes - retentionBytes
   let count = 0
-  while (count < state.segments.count && mayGo(state, count)) {
+  while (count < state.segments.count && mayGo(state, count, upTo)) {
     over -= state.segments.at(count).sizeBytes
     if (over < 0) break
     count++

@@ -7,7 +7,7 @@
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { addToSequence, batchField, producerId, updateCrc } from '@samsa/proto/record/batch'
-import type { Append } from '../../log/partition-log.ts'
+import { type Append, wholeLog } from '../../log/partition-log.ts'
 import type { ProducedBatch } from '../../log/producer/producer-entry.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
@@ -95,7 +95,7 @@ async function lastWritten(
   const error = await leading.committed({ lastOffset }, timeoutMs)
   if (error !== null) throw new BrokerError(error, 'the batch before is not known to be committed')
   const { log } = leading
-  if (baseOffset < log.logStartOffset) return { lastOffset, other: none }
+  if (baseOffset < wholeLog(log).logStartOffset) return { lastOffset, other: none }
   const { records } = await readStored(log, { offset: baseOffset, maxBytes: 1 })
   const isThere = records.length > 0 && producerId(records, 0) === id
   return { lastOffset, other: isThere ? records : none }

@@ -19,6 +19,7 @@ import type {
   RecordVisitor,
   TransactionalBatch,
 } from '../../coordinator/partition-writer.ts'
+import { wholeLog } from '../../log/partition-log.ts'
 import { backgroundSlices } from '../../runtime/background-slices.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
@@ -75,7 +76,7 @@ export class InternalTopic implements PartitionWriter {
   /** Deletes the records before `offset`, which must all be committed. */
   async deleteBefore(index: number, offset: number): Promise<void> {
     const leading = await this.#lead(index)
-    await leading.log.deleteRecords(offset)
+    await wholeLog(leading.log).deleteRecords(offset)
     leading.logStartMoved()
   }
 

@@ -5,17 +5,20 @@ import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { unpackedTimesMax } from '../../log/limits.ts'
-import type { PartitionLog, TimestampedOffset, UnpackBatch } from '../../log/partition-log.ts'
+import {
+  type PartitionLog,
+  type TimestampedOffset,
+  type UnpackBatch,
+  wholeLog,
+} from '../../log/partition-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
 import { visibleEnd } from './read.ts'
 
-/**
- * A timestamp selects the first record at or after that time. `tiered` stands for the offsets of
- * tiered storage, which is not supported.
- */
-export type Sought = 'earliest' | 'latest' | 'largest-timestamp' | 'tiered' | Timestamp
+/** A timestamp selects the first record at or after that time. */
+export type Sought = Boundary | 'latest' | 'largest-timestamp' | Timestamp
+type Boundary = 'earliest' | 'earliest-local' | 'last-uploaded' | 'first-pending'
 
 /** Overrides of the topic's config with which `LargeBatches.check` only decompresses a batch. */
 const unpacking = {
@@ -45,10 +48,10 @@ export class LookUps {
     committed: boolean,
   ): Promise<TimestampedOffset | null> {
     const { log, isCaughtUp } = await partition.lead()
-    if (sought === 'tiered') return null
-    if (sought === 'earliest') {
-      const offset = log.logStartOffset
-      return { offset, timestamp: -1, leaderEpoch: log.epochForOffset(offset) }
+    if (typeof sought === 'string' && sought !== 'latest' && sought !== 'largest-timestamp') {
+      const offset = boundaryOf(log, sought)
+      if (offset < 0) return null
+      return { offset, timestamp: -1, leaderEpoch: wholeLog(log).epochForOffset(offset) }
     }
     const end = visibleEnd(log, committed)
     const found = sought === 'latest' ? null : await this.#recordAt(log, sought)
@@ -72,7 +75,17 @@ export class LookUps {
   ): Promise<TimestampedOffset | null> {
     const unpack = this.unpackerOf(log)
     return sought === 'largest-timestamp'
-      ? log.offsetOfMaxTimestamp(unpack)
-      : log.offsetForTimestamp(sought, unpack)
+      ? wholeLog(log).offsetOfMaxTimestamp(unpack)
+      : wholeLog(log).offsetForTimestamp(sought, unpack)
   }
+}
+
+/** Negative if there is none. */
+function boundaryOf(log: PartitionLog, boundary: Boundary): number {
+  const { logStartOffset } = wholeLog(log)
+  if (boundary === 'earliest') return logStartOffset
+  if (boundary === 'earliest-local') return Math.max(logStartOffset, log.logStartOffset)
+  if (!log.tiered) return -1
+  const { uploadedEnd } = log.tiered
+  return boundary === 'last-uploaded' ? uploadedEnd - 1 : Math.max(uploadedEnd, logStartOffset)
 }

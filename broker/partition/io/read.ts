@@ -3,12 +3,13 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { batchSize, recordCount } from '@samsa/proto/record/batch'
-import type {
-  EpochEndOffset,
-  LogRange,
-  LogRead,
-  PartitionLog,
-  RangeOptions,
+import {
+  type EpochEndOffset,
+  type LogRange,
+  type LogRead,
+  type PartitionLog,
+  type RangeOptions,
+  wholeLog,
 } from '../../log/partition-log.ts'
 import type { Partition } from '../replica/partition.ts'
 
@@ -26,6 +27,8 @@ export interface ConsumerRead {
   /** Only committed records: `isolation.level=read_committed`. */
   readonly committed: boolean
   readonly allocate: (sizeBytes: number) => Buffer
+  /** For a request with other partitions, which must not wait for the bucket; see ReadOptions. */
+  readonly isImpatient?: boolean
 }
 
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
@@ -49,11 +52,11 @@ export function obstacleAt(
 ): KafkaErrorName | EpochEndOffset | null {
   if (!log.online) return 'KAFKA_STORAGE_ERROR'
   if (lastEpoch >= 0) {
-    const end = log.endOffsetForEpoch(lastEpoch)
+    const end = wholeLog(log).endOffsetForEpoch(lastEpoch)
     if (end.endOffset < 0) return inContact ? 'OFFSET_OUT_OF_RANGE' : notLeader
     if (end.epoch < lastEpoch || end.endOffset < offset) return end
   }
-  if (offset < log.logStartOffset) return 'OFFSET_OUT_OF_RANGE'
+  if (offset < wholeLog(log).logStartOffset) return 'OFFSET_OUT_OF_RANGE'
   if (offset <= log.logEndOffset) return null
   // A follower may not have the offset yet. Nor may an isolated leader, whose successor has written
   // more; OFFSET_OUT_OF_RANGE would make the reader reset its position.
@@ -63,8 +66,9 @@ export function obstacleAt(
 
 /** Reads whole batches up to the visible end, skipping those without visible records. */
 export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<LogRead> {
-  const { offset, maxBytes, minOneBatch, committed, allocate } = read
-  return log.read({
+  const { offset, maxBytes, minOneBatch, committed, allocate, isImpatient } = read
+  return wholeLog(log).read({
+    isImpatient,
     offset,
     maxBytes,
     minOneBatch,
@@ -103,7 +107,8 @@ export function readStored(
   { offset, maxBytes }: Pick<ConsumerRead, 'offset' | 'maxBytes'>,
 ): Promise<LogRead> {
   const upTo = log.highWatermark
-  return log.read({ offset, maxBytes, minOneBatch: true, upTo, abortedTransactions: false })
+  const source = offset < log.logStartOffset ? wholeLog(log) : log
+  return source.read({ offset, maxBytes, minOneBatch: true, upTo, abortedTransactions: false })
 }
 
 /** Whether a read up to `end` found only batches that compaction has emptied. */

@@ -44,6 +44,7 @@ export type FollowerInput =
       /** The leader's; used for OFFSET_OUT_OF_RANGE. */
       readonly logStartOffset: number
       readonly logEndOffset: number
+      readonly producers?: Buffer | undefined
     }
   /** An append of this follow is written. */
   | { readonly type: 'written'; readonly follow: number }
@@ -70,7 +71,12 @@ export type FollowerEffect =
   /** Answered by `truncated` or `notTruncated`, after the appends in progress. */
   | { readonly type: 'truncate'; readonly follow: number; readonly offset: number }
   /** Delete all records and restart the log at the offset. Answered as `truncate` is. */
-  | { readonly type: 'restart'; readonly follow: number; readonly offset: number }
+  | {
+      readonly type: 'restart'
+      readonly follow: number
+      readonly offset: number
+      readonly producers?: Buffer
+    }
   /** Answered by `retryDue` after the delay. */
   | { readonly type: 'retry'; readonly follow: number; readonly afterMs: number }
 
@@ -217,9 +223,9 @@ export class FollowerState {
     return this.#cut('truncate', Math.min(offset, log.logEndOffset))
   }
 
-  #cut(type: 'truncate' | 'restart', offset: number): FollowerEffect[] {
+  #cut(type: 'truncate' | 'restart', offset: number, producers?: Buffer): FollowerEffect[] {
     this.#phase = 'truncating'
-    return [{ type, follow: this.#follow, offset }]
+    return [{ type, follow: this.#follow, offset, ...(producers && { producers }) }]
   }
 
   #onRefused(input: FollowerInput & { type: 'refused' }): FollowerEffect[] {
@@ -247,6 +253,6 @@ export class FollowerState {
     // With epochs, the logs may diverge before the leader's end, and within a batch.
     const isBehindEnd = leader.logEndOffset < logEndOffset && leader.logEndOffset >= logStartOffset
     if (isBehindEnd && this.#log.latestEpoch < 0) return this.#cut('truncate', leader.logEndOffset)
-    return this.#cut('restart', leader.logStartOffset)
+    return this.#cut('restart', leader.logStartOffset, leader.producers)
   }
 }

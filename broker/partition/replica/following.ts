@@ -111,9 +111,8 @@ export class Following implements LinkSubscriber {
   }
 
   onRefused(follow: number, refusal: FollowRefusal): void {
-    const { error, logStartOffset, logEndOffset } = refusal
-    this.#note(error)
-    this.#step({ type: 'refused', follow, error, logStartOffset, logEndOffset })
+    this.#note(refusal.error)
+    this.#step({ ...refusal, type: 'refused', follow })
   }
 
   #note(error: KafkaErrorName): void {
@@ -212,7 +211,9 @@ export class Following implements LinkSubscriber {
     events[severity](fields, 'what the leader sent could not be taken over; it is asked for again')
   }
 
-  #cut({ type, follow, offset }: FollowerEffect & { type: 'truncate' | 'restart' }): void {
+  #cut(effect: FollowerEffect & { type: 'truncate' | 'restart' }): void {
+    const { type, follow, offset } = effect
+    const producers = effect.type === 'restart' ? effect.producers : undefined
     const { log, context, leaderEpoch } = this.#options
     const { logStartOffset, logEndOffset, highWatermark } = log
     const { topic, index: partition } = this
@@ -225,14 +226,17 @@ export class Following implements LinkSubscriber {
       context.events.warn(fields, 'the log is kept as a stray: the leader lacks what was committed')
       return context.setAside(this.topicId, this.index)
     }
-    if (firstDropped < highWatermark) {
+    if (producers !== undefined) {
+      context.events.info(fields, 'the log starts anew: the bucket has the earlier records')
+    } else if (firstDropped < highWatermark) {
       // After an unclean election, or when the replica was offline longer than the retention time.
       context.events.warn(fields, 'the log is cut below what was committed: the leader lacks it')
     } else if (firstDropped < logEndOffset) {
       context.events.info(fields, 'the log is cut: the new leader does not have what follows')
     }
     // The log itself waits for its pending writes.
-    const cut = type === 'truncate' ? log.truncateTo(offset) : log.truncateFullyAndStartAt(offset)
+    const cut =
+      type === 'truncate' ? log.truncateTo(offset) : log.truncateFullyAndStartAt(offset, producers)
     this.#options.onChange(cut)
     cut.then(
       () => {

@@ -4,7 +4,7 @@
 import type { BrokerId } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
-import type { TopicId } from '../../log/partition-log.ts'
+import type { PartitionLog, TopicId } from '../../log/partition-log.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { CommitTimeouts } from './commit-waits.ts'
 import type { IsrProposal } from './isr-state.ts'
@@ -19,7 +19,23 @@ interface IsrAsker {
   answered(proposal: IsrProposal, error: KafkaErrorName): void
 }
 
+/** An election of this node, before its leadership starts. */
+export interface Election {
+  readonly leaderEpoch: number
+  readonly isUnclean: boolean
+  readonly isOver: () => boolean
+  /** Runs a change of the log, which the next role waits for. Rejects once the election is over. */
+  readonly change: (work: () => Promise<unknown>) => Promise<void>
+}
+
+export interface PartitionTiering {
+  opened(log: PartitionLog): void
+  /** Null if the log has all that the bucket has. Rejects only when the node stops. */
+  catchUp(log: PartitionLog, election: Election): Promise<void> | null
+}
+
 export interface PartitionContext {
+  readonly tiering?: PartitionTiering | undefined
   readonly nodeId: BrokerId
   readonly clock: Clock
   readonly timers: Timers

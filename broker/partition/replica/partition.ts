@@ -54,6 +54,7 @@ export class Partition implements PartitionIdentity {
   /** Counts role changes, so that a pending one can detect that a later one replaced it. */
   #roleChanges = 0
   #roleBegun: Promise<void> = atRest
+  #isCatchingUp = false
   #isBeginning = false
   /** The latest change of the log's end. */
   #change: Promise<void> | PendingWrite = alreadyWritten
@@ -86,6 +87,7 @@ export class Partition implements PartitionIdentity {
       (log) => {
         this.#log = log
         log.onStartMoved = () => this.#onStartMoved()
+        this.#context.tiering?.opened(log)
       },
       (error: Error) => {
         this.#openError = error
@@ -131,6 +133,11 @@ export class Partition implements PartitionIdentity {
   /** Whether a role change still waits for the log to open, or for its pending changes. */
   get isBeginning(): boolean {
     return this.#isBeginning
+  }
+
+  /** Whether it is elected, but lacks records that the bucket has: it must serve nobody yet. */
+  get isCatchingUp(): boolean {
+    return this.#isCatchingUp
   }
 
   get following(): Following | null {
@@ -233,14 +240,39 @@ export class Partition implements PartitionIdentity {
     await this.#opened
     if (this.#change !== alreadyWritten) await this.#settled()
     if (change !== this.#roleChanges) return
+    this.#isCatchingUp = false
     this.#isBeginning = false
     const log = this.#log
     if (log === null || this.#isGone || !this.#context.isRegistered()) return
     this.#seenSizeBytes = log.sizeBytes
     const { leader } = this.#image
-    if (leader === this.#context.nodeId) this.#beginToLead(log)
+    if (leader === this.#context.nodeId) this.#catchUpAndLead(log, change)
     // A follower on a failed disk would count as in sync until the next write.
     else if (leader >= 0 && log.online) this.#beginToFollow(log)
+  }
+
+  #catchUpAndLead(log: PartitionLog, roleChange: number): void {
+    const isOver = () => roleChange !== this.#roleChanges
+    const catchingUp = this.#context.tiering?.catchUp(log, {
+      leaderEpoch: this.leaderEpoch,
+      isUnclean: this.#image.recovering,
+      isOver,
+      change: async (work) => {
+        if (isOver()) throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'the election is over')
+        const change = work().then(() => undefined)
+        this.#noteChange(change)
+        return change
+      },
+    })
+    if (!catchingUp) return this.#beginToLead(log)
+    this.#isCatchingUp = true
+    const lead = () => {
+      if (isOver()) return
+      this.#isCatchingUp = false
+      this.#beginToLead(log)
+    }
+    // Not awaited: neither the node's start nor a request may wait for the store.
+    void catchingUp.then(lead, () => undefined)
   }
 
   #beginToLead(log: PartitionLog): void {
@@ -303,6 +335,11 @@ export class Partition implements PartitionIdentity {
     // up, the number is unknown: wake all listeners.
     const bytes = grown > 0 && !hasEnded ? grown : Number.MAX_SAFE_INTEGER
     for (const listener of this.#listeners) listener.onAdvance(bytes)
+  }
+
+  /** What the bucket can serve has changed. */
+  wakeReaders(): void {
+    for (const listener of this.#listeners) listener.onAdvance(Number.MAX_SAFE_INTEGER)
   }
 
   #onStartMoved(): void {

@@ -33,6 +33,8 @@ export interface FollowRefusal {
   /** The leader's. */
   readonly logStartOffset: number
   readonly logEndOffset: number
+  /** Of a tiered log: a snapshot of the producers at `logStartOffset`, where the follower begins. */
+  readonly producers?: Buffer | undefined
 }
 
 export interface FollowStart extends FollowPosition {

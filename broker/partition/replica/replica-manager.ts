@@ -52,6 +52,7 @@ export interface ReplicaManagerOptions {
   readonly alterPartition: (request: AlterPartition) => Promise<AlterPartitionResult[]>
   readonly links: PeerLinks
   readonly leadership: LeadershipListener
+  readonly tiering?: PartitionContext['tiering']
   /**
    * Whether the controller still counts this broker as alive, as far as it can know. If not, its
    * partitions may have new leaders.
@@ -127,6 +128,7 @@ export class ReplicaManager {
       lagTimeMaxMs,
       isRegistered: this.#options.isRegistered,
       timeouts: this.#timeouts,
+      tiering: this.#options.tiering,
       metrics: this.metrics,
       minInsyncReplicas: (topic) => topicConfig(topic).minInsyncReplicas,
       isMirrored: (topic) => isMirrored(image(), topic),
@@ -161,7 +163,8 @@ export class ReplicaManager {
     if (topic === undefined || index < 0 || index >= topic.partitions.length) {
       return 'UNKNOWN_TOPIC_OR_PARTITION'
     }
-    return this.#partitions.get(topic.id)?.[index] ?? 'NOT_LEADER_OR_FOLLOWER'
+    const partition = this.#partitions.get(topic.id)?.[index]
+    return partition === undefined || partition.isCatchingUp ? 'NOT_LEADER_OR_FOLLOWER' : partition
   }
 
   find(topicId: TopicId, index: number): Partition | undefined {

@@ -7,6 +7,7 @@ import type { PartitionReport } from '@samsa/proto/kafka/mirrors'
 import { baseOffset, batchSize, lastOffset, recordCount } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
+import { wholeLog } from '../../log/partition-log.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import { adopt, isSameBatch } from './batches.ts'
 import { commitWaitMs } from './limits.ts'
@@ -186,8 +187,9 @@ export class MirroredPartition {
   }
 
   async #deleteBefore(offset: number): Promise<void> {
-    if (offset <= this.leading.log.logStartOffset || !this.#isMirroring) return
-    await this.leading.log.deleteRecords(offset)
+    const log = wholeLog(this.leading.log)
+    if (offset <= log.logStartOffset || !this.#isMirroring) return
+    await log.deleteRecords(offset)
     this.leading.logStartMoved()
   }
 

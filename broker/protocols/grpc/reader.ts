@@ -5,7 +5,7 @@
 
 import { Form, Position, type ReadRequest } from '@samsa/proto/grpc/gen/storage'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type { AbortedTransaction, PartitionLog } from '../../log/partition-log.ts'
+import { type AbortedTransaction, type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import type { Sought } from '../../partition/io/look-up.ts'
 import { obstacleAt, readForConsumer, recordsIn, visibleEnd } from '../../partition/io/read.ts'
 import { ended, RecordsWait } from '../../partition/io/wait.ts'
@@ -148,8 +148,9 @@ export class Reader {
     const { lastLeaderEpoch, offset: first } = this.#request
     if (lastLeaderEpoch === null || offset !== first) return -1
     // The log begins after that epoch, so it cannot be compared.
+    const whole = wholeLog(log)
     const isBefore =
-      offset <= log.logStartOffset && log.endOffsetForEpoch(lastLeaderEpoch).epoch < 0
+      offset <= whole.logStartOffset && whole.endOffsetForEpoch(lastLeaderEpoch).epoch < 0
     return isBefore ? -1 : lastLeaderEpoch
   }
 
@@ -158,7 +159,7 @@ export class Reader {
     if (error === 'KAFKA_STORAGE_ERROR') return `${topic}-${index} is offline`
     // Another leader may have written records since.
     if (error === 'NOT_LEADER_OR_FOLLOWER') return 'the leader is cut off from the controller'
-    const { logStartOffset, logEndOffset } = log
+    const [{ logStartOffset }, { logEndOffset }] = [wholeLog(log), log]
     return `offset ${this.#nextOffset} is not between ${logStartOffset} and ${logEndOffset}`
   }
 
@@ -232,8 +233,8 @@ export class Reader {
       nextOffset: this.#nextOffset,
       highWatermark: log.highWatermark,
       lastStableOffset: log.lastStableOffset,
-      logStartOffset: log.logStartOffset,
-      leaderEpoch: this.#nextOffset > 0 ? log.epochForOffset(this.#nextOffset - 1) : -1,
+      logStartOffset: wholeLog(log).logStartOffset,
+      leaderEpoch: this.#nextOffset > 0 ? wholeLog(log).epochForOffset(this.#nextOffset - 1) : -1,
       abortedTransactions: aborted,
     }
     await this.#sent

@@ -20,6 +20,7 @@ import type { TransactionJoins } from '../../coordinator/transaction/transaction
 import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { Tiering } from '../../partition/tiering/tiering.ts'
 import type { EndOffsets } from '../../peer/end-offsets.ts'
 import type { CountShares } from '../../peer/share-count-peers.ts'
 import type { SettleShares } from '../../peer/share-leader-peers.ts'
@@ -74,6 +75,7 @@ export interface BrokerServices {
     /** Rejects with a BrokerError or a ControllerError. */
     change(change: MirrorChange): Promise<MirrorReport[]>
   }
+  readonly tiering: Pick<Tiering, 'report' | 'change'>
   /** Enforces client quotas. */
   readonly quotas: ClientQuotas
   readonly clock: Clock

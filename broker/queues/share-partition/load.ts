@@ -7,6 +7,7 @@ import type {
   SharePartitionKey,
   SharePartitionState,
 } from '../../coordinator/share/persister.ts'
+import { wholeLog } from '../../log/partition-log.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
@@ -75,9 +76,9 @@ async function begin(
 async function resetOffset(options: LoadOptions): Promise<number> {
   const { partition, leading, lookUps, settings, clock } = options
   const { offsetReset } = settings()
-  const { logStartOffset, highWatermark } = leading.log
+  const { log } = leading
   if (offsetReset.type !== 'duration') {
-    return offsetReset.type === 'earliest' ? logStartOffset : highWatermark
+    return offsetReset.type === 'earliest' ? wholeLog(log).logStartOffset : log.highWatermark
   }
   const found = await lookUps.find(partition, clock.nowMs() - offsetReset.agoMs, false)
   return found?.offset ?? leading.log.highWatermark

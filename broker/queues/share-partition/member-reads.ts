@@ -5,7 +5,8 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { QueueConfig } from '../../config/topic-configs.ts'
 import type { SharePartitionKey } from '../../coordinator/share/persister.ts'
-import type { LogRange, PartitionLog } from '../../log/partition-log.ts'
+import { DownloadingError } from '../../log/log-errors.ts'
+import { type LogRange, type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import {
   type ConsumerRead,
   findForConsumer,
@@ -95,6 +96,7 @@ export class MemberReads implements Backlog {
   #isRead = false
   /** Set after a failed read of the log; all fetches wait for the retry. */
   #unreadable: { readonly error: KafkaErrorName; cancel(): void } | null = null
+  #isDownloading = false
   #bytesPerRecord = 1024
   #bytesPerBatch = 0
 
@@ -111,7 +113,7 @@ export class MemberReads implements Backlog {
 
   /** Whether the next fetch may find records. */
   get isReady(): boolean {
-    if (this.#isRead || this.#unreadable !== null) return false
+    if (this.#isRead || this.#isDownloading || this.#unreadable !== null) return false
     const offset = this.#fetchOffset()
     return offset !== null && offset < this.#visibleEnd
   }
@@ -124,18 +126,20 @@ export class MemberReads implements Backlog {
   #fetchOffset(): number | null {
     const [deliveries, { log }] = [this.#host.deliveries, this.#options.partition]
     if (deliveries === null || log === null || this.#host.hasEnded) return null
-    if (deliveries.logStartsAt(log.logStartOffset)) this.#host.afterRead()
+    if (deliveries.logStartsAt(wholeLog(log).logStartOffset)) this.#host.afterRead()
     return deliveries.fetchOffset(this.#options.settings())
   }
 
   /** A lower bound of the bytes that can be read now, counted up to `enough`. */
   async bytesThere(enough: number): Promise<number> {
     const [offset, { log }] = [this.#fetchOffset(), this.#options.partition]
-    if (offset === null || log === null || this.#isRead) return 0
+    if (offset === null || log === null || this.#isRead || this.#isDownloading) return 0
     const end = this.#visibleEnd
     if (offset >= end) return 0
     // On an error, let the fetch go on to its read, which reports it.
-    return log.bytesWithin(offset, end, enough).catch(() => enough)
+    return wholeLog(log)
+      .bytesWithin(offset, end, enough)
+      .catch(() => enough)
   }
 
   /** Acquires available records for a member; none while a read for another is in progress. */
@@ -150,7 +154,7 @@ export class MemberReads implements Backlog {
     const bytesMax = queue.isEnabled ? selectedBytesMax : Number.POSITIVE_INFINITY
     const maxBytes = Math.min(request.maxBytes, this.#bytesFor(request.recordsMax), bytesMax)
     const { allocate, recordsMax } = request
-    const read = { offset, maxBytes, minOneBatch: true, committed, allocate }
+    const read = { offset, maxBytes, minOneBatch: true, committed, allocate, isImpatient: true }
     let hasUrgent = false
     this.#follow(queue, deliveries, request)
     this.#isRead = true
@@ -182,9 +186,10 @@ export class MemberReads implements Backlog {
     } catch (error) {
       // The log start offset has advanced; the next #fetchOffset call picks that up.
       const isGone = error instanceof BrokerError && error.kafkaError === 'OFFSET_OUT_OF_RANGE'
-      if (isGone && offset < log.logStartOffset) return nothing
+      if (isGone && offset < wholeLog(log).logStartOffset) return nothing
       if (!(error instanceof BrokerError)) throw error
-      this.#tryLater(error.kafkaError)
+      if (error instanceof DownloadingError) this.#awaitDownload(error)
+      else this.#tryLater(error.kafkaError)
       return nothing
     } finally {
       this.#isRead = false
@@ -244,6 +249,15 @@ export class MemberReads implements Backlog {
     }
     this.#trace?.name(request.owner, request.memberId)
     deliveries.watch(this.#trace)
+  }
+
+  #awaitDownload({ arrival }: DownloadingError): void {
+    this.#isDownloading = true
+    // It never rejects.
+    void arrival.then(() => {
+      this.#isDownloading = false
+      if (!this.#host.hasEnded) this.#host.waiting.wakeNext()
+    })
   }
 
   /** Pauses reads after an error of the log; the fetch continues with its other partitions. */

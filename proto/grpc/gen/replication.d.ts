@@ -129,12 +129,14 @@ export type Refused = {
   error: number
   logStartOffset: number
   logEndOffset: number
+  producers: Buffer
 }
 export interface RefusedInit {
   readonly slot?: number | null
   readonly error?: number | null
   readonly logStartOffset?: number | null
   readonly logEndOffset?: number | null
+  readonly producers?: Uint8Array | null
 }
 export const Refused: Codec<RefusedInit, Refused>
 

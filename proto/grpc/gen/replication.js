@@ -1038,6 +1038,7 @@ const samsa = $root.samsa = (() => {
             Refused.prototype.error = 0;
             Refused.prototype.logStartOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Refused.prototype.logEndOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            Refused.prototype.producers = $util.newBuffer([]);
 
             Refused.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1054,6 +1055,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(24).int64(message.logStartOffset);
                 if (message.logEndOffset != null && $Object.hasOwnProperty.call(message, "logEndOffset") && (typeof message.logEndOffset === "object" ? message.logEndOffset.low || message.logEndOffset.high : message.logEndOffset !== 0))
                     writer.uint32(32).int64(message.logEndOffset);
+                if (message.producers != null && $Object.hasOwnProperty.call(message, "producers") && message.producers.length)
+                    writer.uint32(42).bytes(message.producers);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1121,6 +1124,15 @@ const samsa = $root.samsa = (() => {
                                 message.logEndOffset = value;
                             else
                                 delete message.logEndOffset;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.producers = value;
+                            else
+                                delete message.producers;
                             continue;
                         }
                     }

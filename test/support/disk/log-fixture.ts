@@ -41,6 +41,7 @@ export const logConfig: LogConfig = {
   segmentBytes: 1_073_741_824,
   segmentIndexBytes: 10_485_760,
   segmentJitterMs: 0,
+  tiering: null,
   segmentMs: 604_800_000,
 }
 

@@ -42,6 +42,8 @@ const common = [
 ].map((name) => `broker/runtime/${name}.ts`)
 const threads = ['broker/runtime/on-demand-thread.ts', 'broker/runtime/thread-priority.ts']
 const native = 'proto/record/native.ts'
+/** What readers need to treat a tiered log like any other. */
+const wholeLog = ['broker/log/partition-log.ts', 'broker/log/log-errors.ts']
 
 /** Types may come from any part of the broker and the controller that the order of rooms allows. */
 function part(path: string, values: readonly string[] = [], packages: readonly string[] = []) {
@@ -136,6 +138,14 @@ const access = [
 
 const log = [
   part('log', ['broker/disk', 'proto/record'], ['node:path']),
+  part('log/remote', [
+    'broker/disk/bucket/bucket.ts',
+    'broker/log',
+    'controller/bucket/fields.ts',
+    'proto/kafka/versioned.ts',
+    'proto/record',
+    'proto/wire',
+  ]),
   // Keys are compared by digest; hashing is pure.
   part('log/cleaner', ['broker/disk', 'broker/log', 'proto/record'], ['node:crypto', 'node:path']),
   part(
@@ -168,6 +178,14 @@ const partition = [
     [...threads, 'broker/log/append/batch-check.ts', 'proto/record'],
     ['node:worker_threads'],
   ),
+  part('partition/tiering', [
+    'broker/coordinator/restored-positions.ts',
+    'broker/disk/bucket/bucket.ts',
+    'broker/log',
+    'controller',
+    'proto/record',
+    'proto/wire',
+  ]),
   part('partition/metrics.ts'),
 ]
 
@@ -191,7 +209,14 @@ const peer = [
   // Follows another cluster as its client; loaded only if there is a mirror.
   part(
     'peer/mirror',
-    ['broker/config', 'broker/coordinator/key-partition.ts', 'controller', 'kafka-client', 'proto'],
+    [
+      ...wholeLog,
+      'broker/config',
+      'broker/coordinator/key-partition.ts',
+      'controller',
+      'kafka-client',
+      'proto',
+    ],
     ['node:events'],
   ),
   // The replication stream without grpc-js: HTTP/2 on a socket.
@@ -233,13 +258,20 @@ const queues = [
   // The producer id of dead letters is a digest.
   part(
     'queues/share-partition',
-    ['broker/partition/io', 'broker/queues/filter', 'broker/queues/trace', 'proto/record'],
+    [
+      ...wholeLog,
+      'broker/partition/io',
+      'broker/queues/filter',
+      'broker/queues/trace',
+      'proto/record',
+    ],
     ['node:crypto'],
   ),
 ]
 
 /** What every protocol may call; everything else comes with its services. */
 const belowProtocols = [
+  ...wholeLog,
   'broker/protocols/shared',
   'broker/queues/share-partition',
   'broker/partition',

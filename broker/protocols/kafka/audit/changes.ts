@@ -123,7 +123,7 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
       })),
     )
   },
-  alterReplicaLogDirs: ({ dirs, samsaStrays, samsaMirror }, response) => {
+  alterReplicaLogDirs: ({ dirs, samsaStrays, samsaMirror, samsaBucket }, response) => {
     const { results, samsaStrays: answer, samsaMirrors } = response
     const paths = new Map(
       dirs.flatMap(({ path, topics }) =>
@@ -143,6 +143,7 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
       ...moves,
       ...changesOfStrays(samsaStrays, answer?.errorCode ?? 0),
       ...changesOfMirror(samsaMirror, samsaMirrors?.errorCode ?? 0),
+      ...changesOfBucket(samsaBucket, response.samsaBucket?.errorCode ?? 0),
     ]
   },
   electLeaders: ({ electionType }, { replicaElectionResults }) =>
@@ -308,4 +309,14 @@ function changesOfMirror(
   return [
     { resource: cluster, change: [`mirror ${name}: ${action}`, ...details].join(' '), errorCode },
   ]
+}
+
+function changesOfBucket(
+  asked: RequestOf<'alterReplicaLogDirs'>['samsaBucket'],
+  errorCode: number,
+): Change[] {
+  if (asked?.action !== 'claim' && asked?.action !== 'restore-topic') return []
+  const change =
+    asked.action === 'claim' ? 'use a new bucket' : `restore ${asked.topicId} as ${asked.name}`
+  return [{ resource: cluster, change, errorCode }]
 }

@@ -1,5 +1,5 @@
 // Guards of APIs for the whole cluster: a single right decides about the complete request.
-// DescribeCluster needs none, except for its authorized operations and mirrors.
+// DescribeCluster needs none, except for its authorized operations, mirrors and the bucket.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
 import type { Guard } from './guard.ts'
@@ -9,13 +9,15 @@ const errorCode = errorCodes.CLUSTER_AUTHORIZATION_FAILED
 const errorMessage = errorByName('CLUSTER_AUTHORIZATION_FAILED').text
 
 export const describeCluster: Guard<'describeCluster'> = (request, rights) => {
-  const isRefused = request.samsaMirrors && !rights.canOnCluster('DESCRIBE')
+  const { samsaMirrors, samsaBucket } = request
+  const isRefused = Boolean(samsaMirrors || samsaBucket) && !rights.canOnCluster('DESCRIBE')
   return {
-    request: isRefused ? { ...request, samsaMirrors: false } : request,
+    request: isRefused ? { ...request, samsaMirrors: false, samsaBucket: null } : request,
     complete: (response) => ({
       ...response,
       ...clusterOperations(response.clusterAuthorizedOperations, rights),
-      ...(isRefused && { samsaMirrors: { errorCode, errorMessage } }),
+      ...(isRefused && samsaMirrors && { samsaMirrors: { errorCode, errorMessage } }),
+      ...(isRefused && samsaBucket && { samsaBucket: { errorCode, errorMessage } }),
     }),
   }
 }
@@ -49,6 +51,7 @@ export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, right
   const response = {
     results,
     ...(request.samsaMirror && { samsaMirrors: { errorCode, errorMessage } }),
+    ...(request.samsaBucket && { samsaBucket: { errorCode, errorMessage } }),
   }
   if (request.samsaStrays === null) return { response }
   const { topicId } = request.samsaStrays

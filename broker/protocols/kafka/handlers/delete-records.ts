@@ -4,6 +4,7 @@
 // Differs from Kafka: the response waits for the followers in the ISR, not for all that are alive.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { wholeLog } from '../../../log/partition-log.ts'
 import { BrokerError, errorCodeOf } from '../../../runtime/errors.ts'
 import type { Services } from '../services.ts'
 import type { Handler } from './handler.ts'
@@ -53,7 +54,7 @@ async function deleteBefore(services: Services, deletion: Deletion): Promise<num
   if (target < 0 || target > log.highWatermark) {
     throw new BrokerError('OFFSET_OUT_OF_RANGE', `offset ${offset} is not in ${name}-${index}`)
   }
-  const logStartOffset = await log.deleteRecords(target)
+  const logStartOffset = await wholeLog(log).deleteRecords(target)
   leading.logStartMoved()
   const error = await leading.deletedByFollowers(target, timeoutMs)
   if (error !== null) throw new BrokerError(error, `followers may still have records of ${name}`)

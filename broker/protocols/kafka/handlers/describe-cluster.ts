@@ -8,6 +8,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { operationsNotAsked } from '../../../access/authorization/acl.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { allClusterOperations } from './shared/authorized-operations.ts'
+import { bucketAnswer } from './shared/bucket.ts'
 import { mirrorsAnswer } from './shared/mirrors.ts'
 import { endpointOf, ListenerView } from './shared/topic-view.ts'
 
@@ -30,9 +31,11 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, {
       ? allClusterOperations
       : operationsNotAsked,
   }
-  if (!request.samsaMirrors) return response
-  const answer = mirrorsAnswer(services.mirrors.reports(), services)
-  return answer.then((samsaMirrors) => ({ ...response, samsaMirrors }))
+  if (!request.samsaMirrors && !request.samsaBucket) return response
+  return Promise.all([
+    request.samsaMirrors ? mirrorsAnswer(services.mirrors.reports(), services) : null,
+    request.samsaBucket && bucketAnswer(services.tiering.report(request.samsaBucket.topics)),
+  ]).then(([samsaMirrors, samsaBucket]) => ({ ...response, samsaMirrors, samsaBucket }))
 }
 
 function endpointTypeProblem(

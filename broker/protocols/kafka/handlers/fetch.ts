@@ -46,7 +46,8 @@ export async function fetched(
 /** Reads; if there is less than the client wants, waits for more and reads again. */
 async function readAll(work: FetchWork, waitMaxMs: number): Promise<readonly PartitionRead[]> {
   const { services } = work
-  const end = { atMs: services.clock.monotonicMs() + waitMaxMs }
+  const beganMs = services.clock.monotonicMs()
+  const end = { atMs: beganMs + waitMaxMs, beganMs }
   for (;;) {
     const wait = new RecordsWait()
     try {
@@ -62,7 +63,7 @@ async function readAll(work: FetchWork, waitMaxMs: number): Promise<readonly Par
 async function readOnce(
   work: FetchWork,
   wait: RecordsWait,
-  end: { atMs: number },
+  end: { atMs: number; readonly beganMs: number },
 ): Promise<readonly PartitionRead[] | null> {
   const { services, context } = work
   const { clock, timers } = services
@@ -87,14 +88,19 @@ async function readOnce(
     if (reads.some(({ isEmptyEnd }) => isEmptyEnd)) {
       end.atMs = Math.min(end.atMs, clock.monotonicMs() + emptyEndWaitMs)
     }
-    if (bytes >= wanted || isDue()) return reads
+    // As in Kafka, even a fetch that wants no wait gives the bucket some time.
+    const waitsForBucket = bytes === 0 && reads.some(({ isDownloading }) => isDownloading)
+    if (waitsForBucket) {
+      end.atMs = Math.max(end.atMs, end.beganMs + services.config().tiering.fetchWaitMs)
+    }
+    if ((bytes >= wanted && !waitsForBucket) || isDue()) return reads
     // Release the memory, because the client may wait for long.
     const { release } = context
     release?.()
     wasRead = release !== undefined
   }
   const waitMaxMs = end.atMs - clock.monotonicMs()
-  await ended(wait, context.signal, { bytesMin: wanted - bytes, waitMaxMs, timers })
+  await ended(wait, context.signal, { bytesMin: Math.max(1, wanted - bytes), waitMaxMs, timers })
   if (context.signal.aborted) return []
   const hasNothing = !wasRead && reads.every(({ readableBytes }) => readableBytes === 0)
   return hasNothing && !wait.hasHeard ? reads : null

@@ -3,8 +3,7 @@
 // (KIP-1005, v9), earliest pending upload -6 (KIP-1023, v11). Latest is the high watermark, or the
 // last stable offset for read_committed (KIP-98); it is unavailable until a new leader has
 // committed the records that its log had at the election (KIP-207).
-// Differs from Kafka: nothing known. As in Kafka without tiered storage, -4 equals -2, and -5 and
-// -6 find nothing.
+// Differs from Kafka: -3 searches the bucket, too.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
@@ -101,13 +100,15 @@ function soughtBy(timestamp: Timestamp): Sought {
     case latest:
       return 'latest'
     case earliest:
-    case earliestLocal:
       return 'earliest'
+    case earliestLocal:
+      return 'earliest-local'
     case maxTimestamp:
       return 'largest-timestamp'
     case latestTiered:
+      return 'last-uploaded'
     case earliestPendingUpload:
-      return 'tiered'
+      return 'first-pending'
     default:
       if (timestamp >= 0) return timestamp
       throw new BrokerError('INVALID_REQUEST', `timestamp ${timestamp} has no meaning`)

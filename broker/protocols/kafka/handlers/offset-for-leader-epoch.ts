@@ -4,6 +4,7 @@
 // unknown.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { wholeLog } from '../../../log/partition-log.ts'
 import { BrokerError, errorCodeOf } from '../../../runtime/errors.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf } from './handler.ts'
@@ -26,7 +27,7 @@ async function lookUp(services: Services, name: string, asked: Asked) {
     const epochError = partition.epochError(asked.currentLeaderEpoch)
     if (epochError !== null) throw new BrokerError(epochError, epochError)
     const { log } = await partition.lead()
-    const { epoch, endOffset } = log.endOffsetForEpoch(asked.leaderEpoch)
+    const { epoch, endOffset } = wholeLog(log).endOffsetForEpoch(asked.leaderEpoch)
     if (endOffset < 0 && !services.replicas.inContact) {
       throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'another may lead and know that epoch')
     }

@@ -6,7 +6,7 @@ import { batchPositions } from '@samsa/proto/record/batches'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
-import type { PartitionLog, UnpackBatch } from '../../../log/partition-log.ts'
+import { type PartitionLog, type UnpackBatch, wholeLog } from '../../../log/partition-log.ts'
 import { readForConsumer } from '../../../partition/io/read.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { unpacked } from '../select/read-batches.ts'
@@ -19,7 +19,7 @@ export async function* originals(
   ranges: readonly OffsetRange[],
   unpack: UnpackBatch,
 ): AsyncGenerator<readonly [offset: number, Original], void, void> {
-  let [index, offset] = [0, log.logStartOffset]
+  let [index, offset] = [0, wholeLog(log).logStartOffset]
   for (;;) {
     while ((ranges[index]?.last ?? offset) < offset) index++
     const next = ranges[index]
@@ -41,7 +41,7 @@ export async function* originals(
       }
     }
     // The log may have deleted some meanwhile.
-    const following = Math.max(nextOffset, log.logStartOffset)
+    const following = Math.max(nextOffset, wholeLog(log).logStartOffset)
     if (following <= offset) return
     offset = following
   }

@@ -4,6 +4,7 @@
 
 import type { TopicImage } from '@samsa/controller/image'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { wholeLog } from '../../../../log/partition-log.ts'
 import { visibleEnd } from '../../../../partition/io/read.ts'
 import type { Partition } from '../../../../partition/replica/partition.ts'
 import { TimeSlices } from '../../../../runtime/time-slices.ts'
@@ -128,7 +129,7 @@ export function isQuiet(partition: Partition, asked: FetchedPartition, terms: Fe
   return (
     log !== null &&
     asked.highWatermark === log.highWatermark &&
-    asked.logStartOffset === log.logStartOffset &&
+    asked.logStartOffset === wholeLog(log).logStartOffset &&
     asked.fetchOffset >= visibleEnd(log, terms.committed) &&
     asked.fetchOffset <= log.logEndOffset &&
     asked.lastFetchedEpoch < 0 &&

@@ -2,12 +2,14 @@
 // of the response.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import type {
-  AbortedTransaction,
-  EpochEndOffset,
-  LogRange,
-  LogRead,
-  PartitionLog,
+import { DownloadingError } from '../../../../log/log-errors.ts'
+import {
+  type AbortedTransaction,
+  type EpochEndOffset,
+  type LogRange,
+  type LogRead,
+  type PartitionLog,
+  wholeLog,
 } from '../../../../log/partition-log.ts'
 import {
   findForConsumer,
@@ -65,6 +67,8 @@ export class PartitionRead {
    * delayed ones (log/read/held-records.ts).
    */
   isEmptyEnd = false
+  /** Its records are on their way from the bucket. */
+  isDownloading = false
 
   constructor(
     asked: FetchedPartition,
@@ -122,7 +126,10 @@ export class PartitionRead {
     const { asked } = this
     const { replicas } = services
     const isServed = partition.isLeader || (this.#terms.fromFollower && !partition.isGone)
-    this.error = isServed ? partition.epochError(asked.currentLeaderEpoch) : notLeader
+    this.error =
+      isServed && !partition.isCatchingUp
+        ? partition.epochError(asked.currentLeaderEpoch)
+        : notLeader
     if (this.error !== null) return
     const position = { offset: asked.fetchOffset, lastEpoch: asked.lastFetchedEpoch }
     const { isLeader } = partition
@@ -143,7 +150,9 @@ export class PartitionRead {
   get readableBytes(): number {
     const log = this.#log
     if (log === null || this.isUrgent) return 0
-    return this.asked.fetchOffset < visibleEnd(log, this.#terms.committed) ? log.sizeBytes : 0
+    const { fetchOffset } = this.asked
+    if (fetchOffset < log.logStartOffset) return Number.MAX_SAFE_INTEGER
+    return fetchOffset < visibleEnd(log, this.#terms.committed) ? log.sizeBytes : 0
   }
 
   /**
@@ -156,7 +165,7 @@ export class PartitionRead {
     const { fetchOffset, partitionMaxBytes } = this.asked
     const end = visibleEnd(log, this.#terms.committed)
     // An error of the log is found and reported by the read.
-    const bytes = await log
+    const bytes = await wholeLog(log)
       .bytesWithin(fetchOffset, end, enough)
       .catch(() => Number.POSITIVE_INFINITY)
     // A first batch is returned completely, even if it exceeds partitionMaxBytes.
@@ -173,6 +182,7 @@ export class PartitionRead {
       minOneBatch: limits.minOneBatch,
       committed,
       offset: this.asked.fetchOffset,
+      isImpatient: true,
       allocate: (sizeBytes: number) => {
         // Look-ups come first, during which any number of fetches may plan with the same memory.
         if (context.hasMemoryFor?.(sizeBytes, limits.minOneBatch) === false) throw noMemory
@@ -188,7 +198,8 @@ export class PartitionRead {
         range === null ? this.#take(await readForConsumer(log, read), end) : this.#takeRange(range)
       if (nextOffset < end) this.#filledBytes = limits.maxBytes
     } catch (error) {
-      if (error === noMemory) return
+      this.isDownloading = error instanceof DownloadingError
+      if (error === noMemory || this.isDownloading) return
       this.error = error instanceof BrokerError ? error.kafkaError : 'UNKNOWN_SERVER_ERROR'
     }
   }
@@ -224,7 +235,7 @@ export class PartitionRead {
       errorCode: errorCodes.NONE,
       highWatermark: log.highWatermark,
       lastStableOffset: log.lastStableOffset,
-      logStartOffset: log.logStartOffset,
+      logStartOffset: wholeLog(log).logStartOffset,
       divergingEpoch: this.#divergingEpoch,
       abortedTransactions: this.#abortedTransactions,
       preferredReadReplica: this.#preferredReplica,

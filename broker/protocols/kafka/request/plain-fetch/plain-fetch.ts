@@ -229,7 +229,7 @@ class PlainFetch {
     reading
       .then(() => {
         const isNews = reads.some((read) => read.newBytes > 0 || read.isUrgent)
-        if (isNews || isDue) this.#answer(reads)
+        if (isNews || (isDue && !reads.some((read) => read.isDownloading))) this.#answer(reads)
         else this.#goGeneralWay()
       })
       .catch((error: unknown) => this.#fail(error))

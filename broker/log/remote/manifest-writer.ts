@@ -1,0 +1,60 @@
+// Writes the next manifest of a remote log. Older entries move to pages, so that the manifest stays
+// small however much the bucket has; only the first page is ever replaced.
+
+import type { Upload } from '@samsa/controller/bucket/fields'
+import {
+  type Contents,
+  type Entry,
+  encodeManifest,
+  encodePage,
+  type Manifest,
+  spanOf,
+} from './formats.ts'
+import { epochsMax } from './limits.ts'
+import type { RemoteStore } from './remote-store.ts'
+
+/** Drops the objects below the start. Resolves with what the metadata keeps of it. */
+export async function writeManifest(
+  store: RemoteStore,
+  newKey: (name: string) => string,
+  next: Manifest,
+): Promise<Omit<Upload, 'sequence' | 'forgotten'>> {
+  const { bucket, manifests, layout } = store
+  const isKept = ({ endOffset }: Entry) => endOffset > next.startOffset
+  const writePage = async (entries: readonly Entry[]): Promise<Entry> => {
+    const key = newKey('page')
+    await bucket.put(key, encodePage(entries))
+    return { key, baseOffset: entries[0]?.baseOffset ?? 0, ...spanOf(entries) }
+  }
+  const [pages, objects] = [next.pages.filter(isKept), next.objects.filter(isKept)]
+  const oldest = pages[0] === undefined ? objects : await manifests.page(pages[0])
+  const first = oldest.find(isKept)
+  if (first !== oldest[0]) pages[0] = await writePage(oldest.filter(isKept))
+  while (objects.length > layout.pageObjects) {
+    pages.push(await writePage(objects.splice(0, layout.pageObjects)))
+  }
+  const epochs = next.epochs.slice(-epochsMax)
+  const manifest = newKey('manifest')
+  await bucket.put(manifest, encodeManifest({ ...next, pages, objects, epochs }))
+  const span = { ...spanOf([...pages, ...objects]), endOffset: next.endOffset }
+  return { manifest, ...span, first: first === undefined ? null : spanOf([first]), epochs }
+}
+
+/** The manifest as far as its objects begin before `offset`, without the state at its end. */
+export async function cutManifest(
+  { manifests }: RemoteStore,
+  whole: Manifest,
+  offset: number,
+): Promise<Manifest> {
+  const isKept = ({ baseOffset }: Entry) => baseOffset < offset
+  const cut = whole.pages.find(({ endOffset }) => endOffset > offset)
+  const { pages, objects }: Contents = {
+    pages: whole.pages.filter(({ endOffset }) => endOffset <= offset),
+    objects: (cut === undefined ? whole.objects : await manifests.page(cut)).filter(isKept),
+  }
+  const endOffset = (objects.at(-1) ?? pages.at(-1))?.endOffset ?? offset
+  const startOffset = Math.min(whole.startOffset, endOffset)
+  const epochs = whole.epochs.filter((one) => one.startOffset < endOffset)
+  const state = { heldFrom: startOffset, producers: Buffer.alloc(0), abortedProducers: [] }
+  return { startOffset, endOffset, pages, objects, epochs, ...state }
+}

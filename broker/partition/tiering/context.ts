@@ -1,0 +1,105 @@
+// What the parts of tiering share: the broker's store and metadata, and one log that it leads.
+
+import {
+  type RemoteChange,
+  type RemoteLog,
+  remoteLogKey,
+  type Upload,
+} from '@samsa/controller/bucket/fields'
+import type { bucketMethods } from '@samsa/controller/bucket/methods'
+import type { BrokerId, MetadataImage } from '@samsa/controller/image'
+import type { ControllerMethods } from '@samsa/controller/methods'
+import type { Outcome } from '@samsa/controller/requests'
+import { shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
+import type { Logger } from '@samsa/proto/logger'
+import type { LogConfig } from '../../log/log-config.ts'
+import type { UnpackBatch } from '../../log/partition-log.ts'
+import { folderOf, padded } from '../../log/remote/formats.ts'
+import type { LocalLog } from '../../log/remote/local-log.ts'
+import type { RemoteStore } from '../../log/remote/remote-store.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+
+export interface TieringContext {
+  readonly nodeId: BrokerId
+  readonly store: RemoteStore
+  readonly image: () => MetadataImage
+  readonly controller: Pick<ControllerMethods, keyof typeof bucketMethods>
+  /** Random, so that no key is used twice. */
+  readonly newId: () => string
+  readonly events: Logger
+}
+
+export type Change = Omit<RemoteChange, 'topicId' | 'partition' | 'leaderEpoch'>
+
+/** One leadership of a partition. */
+export interface LedLog extends TieringContext {
+  readonly log: LocalLog
+  /** Resolves once the image has the change. After a rejection it may still take effect. */
+  readonly commit: (change: Change) => Promise<void>
+  /** Throws once the leadership has ended. */
+  readonly signal: Pick<AbortSignal, 'throwIfAborted'>
+  readonly findDamage: () => Promise<Error | null>
+  readonly unpack: UnpackBatch
+  /** What the commits of this leadership have dropped from the log, for metrics. */
+  readonly dropped: { bytes: number; objects: number }
+}
+
+/** A backup stays whole on the disks. */
+export type Mode = 'tiered' | 'backup'
+
+/** No transaction outlives a restore, so their states are left out. */
+export function modeOf(topic: string, config: LogConfig): Mode | null {
+  if (config.tiering !== null) return 'tiered'
+  if (topic === transactionTopic) return null
+  return config.cleanupPolicy.compact || topic === shareStateTopic ? 'backup' : null
+}
+
+export function stateOf({ image, log }: Pick<LedLog, 'image' | 'log'>): RemoteLog | undefined {
+  const { remoteLogs } = image()
+  return remoteLogs.size === 0 ? undefined : remoteLogs.get(remoteLogKey(log))
+}
+
+/** Nothing below it is left to upload. */
+export function floorOf({ startOffset, endOffset }: RemoteLog): number {
+  return Math.max(startOffset, endOffset)
+}
+
+/** Whether the disk has deleted records of which the metadata knows no upload. */
+export function hasGap(state: RemoteLog, log: LocalLog): boolean {
+  return state.isTiered && log.logStartOffset > floorOf(state)
+}
+
+export function keysFor(led: LedLog, state: RemoteLog, sequence: number) {
+  const folder = folderOf(led.image().clusterId, state)
+  return (name: string) => `${folder}${name}-${padded(sequence)}-${led.newId()}`
+}
+
+export function changeOf(state: RemoteLog, upload: Partial<Upload> | null): Change {
+  const { isTiered, startOffset, completeAtMs, sequence, manifest, first, epochs } = state
+  const { endOffset, bytes, objectCount, maxTimestamp, retainedMs, forgotten } = state
+  const span = { endOffset, bytes, objectCount, maxTimestamp, retainedMs }
+  const next = { afterSequence: sequence, sequence: sequence + 1, manifest, first, epochs }
+  return {
+    isTiered,
+    startOffset,
+    completeAtMs,
+    upload: upload && { ...span, ...next, forgotten, ...upload },
+  }
+}
+
+/** The clusters whose objects this one may delete: itself, and former ones that are gone. */
+export function ownClusters({ image, store }: TieringContext): string[] {
+  const { clusterId, backup } = image()
+  const { retiredClusters } = store.config()
+  return [clusterId, ...backup.formerClusters.filter((id) => retiredClusters.includes(id))]
+}
+
+/** The live broker with the lowest id does the work that belongs to no partition. */
+export function isKeeper({ image, nodeId }: TieringContext): boolean {
+  const live = [...image().brokers.values()].filter(({ fenced }) => !fenced)
+  return nodeId === Math.min(...live.map(({ id }) => id))
+}
+
+export function orThrow({ error, message }: Outcome): void {
+  if (error !== 'NONE') throw new BrokerError(error, message ?? error)
+}

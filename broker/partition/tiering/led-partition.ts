@@ -1,0 +1,128 @@
+// The work on the bucket for one led partition: uploads, retention and sweeps, which run apart, so
+// that a slow one holds up no other. Owns their problems, and reports each once.
+
+import type { BucketPartition } from '@samsa/proto/kafka/bucket'
+import { RecordError } from '@samsa/proto/record/record-error'
+import { BucketError } from '../../disk/bucket/bucket.ts'
+import { wholeLog } from '../../log/partition-log.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import type { Leading } from '../replica/leading.ts'
+import { type LedLog, type Mode, stateOf } from './context.ts'
+import { retainedStart } from './expiry.ts'
+import { Sweeper } from './sweeper.ts'
+import { Uploader } from './uploader.ts'
+
+export interface LedPartitionOptions extends LedLog {
+  readonly leading: Pick<Leading, 'isCaughtUp' | 'logStartMoved'>
+  readonly isLed: () => boolean
+  readonly onDamage: (error: Error) => void
+  /** See Uploader. */
+  readonly emptyAtMs: number
+}
+
+type Work = 'an upload' | 'retention' | 'a sweep'
+
+export class LedPartition {
+  readonly led: LedPartitionOptions
+  readonly uploader: Uploader
+  readonly sweeper: Sweeper
+  /** What is known of the bucket holds for one mode only. */
+  readonly mode: Mode | null
+  readonly #problems = new Map<Work, string>()
+  /** From when it waits for its turn. */
+  isUploading = false
+
+  constructor(led: LedPartitionOptions) {
+    this.led = led
+    this.uploader = new Uploader(led, led.emptyAtMs)
+    this.sweeper = new Sweeper(led)
+    this.mode = this.uploader.mode
+  }
+
+  /** Before that, the high watermark may be lower than what the bucket has. */
+  get #isReady(): boolean {
+    const { isLed, leading, log } = this.led
+    return isLed() && leading.isCaughtUp && log.online && this.mode === this.uploader.mode
+  }
+
+  /** Returns whether an upload is due. */
+  observe(): boolean {
+    if (!this.#isReady) return false
+    this.uploader.observe()
+    if (this.uploader.isDue) return true
+    this.#problems.delete('an upload')
+    return false
+  }
+
+  /** Resolves with false after a failure. */
+  upload(): Promise<boolean> {
+    return this.#attempt('an upload', () => this.uploader.step())
+  }
+
+  async expire(hasStore: boolean): Promise<void> {
+    const { log, leading } = this.led
+    if (!this.#isReady || !log.tiered) return
+    await this.#attempt('retention', async () => {
+      const start = await retainedStart(this.led, hasStore)
+      const { tiered, logStartOffset } = log
+      if (!tiered || start <= Math.min(tiered.logStartOffset, logStartOffset)) return
+      if (!this.#isReady) return
+      await tiered.deleteRecords(start)
+      leading.logStartMoved()
+    })
+  }
+
+  async sweep(): Promise<void> {
+    if (!this.#isReady || !this.sweeper.isDue()) return
+    await this.#attempt('a sweep', async () => {
+      const { missing, sequence } = await this.sweeper.sweep()
+      const isBeyond = sequence > (stateOf(this.led)?.sequence ?? 0)
+      if (isBeyond && !this.isUploading) this.uploader.noteOrphans()
+      if (missing === 0) return
+      // A backup is written anew. Only a manifest can be replaced for a tiered log.
+      if (this.mode === 'backup' || missing === null) this.uploader.noteLoss()
+      const what = missing === null ? 'its manifest' : `${missing} of its objects`
+      throw new BucketError(`the bucket lacks ${what}: is there a lifecycle rule?`)
+    })
+  }
+
+  async #attempt(work: Work, run: () => Promise<void>): Promise<boolean> {
+    const { log, events, isLed, onDamage } = this.led
+    try {
+      await run()
+      this.#problems.delete(work)
+      return true
+    } catch (error) {
+      if (!isLed()) return false
+      const cause = error instanceof BrokerError ? error.cause : error
+      if (cause instanceof RecordError) onDamage(cause)
+      const fields = { topic: log.topic, partition: log.partition, error }
+      if (!this.#problems.has(work)) events.warn(fields, `${work} failed, and will be repeated`)
+      this.#problems.set(work, `${work} failed: ${(error as Error).message}`)
+      return false
+    }
+  }
+
+  async report(): Promise<BucketPartition> {
+    this.observe()
+    const { log } = this.led
+    const { state, pendingFrom, completeAtMs, backedUpAtMs } = this.uploader
+    const { highWatermark, sizeBytes } = log
+    const pendingBytes =
+      pendingFrom >= highWatermark
+        ? 0
+        : await log.bytesWithin(pendingFrom, highWatermark, sizeBytes).catch(() => sizeBytes)
+    return {
+      index: log.partition,
+      localBytes: sizeBytes,
+      remoteBytes: state?.bytes ?? 0,
+      pendingBytes,
+      completeAtMs,
+      backedUpAtMs,
+      problem: this.#problems.values().next().value ?? null,
+      startOffset: wholeLog(log).logStartOffset,
+      localStartOffset: log.logStartOffset,
+      uploadedEndOffset: pendingFrom,
+    }
+  }
+}

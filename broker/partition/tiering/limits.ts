@@ -1,0 +1,38 @@
+// Limits and intervals of the work on the bucket.
+
+const hourMs = 3_600_000
+
+/** Partitions that upload together; most of a small upload is waiting. */
+export const partitionsAtOnce = 32
+export const sweepsAtOnce = 4
+
+/** Commits wait this long for others: each change of the metadata wakes every fetch session. */
+export const commitGatherMs = 50
+export const commitsPerRequestMax = 1_000
+
+/** Rounds follow at this interval while somebody waits for a backup. */
+export const hurriedRoundMs = 250
+/** The first pause after a failure of the store; it doubles up to the usual interval. */
+export const retryMs = 500
+export const catchUpRetryMsMax = 10_000
+
+/** A sweep lists all objects of its partition, so many objects make it rarer. */
+export const sweepPause = { objectsMin: 100, msPerObject: 1_000, msMax: 6 * hourMs }
+/** Also without a commit, for writes that have arrived late. */
+export const sweepEveryMs = 24 * hourMs
+/** Far longer than a request to the store can take. */
+export const lateWriteMs = 600_000
+
+/** A backup of a compacted log is replaced when it is this many times as large as the log. */
+export const backupGrowthMax = 2
+
+export const metadataBackupsKept = 3
+/** Changed metadata is uploaded as often as this average rate allows: 10 kB a second. */
+export const metadataBytesPerMs = 10
+
+/** Of one request to the controller during a restore: some 30 ms of its time. */
+export const restoredRecordsMax = 1_000
+/** Topics that the report of a restore names. */
+export const reportedTopicsMax = 20
+/** How long a restored broker waits for its partitions before it serves clients. */
+export const restoreSettleMs = 5_000

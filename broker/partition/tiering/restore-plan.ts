@@ -1,0 +1,99 @@
+// What a restore takes from a backup of the metadata, as requests to the controller, and its report.
+// Brokers, their own configs and the placement of replicas stay behind. Pure.
+
+import type { RestorePart } from '@samsa/controller/bucket/fields'
+import { remoteLogsOf, storedTopic } from '@samsa/controller/bucket/state'
+import { resourceTypeOf } from '@samsa/controller/configs'
+import type { MetadataImage } from '@samsa/controller/image'
+import { snapshotRecords } from '@samsa/controller/image/snapshot'
+import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
+import { epochGap } from '@samsa/controller/recovery/refound'
+import { isInternalTopic } from '@samsa/controller/topic-names'
+import { reportedTopicsMax, restoredRecordsMax } from './limits.ts'
+
+type Topic = RestorePart['topics'][number]
+
+export function* restoreParts(backup: MetadataImage, brokerCount: number): Generator<RestorePart> {
+  const formerClusters = [backup.clusterId, ...backup.backup.formerClusters]
+  const empty = {
+    formerClusters,
+    restoredAsOfMs: backup.backup.atMs,
+    restoreReport: [],
+    topics: [],
+    records: [],
+  }
+  // Rights come before topics, and positions after the logs whose ends they are lowered to.
+  const records = [...snapshotRecords(backup)].filter((record) => isTaken(record, backup))
+  while (records.length > 0) {
+    yield { ...empty, records: records.splice(0, restoredRecordsMax).map(encodeRecord) }
+  }
+  const topics = [...backup.topicsById.values()]
+    .map((topic) => storedTopic(backup, topic))
+    .map((one) => ({
+      ...one,
+      leaderEpoch: one.leaderEpoch + epochGap,
+      logs: remoteLogsOf(backup, one),
+    }))
+    .sort((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
+  let [from, partitions] = [0, 0]
+  for (const [index, { partitionCount }] of topics.entries()) {
+    partitions += partitionCount
+    if (partitions < restoredRecordsMax) continue
+    yield { ...empty, topics: topics.slice(from, index + 1) }
+    ;[from, partitions] = [index + 1, 0]
+  }
+  const own = topics.filter(({ name }) => !isInternalTopic(name))
+  yield { ...empty, topics: topics.slice(from), restoreReport: report(backup, own, brokerCount) }
+}
+
+const takenTypes: ReadonlySet<NewRecord['type']> = new Set([
+  'accessControlEntry',
+  'userScramCredential',
+  'delegationToken',
+  'clientQuota',
+  'producerIds',
+  'mirror',
+  'mirrorTopic',
+  'deletedTopic',
+])
+
+function isTaken(record: NewRecord, backup: MetadataImage): boolean {
+  if (record.type === 'remoteLog') return backup.restorableTopics.has(record.topicId)
+  if (record.type !== 'config') return takenTypes.has(record.type)
+  const type = resourceTypeOf(record.resourceType)
+  if (type !== 'broker') return type === 'group' || type === 'client-metrics'
+  // A cluster that is restored for a trial must not delete what the live one has inherited.
+  return record.resourceName === '' && !record.name.startsWith('samsa.restore.')
+}
+
+export const timeText = (ms: number) => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z')
+const counted = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`
+
+function report(backup: MetadataImage, topics: readonly Topic[], brokerCount: number): string[] {
+  const users = new Set([...backup.scramCredentials.values()].map(({ name }) => name))
+  const listed = (start: string, texts: readonly string[]) => {
+    const more = texts.length - reportedTopicsMax
+    const shown = texts.toSorted().slice(0, reportedTopicsMax).join(', ')
+    return texts.length === 0 ? [] : [`${start}: ${shown}${more > 0 ? ` and ${more} more` : ''}.`]
+  }
+  const isUploaded = ({ logs }: Topic) => logs.some(({ manifest }) => manifest !== '')
+  const namesOf = (test: (topic: Topic) => boolean) => topics.filter(test).map(({ name }) => name)
+  const uploads = topics.filter(isUploaded).map(({ name, logs }) => {
+    const atMs = logs.reduce((latest, log) => Math.max(latest, log.completeAtMs), -1)
+    return `${name} (${atMs < 0 ? 'unfinished' : timeText(atMs)})`
+  })
+  return [
+    `Restored ${counted(topics.length, 'topic')}, ${counted(users.size, 'user')} and ` +
+      `${counted(backup.accessControlEntries.size, 'ACL')} of cluster ${backup.clusterId}, ` +
+      `as of ${timeText(backup.backup.atMs)}. Later changes are lost.`,
+    ...listed('Records after the last upload are lost, and their offsets are used again', uploads),
+    ...listed(
+      'Empty, because the bucket has none of their records',
+      namesOf((topic) => !isUploaded(topic)),
+    ),
+    ...listed(
+      `With fewer replicas, because this cluster has ${counted(brokerCount, 'broker')}`,
+      namesOf(({ replicationFactor }) => replicationFactor > brokerCount),
+    ),
+  ]
+}

@@ -1,0 +1,101 @@
+// Deletes the objects of a partition that no manifest needs: expired and replaced ones, and orphans.
+// An object for a sequence that is used up can never become part of the log. So no clock decides
+// what may go, and a stale leader's sweep is as safe as any.
+
+import type { RemoteLog } from '@samsa/controller/bucket/fields'
+import { pagesOf } from '../../disk/bucket/bucket.ts'
+import { type Contents, folderOf, isInherited, parseKey } from '../../log/remote/formats.ts'
+import { assert } from '../../runtime/assert.ts'
+import { type LedLog, ownClusters, stateOf } from './context.ts'
+import { sweepEveryMs, sweepPause } from './limits.ts'
+
+export interface Swept {
+  /** Objects that the log needs and the bucket lacks; null if it lacks the manifest. */
+  readonly missing: number | null
+  /** The highest one among this cluster's objects. */
+  readonly sequence: number
+}
+
+export class Sweeper {
+  readonly #led: LedLog
+  /** The state that the next sweep goes by, once nobody reads by an earlier one. */
+  #next: {
+    readonly state: RemoteLog
+    readonly sinceMs: number
+    readonly dropped: LedLog['dropped']
+  } | null = null
+  #last: { readonly state: RemoteLog; readonly atMs: number; readonly owned: number } | null = null
+  #deleted = { bytes: 0, objects: 0 }
+
+  constructor(led: LedLog) {
+    this.#led = led
+  }
+
+  get lag(): LedLog['dropped'] {
+    const { bytes, objects } = this.#led.dropped
+    return { bytes: bytes - this.#deleted.bytes, objects: objects - this.#deleted.objects }
+  }
+
+  /** Call in each round. */
+  isDue(): boolean {
+    const { store, log, image } = this.#led
+    const nowMs = store.monotonicMs()
+    const state = stateOf(this.#led)
+    if (state && this.#hasWork(state, nowMs))
+      this.#next ??= { state, sinceMs: nowMs, dropped: { ...this.#led.dropped } }
+    if (this.#next === null) return false
+    // A restore goes by the manifest that the last backup of the metadata names.
+    if (image().backup.offset < this.#next.state.committedOffset) return false
+    return nowMs - this.#next.sinceMs >= log.config.fileDeleteDelayMs
+  }
+
+  async sweep(): Promise<Swept> {
+    assert(this.#next !== null, 'a sweep is due')
+    const { state, dropped } = this.#next
+    this.#next = null
+    const owned = ownClusters(this.#led).length
+    const swept = await sweep(this.#led, state)
+    this.#last = { state, atMs: this.#led.store.monotonicMs(), owned }
+    this.#deleted = dropped
+    return swept
+  }
+
+  #hasWork(state: RemoteLog, nowMs: number): boolean {
+    const last = this.#last
+    if (isInherited(this.#led.image().clusterId, state)) return false
+    if (last?.owned !== ownClusters(this.#led).length) return true
+    const { objectsMin, msPerObject, msMax } = sweepPause
+    const pauseMs = Math.min((state.objectCount - objectsMin) * msPerObject, msMax)
+    return nowMs - last.atMs >= (state.sequence === last.state.sequence ? sweepEveryMs : pauseMs)
+  }
+}
+
+async function sweep(led: LedLog, state: RemoteLog): Promise<Swept> {
+  const { bucket, manifests } = led.store
+  const { clusterId, backup } = led.image()
+  const contents: Contents | null =
+    state.manifest === '' ? { pages: [], objects: [] } : await manifests.download(state.manifest)
+  if (contents === null) return { missing: null, sequence: 0 }
+  const lists = new Set([state.manifest, ...contents.pages.map(({ key }) => key)])
+  const isUsedUp = (sequence: number) =>
+    sequence <= state.sequence &&
+    !state.forgotten.some(({ from, to }) => from <= sequence && sequence <= to)
+  const swept = { missing: state.objectCount, sequence: 0 }
+  for (const cluster of [clusterId, ...backup.formerClusters]) {
+    for await (const keys of pagesOf(bucket, folderOf(cluster, state))) {
+      led.signal.throwIfAborted()
+      const garbage: string[] = []
+      for (const key of keys) {
+        const parsed = parseKey(key)
+        if (parsed === null || lists.has(key)) continue
+        const { offset, sequence } = parsed
+        if (cluster === clusterId) swept.sequence = Math.max(swept.sequence, sequence)
+        const [entry] = offset === null ? [] : await manifests.from(contents, offset)
+        if (entry?.key === key) swept.missing--
+        else if (cluster !== clusterId || isUsedUp(sequence)) garbage.push(key)
+      }
+      if (ownClusters(led).includes(cluster)) await bucket.remove(garbage)
+    }
+  }
+  return swept
+}

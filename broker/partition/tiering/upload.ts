@@ -1,0 +1,82 @@
+// One upload of a led log, in the only safe order: data objects, the manifest, and then the commit,
+// from which on replicas may delete.
+
+import type { RemoteLog } from '@samsa/controller/bucket/fields'
+import { decodeSnapshot, encodeSnapshot } from '../../log/producer/producer-snapshot.ts'
+import { ProducerState } from '../../log/producer/producer-state.ts'
+import { copyRange } from '../../log/remote/copy.ts'
+import { emptyManifest, type Manifest, spanOf } from '../../log/remote/formats.ts'
+import { writeManifest } from '../../log/remote/manifest-writer.ts'
+import { changeOf, floorOf, keysFor, type LedLog } from './context.ts'
+
+/**
+ * The log at one moment. It holds for the bucket only once that reaches `endOffset`: the records
+ * that allowed the deletions and deliveries may be the last ones.
+ */
+export interface Mark {
+  readonly atMs: number
+  readonly endOffset: number
+  readonly startOffset: number
+  readonly heldFrom: number
+}
+
+export interface UploadPlan {
+  readonly state: RemoteLog
+  /** The manifest to continue; null begins anew, with all that the disk has. */
+  readonly base: Manifest | null
+  readonly to: number
+  /** The oldest comes first. */
+  readonly marks: readonly Mark[]
+  readonly onGap: () => Promise<void>
+}
+
+export async function upload(led: LedLog, plan: UploadPlan): Promise<void> {
+  const { log, store } = led
+  const { state, to, marks, onGap } = plan
+  const isRewrite = !state.isTiered && plan.base === null
+  const from = isRewrite ? log.logStartOffset : floorOf(state)
+  const base = plan.base?.endOffset === from ? plan.base : emptyManifest(from)
+  // Otherwise a power failure could leave a sole replica that needs the bucket to start.
+  if (to > log.recoveryPoint) await log.flush()
+  const producers = await producersAfter(base, led)
+  const epochs = [...base.epochs]
+  const newKey = keysFor(led, state, state.sequence + 1)
+  const objectsMax = isRewrite ? Number.POSITIVE_INFINITY : store.layout.commitObjects
+  const [beganMs, { cleanings }] = [store.monotonicMs(), log]
+  const added = await copyRange({ ...led, from, to, objectsMax, newKey, producers, epochs, onGap })
+  const isSlow = store.monotonicMs() - beganMs >= log.config.deleteRetentionMs
+  if (isRewrite && isSlow && log.cleanings !== cleanings) {
+    throw new Error('the copy took longer than delete.retention.ms, and may lack tombstones')
+  }
+  const endOffset = added.at(-1)?.endOffset ?? from
+  const mark = marks.findLast((one) => one.endOffset <= endOffset)
+  const startOffset = state.isTiered
+    ? state.startOffset
+    : Math.max(base.startOffset, mark?.startOffset ?? 0)
+  producers.expire(store.clock.nowMs(), store.config().producerIdExpirationMs)
+  const aborted = await log.abortedWithin(endOffset - 1, endOffset)
+  led.signal.throwIfAborted()
+  const written = await writeManifest(store, newKey, {
+    startOffset,
+    endOffset,
+    pages: base.pages,
+    objects: [...base.objects, ...added],
+    epochs,
+    heldFrom: log.config.holdsRecords ? (mark ?? base).heldFrom : endOffset,
+    producers: encodeSnapshot(producers.entries()),
+    abortedProducers: aborted
+      .filter(({ lastOffset }) => lastOffset >= endOffset)
+      .map(({ producerId }) => producerId),
+  })
+  const completeAtMs = mark?.atMs ?? state.completeAtMs
+  await led.commit({ ...changeOf(state, written), startOffset, completeAtMs })
+  led.dropped.bytes += state.bytes + spanOf(added).bytes - written.bytes
+  led.dropped.objects += state.objectCount + added.length - written.objectCount
+}
+
+async function producersAfter(manifest: Manifest, { log }: LedLog): Promise<ProducerState> {
+  if (manifest.producers.length === 0) return log.producersAt(manifest.endOffset)
+  const producers = new ProducerState()
+  producers.restore(decodeSnapshot(manifest.producers), manifest.endOffset)
+  return producers
+}

@@ -1,0 +1,190 @@
+// Decides when and how far a led log is uploaded, and knows how far behind the bucket is. Decides
+// from the metadata and the log in each round, so that no failure needs to be undone.
+
+import { emptyUpload, type RemoteLog } from '@samsa/controller/bucket/fields'
+import { RecordError } from '@samsa/proto/record/record-error'
+import { isInherited, type Manifest } from '../../log/remote/formats.ts'
+import { heldFrom } from '../../log/remote/local-log.ts'
+import { changeOf, floorOf, hasGap, type LedLog, type Mode, modeOf, stateOf } from './context.ts'
+import { backupGrowthMax } from './limits.ts'
+import { reconcile } from './reconcile.ts'
+import { type Mark, upload } from './upload.ts'
+
+const compacted = new Error('compaction has overtaken the backup')
+
+export class Uploader {
+  readonly #led: LedLog
+  /** All that was committed before this time is uploaded; -1 if no such time is known. */
+  completeAtMs: number
+  /** The same for the manifest that the latest backup of the metadata names. */
+  backedUpAtMs: number
+  /** Somebody waits for `completeAtMs` to reach this. */
+  wantedMs = -1
+  /** The oldest one that the bucket has not reached. */
+  #mark: Mark | null = null
+  #observed: number | undefined
+  #isReconciled = false
+  /** Objects for the next sequence were given up. They can be swept once that is used up. */
+  #hasOrphans = false
+  /** The sequence whose backup cannot be continued. */
+  #spoiled = -1
+  /** The log has no damage below this offset, so that its gaps are real. */
+  #checkedEnd = -1
+
+  /** `emptyAtMs` is a time at which the partition did not exist; -1 if none is known. */
+  constructor(led: LedLog, emptyAtMs: number) {
+    this.#led = led
+    this.completeAtMs = this.state?.completeAtMs ?? emptyAtMs
+    this.backedUpAtMs = emptyAtMs
+  }
+
+  get mode(): Mode | null {
+    return modeOf(this.#led.log.topic, this.#led.log.config)
+  }
+
+  /** Undefined until the metadata has one for the present mode. */
+  get state(): RemoteLog | undefined {
+    const state = stateOf(this.#led)
+    return state?.isTiered === (this.mode === 'tiered') ? state : undefined
+  }
+
+  /** The first offset that is left to upload. */
+  get pendingFrom(): number {
+    const { state } = this
+    return state?.isTiered || state?.manifest ? floorOf(state) : this.#led.log.logStartOffset
+  }
+
+  /** Call in each round, once the high watermark is known. */
+  observe(): void {
+    const { pendingFrom, state } = this
+    if (state?.sequence === this.#spoiled) return
+    const now = this.#markNow()
+    for (const mark of [this.#mark, now]) {
+      if (mark !== null && mark.endOffset <= pendingFrom) this.completeAtMs = mark.atMs
+    }
+    if (state?.sequence !== this.#observed) {
+      this.completeAtMs = Math.max(this.completeAtMs, state?.completeAtMs ?? -1)
+    }
+    this.#observed = state?.sequence
+    if (this.#mark === null || this.#mark.endOffset <= pendingFrom) this.#mark = now
+    const isBackedUp = this.#led.image().backup.offset >= (state?.committedOffset ?? -1)
+    if (isBackedUp) this.backedUpAtMs = this.completeAtMs
+  }
+
+  #markNow(): Mark {
+    const { log, store } = this.#led
+    const { highWatermark: endOffset, logStartOffset: startOffset } = log
+    const atMs = Math.floor(store.clock.nowMs())
+    return { atMs, endOffset, startOffset, heldFrom: Math.min(heldFrom(log), endOffset) }
+  }
+
+  /** A sweep has found objects of later sequences. */
+  noteOrphans(): void {
+    this.#isReconciled = false
+    this.#hasOrphans = true
+  }
+
+  /** A sweep has found that the bucket lacks objects. */
+  noteLoss(): void {
+    if (!this.state?.manifest) return
+    this.#spoiled = this.state.sequence
+    this.completeAtMs = -1
+    this.backedUpAtMs = -1
+  }
+
+  get isDue(): boolean {
+    const { state, mode } = this
+    const { log, image } = this.#led
+    if (state !== undefined && this.#hasOrphans) return true
+    if (mode === null) return Boolean(state?.manifest)
+    if (this.#target() > this.pendingFrom) return true
+    if (state === undefined) return false
+    if (hasGap(state, log) || isInherited(image().clusterId, state)) return true
+    if (state.sequence === this.#spoiled) return true
+    if (state.isTiered) return state.first !== null && state.first.endOffset <= state.startOffset
+    const isAtRest = state.manifest !== '' && state.endOffset >= log.highWatermark
+    return isAtRest && (log.logStartOffset > state.startOffset || this.#isOutgrown(state))
+  }
+
+  /** Closed segments go at once, as in Kafka; the active one when it has waited long enough. */
+  #target(): number {
+    const { log, store } = this.#led
+    const { tiering } = log.config
+    if (tiering?.copies === false) return -1
+    const localMs = tiering?.localRetentionMs ?? -1
+    // The other half is for rounds, the upload and the backup of the metadata.
+    const waitMs = Math.min(store.config().backupLagMs / 2, localMs < 0 ? Infinity : localMs)
+    // A clock that was wrong may have left a time in the future.
+    const isOld = Math.abs(store.clock.nowMs() - this.completeAtMs) >= waitMs
+    if (isOld || this.completeAtMs < this.wantedMs) return log.lastStableOffset
+    return log.segmentAt(log.lastStableOffset).baseOffset
+  }
+
+  /** Commits one change, or prepares for it; call it again while `isDue`. Calls must not overlap. */
+  async step(): Promise<void> {
+    const led = this.#led
+    const { state, mode, completeAtMs } = this
+    if (state === undefined) {
+      // Before any object, so that the topic's deletion knows of the folder.
+      const first = { startOffset: led.log.logStartOffset, completeAtMs, upload: null }
+      return led.commit({ isTiered: mode === 'tiered', ...first })
+    }
+    const manifest = state.manifest ? await led.store.manifests.download(state.manifest) : null
+    const isSound = manifest !== null && !hasGap(state, led.log)
+    if (!(isSound && this.#isReconciled) && (await reconcile(led, state, manifest))) return
+    this.#isReconciled = true
+    if (mode === null) {
+      const nothing = changeOf(state, emptyUpload(state.sequence + 1))
+      await led.commit({ ...nothing, startOffset: 0, completeAtMs: -1 })
+    } else if (this.#hasOrphans) {
+      await led.commit(changeOf(state, {}))
+      if (this.#spoiled === state.sequence) this.#spoiled++
+    } else {
+      this.#hasOrphans = true
+      await this.#upload(state, manifest)
+    }
+    this.#hasOrphans = false
+  }
+
+  async #upload(state: RemoteLog, manifest: Manifest | null): Promise<void> {
+    const led = this.#led
+    const marks = [...(this.#mark === null ? [] : [this.#mark]), this.#markNow()]
+    const plan = { state, base: manifest, to: this.#target(), marks, onGap: () => this.#check() }
+    if (state.isTiered) return upload(led, plan)
+    const rewrite = () => upload(led, { ...plan, base: null, to: led.log.lastStableOffset })
+    if (manifest === null || !this.#continues(state)) return rewrite()
+    // What compaction has removed may be the tombstone of a value that the backup has.
+    await upload(led, { ...plan, onGap: () => Promise.reject(compacted) }).catch(
+      (error: unknown) => {
+        if (error !== compacted) throw error
+        return rewrite()
+      },
+    )
+  }
+
+  /** Whether a backup is a prefix of this log, and worth keeping. */
+  #continues(state: RemoteLog): boolean {
+    const { log, image } = this.#led
+    const { endOffset, epochs, sequence } = state
+    if (sequence === this.#spoiled || isInherited(image().clusterId, state)) return false
+    if (endOffset <= log.logStartOffset || this.#isOutgrown(state)) return false
+    return log.epochForOffset(endOffset - 1) === epochs.at(-1)?.epoch
+  }
+
+  #isOutgrown({ bytes, objectCount, endOffset }: RemoteLog): boolean {
+    const { log, store } = this.#led
+    const { objectBytes, pageObjects } = store.layout
+    const bytesMax = log.sizeBytes * backupGrowthMax + objectBytes
+    const objectsMax = (2 * bytesMax) / objectBytes + log.segmentCount + pageObjects
+    return bytes > bytesMax || objectCount > objectsMax || endOffset > log.logEndOffset
+  }
+
+  async #check(): Promise<void> {
+    const { log, findDamage } = this.#led
+    if (this.pendingFrom < this.#checkedEnd) return
+    const { logEndOffset } = log
+    const damage = await findDamage()
+    if (damage !== null) throw new RecordError('CORRUPT_MESSAGE', damage.message, { cause: damage })
+    this.#checkedEnd = logEndOffset + 1
+  }
+}

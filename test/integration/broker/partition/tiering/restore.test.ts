@@ -1,0 +1,87 @@
+// A new node restores a lost one from nothing but its bucket.
+
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { describe, expect, it } from 'vitest'
+import { produceRaw } from '../../../../support/conformance/raw-produce.ts'
+import type { KafkaClient } from '../../../../support/kafka-client.ts'
+import {
+  eventually,
+  keysIn,
+  makeBucket,
+  startTieredNode,
+} from '../../../../support/tiering/tiered-node.ts'
+import { createTopic } from '../../../../support/topics.ts'
+
+const tiered = { configs: { 'remote.storage.enable': 'true' } }
+const restoring = ['samsa.restore.from=latest']
+
+async function commit(client: KafkaClient, offsets: Record<string, number>) {
+  const topics = Object.entries(offsets).map(([name, committedOffset]) => ({
+    name,
+    partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }],
+  }))
+  await eventually(async () => {
+    await client.send('findCoordinator', 3, { key: 'g' })
+    const answer = await client.send('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
+    expect(answer.topics[0]?.partitions[0]?.errorCode).toBe(0)
+  })
+}
+
+async function committed(client: KafkaClient) {
+  const { topics } = await client.send('offsetFetch', 7, { groupId: 'g', topics: null })
+  return Object.fromEntries(topics.map((one) => [one.name, one.partitions[0]?.committedOffset]))
+}
+
+describe('a restore', { timeout: 180_000 }, () => {
+  it('brings back records and positions, says what it lost, and leaves the old objects', async () => {
+    const bucket = makeBucket()
+    const old = await startTieredNode(bucket)
+    await createTopic(old.client, 'events', tiered)
+    await createTopic(old.client, 'table', { configs: { 'cleanup.policy': 'compact' } })
+    await createTopic(old.client, 'local')
+    await old.produce('events', ['a', 'b'])
+    await old.produce('local', ['x'])
+    const row = { key: Buffer.from('k'), value: Buffer.from('v'), timestampMs: Date.now() }
+    await produceRaw(old.client, { topic: 'table', records: encodeBatch([row]) })
+    await commit(old.client, { events: 3, table: 1, local: 1 })
+    await old.backUp()
+    await old.produce('events', ['lost'])
+    await old.close()
+    const before = keysIn(bucket)
+
+    const second = await startTieredNode(bucket, restoring)
+    expect(await eventually(() => second.values('events'))).toEqual(['a', 'b'])
+    expect(await second.offsetOf('events', -4)).toBe(2)
+    expect(await eventually(() => second.values('table'))).toEqual(['v'])
+    expect(await second.produce('events', ['c'])).toBe(2)
+    const positions = { events: 2, table: 1, local: 0 }
+    await eventually(async () => expect(await committed(second.client)).toEqual(positions))
+    const { restoreReport, restoredFrom } = await second.report()
+    expect(restoreReport.join('\n')).toMatch(/Restored 3 topics.*\n.*events.*\nEmpty.*: local\./)
+    await second.backUp()
+    await second.node.restart()
+    await second.close()
+    expect(keysIn(bucket).filter((key) => key.includes(restoredFrom))).toEqual(before)
+
+    const retired = `samsa.restore.retired.clusters=${restoredFrom}`
+    const third = await startTieredNode(bucket, [...restoring, retired])
+    await eventually(async () => expect(await committed(third.client)).toEqual(positions))
+    await eventually(() => {
+      const left = keysIn(bucket).filter((key) => key.includes(restoredFrom))
+      expect(left).toEqual([expect.stringContaining('/data-')])
+    })
+    expect(await third.values('events')).toEqual(['a', 'b', 'c'])
+  })
+
+  it('refuses a bucket without a backup, and does not guess between two clusters', async () => {
+    const bucket = makeBucket()
+    await expect(startTieredNode(bucket, restoring)).rejects.toThrow(/has no backup/)
+    for (const name of ['one', 'other']) {
+      const cluster = await startTieredNode(bucket)
+      await createTopic(cluster.client, name, tiered)
+      await cluster.backUp()
+      await cluster.close()
+    }
+    await expect(startTieredNode(bucket, restoring)).rejects.toThrow(/one of these clusters: .*, /)
+  })
+})
