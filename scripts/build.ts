@@ -24,7 +24,8 @@ const entries = {
   'held-thread': 'broker/queues/held-thread/worker.ts',
   'pattern-thread': 'broker/runtime/pattern-thread/worker.ts',
   'unpacking-thread': 'broker/partition/unpacking-thread/worker.ts',
-  'bucket-thread': 'broker/disk/bucket/worker.ts',
+  // Not 'bucket-thread', which would overwrite the chunk of that name in main.
+  'store-thread': 'broker/disk/bucket/worker.ts',
 }
 /** Packages that are bundled, because their many files would be loaded one by one. */
 const inlined: readonly string[] = [

@@ -18,7 +18,7 @@ import {
 import type { Variables } from './s3/settings.ts'
 import type { Finding } from './store.ts'
 
-const entry = threadEntry(import.meta.url, 'bucket-thread')
+const entry = threadEntry(import.meta.url, 'store-thread')
 /** Limits of the heap; the objects are outside of it. */
 const resourceLimits = { maxYoungGenerationSizeMb: 4, maxOldGenerationSizeMb: 128 }
 /** A call to a file system cannot be broken off. Requests to S3 have shorter deadlines. */
