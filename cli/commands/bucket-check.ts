@@ -15,7 +15,7 @@ export const bucketCheck = defineCommand({
     ...nodeOptions,
     json: flag('Print JSON.'),
   },
-  notes: `Writes, reads, lists and deletes objects below check-RANDOM/, with the configs and the AWS_
+  notes: `Writes, reads, lists and deletes objects below check-RANDOM/, with the configs and AWS_
 variables that samsa node would use. With S3 it also tries whether a wrong checksum is refused, and
 warns of versioning and lifecycle rules. The exit code is 1 if a check fails.
 

@@ -41,9 +41,14 @@ export async function serveCluster(
   { addresses, bucket, hint, io, beside }: ServeClusterOptions,
 ): Promise<void> {
   const limitBytes = shareOf(memoryLimitBytes(io.env), nodes.length)
+  // Each node prints the same report before its ready line.
+  const report = new Set<string>()
   const processes = nodes.map(({ id, configFile }) => {
-    // Not awaited: writes to a terminal, file or pipe are done when write() returns.
-    const onLine = (line: string) => void write(io.stderr, `node-${id} | ${line}\n`)
+    const onLine = (line: string) => {
+      if (line.startsWith('restore: ')) report.add(line)
+      // Not awaited: writes to a terminal, file or pipe are done when write() returns.
+      else void write(io.stderr, `node-${id} | ${line}\n`)
+    }
     return new NodeProcess({ id, configFile, limitBytes, env: io.env ?? {}, onLine })
   })
   const stopped = aborted(io.signal)
@@ -57,7 +62,7 @@ export async function serveCluster(
       const seconds = (performance.now() / 1000).toFixed(2)
       const at = bucket === null ? addresses : `${addresses}, bucket ${bucket}`
       const line = `samsa ready: ${nodes.length} nodes at ${at}, in ${seconds} s\n`
-      await write(io.stdout, line)
+      await write(io.stdout, [...report, line].join('\n'))
       if (hint !== null) await write(io.stderr, `samsa: ${hint}\n`)
       opened = await beside()
     }

@@ -52,6 +52,7 @@ async function serveOnce(options: ServeOptions, io: Io): Promise<void> {
     if (node === undefined) return logger.info({}, 'stopped before it had started')
     try {
       if (pidFile !== undefined) writePidFile(pidFile)
+      for (const line of node.restoreReport) await write(io.stdout, `restore: ${line}\n`)
       await write(io.stdout, readyLine(config, node))
       logger.info({ clusterId: node.clusterId }, 'ready')
       const beside = await options.beside?.()

@@ -1,5 +1,5 @@
-// `samsa bucket check`: tries all that a broker needs of its bucket. Touches only keys below a random
-// prefix of its own, and removes them.
+// `samsa bucket check`: tries all that a broker needs of its bucket. Touches only keys below a
+// random prefix of its own, and removes them.
 
 import { randomBytes } from 'node:crypto'
 import { BucketError, keysOf } from './bucket.ts'

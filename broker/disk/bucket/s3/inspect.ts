@@ -22,7 +22,8 @@ export async function inspectChecksums(
     if (isRefused) return { check, verdict: 'ok', note: `a wrong ${kind} is refused` }
     return { check, verdict: 'failed', note: messageOf(error) }
   }
-  const fix = `set samsa.bucket.checksum=${kind === 'md5' ? 'crc32c' : 'md5'}, or use another server`
+  const other = kind === 'md5' ? 'crc32c' : 'md5'
+  const fix = `set samsa.bucket.checksum=${other}, or use another server`
   return { check, verdict: 'failed', note: `an upload with a wrong ${kind} was accepted: ${fix}` }
 }
 

@@ -1,5 +1,5 @@
-// Runs requests to S3: with deadlines, with retries after random pauses, and fewer at once while the
-// server asks for that. Owns the client and its connections.
+// Runs requests to S3: with deadlines, with retries after random pauses, and fewer at once while
+// the server asks for that. Owns the client and its connections.
 
 import { readFileSync } from 'node:fs'
 import { Agent } from 'node:https'
