@@ -26,6 +26,8 @@ Usage: npm run chaos -- [options]
   --nodes N         nodes of the cluster (default 3)
   --partitions P    partitions of the topic (default 6)
   --faults NAME,... ${faultNames.join(', ')} (default: all that this system can do)
+  --tiered          tier all topics into a folder, which fails, too
+  --durable         with flush.messages=1
   --system NAME     samsa or kafka (default samsa)
   --dir DIR         where the history and the nodes' logs go (default .cache/chaos/SEED)
   --from DIR        check the history of an earlier run again, without a cluster
@@ -44,6 +46,8 @@ const { values } = parseArgs({
     partitions: { type: 'string', default: '6' },
     faults: { type: 'string' },
     system: { type: 'string', default: 'samsa' },
+    tiered: { type: 'boolean', default: false },
+    durable: { type: 'boolean', default: false },
     dir: { type: 'string' },
     from: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -69,6 +73,8 @@ async function main(): Promise<number> {
     seed,
     historyPath: join(dir, historyName),
     faults: chosen,
+    isTiered: values.tiered,
+    isDurable: values.durable,
     durationMs: number('minutes', values.minutes) * 60_000,
     nodes: number('nodes', values.nodes),
     partitions: number('partitions', values.partitions),
@@ -96,6 +102,7 @@ async function passes(dir: string): Promise<boolean> {
 function chooseFaults(text: string | undefined, kind: 'samsa' | 'kafka'): FaultName[] {
   const isPossible = (name: FaultName) => {
     const { needs } = faults[name]
+    if (needs === 'bucket') return values.tiered
     if (needs === 'samsa') return kind === 'samsa'
     return needs === 'processes' || isInSandbox()
   }

@@ -18,6 +18,8 @@ const stampFile = join(kafkaDir, 'libs.sha256')
 // before the jars of that release on the class path of its tools.
 const newestClients = 'org.apache.kafka:kafka-clients:4.4.0'
 const newestClientsDir = join(kafkaDir, 'newest-clients')
+// Has LocalTieredStorage, which Kafka loads as a plug-in.
+const tieredStorage = 'org.apache.kafka:kafka-storage:4.3.1:jar:test'
 const streamsPom = join(root, 'test/java/streams/pom.xml')
 const streamsDir = join(kafkaDir, 'streams')
 
@@ -39,7 +41,10 @@ function setUpStreams(): void {
 }
 
 function setUpBroker(): void {
-  const wanted = createHash('sha256').update(readFileSync(pom)).update(newestClients).digest('hex')
+  const wanted = createHash('sha256')
+    .update(readFileSync(pom))
+    .update(newestClients + tieredStorage)
+    .digest('hex')
   if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === wanted) {
     console.log(`setup:java: ${libsDir} is up to date`)
     return
@@ -51,6 +56,7 @@ function setUpBroker(): void {
   rmSync(stampFile, { force: true })
   copyJars(libsDir, [`--file=${pom}`, 'dependency:copy-dependencies', '-DincludeScope=runtime'])
   copyJars(newestClientsDir, ['dependency:copy', `-Dartifact=${newestClients}`])
+  copyJars(join(kafkaDir, 'tiered-storage'), ['dependency:copy', `-Dartifact=${tieredStorage}`])
   writeFileSync(stampFile, wanted)
   console.log(`setup:java: copied the jars into ${kafkaDir}`)
 }

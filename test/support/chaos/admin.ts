@@ -32,8 +32,11 @@ export interface QuorumStatus {
 
 export class Admin {
   readonly #nodes: readonly AdminTarget[]
+  readonly #topicConfigs: Record<string, string>
 
-  constructor(nodes: readonly AdminTarget[]) {
+  /** `topicConfigs` are for all topics that it creates. */
+  constructor(nodes: readonly AdminTarget[], topicConfigs: Record<string, string> = {}) {
+    this.#topicConfigs = topicConfigs
     this.#nodes = nodes
   }
 
@@ -55,7 +58,10 @@ export class Admin {
             numPartitions: partitions,
             replicationFactor: -1,
             assignments: [],
-            configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
+            configs: Object.entries({ ...this.#topicConfigs, ...configs }).map(([name, value]) => ({
+              name,
+              value,
+            })),
           },
         ],
         timeoutMs: requestMs,

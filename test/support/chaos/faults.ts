@@ -20,7 +20,7 @@ export interface ActiveFault {
 }
 
 export interface Fault {
-  readonly needs: 'processes' | 'network' | 'disks' | 'samsa'
+  readonly needs: 'processes' | 'network' | 'disks' | 'samsa' | 'bucket'
   readonly durationMs: readonly [min: number, max: number]
   begin(context: FaultContext): Promise<ActiveFault>
 }
@@ -300,11 +300,35 @@ const otherFaults = {
   },
 } as const satisfies Record<string, Fault>
 
+/** Elections, starts and new replicas must not need the store: they heal before it returns. */
+function duringOutage(fault: Fault): Fault {
+  return {
+    needs: 'bucket',
+    durationMs: [2_000, 10_000],
+    async begin(context) {
+      const giveBack = context.bed.takeBucketAway()
+      const other = await fault.begin(context)
+      return {
+        detail: `no bucket, and ${other.detail}`,
+        async heal() {
+          await other.heal()
+          await context.bed.admin.partitionsWhere(context.topic, 60_000, (all) =>
+            all.every(({ isr, replicas }) => isr.length === replicas.length),
+          )
+          giveBack()
+        },
+      }
+    },
+  }
+}
+
 export const faults = {
   ...processFaults,
   ...networkFaults,
   ...diskFaults,
   ...otherFaults,
+  'outage-and-kill': duringOutage(processFaults['kill-leader']),
+  'outage-and-reassign': duringOutage(otherFaults.reassign),
 } as const satisfies Record<string, Fault>
 
 export type FaultName = keyof typeof faults

@@ -26,6 +26,9 @@ export interface ChaosOptions {
   readonly faults: readonly FaultName[]
   readonly partitions: number
   readonly historyPath: string
+  readonly isTiered: boolean
+  /** Every write waits for its sync. */
+  readonly isDurable: boolean
   readonly log: (line: string) => void
 }
 
@@ -42,6 +45,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
   const bed = await TestBed.start({
     kind: options.kind,
     nodes: options.nodes,
+    isTiered: options.isTiered,
     // Small segments, so that faults also occur while a new one is started.
     configs: {
       'log.segment.bytes': '1048576',
@@ -52,6 +56,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
       'transaction.state.log.num.partitions': '6',
       'offsets.topic.num.partitions': '6',
       ...queueNodeConfigs,
+      ...(options.isDurable && { 'log.flush.interval.messages': '1' }),
     },
   })
   try {

@@ -1,7 +1,7 @@
 // A cluster for tests with faults. In a sandbox each node has its own network and disk; otherwise
 // the nodes share the loopback interface, and only their processes can be killed or stopped.
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -17,12 +17,24 @@ const sandboxPort = 9_092
 // Disks are sparse files. Must hold half an hour of writes plus a node's reserved space.
 const diskMegabytesDefault = 8_192
 
+/** Records are only in the bucket after some seconds, and garbage is swept at once. */
+const tiering = {
+  'remote.log.manager.task.interval.ms': '1000',
+  'samsa.backup.max.lag.ms': '20000',
+  'log.local.retention.ms': '3000',
+  'log.retention.check.interval.ms': '1000',
+  'log.segment.delete.delay.ms': '1000',
+}
+const tieredTopic = { 'remote.storage.enable': 'true', 'segment.ms': '5000' }
+
 export interface TestBedOptions {
   readonly kind?: TargetKind
   readonly nodes: number
   readonly spares?: number
   readonly configs?: Record<string, string>
   readonly diskMegabytes?: number
+  /** Gives the nodes a folder as their bucket, and tiers all topics of the test. */
+  readonly isTiered?: boolean
 }
 
 export class TestBed {
@@ -32,18 +44,25 @@ export class TestBed {
   readonly disks: FaultDisks | undefined
   readonly #dir: string
 
-  private constructor(dir: string, parts: Breakables & { readonly cluster: Cluster }) {
+  private constructor(
+    dir: string,
+    parts: Breakables & { readonly cluster: Cluster },
+    isTiered: boolean,
+  ) {
     this.#dir = dir
     this.cluster = parts.cluster
     this.network = parts.network
     this.disks = parts.disks
-    this.admin = new Admin(parts.cluster.all)
+    this.admin = new Admin(parts.cluster.all, isTiered ? tieredTopic : {})
   }
 
   /** Resolves when all nodes serve; cleans up if one does not. */
   static async start(options: TestBedOptions): Promise<TestBed> {
     const dir = mkdtempSync(join(tmpdir(), 'chaos-'))
     mkdirSync(join(dir, 'clocks'))
+    const { isTiered = false } = options
+    const bucket = join(dir, 'bucket')
+    mkdirSync(bucket)
     const ids = Array.from(
       { length: options.nodes + (options.spares ?? 0) },
       (_, index) => index + 1,
@@ -55,7 +74,7 @@ export class TestBed {
         ...(isInSandbox() ? { port: sandboxPort } : {}),
         nodes: options.nodes,
         spares: options.spares ?? 0,
-        configs: options.configs ?? {},
+        configs: { ...(isTiered && { ...tiering, 'samsa.bucket': bucket }), ...options.configs },
         place: (id) => ({
           ...breakable.network?.place(id),
           ...(breakable.disks === undefined ? {} : { dataDir: breakable.disks.dataDir(id) }),
@@ -65,11 +84,18 @@ export class TestBed {
           },
         }),
       })
-      return new TestBed(dir, { cluster, ...breakable })
+      return new TestBed(dir, { cluster, ...breakable }, isTiered)
     } catch (error) {
       takeAway(dir, ids, breakable)
       throw error
     }
+  }
+
+  /** Makes every request to the bucket fail, until the returned function is called. */
+  takeBucketAway(): () => void {
+    const [bucket, away] = [join(this.#dir, 'bucket'), join(this.#dir, 'away')]
+    renameSync(bucket, away)
+    return () => renameSync(away, bucket)
   }
 
   /** Shifts a node's wall clock. */

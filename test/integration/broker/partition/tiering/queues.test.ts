@@ -1,0 +1,70 @@
+// Share groups, dead letters and delayed records on tiered topics, and through a restore.
+
+import { describe, expect, it } from 'vitest'
+import { samsaOutput } from '../../../../support/cli/run-cli.ts'
+import { produceRaw } from '../../../../support/conformance/raw-produce.ts'
+import { queueBatch } from '../../../../support/queue-records.ts'
+import { type Acquired, ShareWorker, shareNodeSettings } from '../../../../support/share-worker.ts'
+import {
+  eventually,
+  makeBucket,
+  remoteOnly,
+  startTieredNode,
+} from '../../../../support/tiering/tiered-node.ts'
+import { createTopic } from '../../../../support/topics.ts'
+
+const restoring = [...shareNodeSettings, 'samsa.restore.from=latest']
+const valuesOf = (taken: readonly Acquired[]) => taken.map(({ record }) => String(record?.value))
+
+describe('a tiered queue', { timeout: 180_000 }, () => {
+  it('delivers and dead-letters from the bucket, and goes on after a restore', async () => {
+    const bucket = makeBucket()
+    const old = await startTieredNode(bucket, shareNodeSettings)
+    await createTopic(old.client, 'jobs', { configs: { ...remoteOnly, 'queue.enable': 'true' } })
+    const configs = { 'errors.deadletterqueue.group.enable': 'true' }
+    await createTopic(old.client, 'dlq.jobs', { configs })
+    const settings = [
+      'share.auto.offset.reset=earliest',
+      'errors.deadletterqueue.topic.name=dlq.jobs',
+      'errors.deadletterqueue.copy.record.enable=true',
+    ]
+    await samsaOutput(old.node.port, ['config', 'set', '--group', 'g', ...settings])
+    await old.produce('jobs', ['a', 'b'])
+    await old.offDisk('jobs')
+    const worker = await new ShareWorker(old.client, 'g', 'jobs').join()
+    expect(valuesOf(await worker.work(2, 'reject'))).toEqual(['a', 'b'])
+    await eventually(async () => expect(await old.values('dlq.jobs')).toEqual(['a', 'b']))
+    await worker.leave()
+    await old.produce('jobs', ['c'])
+    await old.backUp()
+    await old.close()
+
+    const { client } = await startTieredNode(bucket, restoring)
+    const next = await eventually(() => new ShareWorker(client, 'g', 'jobs').join())
+    expect(valuesOf(await next.work(1, 'accept'))).toEqual(['c'])
+  })
+
+  it('keeps a waiting record on the disk and hidden, and has it after a restore', async () => {
+    const bucket = makeBucket()
+    const old = await startTieredNode(bucket, shareNodeSettings)
+    await createTopic(old.client, 'jobs', { configs: { ...remoteOnly, 'queue.enable': 'true' } })
+    const send = (value: string, delayMs: number) => {
+      const headers = { 'x-delay-ms': String(delayMs) }
+      const records = queueBatch([{ value, headers, timestampMs: Date.now() }])
+      return produceRaw(old.client, { topic: 'jobs', records })
+    }
+    await send('soon', 100)
+    await old.offDisk('jobs')
+    await send('tomorrow', 86_400_000)
+    await old.produce('jobs', ['now'])
+    await old.backUp()
+    expect(await old.values('jobs')).toEqual(['soon', 'now'])
+    await old.close()
+
+    const { node, values, offsetOf } = await startTieredNode(bucket, restoring)
+    expect(await eventually(() => values('jobs'))).toEqual(['soon', 'now'])
+    expect(await offsetOf('jobs', -4)).toBeGreaterThan(0)
+    const held = await samsaOutput(node.port, ['topic', 'held', 'jobs', '--json'])
+    expect(JSON.parse(held).records).toHaveLength(1)
+  })
+})
