@@ -30,6 +30,12 @@ export interface DiskFile {
    * a second call may falsely succeed (the kernel has dropped the dirty pages): never retry.
    */
   sync(): Promise<void>
+  /**
+   * Like `sync`, for a file that is only appended to, but a journal may hold the bytes in its place
+   * until the directory is next locked. No change of the file may overlap with it. From the second
+   * call on, the file must durably have the path by which it was opened. If absent, use `sync`.
+   */
+  commit?(): Promise<void>
   /** Whether a page between the two positions is all zeros, as one lost in a power failure is. */
   hasMissingPage(from: number, to: number): Promise<boolean>
   close(): Promise<void>

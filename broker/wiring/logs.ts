@@ -1,11 +1,13 @@
 // Opens the log manager of a node with the node's configuration, disk and clocks.
 
+import { randomBytes } from 'node:crypto'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
 import { EncryptedDisk, type Encryption } from '../disk/encryption/encrypted-disk.ts'
 import { MasterKeys } from '../disk/encryption/master-keys.ts'
+import { JournalledDisk } from '../disk/journal/journalled-disk.ts'
 import { LeasedDisk, waitingForLease } from '../disk/lease/leased-disk.ts'
 import { nodeDisk, startReads } from '../disk/node-disk.ts'
 import type { CleanerConfig } from '../log/cleaner/log-cleaner.ts'
@@ -30,9 +32,11 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
   const { file, current, image, clock, events } = options
   const encryption = await openEncryption(file, events)
   const thread = new CleanerThread(systemTimers, encryption)
-  const disk = new LeasedDisk(nodeDisk, {
+  const leased = new LeasedDisk(nodeDisk, {
     onWait: (directory, holder) => events.warn({ directory, holder }, waitingForLease),
   })
+  const uniqueHex = () => randomBytes(16).toString('hex')
+  const disk = new JournalledDisk(leased, { timers: systemTimers, events, uniqueHex })
   const open = () =>
     openLogManager(new EncryptedDisk(disk, encryption), {
       logDirs: file.logDirs,

@@ -182,6 +182,10 @@ export class EncryptedFile implements DiskFile {
     return this.#file.sync()
   }
 
+  commit(): Promise<void> {
+    return this.#file.commit?.() ?? this.#file.sync()
+  }
+
   async hasMissingPage(from: number, to: number): Promise<boolean> {
     const end = this.#end
     const first = await this.#reader.frameBefore(from, end)

@@ -43,7 +43,10 @@ export class LogFlusher {
     const unflushed = segments.all
       .slice(segments.indexFor(recoveryPoint))
       .filter(({ baseOffset }) => baseOffset <= cycle.segment.baseOffset)
-    for (const segment of unflushed) await segment.sync()
+    for (const segment of unflushed) if (segment !== cycle.segment) await segment.sync()
+    // `syncedBytes` stays, so a roll, a recovery snapshot and a shutdown sync the file itself: what
+    // a start does not scan never depends on a journal.
+    await cycle.segment.file.use((file) => file.commit?.() ?? file.sync())
     await this.saveEpochsBelow(cycle.endOffset)
     await this.#syncNewFiles()
     this.#unflushedRecords = 0

@@ -98,6 +98,7 @@ const disk = [
     ['broker/disk', 'proto/timers.ts'],
     ['node:fs/promises', 'node:os', 'node:path'],
   ),
+  part('disk/journal', ['broker/disk', 'proto/record/crc32c.ts'], ['node:path']),
   part('disk/encryption', ['broker/disk', native], ['node:crypto', 'node:zlib']),
   part(
     'disk/bucket',
