@@ -38,6 +38,8 @@ export interface Sighting {
   /** Null if nothing could be read; `problem` says why. */
   readonly header: CopyHeader | null
   readonly problem: string | null
+  /** It is a broker's port, by the metadata, and has not answered. */
+  readonly isSilentBroker?: boolean
 }
 
 export interface SurveyOptions {
@@ -59,6 +61,7 @@ export interface Survey {
 interface Target {
   readonly nodeId: number | null
   readonly address: Address
+  readonly isBroker?: boolean
 }
 
 export function survey(options: SurveyOptions): Promise<Survey> {
@@ -77,13 +80,15 @@ class Surveyor {
   async run(): Promise<Survey> {
     const { config, events, isStopped, paths } = this.#options
     const { nodeId, logDirs } = config
-    if (isStopped) await this.#look(metadataLogPath(config), nodeId, () => ownLog(config))
-    if (config.isBroker) await this.#look(logDirs.join(), nodeId, () => storedCopy(config, events))
-    for (const path of paths) await this.#look(path, null, () => copyAtPath(path, events))
+    if (isStopped) await this.#look(metadataLogPath(config), { nodeId }, () => ownLog(config))
+    if (config.isBroker)
+      await this.#look(logDirs.join(), { nodeId }, () => storedCopy(config, events))
+    for (const path of paths)
+      await this.#look(path, { nodeId: null }, () => copyAtPath(path, events))
     // A newer copy may name more nodes.
     for (let targets = this.#unasked(); targets.length > 0; targets = this.#unasked()) {
       await forEachLimited(targets, fetchesAtOnce, (target) =>
-        this.#look(addressText(target.address), target.nodeId, () => this.#fetch(target.address)),
+        this.#look(addressText(target.address), target, () => this.#fetch(target.address)),
       )
     }
     return { sightings: [...this.#sightings.values()], newest: this.#newest }
@@ -120,7 +125,11 @@ class Surveyor {
     }
   }
 
-  async #look(source: string, nodeId: number | null, read: () => Promise<MetadataCopy>) {
+  async #look(
+    source: string,
+    { nodeId, isBroker = false }: Omit<Target, 'address'>,
+    read: () => Promise<MetadataCopy>,
+  ) {
     try {
       const copy = await read()
       const { header } = copy
@@ -130,16 +139,29 @@ class Surveyor {
     } catch (error) {
       const { message } = error as Error
       const problem = message.includes('ECONNREFUSED') ? 'nothing listens there' : message
-      this.#sightings.set(source, { source, nodeId, header: null, problem })
+      this.#sightings.set(source, {
+        source,
+        nodeId,
+        header: null,
+        problem,
+        isSilentBroker: isBroker,
+      })
     }
   }
 }
 
 function nodesOf({ brokers, controllers }: MetadataImage): Target[] {
   return [
-    ...[...controllers.values()].map(({ id, endpoints }) => [id, endpoints[0] ?? null] as const),
-    ...[...brokers.values()].map((broker) => [broker.id, grpcAddress(broker)] as const),
-  ].flatMap(([nodeId, address]) => (address === null ? [] : [{ nodeId, address }]))
+    ...[...controllers.values()].map(({ id, endpoints }) => ({
+      nodeId: id,
+      address: endpoints[0],
+    })),
+    ...[...brokers.values()].map((broker) => ({
+      nodeId: broker.id,
+      address: grpcAddress(broker),
+      isBroker: true,
+    })),
+  ].flatMap(({ address, ...node }) => (address ? [{ ...node, address }] : []))
 }
 
 async function ownLog(config: BrokerConfig): Promise<MetadataCopy> {

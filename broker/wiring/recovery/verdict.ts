@@ -35,10 +35,16 @@ export function judge(sightings: readonly Sighting[]): Verdict {
   return 2 * nodeIds.length > voters.length ? { kind: 'whole', nodeIds } : { kind: 'lost' }
 }
 
-/** The sources of nodes of which nothing is known: they may have a newer copy, or a quorum. */
+/** The silent sources that no answer stands for: they may have a newer copy, or a quorum. */
 export function unheard(sightings: readonly Sighting[], ownId: number): Sighting[] {
-  const heard = new Set([ownId, ...sightings.flatMap(({ header }) => header?.nodeId ?? [])])
-  return sightings.filter(({ nodeId }) => nodeId === null || !heard.has(nodeId))
+  const headers = sightings.flatMap(({ header }) => header ?? [])
+  return sightings.filter(({ nodeId, isSilentBroker = false }) => {
+    // A controller that has restarted does not know that its last entries were committed, however
+    // old they are. So its log does not stand for the copy of its node's broker.
+    const answers = (header: CopyHeader) =>
+      header.nodeId === nodeId && !(isSilentBroker && header.voters.length > 0)
+    return nodeId !== ownId && !headers.some(answers)
+  })
 }
 
 /** The log directories of the brokers that have told them. */

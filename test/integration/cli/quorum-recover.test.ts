@@ -5,6 +5,7 @@ import {
   existsSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -100,6 +101,16 @@ const untilDone = (id: number, args: string[]) =>
   expect.poll(() => samsaOutput(client(id), args), patience).toBeDefined()
 const untilWell = (id: number) => untilDone(id, pageCommand('RECOVERY.md', /cluster status/))
 
+/** The founder may have added it. */
+async function untilVoter(broker: number, id: string): Promise<void> {
+  const args = pageCommand('RECOVERY.md', /add/, { 2: id })
+  const add = async () => {
+    const { stdout, stderr } = await runSamsa([...args, '-b', client(broker)])
+    return stdout + stderr
+  }
+  await expect.poll(add, patience).toMatch(/is a voter(,| already)/)
+}
+
 async function fill(id: number): Promise<void> {
   await samsa(id, 'topic create orders --partitions 6 --config retention.ms=-1')
   await write(id, numbers(0, 300))
@@ -138,13 +149,35 @@ it(
     expect(succeeded(await recover('--execute')).stderr).toContain('nothing to recover')
 
     await start(1)
-    for (const id of ['2', '3']) await untilDone(1, pageCommand('RECOVERY.md', /add/, { 2: id }))
+    for (const id of ['2', '3']) await untilVoter(1, id)
     await expectWhole(1)
     expect(readdirSync(join(data(3), '__cluster_metadata-0')).join()).toContain('former-')
 
     await stop('SIGKILL', 1)
     await untilDone(2, 'topic create later --replication-factor 2 --if-not-exists'.split(' '))
     expect(await read(2)).toEqual(numbers(0, 301))
+  },
+  timeoutMs,
+)
+
+it(
+  'waits for the broker of a survivor that has restarted, which alone knows the last change',
+  async () => {
+    configure([1, 2], [2])
+    await start(1, 2)
+    await untilWell(2)
+    await samsa(2, 'topic create orders')
+    const saved = () => readFileSync(join(data(2), 'metadata.copy'), 'latin1')
+    await expect.poll(saved, patience).toContain('orders')
+    await stop('SIGKILL', 1, 2)
+    await loseDisks(1)
+    writeFileSync(file(2), readFileSync(file(2), 'utf8').replace(grpc(2), grpc(3)))
+    launch(2)
+    await expect.poll(async () => (await recover()).stdout, patience).toContain("controller's log")
+    expect((await recover('--execute')).stderr).toContain(`--force (${grpc(2)})`)
+    const plan = async (from: string) => (await recover('--from', from)).stderr
+    for (const from of [data(2), grpc(3)])
+      await expect.poll(() => plan(from), patience).toMatch(/, 1 topic.*--execute founds/s)
   },
   timeoutMs,
 )
@@ -176,7 +209,7 @@ it(
     await expect.poll(() => running.get(5)?.stderr, patience).toContain('cannot be fetched')
     expect(running.get(5)?.stdout).toBe('')
     await start(1)
-    for (const id of ['2', '3']) await untilDone(4, ['quorum', 'add', id])
+    for (const id of ['2', '3']) await untilVoter(4, id)
     await untilWell(5)
     expect(await read(5)).toEqual(numbers(0, 301))
   },
