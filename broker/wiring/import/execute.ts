@@ -112,7 +112,9 @@ function lastBaseOffset({ files }: KafkaLog): number {
   return Number.parseInt(files.findLast(({ name }) => isSegment(name))?.name ?? '0', 10)
 }
 
-function checkpointOf(directory: string, name: string, events: Logger) {
+async function checkpointOf(directory: string, name: string, events: Logger) {
+  // Kafka creates these files empty, and the cleaner's stays so until it has compacted a log.
+  if ((await disk.status(join(directory, name)))?.sizeBytes === 0) return new Map<string, number>()
   const warn = (error: Error) => events.warn({ error }, 'a checkpoint is damaged and not used')
   return new OffsetCheckpoint(disk, directory, name).read(warn)
 }

@@ -15,6 +15,7 @@ import {
   recoveryPointFile,
   swapSuffix,
 } from '../../log/file-names.ts'
+import { brokerCopyFile } from '../recovery/copy-file.ts'
 import { ImportError } from './marks.ts'
 
 export interface KafkaFile {
@@ -55,6 +56,9 @@ export async function readKafkaDirectory(path: string): Promise<KafkaDirectory> 
     throw new ImportError(`Kafka is running on ${path}: stop it, or use samsa mirror`)
   }
   const names = (await disk.list(path)).toSorted()
+  if (names.includes(brokerCopyFile)) {
+    throw new ImportError(`${path} is a directory of Samsa: name those of Kafka's log.dirs`)
+  }
   const logs: KafkaLog[] = []
   const others: string[] = []
   let metadata: MetadataFolder | null = null

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { type CliOptions, runSamsa, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
 import { treeDigest } from '../../support/disk/tree-digest.ts'
@@ -137,6 +137,17 @@ it(
     expect(await refusal(same)).toContain('before Kafka 0.11')
     writeFileSync(join(kafka, 'one/meta.properties'), 'version=0\nbroker.id=1\ncluster.id=x\n')
     expect(await refusal(same)).toContain('ZooKeeper')
+  },
+  timeoutMs,
+)
+
+it(
+  "takes Kafka's empty checkpoints without a warning, and no directory of Samsa's",
+  async () => {
+    writeFileSync(join(kafka, 'one/cleaner-offset-checkpoint'), '')
+    expect.soft(succeeded(await imported(['--execute'])).stderr).not.toContain('damaged')
+    const from = relative(kafka, join(ours, 'a'))
+    expect((await imported([], { from })).stderr).toContain('is a directory of Samsa')
   },
   timeoutMs,
 )
