@@ -58,13 +58,14 @@ function isHarmless(key: string, value: string): boolean {
   return harmless.some((pattern) => pattern.test(key))
 }
 
-/** The last value of a key counts. Spaces around a value do not, except in a secret. */
+/** The last value of a key counts. Spaces around a value do not, except in a log-in's secret. */
 export function settingsOf(properties: readonly Property[]): Settings {
-  return new Map(properties.map(({ key, value }) => [key, isSecret(key) ? value : value.trim()]))
+  return new Map(properties.map(({ key, value }) => [key, keepsSpaces(key) ? value : value.trim()]))
 }
 
-function isSecret(key: string): boolean {
-  return /(password|secret|user\.info)$/.test(key)
+/** Java's clients trim the passwords of stores and keys, as a node does. */
+function keepsSpaces(key: string): boolean {
+  return /(password|secret|user\.info)$/.test(key) && !/(^|\.)ssl\./.test(key)
 }
 
 /** Throws for a setting of security that would be passed over; returns warnings of other lines. */
@@ -88,7 +89,7 @@ export function checkSettings(properties: readonly Property[]): string[] {
     }
     if (seen.has(key)) warnings.push(`${key} is given again on line ${line}, which wins`)
     seen.add(key)
-    if (isSecret(key) && value !== value.trim())
+    if (keepsSpaces(key) && value !== value.trim())
       warnings.push(`${key} ends in a space, which counts`)
   }
   const has = (prefix: string) => [...seen].some((key) => key.startsWith(prefix))
