@@ -22,6 +22,8 @@ const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 
 interface Reading {
+  /** The option that names the file, if it is not --command-config. */
+  readonly option?: string
   readonly mayLackUser?: boolean
   /** For `config.providers`. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined
@@ -35,11 +37,11 @@ interface Reading {
  */
 export async function readClientConfig(
   path: string | undefined,
-  { mayLackUser = false, env, warn }: Reading = {},
+  { mayLackUser = false, env, warn, option }: Reading = {},
 ): Promise<ClientSecurity> {
   if (path === undefined) return noSecurity
   const tell = (warning: string) => warn?.(`${path}: ${warning}`)
-  const properties = await readProvided(path, env, tell)
+  const properties = await readProvided(path, env, tell, option)
   const warnings = withErrorPrefix(path, () => checkSettings(properties))
   for (const warning of warnings) tell(warning)
   const settings = settingsOf(properties)
@@ -94,8 +96,13 @@ export async function readRegistryConfig(
   }
 }
 
-async function readProvided(path: string, env: Reading['env'], warn: (warning: string) => void) {
-  const properties = readProperties(path, '--command-config')
+async function readProvided(
+  path: string,
+  env: Reading['env'],
+  warn: (warning: string) => void,
+  option = '--command-config',
+) {
+  const properties = readProperties(path, option)
   if (!properties.some(({ key }) => key === 'config.providers')) return properties
   // It loads the tables of all broker configs.
   const { withProvided } = await import('./client-providers.ts')

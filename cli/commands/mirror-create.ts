@@ -12,6 +12,10 @@ import { flag, required, size, text, withDefault } from '../command/options.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 import { remarksOf } from './mirror-status.ts'
 
+const noTopics =
+  "warning: no topic to follow yet: --topics is a regular expression, as 'orders-.*|payments', " +
+  "and the source shows only the topics that the mirror's user has rights on"
+
 export const mirrorCreate = defineClientCommand({
   positionals: '<name>',
   positionalsMin: 1,
@@ -22,7 +26,7 @@ export const mirrorCreate = defineClientCommand({
     topics: withDefault(text('PATTERN', 'A regular expression for whole names.'), '.*'),
     throttle: size('BYTES', 'What each broker may fetch in a second, as 50MB.'),
     withoutRights: flag('ACLs and quotas do not follow.'),
-    usersFrom: text('DIR', "A copy of a directory with Kafka's metadata log, for SCRAM users."),
+    usersFrom: text('DIR', "A copy of a directory with the source's metadata, for SCRAM users."),
     execute: flag('Create the mirror, instead of showing the plan.'),
   },
   notes: `The topics get the source's records at the same offsets, and are read-only until
@@ -36,7 +40,11 @@ Example:
     const settings = {
       name,
       source,
-      security: await readClientConfig(options.sourceConfig, { env: io.env, warn: warnerOf(io) }),
+      security: await readClientConfig(options.sourceConfig, {
+        option: '--source-config',
+        env: io.env,
+        warn: warnerOf(io),
+      }),
       pattern: options.topics,
       bytesPerSecond: options.throttle ?? 0,
       followsRights: !options.withoutRights,
@@ -68,6 +76,7 @@ Example:
       topics.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     )
     for (const line of [...problems, ...remarksOf(plan)]) await note(io, visible(line))
+    if (topics.length === 0 && problems.length === 0) await note(io, noTopics)
     const rights = settings.followsRights ? ', and all its ACLs and quotas' : ''
     const what = `${counted(topics.length, 'topic')} of ${source}${rights}`
     await note(io, execute ? `mirror ${name} follows ${what}` : `--execute mirrors ${what}`)

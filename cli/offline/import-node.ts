@@ -1,9 +1,8 @@
 // Shows the plan of an import, and its progress.
 
 import { executeImport } from '@samsa/broker/wiring/import/execute'
-import { readMetadataFolder } from '@samsa/broker/wiring/import/kafka-directory'
-import { readKafkaMetadata } from '@samsa/broker/wiring/import/kafka-metadata'
 import { type DirectoryImport, type ImportPlan, planImport } from '@samsa/broker/wiring/import/plan'
+import { readUsersIn } from '@samsa/broker/wiring/import/users'
 import { counted } from '@samsa/kafka-client/counted'
 import type { Logger } from '@samsa/proto/logger'
 import { type Io, write } from '../command/io.ts'
@@ -77,11 +76,9 @@ async function execute(plan: ImportPlan, events: Logger, io: Io): Promise<void> 
   }
 }
 
-/** The SCRAM credentials in a directory of Kafka, or in its folder `__cluster_metadata-0`. */
 export async function readUsers(path: string) {
   try {
-    const { image } = await readKafkaMetadata(await readMetadataFolder(path))
-    return [...image.scramCredentials.values()]
+    return await readUsersIn(path)
   } catch (error) {
     throw new CommandError(`no users in ${path}: ${(error as Error).message}`, 1, { cause: error })
   }

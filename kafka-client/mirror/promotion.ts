@@ -51,13 +51,11 @@ export function obstaclesOf(status: MirrorStatus, promotion: Promotion): string[
     throw new PromotionError(`${what}, so it can only be promoted by force`)
   }
   const names = new Set(topics.map(({ name }) => name))
-  const groups = status.unsettledGroups.filter((group) =>
-    group.topics.some((one) => names.has(one)),
-  )
+  const unsettled = status.unsettled.filter((one) => one.topics.some((name) => names.has(name)))
   return [
     ...status.problems,
     ...topics.flatMap((topic) => whyBehind(topic) ?? []),
-    ...groups.map(({ reason }) => reason),
+    ...unsettled.map(({ reason }) => reason),
     ...(status.coversGroups ? [] : ['the offsets of some groups have not been brought']),
   ]
 }
@@ -89,7 +87,8 @@ export function lossesOf(status: MirrorStatus, promotion: Promotion): string[] {
   })
   const general =
     'groups may read records again, and a transaction may be whole in only some of its partitions'
-  return lines.length === 0 ? [] : [...lines, general]
+  const held = 'if the source is Samsa, delayed records that it has not delivered may be lost'
+  return lines.length === 0 ? [] : [...lines, general, held]
 }
 
 /** Returns what the next attempt waits for; nothing once the topics are promoted. */

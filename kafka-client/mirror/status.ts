@@ -48,7 +48,7 @@ export function statusOf(
     problems: [...(isFinished ? [] : silent), ...all((one) => one.problems)],
     leftOut: all((one) => one.leftOut),
     usersWithoutPassword: all((one) => one.usersWithoutPassword),
-    unsettledGroups: all((one) => one.unsettledGroups),
+    unsettled: all((one) => one.unsettled),
     coversGroups: covered > 0 && covered === groupPartitionCount,
     topics,
   }

@@ -109,8 +109,8 @@ const mirrorReport = {
   usersWithoutPassword: array(string),
   /** The partitions of `__consumer_offsets` whose groups the last round has covered. */
   groupPartitions: array(int32),
-  /** Groups whose last offsets of these topics cannot be brought yet. */
-  unsettledGroups: array({ reason: errorText, topics: array(string) }),
+  /** What cannot be brought of these topics yet: a group's last offsets, or held records. */
+  unsettled: array({ reason: errorText, topics: array(string) }),
   topics: array({
     name: string,
     state: string,

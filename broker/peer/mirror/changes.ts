@@ -44,7 +44,7 @@ function check({ error, message }: Outcome): void {
 async function put(change: MirrorChange, context: MirrorContext): Promise<MirrorReport> {
   const { controller } = context
   const { name, source, pattern, bytesPerSecond, followsRights, access } = change
-  const { sourceClusterId, topics, users, ...remarks } = await tryOut(change, context)
+  const { sourceClusterId, topics, users, leftOut, problems } = await tryOut(change, context)
   const validateOnly = change.action === 'plan'
   const settings = { name, source, pattern, bytesPerSecond, followsRights }
   check(await controller.putMirror({ ...settings, access, sourceClusterId, validateOnly }))
@@ -64,7 +64,7 @@ async function put(change: MirrorChange, context: MirrorContext): Promise<Mirror
   const usersWithoutPassword = withoutPassword(users, image).filter((user) => !given.has(user))
   return reportOf(
     { ...settings, isFinished: false },
-    { ...emptyRound(), ...remarks, usersWithoutPassword },
+    { ...emptyRound(), leftOut, problems, usersWithoutPassword },
     topics.map((topic) => ({ ...topic, state: 'mirroring', reason: '', partitions: [] })),
   )
 }

@@ -13,7 +13,7 @@ import type { MirrorContext } from './context.ts'
 import { LocalGroup, type Position } from './local-group.ts'
 import { reasonOf, type Source } from './source.ts'
 
-export type OffsetsRound = Pick<MirrorReport, 'groupPartitions' | 'unsettledGroups' | 'problems'>
+export type OffsetsRound = Pick<MirrorReport, 'groupPartitions' | 'unsettled' | 'problems'>
 
 type Ends = (topic: string) => Promise<ReadonlyMap<number, number | string>>
 
@@ -40,7 +40,7 @@ export class GroupOffsets {
     const partitions = image.topicsByName.get(offsetsTopic)?.partitions ?? []
     const led = partitions.filter(({ leader }) => leader === this.#context.nodeId)
     const groupPartitions = led.map(({ index }) => index)
-    const round: OffsetsRound = { groupPartitions, unsettledGroups: [], problems: [] }
+    const round: OffsetsRound = { groupPartitions, unsettled: [], problems: [] }
     if (led.length === 0) return round
 
     const lack = await whyGroupsMayLack(cluster)
@@ -57,8 +57,7 @@ export class GroupOffsets {
         if (offsets === undefined) throw new ClientError('the source does not tell its offsets')
         const why = await this.#bring(group, offsets, ends)
         const topics = [...new Set(offsets.map(({ topic }) => topic))]
-        if (why !== null)
-          round.unsettledGroups.push({ reason: `group ${group.groupId} ${why}`, topics })
+        if (why !== null) round.unsettled.push({ reason: `group ${group.groupId} ${why}`, topics })
       } catch (error) {
         round.problems.push(`group ${group.groupId}: ${reasonOf(error)}`)
       }

@@ -13,7 +13,7 @@ import { GroupOffsets, type OffsetsRound } from './group-offsets.ts'
 import { roundMs } from './limits.ts'
 import type { MirroredPartition } from './mirrored-partition.ts'
 import { reasonOf, Source } from './source.ts'
-import { isUpToDate, readRights, readTopics, withoutPassword } from './source-metadata.ts'
+import { isUpToDate, readRights, readTopics, whyHeld, withoutPassword } from './source-metadata.ts'
 
 export type Round = OffsetsRound & Pick<MirrorReport, 'leftOut' | 'usersWithoutPassword'>
 
@@ -23,7 +23,7 @@ export function emptyRound(): Round {
     leftOut: [],
     usersWithoutPassword: [],
     groupPartitions: [],
-    unsettledGroups: [],
+    unsettled: [],
   }
 }
 
@@ -108,14 +108,18 @@ export class Link {
       work().catch((error: unknown) => round.problems.push(`${what}: ${reasonOf(error)}`))
     await attempt('the source', () => this.#source.topics([]))
     if (round.problems.length === 0) {
+      let holding: readonly string[] = []
       if (this.#isFirstBroker()) {
-        await attempt('topics', () => this.#followTopics(round))
+        await attempt('topics', async () => {
+          holding = await this.#followTopics(round)
+        })
         if (this.#mirror.followsRights) await attempt('rights', () => this.#followRights(round))
       }
       await attempt('groups', async () => {
         const { problems, ...rest } = await this.#offsets.round({ requireStable: isExact })
         Object.assign(round, rest, { problems: round.problems.concat(problems) })
       })
+      await attempt('delayed records', () => this.#findHeld(holding, round))
       if (isExact) await attempt('the ends of the source', () => this.#findEnds())
     }
     const [problem] = round.problems
@@ -135,8 +139,9 @@ export class Link {
     return live.every(({ id }) => id >= this.#context.nodeId)
   }
 
-  async #followTopics(round: Round): Promise<void> {
-    const { topics, leftOut, problems } = await readTopics(
+  /** Returns the topics that may hold records back. */
+  async #followTopics(round: Round): Promise<string[]> {
+    const { topics, holding, leftOut, problems } = await readTopics(
       this.#source,
       this.#mirror,
       this.#context,
@@ -150,6 +155,14 @@ export class Link {
         topics: changed.slice(from, from + topicsPerRequest),
       }
       round.problems.push(...(await this.#context.controller.followTopics(request)))
+    }
+    return holding
+  }
+
+  async #findHeld(topics: readonly string[], round: Round): Promise<void> {
+    for (const topic of topics) {
+      const reason = await whyHeld(this.#source, topic)
+      if (reason !== null) round.unsettled.push({ reason, topics: [topic] })
     }
   }
 

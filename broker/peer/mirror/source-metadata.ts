@@ -5,11 +5,13 @@ import { configOverrides, type MetadataImage, type MirrorImage } from '@samsa/co
 import { isOwnConfig } from '@samsa/controller/mirrors/state'
 import type { FollowRights, SourceTopic } from '@samsa/controller/requests'
 import { isInternalTopic } from '@samsa/controller/topic-names'
-import { InputError } from '@samsa/kafka-client/client-error'
+import { ClientError, InputError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
 import { resourceTypes } from '@samsa/kafka-client/configs'
 import type { ResponseOf } from '@samsa/kafka-client/connection'
+import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError, throwIfError } from '@samsa/kafka-client/errors'
+import { readableHeld } from '@samsa/kafka-client/held'
 import { describeQuotas } from '@samsa/kafka-client/quotas'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { acceptedOverrides } from '../../config/alter.ts'
@@ -30,6 +32,8 @@ const writing = /^(queue|delivery)\./
 
 export interface SourceTopics {
   readonly topics: SourceTopic[]
+  /** Those that may hold records back, which a consumer does not get. */
+  readonly holding: string[]
   readonly leftOut: string[]
   readonly problems: string[]
 }
@@ -48,7 +52,7 @@ export async function readTopics(
   if (problem !== null) throw new InputError(`the pattern of topics is invalid: ${problem}`)
   const matching = new Set(texts)
   const { mirrorTopics, topicsByName } = context.metadata()
-  const found: SourceTopics = { topics: [], leftOut: [], problems: [] }
+  const found: SourceTopics = { topics: [], holding: [], leftOut: [], problems: [] }
   const chosen = all.filter(({ name }) => {
     const known = mirrorTopics.get(name)
     if (known?.mirror === mirror) return known.state === 'mirroring' || known.state === 'paused'
@@ -95,6 +99,7 @@ async function addTopics(
     for (const [key, value] of given) {
       if (!accepted.has(key)) found.leftOut.push(`${key}=${value} of topic ${name}`)
     }
+    if (given.has('queue.enable') || given.has('delivery.target')) found.holding.push(name)
     found.topics.push({
       name,
       sourceTopicId: id,
@@ -128,11 +133,34 @@ export function isUpToDate({ name, partitionCount, configs }: SourceTopic, image
   )
 }
 
+/** Null if the source has no delayed records or half messages left in this topic. */
+export async function whyHeld({ cluster }: Source, topic: string): Promise<string | null> {
+  const held = await readableHeld(cluster, topic, { name: null, limit: 0 })
+  if (held === null) return null
+  if (held.unread.length > 0) return `topic ${topic} may have undelivered records at the source`
+  if (held.count === 0) return null
+  const records = counted(held.count, 'undelivered record')
+  return `topic ${topic} has ${records} at the source: wait, or cancel by samsa topic held`
+}
+
 export interface SourceRights extends Omit<FollowRights, 'mirror'> {
   readonly users: readonly string[]
 }
 
-export async function readRights(source: Source): Promise<SourceRights> {
+export function readRights(source: Source): Promise<SourceRights> {
+  return rightsOf(source).catch((cause: unknown) => {
+    if (!(cause instanceof KafkaError) || cause.kafkaError !== 'CLUSTER_AUTHORIZATION_FAILED') {
+      throw cause
+    }
+    throw new ClientError(
+      "for ACLs and quotas, the mirror's user needs Describe and DescribeConfigs on that " +
+        'cluster: grant them, or mirror without rights',
+      { cause },
+    )
+  })
+}
+
+async function rightsOf(source: Source): Promise<SourceRights> {
   const { cluster } = source
   const hasQuotas = await cluster.serves('describeClientQuotas')
   const quotas = hasQuotas ? await describeQuotas(cluster, [], { strict: false }) : []

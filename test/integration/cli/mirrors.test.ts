@@ -286,3 +286,49 @@ it(
   },
   timeoutMs,
 )
+
+it(
+  'is not promoted while the source holds delayed records',
+  async () => {
+    await there('topic create orders')
+    await there('topic create jobs --config queue.enable=true')
+    await there('topic create later --config delivery.target=orders')
+    const holding = ['jobs', 'later']
+    for (const topic of holding) await there(`produce -t ${topic} --delay 1h --delay-id a`, 'x\n')
+    await create()
+    const plan = async () => (await tryHere('mirror promote east')).stderr
+    for (const topic of holding)
+      await expect.poll(plan, patience).toContain(`waits: topic ${topic} has 1 undelivered record`)
+    expect((await tryHere('mirror promote east --force')).stderr).toContain('delayed records')
+    await here('mirror promote east orders --execute')
+    for (const topic of holding) await there(`topic held ${topic} --cancel a`)
+    await here('mirror promote east --execute')
+  },
+  timeoutMs,
+)
+
+it(
+  "takes users from a directory of Samsa's",
+  async () => {
+    await there('user add alice', 'a long password')
+    await source.restart()
+    await create(` --users-from ${source.dataDir}`)
+    expect(await here('user list')).toContain('alice')
+  },
+  timeoutMs,
+)
+
+it(
+  'says what to change if a file, topics or rights are missing',
+  async () => {
+    const plan = async (more: string) =>
+      (await tryHere(`mirror create east --source 127.0.0.1:${source.port} ${more}`)).stderr
+    await there('topic create orders-eu')
+    expect.soft(await plan('--source-config missing')).toContain('--source-config cannot be read')
+    expect.soft(await plan('--topics orders-*')).toContain('--topics is a regular expression')
+    await source.close()
+    source = await startTestNode(settings.filter((line) => !line.startsWith('super.users')))
+    expect(await plan('--execute')).toContain('Describe and DescribeConfigs on that cluster')
+  },
+  timeoutMs,
+)

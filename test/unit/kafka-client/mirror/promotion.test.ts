@@ -17,7 +17,7 @@ function report(index: number, { partition = {}, topic = {}, mirror = {} } = {})
     problems: [],
     leftOut: [],
     usersWithoutPassword: [],
-    unsettledGroups: [],
+    unsettled: [],
     groupPartitions: [index],
     topics: [
       { name: 'orders', state: 'mirroring', reason: '', partitionCount: 2, partitions, ...topic },
@@ -37,8 +37,8 @@ it.each([
   [{ partition: { index: 0 } }, /no leader/],
   [{ topic: { partitionCount: 3 } }, /no leader/],
   [{ mirror: { groupPartitions: [] } }, /offsets of some groups/],
-  [{ mirror: { unsettledGroups: [{ reason: 'it has members', topics: ['orders'] }] } }, /members/],
-  [{ mirror: { unsettledGroups: [{ reason: 'it has members', topics: ['other'] }] } }, /^$/],
+  [{ mirror: { unsettled: [{ reason: 'it has members', topics: ['orders'] }] } }, /members/],
+  [{ mirror: { unsettled: [{ reason: 'it has members', topics: ['other'] }] } }, /^$/],
 ])('with %j at the second broker, it waits for %s', (changes, expected) => {
   const status = statusOf([report(0), report(1, changes)], { groupPartitionCount: 2, silent: [] })
   expect(obstaclesOf(status, { name: 'old', topics: [], force: false }).join()).toMatch(expected)
