@@ -30,6 +30,7 @@ import type { Overrides } from './layers.ts'
 import { allowedUrlsKey } from './listener-oauth.ts'
 import { httpName } from './listeners.ts'
 import { providersIn, providersKey } from './sources/providers.ts'
+import { refuseTieredState } from './tiered-topics.ts'
 import { topicConfigs, validateTopicOverrides } from './topic-configs.ts'
 import { ConfigError } from './value.ts'
 
@@ -256,6 +257,7 @@ function validate(
   const kafkaError = type === 'broker' ? 'INVALID_REQUEST' : 'INVALID_CONFIG'
   try {
     if (type === 'topic') validateTopicOverrides(broker, overrides)
+    if (type === 'topic') refuseTieredState(name, overrides)
     if (type === 'group') validateGroupOverrides(broker, overrides)
     if (type === 'client-metrics') validateClientMetrics(overrides)
     if (type === 'broker') validateBrokerOverrides(broker, name, overrides)

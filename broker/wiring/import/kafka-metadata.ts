@@ -2,6 +2,7 @@
 // release's feature levels, and only configs that it accepts. Only reads.
 
 import { join } from 'node:path'
+import { isTiered } from '@samsa/controller/bucket/state'
 import { bootstrapRecords } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { imageAfter } from '@samsa/controller/image/advance'
@@ -86,7 +87,7 @@ async function readBatches(
 }
 
 /** Without one of these, records would be missing or be deleted. */
-const vital = /^(remote\.storage\.enable$|(log\.)?(retention|cleanup)\.)/
+const vital = /^(log\.)?(retention|cleanup)\./
 
 export function adapted(
   kafka: MetadataImage,
@@ -102,6 +103,12 @@ export function adapted(
   const leftOut: string[] = []
   for (const [key, overrides] of kafka.configs) {
     const resource = resourceOf(key)
+    if (resource.type === 'topic' && isTiered(kafka, resource.name)) {
+      throw new ImportError(
+        `cannot import topic ${resource.name}: with remote.storage.enable, only Kafka can read ` +
+          'its older records; move this cluster by samsa mirror',
+      )
+    }
     const { accepted, refused } = acceptedOverrides(config, resource, overrides)
     for (const [name, value] of accepted) draft.setConfig(resource, name, value)
     for (const [name, reason] of refused) {

@@ -236,3 +236,12 @@ describe('replacing all configs', () => {
     expect(errorOf(outcome)).toBe('INVALID_REQUEST')
   })
 })
+
+it("refuses to tier a coordinator's topic, even with a bucket", () => {
+  const withBucket = { ...broker, tiering: { ...broker.tiering, isOn: true } }
+  const changes = [{ name: 'remote.storage.enable', operation: 'set', value: 'true' } as const]
+  const errors = [topic, 'topic:__share_group_state'].map((name) =>
+    errorOf(applyChanges(withBucket, resource(name), new Map(), changes)),
+  )
+  expect(errors).toEqual(['NONE', 'INVALID_CONFIG'])
+})

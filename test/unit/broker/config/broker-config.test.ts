@@ -26,7 +26,7 @@ class RecordingValues extends BrokerValues {
 }
 
 describe('BrokerConfig', () => {
-  it('reads every config marked as effective, and otherwise only log.local.retention.*', () => {
+  it('reads every config marked as effective, and no other', () => {
     const values = new RecordingValues(
       fileLayer(
         new Map(
@@ -44,9 +44,8 @@ describe('BrokerConfig', () => {
     const read = new Set([...values.asked, ...Object.values(topicServerDefaults), 'broker.id'])
     const effective = brokerConfigs.definitions.filter(({ effect }) => effect === 'effective')
     expect(effective.map(({ name }) => name).filter((name) => !read.has(name))).toEqual([])
-    const tiered = ['log.local.retention.bytes', 'log.local.retention.ms']
     const others = [...read].filter((name) => brokerConfigs.get(name)?.effect !== 'effective')
-    expect(others.toSorted()).toEqual(tiered)
+    expect(others).toEqual([])
   })
 
   it('uses plain numbers: "no limit" is Number.MAX_SAFE_INTEGER', () => {

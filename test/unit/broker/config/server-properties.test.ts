@@ -156,7 +156,6 @@ describe('a key', () => {
     'authorizer.class.name=a.B',
     'create.topic.policy.class.name=a.B',
     'alter.config.policy.class.name=a.B',
-    'remote.log.storage.system.enable=true',
     'zookeeper.metadata.migration.enable=true',
     'confluent.security.event.logger.enable=true',
     'host.name=10.0.0.1',
