@@ -5,6 +5,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setTimeout } from '@samsa/proto/timers'
+import { downloadingError, isEmptyBelowEnd, remotePositions } from './bucket/tiers.ts'
 import type { Chunk, Position } from './chunk.ts'
 import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
@@ -70,6 +71,8 @@ export class Fetcher {
   readonly #busyLeaders = new Map<number, number>()
   #queue: Chunk[] = []
   readonly #failing = new Map<string, Failing>()
+  /** For positions with empty answers below the end: whether only the bucket has them. */
+  readonly #isRemote = new WeakMap<Position, boolean>()
   /** Topic ids that the positions belong to, by name. */
   readonly #topicIds = new Map<string, string>()
   #isRecovering = false
@@ -97,12 +100,16 @@ export class Fetcher {
     this.wake()
   }
 
-  /** The partitions whose last fetch has failed, or whose leader is silent. */
+  /** The partitions whose last fetch has failed, or whose leader is silent or downloads. */
   get unread(): Unread[] {
-    return [...this.#positions].flatMap(([key, { topic, partition }]) => {
+    return [...this.#positions].flatMap(([key, position]) => {
+      const { topic, partition } = position
       const failing = this.#failing.get(key)
       if (failing !== undefined) return [{ topic, partition, error: failing.error }]
       const leader = this.#cluster.knownTopic(topic)?.partitions[partition]?.leader ?? -1
+      if (this.#isRemote.get(position)) {
+        return [{ topic, partition, error: downloadingError(leader) }]
+      }
       const askedMs = this.#busyLeaders.get(leader) ?? Number.POSITIVE_INFINITY
       if (performance.now() - askedMs < fetchOverdueMs) return []
       return [{ topic, partition, error: new TimeoutError(`broker ${leader} does not answer`) }]
@@ -205,12 +212,22 @@ export class Fetcher {
     this.#busyLeaders.set(leader, performance.now())
     try {
       const { responses } = await this.#request(leader, positions)
+      const empty: Position[] = []
       for (const { topic, topicId, partitions } of responses) {
         const name = topic === '' ? nameOf(this.#cluster, positions, topicId) : topic
         for (const partition of partitions) {
           const position = asked.get(keyOf({ topic: name, partition: partition.partitionIndex }))
-          if (position !== undefined) await this.#fetched(position, partition)
+          if (position === undefined) continue
+          const isEmpty = isEmptyBelowEnd(partition, position.offset, this.#options.isolation)
+          if (isEmpty && !this.#isRemote.has(position)) empty.push(position)
+          // Between the errors of a bucket that is down come empty answers, which are no success.
+          if (!isEmpty || !this.#isRemote.get(position)) await this.#fetched(position, partition)
         }
+      }
+      // If any has moved, it may just have used up the response.
+      if (empty.length > 0 && positions.every((position) => this.#isCurrent(position))) {
+        const remote = new Set(await remotePositions(this.#cluster, leader, empty))
+        for (const position of empty) this.#isRemote.set(position, remote.has(position))
       }
     } catch (error) {
       this.#failed(positions, error)

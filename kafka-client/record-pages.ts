@@ -4,6 +4,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { RecordError } from '@samsa/proto/record/record-error'
+import { downloadingError, isEmptyBelowEnd, remotePositions } from './bucket/tiers.ts'
 import type { Chunk } from './chunk.ts'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
@@ -302,6 +303,11 @@ async function fetchAt(
       }
       if (answered?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return 'out of range'
       throwIfError(answered?.errorCode ?? 0, `partition ${topic}-${partition}`)
+      if (answered !== undefined && isEmptyBelowEnd(answered, offset, isolation)) {
+        // Retried, and not awaited by the fetch, which would hold up the shared connection.
+        const remote = await remotePositions(cluster, leader, [{ topic, partition, offset }])
+        if (remote.length > 0) throw downloadingError(leader)
+      }
       return answered
     },
     { topics: [topic] },
