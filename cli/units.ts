@@ -35,3 +35,9 @@ export function formatDuration(durationMs: number): string {
   const minutes = Math.floor(durationMs / 60_000)
   return `${minutes} min ${Math.floor((durationMs % 60_000) / 1000)} s`
 }
+
+/** In UTC, to the second. A retention without a limit ends beyond all dates. */
+export function formatTime(atMs: number): string {
+  const date = new Date(atMs)
+  return Number.isNaN(date.getTime()) ? 'further notice' : `${date.toISOString().slice(0, -5)}Z`
+}

@@ -54,7 +54,8 @@ const fixes: { readonly [N in KafkaErrorName]?: string } = {
   NOT_ENOUGH_REPLICAS: "too few brokers are in sync for the topic's min.insync.replicas",
   NOT_ENOUGH_REPLICAS_AFTER_APPEND:
     "too few brokers are in sync for the topic's min.insync.replicas",
-  KAFKA_STORAGE_ERROR: "look at the broker's log: its disk is full or has failed",
+  KAFKA_STORAGE_ERROR:
+    "look at the broker's log: its disk is full or has failed, or its bucket is down",
   TOPIC_AUTHORIZATION_FAILED: 'the cluster asks for permissions that this client does not have',
   CLUSTER_AUTHORIZATION_FAILED: 'the cluster asks for permissions that this client does not have',
   GROUP_AUTHORIZATION_FAILED: 'the cluster asks for permissions that this client does not have',
@@ -67,6 +68,10 @@ const fixes: { readonly [N in KafkaErrorName]?: string } = {
   SECURITY_DISABLED: 'set authorizer.class.name in the configuration of the brokers',
   POLICY_VIOLATION: "the cluster's own rules forbid it",
 }
+
+/** Kafka's words, which Samsa's brokers use, too. */
+const withoutTiering = 'Tiered Storage functionality is disabled'
+const tieringFix = "Samsa needs samsa.bucket on all nodes, or 'samsa dev --bucket DIR'"
 
 /** An error response of a broker. */
 export class KafkaError extends ClientError {
@@ -86,7 +91,7 @@ export class KafkaError extends ClientError {
     const said = detail ?? ''
     const text = said === '' ? info.text : said
     const reason = `${about}: ${info.name}: ${text.replace(/[.\s]+$/, '')}`
-    const fix = fixes[info.name]
+    const fix = said.includes(withoutTiering) ? tieringFix : fixes[info.name]
     super(fix === undefined ? reason : `${reason}; ${fix}`)
     this.kafkaError = info.name
     this.retriable = info.retriable

@@ -96,3 +96,8 @@ export const redriveBytesMax = 16 * 1024 * 1024
 
 /** Messages whose refusal a redrive reports one by one. */
 export const redriveRefusalsMax = 10
+
+/** A broker that is behind is asked again after this: it may lead other partitions by then. */
+export const backupAgainMs = 1_000
+/** Views that only add the bucket's figures go on without them after this. */
+export const bucketPatienceMs = 10_000

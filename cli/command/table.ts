@@ -75,6 +75,12 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('../commands/topic-delete.ts')).topicDelete,
       },
       {
+        name: 'topic restore',
+        summary: 'Bring a deleted topic back from the bucket.',
+        outlivesReader: true,
+        load: async () => (await import('../commands/topic-restore.ts')).topicRestore,
+      },
+      {
         name: 'group list',
         summary: 'List consumer groups with their states and lag.',
         load: async () => (await import('../commands/group-list.ts')).groupList,
@@ -225,6 +231,18 @@ export const commandGroups: readonly CommandGroup[] = [
         summary: 'Try the rights, the reach and the checksums of a bucket.',
         outlivesReader: true,
         load: async () => (await import('../commands/bucket-check.ts')).bucketCheck,
+      },
+      {
+        name: 'backup status',
+        summary: 'Show how far the backup is behind, and what it lacks.',
+        outlivesReader: true,
+        load: async () => (await import('../commands/backup-status.ts')).backupStatus,
+      },
+      {
+        name: 'backup now',
+        summary: 'Bring the backup up to date, and wait for that.',
+        outlivesReader: true,
+        load: async () => (await import('../commands/backup-now.ts')).backupNow,
       },
     ],
   },

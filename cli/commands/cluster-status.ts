@@ -1,5 +1,7 @@
 // `samsa cluster status`: shows the nodes with their load, and the cluster's problems.
 
+import { bucketStatus } from '@samsa/kafka-client/bucket/requests'
+import { lagNotKnown } from '@samsa/kafka-client/bucket/status'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import {
   type ClusterState,
@@ -43,25 +45,32 @@ export const clusterStatus = defineClientCommand({
   notes: `VERSIONS are the levels of metadata.version that a node's software supports; they differ
 during an upgrade.
 All is well when every node is up, every partition has a working leader and all its replicas in
-sync, no disk is full or has failed, and no log is a stray. Disks that will soon be full, replicas
-that share a machine (samsa.machine), and topics with fewer replicas than
-default.replication.factor are named too, but --check passes.`,
+sync, no disk is full or has failed, no log is a stray, and a bucket has no problem. Disks that will
+soon be full, replicas that share a machine (samsa.machine), topics with fewer replicas than
+default.replication.factor, and a backup of unknown age are named too, but --check passes.`,
   async run({ options, cluster, io, json }) {
     const state = await describeCluster(cluster)
     const quorum = await describeQuorum(cluster)
     const partitions = await withOfflineLeaders(cluster, await describePartitions(cluster, null))
     const up = state.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
     const sizes = await replicaSizes(cluster, up)
-    const supports = await supportedFeatures(cluster, up)
+    const [supports, bucket] = await Promise.all([
+      supportedFeatures(cluster, up),
+      bucketStatus(cluster),
+    ])
     const moves = await listReassignments(cluster)
     const reassigning = moves.length
     const nodes = nodesOf({ state, quorum, partitions, sizes, supports })
     const health = healthOf(partitions, await minInsyncReplicas(cluster, partitions))
-    const problems = problemsOf(nodes, health, quorum).map(({ text }) => text)
+    const problems = [
+      ...problemsOf(nodes, health, quorum).map(({ text }) => text),
+      ...(bucket?.problems ?? []).map((text) => `bucket: ${text}`),
+    ]
     const copies = Math.min((await defaultCopies(cluster, [...sizes.keys()])) ?? 1, up.length)
     const fewCopies = { replicationFactor: copies, topics: topicsBelow(partitions, copies) }
     const machines = await machinesOf(cluster, [...sizes.keys()])
     const warnings = [...diskWarnings(sizes), ...machineWarnings(partitions, moves, machines)]
+    if (bucket?.lagMs === null && bucket.problems.length === 0) warnings.push(lagNotKnown)
     if (json) {
       const { leaderId, epoch } = quorum
       const { clusterId, features } = state

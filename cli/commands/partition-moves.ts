@@ -1,6 +1,7 @@
 // Carries out a plan: starts the reassignments, shows their progress, and removes their rate
 // limits. The brokers do the copying, which continues when this command ends.
 
+import { isAnyTiered } from '@samsa/kafka-client/bucket/tiers'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { StoppedError } from '@samsa/kafka-client/errors'
@@ -41,6 +42,13 @@ export interface MoveOptions {
   readonly noWait: boolean
   /** stdout has the plan as JSON, so print nothing else there. */
   readonly json: boolean
+}
+
+/** A plan counts whole replicas. */
+export async function noteTieredMoves(cluster: Cluster, io: Io, plan: Plan): Promise<void> {
+  const topics = topicsOf(plan.moves.map(({ partition }) => partition))
+  if (plan.copiedBytes === 0 || !(await isAnyTiered(cluster, topics))) return
+  await note(io, 'less may be copied: new replicas of tiered topics can skip what is uploaded')
 }
 
 /** Starts all moves first, then throws if some were refused. */
@@ -120,7 +128,8 @@ class SizeWatch {
       wantedBytes += wholeBytes * adding.length
       copiedBytes += adding.reduce((sum, id) => sum + sizeOn(id), 0)
     }
-    this.#text = `; of the others ${formatSize(copiedBytes)} of ${formatSize(wantedBytes)}`
+    const bound = (await isAnyTiered(this.#cluster, topicsOf(underWay))) ? 'at most ' : ''
+    this.#text = `; of the others ${formatSize(copiedBytes)} of ${bound}${formatSize(wantedBytes)}`
     return this.#text
   }
 }

@@ -24,7 +24,13 @@ import { CommandError, UsageError } from '../errors.ts'
 import { planJson, printPlan } from '../format/plan.ts'
 import { parsePlanFile } from '../format/plan-file.ts'
 import { note, printJson, printTable } from '../format/print.ts'
-import { carryOut, removeThrottlesOf, throwRefused, waitForMoves } from './partition-moves.ts'
+import {
+  carryOut,
+  noteTieredMoves,
+  removeThrottlesOf,
+  throwRefused,
+  waitForMoves,
+} from './partition-moves.ts'
 import { executeHint, moveOptions } from './partition-options.ts'
 import { checkChoices, type Survey, survey, targetsOf } from './partition-survey.ts'
 
@@ -66,6 +72,7 @@ Examples:
     const plan = await planFor(invocation, choices)
     if (json) await printJson(io, planJson(plan))
     else await printPlan(io, plan)
+    await noteTieredMoves(cluster, io, plan)
     if (plan.moves.length === 0) return
     if (!given.execute && !given.yes) return json ? undefined : await note(io, executeHint)
     await carryOut(cluster, io, plan, { ...given, json })

@@ -6,7 +6,7 @@ import { defineClientCommand } from '../command/client-command.ts'
 import { flag, integers } from '../command/options.ts'
 import { planJson, printPlan } from '../format/plan.ts'
 import { note, printJson } from '../format/print.ts'
-import { carryOut } from './partition-moves.ts'
+import { carryOut, noteTieredMoves } from './partition-moves.ts'
 import { executeHint, moveOptions } from './partition-options.ts'
 import { checkChoices, survey, targetsOf } from './partition-survey.ts'
 
@@ -38,6 +38,7 @@ Examples:
     })
     if (json) await printJson(io, planJson(plan))
     else await printPlan(io, plan)
+    await noteTieredMoves(cluster, io, plan)
     if (plan.moves.length === 0) return
     if (!options.execute && !options.yes) return json ? undefined : await note(io, executeHint)
     await carryOut(cluster, io, plan, { ...options, json })

@@ -7,7 +7,8 @@ import { type ClientInvocation, defineClientCommand } from '../command/client-co
 import { confirm, isAsking, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag, type OptionTable } from '../command/options.ts'
-import { printJson } from '../format/print.ts'
+import { note, printJson } from '../format/print.ts'
+import { restorableTopics, restoreHint, uploadBeforeDeletion } from './topic-delete-backup.ts'
 
 export const topicDelete = defineClientCommand({
   positionals: '<topic|pattern>...',
@@ -18,7 +19,8 @@ export const topicDelete = defineClientCommand({
     yes: yesOption,
   },
   notes: `In a pattern, * is any text and ? one character. Topics that begin with __ match only a
-pattern that begins so.
+pattern that begins so. With a bucket, the last records of tiered and compacted topics are uploaded
+first, for up to 10 s, so that 'samsa topic restore' finds them.
 
 Example:
   samsa topic delete 'test-*' --dry-run`,
@@ -33,17 +35,23 @@ Example:
     if (names.length > 0) {
       await confirm(invocation, () => [`This deletes ${named(names, 'topic')} with all records.`])
     }
+    const before = await uploadBeforeDeletion(cluster, io, names)
     const outcomes = names.length === 0 ? [] : await deleteTopics(cluster, names)
+    const deleted = new Set(outcomes.flatMap(({ name, error }) => (error ? [] : name)))
+    const restorable = before && (await restorableTopics(cluster, io, before, deleted))
     if (json) {
       const rows = outcomes.map(({ name, error }) => ({
         name,
         deleted: error === undefined,
         error: error?.kafkaError ?? null,
+        restorableUntilMs: restorable?.get(name)?.expiresAtMs,
       }))
       await printJson(io, rows)
     } else {
       for (const { name, error } of outcomes) {
         if (error === undefined) await write(io.stdout, `topic ${name} deleted\n`)
+        const kept = restorable?.get(name)
+        if (before && kept) await note(io, restoreHint(kept, before))
       }
     }
     const isAccepted = (error: (typeof outcomes)[number]['error']) =>

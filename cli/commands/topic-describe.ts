@@ -1,6 +1,8 @@
 // `samsa topic describe`: shows partitions with leader, replicas and offsets, and the topic's
 // non-default configs.
 
+import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
+import { isTiered } from '@samsa/kafka-client/bucket/tiers'
 import type { Cluster, Partition, Topic } from '@samsa/kafka-client/cluster'
 import { type Config, describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -17,7 +19,7 @@ import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
 import { paintFor } from '../format/colour.ts'
 import { printJson } from '../format/print.ts'
-import { formatTable } from '../format/table.ts'
+import { type Column, formatTable } from '../format/table.ts'
 import { formatSize } from '../units.ts'
 
 interface PartitionView extends Partition {
@@ -32,6 +34,9 @@ interface PartitionView extends Partition {
   readonly logEndOffset: number | null
   /** Size of the leader's replica; null if the broker does not report it. */
   readonly sizeBytes: number | null
+  /** Only for tiered topics; null if the leader does not report them. */
+  readonly localStartOffset?: number | null
+  readonly remoteBytes?: number | null
 }
 
 interface TopicView {
@@ -47,7 +52,8 @@ export const topicDescribe = defineClientCommand({
     unavailable: flag('Only partitions that are offline, leaderless, or not in sync everywhere.'),
   },
   notes: `The first replica is the preferred leader. ELIGIBLE replicas are out of sync but still
-have every acknowledged record: they can lead when no in-sync replica is left.`,
+have every acknowledged record: they can lead when no in-sync replica is left. For a tiered topic,
+SIZE is on the leader's disk, from LOCAL START on; REMOTE is in the bucket. The two overlap.`,
   async run({ options, positionals, cluster, io, json }) {
     const named = positionals.length > 0
     const wanted = named ? await expandTopics(cluster, positionals) : null
@@ -61,7 +67,8 @@ have every acknowledged record: they can lead when no in-sync replica is left.`,
     const sizes = await leaderSizes(cluster, topics)
     const views: TopicView[] = []
     for (const topic of topics) views.push(await viewOf(cluster, topic, states, sizes))
-    const shown = options.unavailable ? views.map(onlyUnavailable).filter(isNotEmpty) : views
+    const chosen = options.unavailable ? views.map(onlyUnavailable).filter(isNotEmpty) : views
+    const shown = await withTiers(cluster, chosen)
     if (json) return await printJson(io, shown.map(toJson))
     for (const [index, view] of shown.entries()) await printView(io, view, index > 0)
   },
@@ -96,6 +103,22 @@ async function viewOf(
     })),
     configs: configs.filter(({ source }) => source === 'topic'),
   }
+}
+
+async function withTiers(cluster: Cluster, views: readonly TopicView[]): Promise<TopicView[]> {
+  const names = views.filter(({ configs }) => isTiered(configs)).map(({ topic }) => topic.name)
+  const status = names.length === 0 ? null : await bucketStatusIfAny(cluster, names)
+  const topics = new Map(status?.topics.map((topic) => [topic.name, topic]))
+  return views.map((view) => {
+    const topic = topics.get(view.topic.name)
+    if (!topic?.isTiered) return view
+    const reports = new Map(topic.partitions.map((one) => [one.index, one]))
+    const partitions = view.partitions.map((partition) => {
+      const { localStartOffset = null, remoteBytes = null } = reports.get(partition.index) ?? {}
+      return { ...partition, localStartOffset, remoteBytes }
+    })
+    return { ...view, partitions }
+  })
 }
 
 /** By partition, as 'orders-3'; empty if a broker refuses, as for a user without permission. */
@@ -154,11 +177,23 @@ function toJson({ topic, partitions, configs }: TopicView): unknown {
   }
 }
 
+const tierColumns: readonly Column<PartitionView>[] = [
+  { title: 'LOCAL START', value: ({ localStartOffset = null }) => localStartOffset },
+  {
+    title: 'REMOTE',
+    value: ({ remoteBytes = null }) => (remoteBytes === null ? null : formatSize(remoteBytes)),
+  },
+]
+
 async function printView(io: Io, view: TopicView, isFurther: boolean): Promise<void> {
   const { topic, partitions, configs } = view
   const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(', ')
-  const known = partitions.flatMap(({ sizeBytes }) => sizeBytes ?? [])
-  const size = known.length === 0 ? '' : `, ${formatSize(known.reduce((sum, one) => sum + one, 0))}`
+  const total = (field: 'sizeBytes' | 'remoteBytes', tier = '') => {
+    const known = partitions.flatMap((one) => one[field] ?? [])
+    return known.length === 0 ? '' : `, ${formatSize(known.reduce((sum, one) => sum + one))}${tier}`
+  }
+  const hasTiers = partitions.some(({ remoteBytes }) => remoteBytes !== undefined)
+  const size = total('sizeBytes', hasTiers ? ' local' : '') + total('remoteBytes', ' remote')
   const title = `${isFurther ? '\n' : ''}topic ${topic.name}, id ${topic.id}${size}\n`
   await write(io.stdout, title)
   if (settings !== '') await write(io.stdout, `configs: ${settings}\n`)
@@ -183,6 +218,7 @@ async function printView(io: Io, view: TopicView, isFurther: boolean): Promise<v
         title: 'SIZE',
         value: ({ sizeBytes }) => (sizeBytes === null ? null : formatSize(sizeBytes)),
       },
+      ...(hasTiers ? tierColumns : []),
     ],
     partitions,
     paintFor(io),

@@ -4,8 +4,13 @@
 import type { BucketAnswer } from '@samsa/proto/kafka/bucket'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
-import { KafkaError, throwIfError } from '../errors.ts'
+import { KafkaError, StoppedError, throwIfError } from '../errors.ts'
+import { bucketPatienceMs } from '../limits.ts'
+import { isSettledIn } from '../retry.ts'
 import { type BucketReports, type BucketStatus, statusOf } from './status.ts'
+
+export const noBucket =
+  "this cluster has no bucket: set samsa.bucket on all nodes, or run 'samsa dev --bucket DIR'"
 
 /**
  * Null for a cluster without a bucket. `topics` are reported with their partitions. Rejects if no
@@ -17,6 +22,32 @@ export async function bucketStatus(
 ): Promise<BucketStatus | null> {
   if (!(await cluster.serves('describeCluster'))) return null
   return statusOf(await cluster.retrying(() => bucketReports(cluster, topics)))
+}
+
+export async function requireBucket(cluster: Cluster): Promise<BucketStatus> {
+  const status = await bucketStatus(cluster)
+  if (status === null) throw new ClientError(noBucket)
+  return status
+}
+
+/** For views that do without: null also if the user may not ask, or the brokers are slow. */
+export async function bucketStatusIfAny(
+  cluster: Cluster,
+  topics: readonly string[] = [],
+): Promise<BucketStatus | null> {
+  const ask = async () => {
+    // Without a bucket, a silent broker must not cost any time.
+    const { response } = await cluster.toAny('describeCluster', questionOf([]))
+    return checked(response.samsaBucket) && statusOf(await bucketReports(cluster, topics))
+  }
+  const asking = ask().catch(ignoreFailure)
+  return (await isSettledIn(asking, bucketPatienceMs)) ? await asking : null
+}
+
+/** Passes on bugs, and that the user has stopped the command. */
+export function ignoreFailure(error: unknown): null {
+  if (error instanceof ClientError && !(error instanceof StoppedError)) return null
+  throw error
 }
 
 /** Rejects only if no broker answers. */
@@ -43,7 +74,31 @@ export async function bucketReports(
   }
 }
 
-export function failureOf(broker: number, error: unknown): string {
+export async function changeBucket(
+  cluster: Cluster,
+  broker: number,
+  samsaBucket: { readonly action: 'positions' | 'records' | 'metadata' | 'claim' },
+): Promise<BucketAnswer> {
+  const body = { dirs: [], samsaBucket }
+  // The answer waits for the store.
+  const call = { lane: 'bucket' }
+  const { response } = await cluster.toBroker(broker, 'alterReplicaLogDirs', body, call)
+  const answer = checked(response.samsaBucket, `broker ${broker}`)
+  if (answer === null) throw new ClientError(noBucket)
+  return answer
+}
+
+/** Sent once: after a lost answer, a second request would be told that there is no such topic. */
+export async function restoreTopic(
+  cluster: Cluster,
+  topic: { readonly topicId: string; readonly name: string },
+): Promise<void> {
+  const body = { dirs: [], samsaBucket: { action: 'restore-topic', ...topic } }
+  const { samsaBucket } = await cluster.toController('alterReplicaLogDirs', body)
+  if (checked(samsaBucket, `topic ${topic.name}`) === null) throw new ClientError(noBucket)
+}
+
+function failureOf(broker: number, error: unknown): string {
   return `broker ${broker}${error instanceof KafkaError ? `: ${error.reason}` : ' does not answer'}`
 }
 
@@ -51,7 +106,7 @@ function questionOf(topics: readonly string[]) {
   return { includeClusterAuthorizedOperations: false, samsaBucket: { topics } }
 }
 
-function checked(answer: BucketAnswer | null): BucketAnswer | null {
-  if (answer !== null) throwIfError(answer.errorCode, 'the bucket', answer.errorMessage)
+function checked(answer: BucketAnswer | null, about = 'the bucket'): BucketAnswer | null {
+  if (answer !== null) throwIfError(answer.errorCode, about, answer.errorMessage)
   return answer?.bucket ? answer : null
 }

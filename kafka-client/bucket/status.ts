@@ -49,6 +49,7 @@ export interface BucketStatus
   readonly restoredFrom: string | null
 }
 
+export const lagNotKnown = 'the age of the backup is not known yet'
 const isLate = 'is further behind than samsa.backup.max.lag.ms'
 
 /** Null if no broker that has answered has a bucket. */
@@ -89,6 +90,10 @@ export function statusOf({ answers, silent }: BucketReports): BucketStatus | nul
 
 function brokerProblem(id: number, answer: BucketAnswer | null, bucket: string): string | null {
   if (answer?.bucket === bucket) return answer.problem && `broker ${id}: ${answer.problem}`
+  return otherBucket(id, answer, bucket)
+}
+
+export function otherBucket(id: number, answer: BucketAnswer | null, bucket: string): string {
   const has = answer === null ? 'no bucket' : `another bucket, ${answer.bucket}`
   return `broker ${id} has ${has}: set samsa.bucket=${bucket} on all nodes`
 }
@@ -131,10 +136,37 @@ function topicProblems(topics: readonly BucketTopic[]): string[] {
   )
 }
 
+/** What the topics' own configs keep out of the backup, with the fix. */
+export function omissionsOf({ localTopics, topics }: BucketStatus): string[] {
+  const paused = topics.filter(({ isPaused }) => isPaused).map(({ name }) => name)
+  const line = (names: readonly string[], what: string, config: string) => {
+    const fix = `samsa topic alter ${names.length === 1 ? names[0] : 'NAME'} -c ${config}`
+    return names.length === 0 ? [] : [`${namedTopics(names)}: ${what}; '${fix}' changes that`]
+  }
+  return [
+    ...line(localTopics, 'not backed up, so empty after a restore', 'remote.storage.enable=true'),
+    ...line(paused, 'uploads are paused', 'remote.log.copy.disable=false'),
+  ]
+}
+
+/** Empty for a cluster that was not restored. */
+export function restoreNotesOf(status: BucketStatus): string[] {
+  const { restoredFrom, restoreReport, keptClusters } = status
+  const isRunning = restoredFrom !== null && restoreReport.length === 0
+  return [
+    ...(isRunning ? [`the restore of cluster ${restoredFrom} has not ended`] : restoreReport),
+    ...keptClusters.map(
+      (id) =>
+        `the objects of cluster ${id} never expire; once it is gone for good, add its id to ` +
+        'samsa.restore.retired.clusters',
+    ),
+  ]
+}
+
 const namesMax = 5
 
 /** 'topic a', 'topics a, b', or the first few and how many more. */
-export function namedTopics(names: readonly string[]): string {
+function namedTopics(names: readonly string[]): string {
   const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
   return `topic${names.length === 1 ? '' : 's'} ${names.slice(0, namesMax).join(', ')}${more}`
 }

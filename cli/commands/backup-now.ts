@@ -1,0 +1,40 @@
+// `samsa backup now`: brings the backup up to date, and waits for that.
+
+import { Backup, claimBucket } from '@samsa/kafka-client/bucket/backup'
+import { requireBucket } from '@samsa/kafka-client/bucket/requests'
+import { omissionsOf } from '@samsa/kafka-client/bucket/status'
+import { visible } from '@samsa/proto/text'
+import { defineClientCommand } from '../command/client-command.ts'
+import { write } from '../command/io.ts'
+import { flag } from '../command/options.ts'
+import { CommandError } from '../errors.ts'
+import { note, printJson } from '../format/print.ts'
+import { timeoutOption, waitsText, waitWithProgress } from './backup-wait.ts'
+
+export const backupNow = defineClientCommand({
+  positionals: '',
+  options: {
+    newBucket: flag("The former bucket is lost: accept one that lacks this cluster's objects."),
+    timeout: timeoutOption,
+  },
+  notes: `After exit code 0 a restore finds all that was committed before this began, except in the
+topics that it names. An open transaction holds up its partitions until it ends.`,
+  async run({ options, cluster, io, json }) {
+    for (const line of omissionsOf(await requireBucket(cluster))) await note(io, visible(line))
+    if (options.newBucket) await claimBucket(cluster)
+    const backup = new Backup(cluster)
+    const left = await waitWithProgress(io, options.timeout, () => backup.step())
+    if (left.length > 0) {
+      const hint = left.some(({ pendingBytes = 0 }) => pendingBytes > 0)
+        ? "; an open transaction can hold a partition: 'samsa txn list --state Ongoing' shows them"
+        : ''
+      throw new CommandError(`--timeout is over, and the backup ${waitsText(left)}${hint}`)
+    }
+    const status = await requireBucket(cluster)
+    if (json) await printJson(io, status)
+    // Such as older objects that the bucket has lost.
+    const [problem] = status.problems
+    if (problem !== undefined) throw new CommandError(`all is uploaded, but: ${problem}`)
+    if (!json) await write(io.stdout, `the backup in ${visible(status.bucket)} is up to date\n`)
+  },
+})

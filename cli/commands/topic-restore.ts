@@ -1,0 +1,81 @@
+// `samsa topic restore`: brings a deleted topic back from the bucket.
+
+import { requireBucket, restoreTopic } from '@samsa/kafka-client/bucket/requests'
+import type { DeletedTopic } from '@samsa/kafka-client/bucket/status'
+import type { Wait } from '@samsa/kafka-client/bucket/wait'
+import type { Cluster } from '@samsa/kafka-client/cluster'
+import { logEnds } from '@samsa/kafka-client/log-ends'
+import { latestTimestamp } from '@samsa/kafka-client/offsets'
+import { defineClientCommand } from '../command/client-command.ts'
+import { write } from '../command/io.ts'
+import { flag, text } from '../command/options.ts'
+import { CommandError } from '../errors.ts'
+import { note, printJson, printTable } from '../format/print.ts'
+import { formatTime } from '../units.ts'
+import { deletedColumns } from './backup-status.ts'
+import { timeoutOption, waitsText, waitWithProgress } from './backup-wait.ts'
+
+export const topicRestore = defineClientCommand({
+  positionals: '<name>',
+  positionalsMin: 1,
+  positionalsMax: 1,
+  options: {
+    as: text('NAME', 'Give it this name instead of its former one.'),
+    id: text('ID', 'Which one, if several of this name were deleted; the last if left out.'),
+    execute: flag('Restore the topic, instead of showing the plan.'),
+    timeout: timeoutOption,
+  },
+  notes: `The bucket keeps tiered and compacted topics for samsa.bucket.deleted.topic.retention.ms;
+'samsa backup status' lists them. A topic comes back with its configs and a new id.
+
+Example:
+  samsa topic restore orders --as orders-before --execute`,
+  async run({ options, positionals: [former = ''], cluster, io, json }) {
+    const { id, as: name = former, execute } = options
+    const named = (await requireBucket(cluster)).deletedTopics.filter((one) => one.name === former)
+    const deleted = named.find(({ topicId }) => id === undefined || topicId === id)
+    if (deleted === undefined) {
+      const which = id === undefined ? former : `${former} with id ${id}`
+      throw new CommandError(
+        `the bucket has no deleted topic ${which}; 'samsa backup status' lists those that it has`,
+      )
+    }
+    if ((await cluster.retrying(() => cluster.listTopics([name]))).length > 0) {
+      throw new CommandError(`topic ${name} exists; --as NAME restores the deleted one beside it`)
+    }
+    if (!json) await printTable(io, deletedColumns, [deleted])
+    if (id === undefined && named.length > 1) {
+      const others = named.slice(1).map(({ topicId }) => topicId)
+      await note(io, `--id chooses one that was deleted earlier: ${others.join(', ')}`)
+    }
+    const losses = lossesOf(deleted)
+    for (const loss of losses) await note(io, `lost: ${loss}`)
+    if (execute) {
+      await restoreTopic(cluster, { topicId: deleted.topicId, name })
+      const left = await waitWithProgress(io, options.timeout, () => notServed(cluster, name))
+      if (left.length > 0) {
+        throw new CommandError(
+          `topic ${name} is back, but ${waitsText(left)}; 'samsa backup status' names problems`,
+        )
+      }
+    }
+    if (json) await printJson(io, { name, from: deleted, losses, restored: execute })
+    else if (execute) await write(io.stdout, `topic ${name} restored\n`)
+    else await note(io, `--execute restores it as ${name}`)
+  },
+})
+
+function lossesOf({ uploadedAtMs }: DeletedTopic): string[] {
+  const when = uploadedAtMs < 0 ? '' : `; the latest was at ${formatTime(uploadedAtMs)}`
+  return [`any records after their partition's last upload${when}`, 'the positions of its groups']
+}
+
+/** The leader of a compacted partition answers once it has downloaded the records. */
+async function notServed(cluster: Cluster, topic: string): Promise<Wait[]> {
+  const led = (await cluster.refresh([topic])).flatMap(({ partitions }) =>
+    partitions.map(({ index, leader }) => ({ topic, partition: index, leader })),
+  )
+  const { offsets } = await logEnds(cluster, led, latestTimestamp)
+  const names = led.map(({ partition }) => `${topic}-${partition}`)
+  return names.filter((name) => !offsets.has(name)).map((name) => ({ text: `partition ${name}` }))
+}

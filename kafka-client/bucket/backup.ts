@@ -1,0 +1,106 @@
+// Brings the backup up to date: groups' positions first, so that none is ahead of its records, then
+// the records, then the metadata, which makes both count. Owns the goals. Each step starts from the
+// brokers' reports, as leaders change meanwhile.
+
+import type { BucketAnswer } from '@samsa/proto/kafka/bucket'
+import { ClientError } from '../client-error.ts'
+import type { Cluster } from '../cluster.ts'
+import { backupAgainMs } from '../limits.ts'
+import { bucketReports, changeBucket, noBucket } from './requests.ts'
+import { type BucketStatus, otherBucket, statusOf } from './status.ts'
+import type { Wait } from './wait.ts'
+
+type Part = 'positions' | 'records'
+type Answers = ReadonlyMap<number, BucketAnswer>
+
+const positionTopics = new Set(['__consumer_offsets', '__share_group_state'])
+const partOf = (topic: string): Part => (positionTopics.has(topic) ? 'positions' : 'records')
+
+/** Has all brokers accept a bucket that lacks this cluster's objects. */
+export async function claimBucket(cluster: Cluster): Promise<void> {
+  for (const { id } of cluster.brokers) {
+    await cluster.retrying(() => changeBucket(cluster, id, { action: 'claim' }))
+  }
+}
+
+export class Backup {
+  readonly #cluster: Cluster
+  readonly #only: ReadonlySet<string> | null
+  /** By action and broker: its own time at the first request. A later one might never be met. */
+  readonly #goals = new Map<string, number>()
+  readonly #askedMs = new Map<string, number>()
+
+  /** With `only`, it is done once the records of those topics are uploaded. */
+  constructor(cluster: Cluster, only: ReadonlySet<string> | null = null) {
+    this.#cluster = cluster
+    this.#only = only
+  }
+
+  /** Call it until nothing is left to wait for. */
+  async step(): Promise<Wait[]> {
+    const reports = await bucketReports(this.#cluster)
+    const status = statusOf(reports)
+    if (status === null) throw new ClientError(noBucket)
+    const answers = new Map<number, BucketAnswer>()
+    for (const [id, answer] of reports.answers) {
+      if (answer?.bucket === status.bucket) answers.set(id, answer)
+      else throw new ClientError(otherBucket(id, answer, status.bucket))
+    }
+    if (reports.silent.length > 0) return reports.silent.map((text) => ({ text }))
+    if (this.#only !== null) return await this.#upload('records', answers, status)
+    for (const part of ['positions', 'records'] as const) {
+      const waits = await this.#upload(part, answers, status)
+      if (waits.length > 0) return waits
+    }
+    return await this.#uploadMetadata(answers)
+  }
+
+  async #upload(part: Part, answers: Answers, status: BucketStatus): Promise<Wait[]> {
+    const isWanted = ({ name }: { readonly name: string }) =>
+      partOf(name) === part && (this.#only?.has(name) ?? true)
+    const asked = [...answers].map(async ([id, answer]) => {
+      const own = this.#behind(id, answer, 'completeAtMs').filter(isWanted)
+      if (own.length > 0) await this.#ask(id, part)
+      return own.map(({ name }) => name)
+    })
+    const behind = new Set((await Promise.all(asked)).flat())
+    return status.topics
+      .filter((topic) => isWanted(topic) && !topic.isPaused)
+      .filter((topic) => behind.has(topic.name) || topic.reportedCount !== topic.partitionCount)
+      .toSorted((a, b) => b.pendingBytes - a.pendingBytes)
+      .map(({ name, problem, pendingBytes }) => ({
+        text: `topic ${name}${problem === null ? '' : `: ${problem}`}`,
+        pendingBytes,
+      }))
+  }
+
+  async #uploadMetadata(answers: Answers): Promise<Wait[]> {
+    // This broker also makes the regular copies, so the two do not compete.
+    const keeper = Math.min(...answers.keys())
+    // Its answer names the millisecond after the one in which the copy may have begun.
+    const goalMs = this.#goalOf(keeper, 'metadata') - 1
+    const isDone =
+      (answers.get(keeper)?.metadataAtMs ?? 0) >= goalMs &&
+      [...answers].every(([id, answer]) => this.#behind(id, answer, 'backedUpAtMs').length === 0)
+    if (isDone) return []
+    await this.#ask(keeper, 'metadata')
+    return [{ text: 'the backup of the metadata' }]
+  }
+
+  #behind(broker: number, { topics }: BucketAnswer, time: 'completeAtMs' | 'backedUpAtMs') {
+    const led = topics.filter(({ ledCount, isPaused }) => ledCount > 0 && !isPaused)
+    return led.filter((topic) => topic[time] < this.#goalOf(broker, partOf(topic.name)))
+  }
+
+  #goalOf(broker: number, action: Part | 'metadata'): number {
+    return this.#goals.get(`${action} ${broker}`) ?? Number.POSITIVE_INFINITY
+  }
+
+  async #ask(broker: number, action: Part | 'metadata'): Promise<void> {
+    const key = `${action} ${broker}`
+    if (performance.now() - (this.#askedMs.get(key) ?? -Infinity) < backupAgainMs) return
+    const { nowMs } = await changeBucket(this.#cluster, broker, { action })
+    this.#askedMs.set(key, performance.now())
+    if (!this.#goals.has(key)) this.#goals.set(key, nowMs)
+  }
+}
