@@ -1,11 +1,12 @@
 // The types of the API's responses, shared by the server and the page. Contains no code.
 
+import type { BucketStatus, BucketTopic, DeletedTopic } from '@samsa/kafka-client/bucket/status'
 import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/health'
 import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'
 import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror/status'
 import type { Reassignment } from '@samsa/kafka-client/partitions'
 
-export type { PartitionProblem, Reassignment }
+export type { BucketStatus, BucketTopic, DeletedTopic, PartitionProblem, Reassignment }
 
 export interface Session {
   /**
@@ -185,6 +186,8 @@ export interface TopicView {
   readonly configs: readonly ConfigRow[]
   /** Null while they are not known. */
   readonly readers: readonly Reader[] | null
+  /** Null unless the topic is tiered, and the user may describe the cluster. */
+  readonly tiers: BucketTopic | null
   /** The brokers that could take a replica. */
   readonly brokers: readonly number[]
   /** Whether records can be encoded with a schema. */
@@ -447,4 +450,11 @@ export interface MirrorRow extends Omit<MirrorStatus, 'topics'> {
 
 export interface MirrorsView {
   readonly mirrors: readonly MirrorRow[]
+}
+
+export interface BackupView {
+  /** Null without a bucket. */
+  readonly status: BucketStatus | null
+  readonly omissions: readonly string[]
+  readonly restoreNotes: readonly string[]
 }

@@ -1,6 +1,7 @@
 // All API routes that the page may call.
 
 import { accessRoutes } from './api/access.ts'
+import { backupRoutes } from './api/backup.ts'
 import { configRoutes } from './api/configs.ts'
 import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
@@ -30,5 +31,6 @@ export const routes: readonly Route[] = [
   ...groupRoutes,
   ...transactionRoutes,
   ...mirrorRoutes,
+  ...backupRoutes,
   ...accessRoutes,
 ]

@@ -1,6 +1,8 @@
 // Routes for topics: the list, one topic with its partitions and consumer groups, creation, adding
 // partitions, and deletion.
 
+import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
+import { isTiered } from '@samsa/kafka-client/bucket/tiers'
 import { plainChanges } from '@samsa/kafka-client/config-units'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -73,6 +75,8 @@ async function view(call: Call): Promise<TopicView> {
   ])
   const survey = await lastLook(call)
   const sizes = survey === undefined ? new Map<string, number>() : leaderSizes(survey)
+  const configs = await configsOf(cluster, name)
+  const bucket = isTiered(configs) ? await bucketStatusIfAny(cluster, [name]) : null
   const key = ({ topic, index }: PartitionState) => `${topic}-${index}`
   return {
     name,
@@ -88,7 +92,8 @@ async function view(call: Call): Promise<TopicView> {
       end: ends.offsets.get(key(one)) ?? null,
       bytes: sizes.get(key(one)) ?? null,
     })),
-    configs: await configsOf(cluster, name),
+    configs,
+    tiers: bucket?.topics.find((topic) => topic.name === name) ?? null,
     readers: survey === undefined ? null : await readersOf(call, name),
     brokers: cluster.brokers.map(({ id }) => id).toSorted((a, b) => a - b),
     hasRegistry: call.schemas !== null,

@@ -8,6 +8,7 @@ import { empty, failure, loading } from './parts/elements.ts'
 import { Frame } from './parts/frame.ts'
 import { loggedOut, readSession } from './server.ts'
 import { Access } from './views/access.ts'
+import { Backup } from './views/backup.ts'
 import { Group } from './views/group.ts'
 import { Groups } from './views/groups.ts'
 import { LogIn } from './views/log-in.ts'
@@ -52,6 +53,8 @@ function viewOf({ path, query }: Place, mayChange: boolean): JSX.Element {
         : h(Group, { key: name, name, part, mayChange })
     case 'mirrors':
       return h(Mirrors, {})
+    case 'backup':
+      return h(Backup, {})
     case 'transactions':
       return h(Transactions, { mayChange })
     case 'access':

@@ -16,6 +16,7 @@ const views = [
   { path: '/groups', title: 'Consumer groups' },
   { path: '/transactions', title: 'Transactions' },
   { path: '/mirrors', title: 'Mirrors' },
+  { path: '/backup', title: 'Backup' },
   { path: '/access', title: 'Security' },
 ]
 

@@ -82,7 +82,7 @@ function effect({ moves, copiedBytes, warning: risk }: ReplicaPlan, command: str
   })
   return [
     risk === null ? null : warning(risk),
-    h('p', null, `${size(copiedBytes)} will be copied. The topic stays available meanwhile.`),
+    h('p', null, `Up to ${size(copiedBytes)} will be copied. The topic stays available meanwhile.`),
     copiedBytes === 0 ? null : h('p', null, 'To limit the copy rate, run instead: ', code(command)),
     changeTable(['Current replicas', 'New replicas'], rows),
   ]

@@ -20,7 +20,7 @@ import {
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
-import { Table } from '../parts/table.ts'
+import { type Column, Table } from '../parts/table.ts'
 import { useAnswer } from '../server.ts'
 import { count, lagText, short, size } from '../text/format.ts'
 import { retentionText } from '../text/words.ts'
@@ -156,7 +156,7 @@ function title(name: string): JSX.Element {
   return h('h1', null, h('a', { href: '/topics', class: 'parent' }, 'Topics'), nameOf(name))
 }
 
-function summary({ partitions, configs }: TopicView): JSX.Element {
+function summary({ partitions, configs, tiers }: TopicView): JSX.Element {
   const sum = (of: (one: PartitionRow) => number | null) => {
     return partitions.reduce((total, one) => total + (of(one) ?? 0), 0)
   }
@@ -170,12 +170,16 @@ function summary({ partitions, configs }: TopicView): JSX.Element {
   const counted = partitions.filter(({ start, end }) => start !== null && end !== null).length
   const sized = partitions.filter(({ bytes }) => bytes !== null).length
   const bytes = least(sized === partitions.length) + size(sum((one) => one.bytes))
+  const tier = (label: string, tierBytes: number) => {
+    return { label, value: least(tiers?.reportedCount === partitions.length) + size(tierBytes) }
+  }
   return figures([
     {
       label: 'Messages',
       value: counted === 0 ? notKnown : least(counted === partitions.length) + count(records),
     },
-    ...(sized > 0 ? [{ label: 'Size', value: bytes }] : []),
+    ...(sized > 0 && !tiers ? [{ label: 'Size', value: bytes }] : []),
+    ...(tiers ? [tier('Local', tiers.localBytes), tier('Remote', tiers.remoteBytes)] : []),
     { label: 'Replicas', value: Math.min(...partitions.map(({ replicas }) => replicas.length)) },
     {
       label: 'Partitions in sync',
@@ -251,10 +255,30 @@ function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
           cell: ({ end }) => (end === null ? '–' : count(end)),
           sort: ({ end }) => end,
         },
-        sizeColumn,
+        ...sizeColumns(topic),
       ],
     }),
   )
+}
+
+function sizeColumns({ tiers }: TopicView): Column<PartitionRow>[] {
+  if (tiers === null) return [sizeColumn]
+  const reports = new Map(tiers.partitions.map((one) => [one.index, one]))
+  const columns = [
+    ['Local start', 'localStartOffset', count],
+    ['Local', 'localBytes', size],
+    ['Remote', 'remoteBytes', size],
+  ] as const
+  return columns.map(([title, field, format]) => ({
+    title,
+    isNumber: true,
+    isExtra: field !== 'remoteBytes',
+    cell: ({ index }) => {
+      const report = reports.get(index)
+      return report === undefined ? '–' : format(report[field])
+    },
+    sort: ({ index }) => reports.get(index)?.[field] ?? null,
+  }))
 }
 
 function readers({ name, readers: all }: TopicView): JSX.Element {

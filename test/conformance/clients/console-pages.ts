@@ -45,6 +45,7 @@ const pages: readonly Visit[] = [
   ['group-settings', `${groupPath(hostile('consumer').text)}/settings`, 'consumer.session'],
   ['transactions', '/transactions', hostile('payer').shown],
   ['no-mirrors', '/mirrors', 'No mirrors.'],
+  ['no-bucket', '/backup', 'No bucket.'],
   ['rights', '/access?user=billing&name=orders', 'An ACL allows it.'],
   ['users', '/access/users', hostile('user').shown],
   ['quotas', '/access/quotas', hostile('quota').shown],
