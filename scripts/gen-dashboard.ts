@@ -125,6 +125,37 @@ const rows: readonly Row[] = [
     ],
   },
   {
+    title: 'Bucket',
+    panels: [
+      {
+        title: 'Lag of the backup',
+        unit: 's',
+        queries: [[worst('samsa_backup_lag_seconds', 'part'), '{{part}}']],
+      },
+      {
+        title: 'Bytes in the bucket',
+        unit: 'bytes',
+        queries: [
+          [gauge('samsa_remote_log_size_bytes', 'cluster'), 'uploaded'],
+          [gauge('samsa_remote_copy_lag_bytes', 'cluster'), 'left to upload'],
+        ],
+      },
+      {
+        title: 'Traffic of the bucket',
+        unit: 'Bps',
+        queries: [[rate('samsa_remote_bytes_total', 'operation'), '{{operation}}']],
+      },
+      {
+        title: 'Requests to the bucket',
+        unit: 'ops',
+        queries: [
+          [rate('samsa_remote_requests_total', 'operation'), '{{operation}}'],
+          [rate('samsa_remote_errors_total', 'operation'), 'failed {{operation}}'],
+        ],
+      },
+    ],
+  },
+  {
     title: 'Operator',
     panels: [
       {

@@ -55,6 +55,34 @@
       annotations:
         summary: Mirror {{ $labels.mirror }} is far behind its source
         description: These records would be lost with the source. Check the mirror's throttle and the network.
+    - alert: SamsaBucketFailing
+      expr: max by (namespace, cluster, pod) (samsa_remote_problems) > 0
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: Work on the bucket fails on {{ $labels.pod }}
+        description: Old records may be unreadable, and disks grow. `samsa backup status` has the reason.
+    - alert: SamsaUploadsBehind
+      expr: >-
+        max by (namespace, cluster, pod) (samsa_backup_lag_seconds{part="records"})
+        > max by (namespace, cluster, pod) (samsa_backup_lag_seconds{part="limit"})
+      for: 10m
+      labels:
+        severity: warning
+      annotations:
+        summary: Uploads of {{ $labels.pod }} fall behind
+        description: A restore would lack these records. Check the store, the rate limit and open transactions.
+    - alert: SamsaBackupBehind
+      expr: >-
+        max by (namespace, cluster) (samsa_backup_lag_seconds{part="metadata"})
+        > max by (namespace, cluster) (samsa_backup_lag_seconds{part="limit"})
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: The backup of the metadata of {{ $labels.cluster }} is too old
+        description: A restore would not find later uploads. `samsa backup status` has the reason.
     - alert: SamsaNoActiveController
       expr: sum by (namespace, cluster) (samsa_active_controller_count) < 1
       for: 1m
