@@ -137,5 +137,9 @@ const deletedColumns: readonly Column<DeletedTopic>[] = [
   { title: 'Id', isExtra: true, cell: ({ topicId }) => topicId },
   { title: 'Remote', isNumber: true, cell: ({ remoteBytes }) => size(remoteBytes) },
   { title: 'Deleted', isExtra: true, cell: ({ deletedAtMs }) => time(deletedAtMs, Date.now()) },
-  { title: 'Kept until', cell: ({ expiresAtMs }) => time(expiresAtMs, Date.now()) },
+  {
+    title: 'Kept until',
+    cell: ({ expiresAtMs: atMs }) =>
+      atMs === Number.MAX_SAFE_INTEGER ? 'no limit' : time(atMs, Date.now()),
+  },
 ]
