@@ -32,9 +32,10 @@ topics that it names. An open transaction holds up its partitions until it ends.
     }
     const status = await requireBucket(cluster)
     if (json) await printJson(io, status)
-    // Such as older objects that the bucket has lost.
-    const [problem] = status.problems
-    if (problem !== undefined) throw new CommandError(`all is uploaded, but: ${problem}`)
+    for (const problem of status.problems) await note(io, visible(problem))
+    // It may have lost older objects. Other problems can be left over from the brokers' last round.
+    const failing = status.topics.find(({ isTiered, problem }) => isTiered && problem !== null)
+    if (failing) throw new CommandError(`all is uploaded, but topic ${failing.name} has a problem`)
     if (!json) await write(io.stdout, `the backup in ${visible(status.bucket)} is up to date\n`)
   },
 })
