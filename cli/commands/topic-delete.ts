@@ -1,5 +1,6 @@
 // `samsa topic delete`: deletes topics with all their records.
 
+import { uploadBeforeDeletion } from '@samsa/kafka-client/bucket/deletion'
 import { expandTopics } from '@samsa/kafka-client/topic-names'
 import { deleteTopics } from '@samsa/kafka-client/topics'
 import { throwFirst } from '../command/arguments.ts'
@@ -8,7 +9,8 @@ import { confirm, isAsking, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag, type OptionTable } from '../command/options.ts'
 import { note, printJson } from '../format/print.ts'
-import { restorableTopics, restoreHint, uploadBeforeDeletion } from './topic-delete-backup.ts'
+import { waitWithProgress } from './backup-wait.ts'
+import { restorableTopics, restoreHint } from './topic-delete-backup.ts'
 
 export const topicDelete = defineClientCommand({
   positionals: '<topic|pattern>...',
@@ -35,7 +37,9 @@ Example:
     if (names.length > 0) {
       await confirm(invocation, () => [`This deletes ${named(names, 'topic')} with all records.`])
     }
-    const before = await uploadBeforeDeletion(cluster, io, names)
+    const before = await uploadBeforeDeletion(cluster, names, (timeoutMs, step) =>
+      waitWithProgress(io, timeoutMs, step),
+    )
     const outcomes = names.length === 0 ? [] : await deleteTopics(cluster, names)
     const deleted = new Set(outcomes.flatMap(({ name, error }) => (error ? [] : name)))
     const restorable = before && (await restorableTopics(cluster, io, before, deleted))

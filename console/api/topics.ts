@@ -1,8 +1,10 @@
 // Routes for topics: the list, one topic with its partitions and consumer groups, creation, adding
 // partitions, and deletion.
 
+import { uploadBeforeDeletion } from '@samsa/kafka-client/bucket/deletion'
 import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
 import { isTiered } from '@samsa/kafka-client/bucket/tiers'
+import { waitUntilDone } from '@samsa/kafka-client/bucket/wait'
 import { plainChanges } from '@samsa/kafka-client/config-units'
 import { describeConfigs } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
@@ -161,6 +163,9 @@ async function remove({ cluster, watch, names, fields }: Call): Promise<void> {
   if (textField(fields, 'confirm') !== name) {
     throw new HttpError(400, 'type the topic name to confirm')
   }
+  await uploadBeforeDeletion(cluster, [name], (timeoutMs, step) =>
+    waitUntilDone(step, { timeoutMs, signal: cluster.signal, onWait: () => {} }),
+  )
   throwIfRefused(await deleteTopics(cluster, [name]))
   watch?.changed()
 }

@@ -24,10 +24,17 @@ export function problemsIn(survey: Survey): LinkedProblem[] {
   return [
     ...(survey.controller === 'silent' ? [noController] : []),
     ...problemsOf(nodes, healthOf(survey.partitions, survey.minInsync), survey.quorum),
+    ...(survey.bucketProblems ?? []).slice(0, 1).map(ofBucket),
   ].map((problem) => ({ ...problem, link: linkOf(problem) }))
 }
 
+function ofBucket(text: string): Problem {
+  const fix = 'The Backup page lists all problems, and samsa bucket check tries the store.'
+  return { key: 'bucket', text: `bucket: ${text}`, fix }
+}
+
 function linkOf({ key }: Problem): string | null {
+  if (key === 'bucket') return '/backup'
   if (Object.hasOwn(partitionProblems, key)) return `/partitions/${key}`
   const broker = /^(?:broker|full|strays)-(\d+)/.exec(key)?.[1]
   return broker === undefined ? null : `/nodes/${broker}`

@@ -1,6 +1,7 @@
 // Surveys a cluster with standard Kafka requests: nodes, partitions, disks, end offsets, groups and
 // their offsets. Data that this user may not see is omitted, or null where that matters.
 
+import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ClusterState, describeCluster } from '@samsa/kafka-client/cluster-state'
 import { topicConfig } from '@samsa/kafka-client/configs'
@@ -33,6 +34,7 @@ export interface Survey {
   readonly starts?: ReadonlyMap<string, number>
   readonly sizes: ReadonlyMap<number, BrokerSizes>
   readonly reassigning: number
+  readonly bucketProblems?: readonly string[]
   readonly minInsync: ReadonlyMap<string, number>
   readonly groups: readonly ListedGroup[]
   readonly committed: ReadonlyMap<string, readonly GroupOffset[]>
@@ -73,6 +75,9 @@ export async function takeSurvey(
   const read = new Set([...committed.values()].flatMap((all) => all.map(({ topic }) => topic)))
   const ofRead = led.filter(({ topic }) => read.has(topic))
   const starts = await logEnds(cluster, ofRead, earliestTimestamp)
+  // A silent broker would hold up the answer, and is a problem already.
+  const mayAsk = silent.size === 0 && ofController.controller !== 'refuses'
+  const bucket = mayAsk ? await bucketStatusIfAny(cluster) : null
   return {
     timeMs,
     state,
@@ -80,6 +85,7 @@ export async function takeSurvey(
     partitions: markOffline(described, unusable),
     ends: offsets,
     starts: starts.offsets,
+    bucketProblems: bucket?.problems ?? [],
     sizes,
     minInsync: await withNewTopics(cluster, described, minInsync),
     groups,

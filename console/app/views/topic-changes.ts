@@ -11,11 +11,15 @@ import { counted, visible } from '../text/format.ts'
 export interface DeleteTopicProps {
   readonly name: string
   readonly readers: readonly Reader[]
+  readonly isTiered: boolean
   readonly onClose: () => void
 }
 
-export function DeleteTopic({ name, readers, onClose }: DeleteTopicProps): JSX.Element {
+export function DeleteTopic({ name, readers, isTiered, onClose }: DeleteTopicProps): JSX.Element {
   const [typed, setTyped] = useState('')
+  const undoing = isTiered
+    ? 'The Backup page tells for how long it can be restored.'
+    : 'This cannot be undone.'
   const groups = readers.slice(0, 5).map(({ groupId }) => visible(groupId))
   if (readers.length > groups.length) groups.push(`and ${readers.length - groups.length} more`)
   return h(
@@ -26,7 +30,7 @@ export function DeleteTopic({ name, readers, onClose }: DeleteTopicProps): JSX.E
       isDanger: true,
       isReady: typed === name,
       preview: [
-        h('p', null, 'The topic and all its messages will be deleted. This cannot be undone.'),
+        h('p', null, `The topic and all its messages will be deleted. ${undoing}`),
         groups.length === 0
           ? null
           : h('p', null, `Consumer groups of this topic: ${groups.join(', ')}.`),

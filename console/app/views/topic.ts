@@ -140,7 +140,8 @@ function actions(topic: TopicView, open: Open, onDone: () => void): JSX.Element[
     ),
     button(
       'Delete',
-      (onClose) => h(DeleteTopic, { name, readers: groups ?? [], onClose }),
+      (onClose) =>
+        h(DeleteTopic, { name, readers: groups ?? [], isTiered: topic.tiers !== null, onClose }),
       'danger-text',
     ),
   ]

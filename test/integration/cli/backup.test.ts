@@ -4,6 +4,8 @@ import { execFile } from 'node:child_process'
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { problemsIn } from '@samsa/console/history/problems'
+import { takeSurvey } from '@samsa/console/history/survey'
 import { findRoute } from '@samsa/console/http/routes'
 import { routes } from '@samsa/console/routes'
 import { Cluster } from '@samsa/kafka-client/cluster'
@@ -104,7 +106,8 @@ it('restores deleted topics with their last records', async () => {
 })
 
 it('shows both tiers, and reads a record that only the bucket has', async () => {
-  const { node, offDisk } = await startTieredNode(makeBucket())
+  const bucket = makeBucket()
+  const { node, offDisk } = await startTieredNode(bucket)
   const { ok, out } = commandsAt(node.port)
   await ok(`topic create events ${tiered} -c local.retention.ms=1`)
   await ok('produce events', 'a\nb\n')
@@ -125,6 +128,19 @@ it('shows both tiers, and reads a record that only the bucket has', async () => 
   const tiers = { partitions: [{ localStartOffset: 2 }] }
   expect(await get('/api/topics/events')).toMatchObject({ tiers })
   expect(await get('/api/backup')).toMatchObject({ status: { topics: [{ name: 'events' }] } })
+
+  await ok(`topic create mistake ${tiered}`)
+  await ok('produce mistake', 'last\n')
+  const call = callOf({ cluster, names: { topic: 'mistake' }, fields: { confirm: 'mistake' } })
+  await findRoute(routes, 'DELETE', '/api/topics/mistake')?.route.handle(call)
+  await ok('topic restore mistake --execute')
+  expect(await out('consume mistake --from-beginning --until-end')).toBe('last\n')
+
+  renameSync(bucket, join(makeBucket(), 'away'))
+  await eventually(async () => {
+    const survey = await takeSurvey({ cluster, prompt: cluster, silent: new Set() }, 0, new Map())
+    expect(problemsIn(survey)).toMatchObject([{ key: 'bucket', link: '/backup' }])
+  })
 })
 
 it('fails the checks while the bucket is lost, and fills a new one', async () => {
