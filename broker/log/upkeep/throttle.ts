@@ -18,7 +18,7 @@ export class Throttle {
   readonly #bytesPerSecond: () => number
   #paidUpToMs: number
 
-  /** The rate is read at each call of `pay`. */
+  /** A rise of the rate ends the pauses, which a very low one may have made days long. */
   constructor(work: ThrottledWork, bytesPerSecond: () => number) {
     this.#work = work
     this.#bytesPerSecond = bytesPerSecond
@@ -29,11 +29,15 @@ export class Throttle {
     // Time in which the disk was too slow to use the rate is not saved up.
     const now = this.#work.monotonicMs()
     const from = Math.max(this.#paidUpToMs, now - debtMsMin)
-    this.#paidUpToMs = from + (bytes * 1000) / Math.max(1, this.#bytesPerSecond())
-    for (;;) {
-      const debtMs = this.#paidUpToMs - this.#work.monotonicMs()
+    const rate = this.#bytesPerSecond()
+    // Its own time: those who pay later must not hold it up.
+    const untilMs = from + (bytes * 1000) / Math.max(1, rate)
+    this.#paidUpToMs = untilMs
+    while (this.#bytesPerSecond() <= rate) {
+      const debtMs = untilMs - this.#work.monotonicMs()
       if (debtMs < debtMsMin || this.#work.aborted) return
       await this.#work.pause(Math.min(debtMs, pauseMsMax))
     }
+    this.#paidUpToMs = this.#work.monotonicMs()
   }
 }
