@@ -59,7 +59,10 @@ export class TwoTiers implements TieredLog {
     if (offset < this.logStartOffset) {
       throw new BrokerError('OFFSET_OUT_OF_RANGE', `offset ${offset} is deleted`)
     }
-    return offset < this.#log.logStartOffset ? this.#reader.read(options) : this.#log.read(options)
+    if (offset < this.#log.logStartOffset) return this.#reader.read(options)
+    const read = await this.#log.read(options)
+    // A read of several pieces passes over segments that have left the disk meanwhile.
+    return offset < this.#log.logStartOffset ? this.read(options) : read
   }
 
   async bytesWithin(offset: number, upTo: number, enough: number): Promise<number> {
@@ -149,7 +152,8 @@ export class TwoTiers implements TieredLog {
 
   epochForOffset(offset: number): number {
     if (offset >= this.#log.logStartOffset) return this.#log.epochForOffset(offset)
-    const epochs = this.#options.state()?.epochs ?? []
+    const { epochs = [], endOffset = 0 } = this.#options.state() ?? {}
+    if (offset >= endOffset) return -1
     return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1
   }
 
@@ -171,7 +175,7 @@ export class TwoTiers implements TieredLog {
     const state = this.#options.state()
     const latest = store.config().followersSkip ? Math.min(this.uploadedEnd, heldFrom(log)) : -1
     const onDisk = () => Math.max(log.logStartOffset, log.segmentAt(latest).baseOffset)
-    if (state?.endOffset === latest && latest > onDisk()) {
+    if (state?.endOffset === latest && latest > Math.max(onDisk(), state.startOffset)) {
       const download = store.within(replicaStartWaitMs, store.manifests.download(state.manifest))
       const producers = (await download.catch(() => null))?.producers
       if (producers?.length) return { offset: latest, producers }
