@@ -27,6 +27,8 @@ export const lateWriteMs = 600_000
 export const backupGrowthMax = 2
 
 export const metadataBackupsKept = 3
+/** A copy is written again if another broker's, or a forgotten one, has taken its sequence. */
+export const metadataAttemptsMax = 3
 /** Changed metadata is uploaded as often as this average rate allows: 10 kB a second. */
 export const metadataBytesPerMs = 10
 

@@ -10,7 +10,7 @@ import { BucketError, keysOf } from '../../disk/bucket/bucket.ts'
 import { padded } from '../../log/remote/formats.ts'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { isKeeper, orThrow, ownClusters, type TieringContext } from './context.ts'
-import { metadataBackupsKept, metadataBytesPerMs } from './limits.ts'
+import { metadataAttemptsMax, metadataBackupsKept, metadataBytesPerMs } from './limits.ts'
 
 const markerKey = (clusterId: string) => `${clusterId}/cluster`
 
@@ -62,10 +62,16 @@ export class MetadataBackup {
 
   /** Any broker may: the controller accepts one for each sequence. */
   upload(): Promise<void> {
-    return this.#tasks.run(() => this.#upload())
+    return this.#tasks.run(async () => {
+      for (let left = metadataAttemptsMax; left > 0; left--) if (await this.#upload()) return
+      throw new BucketError(
+        'other copies of the metadata keep overtaking this one: does a copy of this cluster use the bucket?',
+      )
+    })
   }
 
-  async #upload(): Promise<void> {
+  /** Resolves with whether the copy counts. */
+  async #upload(): Promise<boolean> {
     const { store, controller, nodeId, newId } = this.#context
     const image = this.#context.image()
     const { clusterId, offset, backup } = image
@@ -73,16 +79,21 @@ export class MetadataBackup {
     const copy = copyOf({ ...image, backup: { ...backup, ...next } }, { nodeId })
     const content = await inTimeSlices(encodeCopyFile(copy))
     this.#lastBytes = content.length
-    const key = `backups/${clusterId}/${padded(next.sequence)}-${padded(offset)}-${newId()}`
-    await store.bucket.put(key, [content])
+    const stem = `backups/${clusterId}/${padded(next.sequence)}-${padded(offset)}-`
+    await store.bucket.put(stem + newId(), [content])
     const all = await listBackups(this.#context, clusterId)
     // Metadata that has gone back in time finds later copies, which a restore would take. Its next
     // copy comes after them.
     const sequence = Math.max(next.sequence, all.at(-1)?.sequence ?? 0)
-    const counted = sequence === next.sequence ? next : { sequence, offset: -1, atMs: 0 }
-    orThrow(await controller.commitBackup({ afterSequence: backup.sequence, ...counted }))
+    const isLast = all.at(-1)?.key.startsWith(stem) === true
+    const counted = isLast ? next : { sequence, offset: -1, atMs: 0 }
+    const outcome = await controller.commitBackup({ afterSequence: backup.sequence, ...counted })
+    if (outcome.error === 'FENCED_STATE_EPOCH') return false
+    orThrow(outcome)
+    if (!isLast) return false
     await store.bucket.remove(all.slice(0, -metadataBackupsKept).map((one) => one.key))
     await this.#removeRetired()
+    return true
   }
 
   async #removeRetired(): Promise<void> {

@@ -1,0 +1,43 @@
+// The copy of the metadata that counts is the one that a restore takes.
+
+import { expect, it } from 'vitest'
+import { range, type Scene, scene, tiered } from '../../../../support/tiering/scene.ts'
+
+const backUp = (s: Scene, id: number) => s.broker(id).tiering.rounds.backUpMetadata()
+
+async function restoredTopics(s: Scene): Promise<string[]> {
+  return [...(await s.restored([1], s.bucket)).metadata.image.topicsByName.keys()].sort()
+}
+
+it.each([1, 5])('outranks %i copies that the metadata has forgotten', (count) =>
+  scene(tiered, async (s) => {
+    const copy = s.metadata.image
+    s.metadata.createTopic(tiered, 'forgotten')
+    for (const _ of range(0, count)) await backUp(s, 1)
+    s.metadata.image = copy
+    s.metadata.createTopic({}, 'new')
+    await backUp(s, 1)
+    expect(await restoredTopics(s)).toEqual(['new', 't'])
+  })(),
+)
+
+it(
+  'succeeds on two brokers at once',
+  scene(tiered, async (s) => {
+    s.metadata.createTopic({}, 'new')
+    await Promise.all([backUp(s, 1), s.world.sleep(2).then(() => backUp(s, 2))])
+    expect(s.metadata.image.backup.offset).toBe(s.metadata.image.offset)
+    expect(await restoredTopics(s)).toEqual(['new', 't'])
+  }),
+)
+
+it(
+  'is not displaced by the copies of a stale broker',
+  scene(tiered, async (s) => {
+    s.broker(2).isStale = true
+    s.metadata.createTopic({}, 'new')
+    await backUp(s, 1)
+    for (const _ of range(0, 5)) await expect(backUp(s, 2)).rejects.toThrow()
+    expect(await restoredTopics(s)).toEqual(['new', 't'])
+  }),
+)
