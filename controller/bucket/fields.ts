@@ -58,7 +58,7 @@ export const remoteLogFields = {
   folder: string,
   /** A backup of the metadata from this offset on has the manifest. */
   committedOffset: int64,
-  /** Where the log ended when it was restored; 0 if it was not. */
+  /** Where the log ended when it was restored, and positions are lowered to; else 0. */
   restoredEnd: int64,
 }
 

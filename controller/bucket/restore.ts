@@ -28,8 +28,12 @@ export function restoreTopic(
       throw new Refusal('UNKNOWN_TOPIC_ID', 'The bucket has no such deleted topic any more.')
     }
     const topic = { ...deleted, name, topicId: context.newUuid() }
+    const logs = remoteLogsOf(image, deleted).map((log) => ({
+      ...log,
+      restoredEnd: restoredEndOf(log),
+    }))
     return [
-      ...topicRecords(image, { ...topic, logs: remoteLogsOf(image, deleted) }, context),
+      ...topicRecords(image, { ...topic, logs }, context),
       { type: 'deletedTopic', ...deleted, isRemoved: true },
     ]
   })
@@ -102,7 +106,6 @@ function topicRecords(
         type: 'remoteLog',
         ...log,
         topicId,
-        restoredEnd: restoredEndOf(log),
         committedOffset: image.offset + 1,
       }),
     ),
@@ -110,6 +113,7 @@ function topicRecords(
   ]
 }
 
-function restoredEndOf({ startOffset, endOffset }: RemoteLog): number {
-  return Math.max(startOffset, endOffset)
+/** A log whose first backup was not finished begins anew. */
+export function restoredEndOf({ isTiered, manifest, startOffset, endOffset }: RemoteLog): number {
+  return isTiered || manifest !== '' ? Math.max(startOffset, endOffset) : 0
 }

@@ -2,13 +2,15 @@
 // Brokers, their own configs and the placement of replicas stay behind. Pure.
 
 import type { RestorePart } from '@samsa/controller/bucket/fields'
+import { restoredEndOf } from '@samsa/controller/bucket/restore'
 import { remoteLogsOf, storedTopic } from '@samsa/controller/bucket/state'
 import { resourceTypeOf } from '@samsa/controller/configs'
 import type { MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
 import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
 import { epochGap } from '@samsa/controller/recovery/refound'
-import { isInternalTopic } from '@samsa/controller/topic-names'
+import { isInternalTopic, offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
+import { isInherited } from '../../log/remote/formats.ts'
 import { reportedTopicsMax, restoredRecordsMax } from './limits.ts'
 
 type Topic = RestorePart['topics'][number]
@@ -27,12 +29,16 @@ export function* restoreParts(backup: MetadataImage, brokerCount: number): Gener
   while (records.length > 0) {
     yield { ...empty, records: records.splice(0, restoredRecordsMax).map(encodeRecord) }
   }
+  const keepsEnds = hasInheritedPositions(backup)
   const topics = [...backup.topicsById.values()]
     .map((topic) => storedTopic(backup, topic))
     .map((one) => ({
       ...one,
       leaderEpoch: one.leaderEpoch + epochGap,
-      logs: remoteLogsOf(backup, one),
+      logs: remoteLogsOf(backup, one).map((log) => ({
+        ...log,
+        restoredEnd: Math.min(restoredEndOf(log), keepsEnds ? log.restoredEnd : Infinity),
+      })),
     }))
     .sort((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
   let [from, partitions] = [0, 0]
@@ -44,6 +50,14 @@ export function* restoreParts(backup: MetadataImage, brokerCount: number): Gener
   }
   const own = topics.filter(({ name }) => !isInternalTopic(name))
   yield { ...empty, topics: topics.slice(from), restoreReport: report(backup, own, brokerCount) }
+}
+
+/** The cluster was lost right after its own restore, before it had backed up lowered positions. */
+function hasInheritedPositions(backup: MetadataImage): boolean {
+  return [offsetsTopic, shareStateTopic]
+    .flatMap((name) => backup.topicsByName.get(name) ?? [])
+    .flatMap((topic) => remoteLogsOf(backup, storedTopic(backup, topic)))
+    .some((log) => isInherited(backup.clusterId, log))
 }
 
 const takenTypes: ReadonlySet<NewRecord['type']> = new Set([
