@@ -34,7 +34,7 @@ const manifest = message(
     heldFrom: int64,
     /** A snapshot at the end; empty if it is not known. */
     producers: bytes,
-    /** Of the transactions that are open in it, these were aborted, and the others committed. */
+    /** Of the transactions that the last object leaves open, these aborted; the others committed. */
     abortedProducers: array(int64),
   },
 )
@@ -86,6 +86,10 @@ export function emptyManifest(offset: number): Manifest {
   const offsets = { startOffset: offset, endOffset: offset, heldFrom: offset }
   const state = { epochs: [], producers: Buffer.alloc(0), abortedProducers: [] }
   return { ...offsets, pages: [], objects: [], ...state }
+}
+
+export function abortedBeyond(endOffset: number, aborted: Readonly<DataIndex['aborted']>) {
+  return aborted.filter(({ lastOffset }) => lastOffset >= endOffset).map((txn) => txn.producerId)
 }
 
 export function spanOf(spans: readonly Span[]): Span {

@@ -3,6 +3,7 @@
 
 import type { Upload } from '@samsa/controller/bucket/fields'
 import {
+  abortedBeyond,
   type Contents,
   type Entry,
   encodeManifest,
@@ -40,12 +41,14 @@ export async function writeManifest(
   return { manifest, ...span, first: first === undefined ? null : spanOf([first]), epochs }
 }
 
-/** The manifest as far as its objects begin before `offset`, without the state at its end. */
+/** The manifest as far as its objects begin before `offset`, without the producers at its end. */
 export async function cutManifest(
-  { manifests }: RemoteStore,
+  store: RemoteStore,
   whole: Manifest,
   offset: number,
 ): Promise<Manifest> {
+  if (whole.endOffset <= offset) return whole
+  const { manifests } = store
   const isKept = ({ baseOffset }: Entry) => baseOffset < offset
   const cut = whole.pages.find(({ endOffset }) => endOffset > offset)
   const { pages, objects }: Contents = {
@@ -55,6 +58,9 @@ export async function cutManifest(
   const endOffset = (objects.at(-1) ?? pages.at(-1))?.endOffset ?? offset
   const startOffset = Math.min(whole.startOffset, endOffset)
   const epochs = whole.epochs.filter((one) => one.startOffset < endOffset)
-  const state = { heldFrom: startOffset, producers: Buffer.alloc(0), abortedProducers: [] }
+  const [last] = await manifests.from({ pages, objects }, endOffset - 1)
+  const aborted = last ? await store.withObject(last, async (object) => object.aborted) : []
+  const abortedProducers = abortedBeyond(endOffset, aborted)
+  const state = { heldFrom: startOffset, producers: Buffer.alloc(0), abortedProducers }
   return { startOffset, endOffset, pages, objects, epochs, ...state }
 }

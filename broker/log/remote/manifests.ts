@@ -12,8 +12,16 @@ import {
 } from './formats.ts'
 import { cachedEntriesMax, downloadsAtOnce } from './limits.ts'
 
+export class MissingObjectError extends BucketError {}
+
 export function missing(key: string): BucketError {
-  return new BucketError(`the bucket lacks ${key}: is there a lifecycle rule that deletes objects?`)
+  const hint = 'is there a lifecycle rule that deletes objects?'
+  return new MissingObjectError(`the bucket lacks ${key}: ${hint}`)
+}
+
+interface Listed {
+  readonly key: string
+  readonly sequence: number
 }
 
 export class Manifests {
@@ -33,11 +41,23 @@ export class Manifests {
     return content === null ? null : decodeManifest(content)
   }
 
-  /** The manifest with the highest sequence in a folder, whether it was committed or not. */
-  async newestIn(folder: string): Promise<{ key: string; sequence: number } | null> {
+  /** The manifests in a folder, whether they were committed or not; the oldest comes first. */
+  async listed(folder: string): Promise<Listed[]> {
     const keys = await keysOf(this.#bucket, `${folder}manifest-`)
-    const key = keys.findLast((one) => parseKey(one) !== null)
-    return key === undefined ? null : { key, sequence: parseKey(key)?.sequence ?? 0 }
+    return keys.flatMap((key) => {
+      const parsed = parseKey(key)
+      return parsed === null ? [] : [{ key, sequence: parsed.sequence }]
+    })
+  }
+
+  /** Two leaders may have written one for the last sequence: then it is the longer one. */
+  async newestOf(listed: readonly Listed[]): Promise<Manifest | null> {
+    let newest: Manifest | null = null
+    for (const { key } of listed.filter(({ sequence }) => sequence === listed.at(-1)?.sequence)) {
+      const one = await this.download(key)
+      if (one !== null && one.endOffset >= (newest?.endOffset ?? 0)) newest = one
+    }
+    return newest
   }
 
   async contents(manifest: string): Promise<Contents> {

@@ -69,6 +69,10 @@ export function hasGap(state: RemoteLog, log: LocalLog): boolean {
   return state.isTiered && log.logStartOffset > floorOf(state)
 }
 
+export function isForgotten({ forgotten }: RemoteLog, sequence: number): boolean {
+  return forgotten.some(({ from, to }) => from <= sequence && sequence <= to)
+}
+
 export function keysFor(led: LedLog, state: RemoteLog, sequence: number) {
   const folder = folderOf(led.image().clusterId, state)
   return (name: string) => `${folder}${name}-${padded(sequence)}-${led.newId()}`

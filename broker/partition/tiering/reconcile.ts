@@ -6,38 +6,53 @@ import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { emptyManifest, folderOf, isInherited, type Manifest } from '../../log/remote/formats.ts'
 import { cutManifest, writeManifest } from '../../log/remote/manifest-writer.ts'
 import { missing } from '../../log/remote/manifests.ts'
-import { changeOf, hasGap, keysFor, type LedLog, type TieringContext } from './context.ts'
+import {
+  changeOf,
+  hasGap,
+  isForgotten,
+  keysFor,
+  type LedLog,
+  stateOf,
+  type TieringContext,
+} from './context.ts'
 
-/** `manifest` is null if the bucket lacks it. Resolves with whether it has committed a change. */
+/** `manifest` is null if the bucket lacks it. Resolves with whether `state` is outdated. */
 export async function reconcile(
   led: LedLog,
   state: RemoteLog,
   manifest: Manifest | null,
 ): Promise<boolean> {
   const { store, log, events } = led
-  const { clusterId } = led.image()
+  const { clusterId, recoveredAtMs } = led.image()
   const isLost = state.manifest !== '' && manifest === null
   const needsRepair = state.isTiered && (isLost || hasGap(state, log))
-  const newest = await store.manifests.newestIn(folderOf(clusterId, state))
-  // A manifest for the next sequence is usually one whose commit has failed.
-  const isAhead = newest !== null && newest.sequence > state.sequence + (needsRepair ? 0 : 1)
+  const listed = await store.manifests.listed(folderOf(clusterId, state))
+  const newest = listed.at(-1)
+  // A manifest for the next sequence is usually one whose commit has failed. The offsets of a
+  // recovered quorum begin at the time of its recovery.
+  const isInDoubt = needsRepair || state.committedOffset < recoveredAtMs
+  const isAhead = newest !== undefined && newest.sequence > state.sequence + (isInDoubt ? 0 : 1)
   if (!isAhead && !needsRepair) return false
   // A stale leader sees the same, and is refused here.
   await led.commit(changeOf(state, null))
+  // DeleteRecords, or a commit without an answer, has made it look so.
+  if (stateOf(led) !== state) return true
   const sequence = (isAhead ? newest : state).sequence + 1
   const unknown = isAhead ? [{ from: state.sequence + 1, to: newest.sequence }] : []
   const next = { sequence, forgotten: [...state.forgotten, ...unknown] }
   if (needsRepair) {
-    const later = isAhead
-      ? await store.manifests.download(newest.key)
-      : isInherited(clusterId, state)
+    // An earlier leader, whose disk had more, may have left them alone.
+    const lacked = isAhead ? listed : listed.filter((one) => isForgotten(state, one.sequence))
+    const later =
+      isInherited(clusterId, state) && !isAhead
         ? await newestManifest(led, state)
-        : null
+        : await store.manifests.newestOf(lacked)
+    const isOfUse = later !== null && later.endOffset >= state.endOffset
     const upTo = Math.max(state.endOffset, log.logStartOffset)
-    const repaired = joined(led, state, later ? await cutManifest(store, later, upTo) : manifest)
+    const repaired = joined(led, state, isOfUse ? await cutManifest(store, later, upTo) : manifest)
     const written = await writeManifest(store, keysFor(led, state, sequence), repaired)
     const { startOffset } = repaired
-    await led.commit({ ...changeOf(state, { ...written, ...next }), startOffset })
+    await led.commit({ ...changeOf(state, { ...written, ...next }), startOffset, completeAtMs: -1 })
   } else await led.commit(changeOf(state, next))
   const fields = { topic: log.topic, partition: log.partition, folder: state.folder, unknown }
   if (isAhead) events.warn(fields, 'the bucket has uploads that the metadata lacked; they are kept')
@@ -49,8 +64,8 @@ export async function newestManifest(
   { store }: TieringContext,
   { manifest }: RemoteLog,
 ): Promise<Manifest | null> {
-  const newest = await store.manifests.newestIn(manifest.slice(0, manifest.lastIndexOf('/') + 1))
-  return newest === null || newest.key < manifest ? null : store.manifests.download(newest.key)
+  const listed = await store.manifests.listed(manifest.slice(0, manifest.lastIndexOf('/') + 1))
+  return store.manifests.newestOf(listed.filter(({ key }) => key >= manifest))
 }
 
 /** Makes the manifest reach the local log. */
@@ -65,6 +80,7 @@ function joined({ log, events }: LedLog, state: RemoteLog, manifest: Manifest | 
   if (manifest.endOffset >= logStartOffset) return { ...manifest, startOffset }
   const fields = { topic, partition, from: manifest.endOffset, to: logStartOffset }
   events.warn(fields, 'neither the bucket nor the disk has these offsets; readers will skip them')
-  const { pages, objects, epochs } = manifest
-  return { ...emptyManifest(logStartOffset), startOffset, pages, objects, epochs }
+  // Without epochs: a replica that has the records of the gap would seem to diverge.
+  const { pages, objects, abortedProducers } = manifest
+  return { ...emptyManifest(logStartOffset), startOffset, pages, objects, abortedProducers }
 }
