@@ -41,8 +41,8 @@ export interface CopyOptions {
   readonly producers: ProducerState
   readonly epochs: Manifest['epochs']
   readonly unpack: UnpackBatch
-  /** Offsets have no records. A damaged header looks the same. Rejects to end the copy. */
-  readonly onGap: () => Promise<void>
+  /** From that offset on some have no records, or a header is damaged. Rejects to end the copy. */
+  readonly onGap: (offset: number) => Promise<void>
   readonly signal: Pick<AbortSignal, 'throwIfAborted'>
 }
 
@@ -87,8 +87,10 @@ async function readObject(
     allocate: (size) => Buffer.allocUnsafeSlow(size),
   })
   const records = read.records.length > 0 ? read.records : await emptyBatchBefore(to, log)
-  const { positions, endOffset, maxTimestamp, hasGap } = await scan(records, offset, options)
-  if (hasGap || read.isOutOfOrder === true) await options.onGap()
+  const { positions, endOffset, maxTimestamp, lastGap } = await scan(records, offset, options)
+  // No earlier check can vouch for batches that overlap.
+  if (read.isOutOfOrder === true) await options.onGap(Number.POSITIVE_INFINITY)
+  else if (lastGap >= 0) await options.onGap(lastGap)
   const retainedMs =
     maxTimestamp < 0
       ? Math.floor(store.clock.nowMs())
@@ -113,12 +115,12 @@ async function scan(records: Buffer, offset: number, options: CopyOptions) {
   const nowMs = options.store.clock.nowMs()
   const slices = new TimeSlices()
   const positions: DataIndex['positions'] = []
-  let [endOffset, hasGap] = [offset, false]
+  let [endOffset, lastGap] = [offset, -1]
   let maxTimestamp: Timestamp = -1
   for (let at = 0; at < records.length; at += batchSize(records, at)) {
     checkCrc(records, at)
     const [first, next] = [baseOffset(records, at), lastOffset(records, at) + 1]
-    hasGap ||= first !== endOffset || recordCount(records, at) !== next - first
+    if (first !== endOffset || recordCount(records, at) !== next - first) lastGap = endOffset
     // The log's start can lie within a batch, which the producers have already.
     if (first >= offset) producers.apply(records, at, nowMs)
     const known = epochs.at(-1)?.epoch ?? -1
@@ -137,5 +139,5 @@ async function scan(records: Buffer, offset: number, options: CopyOptions) {
     if (slices.isOver) await slices.next()
   }
   producers.onHighWatermark(endOffset)
-  return { positions, endOffset, maxTimestamp, hasGap }
+  return { positions, endOffset, maxTimestamp, lastGap }
 }

@@ -29,6 +29,8 @@ export class LedPartition {
   /** What is known of the bucket holds for one mode only. */
   readonly mode: Mode | null
   readonly #problems = new Map<Work, string>()
+  /** The last sweep has found that objects are missing. */
+  #isIncomplete = false
   /** From when it waits for its turn. */
   isUploading = false
 
@@ -78,19 +80,22 @@ export class LedPartition {
       const { missing, sequence } = await this.sweeper.sweep()
       const isBeyond = sequence > (stateOf(this.led)?.sequence ?? 0)
       if (isBeyond && !this.isUploading) this.uploader.noteOrphans()
+      this.#isIncomplete = missing !== 0
       if (missing === 0) return
       // A backup is written anew. Only a manifest can be replaced for a tiered log.
       if (this.mode === 'backup' || missing === null) this.uploader.noteLoss()
-      const what = missing === null ? 'its manifest' : `${missing} of its objects`
-      throw new BucketError(`the bucket lacks ${what}: is there a lifecycle rule?`)
+      const what = missing === null ? 'the lists of its objects' : `${missing} of its objects`
+      const fix =
+        this.mode === 'tiered' ? ' Put them back, or delete the records that they had.' : ''
+      throw new BucketError(`the bucket lacks ${what}: is there a lifecycle rule?${fix}`)
     })
   }
 
-  async #attempt(work: Work, run: () => Promise<void>): Promise<boolean> {
+  /** `run` resolves with false if its success says nothing about the problem. */
+  async #attempt(work: Work, run: () => Promise<boolean | void>): Promise<boolean> {
     const { log, events, isLed, onDamage } = this.led
     try {
-      await run()
-      this.#problems.delete(work)
+      if ((await run()) !== false) this.#problems.delete(work)
       return true
     } catch (error) {
       if (!isLed()) return false
@@ -118,7 +123,7 @@ export class LedPartition {
       remoteBytes: state?.bytes ?? 0,
       pendingBytes,
       completeAtMs,
-      backedUpAtMs,
+      backedUpAtMs: this.#isIncomplete ? -1 : backedUpAtMs,
       problem: this.#problems.values().next().value ?? null,
       startOffset: wholeLog(log).logStartOffset,
       localStartOffset: log.logStartOffset,

@@ -5,16 +5,19 @@
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { pagesOf } from '../../disk/bucket/bucket.ts'
 import { type Contents, folderOf, isInherited, parseKey } from '../../log/remote/formats.ts'
+import { MissingObjectError } from '../../log/remote/manifests.ts'
 import { assert } from '../../runtime/assert.ts'
-import { type LedLog, ownClusters, stateOf } from './context.ts'
+import { isForgotten, type LedLog, ownClusters, stateOf } from './context.ts'
 import { sweepEveryMs, sweepPause } from './limits.ts'
 
 export interface Swept {
-  /** Objects that the log needs and the bucket lacks; null if it lacks the manifest. */
+  /** Objects that the log needs and the bucket lacks; null if it lacks the manifest, or a page. */
   readonly missing: number | null
   /** The highest one among this cluster's objects. */
   readonly sequence: number
 }
+
+const unlisted: Swept = { missing: null, sequence: 0 }
 
 export class Sweeper {
   readonly #led: LedLog
@@ -54,7 +57,10 @@ export class Sweeper {
     const { state, dropped } = this.#next
     this.#next = null
     const owned = ownClusters(this.#led).length
-    const swept = await sweep(this.#led, state)
+    const swept = await sweep(this.#led, state).catch((error: unknown) => {
+      if (error instanceof MissingObjectError) return unlisted
+      throw error
+    })
     this.#last = { state, atMs: this.#led.store.monotonicMs(), owned }
     this.#deleted = dropped
     return swept
@@ -75,11 +81,11 @@ async function sweep(led: LedLog, state: RemoteLog): Promise<Swept> {
   const { clusterId, backup } = led.image()
   const contents: Contents | null =
     state.manifest === '' ? { pages: [], objects: [] } : await manifests.download(state.manifest)
-  if (contents === null) return { missing: null, sequence: 0 }
+  if (contents === null) return unlisted
   const lists = new Set([state.manifest, ...contents.pages.map(({ key }) => key)])
-  const isUsedUp = (sequence: number) =>
-    sequence <= state.sequence &&
-    !state.forgotten.some(({ from, to }) => from <= sequence && sequence <= to)
+  // Pages may come from the cache, so reading them proves nothing.
+  const unseen = new Set(contents.pages.map(({ key }) => key))
+  const isUsedUp = (sequence: number) => sequence <= state.sequence && !isForgotten(state, sequence)
   const swept = { missing: state.objectCount, sequence: 0 }
   for (const cluster of [clusterId, ...backup.formerClusters]) {
     for await (const keys of pagesOf(bucket, folderOf(cluster, state))) {
@@ -87,6 +93,7 @@ async function sweep(led: LedLog, state: RemoteLog): Promise<Swept> {
       const garbage: string[] = []
       for (const key of keys) {
         const parsed = parseKey(key)
+        unseen.delete(key)
         if (parsed === null || lists.has(key)) continue
         const { offset, sequence } = parsed
         if (cluster === clusterId) swept.sequence = Math.max(swept.sequence, sequence)
@@ -97,5 +104,5 @@ async function sweep(led: LedLog, state: RemoteLog): Promise<Swept> {
       if (ownClusters(led).includes(cluster)) await bucket.remove(garbage)
     }
   }
-  return swept
+  return unseen.size > 0 ? unlisted : swept
 }

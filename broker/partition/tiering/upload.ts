@@ -4,8 +4,14 @@
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { decodeSnapshot, encodeSnapshot } from '../../log/producer/producer-snapshot.ts'
 import { ProducerState } from '../../log/producer/producer-state.ts'
-import { copyRange } from '../../log/remote/copy.ts'
-import { emptyManifest, type Manifest, spanOf } from '../../log/remote/formats.ts'
+import { type CopyOptions, copyRange } from '../../log/remote/copy.ts'
+import {
+  abortedBeyond,
+  type Entry,
+  emptyManifest,
+  type Manifest,
+  spanOf,
+} from '../../log/remote/formats.ts'
 import { writeManifest } from '../../log/remote/manifest-writer.ts'
 import { changeOf, floorOf, keysFor, type LedLog } from './context.ts'
 
@@ -27,7 +33,7 @@ export interface UploadPlan {
   readonly to: number
   /** The oldest comes first. */
   readonly marks: readonly Mark[]
-  readonly onGap: () => Promise<void>
+  readonly onGap: CopyOptions['onGap']
 }
 
 export async function upload(led: LedLog, plan: UploadPlan): Promise<void> {
@@ -35,20 +41,19 @@ export async function upload(led: LedLog, plan: UploadPlan): Promise<void> {
   const { state, to, marks, onGap } = plan
   const isRewrite = !state.isTiered && plan.base === null
   const from = isRewrite ? log.logStartOffset : floorOf(state)
-  const base = plan.base?.endOffset === from ? plan.base : emptyManifest(from)
-  // Otherwise a power failure could leave a sole replica that needs the bucket to start.
-  if (to > log.recoveryPoint) await log.flush()
+  // Once all its records are deleted, an unclean leader may have had other producers before them.
+  const base =
+    plan.base?.endOffset === from && state.startOffset < from ? plan.base : emptyManifest(from)
+  const { cleanings } = log
   const producers = await producersAfter(base, led)
   const epochs = [...base.epochs]
   const newKey = keysFor(led, state, state.sequence + 1)
   const objectsMax = isRewrite ? Number.POSITIVE_INFINITY : store.layout.commitObjects
-  const [beganMs, { cleanings }] = [store.monotonicMs(), log]
-  const added = await copyRange({ ...led, from, to, objectsMax, newKey, producers, epochs, onGap })
-  const isSlow = store.monotonicMs() - beganMs >= log.config.deleteRetentionMs
-  if (isRewrite && isSlow && log.cleanings !== cleanings) {
-    throw new Error('the copy took longer than delete.retention.ms, and may lack tombstones')
-  }
+  const range = { ...led, from, to, objectsMax, newKey, producers, epochs, onGap }
+  const added = await (isRewrite ? copyCompacted(range, cleanings) : copyRange(range))
   const endOffset = added.at(-1)?.endOffset ?? from
+  // Otherwise a power failure could leave a sole replica that needs the bucket to start.
+  if (endOffset > log.recoveryPoint) await log.flush()
   const mark = marks.findLast((one) => one.endOffset <= endOffset)
   const startOffset = state.isTiered
     ? state.startOffset
@@ -63,15 +68,32 @@ export async function upload(led: LedLog, plan: UploadPlan): Promise<void> {
     objects: [...base.objects, ...added],
     epochs,
     heldFrom: log.config.holdsRecords ? (mark ?? base).heldFrom : endOffset,
-    producers: encodeSnapshot(producers.entries()),
-    abortedProducers: aborted
-      .filter(({ lastOffset }) => lastOffset >= endOffset)
-      .map(({ producerId }) => producerId),
+    producers: startOffset < endOffset ? encodeSnapshot(producers.entries()) : Buffer.alloc(0),
+    abortedProducers: abortedBeyond(endOffset, aborted),
   })
   const completeAtMs = mark?.atMs ?? state.completeAtMs
   await led.commit({ ...changeOf(state, written), startOffset, completeAtMs })
   led.dropped.bytes += state.bytes + spanOf(added).bytes - written.bytes
   led.dropped.objects += state.objectCount + added.length - written.objectCount
+}
+
+/**
+ * Compaction may remove a value before it is copied, for a later one beyond the range. So the copy
+ * goes on until a part of it has met no compaction. `cleanings` is from when the range was chosen.
+ */
+async function copyCompacted(range: CopyOptions, cleanings: number): Promise<Entry[]> {
+  const { log, store } = range
+  const beganMs = store.monotonicMs()
+  let added = await copyRange(range)
+  for (let seen = cleanings; seen !== log.cleanings; ) {
+    if (store.monotonicMs() - beganMs >= log.config.deleteRetentionMs) {
+      throw new Error('the copy took longer than delete.retention.ms, and may lack tombstones')
+    }
+    seen = log.cleanings
+    const from = added.at(-1)?.endOffset ?? range.from
+    added = added.concat(await copyRange({ ...range, from, to: log.lastStableOffset }))
+  }
+  return added
 }
 
 async function producersAfter(manifest: Manifest, { log }: LedLog): Promise<ProducerState> {

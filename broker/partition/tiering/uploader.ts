@@ -22,12 +22,14 @@ export class Uploader {
   wantedMs = -1
   /** The oldest one that the bucket has not reached. */
   #mark: Mark | null = null
-  #observed: number | undefined
+  /** The oldest `completeAtMs` that waits for a backup of the metadata up to an offset. */
+  #unsaved: { readonly offset: number; readonly atMs: number } | null = null
+  #observed: RemoteLog | undefined
   #isReconciled = false
   /** Objects for the next sequence were given up. They can be swept once that is used up. */
   #hasOrphans = false
-  /** The sequence whose backup cannot be continued. */
-  #spoiled = -1
+  /** Losses in the bucket that no upload has made up for. */
+  #losses = 0
   /** The log has no damage below this offset, so that its gaps are real. */
   #checkedEnd = -1
 
@@ -57,18 +59,30 @@ export class Uploader {
   /** Call in each round, once the high watermark is known. */
   observe(): void {
     const { pendingFrom, state } = this
-    if (state?.sequence === this.#spoiled) return
+    // Tiering was turned off and on since the last round.
+    if (this.#observed?.manifest && !state?.manifest) this.#claimNothing()
+    if (state?.manifest && this.#losses > 0) return
     const now = this.#markNow()
     for (const mark of [this.#mark, now]) {
       if (mark !== null && mark.endOffset <= pendingFrom) this.completeAtMs = mark.atMs
     }
-    if (state?.sequence !== this.#observed) {
+    if (state?.sequence !== this.#observed?.sequence) {
       this.completeAtMs = Math.max(this.completeAtMs, state?.completeAtMs ?? -1)
     }
-    this.#observed = state?.sequence
+    this.#observed = state
     if (this.#mark === null || this.#mark.endOffset <= pendingFrom) this.#mark = now
-    const isBackedUp = this.#led.image().backup.offset >= (state?.committedOffset ?? -1)
-    if (isBackedUp) this.backedUpAtMs = this.completeAtMs
+    // A busy log always has a commit that is later than the backup.
+    const latest = { offset: state?.committedOffset ?? -1, atMs: this.completeAtMs }
+    const { offset } = this.#led.image().backup
+    const saved = [latest, this.#unsaved].find((one) => one !== null && one.offset <= offset)
+    if (saved) this.backedUpAtMs = saved.atMs
+    if (saved || this.#unsaved === null) this.#unsaved = latest
+  }
+
+  #claimNothing(): void {
+    this.completeAtMs = -1
+    this.backedUpAtMs = -1
+    this.#unsaved = null
   }
 
   #markNow(): Mark {
@@ -87,9 +101,8 @@ export class Uploader {
   /** A sweep has found that the bucket lacks objects. */
   noteLoss(): void {
     if (!this.state?.manifest) return
-    this.#spoiled = this.state.sequence
-    this.completeAtMs = -1
-    this.backedUpAtMs = -1
+    this.#losses++
+    this.#claimNothing()
   }
 
   get isDue(): boolean {
@@ -100,7 +113,7 @@ export class Uploader {
     if (this.#target() > this.pendingFrom) return true
     if (state === undefined) return false
     if (hasGap(state, log) || isInherited(image().clusterId, state)) return true
-    if (state.sequence === this.#spoiled) return true
+    if (this.#losses > 0) return true
     if (state.isTiered) return state.first !== null && state.first.endOffset <= state.startOffset
     const isAtRest = state.manifest !== '' && state.endOffset >= log.highWatermark
     return isAtRest && (log.logStartOffset > state.startOffset || this.#isOutgrown(state))
@@ -120,38 +133,50 @@ export class Uploader {
     return log.segmentAt(log.lastStableOffset).baseOffset
   }
 
-  /** Commits one change, or prepares for it; call it again while `isDue`. Calls must not overlap. */
-  async step(): Promise<void> {
+  /**
+   * Commits one change; call it again while `isDue`. Resolves with false if that has only prepared
+   * for an upload. Calls must not overlap.
+   */
+  async step(): Promise<boolean> {
     const led = this.#led
     const { state, mode, completeAtMs } = this
     if (state === undefined) {
       // Before any object, so that the topic's deletion knows of the folder.
       const first = { startOffset: led.log.logStartOffset, completeAtMs, upload: null }
-      return led.commit({ isTiered: mode === 'tiered', ...first })
+      await led.commit({ isTiered: mode === 'tiered', ...first })
+      return false
     }
     const manifest = state.manifest ? await led.store.manifests.download(state.manifest) : null
     const isSound = manifest !== null && !hasGap(state, led.log)
-    if (!(isSound && this.#isReconciled) && (await reconcile(led, state, manifest))) return
+    if (!(isSound && this.#isReconciled) && (await reconcile(led, state, manifest))) return false
     this.#isReconciled = true
+    const hadOrphans = this.#hasOrphans
     if (mode === null) {
       const nothing = changeOf(state, emptyUpload(state.sequence + 1))
       await led.commit({ ...nothing, startOffset: 0, completeAtMs: -1 })
-    } else if (this.#hasOrphans) {
+    } else if (hadOrphans) {
       await led.commit(changeOf(state, {}))
-      if (this.#spoiled === state.sequence) this.#spoiled++
     } else {
       this.#hasOrphans = true
+      const losses = this.#losses
       await this.#upload(state, manifest)
+      this.#losses -= losses
     }
     this.#hasOrphans = false
+    return !hadOrphans
   }
 
   async #upload(state: RemoteLog, manifest: Manifest | null): Promise<void> {
     const led = this.#led
     const marks = [...(this.#mark === null ? [] : [this.#mark]), this.#markNow()]
-    const plan = { state, base: manifest, to: this.#target(), marks, onGap: () => this.#check() }
+    const onGap = (offset: number) => this.#check(offset)
+    const plan = { state, base: manifest, to: this.#target(), marks, onGap }
     if (state.isTiered) return upload(led, plan)
-    const rewrite = () => upload(led, { ...plan, base: null, to: led.log.lastStableOffset })
+    const rewrite = () => {
+      // It reads again what was checked long ago.
+      this.#checkedEnd = -1
+      return upload(led, { ...plan, base: null, to: led.log.lastStableOffset })
+    }
     if (manifest === null || !this.#continues(state)) return rewrite()
     // What compaction has removed may be the tombstone of a value that the backup has.
     await upload(led, { ...plan, onGap: () => Promise.reject(compacted) }).catch(
@@ -165,8 +190,8 @@ export class Uploader {
   /** Whether a backup is a prefix of this log, and worth keeping. */
   #continues(state: RemoteLog): boolean {
     const { log, image } = this.#led
-    const { endOffset, epochs, sequence } = state
-    if (sequence === this.#spoiled || isInherited(image().clusterId, state)) return false
+    const { endOffset, epochs } = state
+    if (this.#losses > 0 || isInherited(image().clusterId, state)) return false
     if (endOffset <= log.logStartOffset || this.#isOutgrown(state)) return false
     return log.epochForOffset(endOffset - 1) === epochs.at(-1)?.epoch
   }
@@ -179,12 +204,12 @@ export class Uploader {
     return bytes > bytesMax || objectCount > objectsMax || endOffset > log.logEndOffset
   }
 
-  async #check(): Promise<void> {
+  async #check(gapOffset: number): Promise<void> {
     const { log, findDamage } = this.#led
-    if (this.pendingFrom < this.#checkedEnd) return
+    if (gapOffset < this.#checkedEnd) return
     const { logEndOffset } = log
     const damage = await findDamage()
     if (damage !== null) throw new RecordError('CORRUPT_MESSAGE', damage.message, { cause: damage })
-    this.#checkedEnd = logEndOffset + 1
+    this.#checkedEnd = logEndOffset
   }
 }
