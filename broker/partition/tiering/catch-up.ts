@@ -6,7 +6,7 @@ import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { isMirrored } from '@samsa/controller/image'
 import { baseOffset, lastOffset, leaderEpoch, recordCount } from '@samsa/proto/record/batch'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
-import { decodeSnapshot } from '../../log/producer/producer-snapshot.ts'
+import { decodeSnapshot, encodeSnapshot } from '../../log/producer/producer-snapshot.ts'
 import { isInherited, type Manifest } from '../../log/remote/formats.ts'
 import { batchAt, type LocalLog } from '../../log/remote/local-log.ts'
 import { missing } from '../../log/remote/manifests.ts'
@@ -32,9 +32,17 @@ export function mayBeBehind(elected: Elected): boolean {
 }
 
 /** All transactions below the uploaded end had committed markers. A mirror gets its source's. */
-function lacksMarkers({ log, image }: Elected, { startOffset, endOffset }: RemoteLog): boolean {
-  const isOpen = (log.firstOpenTransaction ?? endOffset) < endOffset
-  return isOpen && startOffset < endOffset && !isMirrored(image(), log.topic)
+function lacksMarkers({ log, image, isUnclean }: Elected, state: RemoteLog): boolean {
+  const { startOffset, endOffset, restoredEnd } = state
+  const first = log.firstOpenTransaction
+  if (first === null || startOffset >= endOffset || isMirrored(image(), log.topic)) return false
+  const isRestored = isInherited(image().clusterId, state)
+  // It may still be running: a leader that never had its deleted records has uploaded past it.
+  if (first < startOffset) return isUnclean || isRestored || first < restoredEnd
+  // A restored log may have begun at the end of a later manifest.
+  return (
+    first < (isRestored && state.isTiered ? Math.max(endOffset, log.logStartOffset) : endOffset)
+  )
 }
 
 /** A backup that differs is replaced instead. */
@@ -71,7 +79,7 @@ export async function catchUp(elected: Elected): Promise<void> {
     (await store.manifests.download(state.manifest)) ?? (await newestManifest(elected, state))
   if (manifest === null) throw missing(state.manifest)
   const { topic, partition, logEndOffset: from } = log
-  if (isBehind) await download(elected, state, manifest)
+  if (isBehind || from < manifest.endOffset) await download(elected, state, manifest)
   await change(async () => {
     log.updateHighWatermark(Math.max(log.highWatermark, manifest.endOffset))
     await log.deleteRecords(Math.max(state.startOffset, manifest.startOffset))
@@ -84,8 +92,9 @@ export async function catchUp(elected: Elected): Promise<void> {
 
 async function download(elected: Elected, state: RemoteLog, manifest: Manifest): Promise<void> {
   const { log, store, change } = elected
-  const { endOffset, producers } = manifest
-  const needed = Math.max(state.startOffset, state.isTiered ? manifest.heldFrom : 0)
+  const { endOffset } = manifest
+  const heldFrom = log.config.holdsRecords ? manifest.heldFrom : endOffset
+  const needed = Math.max(state.startOffset, state.isTiered ? heldFrom : 0)
   const agreed = [log.logEndOffset, log.highWatermark].find(
     (offset) => needed <= offset && offset < endOffset && agreesAt(offset, log, manifest),
   )
@@ -99,26 +108,29 @@ async function download(elected: Elected, state: RemoteLog, manifest: Manifest):
       const records = isRestored ? await withRestoredPositions(elected, stored) : stored
       // From `from`, not from the first batch: compaction leaves the log's start where it is.
       const start = Math.min(from, baseOffset(records, 0))
-      if (!hasBegun) await change(() => log.truncateFullyAndStartAt(start))
+      if (!hasBegun)
+        await change(() => log.truncateFullyAndStartAt(start, producersBefore(start, manifest)))
       hasBegun = true
       await change(() => log.appendAsFollower(records).written)
     })
   }
   if (hasBegun && log.logEndOffset >= endOffset) return
-  await change(() =>
-    log.truncateFullyAndStartAt(endOffset, producers.length ? producers : undefined),
-  )
+  await change(() => log.truncateFullyAndStartAt(endOffset, producersBefore(endOffset, manifest)))
+}
+
+/** Those that no batch from that offset on would bring back. */
+function producersBefore(offset: number, { producers }: Manifest): Buffer {
+  const entries = producers.length === 0 ? [] : decodeSnapshot(producers)
+  return encodeSnapshot(entries.filter(({ last }) => (last?.lastOffset ?? -1) < offset))
 }
 
 /** Their markers lay beyond the uploaded end, and no coordinator will write them again. */
 async function endTransactions(elected: Elected, manifest: Manifest): Promise<void> {
   const { log, store } = elected
-  const entries = manifest.producers.length === 0 ? [] : decodeSnapshot(manifest.producers)
-  const decided = entries.filter((entry) => entry.currentTxnFirstOffset >= 0)
-  const ids = new Set(decided.map(({ producerId }) => producerId))
+  const decidedEnd = (manifest.objects.at(-1) ?? manifest.pages.at(-1))?.endOffset ?? 0
   for (const producer of log.activeProducers()) {
     const { producerId, producerEpoch, currentTxnStartOffset: first } = producer
-    if (first < 0 || first >= manifest.endOffset || !ids.has(producerId)) continue
+    if (first < 0 || first >= decidedEnd) continue
     const type = manifest.abortedProducers.includes(producerId) ? 'abort' : 'commit'
     const marker = encodeEndTransactionMarker(
       { type, coordinatorEpoch: Math.max(0, producer.coordinatorEpoch) },
