@@ -7,9 +7,16 @@ import { runSeed as runHeld } from '../test/simulation/held/run-seed.ts'
 import { runSeed as runRaft } from '../test/simulation/raft/run-seed.ts'
 import { runSeed as runReplica } from '../test/simulation/replica/run-seed.ts'
 import { runSeed as runShare } from '../test/simulation/share/run-seed.ts'
+import { runSeed as runTiered } from '../test/simulation/tiered/run-seed.ts'
 
 const progressEveryMs = 10_000
-const simulators = { raft: runRaft, replica: runReplica, share: runShare, held: runHeld }
+const simulators = {
+  raft: runRaft,
+  replica: runReplica,
+  share: runShare,
+  held: runHeld,
+  tiered: runTiered,
+}
 
 const usage = `usage: npm run sim -- [options]
 
