@@ -103,7 +103,11 @@ class LogLoader {
     // An empty log starts at its segment's offset: the log was restarted there, and the checkpoint
     // is older.
     const isEmpty = endOffset === segments[0]?.baseOffset
-    if (logStartOffset <= endOffset || isEmpty) return this.#finish(segments, snapshots, endOffset)
+    // A tiered log learns from its leader or the bucket where to go on, with the producers there.
+    const mayBeShort = isEmpty || this.#options.config.tiering !== null
+    if (logStartOffset <= endOffset || mayBeShort) {
+      return this.#finish(segments, snapshots, endOffset)
+    }
     // The log ends below its checkpointed start: a crash lost records that had been deleted anyway.
     // Their offsets may be known to readers, so they are not reused.
     await this.#removeFrom(segments, 0)

@@ -86,7 +86,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     if (!segments.all.includes(next) || !this.#environment.online) return
     // If retention has deleted the segment, the snapshot is all that is left of its producers.
     if (segments.all.includes(closed)) await closed.freeze()
-    await snapshots.write(next.baseOffset, snapshot, 'rebuildable')
+    const isOnly = this.#state.config.tiering !== null && segments.first === next
+    await snapshots.write(next.baseOffset, snapshot, isOnly ? 'durable' : 'rebuildable')
     await this.#flusher.flushTo(next.baseOffset)
   }
 
@@ -315,6 +316,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   async #deleteOld({ count, reason }: RetentionDecision): Promise<number> {
     const state = this.#state
     if (count === 0) return 0
+    const saving = state.config.tiering && this.#saveProducersAt(endOf(state, count - 1))
     // The log continues in a new segment.
     if (count === state.segments.count) this.roll(this.#environment.clock.nowMs(), state.nextOffset)
     const removed = state.segments.removeFirst(count)
@@ -329,6 +331,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       reason,
     }
     this.#environment.events.info(fields, 'old segments are deleted')
+    if (saving) await saving
     await this.#saveLogStart()
     for (const segment of removed) {
       await segment.markDeleted()
@@ -338,6 +341,25 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     await state.snapshots.removeBelow(state.segments.first.baseOffset)
     this.removeLater(removed)
     return count
+  }
+
+  /**
+   * Segments leave a tiered log while their producers may still retry, and then no recovery could
+   * rebuild this snapshot. Call while the log still has them. A full disk or a damaged segment must
+   * not prevent their deletion.
+   */
+  async #saveProducersAt(offset: number): Promise<void> {
+    const state = this.#state
+    try {
+      const isAtEnd = offset === state.nextOffset
+      const producers = isAtEnd
+        ? state.producers
+        : await producersAt(state, this.#environment, offset)
+      await state.snapshots.write(offset, encodeSnapshot(producers.entries()), 'durable')
+    } catch (error) {
+      const { directory } = state.identity
+      this.#environment.events.warn({ directory, error }, 'saving the producers of a log failed')
+    }
   }
 
   /**

@@ -17,7 +17,8 @@ import { brokerDefaults, ModelBroker, type Surroundings } from './model-broker.t
 import { Metadata } from './model-metadata.ts'
 import { MemoryBucket, type World } from './world.ts'
 
-export type Crash = 'process' | 'power' | 'wipe'
+/** `all unsynced` is a power loss that keeps no unsynced data. */
+export type Crash = 'process' | 'power' | 'all unsynced' | 'wipe'
 
 export class ModelCluster implements Surroundings {
   readonly world: World
@@ -84,9 +85,8 @@ export class ModelCluster implements Surroundings {
   async restart(id: number, crash: Crash, meanwhile = () => {}): Promise<void> {
     const { process, disk } = this.broker(id)
     process.kill()
-    const left = disk.afterCrash(crash === 'power' ? crash : 'process', () =>
-      this.world.random.next(),
-    )
+    const random = () => (crash === 'power' ? this.world.random.next() : 0.5)
+    const left = disk.afterCrash(crash === 'process' ? crash : 'power', random)
     meanwhile()
     this.brokers[id - 1] = new ModelBroker(id, crash === 'wipe' ? new MemoryDisk() : left, this)
     await this.start([this.broker(id)])

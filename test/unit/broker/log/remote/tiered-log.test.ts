@@ -1,4 +1,4 @@
-// Reads at the seam of the two tiers.
+// Reads and producers at the seam of the two tiers.
 
 import { expect, it } from 'vitest'
 import { fetchFrom } from '../../../../support/tiering/contents.ts'
@@ -44,5 +44,30 @@ it(
     await expect(fetchFrom(follower.log, 5)).rejects.toMatchObject({
       kafkaError: 'KAFKA_STORAGE_ERROR',
     })
+  }),
+)
+
+it.each([1, 500])('knows its producers after a power loss, with %i local bytes', (bytes) =>
+  scene({ ...keptLocally, 'local.retention.bytes': bytes }, async (s) => {
+    await s.produce(1, { producerId: 5, producerEpoch: 0, baseSequence: 0 })
+    await s.produce(11)
+    await s.settle()
+    expect(s.leader.log.logStartOffset).toBeGreaterThan(0)
+    await s.restart(1, 'all unsynced', () => s.metadata.elect(1))
+    expect(s.leader.log.lastBatchOf(5)?.baseOffset).toBe(0)
+  })(),
+)
+
+it(
+  'gets its producers again if a power loss has ended it below its start',
+  scene(tiered, async (s) => {
+    await s.produce(1, { producerId: 5, producerEpoch: 0, baseSequence: 0 })
+    await s.broker(2).log.flush()
+    await s.produce(1)
+    await s.settle()
+    await s.follow(2)
+    await s.restart(2, 'all unsynced')
+    await s.follow(2)
+    expect(s.broker(2).log.lastBatchOf(5)?.baseOffset).toBe(0)
   }),
 )
