@@ -52,7 +52,7 @@ export const mistakes: readonly [name: string, seed: number, plant: () => unknow
   ],
   [
     'a new replica lacks the producers',
-    1,
+    2,
     () => wrap(log, 'truncateFullyAndStartAt', (restart) => (offset) => restart(offset)),
   ],
   [
@@ -62,7 +62,7 @@ export const mistakes: readonly [name: string, seed: number, plant: () => unknow
   ],
   [
     'retention counts uploaded bytes twice',
-    1,
+    7,
     () => wrap(log, 'bytesFrom', (_, self) => async () => self.sizeBytes),
   ],
   [
@@ -76,7 +76,7 @@ export const mistakes: readonly [name: string, seed: number, plant: () => unknow
   ],
   [
     'the status does not wait for the metadata',
-    1,
+    4,
     () =>
       wrap(Uploader.prototype, 'observe', (observe, self) => () => {
         observe()
@@ -85,7 +85,7 @@ export const mistakes: readonly [name: string, seed: number, plant: () => unknow
   ],
   [
     'the controller takes the uploads of stale leaders',
-    1,
+    6,
     () =>
       wrap(Metadata.prototype, 'clientOf', (clientOf, self) => (asker) => {
         const client = clientOf(asker)

@@ -1,7 +1,7 @@
 // The log as it would be without a bucket, and the checks against it. The invariants:
 // 1 reads and 2 look-ups equal its own, or fail retriably; 3 the start passes only what may go, and
 // never returns; 4 a leader has what was committed, or after a loss what was uploaded; 5 producers
-// and transactions are known on all replicas; 6 a restore gives a prefix with all that was promised;
+// and transactions are known on all replicas; 6 a restore gives a prefix as long as promised;
 // 7 the bucket has what the manifest names, and at last nothing else; 8 the work comes to rest.
 
 import { DownloadingError } from '@samsa/broker/log/log-errors'

@@ -75,9 +75,13 @@ export class Producers {
 
   /** Resolves with whether the repeated batch had left the leader's disk. */
   async retry(): Promise<boolean> {
-    const { world, leader } = this.#cluster()
-    const last = this.#last(this.#firstId + world.random.integer(transactionalCount, idCount - 1))
-    if (last === undefined || this.#mayBeForgotten(last.bytes)) return false
+    const { leader } = this.#cluster()
+    // The oldest is the likeliest to be forgotten.
+    const [last] = Array.from({ length: idCount }, (_, index) => this.#last(this.#firstId + index))
+      .slice(transactionalCount)
+      .flatMap((row) => (row === undefined || this.#mayBeForgotten(row.bytes) ? [] : [row]))
+      .sort((a, b) => a.offset - b.offset)
+    if (last === undefined) return false
     const append = await this.#cluster()
       .append(Buffer.from(last.bytes).fill(0, 0, 8))
       .catch(() => null)

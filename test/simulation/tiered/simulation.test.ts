@@ -37,7 +37,6 @@ describe('a log with a bucket', { timeout: timeoutMs }, () => {
     for (let seed = first; seed < first + 30; seed++) {
       const outcome = await new TieredSimulation(seed).run().catch((error: Error) => error)
       if (!(outcome instanceof Error)) continue
-      console.log('FOUND', _, seed, outcome.message.slice(0, 70))
       expect(outcome.name).toBe('Violation')
       return
     }

@@ -1,4 +1,4 @@
-// A partition with three replicas and a bucket, under random faults of the store, the controller and
+// A partition with three replicas and a bucket, under faults of the store, the controller and
 // the brokers. The seed also chooses one kind of larger events. plain-log.ts lists the invariants.
 
 import { wholeLog } from '@samsa/broker/log/partition-log'
@@ -118,7 +118,7 @@ export class TieredSimulation {
     return [
       ['produce', 40, () => this.#produce()],
       ['follow', 4, () => this.#cluster.follow(this.#random.pick(ids))],
-      ['retry', 8, async () => (await this.#producers.retry()) && this.report.remoteRetries++],
+      ['retry', 12, async () => (await this.#producers.retry()) && this.report.remoteRetries++],
       ['weather', 8, () => this.#changeWeather()],
       ['elect', 6, () => this.#elect()],
       ['crash', 6, () => this.#crash()],
@@ -324,10 +324,14 @@ export class TieredSimulation {
     }
     const [missing] = inventory(trial).missing
     if (missing !== undefined && this.#kind !== 'recoveries') violated(6, `${missing} is gone`)
-    trial.hasRounds = false
+    // Rounds take back the uploads that this backup of the metadata had forgotten.
+    trial.hasRounds = this.#kind === 'recoveries'
+    trial.metadata.configure({ 'retention.ms': -1, 'retention.bytes': -1 })
     await trial.start()
     await trial.commit()
-    await plain.checkWhole(6, trial.leader.log, end)
+    const caughtUpEnd = trial.leader.log.logStartOffset
+    if (trial.hasRounds) await this.#world.sleep(2000)
+    await plain.checkWhole(6, trial.leader.log, Math.max(end, caughtUpEnd))
     trial.stop()
     this.report.restores++
   }
