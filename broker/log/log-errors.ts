@@ -51,7 +51,7 @@ export class NoBatchError extends RecordError {
   }
 }
 
-/** The records are on their way from the bucket. The partition's listeners hear of their arrival. */
+/** The records are being downloaded. The partition's listeners hear when they come. */
 export class DownloadingError extends BrokerError {
   /** Resolves when another read is worth trying. */
   readonly arrival: Promise<void>

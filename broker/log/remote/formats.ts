@@ -2,7 +2,7 @@
 //
 //   CLUSTER/TOPIC/PARTITION/data-OFFSET-SEQUENCE-RANDOM   batches | index | its length, int32
 //   CLUSTER/TOPIC/PARTITION/page-SEQUENCE-RANDOM          entries of older data objects
-//   CLUSTER/TOPIC/PARTITION/manifest-SEQUENCE-RANDOM      pages, later objects, the state at the end
+//   CLUSTER/TOPIC/PARTITION/manifest-SEQUENCE-RANDOM      pages, later objects, the last state
 
 import { epochStarts, type RemoteLog, type Span, spanFields } from '@samsa/controller/bucket/fields'
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
@@ -34,7 +34,7 @@ const manifest = message(
     heldFrom: int64,
     /** A snapshot at the end; empty if it is not known. */
     producers: bytes,
-    /** Of the transactions that the last object leaves open, these aborted; the others committed. */
+    /** Of the transactions that the last object leaves open, only these were aborted. */
     abortedProducers: array(int64),
   },
 )

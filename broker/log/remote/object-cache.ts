@@ -1,4 +1,4 @@
-// Downloaded data objects, in memory. Room is reserved before a download begins, one download serves
+// Downloaded data objects, in memory. Room is reserved before a download, one download serves
 // all who wait for it, and none is cancelled. While there is no room, readers take turns.
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'

@@ -65,7 +65,7 @@ export class MetadataBackup {
     return this.#tasks.run(async () => {
       for (let left = metadataAttemptsMax; left > 0; left--) if (await this.#upload()) return
       throw new BucketError(
-        'other copies of the metadata keep overtaking this one: does a copy of this cluster use the bucket?',
+        'other backups of the metadata overtake this one: is a copy of this cluster running?',
       )
     })
   }

@@ -1,4 +1,4 @@
-// What a restore takes from a backup of the metadata, as requests to the controller, and its report.
+// What a restore takes from the metadata's backup, as requests to the controller, and its report.
 // Brokers, their own configs and the placement of replicas stay behind. Pure.
 
 import type { RestorePart } from '@samsa/controller/bucket/fields'

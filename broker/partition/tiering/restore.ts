@@ -34,7 +34,7 @@ export async function restoreCluster(
       count < wanted
         ? `the restore waits for ${wanted} brokers (samsa.restore.brokers), and has ${count}`
         : `cluster ${backup.clusterId} is being restored`
-    if (phase !== told) events.info(phase)
+    if (phase !== told) events.info({}, phase)
     told = phase
     onPhase(phase)
     if (count < wanted || !isKeeper(context)) await store.pause(hurriedRoundMs)
@@ -68,7 +68,7 @@ async function chosenBackup(context: TieringContext, from: string): Promise<Meta
   throw new BucketError(`set samsa.restore.from to one of these clusters: ${choices.join(', ')}`)
 }
 
-/** Leaves out clusters without topics, and those that have not been heard of since their restore. */
+/** Leaves out clusters without topics, and those not heard of since their restore. */
 function likely(found: readonly MetadataImage[]): readonly MetadataImage[] {
   const isReplaced = ({ clusterId, backup: own }: MetadataImage) =>
     found.some(

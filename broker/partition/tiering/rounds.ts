@@ -204,6 +204,7 @@ export class Rounds {
   async backUpMetadata(): Promise<void> {
     await this.#requireStore()
     await this.#metadata.upload()
+    this.#problems.delete('metadata')
   }
 
   async claim(): Promise<void> {

@@ -1,4 +1,4 @@
-// Deletes the objects of a partition that no manifest needs: expired and replaced ones, and orphans.
+// Deletes a partition's objects that no manifest needs: expired and replaced ones, and orphans.
 // An object for a sequence that is used up can never become part of the log. So no clock decides
 // what may go, and a stale leader's sweep is as safe as any.
 

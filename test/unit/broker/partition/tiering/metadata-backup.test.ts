@@ -41,3 +41,14 @@ it(
     expect(await restoredTopics(s)).toEqual(['new', 't'])
   }),
 )
+
+it(
+  'ends an earlier problem when it succeeds on demand',
+  scene(tiered, async (s) => {
+    s.bucket.before = (_, key) => key.startsWith('backups/') && Promise.reject(new Error('denied'))
+    await s.world.until('it fails', () => s.leader.tiering.problem === 'denied')
+    s.bucket.before = () => undefined
+    await backUp(s, 1)
+    expect(s.leader.tiering.problem).toBeNull()
+  }),
+)
