@@ -236,6 +236,8 @@ export class DiskPartitionLog implements LocalLog {
 
   async producersAt(offset: number): Promise<ProducerState> {
     const { first } = this.#state.segments
+    // Retention may still be writing the snapshot that stands for the segments before it.
+    await this.#upkeep.alone(async () => {})
     const producers = await this.#look(() => producersAt(this.#state, this.#environment, offset))
     if (first.baseOffset === this.#state.segments.first.baseOffset) return producers
     throw storageError(`${this.directory} lost segments while its producers were read`)

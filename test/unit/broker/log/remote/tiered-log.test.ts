@@ -71,3 +71,16 @@ it(
     expect(s.broker(2).log.lastBatchOf(5)?.baseOffset).toBe(0)
   }),
 )
+
+it(
+  'gives a new replica the producers while their snapshot is still being written',
+  scene(tiered, async (s) => {
+    await s.produce(1, { producerId: 5, producerEpoch: 0, baseSequence: 0 })
+    await s.restart(2, 'wipe')
+    s.leader.disk.onOperation = ({ path }) =>
+      path.includes('.snapshot') ? { kind: 'wait', until: s.world.sleep(100) } : undefined
+    await s.world.until('the segment has left', () => s.leader.log.logStartOffset === 1)
+    await s.follow(2)
+    expect(s.broker(2).log.lastBatchOf(5)?.baseOffset).toBe(0)
+  }),
+)
