@@ -746,6 +746,69 @@ spec:
                   required:
                     - secretName
                   description: "Records are encrypted on their volumes, by AES-256-GCM."
+                bucket:
+                  type: object
+                  properties:
+                    url:
+                      type: string
+                      maxLength: 500
+                      pattern: "^s3://[-.\\w]+(/[^?#\\s]*)?$"
+                      description: "s3://NAME or s3://NAME/PREFIX. Clusters may share it."
+                    endpoint:
+                      type: string
+                      maxLength: 500
+                      pattern: "^https?://[^@\\s]+$"
+                      description: "URL of an S3 server that is not Amazon's."
+                    region:
+                      type: string
+                      maxLength: 63
+                      pattern: "^[-.\\w]+$"
+                      description: "Region of the bucket."
+                    credentials:
+                      type: object
+                      properties:
+                        secretName:
+                          type: string
+                          maxLength: 253
+                          pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                          description: "Your Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`."
+                      required:
+                        - secretName
+                      description: "Static keys; a change replaces the brokers. When absent, the pods' ServiceAccount counts."
+                    ca:
+                      type: object
+                      properties:
+                        secretName:
+                          type: string
+                          maxLength: 253
+                          pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                          description: "Your Secret with `ca.crt`."
+                      required:
+                        - secretName
+                      description: "The authority of the endpoint's certificate."
+                    encryption:
+                      type: object
+                      properties:
+                        secretName:
+                          type: string
+                          maxLength: 253
+                          pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                          description: "Your Secret with `keys`: a line each, `id = 32 bytes in base64`."
+                      required:
+                        - secretName
+                      description: "Objects are encrypted. A restore needs these keys: keep a copy outside of Kubernetes."
+                  required:
+                    - url
+                  description: "The store of tiered topics and backups."
+                restore:
+                  type: object
+                  properties:
+                    clusterId:
+                      type: string
+                      maxLength: 64
+                      pattern: "^[-\\w]+$"
+                      description: "The cluster to restore; needed if the bucket has several."
+                  description: "A new cluster starts from the latest backup in its bucket. Others ignore it."
                 metrics:
                   type: object
                   properties:
@@ -862,6 +925,35 @@ spec:
                                   message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
                           description: "Also for existing objects. What is taken out here is removed from them."
                       description: "For the Secret with the authority that clients trust, in addition to `secret`."
+                    serviceAccount:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the nodes' ServiceAccount, as for a role by IRSA."
                   description: "Changes to the operator's own objects."
                 updatePolicy:
                   type: object
@@ -957,6 +1049,10 @@ spec:
                   message: "default.replication.factor cannot be above the number of brokers"
                 - rule: "!has(self.console) || self.listeners.exists(one, (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
                   message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none; console.listener can only name one of these"
+                - rule: "!has(self.restore) || has(self.bucket)"
+                  message: "restore needs the bucket that has the backup"
+                - rule: "!has(self.bucket) || has(self.bucket.encryption) || !has(self.encryption) || !self.encryption.enabled"
+                  message: "encrypted records would be readable in the bucket: set bucket.encryption"
                 - rule: "!has(self.scaleTo) || self.nodePools.exists_one(pool, 'broker' in pool.roles)"
                   message: "kubectl scale needs a cluster with one pool of brokers: change replicas of a pool in spec.nodePools instead"
                 - rule: "!has(self.scaleTo) || oldSelf.hasValue()"
@@ -1158,6 +1254,39 @@ spec:
                   required:
                     - url
                   description: "The console for browsers."
+                bucket:
+                  type: object
+                  properties:
+                    url:
+                      type: string
+                      maxLength: 253
+                      description: "Its name and prefix."
+                    encrypted:
+                      type: boolean
+                      description: "Whether brokers have keys for its objects."
+                  required:
+                    - url
+                    - encrypted
+                  description: "The bucket that the nodes were given."
+                restore:
+                  type: object
+                  properties:
+                    clusterId:
+                      type: string
+                      maxLength: 253
+                      description: "The cluster whose backup it was."
+                    report:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 253
+                      maxItems: 20
+                      x-kubernetes-list-type: atomic
+                      description: "What returned, and what not."
+                  required:
+                    - clusterId
+                    - report
+                  description: "The restore that this cluster began with."
                 rollout:
                   type: object
                   properties:

@@ -2,6 +2,7 @@
 // and rejects with an AdminError that says whether a retry can help.
 
 import type { Acl } from '@samsa/kafka-client/acls'
+import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
 import type { BrokerSizes } from '@samsa/kafka-client/log-dirs'
 import type { Promotion } from '@samsa/kafka-client/mirror/promotion'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
@@ -65,6 +66,8 @@ export interface ClusterAdmin {
   describe(signal: AbortSignal): Promise<ClusterFacts>
   /** Leaves out brokers that cannot be reached. */
   disks(brokers: readonly number[], signal: AbortSignal): Promise<ReadonlyMap<number, BrokerDisks>>
+  /** Null if no broker has one. Brokers answer without asking the store. */
+  bucket(signal: AbortSignal): Promise<BucketStatus | null>
 
   /** Null if it does not exist. */
   topic(name: string, signal: AbortSignal): Promise<TopicFacts | null>

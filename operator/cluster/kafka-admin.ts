@@ -5,6 +5,8 @@
 
 import { type Acl, addAcls, listAcls, removeAcls } from '@samsa/kafka-client/acls'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
+import { bucketStatus } from '@samsa/kafka-client/bucket/requests'
+import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { describeCluster, unregisterBroker } from '@samsa/kafka-client/cluster-state'
 import { changeConfigs, describeConfigs } from '@samsa/kafka-client/configs'
@@ -115,6 +117,10 @@ export class KafkaAdmin implements ClusterAdmin {
 
   disks(brokers: readonly number[], signal: AbortSignal): Promise<Map<number, BrokerDisks>> {
     return this.#ask(signal, (cluster) => replicaSizes(cluster, brokers, []))
+  }
+
+  bucket(signal: AbortSignal): Promise<BucketStatus | null> {
+    return this.#ask(signal, bucketStatus)
   }
 
   async topic(name: string, signal: AbortSignal): Promise<TopicFacts | null> {

@@ -12,7 +12,11 @@ function limitsOf(topic: Configs, broker: Configs) {
   const limit = (value: number | string) => (Number(value) < 0 ? Infinity : Number(value))
   const retention = (value: number | string) =>
     policy.includes('delete') ? limit(value) : Infinity
+  const isOn = (name: string) => String(topic[name]).trim().toLowerCase() === 'true'
   return {
+    isTiered: isOn('remote.storage.enable'),
+    // Without it, brokers refuse to turn tiering off.
+    mayDropTier: isOn('remote.log.delete.on.disable'),
     isCompacted: policy.includes('compact'),
     'retention.ms': retention(topic['retention.ms'] ?? brokerMs),
     'retention.bytes': retention(topic['retention.bytes'] ?? broker['log.retention.bytes'] ?? -1),
@@ -33,5 +37,8 @@ export function recordLoss(before: ConfigState, after: ConfigState): string | nu
     .filter((name) => to[name] < from[name])
     .map((name) => `${name} falls from ${shown(from[name])} to ${to[name]}`)
   if (to.isCompacted && !from.isCompacted) stricter.push('only the last record of a key is kept')
+  if (from.isTiered && !to.isTiered && to.mayDropTier) {
+    stricter.push('records that only the bucket has are deleted')
+  }
   return stricter.length === 0 ? null : stricter.join(', ')
 }

@@ -9,6 +9,9 @@ export const ports = { grpc: 19_092, controller: 19_093, operator: 19_094, http:
 /** The default port of `samsa console`. */
 export const consolePort = 14_092
 
+/** Where a node has the Secret with its configuration. */
+export const configDir = '/etc/samsa'
+
 export const labelKeys = {
   cluster: 'samsa.io/cluster',
   nodeId: 'samsa.io/node-id',
@@ -35,6 +38,10 @@ export const annotationKeys = {
   lastRecovery: 'samsa.io/last-recovery',
   /** Set by users on a volume claim whose machine is gone (steps/give-up-claims.ts). */
   giveUp: 'samsa.io/give-up',
+  /** Set by users on a cluster to allow a change of its bucket (steps/bucket-change.ts). */
+  acceptBucket: 'samsa.io/accept-bucket',
+  /** On pods: the restore that the broker was created for. */
+  restore: 'samsa.io/restore',
   /** On pods: hash of all settings that need a restart. */
   restartHash: 'samsa.io/restart-hash',
   /** On pods: names of the dynamic configs in the file that the node started with. */

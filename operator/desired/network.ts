@@ -217,7 +217,7 @@ export function serviceAccount(cluster: KafkaCluster, name: string): KubeObject 
 
 /**
  * Only nodes reach the gRPC and controller ports, and only the operator reaches its listener;
- * client listeners and the HTTP port are open.
+ * client listeners and the HTTP port are open. Outgoing connections, as to a bucket, are free.
  */
 export function networkPolicy(cluster: KafkaCluster, name: string): KubeObject {
   const tcp = (port: number) => ({ port, protocol: 'TCP' })

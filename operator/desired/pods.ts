@@ -13,6 +13,7 @@ import {
   annotationKeys,
   type ClusterNode,
   claimName,
+  configDir,
   hasRole,
   labelKeys,
   nodeLabels,
@@ -29,7 +30,6 @@ import { dataRoot, type NodeProperties } from './server-properties.ts'
 import { asObject, merged, withTemplate } from './template.ts'
 
 const containerName = 'samsa'
-const configDir = '/etc/samsa'
 /** Time for a stopping node to hand over its leaderships and then close its logs. */
 const graceSeconds = 120
 
@@ -80,22 +80,22 @@ export function configSecret({ cluster, node, properties }: PodFacts): KubeObjec
   const name = podName(cluster.metadata.name, node)
   // Without its size, so that scaling does not rewrite the Secrets of the other nodes.
   const pool = JSON.stringify({ ...node.pool, replicas: 0 })
+  const files = { 'server.properties': properties.text, [poolKey]: pool, ...properties.files }
   const secret = {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: ownedMetadata(cluster, name, nodeLabels(cluster, node)),
     type: 'Opaque',
-    data: {
-      'server.properties': Buffer.from(properties.text).toString('base64'),
-      [poolKey]: Buffer.from(pool).toString('base64'),
-    },
+    data: Object.fromEntries(
+      Object.entries(files).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+    ),
   }
   return secret
 }
 
 export function pod(facts: PodFacts): KubeObject {
   const { cluster, node, clusterId } = facts
-  const { dynamic } = facts.properties
+  const { dynamic, restoreKey } = facts.properties
   const name = podName(cluster.metadata.name, node)
   const spec = podSpec(facts, name)
   const hash = restartHash(facts, spec)
@@ -103,6 +103,7 @@ export function pod(facts: PodFacts): KubeObject {
   const annotations = {
     [annotationKeys.restartHash]: hash,
     ...(dynamic.length > 0 && { [annotationKeys.startConfigs]: dynamic.join() }),
+    ...(restoreKey !== undefined && { [annotationKeys.restore]: restoreKey }),
     ...(clusterId !== null && { [annotationKeys.clusterId]: clusterId }),
   }
   // Not part of the hash: some Kubernetes distributions change the account's pull secrets.

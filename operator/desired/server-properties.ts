@@ -5,6 +5,7 @@
 import type { Address } from '@samsa/proto/address'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { hostPlaceholder } from './addresses.ts'
+import { type BucketInputs, bucketProperties } from './bucket.ts'
 import { encryptionSettings } from './encryption.ts'
 import { innerSettings } from './inner-security.ts'
 import { authorizerSettings, protocolOf, securitySettings } from './listener-security.ts'
@@ -30,6 +31,8 @@ export interface NodeFacts {
   readonly addresses: ReadonlyMap<string, Address>
   /** Whether brokers apply a config without a restart. */
   readonly isDynamic: (name: string) => boolean
+  /** Absent if the spec is only checked. */
+  readonly bucket?: BucketInputs
 }
 
 export interface NodeProperties {
@@ -40,6 +43,10 @@ export interface NodeProperties {
   readonly restartKey: string
   /** Names of the spec's configs that need none. */
   readonly dynamic: readonly string[]
+  /** Files beside server.properties that it names. */
+  readonly files: Readonly<Record<string, string>>
+  /** Like `restartKey`, for a restore: it counts only until the cluster is founded. */
+  readonly restoreKey: string | undefined
 }
 
 export const dataRoot = '/var/lib/samsa'
@@ -54,9 +61,12 @@ export function serverProperties(facts: NodeFacts): NodeProperties {
     .sort(([a], [b]) => (a < b ? -1 : 1))
   const quorum = quorumSettings(facts)
   const fixed = [...identity, ...given.filter(([name]) => !facts.isDynamic(name))]
-  const all = [...identity, ...quorum, ...given]
+  const { cluster, node, bucket = { credentials: null, files: {}, isFounding: false } } = facts
+  const { settings, restartsFor, files, restoreKey } = bucketProperties(cluster, node, bucket)
+  const all = [...identity, ...quorum, ...settings, ...given]
   const dynamic = given.map(([name]) => name).filter(facts.isDynamic)
-  return { text: lines(all), overrides, restartKey: lines(fixed), dynamic }
+  const restartKey = lines([...fixed, ...restartsFor])
+  return { text: lines(all), overrides, restartKey, dynamic, files, restoreKey }
 }
 
 function identitySettings(facts: NodeFacts): [string, string][] {

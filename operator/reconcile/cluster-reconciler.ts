@@ -25,6 +25,8 @@ import {
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { bad, conditionsOf, type Finding, good, unknown } from '../status/conditions.ts'
 import { access } from '../steps/access.ts'
+import { backupFinding, bucketFields } from '../steps/backup.ts'
+import { bucketFacts } from '../steps/bucket-facts.ts'
 import { certificates } from '../steps/certificates.ts'
 import { webConsole } from '../steps/console.ts'
 import { disruptionFinding, openIfForced } from '../steps/disruption.ts'
@@ -161,6 +163,7 @@ async function look(
   const brokers = reached.filter(({ pool }) => hasRole(pool, 'broker'))
   const asked = nodePorts({ cluster, nodes: reached, services: serviceOf, pods: podOf })
   const exposed = exposedAddresses(cluster, brokers, serviceOf, asked)
+  const clusterId = recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null
   return {
     cluster,
     nodes: wanted,
@@ -168,7 +171,8 @@ async function look(
     reached,
     pods: podOf,
     claims: claimList.items,
-    clusterId: recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null,
+    clusterId,
+    bucket: await bucketFacts({ cluster, clusterId, pods: podOf, live, admin, client, signal }),
     live,
     adminProblem,
     admin,
@@ -253,6 +257,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   findings.set('Degraded', degraded(pass))
   findings.set('ReplicasApart', machinesFinding(pass))
   findings.set('DisruptionAllowed', disruptionFinding(pass))
+  findings.set('BackupReady', backupFinding(pass))
   const { clusterId } = pass
   const version = imageOf(pass.cluster, pass.image).split(':').at(-1)
   const { listeners, rebalance: balanced, voters, prefix } = pass.cluster.status ?? {}
@@ -272,6 +277,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
     // Tells which configs are adopted, and which the operator may remove.
     ...(managed !== undefined && managed.length > 0 && { topics: managed }),
     ...status,
+    ...(await bucketFields(pass)),
     ...(prefix !== undefined && { prefix }),
     ...(clusterId !== null && { clusterId }),
     ...(version !== undefined && { version }),

@@ -1,6 +1,7 @@
 // KafkaCluster: a complete cluster in one resource, its spec and status. Parts of the spec are in
-// node-pools.ts, listeners.ts, cluster-policies.ts and web-console.ts.
+// node-pools.ts, listeners.ts, cluster-policies.ts, bucket.ts and web-console.ts.
 
+import { bucket, bucketRules, givenBucket, restore, restored } from './bucket.ts'
 import { clusterName } from './cluster-name.ts'
 import {
   certificates,
@@ -11,7 +12,7 @@ import {
   updatePolicy,
 } from './cluster-policies.ts'
 import { listeners } from './listeners.ts'
-import { secretTemplates } from './metadata-template.ts'
+import { clusterTemplates } from './metadata-template.ts'
 import { nodePools } from './node-pools.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
 import { scalePaths, scaleRules, scaleTo } from './scale.ts'
@@ -130,9 +131,11 @@ const spec = object(
     authorization,
     certificates,
     encryption,
+    bucket,
+    restore,
     metrics,
     console: webConsole,
-    template: secretTemplates,
+    template: clusterTemplates,
     updatePolicy,
     deletionPolicy,
     rebalance,
@@ -170,6 +173,7 @@ const spec = object(
         message: 'default.replication.factor cannot be above the number of brokers',
       },
       consoleRule,
+      ...bucketRules,
       ...scaleRules,
     ],
   },
@@ -250,6 +254,8 @@ const status = object({
     },
     { description: 'The console for browsers.' },
   ),
+  bucket: givenBucket,
+  restore: restored,
   rollout,
   rebalance: object(
     {

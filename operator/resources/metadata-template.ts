@@ -1,4 +1,4 @@
-// Labels and annotations that users give to the operator's claims and Secrets, in Strimzi's form.
+// Labels and annotations that users give to the operator's objects, in Strimzi's form.
 
 import { map, object, text } from './schema.ts'
 
@@ -42,12 +42,13 @@ export const metadataTemplate = (description: string) =>
     { description },
   )
 
-export const secretTemplates = object(
+export const clusterTemplates = object(
   {
     secret: metadataTemplate('For all Secrets that the operator makes for the cluster.'),
     clusterCaCert: metadataTemplate(
       'For the Secret with the authority that clients trust, in addition to `secret`.',
     ),
+    serviceAccount: metadataTemplate("For the nodes' ServiceAccount, as for a role by IRSA."),
   },
   { description: "Changes to the operator's own objects." },
 )

@@ -23,7 +23,7 @@ import { decoded, encoded } from '../pki/authority.ts'
 import { digestOf, randomSecret, scramCredential } from '../pki/password.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { applyOwn, isOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
-import { keepServiceAccount } from './service-account.ts'
+import { keepConsoleAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
 /** Annotation of the console's Secret: a digest of the password last sent to the brokers. */
@@ -150,7 +150,7 @@ async function dropUser({ cluster, live, admin, signal }: Pass): Promise<boolean
 async function keepPods(pass: Pass, listener: Listener, digest: string): Promise<StepResult> {
   const { cluster, image } = pass
   const taken: string[] = []
-  const account = await keepServiceAccount(pass, taken)
+  const account = await keepConsoleAccount(pass, taken)
   await applyOwn(pass, kinds.networkPolicy, consolePolicy(cluster, listener), taken)
   const status = { console: { url: consoleUrl(cluster, listener) } }
   let finding: Finding | null = null
@@ -209,7 +209,7 @@ async function takeAway(pass: Pass, secret: Secret | null): Promise<StepResult> 
   const finding = good('NotAskedFor')
   if (secret === null || !isOwnedBy(cluster, secret)) return { finding, againMs: null }
   const { namespace, name } = secret.metadata
-  for (const kind of [kinds.deployment, kinds.networkPolicy]) {
+  for (const kind of [kinds.deployment, kinds.networkPolicy, kinds.serviceAccount]) {
     const present = await client.get(kind, namespace, name, signal)
     if (present !== null && isOwnedBy(cluster, present)) {
       await client.delete(kind, present, {}, signal)

@@ -4,6 +4,7 @@
 import { withoutEffect } from '../desired/without-effect.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { announceDynamicLoss } from './announce-loss.ts'
+import { ignoredRestore } from './backup.ts'
 import { checkConfig, isDynamicConfig } from './node-config.ts'
 import type { Pass, Step } from './step.ts'
 
@@ -32,7 +33,8 @@ export const dynamicConfig: Step = {
       const event = { type: 'Normal', reason: 'ConfigChanged', action: 'Configure', note } as const
       await pass.events.record(pass.cluster, event)
     }
-    const finding = await applied(pass, [...withoutEffect(pass.cluster), ...ignored])
+    const fields = [...withoutEffect(pass.cluster), ...ignoredRestore(pass)]
+    const finding = await applied(pass, [...fields, ...ignored])
     return { finding, againMs: null }
   },
 }

@@ -77,7 +77,8 @@ export async function takeAwayAbandoned(pass: Pass): Promise<void> {
     const former = annotations?.[annotationKeys.clusterId]
     if (former === undefined || deletionTimestamp !== undefined) continue
     await client.delete(kinds.pod, one, {}, signal)
-    const note = `cluster ${former} is given up: a new, empty one is founded`
+    const next = cluster.spec.restore ? 'a new one is restored' : 'a new, empty one is founded'
+    const note = `cluster ${former} is given up: ${next}`
     await events.record(cluster, { type: 'Warning', reason: 'Abandoned', action: 'Replace', note })
   }
 }

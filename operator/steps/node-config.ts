@@ -27,6 +27,7 @@ export function nodeProperties(pass: Pass, node: ClusterNode): NodeProperties {
     clusterId,
     addresses: addressesOf(pass.exposed, node.id),
     isDynamic: isDynamicConfig,
+    bucket: pass.bucket,
   })
 }
 
@@ -43,13 +44,14 @@ export interface ConfigVerdict {
 }
 
 export function checkConfig(pass: Pass): ConfigVerdict {
-  const { cluster, image } = pass
+  const { cluster, image, bucket } = pass
+  if (bucket.problem !== null) return { problem: bucket.problem, ignored: [] }
   const ignored = new Set<string>()
   // Another release has other tables, and needs other memory.
   const samples = imageOf(cluster, image) === image.name ? samplesOf(pass) : []
   const tooSmall = memoryProblem(samples)
   if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
-  for (const node of cluster.spec.config === undefined ? [] : samples) {
+  for (const node of (cluster.spec.config ?? cluster.spec.bucket) === undefined ? [] : samples) {
     const { text, overrides: given } = nodeProperties(pass, node)
     const overrides = given.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
     try {
@@ -57,7 +59,8 @@ export function checkConfig(pass: Pass): ConfigVerdict {
       for (const one of warnings) if (one.includes('has no effect here')) ignored.add(one)
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
-      return { problem: `spec.config is not applied: ${error.message}`, ignored: [] }
+      const field = cluster.spec.bucket === undefined ? 'spec.config' : 'spec.config or spec.bucket'
+      return { problem: `${field} is not applied: ${error.message}`, ignored: [] }
     }
   }
   return { problem: null, ignored: [...ignored] }

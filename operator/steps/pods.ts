@@ -41,7 +41,8 @@ export const pods: Step = {
       return { finding, againMs: null, status: countsOf(pass, []) }
     }
     const taken: string[] = []
-    const account = await keepServiceAccount(pass, taken)
+    const refused: string[] = []
+    const account = await keepServiceAccount(pass, { taken, refused })
     const facts = [...pass.nodes, ...leavingNodes(pass)].map((node) =>
       podFacts(pass, node, account ?? { name: prefixOf(pass.cluster), pullSecrets: [] }),
     )
@@ -49,7 +50,7 @@ export const pods: Step = {
     // A node needs its ServiceAccount and configuration to start.
     const unconfigured = await keepConfigs(pass, facts, { isValid: problem === null, taken })
     if (account === null) for (const { node } of facts) unconfigured.add(node.id)
-    const refused = await unknownFields(pass, facts)
+    refused.push(...(await unknownFields(pass, facts)))
     const wanted = new Set(pass.nodes.map(({ id }) => id))
     const nodes = facts
       .filter(({ node }) => wanted.has(node.id))
@@ -148,17 +149,29 @@ function sooner(a: number | null, b: number | null): number | null {
 function rolloutNode(pass: Pass, facts: PodFacts): RolloutNode {
   const { node, cluster } = facts
   const present = pass.pods.get(node.id)
+  const { state } = viewOf(present)
+  const restoreReason = present === undefined ? null : whyRestoreRestarts(pass, present, facts)
   return {
     id: node.id,
     pod: podName(cluster.metadata.name, node),
     isBroker: hasRole(node.pool, 'broker'),
     isController: hasRole(node.pool, 'controller'),
-    state: viewOf(present).state,
+    // Restoring brokers serve nobody, and wait for each other: they cannot go one at a time.
+    state: restoreReason !== null && state === 'starting' ? 'pending' : state,
     isOverdue: isOverdue(present, pass.nowMs),
     restartReason:
-      present === undefined ? null : (whyOutdated(present, facts) ?? whyRecovered(pass, present)),
+      present === undefined
+        ? null
+        : (restoreReason ?? whyOutdated(present, facts) ?? whyRecovered(pass, present)),
     staysBecause: whyPodStays(pass, node.id),
   }
+}
+
+function whyRestoreRestarts({ bucket }: Pass, present: Pod, facts: PodFacts): string | null {
+  if (!bucket.isFounding) return null
+  const begun = present.metadata.annotations?.[annotationKeys.restore]
+  if (begun !== facts.properties.restoreKey) return 'the restore has changed'
+  return begun === undefined ? null : whyOutdated(present, facts)
 }
 
 /** Its first container would run again when its machine restarts. */

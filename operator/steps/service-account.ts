@@ -1,19 +1,25 @@
 // The ServiceAccount of the pods. Always the cluster's own: an existing one of the same name may
 // have rights, for example in a cloud, that are meant for other pods.
 
+import { consoleName } from '../desired/console.ts'
 import { serviceAccount } from '../desired/network.ts'
 import { prefixOf, suffixedName } from '../desired/object-prefix.ts'
 import type { Account } from '../desired/pods.ts'
+import { withTemplate } from '../desired/template.ts'
+import { isInvalid } from '../kube/errors.ts'
 import { type KubeObject, kinds } from '../kube/objects.ts'
-import { isOfFormer, isOwn, takenText } from './own-objects.ts'
+import { applyOwn, isOfFormer, isOwn, takenText } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
 interface ServiceAccount extends KubeObject {
   readonly imagePullSecrets?: readonly { readonly name?: string }[]
 }
 
-/** Null if its name is taken, with the reason added to `taken`. */
-export async function keepServiceAccount(pass: Pass, taken: string[]): Promise<Account | null> {
+/** Null if there is none to use; the reason is added to `taken` or `refused`. */
+export async function keepServiceAccount(
+  pass: Pass,
+  { taken, refused }: { readonly taken: string[]; readonly refused: string[] },
+): Promise<Account | null> {
   const { cluster, pods, client, signal } = pass
   const other = suffixedName(cluster)
   // Pods keep the name that they use: changing it back would replace all of them.
@@ -21,12 +27,19 @@ export async function keepServiceAccount(pass: Pass, taken: string[]): Promise<A
   const inTheWay: string[] = []
   for (const name of new Set(isMoved ? [other] : [prefixOf(cluster), other])) {
     const { namespace } = cluster.metadata
-    const present = await client.get(kinds.serviceAccount, namespace, name, signal)
+    const present = await client.get<ServiceAccount>(kinds.serviceAccount, namespace, name, signal)
     if (present === null || isOwn(cluster, present)) {
-      const wanted = serviceAccount(cluster, name)
-      const made = await client.apply<ServiceAccount>(kinds.serviceAccount, wanted, signal)
-      const pullSecrets = made.imagePullSecrets?.flatMap((secret) => secret.name ?? []) ?? []
-      return { name, pullSecrets }
+      const template = cluster.spec.template?.serviceAccount
+      const wanted = withTemplate(serviceAccount(cluster, name), template) as KubeObject
+      const made = await client
+        .apply<ServiceAccount>(kinds.serviceAccount, wanted, signal)
+        .catch((error: unknown) => {
+          if (!isInvalid(error)) throw error
+          // Lost pods return under the account as it is.
+          refused.push(`correct template.serviceAccount: ${(error as Error).message}`)
+          return present
+        })
+      return made && accountOf(made)
     }
     inTheWay.push(takenText(cluster, kinds.serviceAccount, present))
     // Wait until it is deleted: a cloud may have granted rights to that name.
@@ -34,4 +47,20 @@ export async function keepServiceAccount(pass: Pass, taken: string[]): Promise<A
   }
   taken.push(...inTheWay)
   return null
+}
+
+/** The console shares the nodes' account unless that has a role: the bucket knows no ACLs. */
+export async function keepConsoleAccount(pass: Pass, taken: string[]): Promise<Account | null> {
+  const { cluster } = pass
+  const { bucket, template } = cluster.spec
+  const hasBucket = (bucket ?? cluster.status?.bucket) !== undefined
+  const mayHaveRole = template?.serviceAccount !== undefined || (hasBucket && !bucket?.credentials)
+  if (!mayHaveRole) return keepServiceAccount(pass, { taken, refused: taken })
+  const wanted = serviceAccount(cluster, consoleName(cluster))
+  const made = await applyOwn<ServiceAccount>(pass, kinds.serviceAccount, wanted, taken)
+  return made && accountOf(made)
+}
+
+function accountOf({ metadata, imagePullSecrets = [] }: ServiceAccount): Account {
+  return { name: metadata.name, pullSecrets: imagePullSecrets.flatMap(({ name }) => name ?? []) }
 }

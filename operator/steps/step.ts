@@ -14,6 +14,7 @@ import type { Pod } from '../observe/pods.ts'
 import type { VolumeClaim } from '../observe/volumes.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Finding } from '../status/conditions.ts'
+import type { BucketFacts } from './bucket-facts.ts'
 
 /** The state of a cluster, read once at the start of a pass (one run of all steps). */
 export interface Pass {
@@ -30,6 +31,7 @@ export interface Pass {
   /** Null if the cluster cannot be reached; `adminProblem` has the reason. */
   readonly live: ClusterFacts | null
   readonly adminProblem: string | null
+  readonly bucket: BucketFacts
   readonly admin: ClusterAdmin
   readonly client: KubeClient
   readonly events: EventRecorder

@@ -2,6 +2,7 @@
 // operator's requests take effect at once or by its next query.
 
 import type { Acl } from '@samsa/kafka-client/acls'
+import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
 import type {
   BrokerDisks,
   ClusterAdmin,
@@ -42,6 +43,7 @@ export class FakeCluster implements ClusterAdmin {
   defaults: Record<string, string> = {}
   /** By user and mechanism. */
   readonly scram = new Map<string, Map<string, ScramChange['set'][number]>>()
+  bucketStatus: BucketStatus | 'silent' | null = null
   acls: Acl[] = []
   readonly quotas = new Map<string, Record<string, number>>()
   readonly #store: ObjectStore
@@ -94,6 +96,11 @@ export class FakeCluster implements ClusterAdmin {
 
   async disks(brokers: readonly number[]): Promise<Map<number, BrokerDisks>> {
     return new Map(brokers.map((id) => [id, this.space.get(id) ?? { disks: [], failedDirs: [] }]))
+  }
+
+  async bucket(): Promise<BucketStatus | null> {
+    if (this.bucketStatus === 'silent') throw new AdminError('UNREACHABLE', 'no broker answers')
+    return this.bucketStatus
   }
 
   async topic(name: string): Promise<TopicFacts | null> {

@@ -78,6 +78,7 @@ export const operator: readonly Layer[] = [
       'operator/rollout',
       'operator/status',
       'broker/config',
+      'kafka-client/bucket/status.ts',
       'kafka-client/log-dirs.ts',
       'kafka-client/plan/shared-machines.ts',
     ],

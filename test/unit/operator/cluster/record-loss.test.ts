@@ -4,6 +4,8 @@ import { expect, it } from 'vitest'
 import { recordLoss } from '../../../../operator/cluster/record-loss.ts'
 
 const compact = { 'cleanup.policy': 'compact' }
+const tiered = { 'remote.storage.enable': 'true' }
+const dropping = { 'remote.log.delete.on.disable': 'true' }
 
 it.each([
   [{ 'retention.ms': 9 }, { 'retention.ms': 8 }, {}, 'retention.ms falls from 9 to 8'],
@@ -15,6 +17,15 @@ it.each([
   [compact, {}, {}, 'retention.ms falls from no limit to 604800000'],
   [compact, { ...compact, 'retention.ms': 9 }, {}, null],
   [{}, compact, {}, 'only the last record of a key is kept'],
+  [tiered, dropping, {}, 'records that only the bucket has are deleted'],
+  [tiered, {}, {}, null],
+  [{}, dropping, {}, null],
+  [
+    tiered,
+    { ...tiered, ...dropping, 'local.retention.ms': 1, 'local.retention.bytes': 1 },
+    {},
+    null,
+  ],
 ])('from %j to %j, with brokers that have %j: %s', (before, after, broker, loss) => {
   expect(recordLoss({ topic: before, broker }, { topic: after, broker })).toBe(loss)
 })

@@ -1,0 +1,92 @@
+// The condition BackupReady, and the status of the bucket and the restore. It is no part of Ready:
+// a cluster serves, and can be updated, while its store is down. Messages have no ages or sizes,
+// which would rewrite the status in every pass.
+
+import { type BucketStatus, lagNotKnown, omissionsOf } from '@samsa/kafka-client/bucket/status'
+import { annotationKeys } from '../desired/names.ts'
+import { viewOf } from '../observe/pods.ts'
+import { bad, type Finding, good, unknown } from '../status/conditions.ts'
+import { checkConfig } from './node-config.ts'
+import type { Pass } from './step.ts'
+
+const problemsMax = 3
+
+export function backupFinding(pass: Pass): Finding {
+  const { bucket, restore } = pass.cluster.spec
+  const { report, isFounding, problem } = pass.bucket
+  if (typeof report !== 'string') return reported(report)
+  if (bucket === undefined && report === 'none') return bad('NoBucket', 'spec.bucket is not set')
+  if (report === 'none' || (isFounding && problem !== null)) {
+    return bad('NotApplied', problem ?? 'the brokers have not started with the bucket yet')
+  }
+  if (isFounding && restore !== undefined) return restoring(pass)
+  const silent = ['the brokers cannot be asked', ...ignoredRestore(pass)]
+  return unknown('ClusterUnreachable', silent.join('; '))
+}
+
+function reported(status: BucketStatus): Finding {
+  const { bucket, problems, lagMs } = status
+  const faults = problems.filter(
+    (text) => !/^broker \d+ does not answer|no broker reports/.test(text),
+  )
+  if (faults.length > 0) return bad('BackupFailing', firstOf(faults))
+  if (problems.length > 0) return unknown('NotReported', firstOf(problems))
+  if (lagMs === null) return unknown('NotReported', lagNotKnown)
+  const within = `the backup in ${bucket} is within samsa.backup.max.lag.ms`
+  return good('BackedUp', [within, ...omissionsOf(status)].join('; '))
+}
+
+/** Without the names of objects, which differ in each attempt. */
+function firstOf(problems: readonly string[]): string {
+  const texts = problems.map((text) => text.replace(/\d{16}-[\w-]*/g, '…'))
+  return [...new Set(texts)].sort().slice(0, problemsMax).join('; ')
+}
+
+/** Brokers answer nobody until the restore is done, and end if it fails. */
+function restoring({ pods }: Pass): Finding {
+  for (const pod of pods.values()) {
+    const { detail } = viewOf(pod)
+    if (detail === null) continue
+    const why = detail.replace('set samsa.restore.from', 'set spec.restore.clusterId')
+    return bad('RestoreBlocked', `${pod.metadata.name}: ${why}`)
+  }
+  return unknown('Restoring', 'the restore needs all brokers, which are ready when it is done')
+}
+
+export function ignoredRestore(pass: Pass): string[] {
+  const { cluster, clusterId, pods } = pass
+  if (cluster.spec.restore === undefined || clusterId === null) return []
+  const done = restoreOf(pass)
+  const { clusterId: wanted = done?.clusterId } = cluster.spec.restore
+  const isFollowed =
+    done === undefined
+      ? [...pods.values()].some(({ metadata }) => metadata.annotations?.[annotationKeys.restore])
+      : done.clusterId === wanted
+  if (isFollowed) return []
+  return [
+    `spec.restore has no effect on the existing cluster ${clusterId}: it needs a new ` +
+      'KafkaCluster, without the volume claims of a former one',
+  ]
+}
+
+function restoreOf({ cluster: { status }, clusterId, bucket: { report } }: Pass) {
+  if (typeof report !== 'string' && report.restoredFrom !== null) {
+    return { clusterId: report.restoredFrom, report: report.restoreReport }
+  }
+  return status?.clusterId === clusterId ? status.restore : undefined
+}
+
+/** Announces a restore that the status does not have yet. */
+export async function bucketFields(pass: Pass) {
+  const { cluster, events } = pass
+  const [wanted, before] = [cluster.spec.bucket, cluster.status?.bucket]
+  const next = wanted && { url: wanted.url, encrypted: wanted.encryption !== undefined }
+  const isSame = next?.url === before?.url && next?.encrypted === before?.encrypted
+  const bucket = isSame || checkConfig(pass).problem !== null ? before : next
+  const restore = restoreOf(pass)
+  if (restore !== undefined && cluster.status?.restore === undefined) {
+    const note = restore.report.join(' ')
+    await events.record(cluster, { type: 'Normal', reason: 'Restored', action: 'Restore', note })
+  }
+  return { ...(bucket && { bucket }), ...(restore && { restore }) }
+}
