@@ -22,7 +22,6 @@ const protections: readonly (readonly [RegExp, string])[] = [
   [/\.auth/, 'check who can log in, and with which name and rights'],
   [/\.quotas\b/, 'set limits with samsa quota set'],
   [/\.maxConnection/, 'max.connections and max.connection.creation.rate in config limit a broker'],
-  [/\.tieredStorage$/, 'the volumes must hold all records'],
   [/\.selector$|\.overrides$/, 'any volume of the class may be used'],
   [
     /\.configuration\b.*\.(class|labels|annotations|loadBalancerIP|perBroker\w+)$|\.template\.(external|perPod(Route|Ingress))/,

@@ -8,6 +8,7 @@ import { resourceOf, templateOf } from './metadata.ts'
 import { poolsOf } from './pools.ts'
 import { authorityOf } from './secrets.ts'
 import { type Source, type Sources, watchedNamespace } from './sources.ts'
+import { tieringOf } from './tiered-storage.ts'
 
 /** The KafkaCluster, then its Secrets. */
 export function convertKafka(source: Source, sources: Sources): Plain[] {
@@ -29,14 +30,20 @@ export function convertKafka(source: Source, sources: Sources): Plain[] {
   const cluster = authorityOf(source, 'cluster', sources)
   const clients = authorityOf(source, 'clients', sources)
   const windows = windowsOf(spec)
+  const { bucket, config } = tieringOf(kafka, source.name + suffix)
+  const template = (key: string) => templateOf(kafka.part('template').part(key))
   const converted = resourceOf(source, 'KafkaCluster', source.name + suffix, {
     nodePools: pools,
     listeners: kafka.parts('listeners').flatMap((one) => listenerOf(one, facts) ?? []),
-    config: brokerConfigOf(kafka.part('config')),
+    config: compact({ ...brokerConfigOf(kafka.part('config')), ...config }),
+    bucket,
     authorization: kafka.has('authorization') ? authorizationOf(kafka) : undefined,
     certificates: compact({ cluster: cluster.spec, clients: clients.spec, windows }),
     topicNamespaces: namespacesOf(source),
-    template: compact({ clusterCaCert: templateOf(kafka.part('template').part('clusterCaCert')) }),
+    template: compact({
+      clusterCaCert: template('clusterCaCert'),
+      serviceAccount: template('serviceAccount'),
+    }),
   })
   return [converted, ...cluster.secrets, ...clients.secrets]
 }

@@ -32,6 +32,48 @@ function convert(objects: Plain[], choices: Partial<Choices> = {}) {
   return { spec: specs[0] as KafkaCluster['spec'], specs, secrets, report: lines.join('\n') }
 }
 
+describe('tiered storage', () => {
+  const tiering = (config: object, over: object = {}) => {
+    const className = 'io.aiven.kafka.tieredstorage.RemoteStorageManager'
+    const tieredStorage = { type: 'custom', remoteStorageManager: { className, config } }
+    return convert([kafka({ tieredStorage, ...over }), pool()])
+  }
+
+  it('in S3 becomes a bucket, and its keys are shown nowhere', () => {
+    const { spec, report } = tiering({
+      'storage.s3.bucket.name': 'logs',
+      'key.prefix': 'shop/',
+      'storage.s3.region': 'eu-west-1',
+      'storage.s3.endpoint.url': 'https://s3.example.org',
+      'storage.s3.path.style.access.enabled': false,
+      'storage.aws.secret.access.key': 'hunter2',
+      'encryption.enabled': 'true',
+    })
+    expect(spec.bucket).toEqual({
+      url: 's3://logs/shop/samsa',
+      region: 'eu-west-1',
+      endpoint: 'https://s3.example.org',
+      credentials: { secretName: 'shop-bucket' },
+      encryption: { secretName: 'shop-bucket-keys' },
+    })
+    expect(spec.config).toEqual({ 'samsa.bucket.path.style.enable': 'false' })
+    expect(report).toMatch(/note: .*objects cannot be read/)
+    expect(report).not.toMatch(/error|less safe|hunter2/)
+  })
+
+  it('keeps the role of the ServiceAccount', () => {
+    const template = { serviceAccount: { metadata: { annotations: { role: 'shop' } } } }
+    const { spec } = tiering({ 'storage.s3.bucket.name': 'logs' }, { template })
+    expect([spec.bucket, spec.template]).toEqual([{ url: 's3://logs/samsa' }, template])
+  })
+
+  it('in another store is less safe', () => {
+    const { spec, report } = tiering({ 'storage.gcs.bucket.name': 'logs' })
+    expect(spec.bucket).toBeUndefined()
+    expect(report).toMatch(/less safe: .*tieredStorage/)
+  })
+})
+
 describe('pools', () => {
   it('come from the Kafka itself and from ZooKeeper if there are none', () => {
     const zookeeper = { replicas: 3, storage: { type: 'ephemeral' } }
