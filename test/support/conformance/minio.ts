@@ -23,8 +23,9 @@ export class Minio {
   readonly #hasTls: boolean
   #process: ServerProcess | undefined
 
-  static async start({ tls = false } = {}): Promise<Minio> {
-    const minio = new Minio(await freePort(), tls)
+  /** `host`: another address of this machine, for pods; as in a URL. */
+  static async start({ tls = false, host = '127.0.0.1' } = {}): Promise<Minio> {
+    const minio = new Minio(host, await freePort(), tls)
     try {
       await minio.restart()
       await minio.client.send(new CreateBucketCommand({ Bucket: minio.bucket }))
@@ -35,9 +36,9 @@ export class Minio {
     }
   }
 
-  private constructor(port: number, hasTls: boolean) {
+  private constructor(host: string, port: number, hasTls: boolean) {
     this.port = port
-    this.endpoint = `${hasTls ? 'https' : 'http'}://127.0.0.1:${port}`
+    this.endpoint = `${hasTls ? 'https' : 'http'}://${host}:${port}`
     this.#hasTls = hasTls
     this.client = new S3Client({
       endpoint: this.endpoint,
@@ -86,7 +87,8 @@ export class Minio {
   async restart(): Promise<void> {
     await this.stop()
     const path = (name: string) => join(this.#folder, name)
-    const args = ['--address', `127.0.0.1:${this.port}`, '--certs-dir', path('certs'), path('data')]
+    const { host } = new URL(this.endpoint)
+    const args = ['--address', host, '--certs-dir', path('certs'), path('data')]
     this.#process = new ServerProcess(minioPath, ['server', ...args], path('minio.log'), {
       HOME: this.#folder,
       MINIO_ROOT_USER: accessKeyId,
