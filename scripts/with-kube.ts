@@ -38,6 +38,7 @@ const ownSuites = [
   'nodes',
   'frozen-node',
   'full-volume',
+  'restore',
   'drains',
   'api-server',
   'blocked',

@@ -96,6 +96,8 @@ export class FollowerState {
   #leaderLogStart = -1
   /** The offset to follow from while the log is empty, if it is beyond the log's end; else -1. */
   #startsAt = -1
+  /** From the last refusal, until records follow. */
+  #producers: Buffer | undefined
 
   constructor(leaderEpoch: number, log: FollowerLog) {
     this.leaderEpoch = leaderEpoch
@@ -184,8 +186,9 @@ export class FollowerState {
       // The leader's log starts within its first batch. The follower gets the whole batch, so its
       // log starts where the batch does.
       this.#startsAt = logEndOffset
-      return this.#cut('restart', first)
+      return this.#cut('restart', first, this.#producers)
     }
+    this.#producers = undefined
     // The high watermark and log start are applied once the records are written.
     return [{ type: 'append', follow: this.#follow, records: input.records }]
   }
@@ -250,6 +253,7 @@ export class FollowerState {
   #onOutOfRange(leader: FollowerInput & { type: 'refused' }): FollowerEffect[] {
     const { logEndOffset, logStartOffset } = this.#log
     this.#startsAt = -1
+    this.#producers = leader.producers
     // With epochs, the logs may diverge before the leader's end, and within a batch.
     const isBehindEnd = leader.logEndOffset < logEndOffset && leader.logEndOffset >= logStartOffset
     if (isBehindEnd && this.#log.latestEpoch < 0) return this.#cut('truncate', leader.logEndOffset)
