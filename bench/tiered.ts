@@ -37,7 +37,11 @@ async function withCluster<T>(
     const rounds = { 'log.retention.check.interval.ms': '1000', 'log.segment.delete.delay.ms': '0' }
     const configs = { ...rounds, ...(hasBucket && minio.configs()) }
     const cluster = await startCluster({ kind: 'samsa', nodes, configs })
-    return await work(cluster, minio).finally(() => cluster.close())
+    try {
+      return await work(cluster, minio)
+    } finally {
+      await cluster.close()
+    }
   } finally {
     await minio.close()
   }

@@ -16,6 +16,8 @@ import { withoutHeld } from '../read/held-records.ts'
 import { type FoundRecord, firstInBatch, type SoughtRecord } from '../read/time-lookup.ts'
 import type { DataObject } from './formats.ts'
 
+export const allocateNew = (size: number): Buffer => Buffer.allocUnsafe(size)
+
 /** Of the batch with that offset, or of the next one. */
 export function positionOf({ records, positions }: DataObject, offset: number): number {
   let at = positions.findLast((entry) => entry.offset <= offset)?.position ?? 0
@@ -24,7 +26,7 @@ export function positionOf({ records, positions }: DataObject, offset: number): 
 }
 
 export function readObject(object: DataObject, options: ReadOptions): StoredRead {
-  const { offset, maxBytes, minOneBatch, upTo, allocate = Buffer.allocUnsafe } = options
+  const { offset, maxBytes, minOneBatch, upTo, allocate = allocateNew } = options
   const stored = object.records
   const from = positionOf(object, offset)
   let [to, nextOffset, hasEmpty, hasHeld] = [from, offset, false, false]

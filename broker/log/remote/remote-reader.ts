@@ -11,7 +11,7 @@ import { UnseenRuns } from '../read/unseen-runs.ts'
 import type { Entry } from './formats.ts'
 import { ahead, failurePauseMs, kept, locatedMax } from './limits.ts'
 import type { LocalLog } from './local-log.ts'
-import { readObject } from './object-reader.ts'
+import { allocateNew, readObject } from './object-reader.ts'
 import type { RemoteStore } from './remote-store.ts'
 
 export interface RemoteReaderOptions {
@@ -75,13 +75,19 @@ export class RemoteReader {
   }
 
   /** Makes the same read, so that the next attempt finds all that it needs. Never rejects. */
-  async #prepare({ allocate: _, ...options }: ReadOptions): Promise<void> {
+  async #prepare(options: ReadOptions): Promise<void> {
     const { store } = this.#options
     store.reads.misses++
     store.reads.pending++
     try {
       const used: Entry[] = []
-      const patient = { ...options, maxBytes: 1, minOneBatch: true, isImpatient: false }
+      const patient = {
+        ...options,
+        maxBytes: 1,
+        minOneBatch: true,
+        isImpatient: false,
+        allocate: allocateNew,
+      }
       await this.#read(patient, (entry) => used.push(entry))
       for (const entry of used.slice(-1)) store.cache.keep(entry)
     } catch (error) {

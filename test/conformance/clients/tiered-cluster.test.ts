@@ -77,7 +77,7 @@ conformanceSuite('a cluster with a bucket', ['minio', 'kcat'], () => {
       return baseOffset
     })
   const committed = async (topic: string) =>
-    (await readWithKcat(cluster.bootstrap, topic)).map(({ value }) => `${value}\n`).join('')
+    (await readWithKcat(cluster.bootstrap, topic)).map(({ value }) => `${String(value)}\n`).join('')
 
   it('starts a new replica where the uploads end, with its producers', async () => {
     const shape = {

@@ -70,7 +70,9 @@ export class TieredSimulation {
     for (const { id, events } of brokers) {
       for (const { level, message, fields } of events.all.splice(0)) {
         if (level === 'info') continue
-        this.#trace(`  b${id}: ${message} ${String(fields['error'] ?? JSON.stringify(fields))}`)
+        const { error } = fields
+        const detail = error instanceof Error ? error.message : JSON.stringify(fields)
+        this.#trace(`  b${id}: ${message} ${detail}`)
       }
     }
     const logs = brokers.map(({ log }) => [log.logStartOffset, log.highWatermark, log.logEndOffset])

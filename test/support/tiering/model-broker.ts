@@ -77,7 +77,7 @@ export class ModelBroker {
       image: () => this.image,
       controller: metadata.clientOf(this),
       newId: () => world.random.integer(0, 2 ** 31).toString(36),
-      events: this.events as unknown as TieringOptions['events'],
+      events: this.events,
       replicas: () => replicas as unknown as ReturnType<TieringOptions['replicas']>,
       brokerEpoch: () => id,
       isRegistered: () => true,

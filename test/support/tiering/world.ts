@@ -70,7 +70,7 @@ export class World {
 
   mount(disk: MemoryDisk): MemoryDisk {
     disk.nowMs = this.nowMs
-    disk.step = async (kind, path, bytes = 0) => {
+    disk.step = async (kind, path, bytes) => {
       if (this.random.chance(this.slowDiskChance)) await this.sleep(this.random.integer(1, 40))
       this.#isDiskUsed = true
       const fault = disk.begin(kind, path, bytes)
