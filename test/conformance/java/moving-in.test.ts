@@ -4,7 +4,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { runSamsa, runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
 import { kafkaJs } from '../../support/conformance/kafkajs-client.ts'
@@ -83,6 +83,10 @@ async function fillKafka(): Promise<void> {
     writeFileSync(join(dir, `${user}.properties`), propertiesText(logIn(user)))
   }
   await run(kafka, 'quota set --user app producer_byte_rate=50MB')
+  // Each of Kafka's brokers learns of a new topic in its own time.
+  for (const { port } of kafka.nodes) {
+    await vi.waitFor(() => samsaOutput(port, ['topic', 'describe', 'prices']), patience)
+  }
   await run(kafka, 'produce -t prices -K =', 'fixed=1\n')
 }
 

@@ -82,6 +82,21 @@ it(
 )
 
 it(
+  'gives a new replica the producers also if the log starts within a batch',
+  scene(keptLocally, async (s) => {
+    await s.produce(1, inTransaction(7))
+    await s.write([
+      ['a', '1'],
+      ['b', '2'],
+    ])
+    await s.whole.deleteRecords(2)
+    await s.restart(2, 'wipe')
+    await s.commit()
+    expect(s.broker(2).log.firstOpenTransaction).toBe(0)
+  }),
+)
+
+it(
   'never ends a running transaction whose beginning the uploader did not know',
   scene(keptLocally, async (s) => {
     await s.produce(1, inTransaction(7))
@@ -92,6 +107,8 @@ it(
     await s.produce(1)
     await s.whole.deleteRecords(2)
     await s.restart(2, 'wipe')
+    // Without producers, like a replica that began before its topic was tiered.
+    await s.broker(2).log.truncateFullyAndStartAt(2)
     await s.commit()
     await s.elect(2)
     await s.settle()
