@@ -70,10 +70,10 @@ export class World {
 
   mount(disk: MemoryDisk): MemoryDisk {
     disk.nowMs = this.nowMs
-    disk.step = async (kind, path, bytes) => {
+    disk.step = async (kind, path, bytes?: number) => {
       if (this.random.chance(this.slowDiskChance)) await this.sleep(this.random.integer(1, 40))
       this.#isDiskUsed = true
-      const fault = disk.begin(kind, path, bytes)
+      const fault = disk.begin(kind, path, bytes ?? 0)
       if (fault?.kind === 'wait') await fault.until
       if (disk.crashed) throw new DiskFault('ECRASHED', `${kind} ${path}`)
       return undefined

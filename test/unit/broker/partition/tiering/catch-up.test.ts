@@ -89,6 +89,7 @@ it(
       ['a', '1'],
       ['b', '2'],
     ])
+    await s.commit()
     await s.whole.deleteRecords(2)
     await s.restart(2, 'wipe')
     await s.commit()
