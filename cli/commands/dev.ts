@@ -38,6 +38,7 @@ export const dev = defineCommand({
     dataDir: withDefault(text('DIR', 'Where the nodes keep their data.'), './data'),
     bucket: text('DIR|URL', 'For tiered topics and backups: a folder, or s3://NAME/PREFIX.'),
     restore: flag("Restore the bucket's latest backup into a new data directory."),
+    restoreFrom: text('ID', 'The same for one of several clusters (samsa.restore.from).'),
   },
   notes: `Node n keeps its data, its server.properties and its pid in DIR/node-n. With P as the
 first Kafka port, its ports are P + n - 1 for Kafka; ${grpcPortOffset} above that for gRPC;

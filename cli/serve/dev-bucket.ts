@@ -12,6 +12,7 @@ import { keyOf, logDirOf } from './dev-properties.ts'
 export interface DevBucketOptions {
   readonly bucket: string | undefined
   readonly restore: boolean
+  readonly restoreFrom?: string | undefined
   readonly nodes: number
   readonly dataDir: string
   /** The first node's server.properties; empty if there is none. */
@@ -31,7 +32,7 @@ const restoreFrom = 'samsa.restore.from'
 /** Null without a bucket. Creates a folder that the command line names, unless it restores. */
 export function prepareBucket(options: DevBucketOptions): DevBucket | null {
   try {
-    return prepare(options)
+    return prepare({ ...options, restore: options.restore || options.restoreFrom !== undefined })
   } catch (error) {
     throw error instanceof ConfigError ? new CommandError(error.message, 2) : error
   }
@@ -55,7 +56,7 @@ function prepare(options: DevBucketOptions): DevBucket | null {
   }
   const settings = new Map([['samsa.bucket', url]])
   if (restore) {
-    settings.set(restoreFrom, shared.get(restoreFrom) || 'latest')
+    settings.set(restoreFrom, options.restoreFrom || shared.get(restoreFrom) || 'latest')
     settings.set('samsa.restore.brokers', String(nodes))
   }
   const defaults = new Map([

@@ -99,13 +99,16 @@ export const metadataBackupFields = { sequence: int64, offset: int64, atMs: int6
 const restoreOutcomeFields = {
   /** The cluster that was restored, and those that it had been restored from. */
   formerClusters: array(string),
-  /** The time of that backup. */
-  restoredAsOfMs: int64,
   /** Empty until the restore is complete. */
   restoreReport: array(string),
 }
 
-export const backupFields = { ...metadataBackupFields, ...restoreOutcomeFields }
+export const backupFields = {
+  ...metadataBackupFields,
+  ...restoreOutcomeFields,
+  /** Only in the bucket's copy: the defaults that decide what topics keep, from a broker's file. */
+  topicDefaults: array({ name: string, value: string }),
+}
 
 export const restoreFields = {
   ...restoreOutcomeFields,
@@ -141,7 +144,7 @@ export const noBackup: Backup = {
   offset: -1,
   atMs: 0,
   formerClusters: [],
-  restoredAsOfMs: 0,
+  topicDefaults: [],
   restoreReport: [],
 }
 

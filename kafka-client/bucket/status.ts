@@ -109,7 +109,8 @@ function topicStatus(name: string, rows: readonly Row[], maxLagMs: number): Buck
   const lags = rows.filter((row) => row.ledCount > 0).map((row) => lagOf(row, row.backedUpAtMs))
   const problems = rows.flatMap(({ problem }) => problem ?? [])
   if (!isPaused) {
-    if (unreported > 0) problems.push(`no broker reports ${counted(unreported, 'partition')}`)
+    if (unreported > 0)
+      problems.push(`no broker reports ${counted(unreported, 'partition')} (is a leader down?)`)
     if (lags.some((lagMs) => (lagMs ?? 0) > maxLagMs)) problems.push(`the backup ${isLate}`)
   }
   return {

@@ -327,7 +327,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
       topic,
       partition,
       segments: count,
-      logStartOffset: state.logStartOffset,
+      logStartOffset: state.wholeStartOffset,
+      ...(state.tiered && { localStartOffset: state.logStartOffset }),
       reason,
     }
     this.#environment.events.info(fields, 'old segments are deleted')
@@ -340,6 +341,8 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     }
     await state.snapshots.removeBelow(state.segments.first.baseOffset)
     this.removeLater(removed)
+    // An idle tiered log is usually empty, and not only a checkpoint should know where it ends.
+    if (state.tiered) await state.segments.first.make()
     return count
   }
 

@@ -1,6 +1,7 @@
 // What the parts of tiering share: the broker's store and metadata, and one log that it leads.
 
 import {
+  type Backup,
   type RemoteChange,
   type RemoteLog,
   remoteLogKey,
@@ -24,6 +25,7 @@ export interface TieringContext {
   readonly store: RemoteStore
   readonly image: () => MetadataImage
   readonly controller: Pick<ControllerMethods, keyof typeof bucketMethods>
+  readonly topicConfig: (topic: string) => LogConfig
   /** Random, so that no key is used twice. */
   readonly newId: () => string
   readonly events: Logger
@@ -102,6 +104,18 @@ export function ownClusters({ image, store }: TieringContext): string[] {
 export function isKeeper({ image, nodeId }: TieringContext): boolean {
   const live = [...image().brokers.values()].filter(({ fenced }) => !fenced)
   return nodeId === Math.min(...live.map(({ id }) => id))
+}
+
+/** Those that decide which records a topic keeps. */
+export function topicDefaultsOf({ topicConfig }: TieringContext): Backup['topicDefaults'] {
+  // No topic has this name, so it has no configs of its own.
+  const { retentionMs, retentionBytes, cleanupPolicy } = topicConfig('')
+  const policies = (['compact', 'delete'] as const).filter((policy) => cleanupPolicy[policy])
+  return [
+    { name: 'retention.ms', value: String(retentionMs) },
+    { name: 'retention.bytes', value: String(retentionBytes) },
+    { name: 'cleanup.policy', value: policies.join() },
+  ]
 }
 
 export function orThrow({ error, message }: Outcome): void {

@@ -9,7 +9,7 @@ import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { BucketError, keysOf } from '../../disk/bucket/bucket.ts'
 import { padded } from '../../log/remote/formats.ts'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
-import { isKeeper, orThrow, ownClusters, type TieringContext } from './context.ts'
+import { isKeeper, orThrow, ownClusters, type TieringContext, topicDefaultsOf } from './context.ts'
 import { metadataAttemptsMax, metadataBackupsKept, metadataBytesPerMs } from './limits.ts'
 
 const markerKey = (clusterId: string) => `${clusterId}/cluster`
@@ -76,7 +76,8 @@ export class MetadataBackup {
     const image = this.#context.image()
     const { clusterId, offset, backup } = image
     const next = { sequence: backup.sequence + 1, offset, atMs: Math.floor(store.clock.nowMs()) }
-    const copy = copyOf({ ...image, backup: { ...backup, ...next } }, { nodeId })
+    const topicDefaults = topicDefaultsOf(this.#context)
+    const copy = copyOf({ ...image, backup: { ...backup, ...next, topicDefaults } }, { nodeId })
     const content = await inTimeSlices(encodeCopyFile(copy))
     this.#lastBytes = content.length
     const stem = `backups/${clusterId}/${padded(next.sequence)}-${padded(offset)}-`

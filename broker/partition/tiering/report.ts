@@ -3,13 +3,11 @@
 import { remoteLogsOf } from '@samsa/controller/bucket/state'
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import type { BucketAnswer, BucketPartition, BucketReport } from '@samsa/proto/kafka/bucket'
-import type { LogConfig } from '../../log/log-config.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { modeOf, ownClusters, type TieringContext } from './context.ts'
 import type { LedPartition } from './led-partition.ts'
 
 export interface Reported extends TieringContext {
-  readonly topicConfig: (topic: string) => LogConfig
   readonly partitions: readonly LedPartition[]
 }
 

@@ -5,7 +5,7 @@ import type { RestorePart } from '@samsa/controller/bucket/fields'
 import { restoredEndOf } from '@samsa/controller/bucket/restore'
 import { remoteLogsOf, storedTopic } from '@samsa/controller/bucket/state'
 import { resourceTypeOf } from '@samsa/controller/configs'
-import type { MetadataImage } from '@samsa/controller/image'
+import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
 import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
 import { epochGap } from '@samsa/controller/recovery/refound'
@@ -15,11 +15,15 @@ import { reportedTopicsMax, restoredRecordsMax } from './limits.ts'
 
 type Topic = RestorePart['topics'][number]
 
-export function* restoreParts(backup: MetadataImage, brokerCount: number): Generator<RestorePart> {
+/** `defaults` are those of the new cluster. */
+export function* restoreParts(
+  backup: MetadataImage,
+  brokerCount: number,
+  defaults: Topic['configs'],
+): Generator<RestorePart> {
   const formerClusters = [backup.clusterId, ...backup.backup.formerClusters]
   const empty = {
     formerClusters,
-    restoredAsOfMs: backup.backup.atMs,
     restoreReport: [],
     topics: [],
     records: [],
@@ -29,6 +33,7 @@ export function* restoreParts(backup: MetadataImage, brokerCount: number): Gener
   while (records.length > 0) {
     yield { ...empty, records: records.splice(0, restoredRecordsMax).map(encodeRecord) }
   }
+  const lacked = lackedDefaults(backup, defaults)
   const keepsEnds = hasInheritedPositions(backup)
   const topics = [...backup.topicsById.values()]
     .map((topic) => storedTopic(backup, topic))
@@ -40,6 +45,7 @@ export function* restoreParts(backup: MetadataImage, brokerCount: number): Gener
         restoredEnd: Math.min(restoredEndOf(log), keepsEnds ? log.restoredEnd : Infinity),
       })),
     }))
+    .map((topic) => withDefaults(topic, lacked))
     .sort((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
   let [from, partitions] = [0, 0]
   for (const [index, { partitionCount }] of topics.entries()) {
@@ -49,7 +55,29 @@ export function* restoreParts(backup: MetadataImage, brokerCount: number): Gener
     ;[from, partitions] = [index + 1, 0]
   }
   const own = topics.filter(({ name }) => !isInternalTopic(name))
-  yield { ...empty, topics: topics.slice(from), restoreReport: report(backup, own, brokerCount) }
+  yield {
+    ...empty,
+    topics: topics.slice(from),
+    restoreReport: report(backup, own, brokerCount, lacked),
+  }
+}
+
+/** Those from the old brokers' files that differ here. A shorter retention would act at once. */
+function lackedDefaults(backup: MetadataImage, defaults: Topic['configs']): Topic['configs'] {
+  const restored = configOverrides(backup, 'broker', '')
+  return backup.backup.topicDefaults.filter(
+    ({ name, value }) =>
+      !restored.has(`log.${name}`) && value !== defaults.find((one) => one.name === name)?.value,
+  )
+}
+
+function withDefaults(topic: Topic, defaults: Topic['configs']): Topic {
+  if (topic.logs.length === 0 || isInternalTopic(topic.name)) return topic
+  // A tiered topic ignores an inherited compaction.
+  const fitting = ({ name, value }: Topic['configs'][number]) =>
+    topic.logs[0]?.isTiered ? { name, value: value.replace(/^compact,?/, '') } : { name, value }
+  const added = defaults.filter(({ name }) => topic.configs.every((own) => own.name !== name))
+  return { ...topic, configs: [...topic.configs, ...added.map(fitting)] }
 }
 
 /** The cluster was lost right after its own restore, before it had backed up lowered positions. */
@@ -81,9 +109,14 @@ function isTaken(record: NewRecord, backup: MetadataImage): boolean {
 }
 
 export const timeText = (ms: number) => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z')
-const counted = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`
+export const counted = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`
 
-function report(backup: MetadataImage, topics: readonly Topic[], brokerCount: number): string[] {
+function report(
+  backup: MetadataImage,
+  topics: readonly Topic[],
+  brokerCount: number,
+  lacked: Topic['configs'],
+): string[] {
   const users = new Set([...backup.scramCredentials.values()].map(({ name }) => name))
   const listed = (start: string, texts: readonly string[]) => {
     const more = texts.length - reportedTopicsMax
@@ -100,7 +133,10 @@ function report(backup: MetadataImage, topics: readonly Topic[], brokerCount: nu
     `Restored ${counted(topics.length, 'topic')}, ${counted(users.size, 'user')} and ` +
       `${counted(backup.accessControlEntries.size, 'ACL')} of cluster ${backup.clusterId}, ` +
       `as of ${timeText(backup.backup.atMs)}. Later changes are lost.`,
-    ...listed('Records after the last upload are lost, and their offsets are used again', uploads),
+    ...listed(
+      'If records came after the last upload, they are lost, and their offsets are used again',
+      uploads,
+    ),
     ...listed(
       'Empty, because the bucket has none of their records',
       namesOf((topic) => !isUploaded(topic)),
@@ -109,5 +145,12 @@ function report(backup: MetadataImage, topics: readonly Topic[], brokerCount: nu
       `With fewer replicas, because this cluster has ${counted(brokerCount, 'broker')}`,
       namesOf(({ replicationFactor }) => replicationFactor > brokerCount),
     ),
+    ...listed(
+      "Topics with records keep the old cluster's defaults as their own configs",
+      lacked.map(({ name, value }) => `${name}=${value}`),
+    ),
+    ...(backup.accessControlEntries.size > 0
+      ? ['ACLs count only with authorizer.class.name, which is not in a backup.']
+      : []),
   ]
 }

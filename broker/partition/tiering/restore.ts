@@ -6,10 +6,10 @@ import type { MetadataImage } from '@samsa/controller/image'
 import { decodeCopyFile, imageOfCopy } from '@samsa/controller/recovery/copy'
 import { BucketError } from '../../disk/bucket/bucket.ts'
 import { missing } from '../../log/remote/manifests.ts'
-import { isKeeper, orThrow, type TieringContext } from './context.ts'
+import { isKeeper, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
 import { hurriedRoundMs } from './limits.ts'
 import { listBackups } from './metadata-backup.ts'
-import { restoreParts, timeText } from './restore-plan.ts'
+import { counted, restoreParts, timeText } from './restore-plan.ts'
 
 export async function restoreCluster(
   context: TieringContext,
@@ -38,12 +38,15 @@ export async function restoreCluster(
     told = phase
     onPhase(phase)
     if (count < wanted || !isKeeper(context)) await store.pause(hurriedRoundMs)
-    else for (const part of restoreParts(backup, count)) orThrow(await controller.restorePart(part))
+    else {
+      const parts = restoreParts(backup, count, topicDefaultsOf(context))
+      for (const part of parts) orThrow(await controller.restorePart(part))
+    }
   }
   events.info({ report: image().backup.restoreReport }, 'the cluster is restored')
 }
 
-/** Never guesses: a cluster that was started by mistake has a later backup than the lost one. */
+/** Never guesses: a trial, or a cluster started by mistake, has a later backup than the lost one. */
 async function chosenBackup(context: TieringContext, from: string): Promise<MetadataImage> {
   const latest = new Map((await listBackups(context)).map(({ cluster, key }) => [cluster, key]))
   latest.delete(context.image().clusterId)
@@ -54,27 +57,19 @@ async function chosenBackup(context: TieringContext, from: string): Promise<Meta
     if (content === null) throw missing(key)
     found.push(imageOfCopy(decodeCopyFile(content)))
   }
-  const candidates = likely(found)
+  const used = found.filter((image) => !isNewCluster(image))
+  const candidates = used.length > 0 ? used : found
   const [only] = candidates
   if (only !== undefined && candidates.length === 1) return only
   if (latest.size === 0) {
     throw new BucketError('the bucket has no backup of another cluster: check its name and prefix')
   }
-  const described = candidates.map(
-    ({ clusterId, topicsById, backup }) =>
-      `${clusterId} (${topicsById.size} topics, ${timeText(backup.atMs)})`,
-  )
-  const choices = only === undefined ? [...latest.keys()] : described
+  const choices = only === undefined ? [...latest.keys()] : candidates.map(described)
   throw new BucketError(`set samsa.restore.from to one of these clusters: ${choices.join(', ')}`)
 }
 
-/** Leaves out clusters without topics, and those not heard of since their restore. */
-function likely(found: readonly MetadataImage[]): readonly MetadataImage[] {
-  const isReplaced = ({ clusterId, backup: own }: MetadataImage) =>
-    found.some(
-      ({ backup }) =>
-        backup.formerClusters.includes(clusterId) && own.atMs <= backup.restoredAsOfMs,
-    )
-  const used = found.filter((image) => !isNewCluster(image) && !isReplaced(image))
-  return used.length > 0 ? used : found
+function described({ clusterId, topicsById, backup }: MetadataImage): string {
+  const origin = backup.formerClusters.slice(0, 1).map((id) => `restored from ${id}`)
+  const facts = [counted(topicsById.size, 'topic'), timeText(backup.atMs), ...origin]
+  return `${clusterId} (${facts.join(', ')})`
 }

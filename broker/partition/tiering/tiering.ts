@@ -4,7 +4,6 @@
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import type { BucketChange, BucketReport } from '@samsa/proto/kafka/bucket'
 import { BucketError } from '../../disk/bucket/bucket.ts'
-import type { LogConfig } from '../../log/log-config.ts'
 import type { PartitionLog, TieredLog } from '../../log/partition-log.ts'
 import type { LocalLog } from '../../log/remote/local-log.ts'
 import { TwoTiers } from '../../log/remote/tiered-log.ts'
@@ -24,7 +23,6 @@ export interface TieringOptions extends Omit<RoundsOptions, 'commits' | 'replica
   readonly replicas: () => Pick<ReplicaManager, 'all' | 'find' | 'onDamage' | 'inContact'>
   readonly brokerEpoch: () => number
   readonly isRegistered: () => boolean
-  readonly topicConfig: (topic: string) => LogConfig
 }
 
 export const withoutBucket = 'this broker has no bucket: set samsa.bucket on all nodes'

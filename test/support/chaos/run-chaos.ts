@@ -154,6 +154,8 @@ function inSync(bed: TestBed) {
 async function finish(options: ChaosOptions, run: Run): Promise<void> {
   const { bed, history, workload, transactions, queues, groups } = run
   options.log('the end: all replicas must come in sync, and then agree')
+  // So that the replicas have files to compare.
+  if (options.isTiered) await bed.admin.configure(topic, 'local.retention.ms', '-2')
   await workload.stop()
   await transactions.stop()
   for (const group of groups) await group.stop()

@@ -47,13 +47,18 @@ const topic = {
   leaderEpoch: int32,
 }
 const backup = { sequence: int64, offset: int64, atMs: int64 }
-const restored = { formerClusters: list(text), restoredAsOfMs: int64, restoreReport: list(text) }
+const restored = { formerClusters: list(text), restoreReport: list(text) }
 const deletion = { deletedAtMs: int64, expiredAtMs: int64, isRemoved: fc.boolean() }
 
 export const bucketRecords = [
   fc.record({ type: fc.constant('remoteLog' as const), ...remoteLog }),
   fc.record({ type: fc.constant('deletedTopic' as const), ...topic, ...deletion }),
-  fc.record({ type: fc.constant('backup' as const), ...backup, ...restored }),
+  fc.record({
+    type: fc.constant('backup' as const),
+    ...backup,
+    ...restored,
+    topicDefaults: topic.configs,
+  }),
 ]
 
 const change = fc.record({

@@ -39,7 +39,7 @@ function clusterOf(answers: (BucketAnswer | null | 'silent')[], asked: string[] 
 
 describe('the status', () => {
   const first = answer(1000, topic(980))
-  const unreported = 'topic a: no broker reports 1 partition'
+  const unreported = 'topic a: no broker reports 1 partition (is a leader down?)'
   const late = 'is further behind'
 
   it.each([

@@ -2,6 +2,7 @@
 
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { describe, expect, it } from 'vitest'
+import { samsaOutput } from '../../../../support/cli/run-cli.ts'
 import { produceRaw } from '../../../../support/conformance/raw-produce.ts'
 import type { KafkaClient } from '../../../../support/kafka-client.ts'
 import {
@@ -59,18 +60,37 @@ describe('a restore', { timeout: 180_000 }, () => {
     const { restoreReport, restoredFrom } = await second.report()
     expect(restoreReport.join('\n')).toMatch(/Restored 3 topics.*\n.*events.*\nEmpty.*: local\./)
     await second.backUp()
+    const { clusterId } = await second.client.send('metadata', 12, { topics: [] })
     await second.node.restart()
     await second.close()
     expect(keysIn(bucket).filter((key) => key.includes(restoredFrom))).toEqual(before)
 
+    // The second may have been a trial.
+    await expect(startTieredNode(bucket, restoring)).rejects.toThrow(
+      `restored from ${restoredFrom}`,
+    )
     const retired = `samsa.restore.retired.clusters=${restoredFrom}`
-    const third = await startTieredNode(bucket, [...restoring, retired])
+    const third = await startTieredNode(bucket, [`samsa.restore.from=${clusterId}`, retired])
     await eventually(async () => expect(await committed(third.client)).toEqual(positions))
     await eventually(() => {
       const left = keysIn(bucket).filter((key) => key.includes(restoredFrom))
       expect(left).toEqual([expect.stringContaining('/data-')])
     })
     expect(await third.values('events')).toEqual(['a', 'b', 'c'])
+  })
+
+  it("keeps the retention that topics had from the old broker's file", async () => {
+    const bucket = makeBucket()
+    const old = await startTieredNode(bucket, ['log.retention.hours=-1'])
+    await createTopic(old.client, 'events', tiered)
+    await old.produce('events', ['ancient'], 1_000)
+    await old.backUp()
+    await old.close()
+    const { node, values } = await startTieredNode(bucket, restoring)
+    expect(await eventually(() => values('events'))).toEqual(['ancient'])
+    expect(await samsaOutput(node.port, ['topic', 'describe', 'events'])).toMatch(
+      /retention\.ms\W+1/,
+    )
   })
 
   it('refuses a bucket without a backup, and does not guess between two clusters', async () => {

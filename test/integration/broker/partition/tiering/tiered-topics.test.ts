@@ -1,6 +1,7 @@
 // Tiered topics on a real node whose bucket is a folder.
 
-import { renameSync } from 'node:fs'
+import { renameSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import {
   eventually,
@@ -43,6 +44,8 @@ async function filled(overrides: string[] = []) {
 describe('a tiered topic', { timeout: 180_000 }, () => {
   it('serves records, offsets and times from the bucket, also after a restart', async () => {
     const { node } = await filled()
+    const segment = join(node.dataDir, 't-0', `${'4'.padStart(20, '0')}.log`)
+    await eventually(() => expect(statSync(segment).size).toBe(0))
     await node.restart()
     const { values, offsetOf, produce } = tieredRequests(await node.connect())
     const found = await Promise.all(

@@ -46,7 +46,7 @@ function clusters() {
   }
   /** Sends each part twice, as after a lost answer. */
   const restore = () =>
-    [...restoreParts(old.image, 1)]
+    [...restoreParts(old.image, 1, [])]
       .flatMap((part) => [part, part])
       .map((part) => next.apply(restorePart(next.image, part, next.context, world.nowMs())).error)
   return { old, next, add, restore }
@@ -87,7 +87,7 @@ it('sends large topics apart, positions after them, and the report last', () => 
   add(offsetsTopic)
   const topics = [newTopic('large', { numPartitions: restoredRecordsMax })]
   old.apply(createTopics(old.image, { topics, validateOnly: false }, old.context))
-  expect([...restoreParts(old.image, 3)].slice(-2)).toMatchObject([
+  expect([...restoreParts(old.image, 3, [])].slice(-2)).toMatchObject([
     { topics: [{ name: 'large' }], restoreReport: [] },
     { topics: [{ name: offsetsTopic }], restoreReport: [expect.any(String), expect.any(String)] },
   ])
