@@ -119,19 +119,27 @@ async function download(elected: Elected, state: RemoteLog, manifest: Manifest):
 }
 
 /** Those that no batch from that offset on would bring back. */
-function producersBefore(offset: number, { producers }: Manifest): Buffer {
-  const entries = producers.length === 0 ? [] : decodeSnapshot(producers)
+function producersBefore(offset: number, manifest: Manifest): Buffer {
+  const entries = producersOf(manifest)
   return encodeSnapshot(entries.filter(({ last }) => (last?.lastOffset ?? -1) < offset))
+}
+
+function producersOf({ producers }: Manifest) {
+  return producers.length === 0 ? [] : decodeSnapshot(producers)
 }
 
 /** Their markers lay beyond the uploaded end, and no coordinator will write them again. */
 async function endTransactions(elected: Elected, manifest: Manifest): Promise<void> {
   const { log, store } = elected
   const decidedEnd = (manifest.objects.at(-1) ?? manifest.pages.at(-1))?.endOffset ?? 0
+  // The uploader knows no outcome of a transaction whose records were deleted before it saw one.
+  const known = producersOf(manifest).filter((one) => one.currentTxnFirstOffset >= 0)
+  const committed = new Set(known.map(({ producerId }) => producerId))
+  for (const producerId of manifest.abortedProducers) committed.delete(producerId)
   for (const producer of log.activeProducers()) {
     const { producerId, producerEpoch, currentTxnStartOffset: first } = producer
     if (first < 0 || first >= decidedEnd) continue
-    const type = manifest.abortedProducers.includes(producerId) ? 'abort' : 'commit'
+    const type = committed.has(producerId) ? 'commit' : 'abort'
     const marker = encodeEndTransactionMarker(
       { type, coordinatorEpoch: Math.max(0, producer.coordinatorEpoch) },
       { producerId, producerEpoch, timestampMs: Math.floor(store.clock.nowMs()) },

@@ -15,6 +15,8 @@ import { Uploader } from './uploader.ts'
 export interface LedPartitionOptions extends LedLog {
   readonly leading: Pick<Leading, 'isCaughtUp' | 'logStartMoved'>
   readonly isLed: () => boolean
+  /** Otherwise another leader may have records that this log lacks. */
+  readonly inContact: () => boolean
   readonly onDamage: (error: Error) => void
   /** See Uploader. */
   readonly emptyAtMs: number
@@ -49,7 +51,7 @@ export class LedPartition {
 
   /** Returns whether an upload is due. */
   observe(): boolean {
-    if (!this.#isReady) return false
+    if (!this.#isReady || !this.led.inContact()) return false
     this.uploader.observe()
     if (this.uploader.isDue) return true
     this.#problems.delete('an upload')

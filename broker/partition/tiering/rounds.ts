@@ -161,6 +161,7 @@ export class Rounds {
       log,
       leading,
       isLed,
+      inContact: () => replicas().inContact,
       signal: {
         throwIfAborted() {
           if (!isLed()) throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'the leadership has ended')

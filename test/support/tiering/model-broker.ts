@@ -39,6 +39,7 @@ export class ModelBroker {
   image: MetadataImage
   /** It learns nothing, but still reaches the bucket and the controller. */
   isStale = false
+  inContact = true
   leading: ReturnType<typeof leadingOf> | null = null
   /** The latest change of the log by an election. */
   changing: Promise<unknown> = Promise.resolve()
@@ -69,7 +70,7 @@ export class ModelBroker {
       layout,
     })
     const onDamage = (_: unknown, error: Error) => this.damages.push(error)
-    const replicas = { all: () => [this], find: () => this, onDamage, inContact: true }
+    const replicas = { all: () => [this], find: () => this, onDamage }
     this.context = {
       nodeId: id,
       url: 'memory',
@@ -78,7 +79,7 @@ export class ModelBroker {
       controller: metadata.clientOf(this),
       newId: () => world.random.integer(0, 2 ** 31).toString(36),
       events: this.events,
-      replicas: () => replicas as unknown as ReturnType<TieringOptions['replicas']>,
+      replicas: () => ({ ...replicas, inContact: this.inContact }) as never,
       brokerEpoch: () => id,
       isRegistered: () => true,
       topicConfig: () => this.#logConfig(),

@@ -97,30 +97,34 @@ it(
   }),
 )
 
-it(
-  'never ends a running transaction whose beginning the uploader did not know',
-  scene(keptLocally, async (s) => {
-    await s.produce(1, inTransaction(7))
-    await s.write([
-      ['a', '1'],
-      ['b', '2'],
-    ])
-    await s.produce(1)
-    await s.whole.deleteRecords(2)
-    await s.restart(2, 'wipe')
-    // Without producers, like a replica that began before its topic was tiered.
-    await s.broker(2).log.truncateFullyAndStartAt(2)
-    await s.commit()
-    await s.elect(2)
-    await s.settle()
-    expect([s.state.endOffset, s.broker(1).log.firstOpenTransaction]).toEqual([4, 0])
-    // The first batch of an unknown producer is taken when it comes again.
-    await s.produce(1, inTransaction(7, 1)).catch(() => s.produce(1, inTransaction(7, 1)))
-    await s.elect(1)
-    await s.end(7, 'abort')
-    await s.commit()
-    expect(await s.offsets()).toEqual([2, 3])
-  }),
+it.each([false, true])(
+  'never commits a transaction that the uploader did not know (unclean: %s)',
+  (isUnclean) =>
+    scene(keptLocally, async (s) => {
+      await s.produce(1, inTransaction(7))
+      await s.write([
+        ['a', '1'],
+        ['b', '2'],
+      ])
+      await s.produce(1)
+      await s.whole.deleteRecords(2)
+      await s.restart(2, 'wipe')
+      // Without producers, like a replica that began before its topic was tiered.
+      await s.broker(2).log.truncateFullyAndStartAt(2)
+      await s.commit()
+      await s.elect(2)
+      await s.settle()
+      expect([s.state.endOffset, s.broker(1).log.firstOpenTransaction]).toEqual([4, 0])
+      // The first batch of an unknown producer is taken when it comes again.
+      await s.produce(1, inTransaction(7, 1)).catch(() => s.produce(1, inTransaction(7, 1)))
+      if (isUnclean) await s.restart(1, 'process', () => s.metadata.elect(1, true))
+      else await s.elect(1)
+      await s.commit()
+      expect(s.leader.log.firstOpenTransaction).toBe(isUnclean ? null : 0)
+      await s.end(7, 'abort')
+      await s.commit()
+      expect(await s.offsets()).toEqual([2, 3])
+    })(),
 )
 
 it(

@@ -142,3 +142,17 @@ it(
     expect(await s.offsets()).toEqual([1, ...range(3, 15)])
   }),
 )
+
+it(
+  'lets the backup of a leader age while that may have been replaced',
+  scene(tiered, async (s) => {
+    await s.produce(3)
+    await s.settle()
+    s.leader.inContact = false
+    const cutOffMs = s.world.nowMs()
+    await s.world.sleep(s.config.backupLagMs)
+    expect((await s.status())?.backedUpAtMs).toBeLessThanOrEqual(cutOffMs)
+    s.leader.inContact = true
+    expect((await s.status())?.backedUpAtMs).toBeGreaterThan(cutOffMs)
+  }),
+)
