@@ -7,6 +7,7 @@ import type { Layer } from './layer.ts'
 export const rooms = [
   'wiring',
   'protocols',
+  'messaging',
   'queues',
   'peer',
   'partition',
