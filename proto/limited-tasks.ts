@@ -41,6 +41,11 @@ export class FairTasks {
     this.#atOnceMax = atOnceMax
   }
 
+  /** Tasks of that key that have not started yet. */
+  waitingOf(key: string): number {
+    return this.#waiting.get(key)?.length ?? 0
+  }
+
   async run<T>(key: string, task: () => Promise<T>): Promise<T> {
     if (this.#running < this.#atOnceMax) this.#running++
     else await this.#turnOf(key)

@@ -101,9 +101,12 @@ function nodeFields(values: BrokerValues) {
 
 function networkFields(values: BrokerValues) {
   const listeners = readListeners(values)
-  const interBroker = interBrokerListenerName(values, listeners.broker)
+  const ofKafka = listeners.broker.filter(({ listener }) => !listeners.protocols.has(listener))
+  const interBroker = interBrokerListenerName(values, ofKafka)
   return {
     listeners: listeners.broker,
+    /** Of the listeners that are not for Kafka's clients, by name. */
+    listenerProtocols: listeners.protocols,
     ...readNodeAddresses(values, listeners, interBroker),
     nodeProtocols: listeners.nodeProtocols,
     /** Security of connections between nodes. */
@@ -203,6 +206,8 @@ function securityFields(values: BrokerValues, listeners: readonly Endpoint[]) {
       maxLifetimeMs: values.number('delegation.token.max.lifetime.ms'),
       checkIntervalMs: values.number('delegation.token.expiry.check.interval.ms'),
     },
+    guestEnable: values.flag('samsa.guest.enable'),
+    allowedOrigins: values.list('samsa.websocket.allowed.origins'),
     saslPlainWithoutTls: values.flag('samsa.sasl.plain.without.tls.enable'),
     saslOauthbearerWithoutTls: values.flag('samsa.sasl.oauthbearer.without.tls.enable'),
   }

@@ -5,6 +5,7 @@ import { isIP } from 'node:net'
 import type { Endpoint } from '@samsa/controller/image'
 import type { BrokerConfig } from './broker-config.ts'
 import { checkBucket } from './bucket.ts'
+import { isLoopback } from './checks.ts'
 import { Findings } from './findings.ts'
 import { checkGroupDefaults } from './group-configs.ts'
 import type { BrokerValues } from './layers.ts'
@@ -138,6 +139,13 @@ function checkListeners(config: BrokerConfig, demand: Demand): void {
     )
     return
   }
+  for (const origin of config.allowedOrigins) {
+    demand(
+      origin === '*' || /^[a-z][a-z\d+.-]*:\/\/[^/*A-Z]+$/.test(origin),
+      `samsa.websocket.allowed.origins has ${origin}: write it as browsers send it, in lower ` +
+        'case and without a path, such as http://localhost:3000',
+    )
+  }
   const names = listeners.map(({ listener }) => listener)
   const advertised = advertisedListeners.map(({ listener }) => listener)
   demand(
@@ -168,6 +176,15 @@ function checkListenerSecurity(config: BrokerConfig, endpoint: Endpoint, demand:
       `listener.name.${listener.toLowerCase()}.ssl.keystore.location (and .type=PEM), or ` +
       'ssl.keystore.location for all listeners',
   )
+  const protocol = config.listenerProtocols.get(listener)
+  if (protocol !== undefined) {
+    return demand(
+      isEncrypted(securityProtocol) || isLoopback(endpoint.host) || config.saslPlainWithoutTls,
+      `Listener ${listener} would take passwords unencrypted (${protocol} without TLS): set ` +
+        `listener.security.protocol.map=...,${listener}:SASL_SSL, or ` +
+        'samsa.sasl.plain.without.tls.enable=true',
+    )
+  }
   if (sasl === null) return
   demand(
     sasl.mechanisms.length > 0,

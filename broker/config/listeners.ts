@@ -3,6 +3,11 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import { type Endpoint, grpcListenerName } from '@samsa/controller/image'
 import type { BrokerValues } from './layers.ts'
+import {
+  type ListenerProtocol,
+  protocolMapKey,
+  readListenerProtocols,
+} from './listener-protocols.ts'
 import { ConfigError } from './value.ts'
 
 type SecurityProtocol = Endpoint['securityProtocol']
@@ -10,6 +15,8 @@ type SecurityProtocol = Endpoint['securityProtocol']
 export interface Listeners {
   /** The client listeners of the broker. Host '' means all addresses, port 0 any free port. */
   readonly broker: readonly Endpoint[]
+  /** Of those that are not for Kafka's clients, by name. */
+  readonly protocols: ReadonlyMap<string, ListenerProtocol>
   /** The listeners in controller.listener.names, for the controller's gRPC server. */
   readonly controller: readonly Endpoint[]
   /** The address of this node's controller for other nodes. */
@@ -21,7 +28,7 @@ export interface Listeners {
     readonly brokers: SecurityProtocol
   }
   readonly httpProtocol: SecurityProtocol
-  /** The addresses for clients. Host '' means this machine's name, port 0 the opened port. */
+  /** For Kafka's clients. Host '' means this machine's name, port 0 the opened port. */
   readonly advertised: readonly Endpoint[]
 }
 
@@ -33,6 +40,14 @@ const protocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINT
 export function readListeners(values: BrokerValues): Listeners {
   const controllerNames = values.list('controller.listener.names').map(normalise)
   const protocolOf = securityProtocols(values, controllerNames)
+  const others = readListenerProtocols(values)
+  for (const name of others.keys()) {
+    if ([...controllerNames, grpcListenerName, httpName].includes(name)) {
+      throw new ConfigError(`${protocolMapKey} has ${name}: name only listeners for clients`)
+    }
+    // Beyond loopback, cross-checks.ts refuses this default.
+    if (!protocolOf.has(name)) protocolOf.set(name, 'PLAINTEXT')
+  }
   const parse = (key: string) =>
     values.list(key).map((text) => parseListener(text, key, protocolOf))
   const all = parse('listeners')
@@ -47,12 +62,13 @@ export function readListeners(values: BrokerValues): Listeners {
   const toldController = advertised.filter(isController)
   return {
     broker: all.filter((endpoint) => !isController(endpoint)),
+    protocols: others,
     controller,
     controllerName,
     nodeProtocols: { controllers, brokers: protocolOf.get(grpcListenerName) ?? controllers },
     httpProtocol: protocolOf.get(httpName) ?? 'PLAINTEXT',
     advertisedController: toldController.length > 0 ? toldController : controller,
-    advertised: advertised.filter((endpoint) => !isController(endpoint)),
+    advertised: advertised.filter((one) => !isController(one) && !others.has(one.listener)),
   }
 }
 
@@ -63,7 +79,7 @@ function normalise(name: string): string {
 function securityProtocols(
   values: BrokerValues,
   controllerNames: readonly string[],
-): ReadonlyMap<string, SecurityProtocol> {
+): Map<string, SecurityProtocol> {
   const key = 'listener.security.protocol.map'
   const map = new Map<string, SecurityProtocol>()
   for (const entry of (values.string(key) ?? '').split(',')) {

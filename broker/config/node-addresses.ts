@@ -82,7 +82,9 @@ function readVoters(values: BrokerValues): ReadonlyMap<number, Address> {
   return voters
 }
 
-function brokerListener({ broker, advertised }: Listeners, name: string): Reached | null {
+function brokerListener(listeners: Listeners, name: string): Reached | null {
+  const { advertised, protocols } = listeners
+  const broker = listeners.broker.filter(({ listener }) => !protocols.has(listener))
   const opened = broker.find(({ listener }) => listener === name) ?? broker[0]
   if (opened === undefined) return null
   return { opened, told: advertised.find(({ listener }) => listener === opened.listener) ?? opened }

@@ -20,7 +20,14 @@ export function addRemarks(config: BrokerConfig, findings: Findings): void {
     findings.add(null, 'works', message)
   }
   remarkOnGrpc(config, findings)
+  for (const name of config.isBroker ? config.listenerProtocols.keys() : []) {
+    if (config.listeners.some(({ listener }) => listener === name)) continue
+    const message = `samsa.listener.protocol.map has ${name}, which is missing in listeners`
+    findings.add(null, 'warning', message)
+  }
   for (const listener of listenersWithoutPlainUsers(config)) {
+    // These also take the passwords of SCRAM users.
+    if (config.listenerProtocols.has(listener)) continue
     const message =
       `Listener ${listener} offers PLAIN, and the configuration has no users for it: name them ` +
       `in listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config, or in a JAAS file`

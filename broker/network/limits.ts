@@ -93,3 +93,15 @@ export const heldConnectionMaxMs = 10_000
 export const heldConnectionsMax = 1_000
 /** Addresses whose connection rate is tracked. */
 export const ratedAddressesMax = 10_000
+
+/** A connection that pushes gets no deliveries while it has this much unsent. */
+export const pushedBytesMax = 256 * KiB
+/** After this much of its input, 250 messages of 1 KiB, the other connections have their turn. */
+export const pushReadBytesMax = 256 * KiB
+/** What an unsent answer takes besides its bytes. */
+export const answerOverheadBytes = 256
+/** Time for its client to log in, and to read the last frames. */
+export const greetingMaxMs = 30_000
+export const farewellMaxMs = 5_000
+/** Without heartbeats, TCP starts to probe a silent client after this time. */
+export const probeAfterMs = 60_000

@@ -1,6 +1,6 @@
 // Accepts client connections on all listeners. Owns the open connections, those in a TLS handshake
 // included, and their limits: number, number per address, rate, idle time. Knows nothing of the
-// protocol; requests go to the given service.
+// protocol; requests go to the given service, or the sockets to the listener's own server.
 
 import type { Socket } from 'node:net'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
@@ -18,7 +18,9 @@ import {
   heldConnectionsMax,
   idleCheckMaxMs,
   idleChecksPerTimeout,
+  probeAfterMs,
 } from './limits.ts'
+import type { ProtocolServer } from './protocol-server.ts'
 import type { TlsAcceptor } from './tls-acceptor.ts'
 
 export interface ListenerOptions {
@@ -31,6 +33,8 @@ export interface ListenerOptions {
    * The principal of a new connection, in Kafka's form. If it throws, the connection is refused.
    */
   readonly principalOf: (socket: Socket) => string
+  /** For a protocol other than Kafka's. */
+  readonly server?: ProtocolServer | undefined
 }
 
 export interface ServerOptions {
@@ -69,6 +73,8 @@ export class NetworkServer {
   readonly frameBudgets: FrameBudgets
   readonly #options: ServerOptions
   readonly #connections = new Set<Connection>()
+  /** Connections that a listener's own server has. */
+  readonly #handedOver = new Set<Socket>()
   /** Connections in a TLS handshake. */
   readonly #handshakes = new Set<Socket>()
   /**
@@ -96,7 +102,7 @@ export class NetworkServer {
   }
 
   get connectionCount(): number {
-    return this.#connections.size
+    return this.#connections.size + this.#handedOver.size
   }
 
   /**
@@ -216,6 +222,7 @@ export class NetworkServer {
       this.#options.onConnectionRefused({ by: 'tls', listener: listener.name, host, reason })
       return
     }
+    if (listener.server !== undefined) return this.#handOver(listener, accepted, host, principal)
     const connection = new Connection(accepted, {
       listener: listener.name,
       principal,
@@ -230,6 +237,27 @@ export class NetworkServer {
     })
     this.#connections.add(connection)
     this.#options.onConnectionOpened?.(connection)
+  }
+
+  #handOver(listener: ListenerOptions, socket: Socket, host: string, certified: string): void {
+    // It may have failed while a rate limit held it.
+    if (socket.destroyed) return this.#count(listener.name, host, -1)
+    this.#handedOver.add(socket)
+    socket.on('error', () => socket.destroy())
+    socket.once('close', () => {
+      this.#handedOver.delete(socket)
+      this.#count(listener.name, host, -1)
+    })
+    socket.setKeepAlive(true, probeAfterMs)
+    listener.server?.accept(socket, {
+      listener: listener.name,
+      host,
+      port: socket.remotePort ?? 0,
+      localHost: callerHost({ remoteAddress: socket.localAddress }),
+      localPort: socket.localPort ?? 0,
+      isEncrypted: listener.tls !== null,
+      certified,
+    })
   }
 
   #forget(connection: Connection, host: string, cause: Error | null): void {
@@ -274,11 +302,13 @@ export class NetworkServer {
     this.#held.clear()
     for (const socket of this.#handshakes) socket.destroy()
     for (const connection of this.#connections) connection.drain()
+    for (const server of new Set(this.#options.listeners.map((one) => one.server))) server?.drain()
     const endMs = this.#options.monotonicMs() + graceMs
-    while (this.#connections.size > 0 && this.#options.monotonicMs() < endMs) {
+    while (this.connectionCount > 0 && this.#options.monotonicMs() < endMs) {
       await new Promise<void>((resolve) => setTimeout(resolve, 5))
     }
     for (const connection of this.#connections) connection.close(null)
+    for (const socket of this.#handedOver) socket.destroy()
   }
 }
 

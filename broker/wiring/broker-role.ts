@@ -27,6 +27,7 @@ import { MetadataChanges } from './metadata-changes.ts'
 import { registerBrokerMetrics } from './metrics.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
+import { makeProtocolServers } from './protocol-servers.ts'
 import { keepCopies, serveCurrentCopy } from './recovery/broker-copy.ts'
 import { Replication } from './replication.ts'
 import { openListenerTls } from './security.ts'
@@ -135,6 +136,7 @@ export class BrokerRole {
       config: file,
       tls,
       services,
+      protocolServers: makeProtocolServers(),
       metrics: parts.traffic,
       events,
       descriptors,

@@ -29,6 +29,7 @@ import {
   type DescriptorShares,
   logFilesPossible,
 } from './descriptor-shares.ts'
+import type { ProtocolServers } from './protocol-servers.ts'
 
 /** Kafka's Integer.MAX_VALUE, the default of several limits. */
 const unlimited = 2 ** 31 - 1
@@ -41,6 +42,7 @@ export interface ClientServerOptions {
   /** By name of the encrypted listeners. */
   readonly tls: ReadonlyMap<string, ListenerTls>
   readonly services: Services
+  readonly protocolServers: ProtocolServers
   readonly metrics: TrafficMetrics
   readonly events: Logger
   readonly descriptors: DescriptorShares
@@ -53,6 +55,10 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
   const lendToLogs = (sockets: number) => logFiles.limitTo(logFilesPossible(descriptors, sockets))
   lendToLogs(0)
   const unserved = new UnservedClients(events)
+  const serverOf = (listener: string) => {
+    const protocol = config.listenerProtocols.get(listener)
+    return protocol === undefined ? undefined : options.protocolServers[protocol]
+  }
   const server: NetworkServer = new NetworkServer({
     listeners: config.listeners.map(({ listener, host, port }) => ({
       name: listener,
@@ -60,6 +66,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
       port,
       tls: tls.get(listener)?.acceptor ?? null,
       principalOf: (socket) => tls.get(listener)?.principalOf(socket) ?? anonymous,
+      server: serverOf(listener),
     })),
     backlog: config.socketListenBacklogSize,
     frameBytesMax: config.socketRequestMaxBytes,

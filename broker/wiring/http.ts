@@ -93,7 +93,7 @@ async function openTokens(path: string, events: Logger) {
 }
 
 async function makePasswords(image: () => MetadataImage) {
-  const { Passwords } = await import('../access/security/http/passwords.ts')
+  const { Passwords } = await import('../access/security/password/passwords.ts')
   return new Passwords(image)
 }
 

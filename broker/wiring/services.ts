@@ -1,6 +1,7 @@
 // Joins the parts of a broker and its replicas to the services that protocols use.
 
 import { supportedFeatures } from '@samsa/controller/features'
+import { PasswordLogIn } from '../access/security/password/log-in.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { countSharesBy } from '../peer/share-count-peers.ts'
@@ -73,6 +74,12 @@ export function makeServices(
     authorizer: () => parts.authorizer,
     delegationTokens,
     logIn: makeLogIn(parts.security, delegationTokens, audit),
+    passwordLogIn: new PasswordLogIn({
+      config: () => config.broker,
+      metadata: image,
+      audit,
+      timers: systemTimers,
+    }),
     transactions: transactions.coordinator,
     transactionJoins: transactions.joins,
     shareCoordinator: shareState.coordinator,

@@ -12,6 +12,19 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
       'Machine that this broker runs on, to keep replicas on different ones; also set by the ' +
       'variable SAMSA_MACHINE.',
   }),
+  list('samsa.listener.protocol.map', [], 'medium', {
+    check: listOf({ empty: 'allowed' }),
+    effective:
+      "Listeners that are not for Kafka's clients, as NAME:amqp, NAME:stomp or NAME:management.",
+  }),
+  flag('samsa.guest.enable', false, 'low', {
+    effective: 'Whether guest/guest logs in on AMQP, STOMP and management listeners on loopback.',
+  }),
+  list('samsa.websocket.allowed.origins', [], 'medium', {
+    check: listOf({ empty: 'allowed' }),
+    dynamic: 'cluster-wide',
+    effective: 'Web pages that may connect by WebSocket, as https://HOST[:PORT]; * for all.',
+  }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,
     effective: 'host:port of /healthz, /readyz and /metrics; not served when unset.',
@@ -81,7 +94,8 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
       'Users that a new cluster begins with, in the notation of kafka-storage.sh --add-scram.',
   }),
   flag('samsa.sasl.plain.without.tls.enable', false, 'low', {
-    effective: 'Whether a SASL_PLAINTEXT listener may offer PLAIN, which sends passwords in clear.',
+    effective:
+      'Whether listeners without TLS may take passwords in clear: PLAIN, AMQP, STOMP, management.',
   }),
   flag('samsa.sasl.oauthbearer.without.tls.enable', false, 'low', {
     effective: 'Whether SASL_PLAINTEXT listeners may offer OAUTHBEARER: tokens are sent in clear.',

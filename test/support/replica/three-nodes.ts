@@ -15,7 +15,12 @@ export interface ThreeNodes {
   readonly ids: readonly number[]
   /** Port of the Kafka listener. */
   port(id: number): number
+  portOf(id: number, listener: string): number
   httpPort(id: number): number
+  /** Shuts a node down cleanly. */
+  stop(id: number): Promise<void>
+  /** Starts a stopped node with its data, on new ports. */
+  start(id: number): Promise<void>
   /** A connection to that node; it is closed with the nodes. */
   connect(id: number): Promise<KafkaClient>
   close(): Promise<void>
@@ -24,6 +29,7 @@ export interface ThreeNodes {
 export async function startThreeNodes(
   configs: readonly string[] = [],
   ownConfigs: (id: number) => readonly string[] = () => [],
+  listeners: readonly string[] = [],
 ): Promise<ThreeNodes> {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-three-'))
   const controllerPort = await freePort()
@@ -37,7 +43,8 @@ export async function startThreeNodes(
     rmSync(dir, { recursive: true })
   }
   const start = async (id: number) => {
-    const text = [...configOf(id, join(dir, `node-${id}`), controllerPort), ...ownConfigs(id)]
+    const common = configOf(id, join(dir, `node-${id}`), controllerPort, listeners)
+    const text = [...common, ...ownConfigs(id)]
     const { config } = loadBrokerConfig({ text: [...text, ...configs].join('\n'), overrides: [] })
     nodes.set(id, await startNode({ config, events: silent }))
   }
@@ -56,6 +63,9 @@ export async function startThreeNodes(
   return {
     ids,
     port: (id) => node(id).ports.get('PLAINTEXT') ?? 0,
+    portOf: (id, listener) => node(id).ports.get(listener) ?? 0,
+    stop: (id) => node(id).close(),
+    start,
     httpPort: (id) => node(id).httpPort ?? 0,
     async connect(id) {
       const client = await KafkaClient.connect({ port: node(id).ports.get('PLAINTEXT') ?? 0 })
@@ -66,12 +76,18 @@ export async function startThreeNodes(
   }
 }
 
-function configOf(id: number, dir: string, controllerPort: number): string[] {
+function configOf(
+  id: number,
+  dir: string,
+  controllerPort: number,
+  listeners: readonly string[],
+): string[] {
   const isController = id === 1
+  const controller = isController ? [`CONTROLLER://127.0.0.1:${controllerPort}`] : []
   return [
     `node.id=${id}`,
     `process.roles=${isController ? 'broker,controller' : 'broker'}`,
-    `listeners=PLAINTEXT://127.0.0.1:0${isController ? `,CONTROLLER://127.0.0.1:${controllerPort}` : ''}`,
+    `listeners=${['PLAINTEXT://127.0.0.1:0', ...listeners, ...controller].join(',')}`,
     'advertised.listeners=PLAINTEXT://127.0.0.1:0',
     'controller.listener.names=CONTROLLER',
     `controller.quorum.voters=1@127.0.0.1:${controllerPort}`,

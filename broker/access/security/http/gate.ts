@@ -1,7 +1,7 @@
 // Authorizes HTTP requests for cluster data, by a token from the file, a user's password or a
 // trusted certificate. The health of the node is not protected.
 
-import type { Passwords } from './passwords.ts'
+import type { Passwords } from '../password/passwords.ts'
 import type { TokenFile } from './token-file.ts'
 
 export interface GateOptions {
@@ -75,7 +75,7 @@ export class HttpGate {
   async #isRight({ user, secret }: Shown, host: string): Promise<boolean> {
     const { tokens, passwords, isAllowed } = this.#options
     if (user === null) return (await tokens?.has(secret)) === true
-    const isUser = (await passwords?.isRight(user, secret)) === true
+    const isUser = (await passwords?.check({ user, password: secret, host })) === 'right'
     return isUser && isAllowed(`User:${user}`, host)
   }
 }

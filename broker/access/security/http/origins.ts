@@ -1,0 +1,27 @@
+// Keeps web pages from using a node through their visitors' browsers, which can reach loopback,
+// where everyone knows the password of guest. Pure.
+
+import type { IncomingHttpHeaders } from 'node:http'
+import { isLoopback } from '../../../config/checks.ts'
+
+export interface OriginRules {
+  readonly allowedOrigins: readonly string[]
+}
+
+/** Why the page that has made this request is refused, with the fix; null if it is not. */
+export function originRefusal(
+  { origin, host }: Pick<IncomingHttpHeaders, 'origin' | 'host'>,
+  { allowedOrigins }: OriginRules,
+): string | null {
+  if (origin === undefined || allowedOrigins.includes(origin)) return null
+  if (allowedOrigins.includes('*')) return null
+  // Some clients that are no browsers name the server as their origin. Only an address proves
+  // that: the owner of a page can make its name resolve to this machine.
+  const url = URL.parse(origin)
+  if (url !== null && url.host === host && isAddress(url.hostname)) return null
+  return 'the origin of this page is not allowed: add it to samsa.websocket.allowed.origins'
+}
+
+function isAddress(hostname: string): boolean {
+  return isLoopback(hostname) || /^(\[.*\]|[\d.]+)$/.test(hostname)
+}

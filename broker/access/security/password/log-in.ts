@@ -1,0 +1,105 @@
+// The log-in of all protocols but Kafka's, whose clients send a plain password or rely on their
+// certificate. Records each attempt in the audit log, and delays refusals to slow down guessing.
+
+import { timingSafeEqual } from 'node:crypto'
+import type { MetadataImage } from '@samsa/controller/image'
+import type { BrokerConfig } from '../../../config/broker-config.ts'
+import { isLoopback } from '../../../config/checks.ts'
+import type { Peer } from '../../../network/protocol-server.ts'
+import type { Timers } from '../../../runtime/clock.ts'
+import type { Audit } from '../../audit/audit.ts'
+import { digest } from '../digest.ts'
+import { Passwords, type Verdict } from './passwords.ts'
+
+export interface PasswordLogInOptions {
+  readonly config: () => BrokerConfig
+  readonly metadata: () => MetadataImage
+  readonly audit: Pick<Audit, 'record'>
+  readonly timers: Timers
+}
+
+export interface Credentials {
+  /** For the audit log: PLAIN, Basic. */
+  readonly mechanism: string
+  readonly user: string
+  readonly password: string
+}
+
+export type LogInOutcome =
+  /** `principal` is `User:` and the name. */
+  | { readonly type: 'accepted'; readonly user: string; readonly principal: string }
+  /** `busy`: the client should try again, which most do not after a refusal. */
+  | { readonly type: 'refused' | 'busy' }
+
+/** RabbitMQ's first user and its password, which clients send by default. */
+export const guest = 'guest'
+
+type Attempt = Omit<Credentials, 'password'>
+
+export class PasswordLogIn {
+  readonly #options: PasswordLogInOptions
+  readonly #passwords: Passwords
+
+  constructor(options: PasswordLogInOptions) {
+    this.#options = options
+    this.#passwords = new Passwords(options.metadata)
+  }
+
+  async byPassword(peer: Peer, credentials: Credentials): Promise<LogInOutcome> {
+    // HMAC pads its key with zeros, so SCRAM keys also match a password that ends with them.
+    if (credentials.user === guest && credentials.password.replaceAll('\0', '') === guest) {
+      // Also if it is a stored user: imported definitions often have it.
+      if (!this.#isLocal(peer)) {
+        return this.#refuse(peer, credentials, 'guest/guest is only for listeners on loopback')
+      }
+      if (this.#options.config().guestEnable) return this.#accept(peer, credentials)
+    }
+    const verdict = await this.#check(peer, credentials)
+    if (verdict === 'right') return this.#accept(peer, credentials)
+    if (verdict === 'wrong') return this.#refuse(peer, credentials, 'Invalid username or password')
+    await this.#refuse(peer, credentials, 'too many log-ins are waiting')
+    return { type: 'busy' }
+  }
+
+  /** As for Kafka's clients, a certificate names the user on SSL, but not on SASL_SSL. */
+  takesCertificate(peer: Peer): boolean {
+    return this.#listenerOf(peer)?.securityProtocol === 'SSL' && peer.certified !== 'User:ANONYMOUS'
+  }
+
+  async byCertificate(peer: Peer): Promise<LogInOutcome> {
+    const attempt = { mechanism: 'EXTERNAL', user: peer.certified.slice('User:'.length) }
+    if (this.takesCertificate(peer)) return this.#accept(peer, attempt)
+    return await this.#refuse(peer, attempt, 'it needs a certificate and a listener with SSL')
+  }
+
+  #check({ listener, host }: Peer, { user, password }: Credentials): Verdict | Promise<Verdict> {
+    const expected = this.#options.config().listenerSecurity(listener).sasl?.plainUsers.get(user)
+    const isPlainUser = timingSafeEqual(digest(password), digest(expected ?? '')) && password !== ''
+    return isPlainUser ? 'right' : this.#passwords.check({ user, password, host })
+  }
+
+  /** The listener counts, too: behind a proxy on this machine, every client seems local. */
+  #isLocal(peer: Peer): boolean {
+    return isLoopback(peer.host) && isLoopback(this.#listenerOf(peer)?.host ?? '')
+  }
+
+  #listenerOf(peer: Peer) {
+    return this.#options.config().listeners.find(({ listener }) => listener === peer.listener)
+  }
+
+  #accept({ host, listener }: Peer, { mechanism, user }: Attempt): LogInOutcome {
+    const principal = `User:${user}`
+    this.#options.audit.record({ event: 'log-in', principal, host, listener, mechanism })
+    return { type: 'accepted', user, principal }
+  }
+
+  #refuse({ host, listener }: Peer, { mechanism, user }: Attempt, reason: string) {
+    const { audit, config, timers } = this.#options
+    const principal = `User:${user}`
+    audit.record({ event: 'failed-log-in', principal, host, listener, mechanism, reason })
+    return new Promise<LogInOutcome>((resolve) => {
+      const delayMs = config().connectionFailedAuthenticationDelayMs
+      timers.schedule(delayMs, () => resolve({ type: 'refused' }))
+    })
+  }
+}

@@ -1,0 +1,95 @@
+// Checks plain passwords against the users of the metadata. Deriving a SCRAM key is slow, so equal
+// attempts share one derivation, addresses take turns, and a right password is remembered by a
+// digest for as long as the user's key is unchanged.
+
+import { pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
+import { promisify } from 'node:util'
+import type { MetadataImage, ScramCredential } from '@samsa/controller/image'
+import { scramKey } from '@samsa/controller/security'
+import { FairTasks } from '@samsa/proto/limited-tasks'
+import { digest } from '../digest.ts'
+import { scramKeysOf, scramMechanismOf, scramMechanisms } from '../sasl/scram.ts'
+import {
+  credentialCharsMax,
+  derivationsAtOnceMax,
+  waitingMax,
+  waitingPerHostMax,
+} from './limits.ts'
+
+const derive = promisify(pbkdf2)
+
+export interface PasswordAttempt {
+  readonly user: string
+  readonly password: string
+  readonly host: string
+}
+
+/** `busy`: too many others wait, so it was not checked. */
+export type Verdict = 'right' | 'wrong' | 'busy'
+
+export class Passwords {
+  readonly #image: () => MetadataImage
+  /** Salts the digests, so that the time of comparing them tells nothing. */
+  readonly #secret = randomBytes(16).toString('base64')
+  readonly #remembered = new WeakMap<ScramCredential, string>()
+  /** By digest of the attempt. */
+  readonly #waiting = new Map<string, Promise<Verdict>>()
+  readonly #derivations = new FairTasks(derivationsAtOnceMax)
+  /** Used for unknown users, so that refusing them takes as long. */
+  readonly #madeUp: ScramCredential = {
+    name: '',
+    mechanism: scramMechanisms['SCRAM-SHA-512'].number,
+    iterations: scramMechanisms['SCRAM-SHA-512'].iterationsMin,
+    salt: randomBytes(20),
+    storedKey: randomBytes(64),
+    serverKey: randomBytes(64),
+  }
+
+  constructor(image: () => MetadataImage) {
+    this.#image = image
+  }
+
+  check(attempt: PasswordAttempt): Verdict | Promise<Verdict> {
+    const { user, password, host } = attempt
+    if (password === '' || user.length + password.length > credentialCharsMax) return 'wrong'
+    const credential = this.#credentialOf(user)
+    const shown = digest(JSON.stringify([this.#secret, user, password])).toString('base64')
+    if (credential !== undefined && this.#remembered.get(credential) === shown) return 'right'
+    const same = this.#waiting.get(shown)
+    if (same !== undefined) return same
+    const fromHost = this.#derivations.waitingOf(host)
+    if (this.#waiting.size >= waitingMax || fromHost >= waitingPerHostMax) return 'busy'
+    const verdict = this.#derivations
+      .run(host, () => this.#derive(attempt, shown))
+      .finally(() => this.#waiting.delete(shown))
+    this.#waiting.set(shown, verdict)
+    return verdict
+  }
+
+  async #derive(attempt: PasswordAttempt, shown: string): Promise<Verdict> {
+    const credential = this.#credentialOf(attempt.user)
+    const matches = await matchesKey(credential ?? this.#madeUp, attempt.password)
+    if (credential !== this.#credentialOf(attempt.user)) return this.#derive(attempt, shown)
+    if (credential === undefined || !matches) return 'wrong'
+    this.#remembered.set(credential, shown)
+    return 'right'
+  }
+
+  #credentialOf(name: string): ScramCredential | undefined {
+    const { scramCredentials } = this.#image()
+    const ofMechanism = ({ number: mechanism }: { readonly number: number }) =>
+      scramCredentials.get(scramKey({ name, mechanism }))
+    return (
+      ofMechanism(scramMechanisms['SCRAM-SHA-512']) ?? ofMechanism(scramMechanisms['SCRAM-SHA-256'])
+    )
+  }
+}
+
+async function matchesKey(credential: ScramCredential, password: string): Promise<boolean> {
+  const { salt, iterations, storedKey } = credential
+  const mechanism = scramMechanismOf(credential.mechanism)
+  if (mechanism === undefined) return false
+  const { hash } = scramMechanisms[mechanism]
+  const salted = await derive(password, salt, iterations, storedKey.length, hash)
+  return timingSafeEqual(scramKeysOf(mechanism, salted).storedKey, storedKey)
+}

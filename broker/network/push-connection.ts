@@ -1,0 +1,207 @@
+// A connection on which the server also sends unasked. Owns the stream: one write per iteration of
+// the event loop, flow control in both directions, and heartbeats. Knows nothing of frames.
+
+import type { Duplex } from 'node:stream'
+import type { Timers } from '../runtime/clock.ts'
+import { atIterationEnd } from '../runtime/iteration-end.ts'
+import {
+  answerOverheadBytes,
+  farewellMaxMs,
+  greetingMaxMs,
+  pushedBytesMax,
+  pushReadBytesMax,
+  unsentBytesMax,
+} from './limits.ts'
+
+export interface PushHandler {
+  /** The bytes are never reused, so views of them stay valid; each keeps up to 64 KiB alive. */
+  onData(bytes: Buffer): void
+  /** `isCongested` has become false. */
+  onRoom(): void
+  /** Called once, also while paused. `fault` is what `onData` or `onRoom` has thrown: a bug. */
+  onClosed(fault: Error | null): void
+}
+
+/** A time of 0 means never. */
+export interface Heartbeats {
+  readonly frame: Buffer
+  /** The longest time without a write. */
+  readonly sendMs: number
+  /** The connection is closed after this time without a byte, or up to a quarter later. */
+  readonly silenceMs: number
+}
+
+type Timer = ReturnType<Timers['schedule']>
+
+/** Silence is counted in checks, not in time, so that a stall of this node closes nobody. */
+const silentChecksMax = 4
+
+export class PushConnection {
+  readonly #stream: Duplex
+  readonly #handler: PushHandler
+  readonly #timers: Timers
+  #gathered: Buffer[] = []
+  /** Gathered, or written and not yet taken by the operating system. */
+  #unsentBytes = 0
+  /** Of answers since the congestion began. */
+  #answerBytes = 0
+  #readBytes = 0
+  #isPaused = false
+  #isEnding = false
+  #hasSent = false
+  #silentChecks = 0
+  #closeTimer: Timer
+  #sendTimer: Timer | null = null
+  #fault: Error | null = null
+
+  /** The client has `greetingMaxMs` until `keepAlive` is called. */
+  constructor(stream: Duplex, handler: PushHandler, timers: Timers) {
+    this.#stream = stream
+    this.#handler = handler
+    this.#timers = timers
+    this.#closeTimer = timers.schedule(greetingMaxMs, () => this.destroy())
+    stream.on('data', (bytes: Buffer) => this.#read(bytes))
+    stream.on('end', () => this.end())
+    stream.on('error', () => this.destroy())
+    stream.on('close', () => {
+      this.destroy()
+      handler.onClosed(this.#fault)
+    })
+    stream.resume()
+  }
+
+  /** Whether deliveries have to wait for `onRoom`. Stays true once the connection ends. */
+  get isCongested(): boolean {
+    return this.#isEnding || this.#unsentBytes >= pushedBytesMax
+  }
+
+  /** Sends an answer. A client that leaves many of them unread is not read either. */
+  send(bytes: Buffer): void {
+    if (this.isCongested) {
+      this.#answerBytes += bytes.length + answerOverheadBytes
+      this.#adjustReading()
+    }
+    this.push(bytes)
+  }
+
+  /**
+   * Sends what the caller limits by `isCongested`, in order with answers. It never stops the
+   * reading: a client with one thread may have to finish a write before it reads again.
+   */
+  push(bytes: Buffer): void {
+    if (this.#isEnding) return
+    this.#unsentBytes += bytes.length
+    if (this.#gathered.push(bytes) === 1) atIterationEnd(() => this.#flush())
+  }
+
+  /** Stops `onData`. The client's silence does not count meanwhile. */
+  pause(): void {
+    this.#isPaused = true
+    this.#adjustReading()
+  }
+
+  resume(): void {
+    this.#isPaused = false
+    this.#adjustReading()
+  }
+
+  /** Call once, when the client has logged in. */
+  keepAlive({ frame, sendMs, silenceMs }: Heartbeats): void {
+    if (this.#isEnding) return
+    this.#closeTimer.cancel()
+    if (silenceMs > 0) this.#checkSilence(silenceMs / silentChecksMax)
+    if (sendMs > 0) this.#beat(frame, sendMs / 2)
+  }
+
+  /** Sends what is left and closes. Input is discarded: unread, it would reset the connection. */
+  end(): void {
+    if (this.#isEnding) return
+    this.#flush()
+    this.#stop()
+    this.#closeTimer = this.#timers.schedule(farewellMaxMs, () => this.destroy())
+    this.#stream.end()
+    this.#stream.resume()
+  }
+
+  destroy(): void {
+    this.#stop()
+    this.#stream.destroy()
+  }
+
+  #stop(): void {
+    this.#isEnding = true
+    this.#gathered = []
+    this.#closeTimer.cancel()
+    this.#sendTimer?.cancel()
+  }
+
+  #read(bytes: Buffer): void {
+    if (this.#isEnding) return
+    this.#silentChecks = 0
+    this.#readBytes += bytes.length
+    this.#guarded(() => this.#handler.onData(bytes))
+    if (this.#readBytes < pushReadBytesMax) return
+    this.#adjustReading()
+    setImmediate(() => {
+      this.#readBytes = 0
+      this.#adjustReading()
+    })
+  }
+
+  #adjustReading(): void {
+    if (this.#isEnding) return
+    const hasEnough = this.#readBytes >= pushReadBytesMax || this.#answerBytes > unsentBytesMax
+    if (this.#isPaused || hasEnough) this.#stream.pause()
+    else this.#stream.resume()
+  }
+
+  #flush(): void {
+    const buffers = this.#gathered
+    const last = buffers.pop()
+    if (last === undefined) return
+    this.#gathered = []
+    this.#hasSent = true
+    let bytes = last.length
+    this.#stream.cork()
+    for (const buffer of buffers) {
+      bytes += buffer.length
+      this.#stream.write(buffer)
+    }
+    this.#stream.write(last, (error) => (error ? this.destroy() : this.#onSent(bytes)))
+    this.#stream.uncork()
+  }
+
+  #onSent(bytes: number): void {
+    const wasCongested = this.isCongested
+    this.#unsentBytes -= bytes
+    if (!wasCongested || this.isCongested) return
+    this.#answerBytes = 0
+    this.#adjustReading()
+    this.#guarded(() => this.#handler.onRoom())
+  }
+
+  #checkSilence(everyMs: number): void {
+    this.#closeTimer = this.#timers.schedule(everyMs, () => {
+      this.#silentChecks = this.#isPaused ? 0 : this.#silentChecks + 1
+      if (this.#silentChecks > silentChecksMax) this.destroy()
+      else this.#checkSilence(everyMs)
+    })
+  }
+
+  #beat(frame: Buffer, everyMs: number): void {
+    this.#sendTimer = this.#timers.schedule(everyMs, () => {
+      if (!this.#hasSent && this.#unsentBytes === 0) this.push(frame)
+      this.#hasSent = false
+      this.#beat(frame, everyMs)
+    })
+  }
+
+  #guarded(call: () => void): void {
+    try {
+      call()
+    } catch (error) {
+      this.#fault = error as Error
+      this.destroy()
+    }
+  }
+}
