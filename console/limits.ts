@@ -88,3 +88,6 @@ export const eventsAtOnceMax = 20
 
 /** A broker or controller that takes longer for a small request is shown as not answering. */
 export const promptAnswerMs = 5_000
+
+/** Share groups whose messages the list of queues counts: each takes several requests. */
+export const countedShareGroupsMax = 100

@@ -5,7 +5,10 @@ import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-c
 import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'
 import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror/status'
 import type { Reassignment } from '@samsa/kafka-client/partitions'
+import type { QueueInfo } from '@samsa/kafka-client/queues'
 
+export type { BindingInfo, ConsumerInfo, QueueDescription } from '@samsa/kafka-client/queues'
+export type { Trace, TracedEvent } from '@samsa/kafka-client/traces'
 export type { BucketStatus, BucketTopic, DeletedTopic, PartitionProblem, Reassignment }
 
 export interface Session {
@@ -457,4 +460,10 @@ export interface BackupView {
   readonly status: BucketStatus | null
   readonly omissions: readonly string[]
   readonly restoreNotes: readonly string[]
+}
+
+/** A share group has no vhost, and only counts. */
+export interface QueueRow extends Partial<Omit<QueueInfo, 'vhost'>> {
+  readonly vhost: string | null
+  readonly name: string
 }

@@ -10,6 +10,7 @@ import { mirrorRoutes } from './api/mirrors.ts'
 import { overviewRoutes } from './api/overview.ts'
 import { partitionRoutes } from './api/partitions.ts'
 import { purgeRoutes } from './api/purge.ts'
+import { queueRoutes } from './api/queues.ts'
 import { recordRoutes } from './api/records.ts'
 import { redriveRoutes } from './api/redrive.ts'
 import { replicaRoutes } from './api/replicas.ts'
@@ -29,6 +30,7 @@ export const routes: readonly Route[] = [
   ...heldRoutes,
   ...configRoutes,
   ...groupRoutes,
+  ...queueRoutes,
   ...transactionRoutes,
   ...mirrorRoutes,
   ...backupRoutes,

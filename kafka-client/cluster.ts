@@ -132,7 +132,11 @@ export class Cluster {
   }
 
   /** Sends a request to the controller, or to a broker that forwards it. */
-  async toController<N extends ApiName>(api: N, body: Body<N>): Promise<ResponseOf<N>> {
+  async toController<N extends ApiName>(
+    api: N,
+    body: Body<N>,
+    options: CallOptions = {},
+  ): Promise<ResponseOf<N>> {
     if (this.#controllerId < 0) await this.refresh([])
     const controller = this.#brokers.get(this.#controllerId)
     // Other brokers forward the request to the controller. It is sent once, to the first broker
@@ -142,8 +146,8 @@ export class Cluster {
       return one
     }, controller)
     const broker = this.brokers.find((one) => addressText(one) === addressText(address))
-    if (broker === undefined) return (await this.#call(address, api, body, {})).response
-    return (await this.toBroker(broker.id, api, body)).response
+    if (broker === undefined) return (await this.#call(address, api, body, options)).response
+    return (await this.toBroker(broker.id, api, body, options)).response
   }
 
   /** Whether a broker supports an API in a version that this client speaks. */

@@ -6,7 +6,7 @@ import { Cluster } from '@samsa/kafka-client/cluster'
 import { readClientConfig } from './client-config.ts'
 import { type Command, defineCommand, type Invocation } from './command.ts'
 import { type Context, chosenCluster, defaultServer } from './contexts.ts'
-import { warnerOf } from './io.ts'
+import { type Io, warnerOf } from './io.ts'
 import {
   duration,
   flag,
@@ -73,21 +73,31 @@ export function defineClientCommand<const O extends OptionTable>(
       // The two tables were merged just above; TypeScript cannot split the merged type again.
       const shared = options as unknown as ClientOptions
       const own = options as unknown as Values<O>
-      const context = chosenCluster(shared, io.env ?? {})
-      const { bootstrapServer, commandConfig } = context
-      const cluster = new Cluster({
-        bootstrap: parseAddresses(bootstrapServer),
-        requestTimeoutMs: shared.requestTimeout,
-        signal: io.signal,
-        security: await readClientConfig(commandConfig, { env: io.env, warn: warnerOf(io) }),
-      })
-      try {
-        await spec.run({ options: own, positionals, io, cluster, context, json: shared.json })
-      } catch (error) {
-        throw await withSuggestion(cluster, error)
-      } finally {
-        cluster.close()
-      }
+      await withCluster(shared, io, (cluster, context) =>
+        spec.run({ options: own, positionals, io, cluster, context, json: shared.json }),
+      )
     },
   })
+}
+
+export async function withCluster(
+  options: Values<typeof connectionOptions>,
+  io: Io,
+  use: (cluster: Cluster, context: Context) => Promise<void>,
+): Promise<void> {
+  const context = chosenCluster(options, io.env ?? {})
+  const { bootstrapServer, commandConfig } = context
+  const cluster = new Cluster({
+    bootstrap: parseAddresses(bootstrapServer),
+    requestTimeoutMs: options.requestTimeout,
+    signal: io.signal,
+    security: await readClientConfig(commandConfig, { env: io.env, warn: warnerOf(io) }),
+  })
+  try {
+    await use(cluster, context)
+  } catch (error) {
+    throw await withSuggestion(cluster, error)
+  } finally {
+    cluster.close()
+  }
 }

@@ -133,6 +133,32 @@ export const commandGroups: readonly CommandGroup[] = [
     title: 'Queues and delays',
     commands: [
       {
+        name: 'queue list',
+        summary: "List the queues of RabbitMQ's clients, with their counts.",
+        load: async () => (await import('../commands/queue-list.ts')).queueList,
+      },
+      {
+        name: 'queue describe',
+        summary: 'Show settings, bindings and consumers of a queue.',
+        load: async () => (await import('../commands/queue-list.ts')).queueDescribe,
+      },
+      {
+        name: 'queue purge',
+        summary: 'Delete the ready messages of a queue.',
+        load: async () => (await import('../commands/queue-change.ts')).queuePurge,
+      },
+      {
+        name: 'queue delete',
+        summary: 'Delete a queue with its messages.',
+        load: async () => (await import('../commands/queue-change.ts')).queueDelete,
+      },
+      {
+        name: 'queue redrive',
+        summary: 'Send the dead letters in a queue back to their queues.',
+        outlivesReader: true,
+        load: async () => (await import('../commands/queue-change.ts')).queueRedrive,
+      },
+      {
         name: 'topic held',
         summary: 'Show or cancel records that wait for their delivery.',
         load: async () => (await import('../commands/topic-held.ts')).topicHeld,
@@ -251,9 +277,9 @@ export const commandGroups: readonly CommandGroup[] = [
     commands: [
       {
         name: 'import',
-        summary: "Build a node's directories from those of a stopped Apache Kafka.",
+        summary: "Take over the data of a stopped Kafka, or RabbitMQ's definitions.",
         outlivesReader: true,
-        load: async () => (await import('../commands/import.ts')).importKafka,
+        load: async () => (await import('../commands/import.ts')).importCommand,
       },
       {
         name: 'mirror create',

@@ -2,36 +2,11 @@
 // (docs/DELAYS.md), cancelled or delivered, and how share groups processed it, as far as its topic
 // is traced (queue.trace.sample).
 
-import type { Cluster } from '@samsa/kafka-client/cluster'
-import { latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/places'
-import { readPage, readRecord } from '@samsa/kafka-client/record-pages'
+import { readRecord } from '@samsa/kafka-client/record-pages'
+import { type TracedEvent, traceOf } from '@samsa/kafka-client/traces'
 import { defineClientCommand } from '../command/client-command.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
-
-const traceTopic = '__message_trace'
-
-/** How far a record's timestamp may be ahead of the time at which it was written. */
-const clockDifferenceMs = 3_600_000
-
-const pageBytes = 64 * 1024 * 1024
-const pageMs = 10_000
-
-export interface TracedEvent {
-  readonly time: string
-  readonly event: string
-  readonly group?: string
-  readonly member?: string
-  readonly deliveries?: number
-  /** When a held record is due. */
-  readonly until?: string
-  /**
-   * The delivered copy of the record, the copy that asks its producer to commit or roll it back, or
-   * the record that cancelled, replaced or rolled it back.
-   */
-  readonly record?: string
-}
 
 export const messageTrace = defineClientCommand({
   positionals: '<topic:partition:offset>',
@@ -49,7 +24,7 @@ Example:
     const { topic, partition, offset } = parsePlace(given)
     const record = await readRecord(cluster, topic, { partition, offset })
     const writtenMs = record === undefined ? 0 : Number(record.timestampMs)
-    const events = await eventsOf(cluster, given, Math.max(0, writtenMs - clockDifferenceMs))
+    const { events } = await traceOf(cluster, given, { writtenMs })
     if (record === undefined && events.length === 0) {
       throw new CommandError(`there is no record at ${given}, and nothing is known of one`)
     }
@@ -85,42 +60,3 @@ function parsePlace(given: string) {
   if (topic !== '') return { topic, partition: Number(partition), offset: Number(offset) }
   throw new UsageError(`'${given}' is not of the form TOPIC:PARTITION:OFFSET`)
 }
-
-/** Drops duplicate events, which a lost response or a leader change can cause. */
-async function eventsOf(cluster: Cluster, key: string, fromMs: number): Promise<TracedEvent[]> {
-  await cluster.refresh(null)
-  if (cluster.knownTopic(traceTopic) === undefined) return []
-  const place = { topic: traceTopic, partition: 0 }
-  const [start] = await positionsAt(cluster, { kind: 'time', timeMs: fromMs }, [place], isolation)
-  const [end] = await listOffsets(cluster, [{ ...place, timestamp: latestTimestamp }])
-  let at = start?.offset ?? 0
-  const range = { partition: 0, start: at, end: end?.offset ?? at }
-  const events = new Set<string>()
-  for (let isDone = false; !isDone; ) {
-    const page = await readPage<string>(cluster, {
-      topic: traceTopic,
-      partitions: [{ ...range, at }],
-      isBack: false,
-      limit: 1000,
-      isolation,
-      keep: (record) =>
-        record.key?.toString() === key ? (record.value?.toString() ?? undefined) : undefined,
-      bytesMax: pageBytes,
-      timeMs: pageMs,
-      queueRead: (read) => read(),
-    })
-    for (const { record } of page.records) events.add(record)
-    isDone = page.isDone
-    at = page.next.get(0) ?? range.end
-  }
-  const distinct = new Map<string, TracedEvent>()
-  for (const text of events) {
-    const event = JSON.parse(text) as TracedEvent
-    // Only the events of share groups can happen more than once.
-    const name = event.group === undefined ? `${event.event} ${event.record}` : text
-    if (!distinct.has(name)) distinct.set(name, event)
-  }
-  return [...distinct.values()]
-}
-
-const isolation = 'read_uncommitted'

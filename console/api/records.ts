@@ -15,6 +15,7 @@ import { Producer } from '@samsa/kafka-client/producer'
 import { type Page, type PartitionRange, readPage } from '@samsa/kafka-client/record-pages'
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import { parseTarget } from '@samsa/kafka-client/target'
+import { type Trace, traceOf } from '@samsa/kafka-client/traces'
 import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
 import { HttpError } from '../http/errors.ts'
 import {
@@ -36,6 +37,7 @@ import { storyOf } from '../records/story.ts'
 export const recordRoutes: readonly Route[] = [
   get('/api/topics/:topic/records', page),
   get('/api/topics/:topic/record', whole),
+  get('/api/topics/:topic/trace', trace),
   get('/api/topics/:topic/download', download),
   change('/api/topics/:topic/records', { action: 'send-record', fields: ['partition'] }, send),
 ]
@@ -196,6 +198,13 @@ export async function queueRead<R>({ request, reading }: Call, read: () => Promi
     if (request.socket.destroyed) throw new HttpError(499, 'the browser has gone')
     return await read()
   })
+}
+
+async function trace(call: Call): Promise<Trace> {
+  const { partition, offset, timestampMs } = await oneRecord(call)
+  const key = `${call.names.topic}:${partition}:${offset}`
+  const options = { writtenMs: Number(timestampMs), pagesMax: 1 }
+  return await queueRead(call, () => traceOf(call.cluster, key, options))
 }
 
 type OneRecord = ReadRecord & Pick<WholeRecord, 'transaction'>

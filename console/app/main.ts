@@ -3,7 +3,7 @@
 import { h, type JSX, render } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import type { Session } from '../model.ts'
-import { followLinks, type Place, usePlace } from './address.ts'
+import { followLinks, type Place, pathTo, usePlace } from './address.ts'
 import { empty, failure, loading } from './parts/elements.ts'
 import { Frame } from './parts/frame.ts'
 import { loggedOut, readSession } from './server.ts'
@@ -16,6 +16,8 @@ import { Mirrors } from './views/mirrors.ts'
 import { Node } from './views/node.ts'
 import { Overview } from './views/overview.ts'
 import { ProblemPartitions } from './views/partitions.ts'
+import { Queue } from './views/queue.ts'
+import { Queues } from './views/queues.ts'
 import { Topic } from './views/topic.ts'
 import { Topics } from './views/topics.ts'
 import { Transactions } from './views/transactions.ts'
@@ -51,6 +53,10 @@ function viewOf({ path, query }: Place, mayChange: boolean): JSX.Element {
       return name === undefined
         ? h(Groups, { query })
         : h(Group, { key: name, name, part, mayChange })
+    case 'queues':
+      return name === undefined || part === undefined
+        ? h(Queues, { query })
+        : h(Queue, { key: pathTo(name, part), vhost: name, queue: part, part: path[3], mayChange })
     case 'mirrors':
       return h(Mirrors, {})
     case 'backup':

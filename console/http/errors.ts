@@ -8,6 +8,7 @@ import {
   TimeoutError,
   UnreachableError,
 } from '@samsa/kafka-client/errors'
+import { ManagementError } from '@samsa/kafka-client/queues'
 
 export class HttpError extends Error {
   override readonly name = 'HttpError'
@@ -29,6 +30,8 @@ export class TooLateError extends HttpError {
 /** The HTTP status of an error; undefined for a bug, whose details are not shown to users. */
 export function statusOf(error: unknown): number | undefined {
   if (error instanceof HttpError) return error.status
+  // RabbitMQ's API has 401 for a missing right, too, which here would end the session.
+  if (error instanceof ManagementError) return error.status === 401 ? 403 : error.status
   if (error instanceof InputError) return 400
   if (error instanceof AuthenticationError) return 401
   const isAway = [ConnectionError, TimeoutError, UnreachableError].some(

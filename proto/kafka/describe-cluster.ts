@@ -16,6 +16,7 @@ import {
   taggedStruct,
 } from '../wire/types.ts'
 import { bucketAnswer, bucketQuery, bucketTag } from './bucket.ts'
+import { managementAnswer, managementRequest, managementTag } from './management.ts'
 import { mirrorsAnswer, mirrorsTag } from './mirrors.ts'
 
 export const describeClusterRequest = message(
@@ -27,6 +28,9 @@ export const describeClusterRequest = message(
     includeFencedBrokers: field(boolean, { since: 2 }),
     samsaMirrors: tagged(mirrorsTag, boolean),
     samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketQuery)), { default: null }),
+    samsaManagement: tagged(managementTag, nullable(taggedStruct(managementRequest)), {
+      default: null,
+    }),
   },
 )
 
@@ -49,5 +53,8 @@ export const describeClusterResponse = message(
     clusterAuthorizedOperations: field(int32, { default: -2_147_483_648 }),
     samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), { default: null }),
     samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketAnswer)), { default: null }),
+    samsaManagement: tagged(managementTag, nullable(taggedStruct(managementAnswer)), {
+      default: null,
+    }),
   },
 )

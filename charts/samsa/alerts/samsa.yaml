@@ -139,3 +139,29 @@
       annotations:
         summary: "{{ $labels.pod }} refuses new {{ $labels.kind }} for lack of memory"
         description: New clients cannot start. The broker's log says how to make room.
+    - alert: SamsaQueueGrowing
+      expr: |-
+        sum by (namespace, cluster, vhost, queue) (samsa_queue_messages_ready) > 10000
+        and deriv(sum by (namespace, cluster, vhost, queue) (samsa_queue_messages_ready)[30m:1m]) > 0
+      for: 30m
+      labels:
+        severity: warning
+      annotations:
+        summary: Queue {{ $labels.queue }} of {{ $labels.vhost }} keeps growing
+        description: Retention does not delete its messages. `samsa queue describe` shows its consumers.
+    - alert: SamsaQueuesNotDelivering
+      expr: sum by (namespace, cluster, pod) (samsa_queue_partitions_waiting) > 0
+      for: 5m
+      labels:
+        severity: critical
+      annotations:
+        summary: "{{ $labels.pod }} leads queues that deliver nothing"
+        description: They wait for their stored state or for another broker. `samsa queue list` shows no counts for them.
+    - alert: SamsaQueueMemoryHigh
+      expr: max by (namespace, cluster, pod) (samsa_queue_memory_bytes / samsa_queue_memory_limit_bytes) > 0.8
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: "{{ $labels.pod }} has little memory left for short-lived queues"
+        description: At the limit they refuse messages. `samsa queue list` shows them without a topic.

@@ -14,6 +14,7 @@ const views = [
   { path: '/', title: 'Overview' },
   { path: '/topics', title: 'Topics' },
   { path: '/groups', title: 'Consumer groups' },
+  { path: '/queues', title: 'Queues' },
   { path: '/transactions', title: 'Transactions' },
   { path: '/mirrors', title: 'Mirrors' },
   { path: '/backup', title: 'Backup' },

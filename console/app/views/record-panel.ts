@@ -12,6 +12,7 @@ import { draftOf, type RecordDraft } from '../text/draft.ts'
 import { duration, size, time, visible } from '../text/format.ts'
 import { jsonPieces } from '../text/json.ts'
 import type { Letter } from './redrive.ts'
+import { Trace } from './trace.ts'
 
 export interface RecordPanelProps {
   readonly topic: string
@@ -95,6 +96,7 @@ export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): 
         ? loading()
         : null
       : whole(record, `${path}/download?${at}`, onAgain),
+    record && h(Trace, { key: place, path: `${path}/trace?${at}` }),
   )
 }
 

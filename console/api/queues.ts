@@ -1,0 +1,69 @@
+// Routes for queues: those of RabbitMQ's clients, and the share groups of Kafka's beside them.
+
+import { ClientError } from '@samsa/kafka-client/client-error'
+import { describeGroup } from '@samsa/kafka-client/groups'
+import {
+  describeQueue,
+  listQueues,
+  purgeQueue,
+  type QueueName,
+  redriveQueue,
+} from '@samsa/kafka-client/queues'
+import { backlogOf, shareProgress } from '@samsa/kafka-client/share-backlog'
+import { HttpError } from '../http/errors.ts'
+import { numberField } from '../http/fields.ts'
+import { type Call, change, get, type Route } from '../http/routes.ts'
+import { countedShareGroupsMax } from '../limits.ts'
+import type { QueueRow } from '../model.ts'
+
+const path = '/api/queues/:vhost/:queue'
+
+export const queueRoutes: readonly Route[] = [
+  get('/api/queues', list),
+  get(path, (call) => describeQueue(call.cluster, queueOf(call))),
+  change(`${path}/purge`, { action: 'purge-queue' }, purge),
+  change(`${path}/redrive`, { action: 'redrive-queue', fields: ['count'] }, redrive),
+]
+
+async function list({ cluster, seen }: Call): Promise<QueueRow[]> {
+  const [queues, groups] = await Promise.all([listQueues(cluster), seen.groups()])
+  const ofQueues = new Set(queues.map((queue) => queue.samsa_store?.group))
+  const shareGroups = groups
+    .filter(({ type, groupId }) => type.toLowerCase() === 'share' && !ofQueues.has(groupId))
+    .map(async ({ groupId }, index) => ({
+      vhost: null,
+      name: groupId,
+      ...(index < countedShareGroupsMax && (await countsOf(cluster, groupId))),
+    }))
+  return [...queues, ...(await Promise.all(shareGroups))]
+}
+
+async function countsOf(cluster: Call['cluster'], groupId: string) {
+  try {
+    const backlog = backlogOf(await shareProgress(cluster, groupId))
+    return {
+      consumers: (await describeGroup(cluster, groupId)).members.length,
+      ...(backlog && { messages_ready: backlog.ready, messages_unacknowledged: backlog.locked }),
+    }
+  } catch (error) {
+    // The row says "unknown", and the group's page says why.
+    if (error instanceof ClientError) return {}
+    throw error
+  }
+}
+
+async function purge(call: Call): Promise<void> {
+  const queue = queueOf(call)
+  if (call.fields.confirm !== queue.name) throw new HttpError(400, 'type the queue name to confirm')
+  await purgeQueue(call.cluster, queue)
+}
+
+async function redrive(call: Call): Promise<void> {
+  const count = numberField(call.fields, 'count')
+  const { sent, problem } = await redriveQueue(call.cluster, queueOf(call), count)
+  if (problem !== null) throw new HttpError(409, `${sent} sent back, and others stay: ${problem}`)
+}
+
+function queueOf({ names }: Call): QueueName {
+  return { vhost: names.vhost ?? '', name: names.queue ?? '' }
+}
