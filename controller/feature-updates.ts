@@ -15,6 +15,7 @@ import {
   metadataLevelFeature,
   minInsyncReplicasUnset,
   mirrorVersion,
+  queueVersion,
   supportedFeatures,
 } from './features.ts'
 import { imageAfter } from './image/advance.ts'
@@ -26,6 +27,13 @@ import type { Outcome, UpdateFeature, UpdateFeatureResult, UpdateFeatures } from
 
 /** Levels of metadata.version that introduced records unknown to earlier levels, as in Kafka. */
 const metadataVersionsThatChanged = [8, 11, 13, 14, 15, 17, 23, 30]
+
+const neverLowered = [
+  metadataLevelFeature,
+  mirrorVersion.name,
+  bucketVersion.name,
+  queueVersion.name,
+]
 
 export function updateFeatures(
   image: MetadataImage,
@@ -107,10 +115,7 @@ function checkUpdate(
         'Delete such topics first, or accept that with an unsafe downgrade.',
     )
   }
-  if (
-    [metadataLevelFeature, mirrorVersion.name, bucketVersion.name].includes(name) &&
-    level < present
-  ) {
+  if (neverLowered.includes(name) && level < present) {
     refuse(
       'Refusing to perform the requested downgrade because it might delete metadata information.',
     )

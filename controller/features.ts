@@ -46,6 +46,9 @@ export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 1 } as
 /** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors. */
 export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 1 } as const
 
+/** RabbitMQ's model, and the configs of queues that came with it. The first use finalizes it. */
+export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 1 } as const
+
 export function hasHeldVersion({ features }: MetadataImage): boolean {
   return (features.get(heldVersion.name) ?? 0) >= 1
 }
@@ -74,6 +77,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: heldVersion.name, minVersion: heldVersion.min, maxVersion: heldVersion.max },
   { name: mirrorVersion.name, minVersion: mirrorVersion.min, maxVersion: mirrorVersion.max },
   { name: bucketVersion.name, minVersion: bucketVersion.min, maxVersion: bucketVersion.max },
+  { name: queueVersion.name, minVersion: queueVersion.min, maxVersion: queueVersion.max },
 ]
 
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */

@@ -3,6 +3,8 @@
 // their images by replaying the log (replay.ts); other code only reads them.
 
 import type { Backup, DeletedTopic, RemoteLog } from './bucket/fields.ts'
+import type { PersistentMap } from './image/persistent-map.ts'
+import type { Definition } from './topology/definitions.ts'
 
 export type BrokerId = number
 /** A topic's UUID, as Kafka prints it: 22 characters of URL-safe base64. */
@@ -123,6 +125,16 @@ export interface ScramCredential {
   readonly iterations: number
 }
 
+/** A password as RabbitMQ stores it, from which no SCRAM keys can be derived. */
+export interface PasswordHash {
+  readonly name: string
+  /** `sha256` or `sha512`. */
+  readonly algorithm: string
+  readonly salt: Buffer
+  /** Of the salt, followed by the password. */
+  readonly digest: Buffer
+}
+
 /** KIP-48. Principals have Kafka's form `User:alice`; times are wall-clock times. */
 export interface DelegationToken {
   readonly tokenId: string
@@ -214,6 +226,8 @@ export interface MetadataImage {
   readonly accessControlEntries: ReadonlyMap<string, AccessControlEntry>
   /** Keyed by scramKey. */
   readonly scramCredentials: ReadonlyMap<string, ScramCredential>
+  /** By user, for those without SCRAM credentials. */
+  readonly passwordHashes: ReadonlyMap<string, PasswordHash>
   readonly delegationTokens: ReadonlyMap<string, DelegationToken>
   readonly mirrors: ReadonlyMap<string, MirrorImage>
   /** By name. A promoted topic stays even if it is deleted, so that it is not mirrored again. */
@@ -223,6 +237,8 @@ export interface MetadataImage {
   /** Deleted topics that still have remote logs. */
   readonly restorableTopics: ReadonlyMap<TopicId, DeletedTopic>
   readonly backup: Backup
+  /** Vhosts, exchanges, queues, bindings and policies, keyed by definitionKey. */
+  readonly definitions: PersistentMap<string, Definition>
   /** Finalized feature levels by name. */
   readonly features: ReadonlyMap<string, number>
   /** The first producer id not yet allocated. */
@@ -250,7 +266,7 @@ export interface MetadataDelta {
   readonly controllersChanged: boolean
   readonly featuresChanged: boolean
   readonly quotasChanged: boolean
-  /** Access control entries, SCRAM credentials or delegation tokens changed. */
+  /** Access control entries, credentials or delegation tokens changed. */
   readonly securityChanged: boolean
 }
 

@@ -37,3 +37,6 @@ export const formerTopicsMax = 10_000
  * that misses more keeps the logs of the earlier ones as strays.
  */
 export const removalsMax = 20_000
+
+/** Stored vhosts, exchanges, queues, bindings and policies. A deletion looks at all of them. */
+export const definitionsMax = 100_000

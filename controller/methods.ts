@@ -37,6 +37,7 @@ import {
   singleArgument,
 } from './method-codecs.ts'
 import type * as requests from './requests.ts'
+import { topologyMethods } from './topology/methods.ts'
 
 const configEntries = array({ name: string, value: nullable(string) })
 
@@ -471,6 +472,7 @@ const declared = {
     array(string),
   ),
   ...bucketMethods,
+  ...topologyMethods,
   registerController: repeatable<[requests.ControllerRegistration], void>(
     singleArgument(
       struct({

@@ -12,6 +12,7 @@ import type { NewRecord, RecordOf } from './records/record.ts'
 import { sameLeader } from './records/records.ts'
 import { defaultDirectory, isActive } from './replication/surroundings.ts'
 import type { CreatePartitions, CreatePartitionsResult, CreatePartitionsTopic } from './requests.ts'
+import { ownedTopics } from './topology/state.ts'
 
 /** Places the replicas of new partitions on the registered brokers. */
 export function placeNew(
@@ -94,11 +95,16 @@ export function createPartitions(
   for (const name of duplicates) {
     response.push({ name, error: 'INVALID_REQUEST', message: 'Duplicate topic name.' })
   }
+  const ofQueues = ownedTopics(image)
   for (const topic of request.topics) {
     if (duplicates.has(topic.name)) continue
     const added: NewRecord[] = []
     const outcome = outcomeOf(() => {
       refuseIfMirrored(image, topic.name)
+      if (ofQueues.has(topic.name)) {
+        const fix = 'for more, create a topic first, and then declare a queue of its name'
+        throw new Refusal('POLICY_VIOLATION', `The topic of a queue has one partition: ${fix}.`)
+      }
       addPartitions(image, topic, context, { records: added, recordCount: records.length })
       refuseExcess(records.length + added.length)
       records.push(...added)

@@ -105,9 +105,11 @@ import type {
   UpdateFeatures,
   VoterReference,
 } from './requests.ts'
-import { alterScramCredentials } from './scram-credentials.ts'
+import { alterScramCredentials, setPasswordHash } from './scram-credentials.ts'
 import { SnapshotTrigger } from './snapshot-trigger.ts'
 import { createTopics, deleteTopics } from './topics.ts'
+import { define, undefine } from './topology/changes.ts'
+import type { Define, SetPasswordHash, Undefine } from './topology/methods.ts'
 
 export interface QuorumControllerOptions {
   readonly nodeId: BrokerId
@@ -389,6 +391,18 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   restorePart(request: bucket.RestorePart): Promise<Outcome> {
     return this.#decide((image) => restorePart(image, request, this.#context, this.#nowMs()))
+  }
+
+  define(request: Define): Promise<Outcome> {
+    return this.#decide((image) => define(image, request, this.#context))
+  }
+
+  undefine(request: Undefine): Promise<Outcome> {
+    return this.#decide((image) => undefine(image, request, this.#nowMs()))
+  }
+
+  setPasswordHash(request: SetPasswordHash): Promise<Outcome> {
+    return this.#decide((image) => setPasswordHash(image, request, this.#context))
   }
 
   registerController(registration: ControllerRegistration): Promise<void> {

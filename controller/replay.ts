@@ -21,11 +21,13 @@ import { replayProducerIds } from './producer-ids.ts'
 import type { MetadataRecord } from './records/record.ts'
 import {
   replayAccessControlEntry,
+  replayPasswordHash,
   replayRemoveAccessControlEntry,
   replayRemoveScramCredential,
   replayScramCredential,
 } from './security.ts'
 import { replayRemoveTopic, replayTopic } from './topics.ts'
+import { replayDefinition } from './topology/state.ts'
 
 export function replay(draft: MetadataDraft, record: MetadataRecord): void {
   switch (record.type) {
@@ -65,6 +67,8 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
       return replayScramCredential(draft, record)
     case 'removeUserScramCredential':
       return replayRemoveScramCredential(draft, record)
+    case 'passwordHash':
+      return replayPasswordHash(draft, record)
     case 'delegationToken':
       return replayDelegationToken(draft, record)
     case 'removeDelegationToken':
@@ -79,6 +83,12 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
       return replayDeletedTopic(draft, record)
     case 'backup':
       return replayBackup(draft, record)
+    case 'vhost':
+    case 'exchange':
+    case 'queue':
+    case 'binding':
+    case 'policy':
+      return replayDefinition(draft, record)
     case 'noOp':
       draft.removals.push(...record.removals)
       return undefined

@@ -1,7 +1,17 @@
 // Decides AlterUserScramCredentials (KIP-554). Each user has one result, and its changes are made
 // all or none. Receives derived keys; passwords never reach the controller.
+// A user has either such keys or an imported hash, so that only one password is valid.
 
-import { type Decision, noError, outcomeOf, Refusal } from './decision.ts'
+import {
+  type DecideContext,
+  type Decision,
+  decided,
+  noError,
+  outcomeOf,
+  Refusal,
+} from './decision.ts'
+import { finalized } from './feature-updates.ts'
+import { queueVersion } from './features.ts'
 import type { MetadataImage } from './image.ts'
 import type { NewRecord } from './records/record.ts'
 import type {
@@ -12,6 +22,7 @@ import type {
   ScramUpsertion,
 } from './requests.ts'
 import { scramCredentialRecord, scramKey } from './security.ts'
+import type { SetPasswordHash } from './topology/methods.ts'
 
 const mechanisms: readonly number[] = [1, 2]
 export const scramIterationsMin = 4096
@@ -39,7 +50,7 @@ export function alterScramCredentials(
     if (outcome.error !== 'NONE' && !errors.has(change.name)) errors.set(change.name, outcome)
   }
   const users = [...new Set(changes.map(({ name }) => name))]
-  const records = changes.filter(({ name }) => !errors.has(name)).map(recordOf)
+  const records = changes.filter(({ name }) => !errors.has(name)).map((one) => recordOf(image, one))
   const response = users.map((user) => ({ user, ...(errors.get(user) ?? noError) }))
   return { records, response }
 }
@@ -54,7 +65,10 @@ function check(image: MetadataImage, change: ScramDeletion | ScramUpsertion): vo
     if (change.iterations < scramIterationsMin) throw unacceptable('Too few iterations')
     if (change.iterations > scramIterationsMax) throw unacceptable('Too many iterations')
     if (change.salt.length === 0) throw unacceptable('The salt must not be empty')
-  } else if (!image.scramCredentials.has(scramKey(change))) {
+  } else if (
+    !image.scramCredentials.has(scramKey(change)) &&
+    !image.passwordHashes.has(change.name)
+  ) {
     throw new Refusal(
       'RESOURCE_NOT_FOUND',
       'Attempt to delete a user credential that does not exist',
@@ -62,8 +76,39 @@ function check(image: MetadataImage, change: ScramDeletion | ScramUpsertion): vo
   }
 }
 
-function recordOf(change: ScramDeletion | ScramUpsertion): NewRecord {
+function recordOf(image: MetadataImage, change: ScramDeletion | ScramUpsertion): NewRecord {
   if ('iterations' in change) return scramCredentialRecord(change)
   const { name, mechanism } = change
+  const hash = image.passwordHashes.get(name)
+  if (hash !== undefined) return { type: 'passwordHash', ...hash, isRemoved: true }
   return { type: 'removeUserScramCredential', name, mechanism }
+}
+
+export function scramMechanismsOf({ scramCredentials }: MetadataImage, name: string): number[] {
+  return mechanisms.filter((mechanism) => scramCredentials.has(scramKey({ name, mechanism })))
+}
+
+const digestBytes = new Map([
+  ['sha256', 32],
+  ['sha512', 64],
+])
+
+export function setPasswordHash(
+  image: MetadataImage,
+  { name, hash }: SetPasswordHash,
+  context: DecideContext,
+): Decision<Outcome> {
+  return decided(() => {
+    const known = image.passwordHashes.get(name)
+    if (hash === null) return known ? [{ type: 'passwordHash', ...known, isRemoved: true }] : []
+    if (name === '' || digestBytes.get(hash.algorithm) !== hash.digest.length) {
+      const why = 'A user needs a name, and a hash by SHA-256 or SHA-512'
+      throw new Refusal('UNACCEPTABLE_CREDENTIAL', why)
+    }
+    return [
+      ...finalized(image, queueVersion.name, context),
+      ...scramMechanismsOf(image, name).map((mechanism) => recordOf(image, { name, mechanism })),
+      { type: 'passwordHash', ...hash, name },
+    ]
+  })
 }

@@ -42,6 +42,8 @@ export function replayScramCredential(
 ): void {
   const { type: _, ...credential } = record
   draft.scramCredentials.set(scramKey(credential), credential)
+  // The old password must not stay valid.
+  if (draft.passwordHashes.get(record.name)) draft.passwordHashes.delete(record.name)
 }
 
 export function replayRemoveScramCredential(
@@ -53,4 +55,11 @@ export function replayRemoveScramCredential(
 
 export function scramCredentialRecord(credential: ScramCredential): NewRecord {
   return { type: 'userScramCredential', ...credential }
+}
+
+export function replayPasswordHash(draft: MetadataDraft, record: RecordOf<'passwordHash'>): void {
+  const { name, algorithm } = record
+  const [salt, digest] = [Buffer.from(record.salt), Buffer.from(record.digest)]
+  if (record.isRemoved) draft.passwordHashes.delete(name)
+  else draft.passwordHashes.set(name, { name, algorithm, salt, digest })
 }

@@ -34,6 +34,7 @@ import {
   topicNameProblem,
   unifiedName,
 } from './topic-names.ts'
+import { removalRecords } from './topology/state.ts'
 
 export function createTopics(
   image: MetadataImage,
@@ -264,15 +265,24 @@ export function deleteTopics(
       doomed.set(topic.id, topic)
     }
   }
-  const records: NewRecord[] = []
+  // No queue outlives its topic.
+  const records: NewRecord[] = removalRecords(
+    image,
+    (one) => one.type === 'queue' && doomed.has(one.topicId),
+  )
   for (const topic of doomed.values()) {
-    records.push(...deletionRecords(image, topic, nowMs), {
-      type: 'removeTopic',
-      topicId: topic.id,
-    })
+    records.push(...topicRemovalRecords(image, topic, nowMs))
     response.push({ name: topic.name, topicId: topic.id, ...noError })
   }
   return { records, response }
+}
+
+export function topicRemovalRecords(
+  image: MetadataImage,
+  topic: TopicImage,
+  nowMs: number,
+): NewRecord[] {
+  return [...deletionRecords(image, topic, nowMs), { type: 'removeTopic', topicId: topic.id }]
 }
 
 function idsFirst(a: TopicReference, b: TopicReference): number {

@@ -4,12 +4,13 @@
 import { configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
 import { finalized } from '../feature-updates.ts'
-import { bucketVersion, mirrorVersion } from '../features.ts'
+import { bucketVersion, mirrorVersion, queueVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import { newPartition, placeNew } from '../partitions.ts'
 import { skipUsedProducerIds, unusedProducerId } from '../producer-ids.ts'
 import { decodeRecord, type MetadataRecord, type NewRecord } from '../records/record.ts'
 import type { Outcome } from '../requests.ts'
+import { scramMechanismsOf } from '../scram-credentials.ts'
 import { scramKey } from '../security.ts'
 import { auditTopic } from '../topic-names.ts'
 import { checkName } from '../topics.ts'
@@ -59,10 +60,14 @@ export function restorePart(
     }
     const records = encoded.map(decodeRecord).filter((record) => isWanted(image, record, nowMs))
     const hasMirror = records.some(({ type }) => type === 'mirror')
+    const hasQueues = records.some(
+      (one) => one.type === 'featureLevel' && one.name === queueVersion.name,
+    )
     const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
     return [
       ...finalized(image, bucketVersion.name, context),
       ...(hasMirror ? finalized(image, mirrorVersion.name, context) : []),
+      ...(hasQueues ? finalized(image, queueVersion.name, context) : []),
       skipUsedProducerIds(image, nowMs),
       ...records,
       ...missing.flatMap((topic) => topicRecords(image, topic, context)),
@@ -75,6 +80,7 @@ function isWanted(image: MetadataImage, record: MetadataRecord, nowMs: number): 
   if (record.type === 'accessControlEntry') return !image.accessControlEntries.has(record.id)
   // The new cluster's first users keep their passwords.
   if (record.type === 'userScramCredential') return !image.scramCredentials.has(scramKey(record))
+  if (record.type === 'passwordHash') return scramMechanismsOf(image, record.name).length === 0
   return record.type !== 'producerIds' || record.nextProducerId > unusedProducerId(image, nowMs)
 }
 

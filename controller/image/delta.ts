@@ -57,6 +57,7 @@ export function diffImages(from: MetadataImage, to: MetadataImage): MetadataDelt
     securityChanged:
       !sameEntries(from.accessControlEntries, to.accessControlEntries) ||
       !sameEntries(from.scramCredentials, to.scramCredentials) ||
+      !sameEntries(from.passwordHashes, to.passwordHashes) ||
       !sameEntries(from.delegationTokens, to.delegationTokens),
   }
 }

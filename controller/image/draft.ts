@@ -16,6 +16,7 @@ import type {
   MirrorImage,
   MirrorTopic,
   PartitionImage,
+  PasswordHash,
   Removal,
   ScramCredential,
   TopicId,
@@ -24,6 +25,7 @@ import type {
 import { configKey, wholeTopic } from '../image.ts'
 import { removalsMax } from '../limits.ts'
 import { hasCollisionChars, unifiedName } from '../topic-names.ts'
+import type { Definition } from '../topology/definitions.ts'
 import { type BrokerIndex, BrokerIndexDraft } from './broker-index.ts'
 import { MapDraft, PersistentMap } from './persistent-map.ts'
 
@@ -38,6 +40,7 @@ interface PersistentImage extends MetadataImage {
   readonly clientQuotas: PersistentMap<string, ClientQuotaImage>
   readonly accessControlEntries: PersistentMap<string, AccessControlEntry>
   readonly scramCredentials: PersistentMap<string, ScramCredential>
+  readonly passwordHashes: PersistentMap<string, PasswordHash>
   readonly delegationTokens: PersistentMap<string, DelegationToken>
   readonly mirrors: PersistentMap<string, MirrorImage>
   readonly mirrorTopics: PersistentMap<string, MirrorTopic>
@@ -63,11 +66,13 @@ export const emptyImage: MetadataImage = {
   clientQuotas: PersistentMap.empty(),
   accessControlEntries: PersistentMap.empty(),
   scramCredentials: PersistentMap.empty(),
+  passwordHashes: PersistentMap.empty(),
   delegationTokens: PersistentMap.empty(),
   mirrors: PersistentMap.empty(),
   mirrorTopics: PersistentMap.empty(),
   remoteLogs: PersistentMap.empty(),
   restorableTopics: PersistentMap.empty(),
+  definitions: PersistentMap.empty(),
   nextProducerId: 0,
   nextBrokerEpoch: 0,
   collidingNames: PersistentMap.empty(),
@@ -92,11 +97,13 @@ export class MetadataDraft {
   readonly clientQuotas: MapDraft<string, ClientQuotaImage>
   readonly accessControlEntries: MapDraft<string, AccessControlEntry>
   readonly scramCredentials: MapDraft<string, ScramCredential>
+  readonly passwordHashes: MapDraft<string, PasswordHash>
   readonly delegationTokens: MapDraft<string, DelegationToken>
   readonly mirrors: MapDraft<string, MirrorImage>
   readonly mirrorTopics: MapDraft<string, MirrorTopic>
   readonly remoteLogs: MapDraft<string, RemoteLog>
   readonly restorableTopics: MapDraft<TopicId, DeletedTopic>
+  readonly definitions: MapDraft<string, Definition>
   /** Those of this draft, without the base image's. */
   readonly removals: Removal[] = []
   clusterId: string
@@ -130,11 +137,13 @@ export class MetadataDraft {
     this.clientQuotas = new MapDraft(from.clientQuotas)
     this.accessControlEntries = new MapDraft(from.accessControlEntries)
     this.scramCredentials = new MapDraft(from.scramCredentials)
+    this.passwordHashes = new MapDraft(from.passwordHashes)
     this.delegationTokens = new MapDraft(from.delegationTokens)
     this.mirrors = new MapDraft(from.mirrors)
     this.mirrorTopics = new MapDraft(from.mirrorTopics)
     this.remoteLogs = new MapDraft(from.remoteLogs)
     this.restorableTopics = new MapDraft(from.restorableTopics)
+    this.definitions = new MapDraft(from.definitions)
     this.#topicsByName = new MapDraft(from.topicsByName)
     this.#topicsById = new MapDraft(from.topicsById)
     this.#brokerIndex = new BrokerIndexDraft(from.replicasByBroker)
@@ -256,11 +265,13 @@ export class MetadataDraft {
       clientQuotas: this.clientQuotas.finish(),
       accessControlEntries: this.accessControlEntries.finish(),
       scramCredentials: this.scramCredentials.finish(),
+      passwordHashes: this.passwordHashes.finish(),
       delegationTokens: this.delegationTokens.finish(),
       mirrors: this.mirrors.finish(),
       mirrorTopics: this.mirrorTopics.finish(),
       remoteLogs: this.remoteLogs.finish(),
       restorableTopics: this.restorableTopics.finish(),
+      definitions: this.definitions.finish(),
       nextProducerId: this.nextProducerId,
       nextBrokerEpoch: this.nextBrokerEpoch,
       collidingNames: this.#collidingNames.finish(),
@@ -278,6 +289,7 @@ export class MetadataDraft {
       securityChanged:
         this.accessControlEntries.changed ||
         this.scramCredentials.changed ||
+        this.passwordHashes.changed ||
         this.delegationTokens.changed,
     }
     return { image, delta }

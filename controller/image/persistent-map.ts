@@ -73,6 +73,16 @@ export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
     return new PersistentMap(buckets, size)
   }
 
+  /** The keys whose values are not identical in both maps. Skips the parts that they share. */
+  *keysChangedSince(before: PersistentMap<K, V>): Generator<K, undefined> {
+    for (const [index, bucket] of this.#buckets.entries()) {
+      const old = before.#buckets[index]
+      if (old === bucket) continue
+      for (const [key, value] of bucket ?? []) if (old?.get(key) !== value) yield key
+      for (const key of old?.keys() ?? []) if (!bucket?.has(key)) yield key
+    }
+  }
+
   *entries(): Generator<[K, V], undefined> {
     for (const bucket of this.#buckets) if (bucket !== undefined) yield* bucket
   }

@@ -45,11 +45,13 @@ export function* snapshotRecords(image: MetadataImage): Generator<NewRecord, und
   for (const quota of image.clientQuotas.values()) yield* clientQuotaRecords(quota)
   for (const entry of image.accessControlEntries.values()) yield accessControlRecord(entry)
   for (const each of image.scramCredentials.values()) yield scramCredentialRecord(each)
+  for (const hash of image.passwordHashes.values()) yield { type: 'passwordHash', ...hash }
   for (const token of image.delegationTokens.values()) yield delegationTokenRecord(token)
   for (const mirror of image.mirrors.values()) yield { type: 'mirror', ...mirror }
   for (const topic of image.mirrorTopics.values()) yield { type: 'mirrorTopic', ...topic }
   for (const log of image.remoteLogs.values()) yield { type: 'remoteLog', ...log }
   for (const topic of image.restorableTopics.values()) yield { type: 'deletedTopic', ...topic }
+  yield* image.definitions.values()
   if (image.backup !== noBackup) yield { type: 'backup', ...image.backup }
   if (image.nextProducerId > 0) {
     yield { type: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId }

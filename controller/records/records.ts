@@ -20,6 +20,7 @@ import {
   uuid,
 } from '@samsa/proto/wire/types'
 import { backupFields, deletedTopicFields, remoteLogFields } from '../bucket/fields.ts'
+import { topologyRecordTypes } from '../topology/records.ts'
 
 /** A broker process registered, with its endpoints and online log directories. */
 const registerBroker = message(
@@ -309,4 +310,5 @@ export const recordTypes = {
   remoteLog: { id: 1004, schema: remoteLog },
   deletedTopic: { id: 1005, schema: deletedTopic },
   backup: { id: 1006, schema: backup },
+  ...topologyRecordTypes,
 } as const

@@ -18,6 +18,7 @@ import {
 import { MetadataFeed } from '@samsa/controller/service/metadata-feed'
 import { TappedLog } from '@samsa/controller/service/tapped-log'
 import { defaultSessionOptions } from '@samsa/controller/sessions/events'
+import { queueCopies } from '@samsa/controller/topology/state'
 import type { Address } from '@samsa/proto/address'
 import { Raft } from '@samsa/proto/grpc/gen/raft'
 import type { Logger } from '@samsa/proto/logger'
@@ -343,12 +344,12 @@ export class ControllerNode {
 
   #makeGrower(): ActiveRounds {
     const { config, events } = this.#options
-    const wanted = internalTopicCopies(config)
+    const wanted = () => [...internalTopicCopies(config), ...queueCopies(this.#controller.image())]
     const rounds = new CopiesRounds({
       image: () => this.#controller.image(),
-      hasAllCopies: (image) => hasAllCopies(image, wanted),
-      hasLostCopies: (before, after) => hasLostCopies(before, after, wanted),
-      grow: () => this.#controller.growInternalTopics(wanted),
+      hasAllCopies: (image) => hasAllCopies(image, wanted()),
+      hasLostCopies: (before, after) => hasLostCopies(before, after, wanted()),
+      grow: () => this.#controller.growInternalTopics(wanted()),
     })
     return new ActiveRounds({
       round: () => rounds.round(),

@@ -1,0 +1,108 @@
+// Decides changes of definitions. Brokers check names, arguments and rights; this file keeps the
+// whole consistent: a queue and its topic come and go in one append, and nothing dangles. Pure.
+
+import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
+import { finalized } from '../feature-updates.ts'
+import { queueVersion, shareVersion } from '../features.ts'
+import { imageAfter } from '../image/advance.ts'
+import type { MetadataImage } from '../image.ts'
+import { definitionsMax } from '../limits.ts'
+import type { NewRecord, RecordOf } from '../records/record.ts'
+import type { Outcome } from '../requests.ts'
+import { createTopics, topicRemovalRecords } from '../topics.ts'
+import {
+  type Definition,
+  defaultVhost,
+  definitionKey,
+  ownsTopic,
+  reservedPrefix,
+} from './definitions.ts'
+import type { Define, Undefine } from './methods.ts'
+import { ownedTopics, removalOf, removalRecords } from './state.ts'
+
+export function define(
+  image: MetadataImage,
+  { definition: wanted, topic }: Define,
+  context: DecideContext,
+): Decision<Outcome> {
+  return decided(() => {
+    const isKnown = image.definitions.has(definitionKey(wanted))
+    if (isKnown && wanted.type !== 'policy') return []
+    if (!isKnown && image.definitions.size >= definitionsMax) {
+      const why = `The cluster has ${definitionsMax} queues, exchanges and bindings: delete some.`
+      throw new Refusal('POLICY_VIOLATION', why)
+    }
+    checkReferences(image, wanted)
+    const feature = finalized(image, queueVersion.name, context)
+    const definition = { ...wanted, id: context.newUuid() }
+    if (definition.type !== 'queue') return [...feature, definition]
+    return [...feature, ...queueRecords(imageAfter(image, feature), definition, topic, context)]
+  })
+}
+
+function checkReferences({ definitions }: MetadataImage, wanted: Definition): void {
+  const { vhost } = wanted
+  const idOf = (type: Definition['type'], name: string) =>
+    definitions.get(definitionKey({ type, vhost, name }))?.id
+  const check = (type: 'queue' | 'exchange', name: string, id: string) => {
+    if (idOf(type, name) === id || (type === 'exchange' && name.startsWith(reservedPrefix))) return
+    throw new Refusal('RESOURCE_NOT_FOUND', `no ${type} '${name}' in vhost '${vhost}'`)
+  }
+  if (wanted.type !== 'vhost' && vhost !== defaultVhost && idOf('vhost', '') === undefined) {
+    throw new Refusal('RESOURCE_NOT_FOUND', `no vhost '${vhost}'`)
+  }
+  if (wanted.type !== 'binding') return
+  check('exchange', wanted.source, wanted.sourceId)
+  check(wanted.isToQueue ? 'queue' : 'exchange', wanted.destination, wanted.destinationId)
+}
+
+function queueRecords(
+  image: MetadataImage,
+  queue: RecordOf<'queue'>,
+  topic: Define['topic'],
+  context: DecideContext,
+): NewRecord[] {
+  if (!image.features.has(shareVersion.name)) {
+    const why = `Queues need share groups: run samsa cluster features ${shareVersion.name}=1`
+    throw new Refusal('UNSUPPORTED_VERSION', why)
+  }
+  if (topic === null) {
+    if (image.topicsByName.get(queue.topic)?.id !== queue.topicId) {
+      throw new Refusal('RESOURCE_NOT_FOUND', `no topic '${queue.topic}'`)
+    }
+    if (ownedTopics(image).has(queue.topic)) {
+      const why = `Topic ${queue.topic} belongs to another queue: bind both to one exchange.`
+      throw new Refusal('POLICY_VIOLATION', why)
+    }
+    return [{ ...queue, isAdopted: true }]
+  }
+  const topics = [{ ...topic, name: queue.topic, numPartitions: 1, assignments: [] }]
+  const { records, response } = createTopics(image, { topics, validateOnly: false }, context)
+  return response.flatMap(({ error, message, topicId }) => {
+    if (error !== 'NONE') throw new Refusal(error, message)
+    return [...records, { ...queue, topicId, isAdopted: false }]
+  })
+}
+
+export function undefine(
+  image: MetadataImage,
+  { definition, ifUnused }: Undefine,
+  nowMs: number,
+): Decision<Outcome> {
+  return decided(() => {
+    const known = image.definitions.get(definitionKey(definition))
+    if (known?.id !== definition.id) return []
+    const { type, vhost, name, id } = known
+    if (type === 'binding' || type === 'policy') return [removalOf(known)]
+    const removals = removalRecords(image, (one) =>
+      type === 'vhost' ? one.vhost === vhost : one === known,
+    )
+    if (ifUnused && removals.some((one) => one.type === 'binding' && one.sourceId === id)) {
+      throw new Refusal('POLICY_VIOLATION', `exchange '${name}' in vhost '${vhost}' in use`)
+    }
+    const topics = removals
+      .filter(ownsTopic)
+      .flatMap(({ topicId }) => image.topicsById.get(topicId) ?? [])
+    return [...removals, ...topics.flatMap((topic) => topicRemovalRecords(image, topic, nowMs))]
+  })
+}

@@ -1,0 +1,38 @@
+// Definitions, as RabbitMQ calls vhosts, exchanges, queues, bindings and policies. The image keeps
+// them as their records.
+
+import { MetadataRecordError } from '../errors.ts'
+import { decodeRecord, type MetadataRecord, type RecordOf } from '../records/record.ts'
+
+const definitionTypes = ['vhost', 'exchange', 'queue', 'binding', 'policy'] as const
+
+export type Definition = Extract<MetadataRecord, { type: (typeof definitionTypes)[number] }>
+
+/** It always exists, and has no record. */
+export const defaultVhost = '/'
+
+/** Exchanges with this prefix exist in every vhost, and have no record. */
+export const reservedPrefix = 'amq.'
+
+export function definitionKey(of: Pick<Definition, 'type' | 'vhost' | 'name'>): string {
+  return `${of.type}:${of.vhost.length}:${of.vhost}:${of.name}`
+}
+
+function isDefinition(record: MetadataRecord): record is Definition {
+  return definitionTypes.some((type) => type === record.type)
+}
+
+export function decodeDefinition(bytes: Buffer): Definition {
+  const record = decodeRecord(bytes)
+  if (isDefinition(record)) return detached(record)
+  throw new MetadataRecordError(`a '${record.type}' record is no definition`)
+}
+
+/** A view would keep its whole batch or snapshot in memory, and a pooled copy its pool. */
+export function detached(definition: Definition): Definition {
+  return { ...definition, arguments: Buffer.from(new Uint8Array(definition.arguments).buffer) }
+}
+
+export function ownsTopic(definition: Definition): definition is RecordOf<'queue'> {
+  return definition.type === 'queue' && !definition.isAdopted
+}

@@ -1,0 +1,43 @@
+// Definitions in the metadata: their replay, and what follows from them for topics.
+
+import type { MetadataDraft } from '../image/draft.ts'
+import type { MetadataImage } from '../image.ts'
+import { type Definition, definitionKey, detached, ownsTopic } from './definitions.ts'
+
+/** As for RabbitMQ's quorum queues. */
+export const queueReplicas = 3
+
+export function replayDefinition(draft: MetadataDraft, record: Definition): void {
+  if (record.isRemoved) draft.definitions.delete(definitionKey(record))
+  else draft.definitions.set(definitionKey(record), detached(record))
+}
+
+/** The records that remove the definitions which pass the test, and their bindings. */
+export function removalRecords(
+  { definitions }: MetadataImage,
+  test: (definition: Definition) => boolean,
+): Definition[] {
+  const doomed = new Set(definitions.values().filter(test))
+  if (doomed.size === 0) return []
+  const ids = new Set(doomed.values().map(({ id }) => id))
+  for (const one of definitions.values()) {
+    if (one.type !== 'binding') continue
+    if (ids.has(one.sourceId) || ids.has(one.destinationId)) doomed.add(one)
+  }
+  return [...doomed].map(removalOf)
+}
+
+export function removalOf(definition: Definition): Definition {
+  return { ...definition, arguments: Buffer.alloc(0), isRemoved: true }
+}
+
+/** The topics that were created with a queue. */
+export function ownedTopics({ definitions }: MetadataImage): ReadonlySet<string> {
+  const queues = definitions.values().filter(ownsTopic)
+  return new Set(queues.map(({ topic }) => topic))
+}
+
+/** A queue that was declared before all brokers had joined gets its other replicas later. */
+export function queueCopies(image: MetadataImage) {
+  return [...ownedTopics(image)].map((topic) => ({ topic, replicationFactor: queueReplicas }))
+}
