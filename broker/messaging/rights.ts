@@ -1,0 +1,114 @@
+// RabbitMQ's permissions as Kafka's ACLs, and their entries in the audit log. Queues and exchanges
+// are topic resources (topology/names.ts).
+
+import type { Audit } from '../access/audit/audit.ts'
+import type { AuditEvent } from '../access/audit/event.ts'
+import { clusterResource, type Operation, type ResourceType } from '../access/authorization/acl.ts'
+import type { Authorizer, Caller } from '../access/authorization/authorizer.ts'
+import { described, MessagingError, type Named } from './errors.ts'
+import type { Actor, Queue } from './topology/model.ts'
+import { groupSuffix, resourceName } from './topology/names.ts'
+
+export type Access = 'describe' | 'create' | 'delete' | 'write' | 'read'
+
+/** Pass the queue itself where it exists: an adopted topic has rights of its own. */
+export type Guarded = Named & Partial<Pick<Queue, 'topic' | 'isAdopted'>>
+
+type Need = readonly [Operation, ResourceType, name: string]
+type Audited = Omit<Actor, 'vhost'>
+
+const operations = {
+  describe: 'DESCRIBE',
+  create: 'CREATE',
+  delete: 'DELETE',
+  write: 'WRITE',
+  read: 'READ',
+} as const
+
+function needsOf(access: Access, what: Guarded): Need[] {
+  const [operation, resource] = [operations[access], resourceName(what)]
+  const needs: Need[] = [[operation, 'TOPIC', resource]]
+  if (what.kind === 'exchange' || (access !== 'read' && access !== 'write')) return needs
+  if (access === 'read') needs.push(['READ', 'GROUP', resource + groupSuffix])
+  const { isAdopted, topic = resource } = what
+  if (isAdopted && topic !== resource) needs.push([operation, 'TOPIC', topic])
+  return needs
+}
+
+export interface RightsOptions {
+  authorizer(): Authorizer | null
+  readonly audit: Pick<Audit, 'record' | 'asksFor'>
+}
+
+export class Rights {
+  readonly #options: RightsOptions
+
+  constructor(options: RightsOptions) {
+    this.#options = options
+  }
+
+  /** For filters: leaves nothing in the audit log. */
+  may(caller: Caller, access: Access, what: Guarded): boolean {
+    const authorizer = this.#options.authorizer()
+    if (authorizer === null) return true
+    return needsOf(access, what).every((need) => authorizer.allows(caller, ...need))
+  }
+
+  mayOnCluster(caller: Caller, operation: Operation): boolean {
+    return this.#options.authorizer()?.allows(caller, operation, 'CLUSTER', clusterResource) ?? true
+  }
+
+  /** `api` names the request for the audit log. */
+  check(actor: Audited, access: Access, what: Guarded, api: string): void {
+    if (this.#options.authorizer() === null) return
+    for (const need of needsOf(access, what)) {
+      if (this.#decide(actor, need, api)) continue
+      const permission = access === 'read' || access === 'write' ? access : 'configure'
+      throw refusal(actor, `${permission} access to ${described(what)}`, need)
+    }
+  }
+
+  checkOnCluster(actor: Audited, operation: Operation, api: string): void {
+    const need: Need = [operation, 'CLUSTER', clusterResource]
+    if (!this.#decide(actor, need, api)) throw refusal(actor, `access to ${api}`, need)
+  }
+
+  /**
+   * For dead-letter and alternate exchanges, where the broker later publishes on the actor's
+   * behalf. Without a routing key, the default exchange leads to every queue of the vhost.
+   */
+  checkForwarding(actor: Actor, exchange: string, api: string): void {
+    const target = { kind: 'exchange', vhost: actor.vhost, name: exchange } as const
+    this.check(actor, 'write', target, api)
+    // So much must not follow from allow.everyone.if.no.acl.found.
+    const isOpen = exchange === '' && this.may({ principal: '', host: '' }, 'write', target)
+    if (isOpen) this.checkOnCluster(actor, 'ALTER', api)
+  }
+
+  changed(
+    { principal, host, listener }: Audited,
+    change: Pick<AuditEvent, 'api' | 'resource' | 'change' | 'error'>,
+  ): void {
+    this.#options.audit.record({ event: 'change', principal, host, listener, ...change })
+  }
+
+  #decide(actor: Audited, [operation, type, name]: Need, api: string): boolean {
+    const { audit } = this.#options
+    const authorizer = this.#options.authorizer()
+    if (authorizer === null) return true
+    const isAllowed = authorizer.allows(actor, operation, type, name)
+    const event = isAllowed ? 'allowed' : 'denied'
+    if (audit.asksFor(event)) {
+      const { principal, host, listener } = actor
+      const resource = `${type}:${name}`
+      audit.record({ event, principal, host, listener, api, operation, resource })
+    }
+    return isAllowed
+  }
+}
+
+function refusal({ principal }: Caller, access: string, [operation, type, name]: Need) {
+  const user = principal.replace(/^User:/, '')
+  const fix = `it needs ${operation} on the ${type.toLowerCase()} '${name}'`
+  return new MessagingError('ACCESS_REFUSED', `${access} refused for user '${user}': ${fix}`)
+}

@@ -1,0 +1,61 @@
+// The names that queues and exchanges have as Kafka's topics, groups and resources of ACLs. No two
+// get the same, and no prefix of a vhost covers another. They are stored, so they must not change.
+
+import { hash } from 'node:crypto'
+import { topicNameProblem } from '@samsa/controller/topic-names'
+import { defaultVhost } from '@samsa/controller/topology/definitions'
+import type { Named } from '../errors.ts'
+
+type Place = Pick<Named, 'vhost' | 'name'>
+
+/** Names that internal topics, the wildcard of ACLs or the forms below could have. */
+const reserved = /^(__|_vhost[._]|_queue[._]|\/|\*$)/
+
+/** A consumer group often has the name of its topic, and cannot be a share group as well. */
+export const groupSuffix = '.queue'
+
+export function digestOf(text: string): string {
+  return hash('sha256', text).slice(0, 24)
+}
+
+function hashed(name: string, scope = ''): string {
+  return `${name.replace(/[^\w-]/g, '-').slice(0, 64)}--${digestOf(scope + name)}`
+}
+
+/** Of all topics, groups and resources of the vhost. */
+export function vhostPrefix(vhost: string): string {
+  if (vhost === defaultVhost) return ''
+  const isPlain = /^[\w-]{1,64}$/.test(vhost) && !vhost.includes('--')
+  return `_vhost.${isPlain ? vhost : hashed(vhost)}.`
+}
+
+export function topicName(queue: Place): string {
+  const plain = vhostPrefix(queue.vhost) + queue.name
+  return reserved.test(queue.name) || topicNameProblem(plain) !== null
+    ? hashedTopicName(queue)
+    : plain
+}
+
+/** For a name that no topic can have, or that collides with one as `a.b` does with `a_b`. */
+export function hashedTopicName({ vhost, name }: Place): string {
+  // The digest includes the vhost, whose prefix can be a part of such a collision.
+  const prefix = vhostPrefix(vhost)
+  return `${prefix}_queue.${hashed(name, prefix)}`
+}
+
+export function groupName(queue: Place): string {
+  return topicName(queue) + groupSuffix
+}
+
+/** A resource of the type TOPIC. It is never hashed, so that prefixed ACLs fit all names. */
+export function resourceName({ kind, vhost, name }: Named): string {
+  const prefix = vhostPrefix(vhost)
+  if (kind === 'exchange') return `${prefix}/exchange/${name === '' ? 'amq.default' : name}`
+  return reserved.test(name) ? `${prefix}/queue/${name}` : prefix + name
+}
+
+/** Of the resources whose names begin with `name`; null if it would cover others, too. */
+export function resourcePrefix({ kind, vhost, name }: Named): string | null {
+  if (kind === 'exchange') return `${vhostPrefix(vhost)}/exchange/${name}`
+  return /^[^_/]/.test(name) ? vhostPrefix(vhost) + name : null
+}
