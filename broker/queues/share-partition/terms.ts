@@ -35,3 +35,6 @@ export interface FoundRecords<Range extends OffsetRange = FoundRange> {
   /** Only selected records were read: they may lie anywhere ahead, and the gaps are unknown. */
   readonly isSparse?: boolean
 }
+
+/** `unseen`: no consumer got the record, so its delivery does not count. */
+export type Settlement = 'accept' | 'reject' | 'requeue' | 'unseen'

@@ -1,0 +1,63 @@
+// What a dispatcher (../push/) and the share partition of its queue know of each other. Types only.
+
+import type { AcquiredRange } from './acquire.ts'
+import type { GivenUp, Original } from './dead-letters/dead-letter.ts'
+import type { OffsetRange, Settlement } from './terms.ts'
+
+/** They replace the group's configs, also for its members. Limits are infinite if there is none. */
+export interface QueueRules {
+  /** Deliveries of a record, with the first. */
+  readonly deliveryLimit: number
+  readonly ttlMs: number
+  /** 0: no priorities. */
+  readonly priorityMax: number
+  /** Ready records, and the bytes of their values, beyond which the oldest are dropped. */
+  readonly lengthMax: number
+  readonly bytesMax: number
+  readonly hasDeadLetters: boolean
+}
+
+export type DeadRecord = GivenUp & Original
+
+export interface QueueUser {
+  /** Must return the same object while nothing changes. */
+  settings(): QueueRules
+  /** Called again if it rejects, and by the next leader if that was not stored. */
+  writeDeadLetters(records: readonly DeadRecord[]): Promise<void>
+  /** The queue is loaded, has ended, or may have records to take or trim. Never re-entrant. */
+  onChange(): void
+}
+
+export interface QueueRecords {
+  /** Whole batches, which must not be changed. */
+  readonly batches: Buffer
+  /** A delivery count above 1 means that a consumer may have had the records. */
+  readonly ranges: readonly AcquiredRange[]
+  readonly records: number
+}
+
+export interface OpenQueue {
+  readonly isLoaded: boolean
+  readonly hasEnded: boolean
+  /** Whether `take` may find records. */
+  readonly isReady: boolean
+  /** Locks records that consumers have from an earlier leader. Returns those that were free. */
+  claim(ranges: readonly OffsetRange[]): OffsetRange[]
+  /** Until then nothing is delivered, expired or dropped. */
+  resume(): void
+  /** Locks records until they are settled. Finds none only if none can be delivered. */
+  take(recordsMax: number, maxBytes: number): Promise<QueueRecords>
+  /** Takes effect at once. Skips what the dispatcher has not locked. */
+  settle(ranges: readonly OffsetRange[], how: Settlement): void
+  /** Resolves once all changes so far are stored; with false if the queue ends first. */
+  stored(): Promise<boolean>
+  /**
+   * Expires the head, and drops what exceeds the limits. Call whenever no consumer has credit left:
+   * one that has comes first, even with a time to live of 0.
+   */
+  trim(): Promise<void>
+  counts(): { readonly ready: number; readonly locked: number }
+  /** Finishes all that is not locked, without dead letters, and returns the number. */
+  purge(): number
+  close(): void
+}
