@@ -13,9 +13,11 @@ import { chosenRegistry } from '../command/schema-registry.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import type { Beside } from '../serve/beside.ts'
 import { type DevBucket, prepareBucket, withBucket } from '../serve/dev-bucket.ts'
+import { chooseListeners, listenerLine, portOptions } from '../serve/dev-listeners.ts'
 import { type DevCluster, devProperties, logDirOf, nodesOf } from '../serve/dev-properties.ts'
 
 const host = '127.0.0.1'
+const defaultPort = 9092
 const requestTimeoutMs = 30_000
 const consolePortOffset = 5_000
 const grpcPortOffset = 10_000
@@ -33,8 +35,9 @@ export const dev = defineCommand({
     }),
     port: withDefault(
       integer('PORT', 'Kafka port of the first node.', { min: 1, max: portMax }),
-      9092,
+      defaultPort,
     ),
+    ...portOptions(portMax + httpPortOffset),
     dataDir: withDefault(text('DIR', 'Where the nodes keep their data.'), './data'),
     bucket: text('DIR|URL', 'For tiered topics and backups: a folder, or s3://NAME/PREFIX.'),
     restore: flag("Restore the bucket's latest backup into a new data directory."),
@@ -52,6 +55,9 @@ __consumer_offsets too: samsa partition reassign TOPIC... --brokers 1 --replicat
 directories. Records of a partition that was not moved are lost with them.
 A node that was killed comes back with: samsa node --config DIR/node-n/server.properties
 
+AMQP, STOMP and the management API accept guest/guest. With another --port they listen only where
+their options say. Web pages need their origin in the broker config samsa.websocket.allowed.origins.
+
 --bucket and --restore are written to each server.properties, and hold for later starts. S3 is
 reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.`,
   async run({ options, io }) {
@@ -63,6 +69,12 @@ reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS
     // Checked before writing, as a running node's files must not change.
     const { refuseRunning } = await import('../serve/pid-file.ts')
     for (let id = 1; id <= nodes; id++) await refuseRunning(join(dataDir, `node-${id}`))
+    const takesDefaults = port === defaultPort
+    const listeners = await chooseListeners({ options, takesDefaults, host, nodes }, io)
+    const beside = async () => {
+      for (const one of listeners) await write(io.stdout, listenerLine(host, one))
+      return await openDevConsole(port, io)
+    }
     const cluster: DevCluster = {
       nodes,
       host,
@@ -70,6 +82,7 @@ reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS
       grpcPort: port + grpcPortOffset,
       controllerPort: port + controllerPortOffset,
       httpPort: port + httpPortOffset,
+      listeners,
     }
     const first = firstProperties(dataDir)
     const nodesBefore = first === null ? nodes : nodesOf(first)
@@ -81,7 +94,6 @@ reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS
     const [only] = prepared
     if (nodes === 1 && only !== undefined) {
       const { serveNode } = await import('../serve/serve-node.ts')
-      const beside = () => openDevConsole(port, io)
       return await serveNode({ configFile: only.configFile, overrides: [], beside }, io)
     }
     const addresses = prepared.map(({ id }) => `${host}:${port + id - 1}`).join(',')
@@ -92,7 +104,7 @@ reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS
       bucket: bucket?.url ?? null,
       hint,
       io,
-      beside: () => openDevConsole(port, io),
+      beside,
     })
   },
 })

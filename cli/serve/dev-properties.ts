@@ -3,9 +3,18 @@
 // that depend on the number of nodes are updated until the user changes them.
 
 import { join } from 'node:path'
+import type { ListenerProtocol } from '@samsa/broker/config/listener-protocols'
 
 const marker = '# Written by samsa dev.'
 const controllerListener = 'CONTROLLER'
+const protocolMapKey = 'samsa.listener.protocol.map'
+const guestKey = 'samsa.guest.enable'
+
+/** For another protocol than Kafka's, after which it is named. */
+export interface DevListener {
+  readonly protocol: ListenerProtocol
+  readonly port: number
+}
 
 export interface DevCluster {
   readonly nodes: number
@@ -15,6 +24,7 @@ export interface DevCluster {
   readonly grpcPort: number
   readonly controllerPort: number
   readonly httpPort: number
+  readonly listeners?: readonly DevListener[]
 }
 
 export interface DevNode {
@@ -56,6 +66,7 @@ export function devProperties(node: DevNode, existing: string | undefined): stri
     .split('\n')
     .filter((line) => !line.startsWith('#') && line.trim() !== '')
     .filter((line) => !owned.has(keyOf(line)) && !ownedBefore.has(keyOf(line)))
+    .filter((line) => ![protocolMapKey, guestKey].includes(keyOf(line)))
     .filter((line) => !isUntouched(line, before))
   const changed = new Set(users.map(keyOf))
   // An initial setting that is missing was removed by the user, and is not added again.
@@ -86,22 +97,29 @@ function linesOf(settings: Iterable<readonly [string, string]>): string[] {
   return [...settings].map(([key, value]) => `${key}=${value}`)
 }
 
+const nameOf = ({ protocol }: DevListener) => protocol.toUpperCase()
+
 function ownedSettings({ cluster, id, logDir }: DevNode): Map<string, string> {
-  const { host, nodes } = cluster
+  const { host, nodes, listeners = [] } = cluster
   const index = id - 1
   const kafka = `PLAINTEXT://${host}:${cluster.kafkaPort + index}`
   const controllers = controllerCount(nodes)
   const isController = id <= controllers
   const controller = `${controllerListener}://${host}:${cluster.controllerPort + index}`
+  const others = listeners.map((one) => `${nameOf(one)}://${host}:${one.port + index}`)
   const settings = new Map([
     ['process.roles', isController ? 'broker,controller' : 'broker'],
     ['node.id', String(id)],
-    ['listeners', nodes > 1 && isController ? `${kafka},${controller}` : kafka],
+    ['listeners', [kafka, ...others, ...(nodes > 1 && isController ? [controller] : [])].join(',')],
     ['advertised.listeners', kafka],
     ['samsa.grpc.listener', `${host}:${cluster.grpcPort + index}`],
     ['samsa.http.listener', `${host}:${cluster.httpPort + index}`],
     ['log.dirs', logDir.replaceAll('\\', '\\\\')],
   ])
+  if (listeners.length > 0) {
+    const map = listeners.map((one) => `${nameOf(one)}:${one.protocol}`)
+    settings.set(protocolMapKey, map.join(',')).set(guestKey, 'true')
+  }
   if (nodes === 1) return settings
   const voters = Array.from(
     { length: controllers },

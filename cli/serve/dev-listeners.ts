@@ -1,0 +1,61 @@
+// The listeners of `samsa dev` for other protocols than Kafka's: their options and ports.
+
+import type { ListenerProtocol } from '@samsa/broker/config/listener-protocols'
+import { type Io, write } from '../command/io.ts'
+import { integer, type OptionTable } from '../command/options.ts'
+import type { DevListener } from './dev-properties.ts'
+
+const table: Record<ListenerProtocol, { title: string; scheme: string; port: number }> = {
+  amqp: { title: 'AMQP', scheme: 'amqp', port: 5672 },
+  management: { title: "RabbitMQ's management API", scheme: 'http', port: 15_672 },
+  stomp: { title: 'STOMP', scheme: 'stomp', port: 61_613 },
+}
+const protocols = Object.keys(table) as ListenerProtocol[]
+
+export function portOptions(max: number) {
+  const options: OptionTable = Object.fromEntries(
+    protocols.map((protocol) => {
+      const { title, port } = table[protocol]
+      const help = `The same for ${title}; 0 for none. (default: ${port})`
+      return [`${protocol}Port`, integer('PORT', help, { max })]
+    }),
+  )
+  return options as Record<`${ListenerProtocol}Port`, ReturnType<typeof integer>>
+}
+
+export interface WantedListeners {
+  readonly options: Partial<Record<`${ListenerProtocol}Port`, number | undefined>>
+  /** Not with another Kafka port: that is a second cluster, or one of a test. */
+  readonly takesDefaults: boolean
+  readonly host: string
+  readonly nodes: number
+}
+
+/** Throws if a given port is taken; a default that is taken is passed over. */
+export async function chooseListeners(
+  { options, takesDefaults, host, nodes }: WantedListeners,
+  io: Pick<Io, 'stderr'>,
+): Promise<DevListener[]> {
+  const { refuseTakenPorts } = await import('./node-ports.ts')
+  const chosen: DevListener[] = []
+  for (const protocol of protocols) {
+    const given = options[`${protocol}Port`]
+    const port = given ?? (takesDefaults ? table[protocol].port : 0)
+    if (port === 0) continue
+    const setting = table[protocol].title
+    const uses = Array.from({ length: nodes }, (_, at) => ({ host, port: port + at, setting }))
+    try {
+      await refuseTakenPorts(uses, `choose another --${protocol}-port`)
+      chosen.push({ protocol, port })
+    } catch (error) {
+      if (given !== undefined) throw error
+      await write(io.stderr, `samsa: no ${protocol} listener: ${(error as Error).message}\n`)
+    }
+  }
+  return chosen
+}
+
+/** Tells people how to reach the first node. */
+export function listenerLine(host: string, { protocol, port }: DevListener): string {
+  return `${protocol}: ${table[protocol].scheme}://guest:guest@${host}:${port}\n`
+}
