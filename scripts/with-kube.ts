@@ -23,6 +23,7 @@ const named = args.slice(args.indexOf(folder) + 1).filter((name) => /^[a-z-]+$/.
 const furtherSuites = [
   'chart',
   'given-certificates',
+  'protocols',
   'ip-families',
   'many-topics',
   'operator-kills',

@@ -1,10 +1,16 @@
-// The addresses of brokers on listeners with a Service for each broker, which are all but internal
-// ones, and the annotations that publish them. Pure.
+// The addresses of brokers on listeners with a Service for each broker, and the annotations that
+// publish them. Pure.
 
 import type { Address } from '@samsa/proto/address'
 import type { ExposingService } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { brokerServiceName, type ClusterNode, type Listener } from './names.ts'
+import {
+  bootstrapServiceName,
+  brokerServiceName,
+  type ClusterNode,
+  hasBrokerServices,
+  type Listener,
+} from './names.ts'
 import type { NodePorts } from './node-ports.ts'
 
 /**
@@ -62,10 +68,14 @@ export function exposedAddresses(
 ): Exposed {
   const exposed = new Map<string, Map<number, Address>>()
   for (const listener of cluster.spec.listeners) {
-    if (listener.type === 'internal') continue
+    const isShared = !hasBrokerServices(listener)
+    // A shared node port is open at the host of each broker, which its certificate must name.
+    if (isShared && listener.type !== 'nodeport') continue
     const addresses = new Map<number, Address>()
     for (const { id } of brokers) {
-      const name = brokerServiceName(cluster, listener, id)
+      const name = isShared
+        ? bootstrapServiceName(cluster, listener)
+        : brokerServiceName(cluster, listener, id)
       const address = addressOf(listener, id, services.get(name), nodePorts.get(name))
       if (address !== null) addresses.set(id, address)
     }

@@ -11,6 +11,7 @@ import {
   bootstrapServiceName,
   clusterLabels,
   consolePort,
+  isKafka,
   type Listener,
   ownedMetadata,
 } from './names.ts'
@@ -41,11 +42,13 @@ function labelsOf({ metadata }: KafkaCluster): Record<string, string> {
 /** The best listener for the console; null if none is usable. */
 export function consoleListener({ spec }: KafkaCluster): Listener | null {
   const named = spec.console?.listener
-  const usable = spec.listeners.filter(
-    ({ name, authentication }) =>
-      !['tls', 'oauth'].includes(authentication?.type ?? 'none') &&
-      (named === undefined || name === named),
-  )
+  const usable = spec.listeners
+    .filter(isKafka)
+    .filter(
+      ({ name, authentication }) =>
+        !['tls', 'oauth'].includes(authentication?.type ?? 'none') &&
+        (named === undefined || name === named),
+    )
   return usable.toSorted((a, b) => rankOf(a) - rankOf(b))[0] ?? null
 }
 

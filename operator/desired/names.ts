@@ -70,6 +70,10 @@ type Role = 'broker' | 'controller'
 export type NodePool = KafkaCluster['spec']['nodePools'][number]
 export type Listener = KafkaCluster['spec']['listeners'][number]
 
+export const isKafka = ({ protocol = 'kafka' }: Listener) => protocol === 'kafka'
+/** Only Kafka's clients must reach each broker. */
+export const hasBrokerServices = (one: Listener) => isKafka(one) && one.type !== 'internal'
+
 /** A node of the cluster; its pod need not exist. */
 export interface ClusterNode {
   readonly id: number

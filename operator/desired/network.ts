@@ -15,6 +15,7 @@ import {
   brokerServiceName,
   type ClusterNode,
   clusterLabels,
+  hasBrokerServices,
   hasRole,
   type Listener,
   labelKeys,
@@ -50,7 +51,7 @@ export function services(
   nodePorts: NodePorts,
 ): KubeObject[] {
   const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker'))
-  const external = cluster.spec.listeners.filter(({ type }) => type !== 'internal')
+  const external = cluster.spec.listeners.filter(hasBrokerServices)
   return [
     nodesService(cluster),
     operatorService(cluster),

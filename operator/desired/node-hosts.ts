@@ -8,6 +8,7 @@ import {
   bootstrapServiceName,
   brokerServiceName,
   type ClusterNode,
+  hasBrokerServices,
   hasRole,
   hostOf,
   nodesServiceName,
@@ -33,7 +34,7 @@ export function nodeHosts(
   for (const listener of cluster.spec.listeners) {
     const bootstrap = bootstrapServiceName(cluster, listener)
     const inFront = [bootstrap]
-    if (listener.type !== 'internal') inFront.push(brokerServiceName(cluster, listener, node.id))
+    if (hasBrokerServices(listener)) inFront.push(brokerServiceName(cluster, listener, node.id))
     for (const service of inFront) {
       for (const suffix of ['', `.${namespace}`, `.${namespace}.svc`]) hosts.add(service + suffix)
     }

@@ -8,6 +8,7 @@ import {
   brokerServiceName,
   type ClusterNode,
   hasRole,
+  isKafka,
   type Listener,
 } from './names.ts'
 
@@ -47,7 +48,7 @@ export function nodePorts({ cluster, nodes, services, pods }: NodePortFacts): No
     keep(bootstrapServiceName(cluster, listener), listener.bootstrap?.nodePort, () =>
       bootstrapPort(cluster, listener),
     )
-    for (const { id, pool } of nodes) {
+    for (const { id, pool } of isKafka(listener) ? nodes : []) {
       if (!hasRole(pool, 'broker')) continue
       const given = listener.brokers?.find(({ nodeId }) => nodeId === id)
       keep(brokerServiceName(cluster, listener, id), given?.nodePort, () => {

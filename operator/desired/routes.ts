@@ -9,6 +9,7 @@ import {
   brokerServiceName,
   type ClusterNode,
   hasRole,
+  isKafka,
   type Listener,
   ownedMetadata,
 } from './names.ts'
@@ -79,6 +80,7 @@ function targetsOf(
     host: listener.bootstrap?.host,
     annotations: bootstrapAnnotations(listener),
   }
+  if (!isKafka(listener)) return [bootstrap]
   const own = brokers.map(({ id }) => ({
     service: brokerServiceName(cluster, listener, id),
     host: routeHostOf(listener, id),

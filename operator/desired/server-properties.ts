@@ -14,6 +14,7 @@ import {
   type ClusterNode,
   hasRole,
   hostOf,
+  isKafka,
   type Listener,
   type NodeName,
   operatorListener,
@@ -93,6 +94,7 @@ function identitySettings(facts: NodeFacts): [string, string][] {
       'listener.security.protocol.map',
       [...protocols, `${operatorListener}:SSL`, 'CONTROLLER:SSL'].join(','),
     ],
+    ...protocolSettings(listeners),
     ...securitySettings(listeners),
     ...innerSettings(node),
     ...authorizerSettings(cluster),
@@ -128,10 +130,16 @@ function quorumSettings({ cluster, node, controllers, clusterId }: NodeFacts): [
 
 const nameOf = ({ name }: Listener) => name.toUpperCase()
 
+/** Left out unless it is needed: older nodes refuse the key, and adding it restarts the pods. */
+function protocolSettings(listeners: readonly Listener[]): [string, string][] {
+  const map = listeners.flatMap((one) => (isKafka(one) ? [] : `${nameOf(one)}:${one.protocol}`))
+  return map.length === 0 ? [] : [['samsa.listener.protocol.map', map.join(',')]]
+}
+
 function advertised({ cluster, node, addresses }: NodeFacts): string {
   const isBroker = hasRole(node.pool, 'broker')
   const clientListeners = isBroker ? cluster.spec.listeners : []
-  const told = clientListeners.map((listener) => {
+  const told = clientListeners.filter(isKafka).map((listener) => {
     const own = { host: hostOf(cluster, node), port: listener.port }
     const { host, port } = addresses.get(listener.name) ?? own
     return `${nameOf(listener)}://${host}:${port}`

@@ -2,13 +2,13 @@
 // refused: released definitions admit them.
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { hasRole, type Listener } from './names.ts'
+import { hasBrokerServices, hasRole, type Listener } from './names.ts'
 
 type Check = readonly [isIgnored: boolean, field: string, needs: string]
 
 export function withoutEffect({ spec }: KafkaCluster): string[] {
   const { listeners, nodePools, updatePolicy } = spec
-  const hasServices = listeners.some(({ type }) => type !== 'internal')
+  const hasServices = listeners.some(hasBrokerServices)
   const firstInternal = listeners.find(({ type }) => type === 'internal')
   const checks: Check[] = [
     ...listeners.flatMap((listener) => ofListener(listener, listener === firstInternal)),

@@ -52,6 +52,7 @@ export const forbiddenPrefixes = [
   'super.users',
   'samsa.grpc.',
   'samsa.http.',
+  'samsa.listener.',
   'samsa.log.encryption.',
   'samsa.machine',
 ]

@@ -9,6 +9,7 @@ const hostPattern = '^([a-zA-Z0-9.*_-]+|[a-fA-F0-9:]+)$'
 /** As Ingress and Gateway API accept it: lower case, and no IP address. */
 const routeHostPattern = '^([a-z0-9]([-a-z0-9]*[a-z0-9])?\\.)*[a-z]([-a-z0-9]*[a-z0-9])?$'
 const isRouted = "self.type in ['ingress', 'tlsroute']"
+const isKafka = "(!has(self.protocol) || self.protocol == 'kafka')"
 
 const parentRef = object({
   name: required(text({ description: 'Name of the Gateway.', minLength: 1 })),
@@ -54,8 +55,13 @@ const listener = object(
       }),
     ),
     port: required(
-      integer({ description: 'Port of the pods and Services.', minimum: 9092, maximum: 19_091 }),
+      integer({ description: 'Port of the pods and Services.', minimum: 1024, maximum: 65_535 }),
     ),
+    protocol: oneOf(['kafka', 'amqp', 'stomp', 'management'], {
+      description:
+        "kafka when absent; management is RabbitMQ's HTTP API. With the others any broker serves " +
+        'any client, so there is only the bootstrap Service.',
+    }),
     type: required(
       oneOf(['internal', 'nodeport', 'loadbalancer', 'cluster-ip', 'ingress', 'tlsroute'], {
         description:
@@ -154,6 +160,19 @@ const listener = object(
         message: 'controller and grpc are names of listeners that nodes have for each other',
       },
       {
+        cel: '!(self.port in [19092, 19093, 19094, 29092])',
+        message: 'nodes use the ports 19092, 19093, 19094 and 29092 themselves',
+      },
+      {
+        cel: `${isKafka} || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))`,
+        message:
+          'other protocols than kafka need authentication scram-sha-512, scram-sha-256 or tls',
+      },
+      {
+        cel: `${isKafka} || !(has(self.brokers) || has(self.hostTemplate) || has(self.advertisedHostTemplate))`,
+        message: 'brokers, hostTemplate and advertisedHostTemplate are for protocol kafka',
+      },
+      {
         cel: "!has(self.authentication) || self.authentication.type != 'tls' || self.tls",
         message: 'authentication by tls needs tls: true',
       },
@@ -166,7 +185,7 @@ const listener = object(
         message: 'ingress and tlsroute need tls: true: the proxy routes by the host name in TLS',
       },
       {
-        cel: `!(${isRouted}) || (has(self.bootstrap) && has(self.bootstrap.host) && (has(self.hostTemplate) || has(self.brokers)))`,
+        cel: `!(${isRouted}) || (has(self.bootstrap) && has(self.bootstrap.host) && (!${isKafka} || has(self.hostTemplate) || has(self.brokers)))`,
         message: 'ingress and tlsroute need bootstrap.host, and hostTemplate or hosts in brokers',
       },
       {

@@ -45,8 +45,8 @@ export const webConsole = object(
 
 /** A rule for the cluster's spec: console users cannot log in with a certificate or a token. */
 export const consoleRule = {
-  cel: "!has(self.console) || self.listeners.exists(one, (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))",
+  cel: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))",
   message:
-    'the console needs a listener with authentication scram-sha-512, scram-sha-256 or none; ' +
-    'console.listener can only name one of these',
+    'the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and ' +
+    'protocol kafka; console.listener can only name one of these',
 }

@@ -1,7 +1,13 @@
 // Facts for creating pods: their nodes, nodes being removed that are still needed, and the
 // addresses that they advertise.
 
-import { annotationKeys, type ClusterNode, hasRole, type Listener } from '../desired/names.ts'
+import {
+  annotationKeys,
+  type ClusterNode,
+  hasBrokerServices,
+  hasRole,
+  type Listener,
+} from '../desired/names.ts'
 import type { Account, PodFacts } from '../desired/pods.ts'
 import { recoveryBy } from '../desired/recovery.ts'
 import { nodeProperties } from './node-config.ts'
@@ -37,9 +43,9 @@ export function unaddressedBrokers(pass: Pass): ReadonlySet<number> {
   return new Set(without.filter((id) => !known.has(id)))
 }
 
-function withoutAddress({ nodes, exposed }: Pass, { name, type }: Listener): number[] {
-  if (type === 'internal') return []
-  const known = exposed.get(name)
+function withoutAddress({ nodes, exposed }: Pass, listener: Listener): number[] {
+  if (!hasBrokerServices(listener)) return []
+  const known = exposed.get(listener.name)
   const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker'))
   return brokers.flatMap(({ id }) => (known?.has(id) === true ? [] : [id]))
 }

@@ -1,10 +1,17 @@
 // External listeners: the names requested from external DNS, and the status of large clusters.
 
 import { expect, it } from 'vitest'
-import { type Exposed, hostPlaceholder } from '../../../../operator/desired/addresses.ts'
+import {
+  type Exposed,
+  exposedAddresses,
+  hostPlaceholder,
+} from '../../../../operator/desired/addresses.ts'
+import { consoleListener } from '../../../../operator/desired/console.ts'
 import { listenerStatuses } from '../../../../operator/desired/listener-status.ts'
 import type { ClusterNode } from '../../../../operator/desired/names.ts'
 import { services } from '../../../../operator/desired/network.ts'
+import { routes } from '../../../../operator/desired/routes.ts'
+import { serverProperties } from '../../../../operator/desired/server-properties.ts'
 import type { KubeObject } from '../../../../operator/kube/objects.ts'
 import { type KafkaCluster, kafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
 import { follows } from '../../../fuzz/generate/resource.ts'
@@ -80,5 +87,27 @@ it('the status of a large cluster behind node ports fits its schema', () => {
     const bootstrap = listeners[0]?.bootstrap?.split(',') ?? []
     expect(bootstrap.length).toBeGreaterThanOrEqual(Math.min(count, 40))
     for (const one of bootstrap) expect(one).toMatch(/^[\d.]+:32000$/)
+  }
+})
+
+it.each([
+  ['nodeport', '10.0.0.0:30001,10.0.0.1:30001'],
+  ['cluster-ip', 'c-out-bootstrap.ns.svc:9094'],
+  ['ingress', 'jobs.test:443'],
+])('AMQP behind %s has one Service, and is not advertised', (type, address) => {
+  const bootstrap = type === 'nodeport' ? { nodePort: 30_001 } : { host: 'jobs.test' }
+  const { cluster, nodes } = clusterWith({ type, protocol: 'amqp', bootstrap }, 2)
+  const made = new Map(services(cluster, nodes, new Map()).map((one) => [one.metadata.name, one]))
+  expect([...made.keys()].filter((name) => name.includes('-out-'))).toEqual(['c-out-bootstrap'])
+  expect(routes(cluster, nodes).problems).toEqual([])
+  expect(consoleListener(cluster)).toBeNull()
+  const exposed = exposedAddresses(cluster, nodes, made, new Map())
+  const [status] = listenerStatuses(cluster, nodes, made, exposed, (id) => `10.0.0.${id}`)
+  expect(status?.bootstrap).toBe(address)
+  const facts = { cluster, controllers: nodes, clusterId: null, addresses: new Map() }
+  for (const node of nodes) {
+    const { text } = serverProperties({ ...facts, node, isDynamic: () => false })
+    expect(text).toContain('samsa.listener.protocol.map=OUT:amqp\n')
+    expect(text).not.toMatch(/^advertised.listeners=.*OUT:/m)
   }
 })

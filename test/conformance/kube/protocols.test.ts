@@ -1,0 +1,79 @@
+// Listeners for AMQP, STOMP and the management API: one Service each, and the cluster's users.
+
+import { connect } from 'amqplib'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { kinds, type Secret } from '../../../operator/kube/objects.ts'
+import { decoded } from '../../../operator/pki/authority.ts'
+import { kubectl, kubectlApply, makeNamespace, read } from '../../support/kube/kube.ts'
+import { helmInstall } from '../../support/kube/release.ts'
+import { combined, TestCluster } from '../../support/kube/test-cluster.ts'
+import { StompClient } from '../../support/stomp-client.ts'
+
+const namespace = 'protocols'
+const cluster = new TestCluster(namespace)
+const authentication = { type: 'scram-sha-512' }
+const listener = (protocol: string, port: number) => {
+  return { name: protocol, protocol, port, type: 'nodeport', authentication }
+}
+const apply = (kind: string, name: string, spec: object) =>
+  kubectlApply(namespace, [{ apiVersion: 'samsa.io/v1', kind, metadata: { name }, spec }])
+const secret = async (name: string) =>
+  decoded((await read<Secret>(kinds.secret, namespace, name))?.data)
+
+beforeAll(async () => {
+  await helmInstall()
+  await makeNamespace(namespace)
+  await cluster.create({
+    listeners: [
+      { ...listener('amqp', 5671), tls: true },
+      listener('stomp', 61_613),
+      listener('management', 15_672),
+    ],
+    config: { 'default.replication.factor': 3, 'samsa.sasl.plain.without.tls.enable': 'true' },
+  })
+})
+
+afterAll(() => cluster.close())
+
+it.each([
+  [{ authentication: undefined }, 'need authentication'],
+  [{ brokers: [{ nodeId: 0, nodePort: 30_001 }] }, 'are for protocol kafka'],
+  [{ port: 19_093 }, 'nodes use'],
+  [{}, 'the console needs a listener'],
+])('the API server refuses %j', async (over, reason) => {
+  const listeners = [{ ...listener('amqp', 5672), ...over }]
+  const spec = { nodePools: [combined(1)], listeners, console: {}, paused: true }
+  expect((await apply('KafkaCluster', 'refused', spec)).text).toContain(reason)
+})
+
+it('a KafkaUser publishes by AMQP, and finds the message by HTTP and STOMP', async () => {
+  const { status } = await cluster.ready()
+  const addressOf = (name: string) =>
+    status?.listeners?.find((one) => one.name === name)?.bootstrap?.split(',')[0] ?? ''
+  await apply('KafkaUser', 'alice', { clusterRef: { name: cluster.name }, authentication })
+  const ready = ['--for=condition=Ready', '--timeout=60s']
+  await kubectl('-n', namespace, 'wait', 'kafkauser/alice', ...ready)
+  const { password = '' } = await secret('alice')
+  const ca = (await secret(`${cluster.name}-cluster-ca-cert`))['ca.crt']
+  const tls = { ca, servername: `${cluster.name}-kafka-amqp-bootstrap` }
+  const open = (logIn: string) => connect(`amqps://${logIn}@${addressOf('amqp')}`, tls)
+  await expect(open('guest:guest')).rejects.toThrow('403')
+
+  const connection = await open(`alice:${encodeURIComponent(password)}`)
+  const channel = await connection.createConfirmChannel()
+  await channel.assertQueue('orders')
+  channel.sendToQueue('orders', Buffer.from('one'))
+  await channel.waitForConfirms()
+  await connection.close()
+
+  const headers = { authorization: `Basic ${btoa(`alice:${password}`)}` }
+  const queue = await fetch(`http://${addressOf('management')}/api/queues/%2F/orders`, { headers })
+  expect(await queue.json()).toMatchObject({ messages: 1 })
+
+  const { hostname, port } = new URL(`stomp://${addressOf('stomp')}`)
+  const stomp = StompClient.to(Number(port), hostname.replace(/[[\]]/g, ''))
+  await stomp.logIn({ login: 'alice', passcode: password })
+  stomp.send('SUBSCRIBE', { id: '1', destination: '/amq/queue/orders' })
+  expect(await stomp.next()).toMatchObject({ command: 'MESSAGE', body: 'one' })
+  stomp.close()
+})
