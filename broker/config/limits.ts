@@ -10,3 +10,6 @@ export const placeholdersMax = 1_000
 export const problemsMax = 100
 /** Longer than any key; the rest is neither shown nor compared. */
 export const nameCharsMax = 200
+
+/** Groups in queue.groups: the leader of each partition keeps asking for their positions. */
+export const backlogGroupsMax = 100

@@ -1,6 +1,7 @@
 // The typed configs of a topic, and the broker configs with their defaults. Without overrides, a
 // topic follows the broker's current configs, including later changes.
 
+import { type BacklogConfig, backlogConfig, checkBacklog } from './backlogs.ts'
 import type { BrokerConfig } from './broker-config.ts'
 import { ConfigTable, defaultText, formatConfig, parseConfig } from './definition.ts'
 import { type Overrides, toNumber } from './layers.ts'
@@ -75,6 +76,8 @@ export interface DeliveryQuestions {
 
 /** Longs above 2^53, such as Kafka's "no limit", become Number.MAX_SAFE_INTEGER. */
 export interface TopicConfig {
+  /** Null without queue.groups. */
+  readonly backlog: BacklogConfig | null
   readonly cleanupPolicy: { readonly compact: boolean; readonly delete: boolean }
   readonly compressionType: CompressionType
   readonly compressionGzipLevel: number
@@ -136,11 +139,14 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
   const timestampType = deliveryTarget === '' ? value('message.timestamp.type') : 'LogAppendTime'
   const holdsRecords = deliveryTarget !== '' || overrides.has('queue.enable')
   const tiering = topicTiering(value)
-  // Compaction goes with neither. validateTopicOverrides refuses the combination, but the broker's
+  const backlog = backlogConfig(value)
+  // Compaction goes with none. validateTopicOverrides refuses the combination, but the broker's
   // default policy can change afterwards, so an inherited `compact` is ignored.
-  const mayCompact = (!holdsRecords && tiering === null) || overrides.has('cleanup.policy')
+  const mayCompact =
+    (!holdsRecords && tiering === null && backlog === null) || overrides.has('cleanup.policy')
   const compact = policy.includes('compact') && mayCompact
   return {
+    backlog,
     cleanupPolicy: { compact, delete: policy.includes('delete') },
     compressionType: value('compression.type') as CompressionType,
     compressionGzipLevel: number('compression.gzip.level'),
@@ -268,6 +274,7 @@ export function validateTopicOverrides(broker: BrokerConfig, overrides: Override
     )
   }
   checkDelivery(broker, overrides)
+  checkBacklog((name) => topicValue(broker, overrides, name))
   checkTiering((name) => topicValue(broker, overrides, name), broker.tiering.isOn)
 }
 

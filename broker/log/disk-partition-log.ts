@@ -20,6 +20,7 @@ import type {
   AppendOptions,
   EpochEndOffset,
   Excerpt,
+  Finished,
   LogCheck,
   LogRange,
   LogRead,
@@ -184,6 +185,14 @@ export class DiskPartitionLog implements LocalLog {
 
   set keepFrom(offset: number) {
     this.#state.keepFrom = offset
+  }
+
+  get finished(): Finished | null {
+    return this.#state.finished
+  }
+
+  set finished(finished: Finished | null) {
+    this.#state.finished = finished
   }
 
   setConfig(config: LogConfig): void {

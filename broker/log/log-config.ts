@@ -4,6 +4,7 @@ import type { TopicConfig } from '../config/topic-configs.ts'
 
 export type LogConfig = Pick<
   TopicConfig,
+  | 'backlog'
   | 'cleanupPolicy'
   | 'compressionType'
   | 'compressionGzipLevel'

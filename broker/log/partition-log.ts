@@ -35,7 +35,11 @@ export interface AppendOptions extends CheckOptions {
   readonly isBackground?: boolean
   /** For a client's batch in a topic with delivery.target or queue.enable. */
   readonly hold?: HoldTerms | undefined
+  readonly admit?: Admit | undefined
 }
+
+/** Throws a BrokerError to refuse a valid batch, no duplicate, that would get this offset. */
+export type Admit = (batch: Buffer, offset: number) => void
 
 /** An append with its offsets assigned. */
 export interface Append {
@@ -200,6 +204,12 @@ export interface Overdue {
   readonly bytes: number
 }
 
+/** These share groups have finished all records below the offset. */
+export interface Finished {
+  readonly groups: readonly string[]
+  readonly offset: number
+}
+
 /** A log as clients see it. For a tiered topic that includes what only the bucket has. */
 export type WholeLog = Pick<
   PartitionLog,
@@ -275,6 +285,8 @@ export interface PartitionLog {
   keepFrom?: number
   /** Called by each check of retention that `keepFrom` holds up. Null if unused. */
   onOverdue?: ((overdue: Overdue) => void) | null
+  /** Set by the leader, for queue.groups; see `unfinishedFrom`. */
+  finished?: Finished | null
   /** Null unless the topic is tiered. */
   readonly tiered?: TieredLog | null
 
@@ -366,6 +378,17 @@ export interface PartitionLog {
   guardFor(batch: GuardedBatch): TransactionGuard | null
   /** Resolves once everything appended so far is on the disk. */
   flush(): Promise<void>
+}
+
+/** Retention keeps the records from here on: all, while the position of a group is unknown. */
+export function unfinishedFrom(
+  log: Pick<PartitionLog, 'config' | 'finished' | 'logStartOffset' | 'tiered'>,
+): number {
+  const { config, finished } = log
+  if (config.backlog === null) return Number.POSITIVE_INFINITY
+  const isKnown = finished && config.backlog.groups.every((id) => finished.groups.includes(id))
+  // A follower knows only the start of its leader's log.
+  return Math.max(isKnown ? finished.offset : 0, (log.tiered ?? log).logStartOffset)
 }
 
 export function wholeLog(log: PartitionLog): WholeLog {

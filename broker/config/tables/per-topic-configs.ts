@@ -144,6 +144,21 @@ export const topicConfigs: readonly ConfigDefinition[] = [
     effective:
       'Whether headers can delay records and, for share groups, expire, prioritize and filter them.',
   }),
+  list('queue.groups', [], 'medium', {
+    effective: 'Share groups whose unfinished records retention never deletes.',
+  }),
+  long('queue.length.max', -1, 'medium', {
+    check: atLeast(-1),
+    effective: 'Most records of a partition that wait for one of queue.groups; -1 is no limit.',
+  }),
+  long('queue.length.max.bytes', -1, 'medium', {
+    check: atLeast(-1),
+    effective: 'Like queue.length.max, for the bytes of their values.',
+  }),
+  string('queue.overflow', 'reject', 'medium', {
+    check: oneOf('reject', 'drop-head'),
+    effective: 'At a limit on length: reject refuses new records, drop-head gives up the oldest.',
+  }),
   double('queue.trace.sample', 0, 'medium', {
     check: between(0, 1),
     effective: 'Share of records that leave a trace, with queue.enable or delivery.target.',

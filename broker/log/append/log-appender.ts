@@ -80,6 +80,7 @@ export class LogAppender implements WriteHost {
     const duplicate = state.producers.check(batch, origin, offset, options)
     if (duplicate !== undefined) return this.#duplicate(duplicate)
     if (isControl(batch, 0) && state.producers.isRepeatedMarker(batch)) return this.#repeated()
+    options.admit?.(batch, offset)
     setBaseOffset(batch, 0, offset)
     setLeaderEpoch(batch, 0, epoch)
     // The check has corrected the timestamp in the header.

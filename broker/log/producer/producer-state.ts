@@ -23,6 +23,7 @@ import type { AbortedTxn } from '../index/transaction-index.ts'
 import { producerKeptMsMin } from '../limits.ts'
 import { FirstBatches } from './first-batches.ts'
 import { type ProducedBatch, type ProducerBatch, ProducerEntry } from './producer-entry.ts'
+import { checkSerials } from './serials.ts'
 import {
   type GuardedBatch,
   type TransactionGuard,
@@ -43,6 +44,8 @@ export interface CheckOptions {
    * KIP-1228).
    */
   readonly transactionVersion?: number
+  /** For a batch of a node's producer, which has the rules of serials.ts. */
+  readonly afterSerial?: number
 }
 
 /** The lowest transaction version whose producers change their epoch with each transaction. */
@@ -102,6 +105,7 @@ export class ProducerState {
       this.#releaseBy(batch, options)
       return undefined
     }
+    if (options.afterSerial !== undefined) return checkSerials(entry, batch, options.afterSerial)
     const epoch = producerEpoch(batch, 0)
     if (origin === 'client' && entry !== undefined) {
       const last = lastSequence(batch, 0)

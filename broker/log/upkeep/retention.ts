@@ -1,9 +1,10 @@
 // Decides which of a log's oldest segments to delete: by retention.ms, retention.bytes or the log
 // start offset. Never a segment with an offset at or above the high watermark, or with a delayed
-// record that is not delivered yet (broker/queues/held). Of a tiered log, only what is uploaded.
+// record that is not delivered yet (broker/queues/held), or one that queue.groups have not
+// finished. Of a tiered log, only what is uploaded.
 
 import type { LogState } from '../log-state.ts'
-import type { Overdue } from '../partition-log.ts'
+import { type Overdue, unfinishedFrom } from '../partition-log.ts'
 
 export interface RetentionDecision {
   /** Number of segments to delete, starting with the oldest. */
@@ -22,8 +23,9 @@ interface Limits {
   readonly isLocal: boolean
 }
 
-export function wholeLimits({ config }: LogState): Limits {
-  const upTo = config.cleanupPolicy.delete ? Number.POSITIVE_INFINITY : -1
+export function wholeLimits(state: LogState): Limits {
+  const { config } = state
+  const upTo = config.cleanupPolicy.delete ? unfinishedFrom(state) : -1
   const { retentionMs, retentionBytes } = config
   return { retentionMs, retentionBytes, upTo, isLocal: false }
 }

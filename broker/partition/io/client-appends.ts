@@ -5,7 +5,7 @@
 import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
 import { type BatchCheck, LargeBatchError } from '../../log/append/batch-check.ts'
 import type { HoldTerms, LogConfig } from '../../log/log-config.ts'
-import type { Append, AppendOptions } from '../../log/partition-log.ts'
+import type { Admit, Append, AppendOptions } from '../../log/partition-log.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
 import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
@@ -19,10 +19,12 @@ export interface ClientAppendsOptions {
   readonly onProduced: (topic: string, bytes: number, records: number) => void
   /** Called only for topics that hold records. */
   readonly holdTerms?: (config: LogConfig) => HoldTerms
+  /** Undefined unless the partition has a limit on its length. */
+  readonly admitOf?: (leading: Leading) => Admit | undefined
 }
 
 export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
-  readonly checks?: Pick<AppendOptions, 'guard' | 'isBackground'>
+  readonly checks?: Pick<AppendOptions, 'guard' | 'isBackground' | 'afterSerial'>
 }
 
 const outOfOrder = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
@@ -95,11 +97,13 @@ export class ClientAppends {
     }
     const { config } = leading.log
     const hold = config.holdsRecords ? this.#options.holdTerms?.(config) : undefined
+    // The cluster's copies, such as delayed records, were accepted before.
+    const admit = checks?.isBackground === true ? undefined : this.#options.admitOf?.(leading)
     const append = appendTo(leading, {
       batch: sound,
       origin: 'client',
       acks,
-      checks: { ...checks, check, hold },
+      checks: { ...checks, check, hold, admit },
     })
     if (!append.duplicate) {
       const recordCount = batch.readInt32BE(batchField.recordCount)

@@ -3,6 +3,7 @@
 // disks.
 
 import type { Span } from '@samsa/controller/bucket/fields'
+import { unfinishedFrom } from '../../log/partition-log.ts'
 import { floorOf, hasGap, type LedLog, stateOf } from './context.ts'
 
 /** May be below the present start. */
@@ -33,5 +34,5 @@ export async function retainedStart(led: LedLog, hasStore: boolean): Promise<num
     const onDisk = Math.max(log.logStartOffset, await log.expiredEnd())
     start = holdsRecords ? onDisk : Math.max(start, onDisk)
   }
-  return Math.max(state.startOffset, start)
+  return Math.max(state.startOffset, Math.min(start, unfinishedFrom(log)))
 }

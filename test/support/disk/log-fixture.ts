@@ -14,6 +14,7 @@ import { decodeRecords } from '@samsa/proto/record/records'
 import { suiteDisk } from './encryption.ts'
 
 export const logConfig: LogConfig = {
+  backlog: null,
   cleanupPolicy: { compact: false, delete: true },
   compressionType: 'producer',
   compressionGzipLevel: -1,
