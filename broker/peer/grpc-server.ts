@@ -60,7 +60,7 @@ export class GrpcServer {
   /** Whether some service is open to clients that are not nodes. */
   #isPublic = false
   #served: Served | null = null
-  #direct: DirectService | null = null
+  readonly #direct: DirectService[] = []
   readonly #directSockets = new Set<Socket>()
   readonly #onRefused: (host: string, reason: string) => void
   #closed = false
@@ -82,9 +82,9 @@ export class GrpcServer {
     this.#services.push([methods, handlers])
   }
 
-  /** Offers each connection of a node to this service first. */
-  setDirect(service: DirectService): void {
-    this.#direct = service
+  /** Offers each connection of a node to this service before grpc-js. */
+  addDirect(service: DirectService): void {
+    this.#direct.push(service)
   }
 
   /** Resolves with the port; rejects if the address cannot be bound. Without keys: plaintext. */
@@ -103,16 +103,19 @@ export class GrpcServer {
 
   #route(socket: Socket): void {
     const isOfNode = this.#isOfNode(`${socket.remoteAddress}:${socket.remotePort}`)
-    if (this.#direct === null || !isOfNode) {
+    if (this.#direct.length === 0 || !isOfNode) {
       // Node's HTTP/2 does not start to read a paused plaintext socket.
       return this.#serve().take(this.#secured === null ? socket.resume() : socket)
     }
     this.#directSockets.add(socket)
     socket.once('close', () => this.#directSockets.delete(socket))
-    this.#direct(socket, () => {
-      this.#directSockets.delete(socket)
-      this.#serve().take(socket)
-    })
+    this.#offer(socket, this.#direct)
+  }
+
+  #offer(socket: Socket, [service, ...others]: readonly DirectService[]): void {
+    if (service !== undefined) return service(socket, () => this.#offer(socket, others))
+    this.#directSockets.delete(socket)
+    this.#serve().take(socket)
   }
 
   #isOfNode(peer: string): boolean {

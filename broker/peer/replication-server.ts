@@ -17,7 +17,7 @@ import type { Leading } from '../partition/replica/leading.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
-import { IncomingCall, recognizeFollower } from './follow-call/incoming-call.ts'
+import { IncomingCall, recognizeCall } from './follow-call/incoming-call.ts'
 import { type FollowerCall, FollowerStream, type StreamHost } from './follower-stream.ts'
 import type { GrpcServer } from './grpc-server.ts'
 import { serializeJoined } from './outbox.ts'
@@ -80,12 +80,12 @@ export class ReplicationServer implements StreamHost {
   }
 
   /** grpc-js serves the calls of release 0.1.0, and those that a proxy has passed on. */
-  addTo(server: Pick<GrpcServer, 'add' | 'setDirect'>): void {
+  addTo(server: Pick<GrpcServer, 'add' | 'addDirect'>): void {
     // Messages to followers are encoded already.
     const follow = { ...Replication.follow, responseSerialize: serializeJoined }
     server.add({ follow }, { follow: (call: FollowerCall) => this.serve(call) })
-    server.setDirect((socket, giveBack) => {
-      recognizeFollower(socket, this.timers, (isFollower) => {
+    server.addDirect((socket, giveBack) => {
+      recognizeCall(socket, this.timers, (isFollower) => {
         if (!isFollower) return giveBack()
         const call = new IncomingCall(socket, this.timers)
         this.serve(call)

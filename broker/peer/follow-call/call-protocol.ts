@@ -5,6 +5,7 @@
 import {
   callStreamId,
   defaultWindowBytes,
+  directMethods,
   encodeFrame,
   type FrameHeader,
   frameFlags,
@@ -31,9 +32,12 @@ const droppedBytesPerRead = 16 * 1024
 const pingFrame = encodeFrame({ type: frameTypes.ping, flags: 0, streamId: 0 }, Buffer.alloc(8))
 
 /** The first frames of either end. */
-export function openingFrames({ frameBytesMax }: ReceiveLimits): Buffer {
+export function openingFrames(
+  { frameBytesMax }: ReceiveLimits,
+  method = directMethods.follow,
+): Buffer {
   const settings = settingsFrame([
-    [settingIds.followCall, 1],
+    [settingIds.followCall, method],
     [settingIds.enablePush, 0],
     [settingIds.initialWindowSize, windowBytes],
     [settingIds.maxFrameSize, frameBytesMax],

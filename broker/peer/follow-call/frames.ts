@@ -20,10 +20,12 @@ export const settingIds = {
   enablePush: 2,
   initialWindowSize: 4,
   maxFrameSize: 5,
-  /** Ours, and ignored by others: the connection carries one call of Follow, and nothing else. */
+  /** Ours, and ignored by others: the connection carries only one call, of `directMethods`. */
   followCall: 0xf5a1,
 } as const
 export const settingBytes = 6
+
+export const directMethods = { follow: 1, gateway: 2 }
 
 /** The first stream of a client; 0 is the connection. */
 export const callStreamId = 1

@@ -21,35 +21,39 @@ const limits: ReceiveLimits = {
 }
 
 const opening = openingFrames(limits)
-const responseHeaders = headersFrame({ ':status': '200', 'content-type': 'application/grpc' })
+export const responseHeaders = headersFrame({
+  ':status': '200',
+  'content-type': 'application/grpc',
+})
 
 /** A silent connection is then left to grpc-js, which serves Follow too, and closes dead ones. */
 const openingWaitMs = 1_000
 
 /**
- * Reads until it is clear whether the connection is a follower's, and puts the bytes back. Does not
- * call `onKnown` for a connection that closes before.
+ * Reads until it is clear whether the connection begins as expected, and puts the bytes back. Does
+ * not call `onKnown` for a connection that closes before.
  */
-export function recognizeFollower(
+export function recognizeCall(
   socket: Socket,
   timers: Timers,
-  onKnown: (isFollower: boolean) => void,
+  onKnown: (isExpected: boolean) => void,
+  expected: Buffer = followerOpening,
 ): void {
   let received: Buffer = Buffer.alloc(0)
   let isKnown = false
-  const decide = (isFollower: boolean) => {
+  const decide = (isExpected: boolean) => {
     if (isKnown || socket.destroyed) return
     isKnown = true
     timer.cancel()
     socket.pause().off('data', onData).off('end', drop).off('error', drop)
-    socket.unshift(isFollower ? received.subarray(clientPreface.length) : received)
-    onKnown(isFollower)
+    socket.unshift(isExpected ? received.subarray(clientPreface.length) : received)
+    onKnown(isExpected)
   }
   const onData = (bytes: Buffer) => {
     received = Buffer.concat([received, bytes])
-    const count = Math.min(received.length, followerOpening.length)
-    if (followerOpening.compare(received, 0, count, 0, count) !== 0) decide(false)
-    else if (count === followerOpening.length) decide(true)
+    const count = Math.min(received.length, expected.length)
+    if (expected.compare(received, 0, count, 0, count) !== 0) decide(false)
+    else if (count === expected.length) decide(true)
   }
   const drop = () => socket.destroy()
   // If this process was the one that stood still, the bytes are read before the immediate.
@@ -74,7 +78,7 @@ export class IncomingCall extends EventEmitter<Events> {
   readonly #call: CallSocket<FollowerMessage>
   readonly #peer: string
 
-  /** For a socket that `recognizeFollower` has recognized. */
+  /** For a socket that `recognizeCall` has recognized. */
   constructor(socket: Socket, timers: Timers) {
     super()
     this.#peer = `${socket.remoteAddress}:${socket.remotePort}`

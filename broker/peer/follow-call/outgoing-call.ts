@@ -1,4 +1,4 @@
-// A follower's call of Follow, on a connection of its own. Any gRPC server can answer it.
+// A call on a connection of its own, such as a follower's of Follow. Any gRPC server can answer it.
 
 import { EventEmitter } from 'node:events'
 import { connect, type Socket } from 'node:net'
@@ -31,22 +31,38 @@ export interface OutgoingCallOptions {
   readonly secure: ((socket: Socket) => Promise<Socket>) | null
 }
 
-interface Events {
-  data: [message: LeaderMessage]
+export interface DirectMethod<Sent, Received> {
+  readonly path: string
+  readonly limits: ReceiveLimits
+  readonly opening: Buffer
+  /** Who answers, for error texts. */
+  readonly peer: string
+  readonly requestSerialize: (message: Sent) => Buffer
+  readonly responseDeserialize: (bytes: Buffer) => Received
+}
+
+interface Events<Received> {
+  data: [message: Received]
   error: [error: Error]
 }
 
 /** Emits 'error' when it ends, unless it was cancelled. */
-export class OutgoingCall extends EventEmitter<Events> {
+export class DirectCall<Sent, Received> extends EventEmitter<Events<Received>> {
+  readonly #method: DirectMethod<Sent, Received>
   readonly #options: OutgoingCallOptions
   readonly #socket: Socket
-  #call: CallSocket<LeaderMessage> | null = null
+  #call: CallSocket<Received> | null = null
   /** Messages written before the connection is established. */
-  readonly #early: Buffer[] = []
+  readonly #early: Parameters<CallSocket<Received>['write']>[] = []
   #hasEnded = false
 
-  constructor(address: Address, options: OutgoingCallOptions) {
+  constructor(
+    method: DirectMethod<Sent, Received>,
+    address: Address,
+    options: OutgoingCallOptions,
+  ) {
     super()
+    this.#method = method
     this.#options = options
     const socket = connect({ host: address.host, port: address.port, noDelay: true })
     this.#socket = socket
@@ -65,29 +81,29 @@ export class OutgoingCall extends EventEmitter<Events> {
     const headers = headersFrame({
       ':method': 'POST',
       ':scheme': this.#options.secure === null ? 'http' : 'https',
-      ':path': Replication.follow.path,
+      ':path': this.#method.path,
       ':authority': addressText(address),
       'content-type': 'application/grpc',
       te: 'trailers',
     })
     const call = new CallSocket(socket, {
-      limits,
+      limits: this.#method.limits,
       timers: this.#options.timers,
-      opening: Buffer.concat([followerOpening, headers]),
-      decode: Replication.follow.responseDeserialize,
+      opening: Buffer.concat([this.#method.opening, headers]),
+      decode: this.#method.responseDeserialize,
       onMessage: (message) => this.emit('data', message),
       onEnd: (error) => this.#end(error),
     })
     this.#call = call
-    for (const message of this.#early.splice(0)) call.write([message])
+    for (const message of this.#early.splice(0)) call.write(...message)
     call.startReading()
   }
 
-  write(message: FollowerMessageInit): void {
+  write(message: Sent, onSent?: () => void): void {
     if (this.#hasEnded) return
-    const bytes = Replication.follow.requestSerialize(message)
-    if (this.#call === null) this.#early.push(bytes)
-    else this.#call.write([bytes])
+    const bytes = this.#method.requestSerialize(message)
+    if (this.#call === null) this.#early.push([[bytes], onSent])
+    else this.#call.write([bytes], onSent)
   }
 
   /** Closes the connection. Idempotent. */
@@ -100,6 +116,14 @@ export class OutgoingCall extends EventEmitter<Events> {
   #end(error: Error | null): void {
     if (this.#hasEnded) return
     this.cancel()
-    this.emit('error', error ?? new Error('the leader has ended the call'))
+    this.emit('error', error ?? new Error(`the ${this.#method.peer} has ended the call`))
+  }
+}
+
+const follow = { ...Replication.follow, limits, opening: followerOpening, peer: 'leader' }
+
+export class OutgoingCall extends DirectCall<FollowerMessageInit, LeaderMessage> {
+  constructor(address: Address, options: OutgoingCallOptions) {
+    super(follow, address, options)
   }
 }

@@ -8,7 +8,7 @@ import { setImmediate as nextIteration } from 'node:timers/promises'
 import { Client, credentials, Server, ServerCredentials } from '@grpc/grpc-js'
 import { listen } from '@samsa/broker/network/accept'
 import { clientPreface } from '@samsa/broker/peer/follow-call/frames'
-import { IncomingCall, recognizeFollower } from '@samsa/broker/peer/follow-call/incoming-call'
+import { IncomingCall, recognizeCall } from '@samsa/broker/peer/follow-call/incoming-call'
 import { followerOpening, OutgoingCall } from '@samsa/broker/peer/follow-call/outgoing-call'
 import type { FollowerCall } from '@samsa/broker/peer/follower-stream'
 import { GrpcJsCall } from '@samsa/broker/peer/grpc-js-call'
@@ -48,8 +48,8 @@ async function ownLeader(time = new FakeTime()) {
   const calls: IncomingCall[] = []
   const server = new GrpcServer()
   server.add({ follow }, { follow: answer })
-  server.setDirect((socket, giveBack) => {
-    recognizeFollower(socket, time, (isFollower) => {
+  server.addDirect((socket, giveBack) => {
+    recognizeCall(socket, time, (isFollower) => {
       if (!isFollower) return giveBack()
       calls.push(serve(socket, time))
     })

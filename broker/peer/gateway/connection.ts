@@ -1,0 +1,185 @@
+// One end of a connection between two nodes, or of a node with itself: a link for each service, and
+// the calls that wait for answers. A carrier takes the envelopes to the other end.
+
+import { errorByCode } from '@samsa/proto/kafka/errors'
+import type { Logger } from '@samsa/proto/logger'
+import type { Timers } from '../../runtime/clock.ts'
+import { BrokerError, errorCodeOf } from '../../runtime/errors.ts'
+import { callTimeoutMs, waitingBytesMax } from './limits.ts'
+import type { Link, Payload, Service } from './service.ts'
+
+export type AnyLink = Link<Payload, Payload, Payload>
+export type AnyService = Service<Payload, Payload, Payload>
+
+/** See gateway.proto. */
+export interface Envelope {
+  readonly service: string
+  readonly callId: number
+  readonly errorCode: number
+  readonly payload: Payload
+}
+
+export interface Carrier {
+  readonly hasRoom: boolean
+  /** Calls nothing of the connection before it returns. */
+  post(envelope: Envelope): void
+  close(): void
+}
+
+export interface ConnectionOptions {
+  readonly nodeId: number
+  readonly isOutgoing: boolean
+  readonly services: ReadonlyMap<string, AnyService>
+  readonly loadService: (name: string) => Promise<unknown>
+  readonly timers: Timers
+  readonly events: Logger
+}
+
+export class Connection {
+  readonly #options: ConnectionOptions
+  readonly #carrier: Carrier
+  readonly #links = new Map<string, AnyLink>()
+  readonly #calls = new Map<number, (answer: Payload | BrokerError) => void>()
+  #lastCallId = 0
+  /** What has arrived while a service is being loaded. */
+  #waiting: { readonly envelopes: Envelope[]; bytes: number } | null = null
+  #isLost = false
+
+  constructor(options: ConnectionOptions, carrier: Carrier) {
+    this.#options = options
+    this.#carrier = carrier
+  }
+
+  get isLost(): boolean {
+    return this.#isLost
+  }
+
+  link(service: string): AnyLink {
+    return this.#links.get(service) ?? this.#open(service)
+  }
+
+  #open(service: string): AnyLink {
+    const { nodeId, isOutgoing, services } = this.#options
+    const [isLost, carrier] = [() => this.#isLost, this.#carrier]
+    const link: AnyLink = {
+      nodeId,
+      isOutgoing,
+      get isLost() {
+        return isLost()
+      },
+      get hasRoom() {
+        return carrier.hasRoom && !isLost()
+      },
+      send: (payload) => this.#post({ service, callId: 0, errorCode: 0, payload }),
+      call: (payload, timeoutMs = callTimeoutMs) => this.#call(service, payload, timeoutMs),
+    }
+    this.#links.set(service, link)
+    services.get(service)?.onOpened?.(link)
+    return link
+  }
+
+  #post(envelope: Envelope): void {
+    if (!this.#isLost) this.#carrier.post(envelope)
+  }
+
+  #call(service: string, payload: Payload, timeoutMs: number): Promise<Payload> {
+    const { nodeId, timers } = this.#options
+    if (this.#isLost) return Promise.reject(this.#lostError())
+    const callId = ++this.#lastCallId
+    return new Promise((resolve, reject) => {
+      this.#post({ service, callId, errorCode: 0, payload })
+      const end = (answer: Payload | BrokerError) => {
+        timer.cancel()
+        this.#calls.delete(callId)
+        if (answer instanceof BrokerError) reject(answer)
+        else resolve(answer)
+      }
+      const timer = timers.schedule(timeoutMs, () =>
+        end(new BrokerError('REQUEST_TIMED_OUT', `node ${nodeId} does not answer`)),
+      )
+      this.#calls.set(callId, end)
+    })
+  }
+
+  #lostError(): BrokerError {
+    return new BrokerError('NETWORK_EXCEPTION', `no connection to node ${this.#options.nodeId}`)
+  }
+
+  receive(envelope: Envelope, sizeBytes = 0): void {
+    if (this.#isLost) return
+    const service = this.#options.services.get(envelope.service)
+    if (service === undefined || this.#waiting !== null) return this.#wait(envelope, sizeBytes)
+    const { callId, payload } = envelope
+    try {
+      const link = this.link(envelope.service)
+      if (callId === 0) service.onMessage?.(link, payload)
+      else if (callId < 0) this.#calls.get(-callId)?.(answerIn(envelope))
+      // Never rejects.
+      else void this.#answer(service, link, envelope)
+    } catch (error) {
+      this.#fail(envelope.service, error)
+    }
+  }
+
+  async #answer(handler: AnyService, link: AnyLink, call: Envelope): Promise<void> {
+    const [service, callId] = [call.service, -call.callId]
+    try {
+      if (handler.onCall === undefined) throw new Error('the service takes no calls')
+      const payload = await handler.onCall(link, call.payload)
+      this.#post({ service, callId, errorCode: 0, payload })
+    } catch (error) {
+      if (!(error instanceof BrokerError)) this.#report(service, error)
+      const payload: object = { message: error instanceof Error ? error.message : String(error) }
+      this.#post({ service, callId, errorCode: errorCodeOf(error), payload })
+    }
+  }
+
+  #wait(envelope: Envelope, sizeBytes: number): void {
+    const { service } = envelope
+    if (this.#waiting === null) this.#load(service).catch((error) => this.#fail(service, error))
+    this.#waiting ??= { envelopes: [], bytes: 0 }
+    this.#waiting.envelopes.push(envelope)
+    this.#waiting.bytes += sizeBytes
+    if (this.#waiting.bytes > waitingBytesMax) this.lose()
+  }
+
+  async #load(service: string): Promise<void> {
+    await this.#options.loadService(service)
+    if (!this.#options.services.has(service)) throw new Error('this node has no such service')
+    const envelopes = this.#waiting?.envelopes ?? []
+    this.#waiting = null
+    for (const envelope of envelopes) this.receive(envelope)
+  }
+
+  #fail(service: string, error: unknown): void {
+    if (!this.#isLost) this.#report(service, error)
+    this.lose()
+  }
+
+  #report(service: string, error: unknown): void {
+    const { events, nodeId: peer } = this.#options
+    events.error({ peer, service, error }, 'a message from a node could not be handled')
+  }
+
+  onRoom(): void {
+    // The first may take all the room, so services take turns.
+    const [first] = this.#links
+    if (first !== undefined && this.#links.delete(first[0])) this.#links.set(...first)
+    for (const [name, link] of this.#links) this.#options.services.get(name)?.onRoom?.(link)
+  }
+
+  /** Idempotent. */
+  lose(): void {
+    if (this.#isLost) return
+    this.#isLost = true
+    this.#waiting = null
+    this.#carrier.close()
+    for (const end of this.#calls.values()) end(this.#lostError())
+    for (const [name, link] of this.#links) this.#options.services.get(name)?.onLost?.(link)
+  }
+}
+
+function answerIn({ errorCode, payload }: Envelope): Payload | BrokerError {
+  if (errorCode === 0) return payload
+  return new BrokerError(errorByCode(errorCode).name, (payload as { message: string }).message)
+}

@@ -1,0 +1,172 @@
+// The records of this node for one partition, from their arrival to their result. Several batches
+// are in flight, and their answers count in order. After a failure all are sent again, at first one
+// at a time. A batch that is refused for some of its records is split until those are alone.
+
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import type { RecordInput } from '@samsa/proto/record/batch-builder'
+import { producerBatchesMax } from '../../log/limits.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import { BrokerError, isRetriable } from '../../runtime/errors.ts'
+import { atIterationEnd } from '../../runtime/iteration-end.ts'
+import type { AppendAnswer, AppendCall, Place } from './leader.ts'
+import { attemptMs, batchBytes, deliveryTimeoutMs, retryMsMax, retryMsMin } from './limits.ts'
+import { type AppendResult, type OnAppended, PendingBatch } from './pending-batch.ts'
+import type { Links } from './service.ts'
+
+export interface LaneHost {
+  readonly links: Links<never, AppendCall, AppendAnswer>
+  readonly clock: Clock
+  readonly timers: Timers
+  /** The lanes that have records. */
+  readonly busy: Set<Lane>
+  /** Null while the node has none. */
+  producerId(): number | null
+  /** -1 if it has none; undefined if the partition does not exist. */
+  leaderOf(place: Place): number | undefined
+  onFailed(place: Place, reason: string): void
+}
+
+const recordErrors: ReadonlySet<KafkaErrorName> = new Set([
+  'CORRUPT_MESSAGE',
+  'INVALID_RECORD',
+  'INVALID_TIMESTAMP',
+  'MESSAGE_TOO_LARGE',
+  'RECORD_LIST_TOO_LARGE',
+])
+
+interface Attempt {
+  answer: AppendAnswer | BrokerError | null
+}
+
+export class Lane {
+  readonly #place: Place
+  readonly #host: LaneHost
+  readonly #batches: PendingBatch[] = []
+  /** One for each of the first batches. */
+  #attempts: Attempt[] = []
+  #attemptsMax = producerBatchesMax
+  #leader = -1
+  #pause: { cancel(): void } | null = null
+  #retryMs = retryMsMin
+  #lastBatchBytes = 0
+  #nextSerial: number
+
+  constructor(place: Place, firstSerial: number, host: LaneHost) {
+    this.#place = place
+    this.#nextSerial = firstSerial
+    this.#host = host
+  }
+
+  get nextSerial(): number {
+    return this.#nextSerial
+  }
+
+  append(record: RecordInput, onDone: OnAppended): void {
+    let batch = this.#batches.at(-1)
+    if (batch?.isOpen !== true || batch.sizeBytes + (record.value?.length ?? 0) > batchBytes) {
+      const deadlineMs = this.#host.clock.monotonicMs() + deliveryTimeoutMs
+      batch = new PendingBatch({ firstSerial: this.#nextSerial, deadlineMs }, this.#lastBatchBytes)
+      this.#batches.push(batch)
+      this.#host.busy.add(this)
+      atIterationEnd(this.#send)
+    }
+    batch.add(record, onDone)
+    this.#nextSerial++
+  }
+
+  /** Ends a pause, and the wait for a former leader. */
+  readonly resume = (): void => {
+    this.#pause?.cancel()
+    this.#pause = null
+    this.#send()
+  }
+
+  readonly #send = (): void => {
+    if (this.#batches.length === 0) this.#host.busy.delete(this)
+    if (this.#batches.length === 0 || this.#pause !== null) return
+    const leader = this.#host.leaderOf(this.#place)
+    if (leader === undefined) return this.end('deleted')
+    if (leader !== this.#leader) this.#attempts = []
+    this.#leader = leader
+    if (leader < 0) return this.#retryLater('the partition has no leader')
+    const producerId = this.#host.producerId()
+    if (producerId === null) return this.#retryLater('no controller has assigned a producer id')
+    const link = this.#host.links.linkTo(leader)
+    for (const batch of this.#batches.slice(this.#attempts.length, this.#attemptsMax)) {
+      if (!link.hasRoom) break
+      const afterSerial = this.#attempts.length === 0 ? -1 : batch.terms.firstSerial - 1
+      const attempt: Attempt = { answer: null }
+      const onAnswer = (answer: AppendAnswer | BrokerError) => {
+        attempt.answer = answer
+        if (attempt === this.#attempts[0]) this.#takeAnswers()
+      }
+      this.#attempts.push(attempt)
+      this.#lastBatchBytes = Math.min(batch.sizeBytes, batchBytes)
+      const call = { ...this.#place, afterSerial, bytes: [batch.encode(producerId)] as const }
+      link.call(call, attemptMs).then(onAnswer, onAnswer)
+    }
+    if (this.#attempts.length === 0) this.#retryLater(`node ${leader} takes no more`)
+  }
+
+  #takeAnswers(): void {
+    for (let answer = this.#attempts[0]?.answer; answer; answer = this.#attempts[0]?.answer) {
+      const refusal = answer instanceof BrokerError ? answer : answer.alikeCount
+      if (refusal === undefined) {
+        this.#attempts.shift()
+        this.#attemptsMax = producerBatchesMax
+        this.#retryMs = retryMsMin
+        this.#finishFirst('stored')
+      } else {
+        this.#attempts = []
+        this.#attemptsMax = 1
+        this.#onRefused(this.#batches[0] as PendingBatch, refusal)
+      }
+    }
+    // A leader on this node may refuse without I/O, and must not keep the event loop.
+    setImmediate(this.#send)
+  }
+
+  /** A number is the `alikeCount` of a full queue. */
+  #onRefused(batch: PendingBatch, refusal: BrokerError | number): void {
+    const count = batch.waiters.length
+    const splitAt = (at: number) => this.#batches.splice(0, 1, batch.slice(0, at), batch.slice(at))
+    if (typeof refusal === 'number') {
+      if (refusal < count) splitAt(refusal)
+      else this.#finishFirst('full')
+    } else if (recordErrors.has(refusal.kafkaError)) {
+      if (count > 1) splitAt(count >> 1)
+      else this.#failFirst(refusal.message)
+    } else if (isRetriable(refusal)) this.#retryLater(refusal.message)
+    else this.#failFirst(refusal.message)
+  }
+
+  #retryLater(reason: string): void {
+    const { clock, timers } = this.#host
+    const nowMs = clock.monotonicMs()
+    this.#pause = timers.schedule(this.#retryMs, this.resume)
+    this.#retryMs = Math.min(this.#retryMs * 2, retryMsMax)
+    // Later records get their own deadline.
+    const last = this.#batches.at(-1)
+    if (last !== undefined) last.isOpen = false
+    this.#lastBatchBytes = 0
+    while ((this.#batches[0]?.terms.deadlineMs ?? nowMs) < nowMs) this.#failFirst(reason)
+  }
+
+  #failFirst(reason: string): void {
+    this.#host.onFailed(this.#place, reason)
+    this.#finishFirst('failed')
+  }
+
+  #finishFirst(result: AppendResult): void {
+    for (const onDone of this.#batches.shift()?.waiters ?? []) onDone(result)
+  }
+
+  /** Gives up all records. */
+  end(result: AppendResult): void {
+    this.#pause?.cancel()
+    this.#pause = null
+    this.#attempts = []
+    this.#host.busy.delete(this)
+    for (const onDone of this.#batches.splice(0).flatMap(({ waiters }) => waiters)) onDone(result)
+  }
+}

@@ -1,0 +1,41 @@
+// The gateway's services for partitions: with them any node writes to and reads from any partition.
+
+import { BrokerError } from '../../runtime/errors.ts'
+import {
+  type AppendAnswer,
+  type AppendCall,
+  appendHere,
+  type LeaderOptions,
+  type ReadAnswer,
+  type ReadCall,
+  readHere,
+} from './leader.ts'
+import { Producer, type ProducerOptions } from './producer.ts'
+import type { Gateway } from './service.ts'
+
+export interface AnyPartition {
+  readonly producer: Producer
+  /** Whole batches, as for a consumer. Ask again after a BrokerError that is retriable. */
+  readonly read: (call: ReadCall) => Promise<ReadAnswer>
+}
+
+export function servePartitions(
+  gateway: Gateway,
+  options: LeaderOptions & Omit<ProducerOptions, 'links'>,
+): AnyPartition {
+  const links = gateway.serve<never, AppendCall, AppendAnswer>('appends', {
+    onCall: (_, call) => appendHere(call, options),
+    onRoom: () => producer.resume(),
+  })
+  const producer: Producer = new Producer({ ...options, links })
+  const reads = gateway.serve<never, ReadCall, ReadAnswer>('reads', {
+    onCall: (_, call) => readHere(call, options),
+  })
+  const read = async (call: ReadCall) => {
+    const leader = options.image().topicsById.get(call.topicId)?.partitions[call.partition]?.leader
+    if (leader !== undefined && leader >= 0) return reads.linkTo(leader).call(call)
+    const error = leader === undefined ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'LEADER_NOT_AVAILABLE'
+    throw new BrokerError(error, 'the partition has no leader')
+  }
+  return { producer, read }
+}

@@ -1,0 +1,74 @@
+// Connects the gateway to the node's gRPC server and partitions. Its services are loaded on first
+// use, by this node or another.
+
+import { grpcListenerName } from '@samsa/controller/image'
+import { NodeGateway } from '../peer/gateway/node-gateway.ts'
+import type { AnyPartition } from '../peer/gateway/partitions.ts'
+import type { Gateway } from '../peer/gateway/service.ts'
+import { openStream, serveStreams } from '../peer/gateway/streams.ts'
+import type { BrokerServices } from '../protocols/shared/services.ts'
+import { systemClock as clock, systemTimers as timers } from '../runtime/system-time.ts'
+import type { BrokerParts } from './parts.ts'
+
+type Services = Pick<BrokerServices, 'replicas' | 'appends'>
+type Loaded = AnyPartition & { readonly gateway: Gateway }
+
+export class GatewayService {
+  readonly #services: Services
+  readonly #parts: BrokerParts
+  readonly #gateway: NodeGateway
+  #loading: Promise<Loaded> | null = null
+  #unsubscribe = () => {}
+
+  /** Call before the gRPC server starts. `loadService` must not wait for other nodes. */
+  constructor(
+    services: Services,
+    parts: BrokerParts,
+    loadService: (name: string) => Promise<unknown>,
+  ) {
+    const { nodeId, image, events, secureToBroker } = parts
+    this.#services = services
+    this.#parts = parts
+    this.#gateway = new NodeGateway({
+      nodeId,
+      clock,
+      timers,
+      events,
+      clusterId: () => image().clusterId,
+      loadService: (name) => Promise.all([this.load(), loadService(name)]),
+      dial: (toId, streamEvents) => {
+        const endpoints = image().brokers.get(toId)?.endpoints
+        const address = endpoints?.find(({ listener }) => listener === grpcListenerName)
+        if (address === undefined) return null
+        return openStream(
+          address,
+          { timers, secure: secureToBroker && ((socket) => secureToBroker(socket, toId)) },
+          streamEvents,
+        )
+      },
+    })
+    serveStreams(parts.grpc, this.#gateway, timers)
+  }
+
+  load(): Promise<Loaded> {
+    this.#loading ??= import('../peer/gateway/partitions.ts').then(({ servePartitions }) => {
+      const { replicas, appends } = this.#services
+      const { image, producerIds, events, client } = this.#parts
+      const options = { image, replicas, appends, producerIds, events, clock, timers }
+      const { producer, read } = servePartitions(this.#gateway, options)
+      // Deferred, so that those who wait for records of a deleted topic know that it is gone.
+      this.#unsubscribe = client.subscribe((_, delta) =>
+        queueMicrotask(() => producer.onMetadata(delta)),
+      )
+      return { gateway: this.#gateway, producer, read }
+    })
+    return this.#loading
+  }
+
+  async close(): Promise<void> {
+    this.#gateway.close()
+    const loaded = await this.#loading
+    this.#unsubscribe()
+    loaded?.producer.close()
+  }
+}
