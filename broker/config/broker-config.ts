@@ -455,6 +455,7 @@ function samsaFields(values: BrokerValues) {
       isOn: values.flag('samsa.log.encryption.enable'),
       keyFile: values.string('samsa.log.encryption.key.file'),
     },
+    consumerTimeoutMs: values.number('samsa.consumer.timeout.ms'),
     logLevel: values.string('samsa.log.level') ?? 'info',
   }
 }

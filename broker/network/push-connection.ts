@@ -72,7 +72,11 @@ export class PushConnection {
 
   /** Whether deliveries have to wait for `onRoom`. Stays true once the connection ends. */
   get isCongested(): boolean {
-    return this.#isEnding || this.#unsentBytes >= pushedBytesMax
+    return this.roomBytes === 0
+  }
+
+  get roomBytes(): number {
+    return this.#isEnding ? 0 : Math.max(0, pushedBytesMax - this.#unsentBytes)
   }
 
   /** Sends an answer. A client that leaves many of them unread is not read either. */

@@ -160,8 +160,8 @@ const listener = object(
         message: 'controller and grpc are names of listeners that nodes have for each other',
       },
       {
-        cel: '!(self.port in [19092, 19093, 19094, 29092])',
-        message: 'nodes use the ports 19092, 19093, 19094 and 29092 themselves',
+        cel: '!(self.port in [8080, 19092, 19093, 19094])',
+        message: 'nodes use the ports 8080, 19092, 19093 and 19094 themselves',
       },
       {
         cel: `${isKafka} || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))`,

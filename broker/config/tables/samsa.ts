@@ -25,6 +25,11 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     dynamic: 'cluster-wide',
     effective: 'Web pages that may connect by WebSocket, as https://HOST[:PORT]; * for all.',
   }),
+  int('samsa.consumer.timeout.ms', 1_800_000, 'medium', {
+    check: atLeast(0),
+    dynamic: 'cluster-wide',
+    effective: 'Time for a consumer of AMQP or STOMP to acknowledge a message; 0: no limit.',
+  }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,
     effective: 'host:port of /healthz, /readyz and /metrics; not served when unset.',

@@ -19,7 +19,7 @@ export function originRefusal(
   // that: the owner of a page can make its name resolve to this machine.
   const url = URL.parse(origin)
   if (url !== null && url.host === host && isAddress(url.hostname)) return null
-  return 'the origin of this page is not allowed: add it to samsa.websocket.allowed.origins'
+  return `the origin ${origin} is not allowed: add it to samsa.websocket.allowed.origins`
 }
 
 function isAddress(hostname: string): boolean {

@@ -2,9 +2,9 @@
 // attempts share one derivation, addresses take turns, and a right password is remembered by a
 // digest for as long as the user's key is unchanged.
 
-import { pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
+import { createHash, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
-import type { MetadataImage, ScramCredential } from '@samsa/controller/image'
+import type { MetadataImage, PasswordHash, ScramCredential } from '@samsa/controller/image'
 import { scramKey } from '@samsa/controller/security'
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import { digest } from '../digest.ts'
@@ -52,6 +52,8 @@ export class Passwords {
   check(attempt: PasswordAttempt): Verdict | Promise<Verdict> {
     const { user, password, host } = attempt
     if (password === '' || user.length + password.length > credentialCharsMax) return 'wrong'
+    const imported = this.#image().passwordHashes.get(user)
+    if (imported !== undefined && matchesHash(imported, password)) return 'right'
     const credential = this.#credentialOf(user)
     const shown = digest(JSON.stringify([this.#secret, user, password])).toString('base64')
     if (credential !== undefined && this.#remembered.get(credential) === shown) return 'right'
@@ -83,6 +85,11 @@ export class Passwords {
       ofMechanism(scramMechanisms['SCRAM-SHA-512']) ?? ofMechanism(scramMechanisms['SCRAM-SHA-256'])
     )
   }
+}
+
+function matchesHash({ algorithm, salt, digest: stored }: PasswordHash, password: string): boolean {
+  const made = createHash(algorithm).update(salt).update(password).digest()
+  return made.length === stored.length && timingSafeEqual(made, stored)
 }
 
 async function matchesKey(credential: ScramCredential, password: string): Promise<boolean> {
