@@ -1,0 +1,94 @@
+// Finds the queues for a message: through bindings, further exchanges and alternate ones. Pure.
+
+import type { FieldTable } from '@samsa/proto/amqp/field-table'
+import { sameValue, textOf } from '@samsa/proto/amqp/field-values'
+import { shortStringBytesMax } from '@samsa/proto/amqp/limits'
+import { preconditionFailed } from '../errors.ts'
+import type { Catalog } from '../topology/catalog.ts'
+import { routingStepsMax } from '../topology/limits.ts'
+import type { Binding, Exchange, Queue } from '../topology/model.ts'
+import { TopicTrie } from './topic-trie.ts'
+
+type Target = Queue | Exchange
+
+interface Search {
+  readonly catalog: Catalog
+  readonly keys: readonly string[]
+  readonly headers: FieldTable
+  steps: number
+}
+
+/**
+ * Returns each queue once. With `delays`, delayed exchanges are returned instead of followed.
+ * Throws a MessagingError if the keys are too many or too long.
+ */
+export function route(
+  catalog: Catalog,
+  exchange: Exchange,
+  keys: readonly string[],
+  headers: FieldTable,
+  delays = false,
+): readonly Target[] {
+  if (delays && exchange.isDelayed) return [exchange]
+  const search = { catalog, keys, headers, steps: 0 }
+  const first = targetsOf(exchange, search)
+  if (first.length === 1 && first[0]?.kind === 'queue') return first
+  const ends: Target[] = []
+  const reached = new Set(first)
+  // The loop also visits the targets that it adds.
+  for (const target of reached) {
+    if (target.kind === 'queue' || (delays && target.isDelayed)) ends.push(target)
+    else if (target !== exchange) for (const next of targetsOf(target, search)) reached.add(next)
+  }
+  return ends
+}
+
+function targetsOf(exchange: Exchange, search: Search): Target[] {
+  const { catalog, keys } = search
+  const targets: Target[] = []
+  if (exchange.name === '') {
+    for (const key of keys) {
+      const queue = catalog.queue(exchange.vhost, key)
+      if (queue?.isReadOnly === false) targets.push(queue)
+    }
+    return targets
+  }
+  for (const { destinationId } of matching(exchange, search)) {
+    const target = catalog.queueById(destinationId) ?? catalog.exchangeById(destinationId)
+    if (target !== undefined) targets.push(target)
+  }
+  if (targets.length > 0 || exchange.alternate === null) return targets
+  const alternate = catalog.exchange(exchange.vhost, exchange.alternate)
+  return alternate === undefined ? targets : [alternate]
+}
+
+function matching(exchange: Exchange, search: Search): Iterable<Binding> {
+  const { catalog, keys, headers } = search
+  if (exchange.routing === 'fanout') return catalog.bindingsFrom(exchange.id)
+  if (exchange.routing === 'headers') {
+    const all = catalog.bindingsFrom(exchange.id).values()
+    return all.filter((binding) => matchesHeaders(binding.arguments, headers))
+  }
+  const index = catalog.keyIndex(exchange)
+  const found: Binding[] = []
+  for (const key of keys) {
+    if (key.length > shortStringBytesMax || ++search.steps + found.length > routingStepsMax) {
+      throw preconditionFailed('the routing keys in CC and BCC are too many or too long')
+    }
+    if (index instanceof TopicTrie) search.steps += index.match(key, found)
+    else for (const binding of index.get(key)) found.push(binding)
+  }
+  search.steps += found.length
+  return found
+}
+
+function matchesHeaders(wanted: FieldTable, headers: FieldTable): boolean {
+  const mode = textOf(wanted.get('x-match')) ?? 'all'
+  const isAny = mode.startsWith('any')
+  for (const [name, field] of wanted) {
+    if (name.startsWith('x-') && (name === 'x-match' || !mode.endsWith('-with-x'))) continue
+    const fits = field.type === 'V' ? headers.has(name) : sameValue(field, headers.get(name))
+    if (fits === isAny) return fits
+  }
+  return !isAny
+}

@@ -1,0 +1,232 @@
+// What this broker knows of the topology, indexed for routing. Only store.ts changes it, one
+// definition at a time and in any order: bindings name their ends by id, and lead nowhere without
+// them. Pure.
+
+import {
+  type Definition,
+  defaultVhost,
+  definitionKey,
+} from '@samsa/controller/topology/definitions'
+import { preconditionFailed } from '../errors.ts'
+import { SetMap } from '../routing/set-map.ts'
+import { TopicTrie } from '../routing/topic-trie.ts'
+import {
+  bindingOf,
+  builtInExchanges,
+  exchangeOf,
+  exchangeUnder,
+  policyOf,
+  queueOf,
+  queueUnder,
+} from './effective.ts'
+import { clusterBytesMax, perVhostMax, vhostBytesMax, vhostsMax } from './limits.ts'
+import type { Binding, Exchange, Policy, Queue } from './model.ts'
+import { winnerFor } from './policies.ts'
+
+export interface CatalogEvents {
+  /** It is new, or has another policy. */
+  onQueue(queue: Queue): void
+  onQueueRemoved(queue: Queue): void
+}
+
+/** The contents of a vhost, by name. */
+class Scope {
+  readonly exchange = new Map<string, Exchange>()
+  readonly queue = new Map<string, Queue>()
+  readonly binding = new Map<string, Binding>()
+  readonly policy = new Map<string, Policy>()
+  bytes = 0
+}
+
+type KeyIndex = SetMap<Binding> | TopicTrie<Binding>
+
+/** An estimate: decoded fields are objects, and each word of a pattern is a node of a trie. */
+function bytesOf(definition: Definition): number {
+  const words = definition.type === 'binding' ? definition.routingKey.split('.').length : 2
+  return 256 * (1 + words) + 16 * definition.arguments.length
+}
+
+export class Catalog {
+  readonly #events: CatalogEvents
+  readonly #definitions = new Map<string, Definition>()
+  readonly #scopes = new Map<string, Scope>()
+  readonly #queues = new Map<string, Queue>()
+  readonly #exchanges = new Map<string, Exchange>()
+  readonly #bySource = new SetMap<Binding>()
+  readonly #byDestination = new SetMap<Binding>()
+  readonly #keyIndexes = new Map<string, KeyIndex>()
+  #bytes = 0
+  /** Grows with each change. */
+  version = 0
+
+  constructor(events: CatalogEvents) {
+    this.#events = events
+    this.#scopeOf(defaultVhost)
+  }
+
+  definition(type: Definition['type'], vhost: string, name = ''): Definition | undefined {
+    return this.#definitions.get(definitionKey({ type, vhost, name }))
+  }
+
+  hasVhost(vhost: string): boolean {
+    return vhost === defaultVhost || this.definition('vhost', vhost) !== undefined
+  }
+
+  vhosts(): string[] {
+    return [...this.#scopes.keys()].filter((vhost) => this.hasVhost(vhost))
+  }
+
+  exchange(vhost: string, name: string): Exchange | undefined {
+    return this.#scopes.get(vhost)?.exchange.get(name)
+  }
+
+  queue(vhost: string, name: string): Queue | undefined {
+    return this.#scopes.get(vhost)?.queue.get(name)
+  }
+
+  exchangeById(id: string): Exchange | undefined {
+    return this.#exchanges.get(id)
+  }
+
+  queueById(id: string): Queue | undefined {
+    return this.#queues.get(id)
+  }
+
+  exchanges(vhost: string): Exchange[] {
+    return [...(this.#scopes.get(vhost)?.exchange.values() ?? [])]
+  }
+
+  queues(vhost: string): Queue[] {
+    return [...(this.#scopes.get(vhost)?.queue.values() ?? [])]
+  }
+
+  bindings(vhost: string): Binding[] {
+    return [...(this.#scopes.get(vhost)?.binding.values() ?? [])]
+  }
+
+  policies(vhost: string): Policy[] {
+    return [...(this.#scopes.get(vhost)?.policy.values() ?? [])]
+  }
+
+  bindingsFrom(id: string): ReadonlySet<Binding> {
+    return this.#bySource.get(id)
+  }
+
+  bindingsTo(id: string): ReadonlySet<Binding> {
+    return this.#byDestination.get(id)
+  }
+
+  /** Made for an exchange's first message, and kept up to date from then on. */
+  keyIndex({ id, routing }: Exchange): KeyIndex {
+    let index = this.#keyIndexes.get(id)
+    if (index !== undefined) return index
+    index = routing === 'topic' ? new TopicTrie<Binding>() : new SetMap<Binding>()
+    for (const binding of this.bindingsFrom(id)) index.add(binding.routingKey, binding)
+    if (this.#exchanges.has(id)) this.#keyIndexes.set(id, index)
+    return index
+  }
+
+  checkRoom(definition: Definition): void {
+    const { type, vhost, name } = definition
+    if (this.definition(type, vhost, name) !== undefined) return
+    const scope = this.#scopes.get(vhost) ?? new Scope()
+    const check = (used: number, max: number, limit: string) => {
+      if (used >= max)
+        throw preconditionFailed(`cannot declare ${type}: ${limit} (${max}) is reached`)
+    }
+    if (type === 'vhost') check(this.#scopes.size, vhostsMax, 'vhost limit')
+    else check(scope[type].size, perVhostMax[type], `${type} limit in vhost '${vhost}'`)
+    check(scope.bytes, vhostBytesMax, `memory limit for definitions in vhost '${vhost}'`)
+    check(this.#bytes, clusterBytesMax, 'memory limit for definitions')
+  }
+
+  /** `nodeId` owns it, unless it is stored. Returns the definition that it replaces, if any. */
+  set(key: string, after: Definition | undefined, nodeId: number | null): Definition | undefined {
+    const before = this.#definitions.get(key)
+    const either = after ?? before
+    if (either === undefined || before?.id === after?.id) return undefined
+    this.version++
+    if (after === undefined) this.#definitions.delete(key)
+    else this.#definitions.set(key, after)
+    const scope = this.#scopeOf(either.vhost)
+    if (before !== undefined) this.#remove(scope, before)
+    if (after !== undefined) this.#add(scope, after, nodeId)
+    // In one step, so that no queue is without its policy while that is replaced.
+    if (either.type === 'policy') this.#reconsider(scope, either.name)
+    const growth = (after ? bytesOf(after) : 0) - (before ? bytesOf(before) : 0)
+    scope.bytes += growth
+    this.#bytes += growth
+    if (scope.bytes === 0 && either.vhost !== defaultVhost) {
+      for (const { id } of scope.exchange.values()) this.#forgetExchange(id)
+      this.#scopes.delete(either.vhost)
+    }
+    return before
+  }
+
+  #scopeOf(vhost: string): Scope {
+    let scope = this.#scopes.get(vhost)
+    if (scope !== undefined) return scope
+    scope = new Scope()
+    this.#scopes.set(vhost, scope)
+    for (const exchange of builtInExchanges(vhost)) this.#put(scope, exchange, null)
+    return scope
+  }
+
+  #add(scope: Scope, record: Definition, nodeId: number | null): void {
+    if (record.type === 'policy') scope.policy.set(record.name, policyOf(record))
+    else if (record.type === 'binding') {
+      const binding = bindingOf(record)
+      scope.binding.set(binding.name, binding)
+      this.#index('add', binding)
+    } else if (record.type !== 'vhost') {
+      const made = record.type === 'queue' ? queueOf(record, nodeId) : exchangeOf(record)
+      this.#put(scope, made, winnerFor(made, scope.policy.values()))
+    }
+  }
+
+  #remove(scope: Scope, { type, name, id }: Definition): void {
+    if (type === 'vhost') return
+    const binding = type === 'binding' ? scope.binding.get(name) : undefined
+    const queue = this.#queues.get(id)
+    scope[type].delete(name)
+    this.#queues.delete(id)
+    this.#forgetExchange(id)
+    if (binding !== undefined) this.#index('delete', binding)
+    if (queue !== undefined) this.#events.onQueueRemoved(queue)
+  }
+
+  #forgetExchange(id: string): void {
+    this.#exchanges.delete(id)
+    this.#keyIndexes.delete(id)
+  }
+
+  #index(change: 'add' | 'delete', binding: Binding): void {
+    this.#bySource[change](binding.sourceId, binding)
+    this.#byDestination[change](binding.destinationId, binding)
+    this.#keyIndexes.get(binding.sourceId)?.[change](binding.routingKey, binding)
+  }
+
+  #put(scope: Scope, target: Queue | Exchange, policy: Policy | null): void {
+    if (target.kind === 'exchange') {
+      const exchange = exchangeUnder(policy, target)
+      scope.exchange.set(exchange.name, exchange)
+      this.#exchanges.set(exchange.id, exchange)
+      return
+    }
+    const queue = policy === target.policy ? target : queueUnder(policy, target)
+    scope.queue.set(queue.name, queue)
+    this.#queues.set(queue.id, queue)
+    this.#events.onQueue(queue)
+  }
+
+  /** Only those that had the changed policy are matched against all. */
+  #reconsider(scope: Scope, name: string): void {
+    const all = [...scope.policy.values()]
+    const changed = all.filter((policy) => policy.name === name)
+    for (const target of [...scope.exchange.values(), ...scope.queue.values()]) {
+      const { policy: had } = target
+      const policy = had?.name === name ? winnerFor(target, all) : winnerFor(target, changed, had)
+      if (policy !== had) this.#put(scope, target, policy)
+    }
+  }
+}

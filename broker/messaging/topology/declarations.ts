@@ -1,0 +1,148 @@
+// Checks declarations by themselves, and against what exists under their name. Pure; throws
+// MessagingError.
+
+import { reservedPrefix } from '@samsa/controller/topology/definitions'
+import type { FieldTable, FieldValue } from '@samsa/proto/amqp/field-table'
+import { sameValue, textOf, valueToJson } from '@samsa/proto/amqp/field-values'
+import { shortStringBytesMax } from '@samsa/proto/amqp/limits'
+import { described, MessagingError, type Named, preconditionFailed } from '../errors.ts'
+import {
+  checkArguments,
+  delayedType,
+  exchangeRules,
+  invalidArgument,
+  oneOf,
+  queueRules,
+  routingTypes,
+} from './arguments.ts'
+import type {
+  BindingDeclaration,
+  ExchangeDeclaration,
+  Queue,
+  QueueDeclaration,
+  RoutingType,
+} from './model.ts'
+
+/** The management API and STOMP can send what AMQP could not. */
+export function checkText(what: string, text: string): void {
+  if (text.isWellFormed() && Buffer.byteLength(text) <= shortStringBytesMax) return
+  throw preconditionFailed(`a ${what} must be UTF-8 of at most ${shortStringBytesMax} bytes`)
+}
+
+export function checkVhost(name: string): void {
+  checkText('name', name)
+  if (name === '') throw preconditionFailed('a vhost needs a name')
+}
+
+export function checkNotDefault(exchange: string): void {
+  if (exchange !== '') return
+  throw new MessagingError('ACCESS_REFUSED', 'operation not permitted on the default exchange')
+}
+
+function checkNewName(kind: Named['kind'], name: string): void {
+  checkText('name', name)
+  if (!name.startsWith(reservedPrefix)) return
+  const why = `${kind} name '${name}' contains reserved prefix '${reservedPrefix}*'`
+  throw new MessagingError('ACCESS_REFUSED', why)
+}
+
+export function queueType(table: FieldTable): Queue['type'] {
+  return textOf(table.get('x-queue-type')) === 'quorum' ? 'quorum' : 'classic'
+}
+
+export function checkQueue(vhost: string, wanted: QueueDeclaration, known?: QueueDeclaration) {
+  const { name, arguments: table, isDurable, isExclusive, isAutoDelete } = wanted
+  const owner = described({ kind: 'queue', vhost, name })
+  checkArguments(table, queueRules, owner)
+  if (known !== undefined) {
+    // An exclusive queue ends with its connection, whatever it was declared as.
+    if (!isExclusive) checkSame('durable', owner, isDurable, known.isDurable)
+    checkSame('auto_delete', owner, isAutoDelete, known.isAutoDelete)
+    checkSame('x-queue-type', owner, queueType(table), queueType(known.arguments))
+    const keys = queueRules.keys().filter((key) => key !== 'x-queue-type')
+    checkSameArguments(keys, owner, table, known.arguments)
+    return
+  }
+  checkNewName('queue', name)
+  if (table.has('x-dead-letter-routing-key') && !table.has('x-dead-letter-exchange')) {
+    throw invalidArgument('x-dead-letter-routing-key', owner, 'routing_key_but_no_dlx_defined')
+  }
+  if (isExclusive && table.has('x-topic')) {
+    throw invalidArgument('x-topic', owner, 'an exclusive queue has no topic: use auto-delete')
+  }
+  if (queueType(table) !== 'quorum') return
+  const properties = {
+    'auto-delete': isAutoDelete,
+    'exclusive-owner': isExclusive,
+    'non-durable': !isDurable,
+    'server-named': name === '',
+  }
+  for (const [property, isSet] of Object.entries(properties)) {
+    if (isSet) throw preconditionFailed(`invalid property '${property}' for ${owner}`)
+  }
+}
+
+export function routingOf(type: string, table: FieldTable): RoutingType | undefined {
+  const routing = type === delayedType ? textOf(table.get('x-delayed-type')) : type
+  return routingTypes.find((known) => known === routing)
+}
+
+export function checkExchange(
+  vhost: string,
+  wanted: ExchangeDeclaration,
+  known?: ExchangeDeclaration,
+) {
+  const { name, type, arguments: table } = wanted
+  const owner = described({ kind: 'exchange', vhost, name })
+  if (routingOf(type, table) === undefined) {
+    throw type === delayedType
+      ? invalidArgument('x-delayed-type', owner, `expected ${routingTypes.join(' or ')}`)
+      : preconditionFailed(`unknown exchange type '${type}'`)
+  }
+  checkNotDefault(name)
+  checkArguments(table, exchangeRules, owner)
+  if (known === undefined) {
+    checkNewName('exchange', name)
+    return
+  }
+  checkSame('type', owner, type, known.type)
+  checkSame('durable', owner, wanted.isDurable, known.isDurable)
+  checkSame('auto_delete', owner, wanted.isAutoDelete, known.isAutoDelete)
+  checkSame('internal', owner, wanted.isInternal, known.isInternal)
+  checkSame('x-delayed-type', owner, routingOf(type, table), routingOf(type, known.arguments))
+  checkSameArguments(exchangeRules.keys(), owner, table, known.arguments)
+}
+
+const headersRules = new Map([['x-match', oneOf('all', 'any', 'all-with-x', 'any-with-x')]])
+
+/** `routing` is that of the source, if it is known. */
+export function checkBinding(wanted: BindingDeclaration, routing?: RoutingType): void {
+  checkNotDefault(wanted.source)
+  if (wanted.destinationKind === 'exchange') checkNotDefault(wanted.destination)
+  checkText('routing key', wanted.routingKey)
+  checkArguments(wanted.arguments, routing === 'headers' ? headersRules : new Map(), 'a binding')
+}
+
+function checkSame<T extends string | boolean>(key: string, owner: string, wanted?: T, known?: T) {
+  if (wanted !== known) throw inequivalent(key, owner, `'${wanted}'`, `'${known}'`)
+}
+
+function checkSameArguments(
+  keys: Iterable<string>,
+  owner: string,
+  wanted: FieldTable,
+  known: FieldTable,
+): void {
+  const shown = (field?: FieldValue) =>
+    field === undefined ? 'none' : `'${textOf(field) ?? JSON.stringify(valueToJson(field))}'`
+  for (const key of keys) {
+    if (sameValue(wanted.get(key), known.get(key))) continue
+    throw inequivalent(key, owner, shown(wanted.get(key)), shown(known.get(key)))
+  }
+}
+
+function inequivalent(key: string, owner: string, wanted: string, known: string): Error {
+  return preconditionFailed(
+    `inequivalent arg '${key}' for ${owner}: received ${wanted} but current is ${known}`,
+  )
+}

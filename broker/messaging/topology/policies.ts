@@ -1,0 +1,62 @@
+// Policies: their checks, and the one that wins for a queue or an exchange. Patterns are RE2's, so
+// that they match in linear time. Pure.
+
+import { RE2JS, RE2JSException } from 're2js'
+import { preconditionFailed } from '../errors.ts'
+import { checkArguments, policyRules } from './arguments.ts'
+import { checkText } from './declarations.ts'
+import { patternSizeMax } from './limits.ts'
+import type { Exchange, Policy, PolicyDeclaration, Queue } from './model.ts'
+
+const scopes = ['all', 'exchanges', 'queues', 'classic_queues', 'quorum_queues']
+
+export function checkPolicy({ name, pattern, applyTo, priority, definition }: PolicyDeclaration) {
+  const refusal = (why: string) => preconditionFailed(`invalid policy '${name}': ${why}`)
+  checkText('name', name)
+  if (name === '' || definition.size === 0) throw refusal('it needs a name and a definition')
+  if (!scopes.includes(applyTo)) throw refusal(`apply-to must be ${scopes.join(' or ')}`)
+  if (priority !== (priority | 0)) throw refusal('the priority must be an integer of 32 bits')
+  checkArguments(definition, policyRules, `policy '${name}'`)
+  const unknown = [...definition.keys()].filter((key) => !policyRules.has(key))
+  if (unknown.length > 0) throw refusal(`not supported: ${unknown.join(', ')}`)
+  try {
+    const isLarge = (part: RE2JS | null) => part !== null && part.programSize() > patternSizeMax
+    if (pattern.length > patternSizeMax || compiled(pattern.toWellFormed()).some(isLarge)) {
+      throw refusal('the pattern is too large: divide it among several policies')
+    }
+  } catch (error) {
+    if (!(error instanceof RE2JSException)) throw error
+    throw refusal(`the pattern must have the syntax of RE2: ${error.message}`)
+  }
+}
+
+/** RE2 cannot look ahead, but `^(?!amq\.).*` is a usual pattern: that form becomes two. */
+function compiled(pattern: string): [wanted: RE2JS, excluded: RE2JS | null] {
+  const [, excluded, rest] = /^\^\(\?!([^()]*)\)([^|]*)$/.exec(pattern) ?? []
+  if (excluded === undefined) return [RE2JS.compile(pattern), null]
+  return [RE2JS.compile(`^(?:${rest})`), RE2JS.compile(`^(?:${excluded})`)]
+}
+
+export function matcherOf(pattern: string): Policy['matches'] {
+  const [wanted, excluded] = compiled(pattern)
+  return (name) => wanted.matcher(name).find() && !excluded?.matcher(name).find()
+}
+
+/** Between equal priorities the name decides, so that all brokers agree. */
+export function winnerFor(
+  { kind, name, type }: Queue | Exchange,
+  policies: Iterable<Policy>,
+  holder: Policy | null = null,
+): Policy | null {
+  if (name === '') return null
+  const own = ['all', `${kind}s`, `${type}_${kind}s`]
+  let best = holder
+  for (const policy of policies) {
+    const isBetter =
+      best === null ||
+      policy.priority > best.priority ||
+      (policy.priority === best.priority && policy.name < best.name)
+    if (isBetter && own.includes(policy.applyTo) && policy.matches(name)) best = policy
+  }
+  return best
+}
