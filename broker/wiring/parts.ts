@@ -57,6 +57,7 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     client,
     registry,
     security,
+    secureToBroker: keys.secureToBroker,
     traffic: new TrafficMetrics(registry, monotonicMs),
     coordinators: new Coordinators({ ...shared, replicas, heapBytesMax }),
     audit: log.audit,
