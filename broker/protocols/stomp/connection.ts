@@ -1,0 +1,179 @@
+// One connection of STOMP: its frames one after the other, the log-in, flow control and the end.
+// Every error is answered by ERROR and closes the connection. Frames that have arrived are carried
+// out even if the client has left: it need not wait for receipts.
+
+import { randomBytes } from 'node:crypto'
+import type { Duplex } from 'node:stream'
+import type { Logger } from '@samsa/proto/logger'
+import { encodeFrame, type Frame, StompError } from '@samsa/proto/stomp/frame'
+import { FrameParser } from '@samsa/proto/stomp/parser'
+import { MessagingError } from '../../messaging/errors.ts'
+import type { Messaging } from '../../messaging/messaging.ts'
+import type { Session } from '../../messaging/session/session.ts'
+import type { Peer } from '../../network/protocol-server.ts'
+import { PushConnection } from '../../network/push-connection.ts'
+import type { BrokerServices } from '../shared/services.ts'
+import { Commands } from './commands.ts'
+import { handshake, versions } from './handshake.ts'
+import { freeInputBytes } from './limits.ts'
+
+export interface StompOptions {
+  readonly services: Pick<BrokerServices, 'audit' | 'config' | 'passwordLogIn' | 'timers'>
+  readonly messaging: Pick<Messaging, 'catalog' | 'sessions'>
+  readonly events: Logger
+}
+
+export class StompConnection {
+  readonly #options: StompOptions
+  readonly #peer: Peer
+  readonly #wire: PushConnection
+  readonly #parser = new FrameParser()
+  #session: Session | null = null
+  #commands: Commands | null = null
+  /** Whether a frame is being carried out. */
+  #isBusy = false
+  #hasClientLeft = false
+  #isOver = false
+  #arrivingBytes = 0
+  #reservedBytes = 0
+
+  constructor(stream: Duplex, peer: Peer, options: StompOptions) {
+    this.#options = options
+    this.#peer = peer
+    const handler = {
+      onData: (bytes: Buffer) => {
+        this.#parser.add(bytes)
+        this.#advance()
+      },
+      onRoom: () => this.#session?.onRoom(),
+      onClosed: (fault: Error | null) => {
+        this.#hasClientLeft = true
+        if (fault === null) this.#advance()
+        else this.#fail(fault)
+      },
+    }
+    this.#wire = new PushConnection(stream, handler, options.services.timers)
+  }
+
+  /** Of a WebSocket's message that the parser has not seen yet. */
+  onArriving(bytes: number): void {
+    this.#arrivingBytes = bytes
+    this.#reserve()
+    if (this.#isOver && bytes > freeInputBytes) this.#wire.destroy()
+  }
+
+  drain(): void {
+    this.#fail(new MessagingError('CONNECTION_FORCED', 'the node is stopping'))
+  }
+
+  get #mustWait(): boolean {
+    return this.#isBusy || (this.#session?.isPaused === true && !this.#hasClientLeft)
+  }
+
+  #advance(): void {
+    try {
+      while (!this.#isOver && !this.#mustWait) {
+        const frame = this.#parser.next()
+        if (frame === null) break
+        this.#start(frame)
+      }
+    } catch (error) {
+      this.#fail(error)
+    }
+    this.#reserve()
+    if (this.#mustWait) this.#wire.pause()
+    else if (this.#hasClientLeft) this.#end()
+    else this.#wire.resume()
+  }
+
+  #start(frame: Frame): void {
+    const fail = (error: unknown) => this.#fail(error, frame.headers.get('receipt'))
+    const proceed = () => {
+      this.#isBusy = false
+      this.#advance()
+    }
+    this.#isBusy = true
+    try {
+      const pending = this.#commands === null ? this.#connect(frame) : this.#commands.run(frame)
+      if (pending instanceof Promise) pending.then(proceed, fail)
+      else this.#isBusy = false
+    } catch (error) {
+      fail(error)
+    }
+  }
+
+  async #connect(frame: Frame): Promise<void> {
+    const { services, messaging } = this.#options
+    const { client, heartbeats, answer } = await handshake(
+      frame,
+      this.#peer,
+      services.passwordLogIn,
+    )
+    if (this.#isOver) return
+    const wire = this.#wire
+    const session = messaging.sessions.open(client, {
+      roomBytes: () => wire.roomBytes,
+      onFlow: () => queueMicrotask(() => this.#advance()),
+      onForced: (error) => this.#fail(error),
+    })
+    const id = `session-${randomBytes(12).toString('base64url')}`
+    this.#session = session
+    this.#commands = new Commands({
+      id,
+      session,
+      wire,
+      queueNamed: (name) => messaging.catalog.queue(client.vhost, name),
+      fail: (error, receipt) => this.#fail(error, receipt),
+      end: () => this.#end(),
+    })
+    wire.keepAlive(heartbeats)
+    wire.send(encodeFrame('CONNECTED', Object.entries({ ...answer, session: id })))
+  }
+
+  /** Keeps the node's budget in step with the input that this connection holds. */
+  #reserve(): void {
+    const { arriving } = this.#options.messaging.sessions
+    const heldBytes = this.#isOver ? 0 : this.#parser.pendingBytes + this.#arrivingBytes
+    const more = Math.max(0, heldBytes - freeInputBytes) - this.#reservedBytes
+    if (more > 0 && this.#session === null) {
+      return this.#fail(new StompError('Frame too large', 'Wait for CONNECTED first'))
+    }
+    if (more > 0 && !arriving.tryTake(more)) {
+      return this.#fail(new StompError('Busy', 'Too many large messages are arriving: try again'))
+    }
+    this.#reservedBytes += more
+    if (more < 0) arriving.give(-more)
+  }
+
+  #fail(error: unknown, receipt?: string): void {
+    const { title, message } = this.#explained(error)
+    const headers = new Map([
+      ['message', title],
+      ['content-type', 'text/plain'],
+      ['version', versions.join(',')],
+    ])
+    if (receipt !== undefined) headers.set('receipt-id', receipt)
+    this.#wire.send(encodeFrame('ERROR', headers, Buffer.from(`${message}\n`)))
+    this.#end()
+  }
+
+  #explained(error: unknown): StompError {
+    if (error instanceof StompError) return error
+    if (error instanceof MessagingError) {
+      const title = this.#session === null ? 'Bad CONNECT' : error.reply.toLowerCase()
+      return new StompError(title, error.message)
+    }
+    const fields = { error, remoteHost: this.#peer.host }
+    this.#options.events.error(fields, 'a frame failed unexpectedly; its connection was closed')
+    return new StompError('Processing error', "See the node's log")
+  }
+
+  #end(): void {
+    if (this.#isOver) return
+    this.#isOver = true
+    this.#reserve()
+    this.#wire.end()
+    // It never rejects.
+    void this.#session?.close()
+  }
+}
