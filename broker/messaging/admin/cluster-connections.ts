@@ -1,0 +1,60 @@
+// Lists and closes the connections of all brokers, and answers such requests of the others.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import type { Gateway, Links } from '../../peer/gateway/service.ts'
+import type { ConnectionView } from '../session/terms.ts'
+import { answerTimeoutMs } from './limits.ts'
+
+/** Connections that meet all conditions given. */
+export interface ConnectionQuery {
+  readonly principal?: string | undefined
+  readonly vhost?: string | undefined
+  readonly name?: string
+  /** One that they consume. */
+  readonly queue?: string
+  /** Closes them. */
+  readonly closeReason?: string
+}
+
+export interface NodeConnection extends ConnectionView {
+  readonly nodeId: number
+}
+
+interface OwnConnections {
+  list(): ConnectionView[]
+  disconnect(name: string, reason: string): unknown
+}
+
+export class ClusterConnections {
+  readonly #links: Links<never, ConnectionQuery, { views: ConnectionView[] }>
+  readonly #image: () => MetadataImage
+
+  constructor(gateway: Gateway, sessions: OwnConnections, image: () => MetadataImage) {
+    this.#image = image
+    this.#links = gateway.serve<never, ConnectionQuery, { views: ConnectionView[] }>('admin', {
+      onCall: (_link, query) => {
+        const views = sessions.list().filter((view) => matches(view, query))
+        const { closeReason } = query
+        if (closeReason) for (const { name } of views) sessions.disconnect(name, closeReason)
+        return { views }
+      },
+    })
+  }
+
+  /** Rejects with a BrokerError if a live broker does not answer. */
+  async find(query: ConnectionQuery): Promise<NodeConnection[]> {
+    const live = [...this.#image().brokers.values()].filter(({ fenced }) => !fenced)
+    const asked = live.map(async ({ id: nodeId }) => {
+      const { views } = await this.#links.linkTo(nodeId).call(query, answerTimeoutMs)
+      return views.map((view) => ({ ...view, nodeId }))
+    })
+    return (await Promise.all(asked)).flat()
+  }
+}
+
+function matches(view: ConnectionView, query: ConnectionQuery): boolean {
+  const keys = ['principal', 'vhost', 'name'] as const
+  if (keys.some((key) => view[key] !== (query[key] ?? view[key]))) return false
+  if (query.queue === undefined) return true
+  return view.channels.some(({ consumers }) => consumers.some(({ queue }) => queue === query.queue))
+}

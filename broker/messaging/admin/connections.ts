@@ -1,0 +1,102 @@
+// The routes of connections, channels and consumers. Users see and close their own; those of others
+// need DESCRIBE and ALTER on the cluster.
+
+import type { ConsumerInfo } from '@samsa/proto/kafka/management'
+import { api, type Call, nodeName, type Routes } from './call.ts'
+import type { ConnectionQuery, NodeConnection } from './cluster-connections.ts'
+import { found } from './errors.ts'
+import { listed } from './lists.ts'
+
+const connections = async (call: Call) => listed(call, (await findConnections(call)).map(view))
+const channels = async (call: Call) => listed(call, (await findConnections(call)).flatMap(channelsOf))
+
+export const connectionRoutes: Routes = {
+  'GET connections': connections,
+  'GET vhosts/:vhost/connections': connections,
+  'GET connections/:name': async (call, name) => view(await one(call, { name })),
+  'GET connections/:name/channels': async (call, name) => channelsOf(await one(call, { name })),
+  'DELETE connections/:name': async (call, name) => {
+    await one(call, { name, closeReason: 'Closed via management plugin' })
+    call.messaging.rights.changed(call.actor, { api, change: `close connection ${name}` })
+  },
+  'GET channels': channels,
+  'GET vhosts/:vhost/channels': channels,
+  'GET channels/:name': async (call, name) => {
+    const all = channelsOf(await one(call, { name: name.replace(/ \(\d+\)$/, '') }))
+    return found(all.find((channel) => channel.name === name), `channel '${name}'`)
+  },
+  'GET consumers/:vhost?': async (call) => (await findConnections(call)).flatMap(consumersOf),
+  'GET queues/:vhost/:name/consumers': async (call, queue) => {
+    const all = (await findConnections(call, { queue })).flatMap(consumersOf)
+    return all.filter((consumer) => consumer.queue.name === queue)
+  },
+}
+
+export function findConnections({ actor, messaging }: Call, query: ConnectionQuery = {}) {
+  const mayAll = messaging.rights.mayOnCluster(actor, query.closeReason ? 'ALTER' : 'DESCRIBE')
+  const principal = mayAll ? undefined : actor.principal
+  return messaging.connections.find({ ...query, principal, vhost: actor.vhost || undefined })
+}
+
+async function one(call: Call, query: ConnectionQuery): Promise<NodeConnection> {
+  return found((await findConnections(call, query))[0], `connection '${query.name}'`)
+}
+
+function detailsOf({ name, nodeId, user, peer }: NodeConnection) {
+  return { name, node: nodeName(nodeId), user, peer_host: peer.host, peer_port: peer.port }
+}
+
+function view(connection: NodeConnection) {
+  const { vhost, state, protocol, peer, properties } = connection
+  return {
+    ...detailsOf(connection),
+    vhost,
+    state,
+    protocol,
+    type: 'network',
+    host: peer.localHost,
+    port: peer.localPort,
+    ssl: peer.isEncrypted,
+    auth_mechanism: connection.mechanism,
+    connected_at: connection.connectedAtMs,
+    timeout: connection.heartbeatSeconds,
+    channels: connection.channels.length,
+    client_properties: properties,
+    user_provided_name: properties.connection_name,
+  }
+}
+
+function channelsOf(connection: NodeConnection) {
+  const { name, nodeId, user, vhost, state } = connection
+  return connection.channels.map((channel) => ({
+    name: `${name} (${channel.number})`,
+    number: channel.number,
+    node: nodeName(nodeId),
+    user,
+    vhost,
+    state,
+    connection_details: detailsOf(connection),
+    confirm: channel.mode === 'confirm',
+    transactional: channel.mode === 'tx',
+    prefetch_count: channel.prefetch,
+    global_prefetch_count: channel.globalPrefetch,
+    consumer_count: channel.consumers.length,
+    messages_unacknowledged: channel.unacked,
+    messages_unconfirmed: channel.unconfirmed,
+  }))
+}
+
+function consumersOf(connection: NodeConnection): ConsumerInfo[] {
+  const { name, vhost } = connection
+  const details = { ...detailsOf(connection), connection_name: name }
+  return connection.channels.flatMap(({ number, consumers }) =>
+    consumers.map(({ queue, tag, noAck, exclusive, prefetch }) => ({
+      consumer_tag: tag,
+      queue: { vhost, name: queue },
+      ack_required: !noAck,
+      exclusive,
+      prefetch_count: prefetch,
+      channel_details: { ...details, number, name: `${name} (${number})` },
+    })),
+  )
+}

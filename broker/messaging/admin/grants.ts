@@ -1,0 +1,132 @@
+// Converts between RabbitMQ's permissions and ACLs. The vhost / shares its names with Kafka's
+// topics, so a pattern that would reach one of those is narrowed to the known queues. Pure.
+
+import type { AclBinding } from '@samsa/controller/requests'
+import {
+  operations,
+  patternTypes,
+  permissionTypes,
+  resourceTypes,
+  wildcard,
+} from '../../access/authorization/acl.ts'
+import { groupSuffix, resourceName, resourcePrefix, vhostPrefix } from '../topology/names.ts'
+import { ApiError } from './errors.ts'
+import type { Fields } from './fields.ts'
+import { covers, isAll, patternOf, type Scope, scopesOf } from './patterns.ts'
+
+const operationsOf = {
+  configure: [operations.CREATE, operations.DELETE],
+  write: [operations.WRITE],
+  read: [operations.READ],
+} as const
+type Permission = keyof typeof operationsOf
+
+/** Of the queues that the broker names. */
+const generatedPrefixes = ['amq.gen-', 'stomp-subscription-']
+
+export interface Grantee {
+  readonly user: string
+  readonly vhost: string
+  /** The names of the vhost's queues. */
+  readonly queues: readonly string[]
+  /** The topics that were not created for a queue. */
+  readonly kafkaTopics: readonly string[]
+}
+
+export function principalOf(user: string): string {
+  if (user === '' || user === wildcard || user === 'ANONYMOUS') {
+    throw new ApiError(400, `in ACLs the name '${user}' stands for others, too: choose another`)
+  }
+  return `User:${user}`
+}
+
+export function grantsOf(grantee: Grantee, fields: Fields) {
+  const { user, vhost } = grantee
+  const acls: AclBinding[] = []
+  const remarks = new Set<string>()
+  for (const permission of ['configure', 'write', 'read'] as const) {
+    const pattern = fields.text(permission)
+    const { scopes, isExact } = scopesOf(pattern)
+    if (!isExact) remarks.add(`'${pattern}' is narrowed to '${patternOf(scopes)}'`)
+    if (permission === 'write' && !scopes.some(isAll) && scopes.some((one) => covers(one, 'amq.default'))) {
+      remarks.add('the default exchange leads only to the queues that match the write pattern')
+    }
+    for (const scope of scopes) {
+      let queues = queueResources(grantee, scope)
+      if (queues.length === 0) {
+        queues = knownWithin(grantee, scope).flatMap((one) => queueResources(grantee, one))
+        remarks.add(
+          `'${pattern}' would reach Kafka's topics, so of queues it covers only the present ones ` +
+            'and generated names: allow others by samsa acl add',
+        )
+      }
+      const exchanges = { ...scope, name: exchangePrefix(vhost) + scope.name }
+      acls.push(...[exchanges, ...queues].flatMap((one) => allowing(user, permission, one)))
+      for (const { name, isPrefix } of permission === 'read' ? queues : []) {
+        const group = { name: isPrefix ? name : name + groupSuffix, isPrefix }
+        acls.push(...allowing(user, 'read', group, resourceTypes.GROUP))
+      }
+    }
+  }
+  return { acls, remarks: [...remarks] }
+}
+
+/** ACLs know no routing keys, so a topic permission that limits them closes its exchange. */
+export function denialsOf({ user, vhost }: Grantee, topicPermission: Fields): AclBinding[] {
+  const name = resourceName({ kind: 'exchange', vhost, name: topicPermission.name('exchange') })
+  return (['write', 'read'] as const)
+    .filter((permission) => !/^\^?\.\*\$?$/.test(topicPermission.text(permission)))
+    .flatMap((permission) => allowing(user, permission, { name, isPrefix: false }))
+    .map((acl) => ({ ...acl, permissionType: permissionTypes.DENY }))
+}
+
+/** From one user's ACLs for exchanges, which are never narrowed. Null if there are none. */
+export function patternsIn(acls: readonly AclBinding[], vhost: string) {
+  const prefix = exchangePrefix(vhost)
+  const own = acls.filter((acl) => acl.host === wildcard && acl.resourceName.startsWith(prefix))
+  if (own.length === 0) return null
+  const pattern = (permission: Permission) =>
+    patternOf(
+      own
+        .filter(({ operation }) => operation === operationsOf[permission][0] || operation === operations.ALL)
+        .map((acl) => ({ ...scopeOf(acl), name: acl.resourceName.slice(prefix.length) })),
+    )
+  return { configure: pattern('configure'), write: pattern('write'), read: pattern('read') }
+}
+
+export function scopeOf({ resourceName: name, patternType }: AclBinding): Scope {
+  return { name, isPrefix: patternType === patternTypes.PREFIXED }
+}
+
+function exchangePrefix(vhost: string): string {
+  return `${vhostPrefix(vhost)}/exchange/`
+}
+
+/** None if no resource covers these queues and nothing else. */
+function queueResources({ vhost, kafkaTopics }: Grantee, scope: Scope): Scope[] {
+  const queue = { kind: 'queue', vhost, name: scope.name } as const
+  const prefix = isAll(scope) ? vhostPrefix(vhost) : resourcePrefix(queue)
+  const name = scope.isPrefix ? prefix : resourceName(queue)
+  if (!name) return []
+  const resource = { ...scope, name }
+  return kafkaTopics.some((topic) => covers(resource, topic)) ? [] : [resource]
+}
+
+function knownWithin({ queues }: Grantee, scope: Scope): Scope[] {
+  return [
+    ...queues.map((name) => ({ name, isPrefix: false })),
+    ...generatedPrefixes.map((name) => ({ name, isPrefix: true })),
+  ].filter(({ name }) => scope.isPrefix && covers(scope, name))
+}
+
+function allowing(user: string, permission: Permission, { name, isPrefix }: Scope, resourceType: number = resourceTypes.TOPIC): AclBinding[] {
+  return operationsOf[permission].map((operation) => ({
+    principal: principalOf(user),
+    host: wildcard,
+    permissionType: permissionTypes.ALLOW,
+    operation,
+    resourceType,
+    resourceName: name,
+    patternType: isPrefix ? patternTypes.PREFIXED : patternTypes.LITERAL,
+  }))
+}

@@ -1,0 +1,29 @@
+// The limits of the management API.
+
+/** Of a request's JSON, which is parsed in one step. */
+export const bodyBytesMax = 1024 * 1024
+/** Of a definitions.json, which only administrators may send: about 100,000 items. */
+export const definitionsBytesMax = 16 * 1024 * 1024
+
+/** Further requests wait, and users take turns. */
+export const requestsAtOnceMax = 32
+
+/** After this time a queue's counts, or a broker's connections, are unknown. */
+export const answerTimeoutMs = 5_000
+/** High, because queues without a leader each take the whole time. */
+export const countsAtOnceMax = 500
+/** What the controller takes in one request. */
+export const aclsAtOnceMax = 10_000
+/** Changes that are under way together share writes of the metadata log. */
+export const importsAtOnceMax = 32
+
+/** As in RabbitMQ. */
+export const pageSizeMax = 500
+
+/** What one request takes from a queue. The message that exceeds the bytes is the last. */
+export const messagesMax = 500
+export const messagesBytesMax = 4 * 1024 * 1024
+
+/** Of a permission's pattern, and of the variants that its groups are expanded to. */
+export const patternCharsMax = 8_192
+export const patternVariantsMax = 500

@@ -1,0 +1,68 @@
+// The query parameters of RabbitMQ's lists: `name`, `use_regex`, `sort`, `sort_reverse`, `page`,
+// `page_size` and `columns`.
+
+import { type Call, isSet } from './call.ts'
+import { ApiError } from './errors.ts'
+import { Fields } from './fields.ts'
+import { pageSizeMax } from './limits.ts'
+
+type Named = { readonly name: string }
+
+/** `view` gets only the items whose names match. */
+export async function listed<T extends Named>(
+  call: Call,
+  all: readonly T[],
+  view: (items: T[]) => object[] | Promise<object[]> = (items) => items,
+): Promise<unknown> {
+  const query = new Fields(Object.fromEntries(call.query), 'the query')
+  const rows = await view(await matching(call, all))
+  const order = query.has('sort') ? [query.name('sort')] : ['vhost', 'name']
+  for (const path of order.toReversed()) rows.sort(byField(path.split('.')))
+  if (isSet(call, 'sort_reverse')) rows.reverse()
+  if (!query.has('page')) return withColumns(call, rows)
+  const size = query.integer('page_size', { min: 1, max: pageSizeMax, byDefault: 100 })
+  const pages = Math.ceil(rows.length / size)
+  const page = query.integer('page', { min: 1, max: Math.max(1, pages) })
+  const items = withColumns(call, rows.slice((page - 1) * size, page * size))
+  return {
+    items,
+    item_count: items.length,
+    filtered_count: rows.length,
+    total_count: all.length,
+    page,
+    page_size: size,
+    page_count: pages,
+  }
+}
+
+async function matching<T extends Named>(call: Call, all: readonly T[]): Promise<T[]> {
+  const wanted = call.query.get('name') ?? ''
+  if (!isSet(call, 'use_regex')) {
+    const lower = wanted.toLowerCase()
+    return all.filter(({ name }) => name.toLowerCase().includes(lower))
+  }
+  const names = all.map(({ name }) => name)
+  const { problem, texts } = await call.services.matchPattern(`(?is).*(?:${wanted}).*`, names)
+  if (problem !== null) throw new ApiError(400, `name is not a pattern of RE2: ${problem}`)
+  const matched = new Set(texts)
+  return all.filter(({ name }) => matched.has(name))
+}
+
+function byField(path: readonly string[]) {
+  const keyOf = (row: unknown) => {
+    const value = path.reduce((inner, key) => Object(inner)[key], row)
+    return typeof value === 'object' ? '' : ((value ?? '') as string | number)
+  }
+  return (a: object, b: object) => {
+    const [first, second] = [keyOf(a), keyOf(b)]
+    return first < second ? -1 : Number(first > second)
+  }
+}
+
+/** A column `a.b` selects all of `a`. */
+function withColumns({ query }: Call, rows: object[]): object[] {
+  const paths = query.get('columns')?.split(',')
+  if (paths === undefined) return rows
+  const columns = new Set(paths.map((path) => path.split('.')[0]))
+  return rows.map((row) => Object.fromEntries(Object.entries(row).filter(([key]) => columns.has(key))))
+}

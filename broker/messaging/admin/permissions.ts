@@ -1,0 +1,126 @@
+// The routes of permissions, which are stored as ACLs (grants.ts). ACLs that deny always stay.
+
+import { aclKey } from '@samsa/controller/acls'
+import type { AclBinding, Outcome } from '@samsa/controller/requests'
+import { ownedTopics } from '@samsa/controller/topology/state'
+import { permissionTypes, resourceTypes, wildcard } from '../../access/authorization/acl.ts'
+import { vhostPrefix } from '../topology/names.ts'
+import { api, type Call, needing, putAnswer, type Routes, userOf, vhostsOf } from './call.ts'
+import { ApiError, found } from './errors.ts'
+import type { Fields } from './fields.ts'
+import { type Grantee, grantsOf, patternsIn, principalOf, scopeOf } from './grants.ts'
+import { aclsAtOnceMax } from './limits.ts'
+import { covers, isAll, scopesOf } from './patterns.ts'
+
+export const permissionRoutes: Routes = {
+  'GET permissions': needing('DESCRIBE', permissionViews),
+  'GET vhosts/:vhost/permissions': needing('DESCRIBE', permissionViews),
+  'GET users/:user/permissions': needing('DESCRIBE', permissionViews),
+  'GET permissions/:vhost/:user': needing('DESCRIBE', (call, user) =>
+    found(permissionViews(call, user)[0], `permission of '${user}'`),
+  ),
+  'PUT permissions/:vhost/:user': needing('ALTER', async (call, user) => {
+    const fields = call.body()
+    // Set-up scripts grant everything, which is what holds without an authorizer.
+    if (!enforcesAcls(call) && allowsAll(fields)) return putAnswer(true)
+    const grantee = granteeOf(call, user)
+    const { acls, remarks } = grantsOf(grantee, fields)
+    const old = replaceable(call, grantee)
+    const kept = new Set(acls.map(aclKey))
+    await revoke(call, old.filter((acl) => !kept.has(aclKey(acl))), `user '${user}'`)
+    await grant(call, acls, grantee, fields)
+    return putAnswer(old.length > 0, remarks)
+  }),
+  'DELETE permissions/:vhost/:user': needing('ALTER', async (call, user) => {
+    const old = replaceable(call, granteeOf(call, user))
+    found(old[0], `permission of '${user}'`)
+    await revoke(call, old, `user '${user}'`)
+  }),
+}
+
+export const notEnforced =
+  'ACLs do not limit users here: set authorizer.class.name, without allow.everyone.if.no.acl.found'
+
+export function enforcesAcls({ services }: Call): boolean {
+  return services.authorizer() !== null && !services.config().authorization?.allowIfNoneFound
+}
+
+function allowsAll(fields: Fields): boolean {
+  return ['configure', 'write', 'read'].every((key) => scopesOf(fields.text(key)).scopes.some(isAll))
+}
+
+export function granteeOf({ actor: { vhost }, services, messaging }: Call, user: string): Grantee {
+  const image = services.metadata()
+  const ofQueues = ownedTopics(image)
+  const stored = messaging.catalog.queues(vhost).filter(({ store }) => store.kind === 'topic')
+  const kafkaTopics = [...image.topicsByName.keys()].filter((topic) => !ofQueues.has(topic))
+  return { user, vhost, queues: stored.map(({ name }) => name), kafkaTopics }
+}
+
+/** The ACLs that allow something, of one user or all. */
+export function allowedTo({ services }: Call, user?: string): AclBinding[] {
+  const principal = user === undefined ? undefined : principalOf(user)
+  return [...services.metadata().accessControlEntries.values()].filter(
+    (acl) => acl.permissionType === permissionTypes.ALLOW && acl.principal === (principal ?? acl.principal),
+  )
+}
+
+export function isInVhost({ resourceType, resourceName }: AclBinding, vhost: string): boolean {
+  if (resourceType !== resourceTypes.TOPIC && resourceType !== resourceTypes.GROUP) return false
+  const prefix = vhostPrefix(vhost)
+  return prefix === '' ? !resourceName.startsWith('_vhost.') : resourceName.startsWith(prefix)
+}
+
+/** Refuses if removing them would stop Kafka's clients, or would leave the user its rights. */
+function replaceable(call: Call, { user, vhost, kafkaTopics }: Grantee): AclBinding[] {
+  if (!enforcesAcls(call)) throw new ApiError(400, notEnforced)
+  const acls = allowedTo(call, user).filter((acl) => isInVhost(acl, vhost) || acl.resourceName === wildcard)
+  const isWider = acls.map(scopeOf).some((scope) => scope.name === wildcard || kafkaTopics.some((topic) => covers(scope, topic)))
+  if (!isWider) return acls
+  throw new ApiError(400, `user '${user}' has rights to Kafka's topics, too: use samsa acl`)
+}
+
+export function permissionViews(call: Call, only?: string) {
+  const vhosts = vhostsOf(call)
+  return [...Map.groupBy(allowedTo(call, only), userOf)].flatMap(([user, acls]) =>
+    vhosts.flatMap((vhost) => {
+      const patterns = patternsIn(acls, vhost)
+      return patterns === null ? [] : { user, vhost, ...patterns }
+    }),
+  )
+}
+
+/** In one write, so that denials never come later than what they limit. */
+export function grant(call: Call, bindings: AclBinding[], { user, vhost }: Grantee, fields: Fields) {
+  const patterns = JSON.stringify(fields.json, ['configure', 'write', 'read'])
+  const change = `allow user '${user}' in vhost '${vhost}' ${patterns}`
+  return audited(call, change, call.services.controller.createAcls({ bindings }))
+}
+
+export async function revoke(call: Call, acls: readonly AclBinding[], whose: string) {
+  for (let from = 0; from < acls.length; from += aclsAtOnceMax) {
+    const filters = acls.slice(from, from + aclsAtOnceMax)
+    const change = `delete ${filters.length} ACLs of ${whose}`
+    await audited(call, change, call.services.controller.deleteAcls({ filters }))
+  }
+}
+
+/** Those of the vhost / stay, because Kafka's clients have them, too. */
+export async function revokeVhost(call: Call): Promise<void> {
+  const { vhost } = call.actor
+  if (vhostPrefix(vhost) === '') return
+  await revoke(call, allowedTo(call).filter((acl) => isInVhost(acl, vhost)), `vhost '${vhost}'`)
+}
+
+/** Records a change by the controller in the audit log, and throws its first refusal. */
+export async function audited({ actor, messaging }: Call, change: string, asked: Promise<Outcome | readonly Outcome[]>): Promise<void> {
+  // Without an answer it may still have been made.
+  let error = 'REQUEST_TIMED_OUT'
+  try {
+    const refused = [await asked].flat().find((outcome) => outcome.error !== 'NONE')
+    error = refused?.error ?? ''
+    if (refused) throw new ApiError(400, refused.message ?? error)
+  } finally {
+    messaging.rights.changed(actor, { api, change, ...(error && { error }) })
+  }
+}

@@ -1,0 +1,118 @@
+// The routes of users. A password becomes SCRAM keys, so that Kafka's clients can use it, too; a
+// hash of RabbitMQ's is stored as it is. Tags show rights on the cluster, and never grant any.
+
+import { pbkdf2, randomBytes } from 'node:crypto'
+import { promisify } from 'node:util'
+import type { MetadataImage, PasswordHash } from '@samsa/controller/image'
+import { scramMechanismsOf } from '@samsa/controller/scram-credentials'
+import { scramKeysOf, scramMechanisms } from '../../access/security/sasl/scram.ts'
+import { type Call, needing, putAnswer, type Routes, userOf } from './call.ts'
+import { ApiError, found } from './errors.ts'
+import type { Fields } from './fields.ts'
+import { principalOf } from './grants.ts'
+import { listed } from './lists.ts'
+import { allowedTo, audited, revoke } from './permissions.ts'
+
+export const userRoutes: Routes = {
+  'GET whoami': (call) => view(call, userOf(call.actor)),
+  'GET users': needing('DESCRIBE', (call) => listed(call, userViews(call))),
+  'GET users/:name': needing('DESCRIBE', existing),
+  'PUT users/:name': needing('ALTER', async (call, name) => {
+    principalOf(name)
+    const fields = call.body()
+    const hasExisted = hasPassword(call.services.metadata(), name)
+    if (fields.has('password') || fields.has('password_hash')) {
+      await setSecret(call, name, secretOf(fields))
+    } else if (!hasExisted) throw new ApiError(400, 'password or password_hash is missing')
+    return putAnswer(hasExisted, tagRemarks(call, name, fields))
+  }),
+  'DELETE users/:name': needing('ALTER', async (call, name) => {
+    existing(call, name)
+    await revoke(call, allowedTo(call, name), `user '${name}'`)
+    await setSecret(call, name, null)
+    const closeReason = `user '${name}' is deleted`
+    await call.messaging.connections.find({ principal: principalOf(name), closeReason })
+  }),
+}
+
+const algorithmPrefix = 'rabbit_password_hashing_'
+const digestBytes = { sha256: 32, sha512: 64 } as const
+const hashSaltBytes = 4
+
+/** A password, its hash, or neither. */
+export type Secret = string | Omit<PasswordHash, 'name'> | null
+
+export function secretOf(fields: Fields): Secret {
+  if (fields.text('password_hash', '') === '') return fields.text('password', '') || null
+  const algorithm = fields.name('hashing_algorithm', 'sha256').replace(algorithmPrefix, '')
+  const bytes = fields.base64('password_hash')
+  const [salt, digest] = [bytes.subarray(0, hashSaltBytes), bytes.subarray(hashSaltBytes)]
+  if ((algorithm === 'sha256' || algorithm === 'sha512') && digest.length === digestBytes[algorithm]) {
+    return { algorithm, salt, digest }
+  }
+  throw new ApiError(400, 'password_hash is not by SHA-256 or SHA-512: set a new password')
+}
+
+export function hashJson({ algorithm, salt, digest }: PasswordHash) {
+  return {
+    password_hash: Buffer.concat([salt, digest]).toString('base64'),
+    hashing_algorithm: algorithmPrefix + algorithm,
+  }
+}
+
+export async function setSecret(call: Call, name: string, secret: Secret): Promise<void> {
+  const { controller } = call.services
+  const change = `${secret === null ? 'delete' : 'set'} the password of user '${name}'`
+  const scram = scramMechanismsOf(call.services.metadata(), name)
+  if (typeof secret === 'string') {
+    const upsertions = await scramCredentials(name, secret)
+    await audited(call, change, controller.alterScramCredentials({ upsertions, deletions: [] }))
+  } else if (secret === null && scram.length > 0) {
+    const deletions = scram.map((mechanism) => ({ name, mechanism }))
+    await audited(call, change, controller.alterScramCredentials({ upsertions: [], deletions }))
+  } else await audited(call, change, controller.setPasswordHash({ name, hash: secret }))
+}
+
+/** For both mechanisms, so that no earlier password stays valid. */
+function scramCredentials(name: string, password: string) {
+  const all = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).map(async (mechanism) => {
+    const { number, hash, iterationsMin: iterations } = scramMechanisms[mechanism]
+    const salt = randomBytes(24)
+    const salted = await promisify(pbkdf2)(password, salt, iterations, digestBytes[hash], hash)
+    return { name, mechanism: number, salt, iterations, ...scramKeysOf(mechanism, salted) }
+  })
+  return Promise.all(all)
+}
+
+export function hasPassword(image: MetadataImage, name: string): boolean {
+  return image.passwordHashes.has(name) || scramMechanismsOf(image, name).length > 0
+}
+
+/** A list, or before RabbitMQ 3.9 text with commas. */
+export function tagsOf(fields: Fields): unknown[] {
+  const { tags } = fields.json
+  return Array.isArray(tags) ? tags : fields.text('tags', '').split(/[, ]+/)
+}
+
+export function tagRemarks(call: Call, name: string, fields: Fields): string[] {
+  const asked = tagsOf(fields)
+  const isPrivileged = ['administrator', 'policymaker', 'monitoring'].some((tag) => asked.includes(tag))
+  if (!isPrivileged || view(call, name).tags.includes('administrator')) return []
+  return ['tags grant nothing: allow Describe or Alter on the cluster by samsa acl add']
+}
+
+export function userViews(call: Call) {
+  const image = call.services.metadata()
+  const all = [...image.scramCredentials.values(), ...image.passwordHashes.values()]
+  return [...new Set(all.map(({ name }) => name))].map((name) => view(call, name))
+}
+
+function existing(call: Call, name: string) {
+  return found(userViews(call).find((user) => user.name === name), `user '${name}'`)
+}
+
+function view({ actor, messaging: { rights } }: Call, name: string) {
+  const user = { principal: `User:${name}`, host: actor.host }
+  if (rights.mayOnCluster(user, 'ALTER')) return { name, tags: ['administrator'] }
+  return { name, tags: [rights.mayOnCluster(user, 'DESCRIBE') ? 'monitoring' : 'management'] }
+}

@@ -1,0 +1,12 @@
+// The limits of the management API's HTTP.
+
+/** For the headers of a request; the body, too, may take `requestTimeoutMs`. */
+export const headersTimeoutMs = 10_000
+export const requestTimeoutMs = 60_000
+/** How often those two are checked. */
+export const timeoutCheckMs = 5_000
+/** Without a byte in either direction, as with a client that does not read its response. */
+export const idleMsMax = 120_000
+
+/** Bodies of requests and unsent responses, of all connections. Further requests get a 503. */
+export const heldBytesMax = 64 * 1024 * 1024

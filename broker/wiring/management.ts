@@ -1,0 +1,29 @@
+// Starts the management API for its first request.
+
+import type { Logger } from '@samsa/proto/logger'
+import type { Admin } from '../messaging/admin/admin.ts'
+import type { AdminServices } from '../messaging/admin/call.ts'
+import type { Management } from '../messaging/admin/terms.ts'
+import type { Messaging } from '../messaging/messaging.ts'
+
+export function makeManagement(
+  services: AdminServices,
+  loadMessaging: () => Promise<Messaging>,
+  events: Logger,
+): Management {
+  let admin: Admin | undefined
+  return async (caller, request) => {
+    try {
+      const messaging = await loadMessaging()
+      const loaded = await import('../messaging/admin/admin.ts')
+      admin ??= new loaded.Admin(services, messaging)
+      return await admin.answer(caller, request)
+    } catch (error) {
+      const { ApiError, apiErrorOf } = await import('../messaging/admin/errors.ts')
+      const refusal = apiErrorOf(error)
+      if (refusal !== null) return refusal.response
+      events.error({ error, url: request.url }, 'a request of the management API has failed')
+      return new ApiError(500, "the request has failed: the broker's log says why").response
+    }
+  }
+}
