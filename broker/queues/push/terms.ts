@@ -1,6 +1,7 @@
 // What the protocols that push messages see of queues, on any node. Types only.
 
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
+import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { DecodedRecord } from '@samsa/proto/record/records'
 
 export interface QueueSpec {
@@ -43,7 +44,9 @@ export interface QueueMessage extends DecodedRecord {
 }
 
 export interface DeadMessage {
-  readonly record: DecodedRecord
+  readonly record: Pick<DecodedRecord, 'offset' | 'key' | 'value'> & {
+    readonly headers: readonly RecordHeader[]
+  }
   readonly reason: 'rejected' | 'expired' | 'maxlen' | 'delivery_limit'
 }
 

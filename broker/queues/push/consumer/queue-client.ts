@@ -1,0 +1,122 @@
+// A queue as a node uses it: owns the attachments to its partitions, and joins their answers.
+
+import type { Clock } from '../../../runtime/clock.ts'
+import type { BrokerError } from '../../../runtime/errors.ts'
+import { requestMsMax } from '../limits.ts'
+import type { PushLink, Reply } from '../messages.ts'
+import { messagesOf } from '../parcel.ts'
+import type { Got, QueueMessage, QueueSpec, QueueStats } from '../terms.ts'
+import { Attachment } from './attachment.ts'
+
+export interface QueueClientOptions {
+  readonly queue: Pick<QueueSpec, 'id' | 'name'>
+  readonly partitionCount: () => number
+  readonly linkToLeader: (partition: number) => PushLink | null
+  readonly clock: Clock
+}
+
+export interface QueueWatcher {
+  onPartitions(): void
+  onDeleted(): void
+}
+
+export class QueueClient {
+  readonly attachments = new Map<number, Attachment>()
+  readonly watchers = new Set<QueueWatcher>()
+  readonly #options: QueueClientOptions
+  #closed: BrokerError | null = null
+  #gets = 0
+
+  constructor(options: QueueClientOptions) {
+    this.#options = options
+  }
+
+  get partitionCount(): number {
+    return this.#options.partitionCount()
+  }
+
+  /** Use it at once: one that is not needed leaves. */
+  attachment(partition: number): Attachment {
+    if (this.#closed !== null) throw this.#closed
+    const { queue, clock, linkToLeader } = this.#options
+    const attachment =
+      this.attachments.get(partition) ??
+      new Attachment({ queueId: queue.id, partition }, clock, () => linkToLeader(partition))
+    this.attachments.set(partition, attachment)
+    return attachment
+  }
+
+  #askAll(type: 'stats' | 'touch' | 'purge', timeoutMs = requestMsMax): Promise<Reply[]> {
+    const replies = Array.from({ length: this.partitionCount }, (_, partition) =>
+      this.attachment(partition).request({ type }, timeoutMs, (reply) => reply),
+    )
+    return Promise.all(replies)
+  }
+
+  async stats(type: 'stats' | 'touch', timeoutMs?: number): Promise<QueueStats> {
+    return totalOf(await this.#askAll(type, timeoutMs))
+  }
+
+  async purge(): Promise<number> {
+    return (await this.#askAll('purge')).reduce((sum, { value }) => sum + value, 0)
+  }
+
+  async peek(count: number): Promise<QueueMessage[]> {
+    const found: QueueMessage[] = []
+    for (let partition = 0; partition < this.partitionCount && found.length < count; partition++) {
+      const request = { type: 'peek', count: count - found.length } as const
+      const read = (reply: Reply) => messagesOf(reply, partition)
+      found.push(...(await this.attachment(partition).request(request, requestMsMax, read)))
+    }
+    return found
+  }
+
+  /** Takes from the partitions in turn. */
+  async get(lock: (from: Attachment, reply: Reply) => Got | null): Promise<Got | null> {
+    const getFrom = (partition: number) => {
+      const from = this.attachment(partition)
+      return from.request({ type: 'get' }, requestMsMax, (reply) => lock(from, reply))
+    }
+    if (this.partitionCount === 1) return getFrom(0)
+    const replies = await this.#askAll('touch')
+    const first = this.#gets++
+    for (const index of replies.keys()) {
+      const partition = (first + index) % replies.length
+      const got = replies[partition]?.stats.ready === 0 ? null : await getFrom(partition)
+      if (got !== null) return { ...got, ready: totalOf(replies).ready - 1 }
+    }
+    return null
+  }
+
+  async stored(): Promise<void> {
+    await Promise.all(Array.from(this.attachments.values(), (attachment) => attachment.stored()))
+  }
+
+  tick(): void {
+    for (const [partition, attachment] of this.attachments) {
+      if (!attachment.tick(this.#options.queue.name)) this.attachments.delete(partition)
+    }
+  }
+
+  close(error: BrokerError): void {
+    this.#closed = error
+    for (const attachment of this.attachments.values()) attachment.close(error)
+    this.attachments.clear()
+    for (const watcher of this.watchers) watcher.onDeleted()
+  }
+}
+
+/** Each partition has all the consumers. */
+function totalOf(replies: readonly Reply[]): QueueStats {
+  const sum = (name: keyof QueueStats) => replies.reduce((all, { stats }) => all + stats[name], 0)
+  return {
+    ready: sum('ready'),
+    unacked: sum('unacked'),
+    consumers: replies[0]?.stats.consumers ?? 0,
+    published: sum('published'),
+    delivered: sum('delivered'),
+    redelivered: sum('redelivered'),
+    acked: sum('acked'),
+    deadLettered: sum('deadLettered'),
+  }
+}

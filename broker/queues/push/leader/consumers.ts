@@ -1,0 +1,136 @@
+// The consumers of a partition at its leader, and whose turn it is: those of the highest priority
+// that have credit, in a round. Pure; owns their credit.
+
+import { takenBytesMax, takenMax } from '../limits.ts'
+import type { ConsumerInfo, Grant, Progress } from '../messages.ts'
+import type { Item } from '../parcel.ts'
+import type { Wanted } from './source.ts'
+
+export interface Consumer<Node> extends ConsumerInfo {
+  readonly node: Node
+  credit: number
+  creditBytes: number
+  /** As last told to its node. */
+  hasDemand: boolean
+  received: number
+  /** Offsets that it was sent after the first `received`. */
+  readonly sent: number[]
+}
+
+function hasCredit({ credit, creditBytes }: Consumer<unknown>): boolean {
+  return credit > 0 && creditBytes > 0
+}
+
+export class Consumers<Node extends { readonly hasRoom: boolean }> {
+  readonly #all = new Set<Consumer<Node>>()
+  readonly #sharing = new Set<Consumer<Node>>()
+  /** Those with credit, in the order of their turns. */
+  readonly #line: Consumer<Node>[] = []
+  readonly #isSingleActive: () => boolean
+  /** The one with the lowest rank. */
+  #first: Consumer<Node> | null = null
+  #rankMax = 0
+
+  constructor(isSingleActive: () => boolean) {
+    this.#isSingleActive = isSingleActive
+  }
+
+  get count(): number {
+    return this.#all.size
+  }
+
+  /** Returns 0 if the consumer is refused. The time orders it after those of absent nodes. */
+  newRank(isExclusive: boolean, nowMs: number): number {
+    if (this.#first !== null && (isExclusive || this.#first.isExclusive)) return 0
+    return Math.max(nowMs, this.#rankMax + 1)
+  }
+
+  add(node: Node, info: ConsumerInfo): Consumer<Node> {
+    const state = { credit: 0, creditBytes: 0, hasDemand: false, received: 0, sent: [] }
+    const consumer = { ...info, node, ...state }
+    this.#all.add(consumer)
+    if (info.sharesCredit) this.#sharing.add(consumer)
+    this.#rankMax = Math.max(this.#rankMax, info.rank)
+    this.#rank(consumer)
+    return consumer
+  }
+
+  #rank(consumer: Consumer<Node>): void {
+    if (this.#first === null || consumer.rank <= this.#first.rank) this.#first = consumer
+  }
+
+  remove(consumers: Iterable<Consumer<Node>>): void {
+    for (const consumer of consumers) {
+      this.#all.delete(consumer)
+      this.#sharing.delete(consumer)
+      if (hasCredit(consumer)) this.#line.splice(this.#line.indexOf(consumer), 1)
+    }
+    if (this.#first === null || this.#all.has(this.#first)) return
+    this.#first = null
+    for (const other of this.#all) this.#rank(other)
+  }
+
+  /** Returns the offsets that are still on their way. */
+  confirm(consumer: Consumer<Node>, { received }: Progress): readonly number[] {
+    consumer.sent.splice(0, received - consumer.received)
+    consumer.received = received
+    return consumer.sent
+  }
+
+  grant(consumer: Consumer<Node>, grant: Grant): void {
+    const isInLine = hasCredit(consumer)
+    this.confirm(consumer, grant)
+    consumer.credit += grant.count
+    consumer.creditBytes += grant.sizeBytes
+    if (!isInLine) this.#lineUp(consumer)
+  }
+
+  #lineUp(consumer: Consumer<Node>): void {
+    if (!hasCredit(consumer)) return
+    const index = this.#line.findLastIndex(({ priority }) => priority >= consumer.priority) + 1
+    if (index === this.#line.length) this.#line.push(consumer)
+    else this.#line.splice(index, 0, consumer)
+  }
+
+  #isActive(consumer: Consumer<Node>): boolean {
+    return consumer === this.#first || !(this.#first?.isExclusive || this.#isSingleActive())
+  }
+
+  readonly #mayReceive = (consumer: Consumer<Node>) =>
+    consumer.node.hasRoom && this.#isActive(consumer)
+
+  /** What can be delivered now, up to the size of one take. */
+  credit(): Wanted {
+    let [count, sizeBytes] = [0, 0]
+    for (const consumer of this.#line) {
+      if (count >= takenMax) break
+      if (!this.#mayReceive(consumer)) continue
+      count += consumer.credit
+      sizeBytes += consumer.creditBytes
+    }
+    return { count: Math.min(count, takenMax), sizeBytes: Math.min(sizeBytes, takenBytesMax) }
+  }
+
+  /** Charges the item to the consumer whose turn it is, if there is one. */
+  assign({ offset, start, end }: Item): Consumer<Node> | undefined {
+    const index = this.#line.findIndex(this.#mayReceive)
+    if (index < 0) return undefined
+    const consumer = index === 0 ? this.#line.shift() : this.#line.splice(index, 1)[0]
+    if (consumer === undefined) return undefined
+    consumer.credit--
+    consumer.creditBytes -= end - start
+    consumer.sent.push(offset)
+    this.#lineUp(consumer)
+    return consumer
+  }
+
+  /** Calls `tell` for the consumers that share credit and whose demand has changed. */
+  updateDemand(hasMessages: boolean, tell: (consumer: Consumer<Node>) => void): void {
+    for (const consumer of this.#sharing) {
+      const hasDemand = hasMessages && this.#isActive(consumer)
+      if (hasDemand === consumer.hasDemand) continue
+      consumer.hasDemand = hasDemand
+      tell(consumer)
+    }
+  }
+}

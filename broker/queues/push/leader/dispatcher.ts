@@ -1,0 +1,218 @@
+// A partition of a queue at its leader, for one leader epoch. Hands out the messages of its source
+// as far as consumers have credit, and answers requests, one step at a time. Keeps no message, and
+// delivers none before the live nodes have claimed their locks.
+
+import { assertNever } from '../../../runtime/assert.ts'
+import { takenBytesMax, takenMax } from '../limits.ts'
+import type { PushLink, Request, ToLeader } from '../messages.ts'
+import { type Item, ParcelBuilder, parcelOf } from '../parcel.ts'
+import type { QueueStats } from '../terms.ts'
+import { Consumers } from './consumers.ts'
+import { type Node, Nodes, type NodesOptions } from './nodes.ts'
+import type { Source } from './source.ts'
+import { Usage, type UsageOptions } from './usage.ts'
+
+export interface DispatcherOptions extends NodesOptions, UsageOptions {
+  readonly source: Source
+  /** The source has ended or failed. */
+  readonly onEnd: () => void
+}
+
+export class Dispatcher {
+  readonly source: Source
+  readonly totals = { delivered: 0, redelivered: 0, deadLettered: 0 }
+  readonly #options: DispatcherOptions
+  readonly #consumers: Consumers<Node>
+  /** The first partition sees all uses, and decides for the queue. */
+  readonly #usage: Usage | null
+  /** Null until the source is loaded: claims need its state. */
+  #nodes: Nodes | null = null
+  #isServing = false
+  #isClosed = false
+  #isRunning = false
+  #isWoken = false
+
+  constructor(options: DispatcherOptions) {
+    this.#options = options
+    this.source = options.source
+    this.#consumers = new Consumers(() => options.settings().isSingleActive)
+    this.#usage = options.address.partition === 0 ? new Usage(options, () => this.wake()) : null
+  }
+
+  /** False while it loads or waits for claims; its counts are unknown until then. */
+  get isServing(): boolean {
+    return this.#isServing
+  }
+
+  stats(): QueueStats {
+    const own = { consumers: this.#consumers.count, acked: this.#nodes?.acked ?? 0 }
+    return { ...this.source.counts(), ...this.totals, ...own }
+  }
+
+  onMessage(link: PushLink, message: ToLeader): void {
+    this.#nodes?.onMessage(link, message)
+    this.wake()
+  }
+
+  onLost(link: PushLink): void {
+    this.#nodes?.onLost(link)
+  }
+
+  onRoom(): void {
+    if (this.#consumers.count > 0 || this.#nodes?.hasRequests) this.wake()
+  }
+
+  tick(): void {
+    if (this.#nodes?.askAbsent()) this.wake()
+  }
+
+  wake(): void {
+    this.#usage?.onConsumers(this.#consumers.count)
+    this.#isWoken = true
+    // It never rejects.
+    if (!this.#isRunning) void this.#run()
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true
+    try {
+      while (this.#isWoken && !this.#isClosed) {
+        this.#isWoken = false
+        if (this.source.hasEnded) this.#options.onEnd()
+        else if (this.source.isLoaded) await this.#round()
+      }
+    } catch (error) {
+      // The next dispatcher starts from the stored state and the nodes' claims.
+      this.#options.onError(error)
+      if (!this.#isClosed) this.#options.onEnd()
+    }
+    this.#isRunning = false
+  }
+
+  async #round(): Promise<void> {
+    if (this.#nodes === null) {
+      this.#nodes = new Nodes(this.#options, this.source, this.#consumers)
+      this.#nodes.askAbsent()
+    }
+    const nodes = this.#nodes
+    if (!this.#isServing) {
+      if (nodes.awaitsClaims) return
+      this.#isServing = true
+      this.#usage?.touch()
+      this.source.resume?.()
+    }
+    await this.deliver()
+    if (this.#consumers.credit().count === 0 || nodes.hasRequests) await this.source.trim()
+    // Requests wait for a deletion, so that a client does not find the queue that it has just left.
+    await this.#usage?.check(nodes)
+    for (const node of nodes.all()) {
+      for (const [id, request] of [...node.requests]) {
+        if (node.hasRoom && !this.#isClosed) await this.#answer(node, id, request)
+      }
+    }
+    this.#consumers.updateDemand(this.source.isReady, ({ node, id, hasDemand }) => {
+      node.send({ type: 'demand', id, hasDemand })
+    })
+  }
+
+  /** Hands out one take; at once if the source is in memory. */
+  deliver(): void | Promise<void> {
+    if (!this.source.isReady) return
+    const wanted = this.#consumers.credit()
+    if (wanted.count === 0) return
+    const items = this.source.take(wanted)
+    return Array.isArray(items) ? this.#deal(items) : items.then((read) => this.#deal(read))
+  }
+
+  #deal(items: readonly Item[]): void {
+    if (items.length === 0 || this.#isClosed) return
+    const parcels = new Map<Node, ParcelBuilder>()
+    for (const [index, item] of items.entries()) {
+      const consumer = this.#consumers.assign(item)
+      if (consumer === undefined) {
+        this.#putBack(items.slice(index))
+        break
+      }
+      const { node, id } = consumer
+      if (!parcels.has(node)) parcels.set(node, new ParcelBuilder())
+      parcels.get(node)?.add(id, item)
+      this.#hand(node, item)
+    }
+    for (const [node, parcel] of parcels) node.send({ type: 'deliver', ...parcel.build() })
+    this.#isWoken = true
+  }
+
+  #hand(node: Node, { offset, deliveryCount }: Item): void {
+    node.held.add(offset)
+    this.totals.delivered++
+    if (deliveryCount > 1) this.totals.redelivered++
+  }
+
+  #putBack(items: readonly Item[]): void {
+    const offsets = items.map(({ offset }) => offset)
+    if (offsets.length > 0) this.source.settle(offsets, 'unseen')
+  }
+
+  async #answer(node: Node, id: number, request: Request): Promise<void> {
+    const isGet = request.type === 'get'
+    const items = await this.#take(request.type === 'peek' ? request.count : Number(isGet))
+    if (this.#isClosed || this.source.hasEnded) return
+    this.#isWoken = true
+    // Meanwhile it may have been cancelled, or its session may have ended.
+    if (node.requests.get(id) !== request) return this.#putBack(items)
+    node.requests.delete(id)
+    const value = this.#perform(node, id, request, items)
+    const reply = { id, value, isLocked: isGet, stats: this.stats(), ...parcelOf(items) }
+    const { session } = node
+    if (request.type === 'purge' && !(await this.source.stored())) return
+    if (node.session === session) node.send({ type: 'reply', ...reply })
+  }
+
+  /** One take may end early, as at a change of priority. */
+  async #take(countMax: number): Promise<Item[]> {
+    const items: Item[] = []
+    const wanted = { count: Math.min(countMax, takenMax), sizeBytes: takenBytesMax }
+    while (wanted.count > 0 && wanted.sizeBytes > 0) {
+      const taken = await this.source.take(wanted)
+      if (taken.length === 0) break
+      items.push(...taken)
+      wanted.count -= taken.length
+      for (const { start, end } of taken) wanted.sizeBytes -= end - start
+    }
+    return items
+  }
+
+  /** Returns the reply's value. */
+  #perform(node: Node, id: number, request: Request, items: readonly Item[]): number {
+    switch (request.type) {
+      case 'consume': {
+        const { isExclusive } = request
+        const rank = this.#consumers.newRank(isExclusive, this.#options.clock.nowMs())
+        const info = { id, rank, isExclusive, priority: 0, sharesCredit: false }
+        if (rank > 0) this.#nodes?.addConsumer(node, info)
+        this.#usage?.touch()
+        return rank
+      }
+      case 'get':
+      case 'touch':
+        for (const item of items) this.#hand(node, item)
+        this.#usage?.touch()
+        return 0
+      case 'peek':
+      case 'stats':
+        this.#putBack(items)
+        return 0
+      case 'purge':
+        return this.source.purge()
+      default:
+        return assertNever(request)
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#usage?.close()
+    for (const node of this.#nodes?.all() ?? []) node.send({ type: 'ended' })
+    this.source.close()
+  }
+}

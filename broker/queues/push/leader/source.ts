@@ -1,0 +1,34 @@
+// Where a dispatcher gets its messages: a share partition, or a queue in memory. Types only; the
+// methods mean the same as those of an open queue (share-partition/queue-terms.ts).
+
+import type { Settlement } from '../messages.ts'
+import type { Item } from '../parcel.ts'
+import type { DeadMessage, QueueSettings, QueueStats } from '../terms.ts'
+
+export interface Source {
+  readonly isLoaded: boolean
+  readonly hasEnded: boolean
+  readonly isReady: boolean
+  claim(offsets: readonly number[]): readonly number[]
+  resume?(): void
+  /** The last item may exceed `sizeBytes`. */
+  take(wanted: Wanted): Item[] | Promise<Item[]>
+  settle(offsets: readonly number[], settlement: Settlement): void
+  stored(): Promise<boolean>
+  trim(): void | Promise<void>
+  counts(): Pick<QueueStats, 'ready' | 'unacked' | 'published'>
+  purge(): number
+  close(): void
+}
+
+export interface Wanted {
+  readonly count: number
+  readonly sizeBytes: number
+}
+
+export interface SourceHost {
+  settings(): QueueSettings
+  writeDeadLetters(messages: readonly DeadMessage[]): Promise<void>
+  onChange(): void
+  onError(error: unknown): void
+}

@@ -1,0 +1,184 @@
+// A share partition as the source of a dispatcher: finds the single records in the batches that it
+// takes. Records that cannot be read stay locked, so they are neither delivered nor deleted, until
+// the queue is purged or its next leader tries again.
+
+import { baseOffset, batchSize, lastOffset } from '@samsa/proto/record/batch'
+import { RecordCursor } from '@samsa/proto/record/record-cursor'
+import { recordTimestamp } from '@samsa/proto/record/records'
+import type { AcquiredRange } from '../../share-partition/acquire.ts'
+import type { OpenQueue, QueueRules, QueueUser } from '../../share-partition/queue-terms.ts'
+import { type BatchReader, readBatches } from '../../share-partition/select/read-batches.ts'
+import type { FoundBatch, OffsetRange } from '../../share-partition/terms.ts'
+import { takenMax } from '../limits.ts'
+import type { Settlement } from '../messages.ts'
+import type { Item } from '../parcel.ts'
+import type { QueueSettings } from '../terms.ts'
+import type { Source, SourceHost, Wanted } from './source.ts'
+
+export function queueUserOf(host: SourceHost): QueueUser {
+  let known: { readonly settings: QueueSettings; readonly rules: QueueRules } | null = null
+  return {
+    settings() {
+      const settings = host.settings()
+      if (known?.settings !== settings) {
+        known = { settings, rules: { ...settings, deliveryLimit: settings.deliveriesMax } }
+      }
+      return known.rules
+    },
+    writeDeadLetters: (records) =>
+      host.writeDeadLetters(records.map((record) => ({ record, reason: record.reason }))),
+    onChange: () => host.onChange(),
+  }
+}
+
+export class TopicSource implements Source {
+  readonly #queue: OpenQueue
+  readonly #host: SourceHost
+  readonly #unreadable: number[] = []
+
+  constructor(queue: OpenQueue, host: SourceHost) {
+    this.#queue = queue
+    this.#host = host
+  }
+
+  get isLoaded(): boolean {
+    return this.#queue.isLoaded
+  }
+
+  get hasEnded(): boolean {
+    return this.#queue.hasEnded
+  }
+
+  get isReady(): boolean {
+    return this.#queue.isReady
+  }
+
+  claim(offsets: readonly number[]): number[] {
+    return this.#queue.claim(rangesOf(offsets)).flatMap(offsetsOf)
+  }
+
+  resume(): void {
+    this.#queue.resume()
+  }
+
+  async take(wanted: Wanted): Promise<Item[]> {
+    const { batches, ranges, records } = await this.#queue.take(wanted.count, wanted.sizeBytes)
+    if (records === 0) return []
+    const reader = new ItemReader(batches, ranges, wanted.sizeBytes)
+    await readBatches(batchesOf(batches), batches, reader, (batch) => this.#queue.unpack(batch))
+    const { items } = reader
+    if (items.length === records) return items
+    const read = new Set(items.map(({ offset }) => offset))
+    const left = ranges
+      .flatMap(({ firstOffset: first, lastOffset: last }) => offsetsOf({ first, last }))
+      .filter((offset) => !read.has(offset))
+    const end = reader.isFull ? (items.at(-1)?.offset ?? 0) : Number.POSITIVE_INFINITY
+    const unreadable = left.filter((offset) => offset < end)
+    this.settle(left.slice(unreadable.length), 'unseen')
+    if (unreadable.length > 0 && this.#unreadable.length === 0) {
+      const text = `records from offset ${unreadable[0]} cannot be read, and stay unacknowledged`
+      this.#host.onError(new Error(`${text}: move the leader to another replica, or purge`))
+    }
+    this.#unreadable.push(...unreadable)
+    return items.length > 0 ? items : this.take(wanted)
+  }
+
+  settle(offsets: readonly number[], settlement: Settlement): void {
+    this.#queue.settle(rangesOf(offsets), settlement)
+  }
+
+  stored(): Promise<boolean> {
+    return this.#queue.stored()
+  }
+
+  trim(): Promise<void> {
+    return this.#queue.trim()
+  }
+
+  counts() {
+    const { ready, locked, endOffset } = this.#queue.counts()
+    return { ready, unacked: locked, published: endOffset }
+  }
+
+  purge(): number {
+    this.settle(this.#unreadable.splice(0), 'unseen')
+    return this.#queue.purge()
+  }
+
+  close(): void {
+    this.#queue.close()
+  }
+}
+
+/** Stops at the wanted size, which compressed batches may exceed by far. */
+class ItemReader implements BatchReader {
+  readonly items: Item[] = []
+  readonly #batches: Buffer
+  readonly #ranges: readonly AcquiredRange[]
+  #next = 0
+  #leftBytes: number
+
+  constructor(batches: Buffer, ranges: readonly AcquiredRange[], sizeBytes: number) {
+    this.#batches = batches
+    this.#ranges = ranges
+    this.#leftBytes = sizeBytes
+  }
+
+  get isFull(): boolean {
+    return this.#leftBytes <= 0
+  }
+
+  #rangeFrom(offset: number): AcquiredRange | undefined {
+    while ((this.#ranges[this.#next]?.lastOffset ?? offset) < offset) this.#next++
+    return this.isFull ? undefined : this.#ranges[this.#next]
+  }
+
+  isKnown({ first, last }: FoundBatch): boolean {
+    const range = this.#rangeFrom(first)
+    return range === undefined || range.firstOffset > last
+  }
+
+  *read({ first, last, at }: FoundBatch, payload: Buffer): Generator<void, void, void> {
+    let previous = first - 1
+    for (const cursor = new RecordCursor(payload); cursor.next(); ) {
+      const offset = first + cursor.offsetDelta
+      // The records of a compressed batch may have been appended without a check.
+      const range = offset > previous && offset <= last ? this.#rangeFrom(offset) : undefined
+      if (range === undefined) return
+      previous = offset
+      if (cursor.count % takenMax === 0) yield
+      if (offset < range.firstOffset) continue
+      const { recordStart: start, recordEnd: end } = cursor
+      const timestampMs = Number(recordTimestamp(cursor, this.#batches, at))
+      const { deliveryCount } = range
+      this.items.push({ offset, timestampMs, deliveryCount, payload, start, end })
+      this.#leftBytes -= end - start
+    }
+  }
+
+  leave(): void {
+    // The caller finds the offsets that have no item.
+  }
+}
+
+function batchesOf(batches: Buffer): FoundBatch[] {
+  const found: FoundBatch[] = []
+  for (let at = 0; at < batches.length; at += batchSize(batches, at)) {
+    found.push({ first: baseOffset(batches, at), last: lastOffset(batches, at), at })
+  }
+  return found
+}
+
+function rangesOf(offsets: readonly number[]): OffsetRange[] {
+  const ranges: { first: number; last: number }[] = []
+  for (const offset of offsets.toSorted((a, b) => a - b)) {
+    const range = ranges.at(-1)
+    if (range?.last === offset - 1) range.last = offset
+    else ranges.push({ first: offset, last: offset })
+  }
+  return ranges
+}
+
+function offsetsOf({ first, last }: OffsetRange): number[] {
+  return Array.from({ length: last - first + 1 }, (_, index) => first + index)
+}

@@ -1,0 +1,46 @@
+// Limits of queues that push.
+
+/** Messages and bytes on their way to one consumer from one partition. The last may be larger. */
+export const creditMax = 2_000
+export const creditBytesMax = 1024 * 1024
+
+/** Messages and bytes that a dispatcher takes from its source at once. */
+export const takenMax = 2_000
+export const takenBytesMax = 1024 * 1024
+
+/** How far a socket may exceed its limit before messages on their way to it are turned back. */
+export const overrunBytesMax = 4 * 1024 * 1024
+
+/** Unsettled messages of one receiver, whatever its prefetch; about 150 bytes each. */
+export const receiverLocksMax = 250_000
+
+/** How long a leader keeps the locks and consumers of a live node that it cannot reach. */
+export const absenceMsMax = 30_000
+
+/** How long a request waits for a leader. Longer than a new one may wait for claims. */
+export const requestMsMax = 45_000
+
+/** How long a receiver that closes waits until its outcomes are stored. */
+export const closeMsMax = 5_000
+
+/** Interval at which unanswered messages are repeated and time limits are checked. */
+export const tickMs = 1_000
+
+/** First delay before a partition that could not be opened is tried again. */
+export const reopenMs = 10
+
+/** How long the other nodes have to confirm a leader, and the pause before it asks again. */
+export const confirmMs = 3_000
+
+/** All queues in the memory of a node, and one of them, so that it cannot stop the others. */
+export const memoryBytesMax = 256 * 1024 * 1024
+export const memoryQueueBytesMax = 64 * 1024 * 1024
+
+/** An estimate of the objects that a message in memory needs. */
+export const messageOverheadBytes = 400
+
+/** A batch for a queue in memory is sent when it has this size. */
+export const putBatchBytes = 256 * 1024
+
+/** Batches for queues in the memory of one other node that wait for room in the link to it. */
+export const waitingPutBytesMax = 64 * 1024 * 1024

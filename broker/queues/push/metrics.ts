@@ -1,0 +1,40 @@
+// Metrics of the queues that this node leads. Stateless; read when they are scraped. A queue whose
+// counts are not known has none.
+
+import { Gauge, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { memoryBytesMax } from './limits.ts'
+import type { Push } from './push.ts'
+
+const metrics = [
+  ['ready', 'samsa_queue_messages_ready', 'Messages that wait for a consumer.'],
+  ['unacked', 'samsa_queue_messages_unacked', 'Messages that are delivered and not acknowledged.'],
+  ['consumers', 'samsa_queue_consumers', 'Consumers of the queue.'],
+] as const
+
+export function registerQueueMetrics(registry: MetricsRegistry, { leaders, memory }: Push): void {
+  for (const [count, name, help] of metrics) {
+    const gauge: InstanceType<typeof Gauge<'vhost' | 'queue'>> = new Gauge({
+      name,
+      help,
+      labelNames: ['vhost', 'queue'],
+      registers: [registry],
+      collect() {
+        gauge.reset()
+        // Queues in memory come and go with their clients, and each would leave a series behind.
+        const stored = [...leaders.all()].filter(({ queue }) => queue.store.kind === 'topic')
+        for (const { queue, partition, dispatcher } of stored) {
+          if (!dispatcher?.isServing || (count === 'consumers' && partition > 0)) continue
+          gauge.inc({ vhost: queue.vhost, queue: queue.name }, dispatcher.stats()[count])
+        }
+      },
+    })
+  }
+  const gauge = gaugesIn(registry)
+  gauge(
+    'samsa_queue_partitions_waiting',
+    'Partitions of queues that this node leads and does not serve yet.',
+    () => [...leaders.all()].filter(({ dispatcher }) => !dispatcher?.isServing).length,
+  )
+  gauge('samsa_queue_memory_bytes', 'Messages of queues in memory.', () => memory.usedBytes)
+  gauge('samsa_queue_memory_limit_bytes', 'The limit of queues in memory.', () => memoryBytesMax)
+}

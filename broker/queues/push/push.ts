@@ -1,0 +1,217 @@
+// Queues that push their messages to consumers on any node. Owns the table of queues and their
+// leaders, and passes messages between the gateway, the dispatchers of this node (leader/) and its
+// consumers (consumer/). Knows no exchanges and no client protocol.
+
+import type { MetadataDelta } from '@samsa/controller/image'
+import type { RecordInput } from '@samsa/proto/record/batch-builder'
+import type { Gateway } from '../../peer/gateway/service.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { openQueue } from '../share-partition/open-queue.ts'
+import type { SharePartitions } from '../share-partition/share-partitions.ts'
+import { QueueClient } from './consumer/queue-client.ts'
+import { QueueReceiver, untilStored } from './consumer/receiver.ts'
+import { Leaders, type Leadership, type LeadersOptions } from './leader/leaders.ts'
+import { MemorySource } from './leader/memory-source.ts'
+import type { Source, SourceHost } from './leader/source.ts'
+import { queueUserOf, TopicSource } from './leader/topic-source.ts'
+import { tickMs } from './limits.ts'
+import type { Address, Answer, Call, Message, PushLink, PushLinks } from './messages.ts'
+import { Puts } from './puts.ts'
+import type { PutResult, QueueMessage, QueueSpec, QueueStats, Queues, Receiver } from './terms.ts'
+
+export interface PushOptions extends Omit<LeadersOptions, 'links' | 'open'> {
+  readonly gateway: Gateway
+  readonly shares: SharePartitions
+}
+
+interface Known {
+  readonly queue: QueueSpec
+  /** By partition. */
+  readonly leaderships: readonly Leadership[]
+}
+
+const noQueue = new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', 'the queue was deleted')
+const stopped = new BrokerError('LEADER_NOT_AVAILABLE', 'the node stops: connect to another')
+
+export class Push implements Queues {
+  readonly leaders: Leaders
+  /** Of all queues in memory. */
+  readonly memory = { usedBytes: 0 }
+  readonly #options: PushOptions
+  readonly #links: PushLinks
+  readonly #known = new Map<string, Known>()
+  readonly #clients = new Map<string, QueueClient>()
+  /** By node. */
+  readonly #puts = new Map<number, Puts>()
+  #timer: { cancel(): void }
+  #isClosed = false
+
+  constructor(options: PushOptions) {
+    this.#options = options
+    this.#links = options.gateway.serve<Message, Call, Answer>('push', {
+      onMessage: (link, message) => this.#onMessage(link, message),
+      onCall: (_, call) => this.#onCall(call),
+      onRoom: (link) => this.#onRoom(link),
+      onLost: (link) => this.#onLost(link),
+    })
+    const open = this.#open.bind(this)
+    this.leaders = new Leaders({ ...options, links: this.#links, open })
+    this.#timer = options.timers.schedule(tickMs, () => this.#tick())
+  }
+
+  /** Adds a queue, or changes its settings. Every node must know every queue. */
+  set(queue: QueueSpec): void {
+    if (this.#isClosed) return
+    const { id: queueId, store } = queue
+    const before = this.#known.get(queueId)?.leaderships ?? []
+    const leaderships =
+      store.kind === 'memory'
+        ? [{ leader: store.nodeId, leaderEpoch: 0 }]
+        : (this.#options.image().topicsById.get(store.topicId)?.partitions ?? [])
+    if (leaderships.length === 0) return this.remove(queueId)
+    this.#known.set(queueId, { queue, leaderships })
+    this.leaders.set(queue, leaderships)
+    if (store.kind === 'memory') return
+    const client = this.#clients.get(queueId)
+    for (const [partition, { leaderEpoch }] of leaderships.entries()) {
+      if (before[partition]?.leaderEpoch === leaderEpoch) continue
+      const attachment = client?.attachments.get(partition)
+      if (attachment !== undefined) attachment.rejoin()
+      // The leader may have asked too early, and waits for this node.
+      else this.#linkToLeader({ queueId, partition })?.send({ type: 'join', queueId, partition })
+    }
+    if (leaderships.length === before.length) return
+    for (const watcher of client?.watchers ?? []) watcher.onPartitions()
+  }
+
+  remove(queueId: string): void {
+    const [known, client] = [this.#known.get(queueId), this.#clients.get(queueId)]
+    this.#known.delete(queueId)
+    this.#clients.delete(queueId)
+    if (known !== undefined) this.leaders.set(known.queue, [])
+    client?.close(this.#isClosed ? stopped : noQueue)
+  }
+
+  onMetadata(delta: Pick<MetadataDelta, 'changedTopics' | 'deletedTopics' | 'brokersChanged'>) {
+    const changed = new Set([...delta.changedTopics, ...delta.deletedTopics.map(({ id }) => id)])
+    for (const { queue } of changed.size > 0 ? this.#known.values() : []) {
+      if (queue.store.kind === 'topic' && changed.has(queue.store.topicId)) this.set(queue)
+    }
+    if (delta.brokersChanged) for (const { dispatcher } of this.leaders.all()) dispatcher?.tick()
+  }
+
+  #open({ store }: QueueSpec, index: number, host: SourceHost): Source | null {
+    const { shares, image, clock, timers } = this.#options
+    const { memory } = this
+    if (store.kind === 'memory') return new MemorySource(host, { memory, clock, timers })
+    const topic = image().topicsById.get(store.topicId)
+    if (topic === undefined) return null
+    const queue = openQueue(shares, { groupId: store.groupId, topic, index }, queueUserOf(host))
+    return typeof queue === 'string' ? null : new TopicSource(queue, host)
+  }
+
+  receiver(roomBytes: () => number): Receiver {
+    const queueOf = (queueId: string) => this.#client(queueId)
+    return new QueueReceiver({ roomBytes, queueOf, timers: this.#options.timers })
+  }
+
+  async stats(queueId: string, timeoutMs?: number): Promise<QueueStats> {
+    return this.#client(queueId).stats('stats', timeoutMs)
+  }
+
+  async touch(queueId: string): Promise<QueueStats> {
+    return this.#client(queueId).stats('touch')
+  }
+
+  async purge(queueId: string): Promise<number> {
+    return this.#client(queueId).purge()
+  }
+
+  async peek(queueId: string, count: number): Promise<QueueMessage[]> {
+    return this.#client(queueId).peek(count)
+  }
+
+  put(queueId: string, record: RecordInput, onDone: (result: PutResult) => void): void {
+    const store = this.#known.get(queueId)?.queue.store
+    if (store?.kind !== 'memory') return onDone(this.#isClosed ? 'failed' : 'deleted')
+    const { nodeId } = store
+    if (!this.#puts.has(nodeId)) this.#puts.set(nodeId, new Puts(() => this.#links.linkTo(nodeId)))
+    this.#puts.get(nodeId)?.add(queueId, record, onDone)
+  }
+
+  #client(queueId: string): QueueClient {
+    const known = this.#known.get(queueId)
+    if (known === undefined) throw this.#isClosed ? stopped : noQueue
+    const client =
+      this.#clients.get(queueId) ??
+      new QueueClient({
+        queue: known.queue,
+        partitionCount: () => (this.#known.get(queueId) ?? known).leaderships.length,
+        linkToLeader: (partition) => this.#linkToLeader({ queueId, partition }),
+        clock: this.#options.clock,
+      })
+    this.#clients.set(queueId, client)
+    return client
+  }
+
+  #leadershipOf({ queueId, partition }: Address): Leadership {
+    return this.#known.get(queueId)?.leaderships[partition] ?? { leader: -1, leaderEpoch: -1 }
+  }
+
+  #linkToLeader(address: Address): PushLink | null {
+    const { leader } = this.#leadershipOf(address)
+    return leader < 0 ? null : this.#links.linkTo(leader)
+  }
+
+  #onMessage(link: PushLink, message: Message): void {
+    const { type, queueId, partition } = message
+    if (type === 'join' || type === 'update' || type === 'leave') {
+      return this.leaders.find(message)?.onMessage(link, message)
+    }
+    const attachment = this.#clients.get(queueId)?.attachments.get(partition)
+    if (type !== 'ask') return attachment?.onEvent(link, message)
+    // The answer is also a promise to take nothing more from an earlier leader.
+    const isCurrent = this.#leadershipOf(message).leaderEpoch === message.leaderEpoch
+    if (!isCurrent && !this.#isClosed) return
+    const toLeader = this.#links.linkTo(link.nodeId)
+    if (attachment !== undefined) attachment.attach(message.session, toLeader)
+    else toLeader.send({ type: 'leave', queueId, partition, session: message.session })
+  }
+
+  #onCall(call: Call): Answer {
+    if (call.type === 'leaderEpoch') return { leaderEpoch: this.#leadershipOf(call).leaderEpoch }
+    const dispatcher = this.leaders.find({ queueId: call.queueId, partition: 0 })
+    if (!(dispatcher?.source instanceof MemorySource)) return {}
+    const { source } = dispatcher
+    // It is not asynchronous for this source.
+    const offer = () => void dispatcher.deliver()
+    return { results: call.bytes.flatMap((batch) => source.put(batch, offer)) }
+  }
+
+  #onRoom(link: PushLink): void {
+    if (link.isOutgoing) this.#puts.get(link.nodeId)?.flush()
+    for (const { dispatcher } of this.leaders.all()) dispatcher?.onRoom()
+  }
+
+  #onLost(link: PushLink): void {
+    if (link.isOutgoing) this.#puts.get(link.nodeId)?.flush()
+    for (const { dispatcher } of this.leaders.all()) dispatcher?.onLost(link)
+    for (const { attachments } of this.#clients.values()) {
+      for (const attachment of attachments.values()) attachment.onLost(link)
+    }
+  }
+
+  #tick(): void {
+    this.#timer = this.#options.timers.schedule(tickMs, () => this.#tick())
+    for (const { dispatcher } of this.leaders.all()) dispatcher?.tick()
+    for (const client of this.#clients.values()) client.tick()
+  }
+
+  /** Call when the receivers are closed. */
+  async close(): Promise<void> {
+    await untilStored(this.#clients.values(), this.#options.timers)
+    this.#isClosed = true
+    this.#timer.cancel()
+    for (const queueId of this.#known.keys()) this.remove(queueId)
+  }
+}
