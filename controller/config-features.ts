@@ -1,9 +1,10 @@
 // Configs of topics, groups and brokers that nodes of earlier versions do not know. As the active
 // controller, such a node would refuse every further change of a resource that has one. So they can
 // be added only while share.version is finalized, which no such node supports.
+// Those of samsa.queue.version also need all brokers to support that.
 
 import { Refusal } from './decision.ts'
-import { shareVersion } from './features.ts'
+import { queueVersion, shareVersion } from './features.ts'
 import type { ConfigOverrides, ConfigResource, MetadataImage } from './image.ts'
 
 /** Names or name prefixes of these configs, by resource type. */
@@ -21,6 +22,30 @@ const later: Readonly<Partial<Record<ConfigResource['type'], readonly string[]>>
   ],
 }
 
+/** Earlier brokers would ignore these. The first one finalizes samsa.queue.version. */
+const ofQueueVersion = [
+  'queue.groups',
+  'queue.length.',
+  'queue.overflow',
+  'share.delivery.order',
+  'share.retry.delays',
+  'share.record.lock.mode',
+  'share.delivery.count.limit.enable',
+  'share.partition.max.record.locks.enable',
+]
+
+export function needsQueueVersion(name: string): boolean {
+  return ofQueueVersion.some((start) => name.startsWith(start))
+}
+
+function checkQueueVersion({ brokers }: MetadataImage, config: string): void {
+  for (const { id, features } of brokers.values()) {
+    if (features.some(({ name }) => name === queueVersion.name)) continue
+    const why = `Upgrade all nodes first: broker ${id} does not support ${config}.`
+    throw new Refusal('INVALID_CONFIG', why)
+  }
+}
+
 /** The feature that must be finalized before the config can be set; null if there is none. */
 export function neededFeature(type: ConfigResource['type'], name: string): string | null {
   return later[type]?.some((start) => name.startsWith(start)) ? shareVersion.name : null
@@ -32,6 +57,7 @@ export function checkConfigFeatures(
   { before, after }: { readonly before: ConfigOverrides; readonly after: ConfigOverrides },
 ): void {
   for (const name of after.keys()) {
+    if (needsQueueVersion(name)) checkQueueVersion(image, name)
     const feature = before.has(name) ? null : neededFeature(type, name)
     if (feature === null || (image.features.get(feature) ?? 0) > 0) continue
     throw new Refusal(

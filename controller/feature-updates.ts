@@ -3,7 +3,7 @@
 // supports it, and lowered only if no metadata depends on it.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { holderOfFeature, holderOfRecords } from './config-features.ts'
+import { holderOfFeature, holderOfRecords, needsQueueVersion } from './config-features.ts'
 import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import {
@@ -76,6 +76,16 @@ export function finalized(
   const refusal = response.find(({ error }) => error !== 'NONE')
   if (refusal) throw new Refusal(refusal.error, `Upgrade all nodes first. ${refusal.message}`)
   return records
+}
+
+/** For every request that can set configs; checkConfigFeatures has looked at the brokers. */
+export function withQueueVersion(image: MetadataImage, records: readonly NewRecord[]) {
+  const isFirstUse =
+    !image.features.has(queueVersion.name) &&
+    records.some(
+      (one) => one.type === 'config' && one.value !== null && needsQueueVersion(one.name),
+    )
+  return isFirstUse ? [featureRecord(queueVersion.name, 1), ...records] : records
 }
 
 function levelOf(image: MetadataImage, name: string): number {

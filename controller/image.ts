@@ -4,6 +4,7 @@
 
 import type { Backup, DeletedTopic, RemoteLog } from './bucket/fields.ts'
 import type { PersistentMap } from './image/persistent-map.ts'
+import type { RecordOf } from './records/record.ts'
 import type { Definition } from './topology/definitions.ts'
 
 export type BrokerId = number
@@ -239,6 +240,8 @@ export interface MetadataImage {
   readonly backup: Backup
   /** Vhosts, exchanges, queues, bindings and policies, keyed by definitionKey. */
   readonly definitions: PersistentMap<string, Definition>
+  /** The queues among them, by their share groups. */
+  readonly queuesByGroup: PersistentMap<string, RecordOf<'queue'>>
   /** Finalized feature levels by name. */
   readonly features: ReadonlyMap<string, number>
   /** The first producer id not yet allocated. */

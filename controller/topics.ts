@@ -266,10 +266,8 @@ export function deleteTopics(
     }
   }
   // No queue outlives its topic.
-  const records: NewRecord[] = removalRecords(
-    image,
-    (one) => one.type === 'queue' && doomed.has(one.topicId),
-  )
+  const queues = [...image.queuesByGroup.values()].filter(({ topicId }) => doomed.has(topicId))
+  const records: NewRecord[] = removalRecords(image, queues)
   for (const topic of doomed.values()) {
     records.push(...topicRemovalRecords(image, topic, nowMs))
     response.push({ name: topic.name, topicId: topic.id, ...noError })

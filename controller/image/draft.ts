@@ -24,6 +24,7 @@ import type {
 } from '../image.ts'
 import { configKey, wholeTopic } from '../image.ts'
 import { removalsMax } from '../limits.ts'
+import type { RecordOf } from '../records/record.ts'
 import { hasCollisionChars, unifiedName } from '../topic-names.ts'
 import type { Definition } from '../topology/definitions.ts'
 import { type BrokerIndex, BrokerIndexDraft } from './broker-index.ts'
@@ -73,6 +74,7 @@ export const emptyImage: MetadataImage = {
   remoteLogs: PersistentMap.empty(),
   restorableTopics: PersistentMap.empty(),
   definitions: PersistentMap.empty(),
+  queuesByGroup: PersistentMap.empty(),
   nextProducerId: 0,
   nextBrokerEpoch: 0,
   collidingNames: PersistentMap.empty(),
@@ -104,6 +106,7 @@ export class MetadataDraft {
   readonly remoteLogs: MapDraft<string, RemoteLog>
   readonly restorableTopics: MapDraft<TopicId, DeletedTopic>
   readonly definitions: MapDraft<string, Definition>
+  readonly queuesByGroup: MapDraft<string, RecordOf<'queue'>>
   /** Those of this draft, without the base image's. */
   readonly removals: Removal[] = []
   clusterId: string
@@ -144,6 +147,7 @@ export class MetadataDraft {
     this.remoteLogs = new MapDraft(from.remoteLogs)
     this.restorableTopics = new MapDraft(from.restorableTopics)
     this.definitions = new MapDraft(from.definitions)
+    this.queuesByGroup = new MapDraft(from.queuesByGroup)
     this.#topicsByName = new MapDraft(from.topicsByName)
     this.#topicsById = new MapDraft(from.topicsById)
     this.#brokerIndex = new BrokerIndexDraft(from.replicasByBroker)
@@ -272,6 +276,7 @@ export class MetadataDraft {
       remoteLogs: this.remoteLogs.finish(),
       restorableTopics: this.restorableTopics.finish(),
       definitions: this.definitions.finish(),
+      queuesByGroup: this.queuesByGroup.finish(),
       nextProducerId: this.nextProducerId,
       nextBrokerEpoch: this.nextBrokerEpoch,
       collidingNames: this.#collidingNames.finish(),

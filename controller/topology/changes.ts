@@ -4,7 +4,6 @@
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
 import { finalized } from '../feature-updates.ts'
 import { queueVersion, shareVersion } from '../features.ts'
-import { imageAfter } from '../image/advance.ts'
 import type { MetadataImage } from '../image.ts'
 import { definitionsMax } from '../limits.ts'
 import type { NewRecord, RecordOf } from '../records/record.ts'
@@ -36,7 +35,7 @@ export function define(
     const feature = finalized(image, queueVersion.name, context)
     const definition = { ...wanted, id: context.newUuid() }
     if (definition.type !== 'queue') return [...feature, definition]
-    return [...feature, ...queueRecords(imageAfter(image, feature), definition, topic, context)]
+    return [...feature, ...queueRecords(image, definition, topic, context)]
   })
 }
 
@@ -94,9 +93,8 @@ export function undefine(
     if (known?.id !== definition.id) return []
     const { type, vhost, name, id } = known
     if (type === 'binding' || type === 'policy') return [removalOf(known)]
-    const removals = removalRecords(image, (one) =>
-      type === 'vhost' ? one.vhost === vhost : one === known,
-    )
+    const contents = () => [...image.definitions.values()].filter((one) => one.vhost === vhost)
+    const removals = removalRecords(image, type === 'vhost' ? contents() : [known])
     if (ifUnused && removals.some((one) => one.type === 'binding' && one.sourceId === id)) {
       throw new Refusal('POLICY_VIOLATION', `exchange '${name}' in vhost '${vhost}' in use`)
     }

@@ -34,6 +34,7 @@ const queue = message(
     /** Empty for a queue in memory: brokers send those to each other, and no log has them. */
     topic: string,
     topicId: uuid,
+    groupId: string,
     /** The topic was there before the queue, and outlives it. */
     isAdopted: boolean,
     /** The connection of an exclusive queue, or empty. */

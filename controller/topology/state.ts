@@ -8,18 +8,22 @@ import { type Definition, definitionKey, detached, ownsTopic } from './definitio
 export const queueReplicas = 3
 
 export function replayDefinition(draft: MetadataDraft, record: Definition): void {
+  const definition = detached(record)
   if (record.isRemoved) draft.definitions.delete(definitionKey(record))
-  else draft.definitions.set(definitionKey(record), detached(record))
+  else draft.definitions.set(definitionKey(record), definition)
+  if (definition.type !== 'queue') return
+  if (record.isRemoved) draft.queuesByGroup.delete(definition.groupId)
+  else draft.queuesByGroup.set(definition.groupId, definition)
 }
 
-/** The records that remove the definitions which pass the test, and their bindings. */
+/** The records that remove the definitions, and their bindings. */
 export function removalRecords(
   { definitions }: MetadataImage,
-  test: (definition: Definition) => boolean,
+  removed: readonly Definition[],
 ): Definition[] {
-  const doomed = new Set(definitions.values().filter(test))
+  const doomed = new Set(removed)
   if (doomed.size === 0) return []
-  const ids = new Set(doomed.values().map(({ id }) => id))
+  const ids = new Set(removed.map(({ id }) => id))
   for (const one of definitions.values()) {
     if (one.type !== 'binding') continue
     if (ids.has(one.sourceId) || ids.has(one.destinationId)) doomed.add(one)
@@ -32,8 +36,8 @@ export function removalOf(definition: Definition): Definition {
 }
 
 /** The topics that were created with a queue. */
-export function ownedTopics({ definitions }: MetadataImage): ReadonlySet<string> {
-  const queues = definitions.values().filter(ownsTopic)
+export function ownedTopics({ queuesByGroup }: MetadataImage): ReadonlySet<string> {
+  const queues = [...queuesByGroup.values()].filter(ownsTopic)
   return new Set(queues.map(({ topic }) => topic))
 }
 

@@ -66,7 +66,7 @@ function matching(exchange: Exchange, search: Search): Iterable<Binding> {
   const { catalog, keys, headers } = search
   if (exchange.routing === 'fanout') return catalog.bindingsFrom(exchange.id)
   if (exchange.routing === 'headers') {
-    const all = catalog.bindingsFrom(exchange.id).values()
+    const all = [...catalog.bindingsFrom(exchange.id)]
     return all.filter((binding) => matchesHeaders(binding.arguments, headers))
   }
   const index = catalog.keyIndex(exchange)

@@ -55,6 +55,8 @@ export class Catalog {
   readonly #bySource = new SetMap<Binding>()
   readonly #byDestination = new SetMap<Binding>()
   readonly #keyIndexes = new Map<string, KeyIndex>()
+  /** Ids of exclusive queues. */
+  readonly #byConnection = new SetMap<string>()
   #bytes = 0
   /** Grows with each change. */
   version = 0
@@ -98,6 +100,11 @@ export class Catalog {
 
   queues(vhost: string): Queue[] {
     return [...(this.#scopes.get(vhost)?.queue.values() ?? [])]
+  }
+
+  /** Connections of different nodes can have the same id. */
+  exclusiveQueues(connectionId: string): Queue[] {
+    return [...this.#byConnection.get(connectionId)].flatMap((id) => this.#queues.get(id) ?? [])
   }
 
   bindings(vhost: string): Binding[] {
@@ -192,6 +199,7 @@ export class Catalog {
     this.#queues.delete(id)
     this.#forgetExchange(id)
     if (binding !== undefined) this.#index('delete', binding)
+    if (queue?.isExclusive) this.#byConnection.delete(queue.exclusiveTo, id)
     if (queue !== undefined) this.#events.onQueueRemoved(queue)
   }
 
@@ -216,6 +224,7 @@ export class Catalog {
     const queue = policy === target.policy ? target : queueUnder(policy, target)
     scope.queue.set(queue.name, queue)
     this.#queues.set(queue.id, queue)
+    if (queue.isExclusive) this.#byConnection.add(queue.exclusiveTo, queue.id)
     this.#events.onQueue(queue)
   }
 

@@ -59,7 +59,7 @@ export function checkQueue(vhost: string, wanted: QueueDeclaration, known?: Queu
     if (!isExclusive) checkSame('durable', owner, isDurable, known.isDurable)
     checkSame('auto_delete', owner, isAutoDelete, known.isAutoDelete)
     checkSame('x-queue-type', owner, queueType(table), queueType(known.arguments))
-    const keys = queueRules.keys().filter((key) => key !== 'x-queue-type')
+    const keys = [...queueRules.keys()].filter((key) => key !== 'x-queue-type')
     checkSameArguments(keys, owner, table, known.arguments)
     return
   }

@@ -7,7 +7,6 @@ import { integerOf, textOf } from '@samsa/proto/amqp/field-values'
 import { delayedType } from './arguments.ts'
 import { queueType, routingOf } from './declarations.ts'
 import type { Binding, Exchange, Policy, Queue } from './model.ts'
-import { groupName } from './names.ts'
 import { matcherOf } from './policies.ts'
 
 /** Returns of a message to a quorum queue, as in RabbitMQ. */
@@ -69,7 +68,7 @@ export function exchangeUnder(
 
 /** `nodeId` is that of a queue in memory. */
 export function queueOf(record: RecordOf<'queue'>, nodeId: number | null): Queue {
-  const { id, vhost, name, isDurable, isAutoDelete, topic, topicId, exclusiveTo } = record
+  const { id, vhost, name, isDurable, isAutoDelete, topic, topicId, groupId, exclusiveTo } = record
   const table = decodeTable(record.arguments)
   return queueUnder(null, {
     kind: 'queue',
@@ -85,10 +84,7 @@ export function queueOf(record: RecordOf<'queue'>, nodeId: number | null): Queue
     topic,
     isAdopted: record.isAdopted,
     isReadOnly: table.has('x-topic'),
-    store:
-      nodeId === null
-        ? { kind: 'topic', topicId, groupId: groupName(record) }
-        : { kind: 'memory', nodeId },
+    store: nodeId === null ? { kind: 'topic', topicId, groupId } : { kind: 'memory', nodeId },
   })
 }
 

@@ -93,7 +93,7 @@ export class Peer {
     const options = this.#options
     const { own } = options
     while (this.#isDue && !this.#isClosed) {
-      const keys = [...this.#untold.values().take(updateDefinitionsMax)]
+      const keys = [...this.#untold].slice(0, updateDefinitionsMax)
       for (const key of keys) this.#untold.delete(key)
       const [version, isLast] = [options.version(), this.#untold.size === 0]
       this.#isDue = !isLast

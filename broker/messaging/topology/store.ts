@@ -13,14 +13,24 @@ import type { Gateway } from '../../peer/gateway/service.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { MessagingError } from '../errors.ts'
+import type { Rights } from '../rights.ts'
+import { auditFields } from './audit.ts'
 import type { Catalog } from './catalog.ts'
 import { changesAtOnceMax, spreadTimeoutMs } from './limits.ts'
+import type { Actor } from './model.ts'
 import { SoftState } from './soft-state.ts'
+
+/** For the audit log. */
+export interface Asker {
+  readonly actor: Actor
+  readonly api: string
+}
 
 export interface StoreOptions {
   readonly nodeId: number
   readonly catalog: Catalog
   readonly controller: Pick<Controller, 'image' | 'define' | 'undefine'>
+  readonly rights: Pick<Rights, 'changed'>
   readonly gateway: Gateway
   readonly clock: Clock
   readonly timers: Timers
@@ -75,19 +85,24 @@ export class DefinitionStore {
     await Promise.all(this.#deletions)
   }
 
-  async put(definition: Definition, topic: Define['topic'] = null): Promise<void> {
+  async put(definition: Definition, asker: Asker, topic: Define['topic'] = null): Promise<void> {
     const { catalog, controller, nodeId } = this.#options
     catalog.checkRoom(definition)
     const isNewInMemory = definition.type === 'queue' && definition.topic === ''
     const owner = isNewInMemory ? nodeId : this.#ownerOf(definition)
-    if (owner === null) await this.#request(() => controller.define({ definition, topic }))
+    if (owner === null) {
+      await this.#audited(asker, definition, () => controller.define({ definition, topic }))
+    }
     await this.#finish(owner, [definition])
   }
 
-  async remove(definition: Definition, ifUnused = false): Promise<void> {
+  async remove(definition: Definition | undefined, asker: Asker | null, ifUnused = false) {
+    if (definition === undefined) return
     const { controller } = this.#options
     const owner = this.#ownerOf(definition)
-    if (owner === null) await this.#request(() => controller.undefine({ definition, ifUnused }))
+    if (owner === null) {
+      await this.#audited(asker, definition, () => controller.undefine({ definition, ifUnused }))
+    }
     await this.#finish(owner, [{ ...definition, isRemoved: true }])
   }
 
@@ -126,6 +141,21 @@ export class DefinitionStore {
       definition.type === 'binding' &&
       (this.#ownerOf(definition) !== nodeId || !catalog.exchangeById(definition.sourceId))
     if (known === undefined && !dangles) this.#soft.setOwn(key, detached(definition))
+  }
+
+  async #audited(asker: Asker | null, definition: Definition, send: () => Promise<Outcome>) {
+    const record = (outcome: { error?: string }) =>
+      asker &&
+      this.#options.rights.changed(asker.actor, {
+        api: asker.api,
+        ...auditFields(definition),
+        ...outcome,
+      })
+    await this.#request(send).catch((error: unknown) => {
+      if (error instanceof MessagingError) record({ error: error.reply })
+      throw error
+    })
+    record({})
   }
 
   async #request(send: () => Promise<Outcome>): Promise<void> {

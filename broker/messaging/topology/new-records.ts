@@ -1,0 +1,113 @@
+// The records for new queues and bindings, and where a queue keeps its messages: in memory, in a
+// topic of its own, or in one that it adopts.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import type { RecordOf } from '@samsa/controller/records/record'
+import { unifiedName } from '@samsa/controller/topic-names'
+import type { Define } from '@samsa/controller/topology/methods'
+import { queueReplicas } from '@samsa/controller/topology/state'
+import {
+  emptyTable,
+  encodeTable,
+  type FieldTable,
+  type FieldValue,
+} from '@samsa/proto/amqp/field-table'
+import { integerOf, textOf, valueToJson } from '@samsa/proto/amqp/field-values'
+import { zeroUuid } from '@samsa/proto/wire/types'
+import { firstCopies } from '../../config/internal-topics.ts'
+import { randomUuid } from '../../runtime/uuid.ts'
+import type { Actor, BindingDeclaration, Exchange, Queue, QueueDeclaration } from './model.ts'
+import { digestOf, groupName, hashedTopicName, topicName } from './names.ts'
+
+const mebibyte = 1024 * 1024
+
+export function commonFields(vhost: string, name: string, table = emptyTable) {
+  return { vhost, name, id: randomUuid(), arguments: encodeTable(table), isRemoved: false }
+}
+
+export function queueRecord(
+  { vhost, connectionId = '' }: Actor,
+  wanted: QueueDeclaration,
+  image: MetadataImage,
+): RecordOf<'queue'> {
+  const { name, isDurable, isAutoDelete, isExclusive, arguments: table } = wanted
+  const given = textOf(table.get('x-topic'))
+  const isShortLived = isExclusive || (!isDurable && (isAutoDelete || table.has('x-expires')))
+  const plain = topicName({ vhost, name })
+  const collides = !image.topicsByName.has(plain) && image.collidingNames.has(unifiedName(plain))
+  const own = collides ? hashedTopicName({ vhost, name }) : plain
+  const topic = given ?? (isShortLived ? '' : own)
+  const adopted = image.topicsByName.get(topic)
+  return {
+    type: 'queue',
+    ...commonFields(vhost, name, table),
+    isDurable,
+    isAutoDelete,
+    topic,
+    topicId: adopted?.id ?? zeroUuid,
+    groupId: topic === '' ? '' : groupName({ vhost, name }),
+    isAdopted: given !== null || adopted !== undefined,
+    exclusiveTo: isExclusive ? connectionId : '',
+  }
+}
+
+export interface TopicDefaults {
+  readonly replicationFactor: number
+  readonly minInsyncReplicas: number
+}
+
+/** The cluster's defaults count where they are safer. */
+export function ownTopic(
+  { groupId, isDurable }: RecordOf<'queue'>,
+  table: FieldTable,
+  image: MetadataImage,
+  defaults: TopicDefaults,
+): Define['topic'] {
+  const asked = integerOf(table.get('x-quorum-initial-group-size')) ?? 0
+  const replicationFactor = firstCopies(
+    Math.max(queueReplicas, defaults.replicationFactor, asked),
+    image,
+  )
+  const configs = {
+    'queue.enable': true,
+    'queue.groups': groupId,
+    'cleanup.policy': 'delete',
+    'compression.type': 'producer',
+    // RabbitMQ's largest message, and its properties.
+    'max.message.bytes': 17 * mebibyte,
+    // What is acknowledged stays a little, for Kafka's consumers.
+    'retention.ms': 600_000,
+    'retention.bytes': 256 * mebibyte,
+    'segment.bytes': 64 * mebibyte,
+    // A confirm means two replicas, or with only one its disk.
+    'min.insync.replicas': Math.max(2, defaults.minInsyncReplicas),
+    'unclean.leader.election.enable': false,
+    ...(replicationFactor === 1 && isDurable ? { 'flush.messages': 1 } : {}),
+  }
+  const entries = Object.entries(configs).map(([name, value]) => ({ name, value: String(value) }))
+  return { replicationFactor, configs: entries }
+}
+
+export function bindingRecord(
+  { source, destination, destinationKind, routingKey, arguments: table }: BindingDeclaration,
+  { id: sourceId, vhost }: Exchange,
+  { id: destinationId }: Queue | Exchange,
+): RecordOf<'binding'> {
+  const ids = { sourceId, destinationId }
+  const identity = [sourceId, destinationId, routingKey, canonical({ type: 'F', value: table })]
+  const common = commonFields(vhost, digestOf(JSON.stringify(identity)), table)
+  const isToQueue = destinationKind === 'queue'
+  return { type: 'binding', ...common, ...ids, source, destination, isToQueue, routingKey }
+}
+
+/** The same text for equal values, whatever the types of numbers and the order of fields. */
+function canonical(field: FieldValue): string {
+  if (field.type === 'A') return `[${field.value.map(canonical).join()}]`
+  if (field.type === 'F') {
+    const fields = [...field.value].map(([name, value]) => JSON.stringify(name) + canonical(value))
+    return `{${fields.sort().join()}}`
+  }
+  const { value } = field
+  if (Buffer.isBuffer(value)) return `'${value.toString('hex')}'`
+  return typeof value === 'bigint' ? String(value) : JSON.stringify(valueToJson(field))
+}

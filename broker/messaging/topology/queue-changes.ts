@@ -1,0 +1,174 @@
+// Declares and deletes queues for topology.ts, and ends exclusive ones with their connections.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import type { RecordOf } from '@samsa/controller/records/record'
+import type { FieldTable } from '@samsa/proto/amqp/field-table'
+import { textOf } from '@samsa/proto/amqp/field-values'
+import type { Queues } from '../../queues/push/terms.ts'
+import type { Timers } from '../../runtime/clock.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { randomUuid } from '../../runtime/uuid.ts'
+import { described, MessagingError, notFound, preconditionFailed } from '../errors.ts'
+import type { Access, Rights } from '../rights.ts'
+import { invalidArgument } from './arguments.ts'
+import type { Catalog } from './catalog.ts'
+import { checkQueue } from './declarations.ts'
+import { countTimeoutMs, declareAttemptsMax } from './limits.ts'
+import type { Actor, Queue, QueueDeclaration } from './model.ts'
+import { ownTopic, queueRecord, type TopicDefaults } from './new-records.ts'
+import type { DefinitionStore } from './store.ts'
+import { pause } from './waits.ts'
+
+export interface TopologyOptions {
+  readonly nodeId: number
+  readonly catalog: Catalog
+  readonly store: DefinitionStore
+  readonly rights: Rights
+  readonly queues: Pick<Queues, 'stats'>
+  readonly timers: Timers
+  readonly image: () => MetadataImage
+  readonly topicDefaults: () => TopicDefaults
+}
+
+const declareApi = 'queue.declare'
+
+export class QueueChanges {
+  readonly #options: TopologyOptions
+  /** The connections that have asked for an exclusive queue, and are still open. */
+  readonly #owners = new Set<string>()
+
+  constructor(options: TopologyOptions) {
+    this.#options = options
+  }
+
+  /** Refuses an actor without the right, also if there is no such queue. */
+  find(actor: Actor, name: string, access: Access, api: string): Queue | undefined {
+    const { catalog, rights, nodeId } = this.#options
+    const { vhost } = actor
+    const queue = catalog.queue(vhost, name)
+    rights.check(actor, access, queue ?? { kind: 'queue', vhost, name }, api)
+    if (queue?.store.kind !== 'memory' || !queue.isExclusive) return queue
+    if (queue.store.nodeId === nodeId && queue.exclusiveTo === actor.connectionId) return queue
+    throw locked(queue)
+  }
+
+  async declare(actor: Actor, wanted: QueueDeclaration): Promise<Queue> {
+    const { catalog, store, timers } = this.#options
+    const { vhost, connectionId } = actor
+    const name = wanted.name === '' ? `amq.gen-${randomUuid()}` : wanted.name
+    if (wanted.isExclusive && connectionId !== undefined) this.#owners.add(connectionId)
+    for (let attempt = 0; attempt < declareAttemptsMax; attempt++) {
+      const known = this.find(actor, name, 'create', declareApi)
+      checkEquivalent(vhost, wanted, known)
+      if (known === undefined) await this.#create(actor, { ...wanted, name })
+      else await store.confirm(catalog.definition('queue', vhost, name))
+      // Meanwhile another client may have taken the name, or deleted the queue.
+      const queue = this.find(actor, name, 'create', declareApi)
+      if (queue !== undefined) {
+        checkEquivalent(vhost, wanted, queue)
+        return queue
+      }
+      await pause(timers)
+    }
+    throw notFound({ kind: 'queue', vhost, name })
+  }
+
+  async delete(actor: Actor, name: string, only: { ifUnused: boolean; ifEmpty: boolean }) {
+    const { catalog, store, queues } = this.#options
+    const api = 'queue.delete'
+    const queue = this.find(actor, name, 'delete', api)
+    const definition = catalog.definition('queue', actor.vhost, name)
+    if (queue === undefined) return 0
+    const { ready, consumers } = await queues
+      .stats(queue.id, countTimeoutMs)
+      .catch((error: unknown) => {
+        if (!(error instanceof BrokerError)) throw error
+        const isNeeded = (only.ifUnused || only.ifEmpty) && catalog.queueById(queue.id)
+        if (isNeeded)
+          throw preconditionFailed(`${described(queue)} may be in use: ${error.message}`)
+        return { ready: 0, consumers: 0 }
+      })
+    if (only.ifEmpty && ready > 0) throw preconditionFailed(`${described(queue)} not empty`)
+    if (only.ifUnused && consumers > 0) throw preconditionFailed(`${described(queue)} in use`)
+    await store.remove(definition, { actor, api })
+    return ready
+  }
+
+  async release(connectionId: string): Promise<void> {
+    const { catalog, store, nodeId } = this.#options
+    if (!this.#owners.delete(connectionId)) return
+    const own = catalog
+      .exclusiveQueues(connectionId)
+      .filter(({ store: at }) => at.kind === 'memory' && at.nodeId === nodeId)
+    // They are gone here at once, and a broker that does not answer is told when it does.
+    await Promise.allSettled(
+      own.map(({ vhost, name }) => store.remove(catalog.definition('queue', vhost, name), null)),
+    )
+  }
+
+  async #create(actor: Actor, wanted: QueueDeclaration): Promise<void> {
+    const { catalog, store, image, topicDefaults } = this.#options
+    const record = queueRecord(actor, wanted, image())
+    if (!catalog.hasVhost(actor.vhost))
+      throw new MessagingError('NOT_FOUND', `no vhost '${actor.vhost}'`)
+    if (wanted.isExclusive && !this.#owners.has(record.exclusiveTo)) {
+      throw preconditionFailed('an exclusive queue needs an open connection')
+    }
+    if (record.isAdopted) this.#checkAdoption(actor, record, wanted.arguments)
+    this.#checkDeadLetters(actor, wanted)
+    const needsTopic = record.topic !== '' && !record.isAdopted
+    const topic = needsTopic ? ownTopic(record, wanted.arguments, image(), topicDefaults()) : null
+    await store.put(record, { actor, api: declareApi }, topic).catch((error: unknown) => {
+      // A topic of that name has come or gone meanwhile: the next attempt goes by that.
+      const now = queueRecord(actor, wanted, image())
+      const isOutdated = now.topic !== record.topic || now.topicId !== record.topicId
+      if (!isOutdated || catalog.queue(actor.vhost, wanted.name) !== undefined) throw error
+    })
+  }
+
+  #checkAdoption(actor: Actor, record: RecordOf<'queue'>, table: FieldTable): void {
+    const { rights } = this.#options
+    const queue = { ...record, kind: 'queue' } as const
+    rights.check(actor, 'read', queue, declareApi)
+    // Dead letters can reach any queue by its name, except for those that only read.
+    if (!table.has('x-topic')) rights.check(actor, 'write', queue, declareApi)
+    if (record.topic === '' || record.topic.startsWith('__')) {
+      throw invalidArgument('x-topic', described(queue), 'expected a topic that is not internal')
+    }
+    const limit = ['x-max-length', 'x-max-length-bytes'].find((key) => table.has(key))
+    if (limit === undefined) return
+    const why = `it would adopt the topic ${record.topic}: set queue.length.max on that instead`
+    throw invalidArgument(limit, described(queue), why)
+  }
+
+  #checkDeadLetters(actor: Actor, { name, arguments: table }: QueueDeclaration): void {
+    const { catalog, rights } = this.#options
+    const exchange = textOf(table.get('x-dead-letter-exchange'))
+    const key = textOf(table.get('x-dead-letter-routing-key'))
+    if (exchange === null) return
+    const queue = { kind: 'queue', vhost: actor.vhost, name } as const
+    rights.check(actor, 'read', queue, declareApi)
+    if (exchange !== '' || key === null) rights.checkForwarding(actor, exchange, declareApi)
+    else
+      rights.check(
+        actor,
+        'write',
+        catalog.queue(actor.vhost, key) ?? { ...queue, name: key },
+        declareApi,
+      )
+  }
+}
+
+function checkEquivalent(vhost: string, wanted: QueueDeclaration, known: Queue | undefined): void {
+  if (known !== undefined && known.isExclusive !== wanted.isExclusive) throw locked(known)
+  checkQueue(vhost, wanted, known)
+}
+
+function locked(queue: Queue): MessagingError {
+  return new MessagingError(
+    'RESOURCE_LOCKED',
+    `cannot obtain exclusive access to locked ${described(queue)}. It could be originally declared ` +
+      'on another connection or the exclusive property value does not match that of the original ' +
+      'declaration.',
+  )
+}

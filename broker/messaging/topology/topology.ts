@@ -1,0 +1,208 @@
+// What clients do with the topology, with RabbitMQ's checks in its order. Checks the rights of each
+// request. Throws MessagingError.
+
+import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
+import { textOf } from '@samsa/proto/amqp/field-values'
+import { described, MessagingError, type Named, notFound, preconditionFailed } from '../errors.ts'
+import type { Access } from '../rights.ts'
+import { checkBinding, checkExchange, checkNotDefault, checkVhost } from './declarations.ts'
+import type {
+  Actor,
+  BindingDeclaration,
+  Exchange,
+  ExchangeDeclaration,
+  PolicyDeclaration,
+  Queue,
+  QueueDeclaration,
+} from './model.ts'
+import { bindingRecord, commonFields } from './new-records.ts'
+import { checkPolicy } from './policies.ts'
+import { QueueChanges, type TopologyOptions } from './queue-changes.ts'
+import type { Asker } from './store.ts'
+
+export class Topology {
+  readonly #options: TopologyOptions
+  readonly #queues: QueueChanges
+
+  constructor(options: TopologyOptions) {
+    this.#options = options
+    this.#queues = new QueueChanges(options)
+  }
+
+  findQueue(actor: Actor, name: string, access: 'describe' | 'read', api: string): Queue {
+    const queue = this.#queues.find(actor, name, access, api)
+    if (queue === undefined) throw notFound({ kind: 'queue', vhost: actor.vhost, name })
+    return queue
+  }
+
+  /** An empty name is replaced by a generated one. */
+  declareQueue(actor: Actor, wanted: QueueDeclaration): Promise<Queue> {
+    return this.#queues.declare(actor, wanted)
+  }
+
+  /** Returns the number of messages that were ready. */
+  deleteQueue(actor: Actor, name: string, only: { ifUnused: boolean; ifEmpty: boolean }) {
+    return this.#queues.delete(actor, name, only)
+  }
+
+  /** Deletes the exclusive queues of a connection. Never rejects. */
+  release(connectionId: string): Promise<void> {
+    return this.#queues.release(connectionId)
+  }
+
+  findExchange(actor: Actor, name: string): Exchange {
+    checkNotDefault(name)
+    return this.#exchange(actor, name, 'describe', 'exchange.declare') ?? missing(actor, name)
+  }
+
+  /** `keys` are the routing key and those of `CC` and `BCC`. Called for each message. */
+  exchangeToPublish(actor: Actor, name: string, keys: readonly string[]): Exchange {
+    const { catalog, rights } = this.#options
+    const { vhost } = actor
+    if (name !== '') {
+      const exchange = this.#exchange(actor, name, 'write', 'basic.publish') ?? missing(actor, name)
+      if (!exchange.isInternal) return exchange
+      throw new MessagingError(
+        'ACCESS_REFUSED',
+        `cannot publish to internal ${described(exchange)}`,
+      )
+    }
+    for (const key of keys) {
+      const queue = catalog.queue(vhost, key)
+      rights.check(actor, 'write', queue ?? { kind: 'queue', vhost, name: key }, 'basic.publish')
+      if (queue?.isReadOnly) throw readOnly(queue)
+    }
+    return catalog.exchange(vhost, name) ?? missing(actor, name)
+  }
+
+  async declareExchange(actor: Actor, wanted: ExchangeDeclaration): Promise<void> {
+    const { catalog, store, rights } = this.#options
+    const { name, type: exchangeType, isDurable, isAutoDelete, isInternal } = wanted
+    const [{ vhost }, api] = [actor, 'exchange.declare']
+    await store.tidied()
+    const known = this.#exchange(actor, name, 'create', api)
+    checkExchange(vhost, wanted, known)
+    if (known !== undefined) return store.confirm()
+    const alternate = textOf(wanted.arguments.get('alternate-exchange'))
+    if (alternate !== null) {
+      this.#exchange(actor, name, 'read', api)
+      rights.checkForwarding(actor, alternate, api)
+    }
+    const common = commonFields(vhost, name, wanted.arguments)
+    await store.put(
+      { type: 'exchange', ...common, exchangeType, isDurable, isAutoDelete, isInternal },
+      { actor, api },
+    )
+    // Another client may have been faster.
+    return checkExchange(vhost, wanted, catalog.exchange(vhost, name))
+  }
+
+  async deleteExchange(actor: Actor, name: string, { ifUnused }: { ifUnused: boolean }) {
+    const { catalog, store } = this.#options
+    const api = 'exchange.delete'
+    checkNotDefault(name)
+    const known = this.#exchange(actor, name, 'delete', api)
+    const exchange = described({ kind: 'exchange', vhost: actor.vhost, name })
+    if (name.startsWith(reservedPrefix)) {
+      throw new MessagingError('ACCESS_REFUSED', `deletion of system ${exchange} not allowed`)
+    }
+    if (ifUnused && known !== undefined && catalog.bindingsFrom(known.id).size > 0) {
+      throw preconditionFailed(`${exchange} in use`)
+    }
+    await store.remove(catalog.definition('exchange', actor.vhost, name), { actor, api }, ifUnused)
+  }
+
+  async bind(actor: Actor, wanted: BindingDeclaration): Promise<void> {
+    const { catalog, store } = this.#options
+    const api = `${wanted.destinationKind}.bind`
+    await store.tidied()
+    const [source, destination] = this.#endsOf(actor, wanted, api)
+    if (source === undefined) missing(actor, wanted.source)
+    if (destination === undefined) missing(actor, wanted.destination, wanted.destinationKind)
+    if (destination.kind === 'queue' && destination.isReadOnly) throw readOnly(destination)
+    const record = bindingRecord(wanted, source, destination)
+    const known = catalog.definition('binding', actor.vhost, record.name)
+    await (known === undefined ? store.put(record, { actor, api }) : store.confirm(known))
+    for (const end of [source, destination]) {
+      if (catalog[end.kind](end.vhost, end.name)?.id !== end.id) throw notFound(end)
+    }
+  }
+
+  async unbind(actor: Actor, wanted: BindingDeclaration): Promise<void> {
+    const { catalog, store } = this.#options
+    const api = `${wanted.destinationKind}.unbind`
+    const [source, destination] = this.#endsOf(actor, wanted, api)
+    if (source === undefined || destination === undefined) return
+    const { name } = bindingRecord(wanted, source, destination)
+    await store.remove(catalog.definition('binding', actor.vhost, name), { actor, api })
+  }
+
+  async putVhost(actor: Actor): Promise<void> {
+    const { catalog, store } = this.#options
+    const asker = this.#administrator(actor, 'vhost.put')
+    checkVhost(actor.vhost)
+    if (catalog.hasVhost(actor.vhost)) await store.confirm()
+    else await store.put({ type: 'vhost', ...commonFields(actor.vhost, '') }, asker)
+  }
+
+  /** With all that it contains, except for adopted topics. */
+  async deleteVhost(actor: Actor): Promise<void> {
+    const { catalog, store } = this.#options
+    const asker = this.#administrator(actor, 'vhost.delete')
+    if (actor.vhost === defaultVhost) {
+      throw preconditionFailed(`vhost '${defaultVhost}' cannot be deleted: delete its queues`)
+    }
+    await store.remove(catalog.definition('vhost', actor.vhost), asker)
+  }
+
+  async putPolicy(actor: Actor, wanted: PolicyDeclaration): Promise<void> {
+    const asker = this.#administrator(actor, 'policy.put')
+    checkPolicy(wanted)
+    const { name, pattern, applyTo, priority, definition } = wanted
+    const common = commonFields(actor.vhost, name, definition)
+    await this.#options.store.put({ type: 'policy', ...common, pattern, applyTo, priority }, asker)
+  }
+
+  async deletePolicy(actor: Actor, name: string): Promise<void> {
+    const { catalog, store } = this.#options
+    const asker = this.#administrator(actor, 'policy.delete')
+    await store.remove(catalog.definition('policy', actor.vhost, name), asker)
+  }
+
+  /** Resolves when no automatic deletion of an exchange is under way. */
+  settled(): Promise<void> {
+    return this.#options.store.tidied()
+  }
+
+  /** A policy can send the messages of any queue elsewhere, so it needs the right to change ACLs. */
+  #administrator(actor: Actor, api: string): Asker {
+    this.#options.rights.checkOnCluster(actor, 'ALTER', api)
+    return { actor, api }
+  }
+
+  #exchange(actor: Actor, name: string, access: Access, api: string): Exchange | undefined {
+    const { vhost } = actor
+    const exchange = this.#options.catalog.exchange(vhost, name)
+    this.#options.rights.check(actor, access, exchange ?? { kind: 'exchange', vhost, name }, api)
+    return exchange
+  }
+
+  #endsOf(actor: Actor, wanted: BindingDeclaration, api: string) {
+    const destination =
+      wanted.destinationKind === 'queue'
+        ? this.#queues.find(actor, wanted.destination, 'write', api)
+        : this.#exchange(actor, wanted.destination, 'write', api)
+    const source = this.#exchange(actor, wanted.source, 'read', api)
+    checkBinding(wanted, source?.routing)
+    return [source, destination] as const
+  }
+}
+
+function missing({ vhost }: Actor, name: string, kind: Named['kind'] = 'exchange'): never {
+  throw notFound({ kind, vhost, name })
+}
+
+function readOnly(queue: Queue): MessagingError {
+  const why = `${described(queue)} only reads its x-topic: write to that topic instead`
+  return new MessagingError('ACCESS_REFUSED', why)
+}
