@@ -1,9 +1,9 @@
 // A message, and its properties on the wire: 16 bits that say which are present, then their values.
 
-import type { Reader } from '../wire/reader.ts'
+import { Reader } from '../wire/reader.ts'
 import { type FieldTable, readTable, writeTable } from './field-table.ts'
 import { readShortString } from './strings.ts'
-import type { AmqpWriter } from './writer.ts'
+import { AmqpWriter } from './writer.ts'
 
 export interface Message {
   readonly exchange: string
@@ -71,6 +71,26 @@ export function writeProperties(writer: AmqpWriter, properties: Readonly<Propert
     else if (typeof value === 'number') writer.int8(value)
     else if (typeof value === 'bigint') writer.int64(value)
     else if (value !== undefined) writeTable(writer, value)
+  }
+}
+
+/** A compact copy, for keeping a message or passing it to another node. */
+export function encodeMessage({ exchange, routingKey, properties, body }: Message): Buffer {
+  const writer = new AmqpWriter()
+  writer.shortString(exchange)
+  writer.shortString(routingKey)
+  writeProperties(writer, properties)
+  writer.bytes(body)
+  return writer.toBuffer()
+}
+
+export function decodeMessage(bytes: Buffer): Message {
+  const reader = new Reader(bytes)
+  return {
+    exchange: readShortString(reader),
+    routingKey: readShortString(reader),
+    properties: readProperties(reader),
+    body: reader.bytes(reader.remaining),
   }
 }
 

@@ -21,9 +21,9 @@ export interface Client {
 
 /** The connection under a session. */
 export interface Wire {
-  /** What it can still take of deliveries. Call `Session.onRoom` when that is above 0 again. */
+  /** What it can still take of deliveries. Call `Flow.onRoom` when that is above 0 again. */
   roomBytes(): number
-  /** `Session.isPaused` or `blockedBy` has changed; may be called within a publish. */
+  /** `Flow.isPaused` or `blockedBy` has changed; may be called within a publish. */
   onFlow(): void
   /** The server ends the connection. The session closes by itself. */
   onForced(error: MessagingError): void
@@ -39,6 +39,8 @@ export interface ChannelEvents {
 export interface Publish {
   readonly message: Message
   readonly isMandatory: boolean
+  /** With its properties, for quotas and flow control. By default that of the body. */
+  readonly sizeBytes?: number
   /** Called once, perhaps at once, in any order. A message without a route counts as stored. */
   readonly onOutcome?: ((isStored: boolean) => void) | undefined
 }

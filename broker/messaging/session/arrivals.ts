@@ -1,0 +1,57 @@
+// Bounds the memory of large messages that have arrived in part. When the budget is spent, only the
+// connection that began first is read. So some message always completes, and an announced size
+// reserves nothing.
+
+import type { Timers } from '../../runtime/clock.ts'
+import { arrivalMaxMs, arrivingFreeBytes, messageBytesMax } from './limits.ts'
+
+export interface Sender {
+  /** `mustWait` may have changed. */
+  update(): void
+  /** Must end the connection, and set its bytes to 0. */
+  evict(reason: string): void
+}
+
+export class Arrivals {
+  readonly #bytesMax: number
+  readonly #timers: Timers
+  readonly #held = new Map<Sender, number>()
+  #bytes = 0
+  /** The only one that is read, while the budget is spent. */
+  #first: Sender | undefined
+  #deadline: { cancel(): void } | undefined
+
+  constructor(bytesMax: number, timers: Timers) {
+    this.#bytesMax = bytesMax
+    this.#timers = timers
+  }
+
+  mustWait(sender: Sender): boolean {
+    return this.#first !== undefined && this.#first !== sender && this.#held.has(sender)
+  }
+
+  set(sender: Sender, heldBytes: number): void {
+    const bytes = Math.max(0, heldBytes - arrivingFreeBytes)
+    if (bytes === 0 && !this.#held.has(sender)) return
+    if (bytes > Math.max(this.#bytesMax, messageBytesMax)) {
+      return sender.evict('too many large messages arrive at once: publish them one by one')
+    }
+    this.#bytes += bytes - (this.#held.get(sender) ?? 0)
+    if (bytes === 0) this.#held.delete(sender)
+    else this.#held.set(sender, bytes)
+    const first = this.#bytes > this.#bytesMax ? this.#held.keys().next().value : undefined
+    if (first !== this.#first) this.#prefer(first)
+    sender.update()
+  }
+
+  #prefer(first: Sender | undefined): void {
+    this.#first = first
+    this.#deadline?.cancel()
+    if (first !== undefined) {
+      this.#deadline = this.#timers.schedule(arrivalMaxMs, () => {
+        first.evict('a large message arrives too slowly while the node is short of memory')
+      })
+    }
+    for (const sender of this.#held.keys()) sender.update()
+  }
+}

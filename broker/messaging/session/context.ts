@@ -1,0 +1,40 @@
+// What the parts of a channel share with their session and with the node. Types only.
+
+import type { LimitedTasks } from '@samsa/proto/limited-tasks'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import type { Queues } from '../../queues/push/terms.ts'
+import type { ByteBudget } from '../../runtime/byte-budget.ts'
+import type { Rights } from '../rights.ts'
+import type { Catalog } from '../topology/catalog.ts'
+import type { Actor } from '../topology/model.ts'
+import type { Topology } from '../topology/topology.ts'
+import type { DirectReplies } from './direct-replies.ts'
+import type { Flow, FlowServices } from './flow.ts'
+import type { MessageTotals } from './metrics.ts'
+import type { Client } from './terms.ts'
+import type { VhostCounts } from './vhost-counts.ts'
+
+export interface SessionServices extends Omit<FlowServices, 'arrivals'> {
+  readonly catalog: Catalog
+  readonly topology: Topology
+  readonly rights: Rights
+  readonly queues: Queues
+  config(): BrokerConfig
+}
+
+export interface NodeContext extends SessionServices, FlowServices {
+  readonly replies: DirectReplies
+  readonly channels: VhostCounts
+  readonly consumers: VhostCounts
+  /** The messages of all open transactions. */
+  readonly uncommitted: ByteBudget
+  readonly totals: MessageTotals
+}
+
+export interface SessionContext {
+  readonly node: NodeContext
+  readonly client: Client
+  readonly actor: Actor
+  readonly flow: Flow
+  readonly gets: LimitedTasks
+}

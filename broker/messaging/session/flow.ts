@@ -1,0 +1,179 @@
+// The flow control of one connection: whether it is read, and whether it gets deliveries. A lack of
+// memory or disk stops a connection only when it publishes, so that consumers can end that lack.
+
+import type { ClientQuotas, QuotaClient } from '../../access/quota/client-quotas.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { Publishing } from '../publish/publishing.ts'
+import type { Arrivals, Sender } from './arrivals.ts'
+import { blockCheckMs, messageOverheadBytes, unstoredBytesMax } from './limits.ts'
+import type { Client, Wire } from './terms.ts'
+
+export interface FlowServices {
+  readonly publishing: Publishing
+  readonly arrivals: Arrivals
+  readonly quotas: ClientQuotas
+  readonly clock: Clock
+  readonly timers: Timers
+  isDiskFull(): boolean
+}
+
+interface FlowEvents extends Pick<Wire, 'roomBytes' | 'onFlow'>, Pick<Sender, 'evict'> {
+  onRoom(): void
+}
+
+/** A quota that delays reading or deliveries, or the node's lack of memory or disk. */
+type Wait = 'reading' | 'deliveries' | 'shortage'
+
+const noCost = { produceBytes: 0, fetchBytes: 0, busyMs: 0 }
+
+export class Flow {
+  isPaused = false
+  /** The reason for connection.blocked. */
+  blockedBy: string | null = null
+  readonly #services: FlowServices
+  readonly #events: FlowEvents
+  readonly #client: QuotaClient
+  readonly #sender: Sender
+  readonly #waits = new Map<Wait, { cancel(): void }>()
+  #unstoredBytes = 0
+  #resumed: PromiseWithResolvers<void> | null = null
+  #room: PromiseWithResolvers<void> | null = null
+  #isClosed = false
+
+  constructor(services: FlowServices, { principal, properties }: Client, events: FlowEvents) {
+    const { connection_name: name } = properties
+    this.#services = services
+    this.#events = events
+    this.#client = { connection: this, principal, clientId: typeof name === 'string' ? name : null }
+    this.#sender = { update: () => this.#update(), evict: (reason) => events.evict(reason) }
+  }
+
+  roomBytes(): number {
+    const bytes = this.#events.roomBytes()
+    return this.#waits.has('deliveries') ? Math.min(0, bytes) : bytes
+  }
+
+  onRoom(): void {
+    if (this.roomBytes() <= 0) return
+    this.#room?.resolve()
+    this.#room = null
+    this.#events.onRoom()
+  }
+
+  /** Also resolves when the connection closes, like `nextRoom`. */
+  async resumed(): Promise<void> {
+    while (this.isPaused && !this.#isClosed) {
+      this.#resumed ??= Promise.withResolvers()
+      await this.#resumed.promise
+    }
+  }
+
+  /** Does not check again, because busy consumers would always have taken the room by then. */
+  async nextRoom(): Promise<void> {
+    if (this.roomBytes() > 0 || this.#isClosed) return
+    this.#room ??= Promise.withResolvers()
+    await this.#room.promise
+  }
+
+  /** The bytes of all messages of which a part has arrived. */
+  setArriving(bytes: number): void {
+    if (!this.#isClosed) this.#services.arrivals.set(this.#sender, bytes)
+  }
+
+  onPublished(bytes: number): void {
+    const { publishing } = this.#services
+    this.#unstoredBytes += bytes + messageOverheadBytes
+    this.#charge('reading', { produceBytes: bytes })
+    if (!this.#waits.has('shortage') && this.#shortage() !== null) {
+      this.#wait('shortage', blockCheckMs, () => this.#checkShortage())
+      if (!publishing.hasRoom) publishing.whenRoom(() => this.#endShortage())
+    }
+    this.#update()
+  }
+
+  onOutcome(bytes: number): void {
+    this.#unstoredBytes -= bytes + messageOverheadBytes
+    // Not for each message, or a fast publisher would be paused again after each.
+    if (this.isPaused && this.#unstoredBytes <= unstoredBytesMax / 2) this.#update()
+  }
+
+  onDelivered(bytes: number): void {
+    this.#charge('deliveries', { fetchBytes: bytes })
+  }
+
+  /** For the quota of processor time. */
+  onBusy(busyMs: number): void {
+    this.#charge('reading', { busyMs })
+  }
+
+  /** A queue's topic was created or deleted. */
+  onMutation(): void {
+    const { quotas, clock } = this.#services
+    const cost = { partitions: 1, strict: false }
+    this.#throttle('reading', quotas.mutate(this.#client, cost, clock.monotonicMs()).waitMs)
+  }
+
+  close(): void {
+    const { arrivals, quotas, clock } = this.#services
+    this.#isClosed = true
+    for (const timer of this.#waits.values()) timer.cancel()
+    arrivals.set(this.#sender, 0)
+    quotas.leave(this, clock.monotonicMs())
+    this.#resumed?.resolve()
+    this.#room?.resolve()
+  }
+
+  #charge(wait: Wait, cost: Partial<typeof noCost>): void {
+    const { quotas, clock } = this.#services
+    if (!quotas.enforced) return
+    this.#throttle(wait, quotas.spend(this.#client, { ...noCost, ...cost }, clock.monotonicMs()))
+  }
+
+  /** What is charged during a delay stays owed, and makes the next one longer. */
+  #throttle(wait: Wait, delayMs: number): void {
+    if (delayMs === 0 || this.#waits.has(wait)) return
+    this.#wait(wait, delayMs, () => (wait === 'reading' ? this.#update() : this.onRoom()))
+    this.#update()
+  }
+
+  #shortage(): string | null {
+    if (this.#services.isDiskFull()) return 'low on disk'
+    return this.#services.publishing.hasRoom ? null : 'low on memory'
+  }
+
+  #checkShortage(): void {
+    const shortage = this.#shortage()
+    if (shortage !== null) this.#wait('shortage', blockCheckMs, () => this.#checkShortage())
+    this.#update(shortage)
+  }
+
+  #endShortage(): void {
+    if (this.#services.isDiskFull()) return
+    this.#waits.get('shortage')?.cancel()
+    this.#waits.delete('shortage')
+    this.#update(null)
+  }
+
+  #wait(wait: Wait, delayMs: number, onEnd: () => void): void {
+    if (this.#isClosed) return
+    const timer = this.#services.timers.schedule(delayMs, () => {
+      this.#waits.delete(wait)
+      onEnd()
+    })
+    this.#waits.set(wait, timer)
+  }
+
+  #update(blockedBy = this.blockedBy): void {
+    const isPaused =
+      this.#unstoredBytes > unstoredBytesMax ||
+      this.#waits.has('reading') ||
+      this.#waits.has('shortage') ||
+      this.#services.arrivals.mustWait(this.#sender)
+    if (this.#isClosed || (isPaused === this.isPaused && blockedBy === this.blockedBy)) return
+    this.isPaused = isPaused
+    this.blockedBy = blockedBy
+    this.#events.onFlow()
+    this.#resumed?.resolve()
+    this.#resumed = null
+  }
+}

@@ -1,0 +1,31 @@
+// The limits of sessions and their channels.
+
+const KiB = 1024
+const MiB = 1024 * KiB
+
+/** Of a body, as in RabbitMQ. socket.request.max.bytes applies if it is less. */
+export const messageBytesMax = 16 * MiB
+/** Ten years, as in RabbitMQ. */
+export const expirationMaxMs = 315_360_000_000
+
+/** Of a vhost on one node, and as many consumers. Fewer under a memory limit. */
+export const channelsMax = 100_000
+
+/** What a message that waits takes besides its bytes. */
+export const messageOverheadBytes = 256
+/** A connection is not read while this much of what it published waits for its queues. */
+export const unstoredBytesMax = 4 * MiB
+/** How often a paused publisher checks the disk. A shorter lack of memory is not announced. */
+export const blockCheckMs = 1000
+
+/** Of incomplete messages a connection may hold this much outside the node's budget. */
+export const arrivingFreeBytes = 128 * KiB
+/** The time to complete its messages, for a connection on whose memory others wait. */
+export const arrivalMaxMs = 30_000
+
+/** Of one connection. Each can add a whole message to a socket that is nearly full. */
+export const getsAtOnceMax = 4
+/** Direct replies have no queue to wait in: they are dropped beyond this much that is unsent. */
+export const unsentReplyBytesMax = 16 * MiB
+/** The least time between two searches for a channel's overdue deliveries. */
+export const overdueCheckMs = 1000

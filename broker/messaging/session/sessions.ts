@@ -1,0 +1,87 @@
+// The sessions of this node, and the budgets that they share.
+
+import { ByteBudget } from '../../runtime/byte-budget.ts'
+import type { MetricsRegistry } from '../../runtime/prometheus.ts'
+import { MessagingError } from '../errors.ts'
+import type { Actor } from '../topology/model.ts'
+import { Arrivals } from './arrivals.ts'
+import type { NodeContext, SessionServices } from './context.ts'
+import { DirectReplies, type DirectRepliesOptions } from './direct-replies.ts'
+import { channelsMax } from './limits.ts'
+import { registerSessionMetrics } from './metrics.ts'
+import { Session } from './session.ts'
+import type { Client, ConnectionView, Wire } from './terms.ts'
+import { VhostCounts } from './vhost-counts.ts'
+
+export interface SessionsOptions extends SessionServices, DirectRepliesOptions {
+  readonly registry: MetricsRegistry
+}
+
+export function shutdownError(): MessagingError {
+  const reason = "broker forced connection closure with reason 'shutdown'"
+  return new MessagingError('CONNECTION_FORCED', reason)
+}
+
+export class Sessions {
+  readonly #node: NodeContext
+  /** Also those that are closing. */
+  readonly #sessions = new Set<Session>()
+  #isClosed = false
+
+  constructor(options: SessionsOptions) {
+    const { memory } = options.config()
+    const countMax = Math.min(channelsMax, 2 * memory.connections)
+    this.#node = {
+      ...options,
+      replies: new DirectReplies(options),
+      arrivals: new Arrivals(memory.network.largeFrameBytes, options.timers),
+      uncommitted: new ByteBudget(memory.queuedRequestBytes),
+      channels: new VhostCounts('channels', countMax),
+      consumers: new VhostCounts('consumers', countMax),
+      totals: { published: 0, unroutable: 0, refused: 0, delivered: 0 },
+    }
+    registerSessionMetrics(options.registry, this.#node.totals, {
+      connections: () => this.#open.length,
+      blocked: () => this.#open.filter(({ flow }) => flow.blockedBy !== null).length,
+      channels: () => this.#node.channels.total,
+      consumers: () => this.#node.consumers.total,
+    })
+  }
+
+  open(client: Client, wire: Wire): Session {
+    if (this.#isClosed) throw shutdownError()
+    if (!this.#node.catalog.hasVhost(client.vhost)) {
+      throw new MessagingError('NOT_ALLOWED', `vhost ${client.vhost} not found`)
+    }
+    const session: Session = new Session(this.#node, client, wire, () => {
+      this.#sessions.delete(session)
+    })
+    this.#sessions.add(session)
+    return session
+  }
+
+  list(): ConnectionView[] {
+    return this.#open.map((session) => session.view())
+  }
+
+  /** Returns whether this node has that connection. */
+  disconnect(name: string, reason: string): boolean {
+    const session = this.#open.find((each) => each.name === name)
+    session?.force(new MessagingError('CONNECTION_FORCED', reason))
+    return session !== undefined
+  }
+
+  closeWhere(matches: (actor: Actor) => boolean, error: MessagingError): void {
+    for (const session of this.#sessions) if (matches(session.actor)) session.force(error)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.closeWhere(() => true, shutdownError())
+    await Promise.all([...this.#sessions].map((session) => session.close()))
+  }
+
+  get #open(): Session[] {
+    return [...this.#sessions].filter((session) => session.isOpen)
+  }
+}
