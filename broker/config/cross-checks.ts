@@ -151,7 +151,9 @@ function checkListeners(config: BrokerConfig, demand: Demand): void {
   demand(
     advertised.length > 0,
     'There must be at least one broker advertised listener. ' +
-      'Perhaps all listeners appear in controller.listener.names?',
+      (config.listenerProtocols.size > 0
+        ? "Add one for Kafka's clients: commands and the console use it"
+        : 'Perhaps all listeners appear in controller.listener.names?'),
   )
   demand(
     advertised.every((name) => names.includes(name)),

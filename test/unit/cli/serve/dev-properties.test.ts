@@ -110,3 +110,16 @@ describe('devProperties of several nodes', () => {
     })
   })
 })
+
+it('has listeners for other protocols, and guest, only while they are asked for', () => {
+  const second = member(2, 3)
+  const listeners = [{ protocol: 'amqp', port: 5672 }] as const
+  const plain = devProperties(second, undefined)
+  const text = devProperties({ ...second, cluster: { ...second.cluster, listeners } }, plain)
+  expect(load(text)).toMatchObject({
+    listeners: [{ port: 9093 }, { host: '127.0.0.1', port: 5673 }],
+    listenerProtocols: new Map([['AMQP', 'amqp']]),
+    guestEnable: true,
+  })
+  expect(devProperties(second, text)).toBe(plain)
+})
