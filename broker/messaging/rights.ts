@@ -3,11 +3,17 @@
 
 import type { Audit } from '../access/audit/audit.ts'
 import type { AuditEvent } from '../access/audit/event.ts'
-import { clusterResource, type Operation, type ResourceType } from '../access/authorization/acl.ts'
+import {
+  clusterResource,
+  type Operation,
+  type ResourceType,
+  wildcard,
+} from '../access/authorization/acl.ts'
 import type { Authorizer, Caller } from '../access/authorization/authorizer.ts'
 import { described, MessagingError, type Named } from './errors.ts'
+import type { Catalog } from './topology/catalog.ts'
 import type { Actor, Queue } from './topology/model.ts'
-import { groupSuffix, resourceName } from './topology/names.ts'
+import { groupSuffix, resourceName, vhostPrefix } from './topology/names.ts'
 
 export type Access = 'describe' | 'create' | 'delete' | 'write' | 'read'
 
@@ -77,12 +83,21 @@ export class Rights {
    * For dead-letter and alternate exchanges, where the broker later publishes on the actor's
    * behalf. Without a routing key, the default exchange leads to every queue of the vhost.
    */
-  checkForwarding(actor: Actor, exchange: string, api: string): void {
-    const target = { kind: 'exchange', vhost: actor.vhost, name: exchange } as const
-    this.check(actor, 'write', target, api)
-    // So much must not follow from allow.everyone.if.no.acl.found.
-    const isOpen = exchange === '' && this.may({ principal: '', host: '' }, 'write', target)
-    if (isOpen) this.checkOnCluster(actor, 'ALTER', api)
+  checkForwarding(actor: Actor, exchange: string, catalog: Pick<Catalog, 'queues'>, api: string) {
+    const { vhost } = actor
+    const target = { kind: 'exchange', vhost, name: exchange } as const
+    const authorizer = this.#options.authorizer()
+    if (exchange !== '') this.check(actor, 'write', target, api)
+    if (exchange !== '' || authorizer === null) return
+    const all: Need = ['WRITE', 'TOPIC', vhostPrefix(vhost) + wildcard]
+    if (!this.#decide(actor, all, api)) throw refusal(actor, 'forwarding to any queue', all)
+    // So much must not follow from allow.everyone.if.no.acl.found, nor override a denial.
+    if (authorizer.allows({ principal: '', host: '' }, ...all))
+      this.checkOnCluster(actor, 'ALTER', api)
+    const denied = catalog
+      .queues(vhost)
+      .find((queue) => !queue.isReadOnly && !this.may(actor, 'write', queue))
+    if (denied !== undefined) this.check(actor, 'write', denied, api)
   }
 
   changed(

@@ -130,8 +130,6 @@ export class QueueChanges {
     const { rights } = this.#options
     const queue = { ...record, kind: 'queue' } as const
     rights.check(actor, 'read', queue, declareApi)
-    // Dead letters can reach any queue by its name, except for those that only read.
-    if (!table.has('x-topic')) rights.check(actor, 'write', queue, declareApi)
     if (record.topic === '' || record.topic.startsWith('__')) {
       throw invalidArgument('x-topic', described(queue), 'expected a topic that is not internal')
     }
@@ -148,7 +146,8 @@ export class QueueChanges {
     if (exchange === null) return
     const queue = { kind: 'queue', vhost: actor.vhost, name } as const
     rights.check(actor, 'read', queue, declareApi)
-    if (exchange !== '' || key === null) rights.checkForwarding(actor, exchange, declareApi)
+    if (exchange !== '' || key === null)
+      rights.checkForwarding(actor, exchange, catalog, declareApi)
     else
       rights.check(
         actor,

@@ -86,7 +86,7 @@ export class Topology {
     const alternate = textOf(wanted.arguments.get('alternate-exchange'))
     if (alternate !== null) {
       this.#exchange(actor, name, 'read', api)
-      rights.checkForwarding(actor, alternate, api)
+      rights.checkForwarding(actor, alternate, catalog, api)
     }
     const common = commonFields(vhost, name, wanted.arguments)
     await store.put(
