@@ -1,0 +1,78 @@
+// What the broker stores with a message for routing it again, as JSON in one header of its record.
+// Consumers do not get that header, and publishers cannot set it. This is a stored format. Pure.
+
+import type { FieldValue } from '@samsa/proto/amqp/field-table'
+import { textField } from '@samsa/proto/amqp/field-values'
+import { frameBytesMax } from '@samsa/proto/amqp/limits'
+import type { Message } from '@samsa/proto/amqp/message'
+import {
+  type MessageRecord,
+  messageToRecord,
+  type RecordPlace,
+  recordToMessage,
+} from '@samsa/proto/amqp/records'
+import { copyOverheadBytes } from './limits.ts'
+import { keysIn } from './routing-keys.ts'
+
+export interface Routed extends Message {
+  /** The queues that have given the message up since a client last published or rejected it. */
+  readonly path?: readonly string[]
+}
+
+const notesHeader = 'amqp.routing'
+/** Above what a frame of keys takes as JSON, so that they cannot push out the path. */
+const notesCharsMax = 8 * frameBytesMax
+
+export function storedRecord(message: Routed): MessageRecord {
+  const { path = [], properties } = message
+  if (path.length === 0 && properties.headers?.has('BCC') !== true) return messageToRecord(message)
+  const record = messageToRecord(withHeader(message, 'BCC', null))
+  const value = Buffer.from(JSON.stringify({ path, bcc: keysIn(message, 'BCC') }))
+  return { ...record, headers: [...record.headers, { key: notesHeader, value }] }
+}
+
+export function storedMessage(record: MessageRecord, place: RecordPlace): Routed {
+  const notes = headerText(record, notesHeader)
+  const message = { ...recordToMessage(record, place), path: listIn(notes, 'path') }
+  const bcc = listIn(notes, 'bcc').map(textField)
+  return bcc.length === 0 ? message : withHeader(message, 'BCC', { type: 'A', value: bcc })
+}
+
+export function headerText({ headers }: MessageRecord, name: string): string {
+  return headers.find(({ key }) => key === name)?.value?.toString() ?? ''
+}
+
+/** Null removes it. */
+export function withHeader(message: Routed, name: string, value: FieldValue | null): Routed {
+  const headers = new Map(message.properties.headers)
+  if (value === null) headers.delete(name)
+  else headers.set(name, value)
+  return { ...message, properties: { ...message.properties, headers } }
+}
+
+/** A Kafka producer can write anything into the header. */
+function listIn(json: string, name: string): string[] {
+  if (json === '' || json.length > notesCharsMax) return []
+  try {
+    const list = (JSON.parse(json) as Record<string, unknown>)[name]
+    return Array.isArray(list) ? list.filter((item) => typeof item === 'string') : []
+  } catch {
+    return []
+  }
+}
+
+/** About what a copy of the record takes in memory. */
+export function sizeOf({ value, headers }: MessageRecord): number {
+  let bytes = copyOverheadBytes + (value?.length ?? 0)
+  for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0)
+  return bytes
+}
+
+/** With a value and headers in memory of their own. */
+export function copyOf<Given extends MessageRecord>(record: Given): Given {
+  const headers = record.headers.map(({ key, value }) => ({
+    key,
+    value: value && Buffer.from(value),
+  }))
+  return { ...record, headers, value: record.value && Buffer.from(record.value) }
+}
