@@ -2,8 +2,10 @@
 // of both, which metadata changes refresh.
 
 import { configKey, configOverrides, type MetadataImage } from '@samsa/controller/image'
+import { shareStateTopic } from '@samsa/controller/topic-names'
 import { type BrokerConfig, withDynamicConfigs } from './broker-config.ts'
 import type { Overrides } from './layers.ts'
+import { shareStateBytesMax } from './limits.ts'
 import { resolveTopicConfig, type TopicConfig } from './topic-configs.ts'
 
 interface KnownTopic {
@@ -49,7 +51,10 @@ export class CurrentConfig {
       known.imageCount = imageCount
       return known.config
     }
-    const config = resolveTopicConfig(this.#broker, overrides)
+    let config = resolveTopicConfig(this.#broker, overrides)
+    if (name === shareStateTopic && config.maxMessageBytes < shareStateBytesMax) {
+      config = { ...config, maxMessageBytes: shareStateBytesMax }
+    }
     // Only for existing topics, so that requests for random names fill no memory.
     if (image.topicsByName.has(name)) this.#topics.set(name, { imageCount, overrides, config })
     return config

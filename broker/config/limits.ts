@@ -13,3 +13,6 @@ export const nameCharsMax = 200
 
 /** Groups in queue.groups: the leader of each partition keeps asking for their positions. */
 export const backlogGroupsMax = 100
+
+/** The state of a share partition is one record, whatever max.message.bytes allows. */
+export const shareStateBytesMax = 32 * 1024 * 1024

@@ -11,7 +11,7 @@ import {
   type AppendOnceRequest,
   appendOnce,
 } from '../partition/io/append-once.ts'
-import { ClientAppends } from '../partition/io/client-appends.ts'
+import { ClientAppends, type ClientAppendsOptions } from '../partition/io/client-appends.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
 import { appendAtPeer, serveAppends } from '../peer/append-peers.ts'
@@ -21,7 +21,7 @@ import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { YoungMemory } from '../runtime/young-memory.ts'
 
-export interface AppendsOptions {
+export interface AppendsOptions extends Pick<ClientAppendsOptions, 'admitOf'> {
   readonly nodeId: number
   readonly image: () => MetadataImage
   readonly topicConfig: (topic: string) => LogConfig
@@ -37,6 +37,7 @@ export function makeAppends(options: AppendsOptions) {
   const { replicas, largeBatches, metrics, grpc, image, topicConfig } = options
   const appends = new ClientAppends({
     largeBatches,
+    admitOf: (log, isCopy) => options.admitOf?.(log, isCopy),
     mayWrite: (leading) => replicas.mayWrite({ leading }),
     onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
     holdTerms: ({ deliveryTarget }) => ({

@@ -5,7 +5,7 @@
 import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
 import { type BatchCheck, LargeBatchError } from '../../log/append/batch-check.ts'
 import type { HoldTerms, LogConfig } from '../../log/log-config.ts'
-import type { Admit, Append, AppendOptions } from '../../log/partition-log.ts'
+import type { Admit, Append, AppendOptions, PartitionLog } from '../../log/partition-log.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
 import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
@@ -20,7 +20,7 @@ export interface ClientAppendsOptions {
   /** Called only for topics that hold records. */
   readonly holdTerms?: (config: LogConfig) => HoldTerms
   /** Undefined unless the partition has a limit on its length. */
-  readonly admitOf?: (leading: Leading) => Admit | undefined
+  readonly admitOf?: (log: PartitionLog, isCopy: boolean) => Admit | undefined
 }
 
 export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {
@@ -97,8 +97,7 @@ export class ClientAppends {
     }
     const { config } = leading.log
     const hold = config.holdsRecords ? this.#options.holdTerms?.(config) : undefined
-    // The cluster's copies, such as delayed records, were accepted before.
-    const admit = checks?.isBackground === true ? undefined : this.#options.admitOf?.(leading)
+    const admit = this.#options.admitOf?.(leading.log, checks?.isBackground === true)
     const append = appendTo(leading, {
       batch: sound,
       origin: 'client',

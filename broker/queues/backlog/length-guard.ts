@@ -1,0 +1,161 @@
+// Keeps the ready records of one share partition within a limit: refuses batches, or gives up the
+// oldest records. Owns their sizes, if the limit is on bytes.
+
+import { baseOffset, recordCount } from '@samsa/proto/record/batch'
+import { batchPositions } from '@samsa/proto/record/batches'
+import type { LengthLimit } from '../../config/backlogs.ts'
+import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
+import { QueueFullError } from '../../partition/io/full-error.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { nextIteration } from '../../runtime/time-slices.ts'
+import type { Deliveries } from '../share-partition/deliveries.ts'
+import type { SharePartition } from '../share-partition/share-partition.ts'
+import { earlierSizes, scanBytes } from './limits.ts'
+import { sizesIn, ValueSizes } from './value-sizes.ts'
+
+export interface LengthGuardOptions {
+  readonly limit: LengthLimit
+  readonly share: SharePartition
+  readonly log: PartitionLog
+  /** A dispatcher says when to trim: consumers that wait come first. */
+  readonly isPushed: boolean
+  readonly onClose: () => void
+  readonly onError: (error: unknown) => void
+}
+
+export class LengthGuard {
+  readonly options: LengthGuardOptions
+  /** Of the records before `#countedFrom`, which are read from the log, and of those after it. */
+  readonly #scanned = new ValueSizes()
+  readonly #counted = new ValueSizes()
+  readonly #countedFrom: number
+  readonly #countsBytes: boolean
+  #scan: Promise<void> | null = null
+  #isScanned = false
+  #isClosed = false
+
+  constructor(options: LengthGuardOptions) {
+    const { share, log, limit } = options
+    this.options = options
+    this.#countedFrom = log.logEndOffset
+    this.#countsBytes = Number.isFinite(limit.bytesMax)
+    share.listeners.add(this.#onChange)
+    share.trimLength = this.#trim
+    queueMicrotask(this.#onChange)
+  }
+
+  readonly #onChange = (): void => {
+    const { share, isPushed } = this.options
+    if (share.hasEnded) this.close()
+    // Never rejects.
+    else if (!isPushed || this.#scan === null) void this.#trim()
+  }
+
+  /** Throws a BrokerError unless all records of the batch fit. */
+  check(batch: Buffer, offset: number): void {
+    const { share, limit } = this.options
+    const { deliveries } = share
+    if (limit.overflow !== 'reject') return
+    if (deliveries === null || (this.#countsBytes && !this.#isScanned)) throw lengthUnknown()
+    const count = recordCount(batch, 0)
+    const room = limit.lengthMax - deliveries.ready(offset)
+    const sizes = this.#countsBytes ? sizesIn(batch) : []
+    let [fitting, bytesLeft] = [0, limit.bytesMax - this.#readyBytes(deliveries, offset)]
+    while (fitting < Math.min(count, room) && (sizes[fitting] ?? 0) <= bytesLeft) {
+      bytesLeft -= sizes[fitting++] ?? 0
+    }
+    if (fitting === count) return
+    // Consumers may yet claim some of the records that seem ready.
+    if (share.isPaused) throw lengthUnknown()
+    const nextFitting = room > 0 ? sizes.findIndex((size) => size <= bytesLeft) : -1
+    throw new QueueFullError(
+      `the queue of group ${share.key.groupId} has room for ${fitting} of these ${count} records: ` +
+        'send them later, or raise its limit on length',
+      fitting || (nextFitting < 0 ? count : nextFitting),
+    )
+  }
+
+  /** Call for each batch that is appended. */
+  count(batch: Buffer, offset: number): void {
+    if (this.#countsBytes) this.#counted.add(offset, sizesIn(batch), this.#keepFrom)
+  }
+
+  readonly #trim = async (): Promise<void> => {
+    const { share, log, limit } = this.options
+    const { deliveries } = share
+    if (deliveries === null) return
+    this.#scan ??= this.#scanLog()
+    if (!this.#isScanned) await this.#scan
+    if (this.#isClosed || limit.overflow !== 'drop-head') return
+    const end = log.lastStableOffset
+    let [count, overBytes] = [0, this.#readyBytes(deliveries, end) - limit.bytesMax]
+    for (const [from, to] of overBytes > 0 ? this.#readyRanges(deliveries, end) : []) {
+      for (let offset = from; offset < to && overBytes > 0; offset++, count++) {
+        overBytes -= this.#bytesWithin(offset, offset + 1)
+      }
+    }
+    count = Math.max(count, deliveries.ready(end) - limit.lengthMax)
+    if (count > 0) share.dropHead(count)
+  }
+
+  /** After a failure the guard closes, and the next one tries again. */
+  async #scanLog(): Promise<void> {
+    const log = wholeLog(this.options.log)
+    const upTo = this.#countsBytes ? this.#countedFrom : 0
+    const terms = { upTo, maxBytes: scanBytes, minOneBatch: true, abortedTransactions: false }
+    try {
+      for (let offset = this.#keepFrom(); offset < upTo && !this.#isClosed; ) {
+        const { records, nextOffset } = await log.read({ ...terms, offset })
+        if (records.length === 0) break
+        for (const at of batchPositions(records)) {
+          this.#scanned.add(baseOffset(records, at), sizesIn(records, at), this.#keepFrom)
+        }
+        offset = Math.max(nextOffset, this.#keepFrom())
+        await nextIteration()
+      }
+      this.#isScanned = true
+    } catch (error) {
+      if (!this.#isClosed) this.options.onError(error)
+      this.close()
+    }
+  }
+
+  readonly #keepFrom = (): number => {
+    const { share, log } = this.options
+    const { deliveries } = share
+    if (deliveries === null) return 0
+    const [first] = deliveries.readyRuns()
+    const from = (first?.firstOffset ?? deliveries.endOffset) - earlierSizes
+    return Math.max(from, deliveries.startOffset, wholeLog(log).logStartOffset)
+  };
+
+  /** Oldest first; their ends are exclusive. */
+  *#readyRanges(deliveries: Deliveries, end: number): Generator<[from: number, to: number], void> {
+    for (const run of deliveries.readyRuns()) yield [run.firstOffset, run.lastOffset + 1]
+    if (deliveries.endOffset < end) yield [deliveries.endOffset, end]
+  }
+
+  #readyBytes(deliveries: Deliveries, end: number): number {
+    if (!this.#countsBytes) return 0
+    const ranges = this.#readyRanges(deliveries, end)
+    return ranges.reduce((sum, [from, to]) => sum + this.#bytesWithin(from, to), 0)
+  }
+
+  #bytesWithin(from: number, to: number): number {
+    return this.#scanned.within(from, to) + this.#counted.within(from, to)
+  }
+
+  close(): void {
+    if (this.#isClosed) return
+    const { share, onClose } = this.options
+    this.#isClosed = true
+    share.listeners.delete(this.#onChange)
+    share.trimLength = null
+    onClose()
+  }
+}
+
+/** All clients retry this error, and in order. */
+export function lengthUnknown(): BrokerError {
+  return new BrokerError('NOT_ENOUGH_REPLICAS', 'the length of the queue is not known yet')
+}
