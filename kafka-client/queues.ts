@@ -93,14 +93,25 @@ export async function redriveQueue(
   return { sent, problem: null }
 }
 
-/** `vhost`: where the export of a single vhost goes. */
+export interface ImportOptions {
+  /** Where the export of a single vhost goes. */
+  readonly vhost: string | undefined
+  /** Imports users even if no ACLs limit them. */
+  readonly unrestrictedUsers: boolean
+  readonly execute: boolean
+}
+
 export function importDefinitions(
   cluster: Cluster,
   definitions: unknown,
-  { vhost, execute }: { readonly vhost: string | undefined; readonly execute: boolean },
+  { vhost = '', unrestrictedUsers, execute }: ImportOptions,
 ): Promise<ImportedItem[]> {
-  const path = vhost === undefined ? '' : `/${encodeURIComponent(vhost)}`
-  return ask(cluster, 'POST', `/api/definitions${path}${partial}&dry_run=${!execute}`, definitions)
+  const query = new URLSearchParams({
+    vhost,
+    unrestricted_users: `${unrestrictedUsers}`,
+    dry_run: `${!execute}`,
+  })
+  return ask(cluster, 'POST', `/api/definitions${partial}&${query}`, definitions)
 }
 
 function urlOf({ vhost, name }: QueueName, rest: string): string {

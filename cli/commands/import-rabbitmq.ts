@@ -3,7 +3,11 @@
 import { readFile } from 'node:fs/promises'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { type ImportedItem, importDefinitions } from '@samsa/kafka-client/queues'
+import {
+  type ImportedItem,
+  type ImportOptions,
+  importDefinitions,
+} from '@samsa/kafka-client/queues'
 import { fileText, visible } from '@samsa/proto/text'
 import { type Io, write } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
@@ -11,7 +15,7 @@ import { note, printTable } from '../format/print.ts'
 
 export async function importRabbitmq(
   cluster: Cluster,
-  options: { readonly file: string; readonly vhost: string | undefined; readonly execute: boolean },
+  options: ImportOptions & { readonly file: string },
   io: Io,
 ): Promise<void> {
   const items = await importDefinitions(cluster, await readJson(options.file), options)

@@ -19,6 +19,7 @@ export const importCommand = defineCommand({
     ...nodeOptions,
     rabbitmq: text('FILE', "RabbitMQ's definitions.json, instead of --from."),
     vhost: text('NAME', 'Where the definitions of a single virtual host go.'),
+    unrestrictedUsers: flag("Import RabbitMQ's users even if no ACLs limit them here."),
     ...connectionOptions,
     execute: flag('Import, instead of showing the plan.'),
   },

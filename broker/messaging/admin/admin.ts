@@ -72,7 +72,8 @@ function findRoute(method: string, path: string) {
   // Some tools name the default exchange by an empty part.
   const named = path.replace(/\/\/publish$/, '/amq.default/publish')
   const parts = named.replace(/\/$/, '').split('/').map(decoded)
-  const fits = (wanted: string, at: number) => (wanted[0] === ':' ? parts[at] !== '' : parts[at] === wanted)
+  const fits = (wanted: string, at: number) =>
+    wanted[0] === ':' ? parts[at] !== '' : parts[at] === wanted
   const all = routes.filter(({ pattern }) => pattern.length === parts.length && pattern.every(fits))
   if (all.length === 0) throw new ApiError(404, 'no such route: docs/RABBITMQ.md lists them')
   const route = all.find((one) => one.method === method)

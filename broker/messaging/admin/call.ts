@@ -9,7 +9,7 @@ import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
 import type { Messaging } from '../messaging.ts'
 import type { Actor } from '../topology/model.ts'
 import type { Counts } from './counts.ts'
-import type { Fields } from './fields.ts'
+import { Fields } from './fields.ts'
 
 export interface AdminServices {
   readonly nodeId: number
@@ -17,6 +17,7 @@ export interface AdminServices {
   metadata(): MetadataImage
   authorizer(): Authorizer | null
   readonly controller: Controller
+  readonly replicas: { readonly isCutOff: boolean }
   readonly matchPattern: MatchPattern
   readonly clock: Clock
   readonly timers: Timers
@@ -62,7 +63,7 @@ export function putAnswer(hasExisted: boolean, remarks: readonly string[] = []):
 export const api = 'the management API'
 
 export function isSet({ query }: Call, name: string): boolean {
-  return query.get(name) === 'true'
+  return new Fields({ [name]: query.get(name)?.toLowerCase() }, 'the query').flag(name, false)
 }
 
 export function inVhost(call: Call, vhost: string): Call {

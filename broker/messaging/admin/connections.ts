@@ -8,7 +8,8 @@ import { found } from './errors.ts'
 import { listed } from './lists.ts'
 
 const connections = async (call: Call) => listed(call, (await findConnections(call)).map(view))
-const channels = async (call: Call) => listed(call, (await findConnections(call)).flatMap(channelsOf))
+const channels = async (call: Call) =>
+  listed(call, (await findConnections(call)).flatMap(channelsOf))
 
 export const connectionRoutes: Routes = {
   'GET connections': connections,
@@ -23,7 +24,10 @@ export const connectionRoutes: Routes = {
   'GET vhosts/:vhost/channels': channels,
   'GET channels/:name': async (call, name) => {
     const all = channelsOf(await one(call, { name: name.replace(/ \(\d+\)$/, '') }))
-    return found(all.find((channel) => channel.name === name), `channel '${name}'`)
+    return found(
+      all.find((channel) => channel.name === name),
+      `channel '${name}'`,
+    )
   },
   'GET consumers/:vhost?': async (call) => (await findConnections(call)).flatMap(consumersOf),
   'GET queues/:vhost/:name/consumers': async (call, queue) => {

@@ -47,7 +47,10 @@ function bindingRoutes(destinationKind: BindingEnds['destinationKind']): Routes 
   }
   const one = (call: Call, names: string[]) => {
     const all = bindings(call, endsOf(names))
-    return found(all.find((binding) => keyOf(binding) === names[2]), 'such binding')
+    return found(
+      all.find((binding) => keyOf(binding) === names[2]),
+      'such binding',
+    )
   }
   return {
     [`GET ${path}`]: (call, ...names) => bindings(call, endsOf(names)).map(bindingView),
@@ -96,12 +99,14 @@ function bindings(call: Call, ends: Partial<BindingEnds>): Listed[] {
     }),
     ...catalog.bindings(vhost),
   ])
-  return all.filter(({ vhost, source, destination, destinationKind: kind }) =>
-    source === (ends.source ?? source) &&
-    destination === (ends.destination ?? destination) &&
-    kind === (ends.destinationKind ?? kind) &&
-    rights.may(call.actor, 'describe', { kind, vhost, name: destination }) &&
-    (source === '' || rights.may(call.actor, 'describe', { kind: 'exchange', vhost, name: source })),
+  return all.filter(
+    ({ vhost, source, destination, destinationKind: kind }) =>
+      source === (ends.source ?? source) &&
+      destination === (ends.destination ?? destination) &&
+      kind === (ends.destinationKind ?? kind) &&
+      rights.may(call.actor, 'describe', { kind, vhost, name: destination }) &&
+      (source === '' ||
+        rights.may(call.actor, 'describe', { kind: 'exchange', vhost, name: source })),
   )
 }
 

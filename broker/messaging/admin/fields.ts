@@ -30,6 +30,12 @@ export class Fields {
     return checkedName(this.text(key, byDefault), key)
   }
 
+  base64(key: string): Buffer {
+    const text = this.text(key)
+    if (/[^\w\s+/=-]/.test(text)) throw wrong(key, 'base64')
+    return Buffer.from(text, 'base64')
+  }
+
   word<const W extends string>(key: string, words: readonly W[], byDefault?: W): W {
     const value = this.json[key] ?? byDefault
     const word = words.find((one) => one === value)

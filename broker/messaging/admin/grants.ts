@@ -48,7 +48,11 @@ export function grantsOf(grantee: Grantee, fields: Fields) {
     const pattern = fields.text(permission)
     const { scopes, isExact } = scopesOf(pattern)
     if (!isExact) remarks.add(`'${pattern}' is narrowed to '${patternOf(scopes)}'`)
-    if (permission === 'write' && !scopes.some(isAll) && scopes.some((one) => covers(one, 'amq.default'))) {
+    if (
+      permission === 'write' &&
+      !scopes.some(isAll) &&
+      scopes.some((one) => covers(one, 'amq.default'))
+    ) {
       remarks.add('the default exchange leads only to the queues that match the write pattern')
     }
     for (const scope of scopes) {
@@ -88,7 +92,10 @@ export function patternsIn(acls: readonly AclBinding[], vhost: string) {
   const pattern = (permission: Permission) =>
     patternOf(
       own
-        .filter(({ operation }) => operation === operationsOf[permission][0] || operation === operations.ALL)
+        .filter(
+          ({ operation }) =>
+            operation === operationsOf[permission][0] || operation === operations.ALL,
+        )
         .map((acl) => ({ ...scopeOf(acl), name: acl.resourceName.slice(prefix.length) })),
     )
   return { configure: pattern('configure'), write: pattern('write'), read: pattern('read') }
@@ -119,7 +126,12 @@ function knownWithin({ queues }: Grantee, scope: Scope): Scope[] {
   ].filter(({ name }) => scope.isPrefix && covers(scope, name))
 }
 
-function allowing(user: string, permission: Permission, { name, isPrefix }: Scope, resourceType: number = resourceTypes.TOPIC): AclBinding[] {
+function allowing(
+  user: string,
+  permission: Permission,
+  { name, isPrefix }: Scope,
+  resourceType: number = resourceTypes.TOPIC,
+): AclBinding[] {
   return operationsOf[permission].map((operation) => ({
     principal: principalOf(user),
     host: wildcard,

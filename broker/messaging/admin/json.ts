@@ -19,7 +19,7 @@ function declarationOf(name: string, fields: Fields) {
   if (name === '') throw new ApiError(400, 'name must not be empty')
   return {
     name,
-    isDurable: fields.flag('durable', true),
+    isDurable: fields.flag('durable', false),
     isAutoDelete: fields.flag('auto_delete', false),
     arguments: fields.table('arguments'),
   }
@@ -49,7 +49,11 @@ export function exchangeJson(exchange: Exchange) {
 export type BindingEnds = Pick<BindingDeclaration, 'source' | 'destination' | 'destinationKind'>
 
 export function bindingOf(ends: BindingEnds, fields: Fields): BindingDeclaration {
-  return { ...ends, routingKey: fields.name('routing_key', ''), arguments: fields.table('arguments') }
+  return {
+    ...ends,
+    routingKey: fields.name('routing_key', ''),
+    arguments: fields.table('arguments'),
+  }
 }
 
 export function bindingJson(binding: BindingDeclaration & { vhost: string }): BindingInfo {
@@ -75,5 +79,12 @@ export function policyOf(name: string, fields: Fields): PolicyDeclaration {
 }
 
 export function policyJson({ vhost, name, pattern, applyTo, priority, definition }: Policy) {
-  return { vhost, name, pattern, 'apply-to': applyTo, priority, definition: tableToJson(definition) }
+  return {
+    vhost,
+    name,
+    pattern,
+    'apply-to': applyTo,
+    priority,
+    definition: tableToJson(definition),
+  }
 }

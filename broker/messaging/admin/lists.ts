@@ -64,5 +64,7 @@ function withColumns({ query }: Call, rows: object[]): object[] {
   const paths = query.get('columns')?.split(',')
   if (paths === undefined) return rows
   const columns = new Set(paths.map((path) => path.split('.')[0]))
-  return rows.map((row) => Object.fromEntries(Object.entries(row).filter(([key]) => columns.has(key))))
+  return rows.map((row) =>
+    Object.fromEntries(Object.entries(row).filter(([key]) => columns.has(key))),
+  )
 }

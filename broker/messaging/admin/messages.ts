@@ -3,7 +3,12 @@
 import { isUtf8 } from 'node:buffer'
 import { tableToJson, textOf } from '@samsa/proto/amqp/field-values'
 import { frameBytesMax } from '@samsa/proto/amqp/limits'
-import { type Message, type Properties, propertyTable, writeProperties } from '@samsa/proto/amqp/message'
+import {
+  type Message,
+  type Properties,
+  propertyTable,
+  writeProperties,
+} from '@samsa/proto/amqp/message'
 import { recordToMessage } from '@samsa/proto/amqp/records'
 import { AmqpWriter } from '@samsa/proto/amqp/writer'
 import type { Redriven } from '@samsa/proto/kafka/management'
@@ -17,7 +22,8 @@ import type { Fields } from './fields.ts'
 import { messagesBytesMax, messagesMax } from './limits.ts'
 
 export const messageRoutes: Routes = {
-  'POST exchanges/:vhost/:name/publish': (call, name) => publish(call, messageOf(name, call.body())),
+  'POST exchanges/:vhost/:name/publish': (call, name) =>
+    publish(call, messageOf(name, call.body())),
   'POST queues/:vhost/:name/get': get,
   'POST queues/:vhost/:name/redrive': redrive,
 }
@@ -45,7 +51,12 @@ function messageOf(exchange: string, fields: Fields): Message {
   }
   const isText = fields.word('payload_encoding', ['string', 'base64']) === 'string'
   const body = isText ? Buffer.from(fields.text('payload')) : fields.base64('payload')
-  return { exchange: exchangeName(exchange), routingKey: fields.name('routing_key'), properties, body }
+  return {
+    exchange: exchangeName(exchange),
+    routingKey: fields.name('routing_key'),
+    properties,
+    body,
+  }
 }
 
 /** By a session, for its checks and quotas. */
@@ -74,7 +85,12 @@ async function publish({ actor, messaging }: Call, message: Message) {
   }
 }
 
-const ackModes = ['ack_requeue_true', 'reject_requeue_true', 'ack_requeue_false', 'reject_requeue_false']
+const ackModes = [
+  'ack_requeue_true',
+  'reject_requeue_true',
+  'ack_requeue_false',
+  'reject_requeue_false',
+]
 
 async function get(call: Call, name: string): Promise<object[]> {
   const { topology, push } = call.messaging
@@ -85,7 +101,10 @@ async function get(call: Call, name: string): Promise<object[]> {
   const view = viewer(queue, fields)
   // A requeue would count towards the delivery limit, so looking could drop a message.
   if (mode.endsWith('true')) {
-    const [records, { ready }] = await Promise.all([push.peek(queue.id, count), push.stats(queue.id)])
+    const [records, { ready }] = await Promise.all([
+      push.peek(queue.id, count),
+      push.stats(queue.id),
+    ])
     return records.map((record, index) => view(record, Math.max(0, ready - index - 1)))
   }
   const receiver = push.receiver(() => messagesBytesMax)
@@ -107,7 +126,11 @@ async function get(call: Call, name: string): Promise<object[]> {
 }
 
 function messageIn({ name }: Queue, record: QueueMessage): Message {
-  return recordToMessage(record, { queue: name, partition: record.partition, offset: record.offset })
+  return recordToMessage(record, {
+    queue: name,
+    partition: record.partition,
+    offset: record.offset,
+  })
 }
 
 function viewer(queue: Queue, fields: Fields) {

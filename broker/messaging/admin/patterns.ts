@@ -44,7 +44,8 @@ export function scopesOf(pattern: string): { scopes: Scope[]; isExact: boolean }
 export function patternOf(scopes: readonly Scope[]): string {
   if (scopes.some(isAll)) return '.*'
   const all = scopes.map(
-    ({ name, isPrefix }) => `^${name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}${isPrefix ? '.*' : '$'}`,
+    ({ name, isPrefix }) =>
+      `^${name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}${isPrefix ? '.*' : '$'}`,
   )
   return all.toSorted().join('|')
 }

@@ -27,7 +27,11 @@ export const permissionRoutes: Routes = {
     const { acls, remarks } = grantsOf(grantee, fields)
     const old = replaceable(call, grantee)
     const kept = new Set(acls.map(aclKey))
-    await revoke(call, old.filter((acl) => !kept.has(aclKey(acl))), `user '${user}'`)
+    await revoke(
+      call,
+      old.filter((acl) => !kept.has(aclKey(acl))),
+      `user '${user}'`,
+    )
     await grant(call, acls, grantee, fields)
     return putAnswer(old.length > 0, remarks)
   }),
@@ -42,11 +46,13 @@ export const notEnforced =
   'ACLs do not limit users here: set authorizer.class.name, without allow.everyone.if.no.acl.found'
 
 export function enforcesAcls({ services }: Call): boolean {
-  return services.authorizer() !== null && !services.config().authorization?.allowIfNoneFound
+  return services.authorizer() !== null && !services.config().allowEveryoneIfNoAclFound
 }
 
-function allowsAll(fields: Fields): boolean {
-  return ['configure', 'write', 'read'].every((key) => scopesOf(fields.text(key)).scopes.some(isAll))
+export function allowsAll(fields: Fields): boolean {
+  return ['configure', 'write', 'read'].every((key) =>
+    scopesOf(fields.text(key)).scopes.some(isAll),
+  )
 }
 
 export function granteeOf({ actor: { vhost }, services, messaging }: Call, user: string): Grantee {
@@ -61,7 +67,9 @@ export function granteeOf({ actor: { vhost }, services, messaging }: Call, user:
 export function allowedTo({ services }: Call, user?: string): AclBinding[] {
   const principal = user === undefined ? undefined : principalOf(user)
   return [...services.metadata().accessControlEntries.values()].filter(
-    (acl) => acl.permissionType === permissionTypes.ALLOW && acl.principal === (principal ?? acl.principal),
+    (acl) =>
+      acl.permissionType === permissionTypes.ALLOW &&
+      acl.principal === (principal ?? acl.principal),
   )
 }
 
@@ -74,8 +82,12 @@ export function isInVhost({ resourceType, resourceName }: AclBinding, vhost: str
 /** Refuses if removing them would stop Kafka's clients, or would leave the user its rights. */
 function replaceable(call: Call, { user, vhost, kafkaTopics }: Grantee): AclBinding[] {
   if (!enforcesAcls(call)) throw new ApiError(400, notEnforced)
-  const acls = allowedTo(call, user).filter((acl) => isInVhost(acl, vhost) || acl.resourceName === wildcard)
-  const isWider = acls.map(scopeOf).some((scope) => scope.name === wildcard || kafkaTopics.some((topic) => covers(scope, topic)))
+  const acls = allowedTo(call, user).filter(
+    (acl) => isInVhost(acl, vhost) || acl.resourceName === wildcard,
+  )
+  const isWider = acls
+    .map(scopeOf)
+    .some((scope) => scope.name === wildcard || kafkaTopics.some((topic) => covers(scope, topic)))
   if (!isWider) return acls
   throw new ApiError(400, `user '${user}' has rights to Kafka's topics, too: use samsa acl`)
 }
@@ -91,7 +103,12 @@ export function permissionViews(call: Call, only?: string) {
 }
 
 /** In one write, so that denials never come later than what they limit. */
-export function grant(call: Call, bindings: AclBinding[], { user, vhost }: Grantee, fields: Fields) {
+export function grant(
+  call: Call,
+  bindings: AclBinding[],
+  { user, vhost }: Grantee,
+  fields: Fields,
+) {
   const patterns = JSON.stringify(fields.json, ['configure', 'write', 'read'])
   const change = `allow user '${user}' in vhost '${vhost}' ${patterns}`
   return audited(call, change, call.services.controller.createAcls({ bindings }))
@@ -109,11 +126,19 @@ export async function revoke(call: Call, acls: readonly AclBinding[], whose: str
 export async function revokeVhost(call: Call): Promise<void> {
   const { vhost } = call.actor
   if (vhostPrefix(vhost) === '') return
-  await revoke(call, allowedTo(call).filter((acl) => isInVhost(acl, vhost)), `vhost '${vhost}'`)
+  await revoke(
+    call,
+    allowedTo(call).filter((acl) => isInVhost(acl, vhost)),
+    `vhost '${vhost}'`,
+  )
 }
 
 /** Records a change by the controller in the audit log, and throws its first refusal. */
-export async function audited({ actor, messaging }: Call, change: string, asked: Promise<Outcome | readonly Outcome[]>): Promise<void> {
+export async function audited(
+  { actor, messaging }: Call,
+  change: string,
+  asked: Promise<Outcome | readonly Outcome[]>,
+): Promise<void> {
   // Without an answer it may still have been made.
   let error = 'REQUEST_TIMED_OUT'
   try {

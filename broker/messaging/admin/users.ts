@@ -47,7 +47,10 @@ export function secretOf(fields: Fields): Secret {
   const algorithm = fields.name('hashing_algorithm', 'sha256').replace(algorithmPrefix, '')
   const bytes = fields.base64('password_hash')
   const [salt, digest] = [bytes.subarray(0, hashSaltBytes), bytes.subarray(hashSaltBytes)]
-  if ((algorithm === 'sha256' || algorithm === 'sha512') && digest.length === digestBytes[algorithm]) {
+  if (
+    (algorithm === 'sha256' || algorithm === 'sha512') &&
+    digest.length === digestBytes[algorithm]
+  ) {
     return { algorithm, salt, digest }
   }
   throw new ApiError(400, 'password_hash is not by SHA-256 or SHA-512: set a new password')
@@ -96,7 +99,9 @@ export function tagsOf(fields: Fields): unknown[] {
 
 export function tagRemarks(call: Call, name: string, fields: Fields): string[] {
   const asked = tagsOf(fields)
-  const isPrivileged = ['administrator', 'policymaker', 'monitoring'].some((tag) => asked.includes(tag))
+  const isPrivileged = ['administrator', 'policymaker', 'monitoring'].some((tag) =>
+    asked.includes(tag),
+  )
   if (!isPrivileged || view(call, name).tags.includes('administrator')) return []
   return ['tags grant nothing: allow Describe or Alter on the cluster by samsa acl add']
 }
@@ -108,7 +113,10 @@ export function userViews(call: Call) {
 }
 
 function existing(call: Call, name: string) {
-  return found(userViews(call).find((user) => user.name === name), `user '${name}'`)
+  return found(
+    userViews(call).find((user) => user.name === name),
+    `user '${name}'`,
+  )
 }
 
 function view({ actor, messaging: { rights } }: Call, name: string) {

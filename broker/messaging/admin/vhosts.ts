@@ -41,12 +41,21 @@ function vhostViews(call: Call) {
   const seesAny = (there: Call) => visibleExchanges(there).length + visibleQueues(there).length > 0
   return vhostsOf(call)
     .filter((name) => seesAll || seesAny(inVhost(call, name)))
-    .map((name) => ({ name, description: '', tags: [], default_queue_type: 'classic', tracing: false }))
+    .map((name) => ({
+      name,
+      description: '',
+      tags: [],
+      default_queue_type: 'classic',
+      tracing: false,
+    }))
 }
 
 /** The settings of a vhost that would change its behaviour, and do not exist here. */
 export function vhostRemarks(fields: Fields): string[] {
-  const { default_queue_type: type, ...more } = { ...fields.object('metadata').json, ...fields.json }
+  const { default_queue_type: type, ...more } = {
+    ...fields.object('metadata').json,
+    ...fields.json,
+  }
   const isClassic = !type || type === 'classic' || type === 'undefined'
   return [
     ...(isClassic ? [] : ['default_queue_type is not supported: clients must send x-queue-type']),
@@ -61,5 +70,8 @@ export function policyViews(call: Call) {
 }
 
 function policyView(call: Call, name: string) {
-  return found(policyViews(call).find((policy) => policy.name === name), `policy '${name}'`)
+  return found(
+    policyViews(call).find((policy) => policy.name === name),
+    `policy '${name}'`,
+  )
 }

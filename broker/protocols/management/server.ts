@@ -11,7 +11,13 @@ import type { AdminResponse } from '../../messaging/admin/terms.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
 import { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { BrokerServices } from '../shared/services.ts'
-import { headersTimeoutMs, heldBytesMax, idleMsMax, requestTimeoutMs, timeoutCheckMs } from './limits.ts'
+import {
+  headersTimeoutMs,
+  heldBytesMax,
+  idleMsMax,
+  requestTimeoutMs,
+  timeoutCheckMs,
+} from './limits.ts'
 
 type Services = Pick<BrokerServices, 'management' | 'passwordLogIn'>
 
@@ -123,7 +129,8 @@ export class ManagementServer implements ProtocolServer {
 
   async #logIn({ authorization = '', host }: IncomingHttpHeaders, peer: Peer): Promise<string> {
     const [, encoded = ''] = /^basic +(\S+)$/i.exec(authorization) ?? []
-    const [, user, password = ''] = /^([^:]+):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? []
+    const [, user, password = ''] =
+      /^([^:]+):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? []
     if (user === undefined) throw new ApiError(401, 'log in by Basic authentication')
     // A page can make its own name resolve to this machine, and knows this password.
     const hostName = host?.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1') ?? 'localhost'

@@ -187,7 +187,7 @@ function Redrive({ queue, path, ready = 1, onClose, reload }: ChangeProps): JSX.
       isReady: Number(most) > 0,
       preview:
         'Each dead letter will move to the queue that gave it up last, oldest first. ' +
-        'Other messages stay, and are marked as redelivered.',
+        'The redrive stops at a message that cannot be sent back.',
       onClose,
       onAction: () => send(`${path}/redrive`, { count: Number(most) }).finally(reload),
     },

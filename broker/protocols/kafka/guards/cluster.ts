@@ -1,5 +1,6 @@
 // Guards of APIs for the whole cluster: a single right decides about the complete request.
-// DescribeCluster needs none, except for its authorized operations, mirrors and the bucket.
+// DescribeCluster needs none, except for its authorized operations, mirrors and the bucket. The
+// management API, which it also carries, checks rights by itself.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
 import type { Guard } from './guard.ts'

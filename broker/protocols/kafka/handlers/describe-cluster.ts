@@ -14,7 +14,8 @@ import { endpointOf, ListenerView } from './shared/topic-view.ts'
 
 const endpointTypes = { broker: 1, controller: 2 } as const
 
-export const describeCluster: Handler<'describeCluster'> = (request, services, { listener }) => {
+export const describeCluster: Handler<'describeCluster'> = (request, services, context) => {
+  const { listener, principal, clientHost: host } = context
   const image = services.metadata()
   const refusal = endpointTypeProblem(request, image.clusterId)
   if (refusal !== null) return refusal
@@ -31,11 +32,18 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, {
       ? allClusterOperations
       : operationsNotAsked,
   }
-  if (!request.samsaMirrors && !request.samsaBucket) return response
+  if (!request.samsaMirrors && !request.samsaBucket && !request.samsaManagement) return response
   return Promise.all([
     request.samsaMirrors ? mirrorsAnswer(services.mirrors.reports(), services) : null,
     request.samsaBucket && bucketAnswer(services.tiering.report(request.samsaBucket.topics)),
-  ]).then(([samsaMirrors, samsaBucket]) => ({ ...response, samsaMirrors, samsaBucket }))
+    request.samsaManagement &&
+      services.management({ principal, host, listener }, request.samsaManagement),
+  ]).then(([samsaMirrors, samsaBucket, samsaManagement]) => ({
+    ...response,
+    samsaMirrors,
+    samsaBucket,
+    samsaManagement,
+  }))
 }
 
 function endpointTypeProblem(

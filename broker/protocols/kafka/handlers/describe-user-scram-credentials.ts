@@ -1,6 +1,7 @@
 // DescribeUserScramCredentials (key 50), version 0: the SCRAM mechanisms and iterations of users,
 // without the keys (KIP-554).
-// Differs from Kafka: nothing known.
+// Differs from Kafka: a user with a password hash from RabbitMQ is listed with SCRAM-SHA-256 and 0
+// iterations, so that tools can find and delete it.
 
 import type { ScramCredential } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
@@ -10,7 +11,9 @@ export const describeUserScramCredentials: Handler<'describeUserScramCredentials
   { users },
   services,
 ) => {
-  const byUser = Map.groupBy(services.metadata().scramCredentials.values(), ({ name }) => name)
+  const { scramCredentials, passwordHashes } = services.metadata()
+  const hashed = passwordHashes.keys().map((name) => ({ name, mechanism: 1, iterations: 0 }))
+  const byUser = Map.groupBy([...scramCredentials.values(), ...hashed], ({ name }) => name)
   const asked = Map.groupBy(users ?? [], ({ name }) => name)
   const wanted = asked.size === 0 ? [...byUser.keys()].toSorted() : [...asked.keys()]
   const results = wanted.map((user) => {
@@ -39,7 +42,10 @@ export const describeUserScramCredentials: Handler<'describeUserScramCredentials
   return { errorCode: errorCodes.NONE, errorMessage: null, results }
 }
 
-function credentialInfo({ mechanism, iterations }: ScramCredential) {
+function credentialInfo({
+  mechanism,
+  iterations,
+}: Pick<ScramCredential, 'mechanism' | 'iterations'>) {
   return { mechanism, iterations }
 }
 

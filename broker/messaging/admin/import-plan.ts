@@ -1,0 +1,23 @@
+// What the steps of an import share. Types only.
+
+import type { Call } from './call.ts'
+import type { Fields } from './fields.ts'
+
+/** One item of the file. The actor of `call` is in its vhost. */
+export interface Item {
+  readonly call: Call
+  readonly name: string
+  readonly fields: Fields
+  readonly file: Fields
+  /** Earlier items that exist by now, or would after a real run: by name, in the same vhost. */
+  readonly accepted: (kind: 'user' | 'exchange' | 'queue') => ReadonlyMap<string, Fields>
+}
+
+export interface Plan {
+  /** Null if it exists. */
+  readonly create: (() => Promise<unknown>) | null
+  readonly remarks?: readonly string[]
+}
+
+/** Changes nothing. Throws why the item is left out. */
+export type Planner = (item: Item) => Plan | Promise<Plan>

@@ -1,0 +1,134 @@
+// Imports a definitions.json, one kind after the other. It only adds, so it can be repeated, and a
+// dry run takes the same steps without creating anything.
+
+import type { ImportedItem } from '@samsa/proto/kafka/management'
+import { forEachLimited } from '@samsa/proto/limited-tasks'
+import { TimeSlices } from '../../runtime/time-slices.ts'
+import { type Call, inVhost } from './call.ts'
+import { ApiError, apiErrorOf } from './errors.ts'
+import { Fields } from './fields.ts'
+import { planPermission, planUser } from './import-access.ts'
+import type { Planner } from './import-plan.ts'
+import {
+  bindingPlanner,
+  planExchange,
+  planPolicy,
+  planQueue,
+  planVhost,
+} from './import-topology.ts'
+import { importsAtOnceMax } from './limits.ts'
+
+/** `names` are the fields that name an item in the report. */
+type Step = readonly [list: string, kind: string, names: readonly string[], plan: Planner]
+
+const leftOut = (why: string) => () => {
+  throw new ApiError(400, why)
+}
+
+function stepsOf(call: Call): Step[] {
+  const unsupported = leftOut('not supported')
+  const denied = leftOut('ACLs know no routing keys: where it limits them, the exchange is denied')
+  return [
+    ['vhosts', 'vhost', ['name'], planVhost],
+    ['exchanges', 'exchange', ['name'], planExchange],
+    ['queues', 'queue', ['name'], planQueue],
+    ['bindings', 'binding', ['source', 'destination'], bindingPlanner(call)],
+    // After the bindings, so that what a policy makes expire finds its dead-letter queue.
+    ['policies', 'policy', ['name'], planPolicy],
+    ['users', 'user', ['name'], planUser],
+    ['permissions', 'permission', ['user'], planPermission],
+    ['topic_permissions', 'topic-permission', ['user', 'exchange'], denied],
+    ['parameters', 'parameter', ['component', 'name'], unsupported],
+    ['global_parameters', 'global-parameter', ['name'], unsupported],
+  ]
+}
+
+const globalKinds = ['vhost', 'user', 'global-parameter']
+/** They only describe the old cluster. */
+const passedOver = [
+  'cluster_name',
+  'cluster_tags',
+  'internal_cluster_id',
+  'imported_definition_hash',
+]
+
+/** Throws for a malformed file, before anything is changed. Ends after the first failure. */
+export async function importDefinitions(call: Call, file: Fields, execute: boolean) {
+  const report: ImportedItem[] = []
+  const accepted = new Map<string, Map<string, Fields>>()
+  const acceptedIn = (kind: string, vhost: string | null) => {
+    const key = globalKinds.includes(kind) ? kind : `${kind} ${vhost}`
+    const known = accepted.get(key) ?? new Map<string, Fields>()
+    accepted.set(key, known)
+    return known
+  }
+  const exists = (vhost: string) =>
+    call.messaging.catalog.hasVhost(vhost) || acceptedIn('vhost', null).has(vhost)
+  const slices = new TimeSlices()
+  let hasFailed = false
+  for (const { plan, items } of stagesOf(call, file)) {
+    await forEachLimited(items, importsAtOnceMax, async ({ fields, ...about }) => {
+      if (slices.isOver) await slices.next()
+      if (hasFailed) return
+      const { kind, vhost, name } = about
+      try {
+        if (vhost !== null && !exists(vhost)) throw new ApiError(404, 'its vhost does not exist')
+        const item = { call: inVhost(call, vhost ?? ''), name, fields, file }
+        const { create, remarks } = await plan({
+          ...item,
+          accepted: (one) => acceptedIn(one, vhost),
+        })
+        if (execute) await create?.()
+        acceptedIn(kind, vhost).set(name, fields)
+        report.push({
+          ...about,
+          outcome: create ? 'new' : 'exists',
+          remark: remarks?.join('; ') || null,
+        })
+      } catch (error) {
+        const refusal = apiErrorOf(error)
+        if (refusal === null) throw error
+        const outcome = refusal.status === 503 ? 'failed' : 'left out'
+        hasFailed ||= outcome === 'failed'
+        report.push({ ...about, outcome, remark: refusal.message })
+      }
+    })
+  }
+  return report
+}
+
+function stagesOf(call: Call, file: Fields) {
+  const steps = stepsOf(call)
+  if (!steps.some(([list]) => file.has(list))) {
+    throw new ApiError(400, "these are not RabbitMQ's definitions: no queues, exchanges or users")
+  }
+  const target = call.actor.vhost || call.query.get('vhost') || file.text('original_vhost_name', '')
+  if (target && (file.has('vhosts') || file.has('permissions'))) {
+    throw new ApiError(400, 'these definitions are of a whole cluster: import them without a vhost')
+  }
+  const own = target && [{ name: target, metadata: file.json.metadata }]
+  const whole = own ? new Fields({ ...file.json, vhosts: own }, 'the body') : file
+  return steps.map(([list, kind, names, plan]) => {
+    const items = whole.objects(list).map((fields, index) => {
+      const text = (key: string) => {
+        if (typeof fields.json[key] === 'string') return fields.name(key)
+        const fix = key === 'vhost' ? ': name the vhost to import into' : ''
+        throw new ApiError(400, `${list}[${index}] has no ${key}${fix}`)
+      }
+      const vhost = globalKinds.includes(kind) ? null : target || text('vhost')
+      return { kind, vhost, name: names.map(text).join(' > '), fields }
+    })
+    // As in RabbitMQ, a later item replaces an earlier one; two permissions must not add up.
+    const keyed = items.map(
+      (item, index) =>
+        [kind === 'binding' ? index : JSON.stringify([item.vhost, item.name]), item] as const,
+    )
+    const distinct = [...new Map(keyed).values()]
+    return {
+      plan,
+      items: distinct.filter(
+        ({ name }) => kind !== 'global-parameter' || !passedOver.includes(name),
+      ),
+    }
+  })
+}
