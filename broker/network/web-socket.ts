@@ -23,6 +23,8 @@ export interface WebSocketHandler {
 }
 
 const normalClosure = 1000
+/** As from a socket, so that a reader can pause within a large message. */
+const pieceBytes = 64 * 1024
 
 export class WebSocketAcceptor {
   readonly #options: WebSocketOptions
@@ -105,7 +107,11 @@ function streamOf(webSocket: WebSocket, socket: Duplex): Duplex {
       done(error)
     },
   })
-  webSocket.on('message', (bytes) => stream.push(bytes) || webSocket.pause())
+  webSocket.on('message', (bytes: Buffer) => {
+    for (let at = 0; at < bytes.length; at += pieceBytes) {
+      if (!stream.push(bytes.subarray(at, at + pieceBytes))) webSocket.pause()
+    }
+  })
   // Pongs must not pile up for a client that never reads.
   webSocket.on('ping', (bytes) => socket.writableNeedDrain || webSocket.pong(bytes))
   webSocket.on('error', (error) => stream.destroy(error))

@@ -96,8 +96,11 @@ export class Commands {
       properties.replyTo = this.#subscriptions.queueOf(properties.replyTo)
     }
     const receipt = frame.headers.get('receipt')
+    let sizeBytes = frame.body.length
+    for (const [name, value] of frame.headers) sizeBytes += name.length + value.length
     this.#within(frame, this.#channel).publish({
       message: { exchange, routingKey, properties, body: frame.body },
+      sizeBytes,
       isMandatory: false,
       onOutcome: receipt === undefined ? undefined : (isStored) => this.#confirm(receipt, isStored),
     })

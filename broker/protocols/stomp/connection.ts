@@ -10,15 +10,16 @@ import { FrameParser } from '@samsa/proto/stomp/parser'
 import { MessagingError } from '../../messaging/errors.ts'
 import type { Messaging } from '../../messaging/messaging.ts'
 import type { Session } from '../../messaging/session/session.ts'
+import { shutdownError } from '../../messaging/session/sessions.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { PushConnection } from '../../network/push-connection.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import { Commands } from './commands.ts'
 import { handshake, versions } from './handshake.ts'
-import { freeInputBytes } from './limits.ts'
+import { inputBytesWithoutLogInMax } from './limits.ts'
 
 export interface StompOptions {
-  readonly services: Pick<BrokerServices, 'audit' | 'config' | 'passwordLogIn' | 'timers'>
+  readonly services: Pick<BrokerServices, 'audit' | 'clock' | 'config' | 'passwordLogIn' | 'timers'>
   readonly messaging: Pick<Messaging, 'catalog' | 'sessions'>
   readonly events: Logger
 }
@@ -26,6 +27,7 @@ export interface StompOptions {
 export class StompConnection {
   readonly #options: StompOptions
   readonly #peer: Peer
+  readonly #stream: Duplex
   readonly #wire: PushConnection
   readonly #parser = new FrameParser()
   #session: Session | null = null
@@ -35,17 +37,17 @@ export class StompConnection {
   #hasClientLeft = false
   #isOver = false
   #arrivingBytes = 0
-  #reservedBytes = 0
 
   constructor(stream: Duplex, peer: Peer, options: StompOptions) {
     this.#options = options
     this.#peer = peer
+    this.#stream = stream
     const handler = {
       onData: (bytes: Buffer) => {
         this.#parser.add(bytes)
         this.#advance()
       },
-      onRoom: () => this.#session?.onRoom(),
+      onRoom: () => this.#session?.flow.onRoom(),
       onClosed: (fault: Error | null) => {
         this.#hasClientLeft = true
         if (fault === null) this.#advance()
@@ -55,24 +57,22 @@ export class StompConnection {
     this.#wire = new PushConnection(stream, handler, options.services.timers)
   }
 
-  /** Of a WebSocket's message that the parser has not seen yet. */
+  /** Of a WebSocket's message that is not complete yet. */
   onArriving(bytes: number): void {
     this.#arrivingBytes = bytes
-    this.#reserve()
-    if (this.#isOver && bytes > freeInputBytes) this.#wire.destroy()
+    this.#limitInput()
+    if (this.#isOver && bytes > inputBytesWithoutLogInMax) this.#wire.destroy()
   }
 
   drain(): void {
-    this.#fail(new MessagingError('CONNECTION_FORCED', 'the node is stopping'))
-  }
-
-  get #mustWait(): boolean {
-    return this.#isBusy || (this.#session?.isPaused === true && !this.#hasClientLeft)
+    this.#fail(shutdownError())
   }
 
   #advance(): void {
+    const { clock } = this.#options.services
+    const beganMs = clock.monotonicMs()
     try {
-      while (!this.#isOver && !this.#mustWait) {
+      while (!this.#isOver && !this.#isBusy) {
         const frame = this.#parser.next()
         if (frame === null) break
         this.#start(frame)
@@ -80,9 +80,14 @@ export class StompConnection {
     } catch (error) {
       this.#fail(error)
     }
-    this.#reserve()
-    if (this.#mustWait) this.#wire.pause()
-    else if (this.#hasClientLeft) this.#end()
+    this.#session?.flow.onBusy(clock.monotonicMs() - beganMs)
+    this.#limitInput()
+    this.#adjustReading()
+    if (this.#hasClientLeft && !this.#isBusy) this.#end()
+  }
+
+  #adjustReading(): void {
+    if (this.#isBusy || this.#session?.flow.isPaused) this.#wire.pause()
     else this.#wire.resume()
   }
 
@@ -113,7 +118,7 @@ export class StompConnection {
     const wire = this.#wire
     const session = messaging.sessions.open(client, {
       roomBytes: () => wire.roomBytes,
-      onFlow: () => queueMicrotask(() => this.#advance()),
+      onFlow: () => this.#adjustReading(),
       onForced: (error) => this.#fail(error),
     })
     const id = `session-${randomBytes(12).toString('base64url')}`
@@ -130,19 +135,12 @@ export class StompConnection {
     wire.send(encodeFrame('CONNECTED', Object.entries({ ...answer, session: id })))
   }
 
-  /** Keeps the node's budget in step with the input that this connection holds. */
-  #reserve(): void {
-    const { arriving } = this.#options.messaging.sessions
-    const heldBytes = this.#isOver ? 0 : this.#parser.pendingBytes + this.#arrivingBytes
-    const more = Math.max(0, heldBytes - freeInputBytes) - this.#reservedBytes
-    if (more > 0 && this.#session === null) {
-      return this.#fail(new StompError('Frame too large', 'Wait for CONNECTED first'))
+  #limitInput(): void {
+    const heldBytes = this.#arrivingBytes + this.#stream.readableLength + this.#parser.pendingBytes
+    if (this.#session !== null) this.#session.flow.setArriving(heldBytes)
+    else if (heldBytes > inputBytesWithoutLogInMax) {
+      this.#fail(new StompError('Frame too large', 'Wait for CONNECTED first'))
     }
-    if (more > 0 && !arriving.tryTake(more)) {
-      return this.#fail(new StompError('Busy', 'Too many large messages are arriving: try again'))
-    }
-    this.#reservedBytes += more
-    if (more < 0) arriving.give(-more)
   }
 
   #fail(error: unknown, receipt?: string): void {
@@ -171,7 +169,6 @@ export class StompConnection {
   #end(): void {
     if (this.#isOver) return
     this.#isOver = true
-    this.#reserve()
     this.#wire.end()
     // It never rejects.
     void this.#session?.close()

@@ -4,8 +4,8 @@
 export const subscriptionsMax = 2_046
 export const transactionsMax = 100
 
-/** Unprocessed input that needs no log-in and no part of the node's budget: two reads. */
-export const freeInputBytes = 128 * 1024
+/** Unprocessed input of a client that has not logged in, which is in no budget: four reads. */
+export const inputBytesWithoutLogInMax = 256 * 1024
 
 /** As in RabbitMQ; the largest is AMQP's. */
 export const heartbeatMinMs = 1_000

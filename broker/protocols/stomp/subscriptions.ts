@@ -58,7 +58,7 @@ export class Subscriptions {
       if (kind === 'queue') await channel.declareQueue(sharedQueue(routingKey, headers))
       if (kind !== 'exchange') return routingKey
       const { queue } = await channel.declareQueue(ownQueue(headers))
-      await channel.bindQueue({ queue, exchange, routingKey, arguments: emptyTable })
+      await channel.bind({ queue, exchange, routingKey, arguments: emptyTable })
       return queue
     })
   }

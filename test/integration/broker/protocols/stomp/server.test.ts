@@ -74,7 +74,7 @@ describe('CONNECT', () => {
   })
 
   it('is needed before a large frame', async () => {
-    await expect(open().ask('CONNECT', {}, 'x'.repeat(300_000))).rejects.toThrow('Frame too large')
+    await expect(open().ask('CONNECT', {}, 'x'.repeat(500_000))).rejects.toThrow('Frame too large')
   })
 })
 
@@ -255,7 +255,7 @@ describe('WebSocket', () => {
     const client = webSocket({ origin: `http://127.0.0.1:${node.portOf('STOMP')}` })
     await once(client, 'open')
     expect(client.protocol).toBe('v12.stomp')
-    client.send(Buffer.alloc(300_000), { fin: false })
+    client.send(Buffer.alloc(500_000), { fin: false })
     await expect.poll(() => client.readyState, patient).toBe(WebSocket.CLOSED)
   })
 })
