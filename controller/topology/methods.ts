@@ -32,8 +32,14 @@ const none = { type: 'vhost', vhost: '', name: '', id: '', isRemoved: false } as
 
 const definition = mapped(
   bytes,
-  (record, reader): Definition =>
-    reader === null ? { ...none, arguments: record } : decodeDefinition(record),
+  (record, reader): Definition => {
+    if (reader === null) return { ...none, arguments: record }
+    try {
+      return decodeDefinition(record)
+    } catch (error) {
+      return reader.fail(String(error))
+    }
+  },
   (value: Definition) => encodeRecord(value),
 )
 

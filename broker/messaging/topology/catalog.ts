@@ -23,10 +23,10 @@ import { clusterBytesMax, perVhostMax, vhostBytesMax, vhostsMax } from './limits
 import type { Binding, Exchange, Policy, Queue } from './model.ts'
 import { winnerFor } from './policies.ts'
 
-export interface CatalogEvents {
+export interface QueueFollower {
   /** It is new, or has another policy. */
-  onQueue(queue: Queue): void
-  onQueueRemoved(queue: Queue): void
+  set(queue: Queue): void
+  remove(id: string): void
 }
 
 /** The contents of a vhost, by name. */
@@ -47,7 +47,7 @@ function bytesOf(definition: Definition): number {
 }
 
 export class Catalog {
-  readonly #events: CatalogEvents
+  readonly #followers: readonly QueueFollower[]
   readonly #definitions = new Map<string, Definition>()
   readonly #scopes = new Map<string, Scope>()
   readonly #queues = new Map<string, Queue>()
@@ -61,8 +61,8 @@ export class Catalog {
   /** Grows with each change. */
   version = 0
 
-  constructor(events: CatalogEvents) {
-    this.#events = events
+  constructor(followers: readonly QueueFollower[]) {
+    this.#followers = followers
     this.#scopeOf(defaultVhost)
   }
 
@@ -200,7 +200,7 @@ export class Catalog {
     this.#forgetExchange(id)
     if (binding !== undefined) this.#index('delete', binding)
     if (queue?.isExclusive) this.#byConnection.delete(queue.exclusiveTo, id)
-    if (queue !== undefined) this.#events.onQueueRemoved(queue)
+    if (queue !== undefined) for (const follower of this.#followers) follower.remove(id)
   }
 
   #forgetExchange(id: string): void {
@@ -225,7 +225,7 @@ export class Catalog {
     scope.queue.set(queue.name, queue)
     this.#queues.set(queue.id, queue)
     if (queue.isExclusive) this.#byConnection.add(queue.exclusiveTo, queue.id)
-    this.#events.onQueue(queue)
+    for (const follower of this.#followers) follower.set(queue)
   }
 
   /** Only those that had the changed policy are matched against all. */

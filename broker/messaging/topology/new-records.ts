@@ -52,7 +52,7 @@ export function queueRecord(
 }
 
 export interface TopicDefaults {
-  readonly replicationFactor: number
+  readonly defaultReplicationFactor: number
   readonly minInsyncReplicas: number
 }
 
@@ -65,7 +65,7 @@ export function ownTopic(
 ): Define['topic'] {
   const asked = integerOf(table.get('x-quorum-initial-group-size')) ?? 0
   const replicationFactor = firstCopies(
-    Math.max(queueReplicas, defaults.replicationFactor, asked),
+    Math.max(queueReplicas, defaults.defaultReplicationFactor, asked),
     image,
   )
   const configs = {

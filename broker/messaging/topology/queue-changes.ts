@@ -27,7 +27,7 @@ export interface TopologyOptions {
   readonly queues: Pick<Queues, 'stats'>
   readonly timers: Timers
   readonly image: () => MetadataImage
-  readonly topicDefaults: () => TopicDefaults
+  readonly config: () => TopicDefaults
 }
 
 const declareApi = 'queue.declare'
@@ -107,7 +107,7 @@ export class QueueChanges {
   }
 
   async #create(actor: Actor, wanted: QueueDeclaration): Promise<void> {
-    const { catalog, store, image, topicDefaults } = this.#options
+    const { catalog, store, image, config } = this.#options
     const record = queueRecord(actor, wanted, image())
     if (!catalog.hasVhost(actor.vhost))
       throw new MessagingError('NOT_FOUND', `no vhost '${actor.vhost}'`)
@@ -117,7 +117,7 @@ export class QueueChanges {
     if (record.isAdopted) this.#checkAdoption(actor, record, wanted.arguments)
     this.#checkDeadLetters(actor, wanted)
     const needsTopic = record.topic !== '' && !record.isAdopted
-    const topic = needsTopic ? ownTopic(record, wanted.arguments, image(), topicDefaults()) : null
+    const topic = needsTopic ? ownTopic(record, wanted.arguments, image(), config()) : null
     await store.put(record, { actor, api: declareApi }, topic).catch((error: unknown) => {
       // A topic of that name has come or gone meanwhile: the next attempt goes by that.
       const now = queueRecord(actor, wanted, image())

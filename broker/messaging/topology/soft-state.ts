@@ -56,6 +56,7 @@ export class SoftState {
   readonly #own = new Map<string, Definition>()
   readonly #peers = new Map<number, Peer>()
   #isLive = false
+  #isReady = false
   #version = 0
   #sequence = 0
 
@@ -90,9 +91,14 @@ export class SoftState {
     this.#options.onChanged([key])
   }
 
-  /** Why this broker may lack routes; null if it has all. */
+  get isComplete(): boolean {
+    return this.#obstacle(({ isKnown }) => isKnown) === null
+  }
+
+  /** Why this broker may lack routes, or null. One that joins later brings none with it. */
   notReady(): string | null {
-    return this.#obstacle(({ isKnown }) => isKnown)
+    this.#isReady ||= this.isComplete
+    return this.#isReady ? null : this.#obstacle(({ isKnown }) => isKnown)
   }
 
   ready(): Promise<void> {
@@ -136,6 +142,7 @@ export class SoftState {
       if (!this.#isLive || broker === undefined || !takesPart(broker)) this.#replace(nodeId, null)
     }
     if (wasLive && !this.#isLive) {
+      this.#isReady = false
       options.onFenced()
       for (const key of this.#own.keys()) this.setOwn(key, undefined)
     }

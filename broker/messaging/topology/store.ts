@@ -78,6 +78,12 @@ export class DefinitionStore {
     return this.#soft.ready()
   }
 
+  /** A message that lacks its route would be confirmed, and lost. */
+  checkReady(): void {
+    const reason = this.#soft.notReady()
+    if (reason !== null) throw new MessagingError('CONNECTION_FORCED', reason)
+  }
+
   /** Resolves when no automatic deletion of an exchange is under way. */
   async tidied(): Promise<void> {
     // Lets #deleteUnbound run first.
@@ -159,11 +165,11 @@ export class DefinitionStore {
   }
 
   async #request(send: () => Promise<Outcome>): Promise<void> {
-    const { monotonicMs } = this.#options.clock
-    const deadlineMs = monotonicMs() + spreadTimeoutMs
+    const { clock } = this.#options
+    const deadlineMs = clock.monotonicMs() + spreadTimeoutMs
     const earlier = this.#requests.length < changesAtOnceMax ? null : this.#requests.shift()
     const request = Promise.allSettled([earlier]).then(() => {
-      if (monotonicMs() < deadlineMs) return send()
+      if (clock.monotonicMs() < deadlineMs) return send()
       throw new ControllerError('REQUEST_TIMED_OUT', 'Too many changes wait for the controller.')
     })
     this.#requests.push(request)
@@ -207,7 +213,7 @@ export class DefinitionStore {
   /** Every broker does so, because the one that had the last binding may be dead. */
   #deleteUnbound(): void {
     const { catalog, controller, events } = this.#options
-    if (this.#soft.notReady() !== null) return
+    if (!this.#soft.isComplete) return
     for (const id of this.#unbound) {
       const exchange = catalog.exchangeById(id)
       if (!exchange?.isAutoDelete || catalog.bindingsFrom(id).size > 0) continue

@@ -57,8 +57,9 @@ export class Topology {
 
   /** `keys` are the routing key and those of `CC` and `BCC`. Called for each message. */
   exchangeToPublish(actor: Actor, name: string, keys: readonly string[]): Exchange {
-    const { catalog, rights } = this.#options
+    const { catalog, rights, store } = this.#options
     const { vhost } = actor
+    store.checkReady()
     if (name !== '') {
       const exchange = this.#exchange(actor, name, 'write', 'basic.publish') ?? missing(actor, name)
       if (!exchange.isInternal) return exchange

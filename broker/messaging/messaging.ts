@@ -1,0 +1,120 @@
+// Joins the parts of RabbitMQ's model on one node, for AMQP, STOMP and the management API: the
+// topology, the way into queues, the way out, and the clients' sessions.
+
+import type { Controller } from '@samsa/controller/controller'
+import { queueReplicas } from '@samsa/controller/topology/state'
+import type { Logger } from '@samsa/proto/logger'
+import type { ClientQuotas } from '../access/quota/client-quotas.ts'
+import type { BrokerConfig } from '../config/broker-config.ts'
+import type { Producer } from '../peer/gateway/producer.ts'
+import type { Gateway } from '../peer/gateway/service.ts'
+import { registerQueueMetrics } from '../queues/push/metrics.ts'
+import { Push } from '../queues/push/push.ts'
+import type { QueueSpec } from '../queues/push/terms.ts'
+import type { SharePartitions } from '../queues/share-partition/share-partitions.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
+import type { MetricsRegistry } from '../runtime/prometheus.ts'
+import { ClusterConnections } from './admin/cluster-connections.ts'
+import { MessagingError } from './errors.ts'
+import { Publisher } from './publish/publisher.ts'
+import { Rights, type RightsOptions } from './rights.ts'
+import { Sessions } from './session/sessions.ts'
+import { Catalog } from './topology/catalog.ts'
+import { DefinitionStore } from './topology/store.ts'
+import { Topology } from './topology/topology.ts'
+
+export interface MessagingOptions extends RightsOptions {
+  readonly nodeId: number
+  readonly config: () => BrokerConfig
+  readonly controller: Controller
+  readonly gateway: Gateway
+  readonly producer: Producer
+  readonly sharePartitions: SharePartitions
+  readonly lengths: Pick<Push, 'set' | 'remove'>
+  readonly quotas: ClientQuotas
+  readonly registry: MetricsRegistry
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly events: Logger
+}
+
+export class Messaging {
+  readonly rights: Rights
+  readonly push: Push
+  readonly catalog: Catalog
+  readonly topology: Topology
+  readonly publisher: Publisher
+  readonly sessions: Sessions
+  readonly connections: ClusterConnections
+  readonly #store: DefinitionStore
+  readonly #unsubscribe: () => void
+
+  constructor(options: MessagingOptions) {
+    const { controller, config, lengths, events } = options
+    const image = () => controller.image()
+    this.rights = new Rights(options)
+    this.push = new Push({
+      ...options,
+      image,
+      shares: options.sharePartitions,
+      events: {
+        onUnused: (queue) => this.#deleteUnused(queue, events),
+        writeDeadLetters: (queue, messages) => this.publisher.writeDeadLetters(queue, messages),
+      },
+      onError: (error, { vhost, name: queue }) =>
+        events.warn({ vhost, queue, error }, 'an operation on a queue failed'),
+    })
+    registerQueueMetrics(options.registry, this.push)
+    this.catalog = new Catalog([this.push, lengths])
+    const { rights, catalog, push } = this
+    const shared = { ...options, image, rights, catalog, queues: push }
+    this.#store = new DefinitionStore({
+      ...shared,
+      onFenced: () => this.#disconnect('the node has lost its cluster'),
+      onVhostRemoved: (vhost) => this.#disconnect(`vhost '${vhost}' is deleted`, vhost),
+    })
+    this.topology = new Topology({ ...shared, store: this.#store })
+    this.publisher = new Publisher({
+      ...shared,
+      push,
+      ready: () => this.ready(),
+      replicationFactor: Math.max(queueReplicas, config().defaultReplicationFactor),
+      budgetBytes: config().memory.queuedRequestBytes,
+    })
+    this.sessions = new Sessions({ ...shared, topology: this.topology, publishing: this.publisher })
+    this.connections = new ClusterConnections(options.gateway, this.sessions, image)
+    this.#unsubscribe = controller.subscribe((_, delta) => {
+      this.#store.onMetadata()
+      push.onMetadata(delta)
+    })
+    this.#store.onMetadata()
+  }
+
+  /** Resolves when this node has the routes of all others; rejects after a time limit. */
+  ready(): Promise<void> {
+    return this.#store.ready()
+  }
+
+  async close(): Promise<void> {
+    // First, so that no session waits for other brokers. Its acknowledgements still need leaders.
+    this.#store.close()
+    await this.sessions.close()
+    await this.publisher.close()
+    await this.push.close()
+    this.#unsubscribe()
+  }
+
+  #disconnect(reason: string, only?: string): void {
+    const error = new MessagingError('CONNECTION_FORCED', reason)
+    this.sessions.closeWhere(({ vhost }) => only === undefined || vhost === only, error)
+  }
+
+  async #deleteUnused({ id, vhost, name, store }: QueueSpec, events: Logger): Promise<void> {
+    const definition = this.catalog.definition('queue', vhost, name)
+    if (definition?.id !== id) return
+    if (store.kind === 'topic') events.info({ vhost, queue: name }, 'deleting an unused queue')
+    await this.#store.remove(definition, null).catch((error: unknown) => {
+      if (this.catalog.queueById(id) !== undefined) throw error
+    })
+  }
+}

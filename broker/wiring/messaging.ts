@@ -1,0 +1,80 @@
+// Starts RabbitMQ's model. Its code is loaded for the first connection, the first message of
+// another broker, or the first stored definition.
+
+import type { Messaging, MessagingOptions } from '../messaging/messaging.ts'
+import type { BrokerServices } from '../protocols/shared/services.ts'
+import { BrokerError } from '../runtime/errors.ts'
+import { GatewayService } from './gateway.ts'
+import type { BrokerParts } from './parts.ts'
+
+type Services = Omit<MessagingOptions, 'gateway' | 'producer' | 'registry' | 'events'> &
+  Pick<BrokerServices, 'replicas' | 'appends'>
+
+export class MessagingService {
+  readonly #services: Services
+  readonly #parts: BrokerParts
+  readonly #gateway: GatewayService
+  /** Before that the metadata describes an earlier process, or a cluster that is half restored. */
+  readonly #started = Promise.withResolvers<void>()
+  #opening: Promise<Messaging> | null = null
+  #messaging: Messaging | null = null
+  #unsubscribe = () => {}
+  #isClosed = false
+
+  /** Call before the gRPC server starts. */
+  constructor(services: Services, parts: BrokerParts) {
+    this.#services = services
+    this.#parts = parts
+    this.#gateway = new GatewayService(services, parts, () => this.open())
+  }
+
+  get isLoaded(): boolean {
+    return this.#opening !== null
+  }
+
+  /** Call once the broker is unfenced. Resolves when the limits of stored queues apply. */
+  async start(onFault: (error: Error) => void): Promise<void> {
+    const { client, image } = this.#parts
+    const update = async () => {
+      if (image().definitions.size === 0) return
+      this.#unsubscribe()
+      await this.open().catch((error: Error) => this.#isClosed || onFault(error))
+    }
+    this.#started.resolve()
+    this.#unsubscribe = client.subscribe(() => void update())
+    await update()
+  }
+
+  /** For a client. Rejects if this node does not get the routes of the others in time. */
+  async load(): Promise<Messaging> {
+    const messaging = await this.open()
+    await messaging.ready()
+    return messaging
+  }
+
+  /** Does not wait for other nodes. */
+  open(): Promise<Messaging> {
+    this.#opening ??= this.#make()
+    return this.#opening
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#started.resolve()
+    this.#unsubscribe()
+    await this.#messaging?.close()
+    await this.#gateway.close()
+  }
+
+  async #make(): Promise<Messaging> {
+    const [{ Messaging }, gateway] = await Promise.all([
+      import('../messaging/messaging.ts'),
+      this.#gateway.load(),
+      this.#started.promise,
+    ])
+    if (this.#isClosed) throw new BrokerError('BROKER_NOT_AVAILABLE', 'The node is stopping.')
+    const { registry, events } = this.#parts
+    this.#messaging = new Messaging({ ...this.#services, ...gateway, registry, events })
+    return this.#messaging
+  }
+}
