@@ -8,13 +8,18 @@ import type { Messaging } from '../messaging/messaging.ts'
 
 export function makeManagement(
   services: AdminServices,
-  loadMessaging: () => Promise<Messaging>,
+  service: { readonly isLoaded: boolean; load(): Promise<Messaging> },
   events: Logger,
 ): Management {
   let admin: Admin | undefined
   return async (caller, request) => {
+    // The console lists queues on any cluster, which should not load their code.
+    const isUnused = !service.isLoaded && services.metadata().definitions.size === 0
+    if (isUnused && request.url === '/api/queues?partial=true') {
+      return { status: 200, body: Buffer.from('[]') }
+    }
     try {
-      const messaging = await loadMessaging()
+      const messaging = await service.load()
       const loaded = await import('../messaging/admin/admin.ts')
       admin ??= new loaded.Admin(services, messaging)
       return await admin.answer(caller, request)

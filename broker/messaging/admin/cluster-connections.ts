@@ -20,35 +20,51 @@ export interface NodeConnection extends ConnectionView {
   readonly nodeId: number
 }
 
+interface NodeAnswer {
+  readonly views: ConnectionView[]
+  readonly alarm: string | null
+}
+
 interface OwnConnections {
+  readonly alarm: string | null
   list(): ConnectionView[]
   disconnect(name: string, reason: string): unknown
 }
 
 export class ClusterConnections {
-  readonly #links: Links<never, ConnectionQuery, { views: ConnectionView[] }>
+  readonly #links: Links<never, ConnectionQuery, NodeAnswer>
   readonly #image: () => MetadataImage
 
   constructor(gateway: Gateway, sessions: OwnConnections, image: () => MetadataImage) {
     this.#image = image
-    this.#links = gateway.serve<never, ConnectionQuery, { views: ConnectionView[] }>('admin', {
+    this.#links = gateway.serve<never, ConnectionQuery, NodeAnswer>('admin', {
       onCall: (_link, query) => {
         const views = sessions.list().filter((view) => matches(view, query))
         const { closeReason } = query
         if (closeReason) for (const { name } of views) sessions.disconnect(name, closeReason)
-        return { views }
+        return { views, alarm: sessions.alarm }
       },
     })
   }
 
-  /** Rejects with a BrokerError if a live broker does not answer. */
   async find(query: ConnectionQuery): Promise<NodeConnection[]> {
+    const answers = await this.#askAll(query)
+    return answers.flatMap(({ nodeId, views }) => views.map((view) => ({ ...view, nodeId })))
+  }
+
+  /** Why some broker blocks its publishers. */
+  async alarm(): Promise<string | null> {
+    const answer = (await this.#askAll({ name: '' })).find(({ alarm }) => alarm !== null)
+    return answer === undefined ? null : `broker ${answer.nodeId} is ${answer.alarm}`
+  }
+
+  /** Rejects with a BrokerError if a live broker does not answer. */
+  #askAll(query: ConnectionQuery) {
     const live = [...this.#image().brokers.values()].filter(({ fenced }) => !fenced)
     const asked = live.map(async ({ id: nodeId }) => {
-      const { views } = await this.#links.linkTo(nodeId).call(query, answerTimeoutMs)
-      return views.map((view) => ({ ...view, nodeId }))
+      return { nodeId, ...(await this.#links.linkTo(nodeId).call(query, answerTimeoutMs)) }
     })
-    return (await Promise.all(asked)).flat()
+    return Promise.all(asked)
   }
 }
 

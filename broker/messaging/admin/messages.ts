@@ -59,7 +59,7 @@ function messageOf(exchange: string, fields: Fields): Message {
   }
 }
 
-/** By a session, for its checks and quotas. */
+/** By a session, for its checks and metrics. */
 async function publish({ actor, messaging }: Call, message: Message) {
   const { principal, host, listener, vhost } = actor
   const ends = { listener, host, port: 0, localHost: '', localPort: 0 }
