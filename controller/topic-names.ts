@@ -11,6 +11,8 @@ export const shareStateTopic = '__share_group_state'
 export const auditTopic = '__samsa_audit'
 /** The topic with the events of traced records (queue.trace.sample). */
 export const traceTopic = '__message_trace'
+/** Holds the messages of delayed exchanges. */
+export const delayedTopic = '__delayed_messages'
 export const clusterMetadataTopic = '__cluster_metadata'
 
 const internalTopics: ReadonlySet<string> = new Set([
@@ -19,6 +21,7 @@ const internalTopics: ReadonlySet<string> = new Set([
   shareStateTopic,
   auditTopic,
   traceTopic,
+  delayedTopic,
 ])
 
 /**

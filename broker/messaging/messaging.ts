@@ -31,6 +31,7 @@ export interface MessagingOptions extends RightsOptions {
   readonly producer: Producer
   readonly sharePartitions: SharePartitions
   readonly lengths: Pick<Push, 'set' | 'remove'>
+  readonly isDiskFull: () => boolean
   readonly quotas: ClientQuotas
   readonly registry: MetricsRegistry
   readonly clock: Clock
@@ -79,7 +80,7 @@ export class Messaging {
       push,
       ready: () => this.ready(),
       replicationFactor: Math.max(queueReplicas, config().defaultReplicationFactor),
-      budgetBytes: config().memory.queuedRequestBytes,
+      budgetBytes: config().memory.grpcAppendBytes,
     })
     this.sessions = new Sessions({ ...shared, topology: this.topology, publishing: this.publisher })
     this.connections = new ClusterConnections(options.gateway, this.sessions, image)

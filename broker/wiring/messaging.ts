@@ -1,6 +1,7 @@
 // Starts RabbitMQ's model. Its code is loaded for the first connection, the first message of
 // another broker, or the first stored definition.
 
+import { delayedTopic } from '@samsa/controller/topic-names'
 import type { Messaging, MessagingOptions } from '../messaging/messaging.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import { BrokerError } from '../runtime/errors.ts'
@@ -36,7 +37,7 @@ export class MessagingService {
   async start(onFault: (error: Error) => void): Promise<void> {
     const { client, image } = this.#parts
     const update = async () => {
-      if (image().definitions.size === 0) return
+      if (image().definitions.size === 0 && !image().topicsByName.has(delayedTopic)) return
       this.#unsubscribe()
       await this.open().catch((error: Error) => this.#isClosed || onFault(error))
     }

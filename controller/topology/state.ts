@@ -2,6 +2,7 @@
 
 import type { MetadataDraft } from '../image/draft.ts'
 import type { MetadataImage } from '../image.ts'
+import { delayedTopic } from '../topic-names.ts'
 import { type Definition, definitionKey, detached, ownsTopic } from './definitions.ts'
 
 /** As for RabbitMQ's quorum queues. */
@@ -43,5 +44,6 @@ export function ownedTopics({ queuesByGroup }: MetadataImage): ReadonlySet<strin
 
 /** A queue that was declared before all brokers had joined gets its other replicas later. */
 export function queueCopies(image: MetadataImage) {
-  return [...ownedTopics(image)].map((topic) => ({ topic, replicationFactor: queueReplicas }))
+  const topics = [...ownedTopics(image), delayedTopic]
+  return topics.map((topic) => ({ topic, replicationFactor: queueReplicas }))
 }

@@ -58,8 +58,6 @@ export class Catalog {
   /** Ids of exclusive queues. */
   readonly #byConnection = new SetMap<string>()
   #bytes = 0
-  /** Grows with each change. */
-  version = 0
 
   constructor(followers: readonly QueueFollower[]) {
     this.#followers = followers
@@ -152,7 +150,6 @@ export class Catalog {
     const before = this.#definitions.get(key)
     const either = after ?? before
     if (either === undefined || before?.id === after?.id) return undefined
-    this.version++
     if (after === undefined) this.#definitions.delete(key)
     else this.#definitions.set(key, after)
     const scope = this.#scopeOf(either.vhost)

@@ -8,6 +8,7 @@ import { PersistentMap } from '@samsa/controller/image/persistent-map'
 import type { Outcome } from '@samsa/controller/requests'
 import { type Definition, definitionKey, detached } from '@samsa/controller/topology/definitions'
 import type { Define } from '@samsa/controller/topology/methods'
+import { FairTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
@@ -47,8 +48,7 @@ export class DefinitionStore {
   /** Ids of exchanges that have lost a binding. */
   readonly #unbound = new Set<string>()
   readonly #deletions = new Set<Promise<void>>()
-  /** The latest requests to the controller. A new one waits for the oldest of them. */
-  readonly #requests: Promise<unknown>[] = []
+  readonly #requests = new FairTasks(changesAtOnceMax)
 
   constructor(options: StoreOptions) {
     this.#options = options
@@ -157,22 +157,20 @@ export class DefinitionStore {
         ...auditFields(definition),
         ...outcome,
       })
-    await this.#request(send).catch((error: unknown) => {
+    await this.#request(definition.vhost, send).catch((error: unknown) => {
       if (error instanceof MessagingError) record({ error: error.reply })
       throw error
     })
     record({})
   }
 
-  async #request(send: () => Promise<Outcome>): Promise<void> {
+  async #request(vhost: string, send: () => Promise<Outcome>): Promise<void> {
     const { clock } = this.#options
     const deadlineMs = clock.monotonicMs() + spreadTimeoutMs
-    const earlier = this.#requests.length < changesAtOnceMax ? null : this.#requests.shift()
-    const request = Promise.allSettled([earlier]).then(() => {
+    const request = this.#requests.run(vhost, () => {
       if (clock.monotonicMs() < deadlineMs) return send()
       throw new ControllerError('REQUEST_TIMED_OUT', 'Too many changes wait for the controller.')
     })
-    this.#requests.push(request)
     const { error, message } = await request.catch(unavailable)
     if (error === 'NONE') return
     const reply = error === 'RESOURCE_NOT_FOUND' ? 'NOT_FOUND' : 'PRECONDITION_FAILED'
@@ -220,7 +218,9 @@ export class DefinitionStore {
       const { vhost, name } = exchange
       const definition = catalog.definition('exchange', vhost, name)
       if (definition === undefined) continue
-      const deletion = this.#request(() => controller.undefine({ definition, ifUnused: true }))
+      const deletion = this.#request(vhost, () =>
+        controller.undefine({ definition, ifUnused: true }),
+      )
         .catch((error: unknown) => {
           events.info({ vhost, exchange: name, error }, 'an auto-delete exchange stays')
         })

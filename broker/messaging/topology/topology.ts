@@ -170,11 +170,6 @@ export class Topology {
     await store.remove(catalog.definition('policy', actor.vhost, name), asker)
   }
 
-  /** Resolves when no automatic deletion of an exchange is under way. */
-  settled(): Promise<void> {
-    return this.#options.store.tidied()
-  }
-
   /** A policy can send the messages of any queue elsewhere, so it needs the right to change ACLs. */
   #administrator(actor: Actor, api: string): Asker {
     this.#options.rights.checkOnCluster(actor, 'ALTER', api)
