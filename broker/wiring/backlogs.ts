@@ -17,7 +17,7 @@ export function watchBacklogs(services: NodeServices, events: Logger): () => Pro
   let isStopped = false
   background.repeat('the check of backlogs', intervalMs, async () => {
     for (const { leading } of replicas.all()) if (leading !== null) lengths.update(leading.log)
-    const waiting = [...replicas.all().filter(({ leading }) => leading?.log.config.backlog)]
+    const waiting = [...replicas.all()].filter(({ leading }) => leading?.log.config.backlog)
     while (waiting.length > 0) {
       if (isStopped) return
       const some = waiting.splice(0, checkedTogether)

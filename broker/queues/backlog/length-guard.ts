@@ -137,7 +137,7 @@ export class LengthGuard {
 
   #readyBytes(deliveries: Deliveries, end: number): number {
     if (!this.#countsBytes) return 0
-    const ranges = this.#readyRanges(deliveries, end)
+    const ranges = [...this.#readyRanges(deliveries, end)]
     return ranges.reduce((sum, [from, to]) => sum + this.#bytesWithin(from, to), 0)
   }
 
