@@ -42,7 +42,7 @@ const partial = '?partial=true'
 /** None for a cluster that has no such queues. */
 export async function listQueues(cluster: Cluster): Promise<QueueInfo[]> {
   try {
-    return await ask(cluster, 'GET', `/api/queues${partial}`)
+    return await askManagement(cluster, 'GET', `/api/queues${partial}`)
   } catch (error) {
     if (error instanceof IncompatibleError) return []
     throw error
@@ -50,28 +50,30 @@ export async function listQueues(cluster: Cluster): Promise<QueueInfo[]> {
 }
 
 export function findQueue(cluster: Cluster, queue: QueueName): Promise<QueueInfo> {
-  return ask(cluster, 'GET', urlOf(queue, partial))
+  return askManagement(cluster, 'GET', urlOf(queue, partial))
 }
 
 export async function describeQueue(cluster: Cluster, name: QueueName): Promise<QueueDescription> {
   const [queue, bindings, deadLetterQueues, consumers] = await Promise.all([
     findQueue(cluster, name),
-    ask<BindingInfo[]>(cluster, 'GET', urlOf(name, '/bindings')),
-    ask<QueueInfo[]>(cluster, 'GET', urlOf(name, `/dead-letter-queues${partial}`)),
-    ask<ConsumerInfo[]>(cluster, 'GET', urlOf(name, '/consumers')).catch((error: unknown) => {
-      if (error instanceof ManagementError && error.status === 503) return null
-      throw error
-    }),
+    askManagement<BindingInfo[]>(cluster, 'GET', urlOf(name, '/bindings')),
+    askManagement<QueueInfo[]>(cluster, 'GET', urlOf(name, `/dead-letter-queues${partial}`)),
+    askManagement<ConsumerInfo[]>(cluster, 'GET', urlOf(name, '/consumers')).catch(
+      (error: unknown) => {
+        if (error instanceof ManagementError && error.status === 503) return null
+        throw error
+      },
+    ),
   ])
   return { queue, bindings, consumers, deadLetterQueues }
 }
 
 export function purgeQueue(cluster: Cluster, queue: QueueName): Promise<void> {
-  return ask(cluster, 'DELETE', urlOf(queue, '/contents'))
+  return askManagement(cluster, 'DELETE', urlOf(queue, '/contents'))
 }
 
 export function deleteQueue(cluster: Cluster, queue: QueueName): Promise<void> {
-  return ask(cluster, 'DELETE', urlOf(queue, ''))
+  return askManagement(cluster, 'DELETE', urlOf(queue, ''))
 }
 
 /** Sends no more than are ready at the start, because a message that fails again comes back. */
@@ -86,7 +88,7 @@ export async function redriveQueue(
   let sent = 0
   while (sent < count) {
     const body = { count: count - sent }
-    const step = await ask<Redriven>(cluster, 'POST', urlOf(queue, '/redrive'), body)
+    const step = await askManagement<Redriven>(cluster, 'POST', urlOf(queue, '/redrive'), body)
     sent += step.sent
     if (step.sent === 0 || step.problem !== null) return { sent, problem: step.problem }
   }
@@ -111,14 +113,19 @@ export function importDefinitions(
     unrestricted_users: `${unrestrictedUsers}`,
     dry_run: `${!execute}`,
   })
-  return ask(cluster, 'POST', `/api/definitions${partial}&${query}`, definitions)
+  return askManagement(cluster, 'POST', `/api/definitions${partial}&${query}`, definitions)
 }
 
 function urlOf({ vhost, name }: QueueName, rest: string): string {
   return `/api/queues/${encodeURIComponent(vhost)}/${encodeURIComponent(name)}${rest}`
 }
 
-async function ask<T>(cluster: Cluster, method: string, url: string, json?: unknown): Promise<T> {
+export async function askManagement<T>(
+  cluster: Cluster,
+  method: string,
+  url: string,
+  json?: unknown,
+): Promise<T> {
   const request = {
     includeClusterAuthorizedOperations: false,
     samsaManagement: { method, url, body: Buffer.from(JSON.stringify(json) ?? '') },

@@ -67,34 +67,37 @@ export async function importDefinitions(call: Call, file: Fields, execute: boole
   const slices = new TimeSlices()
   let hasFailed = false
   for (const { plan, items } of stagesOf(call, file)) {
-    await forEachLimited(items, importsAtOnceMax, async ({ fields, ...about }) => {
+    const first = report.length
+    await forEachLimited([...items.entries()], importsAtOnceMax, async ([index, item]) => {
+      const { fields, ...about } = item
       if (slices.isOver) await slices.next()
       if (hasFailed) return
       const { kind, vhost, name } = about
       try {
         if (vhost !== null && !exists(vhost)) throw new ApiError(404, 'its vhost does not exist')
-        const item = { call: inVhost(call, vhost ?? ''), name, fields, file }
+        const given = { call: inVhost(call, vhost ?? ''), name, fields, file }
         const { create, remarks } = await plan({
-          ...item,
+          ...given,
           accepted: (one) => acceptedIn(one, vhost),
         })
         if (execute) await create?.()
         acceptedIn(kind, vhost).set(name, fields)
-        report.push({
+        report[first + index] = {
           ...about,
           outcome: create ? 'new' : 'exists',
           remark: remarks?.join('; ') || null,
-        })
+        }
       } catch (error) {
         const refusal = apiErrorOf(error)
         if (refusal === null) throw error
         const outcome = refusal.status === 503 ? 'failed' : 'left out'
         hasFailed ||= outcome === 'failed'
-        report.push({ ...about, outcome, remark: refusal.message })
+        report[first + index] = { ...about, outcome, remark: refusal.message }
       }
     })
   }
-  return report
+  // Without the gaps of items that were passed over after a failure.
+  return report.filter(Boolean)
 }
 
 function stagesOf(call: Call, file: Fields) {

@@ -131,14 +131,18 @@ export class ManagementServer implements ProtocolServer {
     const [, encoded = ''] = /^basic +(\S+)$/i.exec(authorization) ?? []
     const [, user, password = ''] =
       /^([^:]+):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? []
-    if (user === undefined) throw new ApiError(401, 'log in by Basic authentication')
+    const { passwordLogIn } = this.#services
+    if (user === undefined && !passwordLogIn.takesCertificate(peer)) {
+      throw new ApiError(401, 'log in by Basic authentication')
+    }
     // A page can make its own name resolve to this machine, and knows this password.
     const hostName = host?.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1') ?? 'localhost'
     if (user === guest && password.startsWith(guest) && !isLoopback(hostName)) {
       throw new ApiError(401, 'guest can only log in at localhost')
     }
-    const credentials = { mechanism: 'Basic', user, password }
-    const outcome = await this.#services.passwordLogIn.byPassword(peer, credentials)
+    const outcome = await (user === undefined
+      ? passwordLogIn.byCertificate(peer)
+      : passwordLogIn.byPassword(peer, { mechanism: 'Basic', user, password }))
     if (outcome.type === 'accepted') return outcome.principal
     if (outcome.type === 'busy') throw new ApiError(503, 'too many log-ins are waiting: try again')
     throw new ApiError(401, 'Login failed')

@@ -6,6 +6,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest'
 import { tail } from '../../support/conformance/processes.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { hasQueues } from '../../support/console/contents.ts'
 import { injected } from '../../support/console/hostile.ts'
 import { Stage } from '../../support/console/stage.ts'
 import { accessTests } from './console-access.ts'
@@ -13,6 +14,7 @@ import { clusterTests } from './console-cluster.ts'
 import { groupTests } from './console-groups.ts'
 import { mistakeTests } from './console-mistakes.ts'
 import { pageTests } from './console-pages.ts'
+import { queueTests } from './console-queues.ts'
 import { recordTests } from './console-records.ts'
 import { safetyTests } from './console-safety.ts'
 import { topicTests } from './console-topics.ts'
@@ -40,6 +42,7 @@ conformanceSuite('The console in a browser', ['chromium'], () => {
   describe('access', () => accessTests(stage))
   describe('mistakes', () => mistakeTests(stage))
   describe('safety', () => safetyTests(stage))
+  if (hasQueues) describe('queues', () => queueTests(stage))
   // Last, as it stops a node.
   describe('the cluster', () => clusterTests(stage))
 })

@@ -1,0 +1,71 @@
+// The queues of RabbitMQ's clients in the console: counts, dead letters, redrive, purge and traces.
+
+import { askManagement, deleteQueue } from '@samsa/kafka-client/queues'
+import { expect, it } from 'vitest'
+import { samsaOutput } from '../../support/cli/run-cli.ts'
+import { hostile } from '../../support/console/hostile.ts'
+import { eventually, type Stage } from '../../support/console/stage.ts'
+import { getting, publication } from '../../support/management.ts'
+import { inspect } from './console-pages.ts'
+
+export function queueTests(stage: Stage): void {
+  it('lead to their dead letters, and are redriven, purged and traced', async () => {
+    const { browser, client, cluster } = stage
+    const post = (path: string, body: object) => askManagement(client, 'POST', `/api/${path}`, body)
+    const dead = hostile('dead')
+    const toDead = { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': dead.text }
+    await post('definitions/%2F', {
+      queues: [{ name: 'resize', arguments: toDead }, { name: dead.text }],
+      bindings: [
+        {
+          source: 'amq.topic',
+          destination: 'resize',
+          destination_type: 'queue',
+          routing_key: 'image.#',
+        },
+      ],
+    })
+    await samsaOutput(cluster.bootstrap, [
+      'topic',
+      'alter',
+      'resize',
+      '--config',
+      'queue.trace.sample=1',
+    ])
+    for (const text of ['a', 'b', 'c'])
+      await post('exchanges/%2F/amq.topic/publish', publication('image.new', text))
+    await post('queues/%2F/resize/get', getting('reject_requeue_false', 2))
+
+    const page = await stage.open('/queues')
+    const figure = (label: string) =>
+      eventually(() => page.locator(`dt:text-is("${label}") + dd`).textContent())
+    await browser.rows('Queues', hostile('share').shown).waitFor()
+    await inspect(browser, 'queues')
+    await page.getByRole('link', { name: 'resize' }).click()
+    await browser.rows('Bindings', 'image.#').waitFor()
+    await figure('Dead letters').toBe('2')
+    await figure('Delayed').toBe('0')
+    await inspect(browser, 'queue')
+
+    await page.getByRole('link', { name: 'Dead letters' }).click()
+    await page.getByRole('link', { name: dead.shown }).click()
+    await figure('Ready').toBe('2')
+    await inspect(browser, 'dead-letter-queue')
+    await browser.press('Redrive')
+    await browser.confirm('Redrive messages')
+    await stage.open('/queues/%2F/resize/settings')
+    await figure('Ready').toBe('3')
+    await browser.press('Purge')
+    await browser.enter({ 'Type the queue name to confirm': 'resize' })
+    await browser.confirm('Purge messages')
+    await figure('Ready').toBe('0')
+    expect(stage.audited).toContainEqual(expect.objectContaining({ action: 'redrive-queue' }))
+
+    await stage.open('/topics/resize?record=0-0')
+    await browser.press('Show trace')
+    await browser.shows('group resize.queue')
+    await inspect(browser, 'trace')
+    // The tests that follow stop nodes, and count what is affected.
+    for (const name of ['resize', dead.text]) await deleteQueue(client, { vhost: '/', name })
+  })
+}

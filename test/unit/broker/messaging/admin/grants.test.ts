@@ -1,0 +1,101 @@
+// RabbitMQ's permissions as ACLs: they may allow less than the patterns, but never more.
+
+import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
+import { ApiError } from '@samsa/broker/messaging/admin/errors'
+import { Fields } from '@samsa/broker/messaging/admin/fields'
+import { grantsOf, patternsIn } from '@samsa/broker/messaging/admin/grants'
+import { patternOf, scopesOf } from '@samsa/broker/messaging/admin/patterns'
+import { resourceName } from '@samsa/broker/messaging/topology/names'
+import * as fc from 'fast-check'
+import { expect, it } from 'vitest'
+
+const vhosts = ['/', 'a', 'a.b']
+const names = [
+  'a',
+  'b',
+  'ab',
+  'ba',
+  'aa',
+  'a.b',
+  'abb',
+  '.',
+  '*',
+  '__a',
+  '_vhost.a.a',
+  '/exchange/a',
+]
+const kafkaTopics = ['bb', '__consumer_offsets']
+
+function grants(vhost: string, read: string) {
+  const fields = new Fields({ configure: '', write: '^$', read }, 'a permission')
+  return grantsOf({ user: 'ann', vhost, queues: names, kafkaTopics }, fields)
+}
+
+it.each([
+  ['.*', '.*', true],
+  ['^$', '', true],
+  ['^app\\.(?:a|b.*)$', '^app\\.a$|^app\\.b.*', true],
+  ['^a|b$', '^a.*|^b$', false],
+  ['^a.b$', '^a\\.b$', false],
+])('reads %s as %s', (pattern, same, isExact) => {
+  const read = scopesOf(pattern)
+  expect([patternOf(read.scopes), read.isExact]).toEqual([same, isExact])
+  expect(patternsIn(grants('a', pattern).acls, 'a')?.read ?? '').toBe(same)
+})
+
+it.each(['.*\\.log$', '^a\\.*', '^(a)?', '^(?!amq)', '\\d', '(a', '(a|b)'.repeat(30)])(
+  'refuses %s',
+  (pattern) => {
+    expect(() => scopesOf(pattern)).toThrow('samsa acl add')
+  },
+)
+
+it("allows no other name, vhost or topic of Kafka's", () => {
+  const piece = fc.constantFrom(
+    'a',
+    'b',
+    '.',
+    '\\.',
+    '\\*',
+    '.*',
+    '*',
+    '^',
+    '$',
+    '|',
+    '_',
+    '/',
+    '(a|b.*)',
+    '(^a|)',
+  )
+  const patterns = fc.array(piece, { minLength: 1, maxLength: 4 }).map((all) => all.join(''))
+  const property = fc.property(patterns, fc.constantFrom(...vhosts), (pattern, home) => {
+    try {
+      scopesOf(pattern)
+    } catch (error) {
+      fc.pre(!(error instanceof ApiError))
+    }
+    const entries = new Map(
+      grants(home, pattern).acls.map((acl, id) => [`${id}`, { ...acl, id: `${id}` }]),
+    )
+    const authorizer = new Authorizer({
+      entries: () => entries,
+      superUsers: new Set(),
+      allowIfNoneFound: false,
+    })
+    const allows = (name: string) =>
+      authorizer.allows({ principal: 'User:ann', host: '' }, 'READ', 'TOPIC', name)
+    expect(kafkaTopics.filter(allows)).toEqual([])
+    for (const vhost of vhosts) {
+      const matching = names.filter((name) => vhost === home && new RegExp(pattern).test(name))
+      for (const kind of ['queue', 'exchange'] as const) {
+        const allowed = names.filter((name) => allows(resourceName({ kind, vhost, name })))
+        expect(matching).toEqual(expect.arrayContaining(allowed))
+        if (pattern === '.*') expect(allowed).toEqual(matching)
+      }
+    }
+  })
+  fc.assert(property, {
+    numRuns: 500,
+    examples: vhosts.map((vhost): [string, string] => ['.*', vhost]),
+  })
+})
