@@ -55,7 +55,7 @@ export class Counts {
   /** Asks again after a second if a rate is not known yet. */
   async withRates(queues: readonly QueueSpec[]): Promise<Map<QueueSpec, Counted>> {
     const first = await this.of(queues)
-    if (first.values().every(({ rates }) => rates !== null)) return first
+    if ([...first.values()].every(({ rates }) => rates !== null)) return first
     // Timers can be early by the clock.
     await new Promise<void>((resolve) => void this.#time.timers.schedule(spanMsMin + 20, resolve))
     return this.of([...first.keys()])

@@ -58,9 +58,9 @@ function exported(call: Call) {
   }
   if (call.actor.vhost !== '') return { ...topology, original_vhost_name: call.actor.vhost }
   const { passwordHashes, accessControlEntries } = call.services.metadata()
-  const denials = accessControlEntries
-    .values()
-    .filter((acl) => acl.permissionType === permissionTypes.DENY)
+  const denials = [...accessControlEntries.values()].filter(
+    (acl) => acl.permissionType === permissionTypes.DENY,
+  )
   // Permissions cannot deny, so those of these users would allow too much.
   const denied = new Set(denials.map(userOf))
   return {

@@ -73,7 +73,7 @@ export const planPolicy: Planner = ({ call: { actor, messaging }, name, fields, 
   const { catalog, topology } = messaging
   const given = policyOf(name, fields)
   const dropped = [...given.definition.keys()].filter((key) => !policyRules.has(key))
-  const definition = new Map(given.definition.entries().filter(([key]) => policyRules.has(key)))
+  const definition = new Map([...given.definition].filter(([key]) => policyRules.has(key)))
   // Without this policy another could win, whose limits would drop messages.
   if (definition.size === 0) definition.set('queue-mode', textField('default'))
   const wanted = { ...given, definition }

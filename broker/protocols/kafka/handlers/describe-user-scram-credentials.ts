@@ -12,7 +12,7 @@ export const describeUserScramCredentials: Handler<'describeUserScramCredentials
   services,
 ) => {
   const { scramCredentials, passwordHashes } = services.metadata()
-  const hashed = passwordHashes.keys().map((name) => ({ name, mechanism: 1, iterations: 0 }))
+  const hashed = [...passwordHashes.keys()].map((name) => ({ name, mechanism: 1, iterations: 0 }))
   const byUser = Map.groupBy([...scramCredentials.values(), ...hashed], ({ name }) => name)
   const asked = Map.groupBy(users ?? [], ({ name }) => name)
   const wanted = asked.size === 0 ? [...byUser.keys()].toSorted() : [...asked.keys()]

@@ -146,8 +146,7 @@ it('redrives dead letters in order, and keeps what it cannot send', async () => 
 })
 
 it('never reports 0 for a queue without a leader', async () => {
-  const assignments = [{ partitionIndex: 0, brokerIds: [3] }]
-  await createTopicAt(nodes.port(1), 'lonely', { assignments })
+  await createTopicAt(nodes.port(1), 'lonely', { replicas: [3] })
   await api('PUT queues/%2F/lonely', { durable: true })
   await send('lonely', 'waiting')
   await nodes.stop(3)
