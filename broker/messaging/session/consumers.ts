@@ -137,7 +137,7 @@ export class Consumers {
     this.replyAddress = node.replies.listen({
       vhost: actor.vhost,
       onReply: (message, sizeBytes) => {
-        if (flow.roomBytes() < -unsentReplyBytesMax) return
+        if (flow.socketRoomBytes() < -unsentReplyBytesMax) return
         node.totals.delivered++
         flow.onDelivered(sizeBytes)
         kept.onDelivery({ tag: this.#unacked.nextTag(), isRedelivered: false, message })

@@ -5,7 +5,7 @@ import type { ClientQuotas, QuotaClient } from '../../access/quota/client-quotas
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { Publishing } from '../publish/publishing.ts'
 import type { Arrivals, Sender } from './arrivals.ts'
-import { blockCheckMs, messageOverheadBytes, unstoredBytesMax } from './limits.ts'
+import { blockCheckMs, messageOverheadBytes, overdraftMaxMs, unstoredBytesMax } from './limits.ts'
 import type { Client, Wire } from './terms.ts'
 
 export interface FlowServices {
@@ -34,13 +34,17 @@ export class Flow {
   readonly #events: FlowEvents
   readonly #client: QuotaClient
   readonly #sender: Sender
-  readonly #waits = new Map<Wait, { cancel(): void }>()
+  readonly #waits = new Map<Wait, { readonly delayMs: number; cancel(): void }>()
   #unstoredBytes = 0
   #resumed: PromiseWithResolvers<void> | null = null
   #room: PromiseWithResolvers<void> | null = null
   #isClosed = false
 
-  constructor(services: FlowServices, { principal, properties }: Client, events: FlowEvents) {
+  constructor(
+    services: FlowServices,
+    { principal, properties }: Pick<Client, 'principal' | 'properties'>,
+    events: FlowEvents,
+  ) {
     const { connection_name: name } = properties
     this.#services = services
     this.#events = events
@@ -48,9 +52,15 @@ export class Flow {
     this.#sender = { update: () => this.#update(), evict: (reason) => events.evict(reason) }
   }
 
+  /** Without regard to the quota. */
+  socketRoomBytes(): number {
+    return this.#events.roomBytes()
+  }
+
   roomBytes(): number {
-    const bytes = this.#events.roomBytes()
-    return this.#waits.has('deliveries') ? Math.min(0, bytes) : bytes
+    const delayMs = this.#waits.get('deliveries')?.delayMs
+    if (delayMs === undefined) return this.socketRoomBytes()
+    return delayMs > overdraftMaxMs ? Number.NEGATIVE_INFINITY : Math.min(0, this.socketRoomBytes())
   }
 
   onRoom(): void {
@@ -129,9 +139,9 @@ export class Flow {
     this.#throttle(wait, quotas.spend(this.#client, { ...noCost, ...cost }, clock.monotonicMs()))
   }
 
-  /** What is charged during a delay stays owed, and makes the next one longer. */
   #throttle(wait: Wait, delayMs: number): void {
-    if (delayMs === 0 || this.#waits.has(wait)) return
+    // No timer for each message: what a delay does not cover stays owed.
+    if (delayMs <= 2 * (this.#waits.get(wait)?.delayMs ?? 0)) return
     this.#wait(wait, delayMs, () => (wait === 'reading' ? this.#update() : this.onRoom()))
     this.#update()
   }
@@ -156,11 +166,12 @@ export class Flow {
 
   #wait(wait: Wait, delayMs: number, onEnd: () => void): void {
     if (this.#isClosed) return
+    this.#waits.get(wait)?.cancel()
     const timer = this.#services.timers.schedule(delayMs, () => {
       this.#waits.delete(wait)
       onEnd()
     })
-    this.#waits.set(wait, timer)
+    this.#waits.set(wait, { delayMs, cancel: () => timer.cancel() })
   }
 
   #update(blockedBy = this.blockedBy): void {

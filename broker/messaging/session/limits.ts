@@ -17,6 +17,8 @@ export const messageOverheadBytes = 256
 export const unstoredBytesMax = 4 * MiB
 /** How often a paused publisher checks the disk. A shorter lack of memory is not announced. */
 export const blockCheckMs = 1000
+/** If a consumer owes its quota more, even the messages on their way to it are turned back. */
+export const overdraftMaxMs = 1000
 
 /** Of incomplete messages a connection may hold this much outside the node's budget. */
 export const arrivingFreeBytes = 128 * KiB

@@ -89,13 +89,10 @@ export class Session {
     this.#onClosed()
   }
 
-  /** A channel that had its turn goes to the end, so that a busy one starves no other. */
+  /** Each time another channel is first, so that busy ones starve no other. */
   #offerRoom(): void {
-    for (const channel of [...this.#channels]) {
-      if (this.flow.roomBytes() <= 0) return
-      this.#channels.delete(channel)
-      this.#channels.add(channel)
-      channel.onRoom()
-    }
+    for (const channel of this.#channels) channel.onRoom()
+    const [first] = this.#channels
+    if (first !== undefined && this.#channels.delete(first)) this.#channels.add(first)
   }
 }
