@@ -20,7 +20,7 @@ interface Search {
 
 /**
  * Returns each queue once. With `delays`, delayed exchanges are returned instead of followed.
- * Throws a MessagingError if the keys are too many or too long.
+ * Throws a MessagingError if the keys are too many.
  */
 export function route(
   catalog: Catalog,
@@ -72,8 +72,10 @@ function matching(exchange: Exchange, search: Search): Iterable<Binding> {
   const index = catalog.keyIndex(exchange)
   const found: Binding[] = []
   for (const key of keys) {
-    if (key.length > shortStringBytesMax || ++search.steps + found.length > routingStepsMax) {
-      throw preconditionFailed('the routing keys in CC and BCC are too many or too long')
+    // Publishers are refused such a key, but the dead letter of a Kafka record can have one.
+    if (key.length > shortStringBytesMax) continue
+    if (++search.steps + found.length > routingStepsMax) {
+      throw preconditionFailed('the routing keys in CC and BCC are too many for these bindings')
     }
     if (index instanceof TopicTrie) search.steps += index.match(key, found)
     else for (const binding of index.get(key)) found.push(binding)

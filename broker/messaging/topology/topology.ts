@@ -5,7 +5,13 @@ import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definit
 import { textOf } from '@samsa/proto/amqp/field-values'
 import { described, MessagingError, type Named, notFound, preconditionFailed } from '../errors.ts'
 import type { Access } from '../rights.ts'
-import { checkBinding, checkExchange, checkNotDefault, checkVhost } from './declarations.ts'
+import {
+  checkBinding,
+  checkExchange,
+  checkNotDefault,
+  checkText,
+  checkVhost,
+} from './declarations.ts'
 import type {
   Actor,
   BindingDeclaration,
@@ -60,6 +66,7 @@ export class Topology {
     const { catalog, rights, store } = this.#options
     const { vhost } = actor
     store.checkReady()
+    if (keys.length > 1) for (const key of keys.slice(1)) checkText('routing key', key)
     if (name !== '') {
       const exchange = this.#exchange(actor, name, 'write', 'basic.publish') ?? missing(actor, name)
       if (!exchange.isInternal) return exchange

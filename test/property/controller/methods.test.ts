@@ -14,6 +14,7 @@ import { describe, expect, it } from 'vitest'
 import { mirrorStates } from '../../../controller/image.ts'
 import { anyController } from '../../support/controller/any-controller.ts'
 import { bucketRequests } from '../../support/controller/bucket-values.ts'
+import { definitions, hashFields } from '../../support/controller/topology-values.ts'
 
 const int16 = fc.integer({ min: -32_768, max: 32_767 })
 const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })
@@ -374,6 +375,23 @@ const cases: {
   expireTopic: [only(bucketRequests.expireTopic), fc.record(outcome)],
   restoreTopic: [only(bucketRequests.restoreTopic), fc.record(outcome)],
   restorePart: [only(bucketRequests.restorePart), fc.record(outcome)],
+  define: [
+    only(
+      fc.record({
+        definition: fc.oneof(...definitions),
+        topic: fc.option(fc.record({ replicationFactor: int16, configs: list(entry) })),
+      }),
+    ),
+    fc.record(outcome),
+  ],
+  undefine: [
+    only(fc.record({ definition: fc.oneof(...definitions), ifUnused: fc.boolean() })),
+    fc.record(outcome),
+  ],
+  setPasswordHash: [
+    only(fc.record({ name: text, hash: fc.option(fc.record(hashFields)) })),
+    fc.record(outcome),
+  ],
   followTopics: [
     only(
       fc.record({

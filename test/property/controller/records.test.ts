@@ -6,6 +6,7 @@ import { recordTypes } from '@samsa/controller/records/records'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { bucketRecords } from '../../support/controller/bucket-values.ts'
+import { definitions, hashFields } from '../../support/controller/topology-values.ts'
 
 const int8 = fc.integer({ min: -128, max: 127 })
 const int16 = fc.integer({ min: -32_768, max: 32_767 })
@@ -195,6 +196,13 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     isRemoved: fc.boolean(),
   }),
   ...bucketRecords,
+  ...definitions,
+  fc.record({
+    type: fc.constant('passwordHash' as const),
+    name: text,
+    ...hashFields,
+    isRemoved: fc.boolean(),
+  }),
   fc.record({ type: fc.constant('nextBrokerEpoch' as const), nextBrokerEpoch: int64 }),
 )
 

@@ -16,6 +16,9 @@ export function plainImage(image: MetadataImage): unknown {
     accessControlEntries: entries(image.accessControlEntries),
     scramCredentials: entries(image.scramCredentials),
     delegationTokens: entries(image.delegationTokens),
+    passwordHashes: entries(image.passwordHashes),
+    definitions: entries(image.definitions),
+    queuesByGroup: entries(image.queuesByGroup),
     topicsByName: entries(image.topicsByName),
     topicsById: entries(image.topicsById),
     replicasByBroker: entries(image.replicasByBroker).map(([id, topics]) => [
