@@ -60,6 +60,11 @@ export class Sessions {
     return session
   }
 
+  /** Why publishers are blocked until somebody acts. */
+  get alarm(): string | null {
+    return this.#node.isDiskFull() ? 'low on disk' : null
+  }
+
   list(): ConnectionView[] {
     return this.#open.map((session) => session.view())
   }
