@@ -48,3 +48,6 @@ export const prefetchDefault = 100
 
 /** How long a closing worker waits for brokers to store its acknowledgements. */
 export const closeTimeoutMs = 5_000
+
+/** Unacknowledged records that a worker claims at a new leader: the newest ones. */
+export const keptLocksMax = 250_000

@@ -21,7 +21,7 @@ export interface WorkLinkOptions {
   readonly address: string
   readonly groupId: string
   readonly memberId: string
-  readonly onRecords: (records: readonly SharedRecord[]) => void
+  readonly onRecords: (records: readonly SharedRecord[], hasHandover: boolean) => void
   readonly onRefused: (refused: readonly RefusedPartition[]) => void
   /** Called when the stream ends; the error is null after a normal close. */
   readonly onEnd: (error: SamsaError | null) => void
@@ -105,14 +105,14 @@ export class WorkLink {
     }
   }
 
-  #receive({ records, results, refused }: WorkResponse): void {
+  #receive({ records, results, refused, hasHandover }: WorkResponse): void {
     for (const { id, error } of results) {
       const waiting = this.#waiting.get(id)
       this.#waiting.delete(id)
       if (error === null) waiting?.resolve()
       else waiting?.reject(errorOfFailure(error))
     }
-    if (records.length > 0) this.#options.onRecords(records)
+    if (records.length > 0) this.#options.onRecords(records, hasHandover)
     if (refused.length === 0) return
     for (const one of refused) this.#partitions.delete(keyOf(one))
     this.#options.onRefused(refused)

@@ -5,7 +5,6 @@
 import { addressText } from '@samsa/proto/address'
 import { openServerStream } from '@samsa/proto/grpc/calls'
 import {
-  AcknowledgeType,
   type RefusedPartition,
   type ShareAssignment,
   type SharedPartition,
@@ -14,16 +13,19 @@ import {
 } from '@samsa/proto/grpc/gen/storage'
 import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'
+import { KeptLocks, type Lock } from './kept-locks.ts'
 import {
   closeTimeoutMs,
   deliveryTimeoutMsDefault,
   hintsInARowMax,
   prefetchDefault,
 } from './limits.ts'
-import type { ReceivedRecord } from './reader.ts'
 import { backoffMs, pause } from './retry.ts'
 import type { Topics } from './topics.ts'
 import { WorkLink } from './work-link.ts'
+import { lockOf, type WorkRecord, workRecord } from './work-record.ts'
+
+export type { WorkRecord }
 
 export interface WorkerOptions {
   readonly group: string
@@ -44,25 +46,11 @@ export interface WorkerContext {
   readonly topics: Topics
 }
 
-/** A record locked for this worker. Each method resolves once the broker has stored its effect. */
-export interface WorkRecord extends ReceivedRecord {
-  /** 1 for the first delivery. */
-  readonly deliveryCount: number
-  /** Marks the record as processed. */
-  acknowledge(): Promise<void>
-  /** Returns the record for redelivery, to this worker or another. */
-  release(): Promise<void>
-  /** Like release(), after a delay: at most group.share.max.release.backoff.ms (default 60 s). */
-  releaseAfter(delayMs: number): Promise<void>
-  /** Marks the record as unprocessable; it is not delivered again. */
-  reject(): Promise<void>
-  /** Restarts the record's lock timeout, for work that takes longer. */
-  renew(): Promise<void>
-}
-
 interface Arrived {
   readonly link: WorkLink
   readonly record: WorkRecord
+  /** Null unless the lock outlives a change of leader. */
+  readonly kept: Lock | null
 }
 
 export class Worker implements AsyncIterable<WorkRecord> {
@@ -71,6 +59,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
   readonly #memberId = crypto.randomUUID()
   readonly #closing = new AbortController()
   readonly #links = new Map<string, WorkLink>()
+  readonly #locks: KeptLocks
   /** Names of topics by their ids. */
   readonly #names = new Map<string, string>()
   #assigned: readonly SharedPartition[] = []
@@ -87,6 +76,17 @@ export class Worker implements AsyncIterable<WorkRecord> {
   constructor(context: WorkerContext, options: WorkerOptions) {
     this.#context = context
     this.#options = options
+    const { signal } = this.#closing
+    this.#locks = new KeptLocks({
+      linkFor: async ({ topicId, partition }) => {
+        const address = await context.topics.leader(this.#names.get(topicId) ?? '', partition)
+        if (signal.aborted) throw new SamsaError('INVALID_RECORD_STATE', 'the worker is closed')
+        return this.#link(address)
+      },
+      onFailed: ({ topicId }) => context.topics.forget(this.#names.get(topicId) ?? ''),
+      retryTimeoutMs: options.retryTimeoutMs ?? deliveryTimeoutMsDefault,
+      signal,
+    })
   }
 
   /** Can be iterated once; rejects when the work cannot continue. */
@@ -108,6 +108,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
           continue
         }
         next.link.taken()
+        if (next.kept !== null) this.#locks.add(next.kept, next.link)
         yield next.record
       }
     } finally {
@@ -242,69 +243,56 @@ export class Worker implements AsyncIterable<WorkRecord> {
       address,
       groupId: this.#options.group,
       memberId: this.#memberId,
-      onRecords: (records) => {
+      onRecords: (records, hasHandover) => {
         this.#failures = 0
-        for (const record of records) {
-          this.#arrived.push({ link: made, record: this.#recordOf(made, record) })
-        }
+        for (const record of records) this.#arrive(made, record, hasHandover)
         this.#wake()
       },
-      onRefused: (refused) => this.#onRefused(refused),
+      onRefused: (refused) => this.#onRefused(made, refused),
       onEnd: (error) => this.#onEnd(address, made, error),
     })
     this.#links.set(address, made)
     return made
   }
 
-  #recordOf(link: WorkLink, { topicId, partition, deliveryCount, record }: SharedRecord) {
-    if (record === null) throw new SamsaError('NETWORK_EXCEPTION', 'a delivery without a record')
-    const { offset, timestampMs, key, value, headers } = record
-    const place = { topicId, partition, firstOffset: offset, lastOffset: offset }
-    const say = (type: number) => () => link.acknowledge({ ...place, type })
-    return {
-      topic: this.#names.get(topicId) ?? '',
-      partition,
-      offset,
-      timestampMs: timestampMs ?? -1,
-      key,
-      value,
-      headers,
-      deliveryCount,
-      acknowledge: say(AcknowledgeType.ACKNOWLEDGE_ACCEPT),
-      release: say(AcknowledgeType.ACKNOWLEDGE_RELEASE),
-      releaseAfter: async (ms: number) => {
-        const type = AcknowledgeType.ACKNOWLEDGE_RELEASE
-        await link.acknowledge({ ...place, type, delayMs: wireDelayMs(ms) })
-      },
-      reject: say(AcknowledgeType.ACKNOWLEDGE_REJECT),
-      renew: say(AcknowledgeType.ACKNOWLEDGE_RENEW),
-    }
+  #arrive(link: WorkLink, shared: SharedRecord, hasHandover: boolean): void {
+    const lock = lockOf(shared)
+    const record = workRecord(this.#names.get(shared.topicId) ?? '', shared, (what) =>
+      hasHandover ? this.#locks.acknowledge(lock, what) : link.acknowledge({ ...lock, ...what }),
+    )
+    this.#arrived.push({ link, record, kept: hasHandover ? lock : null })
   }
 
-  #onRefused(refused: readonly RefusedPartition[]): void {
+  #onRefused(link: WorkLink, refused: readonly RefusedPartition[]): void {
     const { topics } = this.#context
     for (const { topicId, partition, error } of refused) {
       const topic = this.#names.get(topicId) ?? ''
       const leader = error?.leader ?? null
       if (leader === null || !topics.learn(topic, partition, leader)) topics.forget(topic)
+      // After other errors the broker still has the locks.
+      if (error?.name !== 'NOT_LEADER_OR_FOLLOWER') continue
+      const isLost = (lock: Lock | null) =>
+        lock?.topicId === topicId && lock.partition === partition
+      this.#locks.move(link, isLost)
+      this.#drop(({ link: from, kept }) => from === link && isLost(kept))
     }
     void this.#spreadLater()
   }
 
+  /** Starts no work on buffered records whose locks are in doubt. They are delivered again. */
+  #drop(applies: (arrived: Arrived) => boolean): void {
+    for (const { link } of this.#arrived.filter(applies)) link.taken()
+    this.#arrived = this.#arrived.filter((one) => !applies(one))
+  }
+
   #onEnd(address: string, link: WorkLink, error: SamsaError | null): void {
     if (this.#links.get(address) === link) this.#links.delete(address)
-    // Drop this stream's buffered records: the broker has released them to other workers.
-    this.#arrived = this.#arrived.filter((one) => one.link !== link)
+    this.#drop((one) => one.link === link)
     if (this.#closing.signal.aborted) return
     // Temporary errors fail the worker only if it cannot join the group either.
     if (error?.retriable === false) return this.#fail(error)
     for (const topic of this.#options.topics) this.#context.topics.forget(topic)
+    this.#locks.move(link, () => true)
     void this.#spreadLater()
   }
-}
-
-/** The delay as an int32 of at least 1, because 0 would select the group's own backoff. */
-function wireDelayMs(ms: number): number {
-  if (ms >= 0 && ms <= 2 ** 31 - 1) return Math.max(1, Math.ceil(ms))
-  throw new SamsaError('INVALID_REQUEST', `${ms} ms is not a possible delay`)
 }

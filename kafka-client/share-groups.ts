@@ -1,6 +1,7 @@
 // Reads, resets and deletes the offsets of share groups (KIP-932). These are start offsets of share
 // partitions, not commits, and have their own APIs.
 
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Cluster } from './cluster.ts'
 import { throwIfError } from './errors.ts'
 import { describeShareGroup, findCoordinator, type NewOffset } from './groups.ts'
@@ -66,6 +67,36 @@ export async function resetShareOffsets(
         throwIfError(errorCode, `group ${groupId}, partition ${topicName}-${partitionIndex}`)
       }
     }
+  })
+}
+
+/** Discards the records that no member has, and resolves with their number. Only Samsa can. */
+export async function purgeSharePartition(
+  cluster: Cluster,
+  groupId: string,
+  { topic: topicName, partition }: TopicPartition,
+): Promise<number> {
+  return await cluster.retrying(async () => {
+    const leader = await cluster.leaderOf(topicName, partition)
+    const body = { groupId, topics: [{ topicName, partitions: [], samsaPurge: partition }] }
+    const { response } = await cluster.toBroker(leader, 'alterShareGroupOffsets', body)
+    const about = `group ${groupId}, partition ${topicName}-${partition}`
+    const purged = response.responses[0]?.partitions[0]?.samsaPurged
+    // The answers of a broker that takes the request for a reset of no offsets.
+    const ofReset: number[] = [
+      errorCodes.NONE,
+      errorCodes.NOT_COORDINATOR,
+      errorCodes.NON_EMPTY_GROUP,
+    ]
+    if (purged === undefined && ofReset.includes(response.errorCode)) {
+      throwIfError(
+        errorCodes.UNSUPPORTED_VERSION,
+        about,
+        'this broker cannot purge: use group reset',
+      )
+    }
+    throwIfError(response.errorCode, about, response.errorMessage)
+    return purged ?? 0
   })
 }
 

@@ -5,7 +5,11 @@ import { parseFilter } from './filter/parse.ts'
 import type { FilterSyntax } from './filter/syntax.ts'
 import { type BrokerDefaults, groupValue } from './group-configs.ts'
 import type { BrokerValues, Overrides } from './layers.ts'
+import { retryDelaysMs } from './retry-delays.ts'
 import type { ConfigValue } from './value.ts'
+
+/** Locks of a partition without share.partition.max.record.locks: its state must stay storable. */
+export const manyRecordLocks = 250_000
 
 /** Where a share group starts in a partition for which it has no state. */
 export type ShareOffsetReset =
@@ -51,6 +55,20 @@ export interface ShareGroupSettings {
   readonly filter: FilterSyntax | null
   /** share.priority.enable */
   readonly hasPriorities: boolean
+  /** A queue's highest priority, if none may be overtaken; otherwise 0. */
+  readonly strictPriorityMax: number
+  /** share.retry.delays; the last one repeats. They replace `releaseBackoff`. */
+  readonly retryDelaysMs: readonly number[] | null
+  /** share.delivery.order=key */
+  readonly isOrdered: boolean
+  /** share.record.lock.mode=connection */
+  readonly hasLastingLocks: boolean
+  /** A new leader keeps what members may have for them, for `recordLockDurationMs`. */
+  readonly hasHandover: boolean
+  /** See share-partition/delivery-mark.ts. */
+  readonly marksDeliveries: boolean
+  /** See share-partition/run-budget.ts. */
+  readonly hasLargeWindow: boolean
 }
 
 export function shareGroupSettings(
@@ -60,19 +78,32 @@ export function shareGroupSettings(
   const value = (name: string) => groupValue(broker, overrides, `share.${name}`)
   const number = (name: string) => Number(value(name))
   const filter = String(value('filter'))
+  const delays = retryDelaysMs(value('retry.delays'))
+  const isOrdered = value('delivery.order') === 'key'
+  const hasLastingLocks = value('record.lock.mode') === 'connection'
+  const hasManyLocks = value('partition.max.record.locks.enable') === false
+  const followsDelays = delays.length > 0 && !overrides.has('share.delivery.count.limit')
+  const limit = followsDelays ? delays.length + 1 : number('delivery.count.limit')
   return {
     sessionTimeoutMs: number('session.timeout.ms'),
     heartbeatIntervalMs: number('heartbeat.interval.ms'),
     assignmentIntervalMs: number('assignment.interval.ms'),
     recordLockDurationMs: number('record.lock.duration.ms'),
-    deliveryCountLimit: number('delivery.count.limit'),
-    recordLocksMax: number('partition.max.record.locks'),
+    deliveryCountLimit: value('delivery.count.limit.enable') === true ? limit : Infinity,
+    recordLocksMax: hasManyLocks ? manyRecordLocks : number('partition.max.record.locks'),
     offsetReset: shareOffsetReset(String(value('auto.offset.reset'))),
     isReadCommitted: value('isolation.level') === 'read_committed',
     mayRenew: value('renew.acknowledge.enable') === true,
     releaseBackoff: releaseBackoff(broker, value),
     deadLetters: deadLetterSettings(broker, overrides),
-    hasPriorities: value('priority.enable') === true,
+    hasPriorities: value('priority.enable') === true && !isOrdered,
+    strictPriorityMax: 0,
+    retryDelaysMs: delays.length > 0 ? delays : null,
+    isOrdered,
+    hasLastingLocks,
+    hasHandover: isOrdered || hasLastingLocks,
+    marksDeliveries: isOrdered || hasLastingLocks,
+    hasLargeWindow: isOrdered || hasManyLocks || delays.length > 0,
     filter: filter === '' ? null : parseFilter(filter),
   }
 }

@@ -98,7 +98,7 @@ function questionOf(question: Question): StateQuestion | null {
   }
 }
 
-/** The state has up to 100 KB, so only a read returns it; a summary omits its batches. */
+/** The state can be large, so only a read returns it; a summary omits its batches. */
 function answerInit({ type }: StateQuestion, { error, state }: StateAnswer): AnswerInit {
   const errorCode = errorCodes[error ?? 'NONE']
   if (state === null) return { errorCode }
@@ -123,13 +123,15 @@ function stateOf(state: State | Write): StoredState {
     startOffset,
     deliveryCompleteCount,
     batches: batches.map(batchOf),
+    ...(state.deliveryMark !== null && { deliveryMark: state.deliveryMark }),
   }
 }
 
 /** The cast is safe: all nodes of a cluster support the same features, and so the same states. */
 function batchOf(batch: Batch): StateBatch {
-  const { firstOffset, lastOffset, deliveryCount, reason } = batch
+  const { firstOffset, lastOffset, deliveryCount, reason, dueMs } = batch
   const deliveryState = batch.deliveryState as StoredDeliveryState
   const known = { firstOffset, lastOffset, deliveryState, deliveryCount }
+  if (dueMs > 0) return { ...known, dueMs }
   return reason === 0 ? known : { ...known, reason }
 }

@@ -66,6 +66,7 @@ export function makeGroups(options: GroupsOptions): GroupCoordinator {
     },
     matchPattern: options.patterns.match,
     persister: options.persister,
+    isOfQueue: (groupId) => image().queuesByGroup.has(groupId),
     partitionCount: () => topic()?.partitions.length ?? config.broker.offsetsTopicNumPartitions,
     writer: new InternalTopic(topic, options.replicas),
     clock: systemClock,

@@ -4,7 +4,6 @@
 import type { CountHere, ShareCount, ShareStart } from '../peer/share-count-peers.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import type { HoldReplica } from '../queues/held/hold-replica.ts'
-import { type DeliveryState, sizeOf } from '../queues/share-partition/window.ts'
 
 type Sources = Pick<BrokerServices, 'replicas' | 'sharePartitions' | 'held'>
 
@@ -15,14 +14,10 @@ export function countSharesHere({ replicas, sharePartitions, held }: Sources): C
   return async ({ groupId, topicId, starts }) => {
     const count = async ({ partition, startOffset }: ShareStart): Promise<ShareCount> => {
       const deliveries = sharePartitions.existing(groupId, topicId, partition)?.deliveries
-      const sum = (wanted: DeliveryState) => {
-        const runs = deliveries?.runs.filter(({ state }) => state === wanted) ?? []
-        return runs.reduce((total, run) => total + sizeOf(run), 0)
-      }
       const inWindow = {
-        locked: sum('acquired'),
-        available: sum('available'),
-        dead: sum('archiving'),
+        locked: deliveries?.locked ?? 0,
+        available: deliveries?.ready(deliveries.endOffset) ?? 0,
+        dead: deliveries?.archiving ?? 0,
       }
       const [backoff, unreadFrom] = [deliveries?.delayed ?? 0, deliveries?.endOffset]
       const replica = held()?.find(topicId, partition)

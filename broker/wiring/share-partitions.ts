@@ -3,6 +3,7 @@
 
 import { shareVersion } from '@samsa/controller/features'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
+import { shareStateTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
@@ -23,7 +24,10 @@ import {
 } from '../peer/share-leader-peers.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import type { DeadLetterTopics } from '../queues/share-partition/dead-letters/letter-writer.ts'
-import { SharePartitions } from '../queues/share-partition/share-partitions.ts'
+import {
+  SharePartitions,
+  type SharePartitionsOptions,
+} from '../queues/share-partition/share-partitions.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { countSharesHere } from './share-counts.ts'
 
@@ -32,13 +36,14 @@ export interface SharePartitionsWiring {
   readonly replicas: ReplicaManager
   readonly lookUps: LookUps
   readonly persister: Persister
+  readonly createState: SharePartitionsOptions['createState']
   readonly deadLetters: DeadLetterTopics
   readonly events: Logger
 }
 
 export function makeSharePartitions(
   config: CurrentConfig,
-  { image, replicas, lookUps, persister, deadLetters, events }: SharePartitionsWiring,
+  { image, replicas, lookUps, persister, createState, deadLetters, events }: SharePartitionsWiring,
 ): SharePartitions {
   const settings = new KnownSettings()
   return new SharePartitions({
@@ -46,6 +51,12 @@ export function makeSharePartitions(
     replicas,
     lookUps,
     deadLetters,
+    createState,
+    isQueue: ({ groupId, topicId }) => image().queuesByGroup.get(groupId)?.topicId === topicId,
+    stateBytesMax: () => {
+      const { maxMessageBytes, segmentBytes } = config.topic(shareStateTopic)
+      return Math.min(maxMessageBytes, segmentBytes)
+    },
     settings: (groupId) => settings.of(groupId, config.broker, image()),
     queue: (topic) => config.topic(topic).queue,
     sessionsMax: () => config.broker.shareGroups.maxShareSessions,

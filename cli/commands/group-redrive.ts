@@ -23,7 +23,10 @@ export const groupRedrive = defineClientCommand({
   positionalsMax: 1,
   options: {
     topic: repeated('NAME', 'Only letters of records from this topic.'),
-    reason: choice(['rejected', 'delivery_limit', 'expired'], 'Only letters with this reason.'),
+    reason: choice(
+      ['rejected', 'delivery_limit', 'expired', 'maxlen'],
+      'Only letters with this reason.',
+    ),
     from: text('TIME', 'Only letters from this time on: 2026-01-31T12:00:00Z, or -1h.'),
     to: text('TIME', 'Only letters before this time.'),
     rate: withDefault(

@@ -1,7 +1,10 @@
 // AlterShareGroupOffsets (key 91): sets where a share group starts to read. KIP-932.
 
 import { message } from '../wire/message.ts'
-import { array, field, int16, int32, int64, nullable, string, uuid } from '../wire/types.ts'
+import { array, field, int16, int32, int64, nullable, string, tagged, uuid } from '../wire/types.ts'
+
+/** Samsa's own, far from the tags that Kafka uses. */
+const purgeTag = 21_313
 
 export const alterShareGroupOffsetsRequest = message(
   { name: 'AlterShareGroupOffsetsRequest', versions: '0', flexible: '0+' },
@@ -13,6 +16,8 @@ export const alterShareGroupOffsetsRequest = message(
         partitionIndex: int32,
         startOffset: int64,
       }),
+      // A partition to purge, at its leader. Other brokers find no offsets, and change nothing.
+      samsaPurge: tagged(purgeTag, int32, { default: -1 }),
     }),
   },
 )
@@ -30,6 +35,7 @@ export const alterShareGroupOffsetsResponse = message(
         partitionIndex: int32,
         errorCode: int16,
         errorMessage: field(nullable(string), { default: null }),
+        samsaPurged: tagged(purgeTag, int64, { default: 0 }),
       }),
     }),
   },

@@ -20,10 +20,15 @@ const stateBatches = array({
   deliveryCount: int16,
   // For records in the archiving state, the dead-letter reason; 0: unknown.
   samsaReason: tagged(10_000, int8, { default: 0 }),
+  // For available records, the wall time of their retry; 0: at once.
+  samsaDueMs: tagged(10_001, int64, { default: 0 }),
 })
 
 // KIP-1226: finished offsets at or above the start offset.
 const deliveryCompleteCount = tagged(0, int32, { default: -1 })
+
+// Samsa's: no record from this offset on was delivered. 0: no mark; -1: unchanged.
+const deliveryMark = tagged(10_000, int64, { default: -1 })
 
 export const shareSnapshotKey = message(
   { name: 'ShareSnapshotKey', ...keyVersions },
@@ -41,6 +46,7 @@ export const shareSnapshotValue = message(
     createTimestamp: int64,
     writeTimestamp: int64,
     stateBatches,
+    deliveryMark,
   },
 )
 
@@ -55,5 +61,6 @@ export const shareUpdateValue = message(
     startOffset: int64,
     deliveryCompleteCount,
     stateBatches,
+    deliveryMark,
   },
 )

@@ -40,6 +40,13 @@ export const shareSettings: ShareGroupSettings = {
   deadLetters: null,
   filter: null,
   hasPriorities: true,
+  strictPriorityMax: 0,
+  retryDelaysMs: null,
+  isOrdered: false,
+  hasLastingLocks: false,
+  hasHandover: false,
+  marksDeliveries: false,
+  hasLargeWindow: false,
   offsetReset: { type: 'earliest' },
   isReadCommitted: false,
   sessionTimeoutMs: 45_000,
@@ -72,10 +79,10 @@ export class MemoryPersister implements Persister {
   ): Promise<SharePartitionState | KafkaErrorName> {
     if (leaderEpoch < this.#leaderEpoch) return 'FENCED_LEADER_EPOCH'
     this.#leaderEpoch = leaderEpoch
-    const { startOffset, batches } = this.store.read()
+    const { startOffset, ...rest } = this.store.read()
     const { deliveryCompleteCount } = this
     const start = this.isInitialized ? startOffset : -1
-    return { stateEpoch: 1, startOffset: start, deliveryCompleteCount, batches }
+    return { stateEpoch: 1, startOffset: start, deliveryCompleteCount, ...rest }
   }
 
   async write(_: SharePartitionKey, write: StateWrite): Promise<KafkaErrorName | null> {
@@ -230,6 +237,9 @@ export async function openSharePartitions(
     queue: () => queue,
     deadLetters,
     settings: () => all,
+    isQueue: () => false,
+    createState: async () => null,
+    stateBytesMax: () => Infinity,
     sessionsMax: () => limits.sessions,
     clock: time,
     timers: time,

@@ -2,6 +2,7 @@
 
 import { atLeast, deadLetterTopic, headerFilter, offsetReset, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, string } from '../definition.ts'
+import { retryDelays } from '../retry-delays.ts'
 
 export const groupConfigs: readonly ConfigDefinition[] = [
   // Dead letters (KIP-1191, Kafka 4.4); expired.enable and on.failure are Samsa's.
@@ -71,6 +72,24 @@ export const groupConfigs: readonly ConfigDefinition[] = [
   int('share.release.backoff.max.ms', 60_000, 'medium', {
     check: atLeast(1),
     effective: 'How long a released record waits at most.',
+  }),
+  string('share.retry.delays', '', 'medium', {
+    check: retryDelays,
+    effective: 'Pauses before the retries of a released record. They survive restarts.',
+  }),
+  string('share.delivery.order', 'none', 'medium', {
+    check: oneOf('none', 'key'),
+    effective: 'key: a record is delivered once the earlier ones with its key are finished.',
+  }),
+  string('share.record.lock.mode', 'timed', 'medium', {
+    check: oneOf('timed', 'connection'),
+    effective: "connection: a lock lasts as long as its consumer's connection.",
+  }),
+  flag('share.delivery.count.limit.enable', true, 'medium', {
+    effective: 'false: a record is delivered any number of times.',
+  }),
+  flag('share.partition.max.record.locks.enable', true, 'medium', {
+    effective: 'false: 250,000 records of a partition may be locked at one time.',
   }),
   string('share.filter', '', 'medium', {
     check: headerFilter,

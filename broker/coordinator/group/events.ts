@@ -161,6 +161,8 @@ export interface AlterShareOffsetsEvent {
   readonly groupId: string
   readonly token: Token<AlterShareOffsetsResponse>
   readonly request: AlterShareOffsetsRequest
+  /** The partitions were never delivered from, so the group may be in use. */
+  readonly isFirstState?: boolean
 }
 
 export interface DeleteShareOffsetsEvent {

@@ -85,6 +85,8 @@ export interface GroupCoordinatorOptions extends CoordinatorMemoryOptions {
   readonly matchPattern: MatchPattern
   /** Stores the state of share partitions. */
   readonly persister: Persister
+  /** The group of a queue counts as in use, so that its state is neither reset nor deleted. */
+  readonly isOfQueue?: (groupId: string) => boolean
   /** Number of partitions of `__consumer_offsets`, also before the topic exists. */
   readonly partitionCount: () => number
   readonly writer: PartitionWriter
@@ -101,6 +103,12 @@ export interface GroupCoordinatorOptions extends CoordinatorMemoryOptions {
 
 /** For requests without a client connection. */
 const forGood = new AbortController().signal
+
+const ofQueue = {
+  errorCode: errorCodes.NON_EMPTY_GROUP,
+  errorMessage: 'The group belongs to a queue: purge or delete the queue instead.',
+  responses: [],
+}
 
 interface StaticMember {
   readonly groupId: string
@@ -312,10 +320,13 @@ export class GroupCoordinator {
   alterShareOffsets(
     request: AlterShareOffsetsRequest,
     caller: GroupCaller,
+    { isFirstState = false } = {},
   ): Promise<AlterShareOffsetsResponse> {
     const { groupId } = request
+    if (!isFirstState && this.#options.isOfQueue?.(groupId)) return Promise.resolve(ofQueue)
     return this.#ask(groupId, caller, alterOffsetsError, (token) => ({
       type: 'alterShareOffsets',
+      isFirstState,
       groupId,
       token,
       request,
@@ -327,6 +338,7 @@ export class GroupCoordinator {
     caller: GroupCaller,
   ): Promise<DeleteShareOffsetsResponse> {
     const { groupId } = request
+    if (this.#options.isOfQueue?.(groupId)) return Promise.resolve(ofQueue)
     return this.#ask(groupId, caller, deleteShareOffsetsError, (token) => ({
       type: 'deleteShareOffsets',
       groupId,
@@ -479,12 +491,14 @@ export class GroupCoordinator {
   deleteGroups(groupIds: readonly string[], caller: GroupCaller): Promise<DeletedGroup[]> {
     return Promise.all(
       Array.from(new Set(groupIds), (groupId) =>
-        this.#route(
-          groupId,
-          caller,
-          (error): DeletedGroup => ({ groupId, errorCode: errorCodes[error] }),
-          (token) => ({ type: 'deleteGroup', groupId, token }),
-        ),
+        this.#options.isOfQueue?.(groupId)
+          ? Promise.resolve({ groupId, errorCode: ofQueue.errorCode })
+          : this.#route(
+              groupId,
+              caller,
+              (error): DeletedGroup => ({ groupId, errorCode: errorCodes[error] }),
+              (token) => ({ type: 'deleteGroup', groupId, token }),
+            ),
       ),
     )
   }

@@ -13,6 +13,8 @@ export interface StoredState {
   readonly startOffset: number
   /** -1: not known. */
   readonly deliveryCompleteCount: number
+  readonly deliveryMark?: number
+  /** Empty in all answers but those to reads. */
   readonly batches: readonly StateBatch[]
 }
 

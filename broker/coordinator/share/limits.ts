@@ -8,3 +8,7 @@ export const questionsPerCallMax = 1_000
 
 /** Requests that a node queues per partition of `__share_group_state`; far above normal load. */
 export const waitingQuestionsMax = 100_000
+
+/** A state with more batches gets a snapshot less often: one update later for each few more. */
+export const smallStateBatchesMax = 20_000
+export const batchesPerUpdate = 10

@@ -1,6 +1,6 @@
 // Merges changes into the state batches of a share partition. Where two batches overlap, the higher
-// delivery count wins, then the higher state code, so a late or repeated write undoes nothing.
-// Pure.
+// delivery count wins, then the higher state code, then the later due time, so a late or repeated
+// write undoes nothing. Pure.
 
 import type { StateBatch } from './persister.ts'
 
@@ -55,9 +55,11 @@ function overlay(left: Batches, right: Batches): Batches {
 }
 
 function outranks(batch: StateBatch, other: StateBatch): boolean {
-  return batch.deliveryCount === other.deliveryCount
-    ? batch.deliveryState > other.deliveryState
-    : batch.deliveryCount > other.deliveryCount
+  const lead =
+    batch.deliveryCount - other.deliveryCount ||
+    batch.deliveryState - other.deliveryState ||
+    (batch.dueMs ?? 0) - (other.dueMs ?? 0)
+  return lead > 0
 }
 
 /** Collects batches, and joins adjacent ones with the same state. */
@@ -72,19 +74,20 @@ class Result {
   add(batch: StateBatch, first: number, lastOffset: number): void {
     if (lastOffset < this.#startOffset) return
     const firstOffset = Math.max(first, this.#startOffset)
-    const { deliveryState, deliveryCount, reason } = batch
+    const { deliveryState, deliveryCount, reason, dueMs } = batch
     const before = this.batches.at(-1)
     const isSame =
       before !== undefined &&
       before.lastOffset + 1 === firstOffset &&
       before.deliveryState === deliveryState &&
       before.deliveryCount === deliveryCount &&
-      before.reason === reason
+      before.reason === reason &&
+      before.dueMs === dueMs
     if (isSame) {
       this.batches[this.batches.length - 1] = { ...before, lastOffset }
       return
     }
-    const added = { firstOffset, lastOffset, deliveryState, deliveryCount }
-    this.batches.push(reason === undefined ? added : { ...added, reason })
+    const isWhole = firstOffset === batch.firstOffset && lastOffset === batch.lastOffset
+    this.batches.push(isWhole ? batch : { ...batch, firstOffset, lastOffset })
   }
 }

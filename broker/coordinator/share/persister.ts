@@ -23,6 +23,8 @@ export interface StateBatch {
    * (share-partition/window.ts). Absent if unknown.
    */
   readonly reason?: number
+  /** Wall time before which available records are not delivered again. */
+  readonly dueMs?: number
 }
 
 export interface SharePartitionState {
@@ -31,6 +33,8 @@ export interface SharePartitionState {
   readonly startOffset: number
   /** Number of finished offsets at or above the start offset; -1 if unknown. */
   readonly deliveryCompleteCount: number
+  /** No record from this offset on was delivered; absent if the group does not track that. */
+  readonly deliveryMark?: number
   /** Ascending, without overlap. */
   readonly batches: readonly StateBatch[]
 }
@@ -49,6 +53,8 @@ export interface StateWrite {
   /** -1: unchanged. */
   readonly startOffset: number
   readonly deliveryCompleteCount: number
+  /** Raises the stored mark; 0 removes it. */
+  readonly deliveryMark?: number
   /** The changed batches. */
   readonly batches: readonly StateBatch[]
 }

@@ -9,6 +9,7 @@ import { assert, assertNever } from '../../runtime/assert.ts'
 import { responseErrorOf } from '../group/write-errors.ts'
 import type { Core, Now, RespondEffect, WriteEffect } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
+import { mergePages } from './batch-pages.ts'
 import {
   refusedState,
   type StateAnswer,
@@ -19,6 +20,7 @@ import {
 } from './events.ts'
 import { coldSnapshotsMax } from './limits.ts'
 import { mergeBatches } from './merge-batches.ts'
+import { type Change, changed, extraUpdates, type PagedState, stateOf } from './paged-state.ts'
 import type { SharePartitionKey } from './persister.ts'
 import {
   decodeSnapshot,
@@ -27,7 +29,6 @@ import {
   type Snapshot,
   snapshotRecord,
   stateTombstone,
-  type Update,
   updateRecord,
 } from './state-records.ts'
 
@@ -50,7 +51,7 @@ export type StateEffect =
   | { readonly type: 'report'; readonly problem: string }
 
 /** A snapshot merged with the updates that followed it. */
-interface Known extends Snapshot {
+interface Known extends Omit<Snapshot, 'batches'>, PagedState {
   readonly updates: number
   /** A lower bound of the log offset of the last snapshot. */
   readonly snapshotFrom: number
@@ -152,19 +153,19 @@ export class ShareStateShard implements Core {
           step,
           entry,
           this.#snapshot(known, initialState(known, request), now),
-          token,
+          request,
         )
       case 'write': {
         assert(known !== null, 'the share state exists before a write')
         // Only reads raise the leader epoch.
         const change = { ...request.write, leaderEpoch: -1 }
-        return this.#update(step, entry, { known, change, token })
+        return this.#update(step, entry, { known, change, request })
       }
       case 'read': {
         assert(known !== null, 'the share state exists before a read')
         const { leaderEpoch } = request
         if (leaderEpoch === -1 || leaderEpoch === known.leaderEpoch) {
-          return respond(step, token, { error: null, state: stateOf(known) })
+          return respond(step, token, answerTo(request, known).answer)
         }
         // The previous leader is fenced once the new epoch is stored.
         const change = {
@@ -173,7 +174,7 @@ export class ShareStateShard implements Core {
           deliveryCompleteCount: known.deliveryCompleteCount,
           batches: [],
         }
-        return this.#update(step, entry, { known, change, token })
+        return this.#update(step, entry, { known, change, request })
       }
       case 'readSummary':
         return respond(step, token, { error: null, state: known === null ? none : stateOf(known) })
@@ -195,11 +196,11 @@ export class ShareStateShard implements Core {
   #update(
     step: Step,
     entry: Entry,
-    { known, change, token }: { known: Known; change: Change; token: number },
+    { known, change, request }: { known: Known; change: Change; request: StateRequest },
   ): void {
     const after = changed(known, change)
-    if (known.updates >= step.config.updatesPerSnapshot) {
-      return this.#write(step, entry, this.#snapshot(known, after, step.now.wallMs), token)
+    if (known.updates >= step.config.updatesPerSnapshot + extraUpdates(after)) {
+      return this.#write(step, entry, this.#snapshot(known, after, step.now.wallMs), request)
     }
     const { leaderEpoch, startOffset, deliveryCompleteCount } = after
     this.#push(step, entry, {
@@ -208,24 +209,24 @@ export class ShareStateShard implements Core {
         leaderEpoch,
         startOffset: startOffset === known.startOffset ? -1 : startOffset,
         deliveryCompleteCount,
+        deliveryMark: change.deliveryMark ?? -1,
         batches: mergeBatches([], change.batches, startOffset),
       }),
       known: { ...known, ...after, updates: known.updates + 1 },
-      answers: { token, answer: { error: null, state: stateOf(after) } },
+      answers: answerTo(request, after),
     })
   }
 
   /** Writes a snapshot. */
-  #write(step: Step, entry: Entry, known: Known, token: number | null): void {
-    const answer = { error: null, state: stateOf(known) }
+  #write(step: Step, entry: Entry, known: Known, request: StateRequest | null): void {
     this.#push(step, entry, {
-      record: snapshotRecord(entry.key, known),
+      record: snapshotRecord(entry.key, { ...known, batches: known.pages.flat() }),
       known,
-      answers: token === null ? null : { token, answer },
+      answers: request === null ? null : answerTo(request, known),
     })
   }
 
-  #snapshot(before: Known | null, state: StoredState, nowMs: number): Known {
+  #snapshot(before: Known | null, state: PagedState, nowMs: number): Known {
     return {
       ...state,
       snapshotEpoch: before === null ? 0 : before.snapshotEpoch + 1,
@@ -323,9 +324,6 @@ interface Step extends Surroundings {
   readonly effects: StateEffect[]
 }
 
-/** A leader epoch or start offset of -1 means unchanged. */
-type Change = Omit<Update, 'snapshotEpoch'>
-
 const none: StoredState = {
   stateEpoch: 0,
   leaderEpoch: 0,
@@ -338,31 +336,18 @@ function respond({ effects }: Step, token: number, response: StateAnswer): void 
   effects.push({ type: 'respond', token, response })
 }
 
-function stateOf(known: StoredState): StoredState {
-  const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches } = known
-  return { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches }
+function answerTo({ type, token }: StateRequest, known: PagedState) {
+  return { token, answer: { error: null, state: stateOf(known, { withBatches: type === 'read' }) } }
 }
 
 /** Replaces any earlier state, but keeps the leader epoch, so that old leaders stay fenced. */
 function initialState(
   known: Known | null,
   { stateEpoch, startOffset }: StateRequest & { type: 'initialize' },
-): StoredState {
+): PagedState {
   const leaderEpoch = known?.leaderEpoch ?? 0
   const deliveryCompleteCount = startOffset === -1 ? -1 : 0
-  return { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches: [] }
-}
-
-function changed(known: StoredState, change: Change): StoredState {
-  // The start offset never decreases: a lower one comes from a late write.
-  const startOffset = Math.max(known.startOffset, change.startOffset)
-  return {
-    stateEpoch: known.stateEpoch,
-    leaderEpoch: change.leaderEpoch === -1 ? known.leaderEpoch : change.leaderEpoch,
-    startOffset,
-    deliveryCompleteCount: change.deliveryCompleteCount,
-    batches: mergeBatches(known.batches, change.batches, startOffset),
-  }
+  return { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, pages: [] }
 }
 
 /** Returns the error that refuses the request, or null. An epoch of -1 is not checked. */
@@ -395,9 +380,9 @@ function replaySnapshot(entry: Entry, value: Buffer | null, offset: number): voi
   entry.known = null
   entry.isUnreadable = false
   if (value === null) return
-  const snapshot = decodeSnapshot(value)
-  const batches = mergeBatches([], snapshot.batches, snapshot.startOffset)
-  entry.known = { ...snapshot, batches, updates: 0, snapshotFrom: offset }
+  const { batches, ...snapshot } = decodeSnapshot(value)
+  const pages = mergePages([], batches, snapshot.startOffset)
+  entry.known = { ...snapshot, pages, updates: 0, snapshotFrom: offset }
 }
 
 /** Throws DecodeError if the value cannot be decoded. */

@@ -24,6 +24,8 @@ export interface Snapshot {
   readonly leaderEpoch: number
   readonly startOffset: number
   readonly deliveryCompleteCount: number
+  /** -1 or absent: none, or unchanged. */
+  readonly deliveryMark?: number
   readonly createdMs: number
   readonly writtenMs: number
   readonly batches: readonly StateBatch[]
@@ -31,7 +33,12 @@ export interface Snapshot {
 
 export type Update = Pick<
   Snapshot,
-  'snapshotEpoch' | 'leaderEpoch' | 'startOffset' | 'deliveryCompleteCount' | 'batches'
+  | 'snapshotEpoch'
+  | 'leaderEpoch'
+  | 'startOffset'
+  | 'deliveryCompleteCount'
+  | 'deliveryMark'
+  | 'batches'
 >
 
 export function snapshotRecord(key: SharePartitionKey, snapshot: Snapshot): KeyValueRecord {
@@ -44,9 +51,22 @@ export function snapshotRecord(key: SharePartitionKey, snapshot: Snapshot): KeyV
 }
 
 export function updateRecord(key: SharePartitionKey, update: Update): KeyValueRecord {
-  const { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = update
+  const {
+    snapshotEpoch,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount,
+    deliveryMark = -1,
+  } = update
   const stateBatches = storedOf(update.batches)
-  const value = { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }
+  const value = {
+    snapshotEpoch,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount,
+    deliveryMark,
+    stateBatches,
+  }
   return {
     key: keyOf(shareStateRecordTypes.update, key),
     value: encodeVersioned(shareUpdateValue, value, version),
@@ -103,15 +123,28 @@ export function decodeUpdate(bytes: Buffer): Update {
 }
 
 function storedOf(batches: readonly StateBatch[]) {
-  return batches.map(({ reason = 0, ...batch }) => ({ ...batch, samsaReason: reason }))
+  // Field by field: a rest pattern is slow, and a snapshot can have 400,000.
+  return batches.map(
+    ({ firstOffset, lastOffset, deliveryState, deliveryCount, reason, dueMs }) => ({
+      firstOffset,
+      lastOffset,
+      deliveryState,
+      deliveryCount,
+      samsaReason: reason ?? 0,
+      samsaDueMs: dueMs ?? 0,
+    }),
+  )
 }
 
 function batchesOf(stored: Decoded<typeof shareUpdateValue>['stateBatches']): StateBatch[] {
-  return stored.map(({ deliveryState, samsaReason: reason, ...batch }) => {
+  return stored.map((one) => {
+    const { firstOffset, lastOffset, deliveryState, deliveryCount } = one
     if (!isStored(deliveryState)) {
       throw new DecodeError(`records in delivery state ${deliveryState}`, 0)
     }
-    return { ...batch, deliveryState, ...(reason > 0 ? { reason } : {}) }
+    const batch = { firstOffset, lastOffset, deliveryState, deliveryCount }
+    if (one.samsaDueMs > 0) return { ...batch, dueMs: one.samsaDueMs }
+    return one.samsaReason > 0 ? { ...batch, reason: one.samsaReason } : batch
   })
 }
 

@@ -57,11 +57,17 @@ export class WorkStream {
   #acknowledging = 0
   #results: AcknowledgementResultInit[] = []
   #hasEnded = false
+  /** Share partitions whose end the member must learn of, also while it asks for no records. */
+  readonly #watched = new Map<SharePartition, () => void>()
 
   constructor(call: WorkCall, options: WorkStreamOptions) {
     this.#call = call
     this.#options = options
-    options.left.signal.addEventListener('abort', () => this.#waiting.abort(), { once: true })
+    const onLeft = () => {
+      this.#waiting.abort()
+      for (const [partition, listener] of this.#watched) partition.listeners.delete(listener)
+    }
+    options.left.signal.addEventListener('abort', onLeft, { once: true })
     call.on('data', (request: WorkRequest | Malformed) => this.#receive(request))
     call.on('end', () => {
       this.#hasEnded = true
@@ -125,30 +131,52 @@ export class WorkStream {
 
   async #acknowledge(session: ShareSession, request: Acknowledgement): Promise<void> {
     this.#acknowledging++
-    const error = this.#checkDelay(request) ?? (await this.#store(session, request))
+    const error = this.#checkDelay(session, request) ?? (await this.#store(session, request))
     this.#results.push({ id: request.id, error: error === null ? null : failureOf(error) })
     // Results of one event-loop iteration are sent in one message.
     if (this.#results.length === 1) setImmediate(() => void this.#sendResults())
   }
 
-  #checkDelay({ type, delayMs }: Acknowledgement): StorageError | null {
+  #checkDelay({ groupId }: ShareSession, { type, delayMs }: Acknowledgement): StorageError | null {
     if (delayMs === 0) return null
     if (typeNumbers[type] !== ackTypes.indexOf('release'))
       return invalid('only a release has a delay')
-    const maxMs = this.#options.services.config().shareGroups.releaseBackoffMaxMs
+    const { services } = this.#options
+    const { retryDelaysMs } = services.sharePartitions.settingsOf(groupId)
+    const maxMs = Math.max(
+      ...(retryDelaysMs ?? [services.config().shareGroups.releaseBackoffMaxMs]),
+    )
     if (delayMs > 0 && delayMs <= maxMs) return null
-    return invalid(`the delay must be 0 to ${maxMs} ms (group.share.max.release.backoff.ms)`)
+    const bound = retryDelaysMs ? 'share.retry.delays' : 'group.share.max.release.backoff.ms'
+    return invalid(`the delay must be 0 to ${maxMs} ms (${bound})`)
   }
 
   async #store(session: ShareSession, request: Acknowledgement): Promise<StorageError | null> {
     const { services } = this.#options
     const { topicId, partition: partitionIndex, firstOffset, lastOffset, type, delayMs } = request
     const acknowledgeTypes = [typeNumbers[type] ?? -1]
-    const acknowledgementBatches = [{ firstOffset, lastOffset, acknowledgeTypes, delayMs }]
+    const acknowledgementBatches = [
+      { firstOffset, lastOffset, acknowledgeTypes, delayMs, deliveryCount: request.deliveryCount },
+    ]
     const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches }] }]
     const [answer] = await acknowledge(topics, session, { services, mayRenew: true })
+    this.#watch(services.sharePartitions.existing(session.groupId, topicId, partitionIndex))
     const error = answer?.error ?? null
     return error === null ? null : this.#refusal(request, error)
+  }
+
+  #watch(partition: SharePartition | undefined): void {
+    if (partition === undefined || !this.#isOpen || this.#watched.has(partition)) return
+    if (!this.#options.services.sharePartitions.settingsOf(partition.key.groupId).hasHandover)
+      return
+    const listener = () => {
+      if (!partition.hasEnded || !this.#watched.delete(partition)) return
+      // It never rejects.
+      void this.#refuse(partition.key, 'NOT_LEADER_OR_FOLLOWER')
+    }
+    this.#watched.set(partition, listener)
+    partition.listeners.add(listener)
+    listener()
   }
 
   async #sendResults(): Promise<void> {
@@ -221,8 +249,14 @@ export class WorkStream {
     for (const { topicId, partition } of this.#partitions) {
       const topic = services.metadata().topicsById.get(topicId)
       const one = services.sharePartitions.find(groupId, topic, partition)
-      if (typeof one === 'string') await this.#refuse({ topicId, partition }, one)
-      else found.push(one)
+      if (typeof one !== 'string') {
+        found.push(one)
+        continue
+      }
+      // The member drops its buffered records at a refusal, so their locks must not stay here.
+      const known = services.sharePartitions.existing(groupId, topicId, partition)
+      if (known !== undefined && this.#watched.has(known)) known.end('NOT_LEADER_OR_FOLLOWER')
+      await this.#refuse({ topicId, partition }, one)
     }
     return found
   }
@@ -261,7 +295,8 @@ export class WorkStream {
       const acknowledgeTypes = [ackTypes.indexOf('gap')]
       gaps.push({ firstOffset: first, lastOffset: last, acknowledgeTypes })
     })
-    const lockDurationMs = services.sharePartitions.settingsOf(session.groupId).recordLockDurationMs
+    const settings = services.sharePartitions.settingsOf(session.groupId)
+    const { recordLockDurationMs: lockDurationMs, hasHandover } = settings
     let part: SharedRecordInit[] = []
     let partBytes = 0
     for (const { record, deliveryCount } of records) {
@@ -271,11 +306,12 @@ export class WorkStream {
       this.#wanted = Math.max(0, this.#wanted - 1)
       partBytes += (key?.length ?? 0) + (value?.length ?? 0)
       if (partBytes < shareBytes()) continue
-      await this.#send({ records: part, lockDurationMs })
+      await this.#send({ records: part, lockDurationMs, hasHandover })
       part = []
       partBytes = 0
     }
-    if (part.length > 0) await this.#send({ records: part, lockDurationMs })
+    if (part.length > 0) await this.#send({ records: part, lockDurationMs, hasHandover })
+    this.#watch(from)
     // The member gets no records for gaps, so they are acknowledged here.
     if (gaps.length > 0) await from.acknowledge(session.owner, gaps)
   }

@@ -73,7 +73,7 @@ export async function acknowledge(
 async function acknowledgeOne(
   topicId: string,
   { partitionIndex, acknowledgementBatches: batches }: AcknowledgedTopic['partitions'][number],
-  { groupId, owner }: ShareSession,
+  session: ShareSession,
   { services, mayRenew, refused }: AcknowledgeTerms,
 ): Promise<KafkaErrorName | null> {
   const topic = services.metadata().topicsById.get(topicId)
@@ -83,7 +83,18 @@ async function acknowledgeOne(
   const found = services.replicas.leader(topic, partitionIndex)
   if (typeof found === 'string') return found
   if (batches.length === 0) return null
-  const partition = services.sharePartitions.existing(groupId, topicId, partitionIndex)
+  const [{ sharePartitions }, { groupId, owner }] = [services, session]
+  if (sharePartitions.settingsOf(groupId).hasHandover) {
+    // This may claim locks of an earlier leader, which only an open session would release.
+    const isOpen = () => sharePartitions.sessions.isOpen(session)
+    if (!isOpen()) return 'INVALID_RECORD_STATE'
+    const next = sharePartitions.find(groupId, topic, partitionIndex)
+    if (typeof next === 'string') return next
+    if (next.deliveries === null) await next.loaded
+    if (next.deliveries === null || !isOpen()) return 'NOT_LEADER_OR_FOLLOWER'
+    return next.acknowledge(owner, batches)
+  }
+  const partition = sharePartitions.existing(groupId, topicId, partitionIndex)
   // Without a share partition, the records were acquired from another leader or too long ago.
   return partition === undefined ? 'INVALID_RECORD_STATE' : partition.acknowledge(owner, batches)
 }

@@ -18,6 +18,8 @@ export interface AcknowledgementBatch {
   readonly acknowledgeTypes: readonly number[]
   /** Delay of released records, instead of the group's backoff. Not in Kafka's requests. */
   readonly delayMs?: number
+  /** Tells a new leader which delivery is meant; 0: any. Not in Kafka's requests. */
+  readonly deliveryCount?: number
 }
 
 export interface AckStep {
@@ -78,8 +80,7 @@ export function refusalOf(
   if (last < start) return null
   // As in Kafka, the error depends on whether the share partition has any records in flight.
   if (last >= end) return start === end ? 'INVALID_RECORD_STATE' : 'INVALID_REQUEST'
-  for (let index = window.indexAt(Math.max(first, start)); ; index++) {
-    const run = window.runs[index]
+  for (let run = window.at(first); ; run = window.at(run.last + 1)) {
     if (run === undefined || run.first > last) return null
     const isHeld = run.state === 'acquired' && run.next === null && run.owner === owner
     if (!isHeld) return 'INVALID_RECORD_STATE'
@@ -108,9 +109,9 @@ export function outcomeOf(
     case 'reject':
       return givenUp('rejected', settings)
     case 'release': {
-      const { releaseBackoff = null } = settings
+      const { releaseBackoff = null, retryDelaysMs = null } = settings
       const outcome = freed(deliveries, settings)
-      const waits = releaseBackoff !== null && outcome.state === 'available'
+      const waits = (retryDelaysMs ?? releaseBackoff) !== null && outcome.state === 'available'
       return waits ? { state: 'waiting', reason: null } : outcome
     }
     default:

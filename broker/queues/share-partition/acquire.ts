@@ -6,9 +6,10 @@
 // gets no others archived.
 
 import { giveUpAvailable } from './give-up.ts'
-import { runsMax } from './limits.ts'
+import { deliveriesMax, overfullFactor } from './limits.ts'
+import type { Standing } from './select/urgent-records.ts'
 import type { DeliverySettings, FoundRecords, GiveUpReason } from './terms.ts'
-import type { Run, Window } from './window.ts'
+import { dispatcher, isFinal, type Run, type Window, where } from './window.ts'
 
 export interface AcquireRequest {
   readonly owner: number
@@ -42,13 +43,52 @@ export interface Acquired {
  * full until a member finishes them.
  */
 export function locksLeft(window: Window, { recordLocksMax }: DeliverySettings): number {
-  const { locks, waiting, runs } = window
-  return waiting > 0 && runs.length >= runsMax ? 0 : recordLocksMax - (locks - waiting)
+  const { locks, runCount, runsMax } = window
+  const { waiting } = window.counts
+  return waiting > 0 && runCount >= runsMax ? 0 : recordLocksMax - (locks - waiting)
 }
 
 /** Whether the window may grow. */
 export function hasRoom(window: Window, settings: DeliverySettings): boolean {
-  return locksLeft(window, settings) > 0 && window.runs.length < runsMax
+  return locksLeft(window, settings) > 0 && window.runCount < window.runsMax
+}
+
+const available = where(({ state }) => state === 'available')
+const redeliverable = where(({ state, deliveries }) => state === 'available' && deliveries > 0)
+const pausing = where(({ state }) => state === 'waiting')
+
+/** An overfull window delivers nothing behind a pause, or retries that fail could grow it on. */
+function deliverableEnd(window: Window): number {
+  if (window.runCount < window.runsMax * overfullFactor) return Infinity
+  const [run] = window.select(pausing)
+  return run?.first ?? Infinity
+}
+
+/** The first offset that can be acquired; null if the group must finish some records first. */
+export function firstFree(window: Window, settings: DeliverySettings): number | null {
+  if (window.counts.available > 0) {
+    const [run] = window.select(locksLeft(window, settings) > 0 ? available : redeliverable)
+    if (run !== undefined && run.first < deliverableEnd(window)) return run.first
+  }
+  return hasRoom(window, settings) ? window.end : null
+}
+
+/** Whether an urgent record can be delivered now, ahead of older ones. */
+export function standingOf(window: Window, offset: number, settings: DeliverySettings): Standing {
+  if (offset < window.start) return 'done'
+  const run = window.at(offset)
+  if (run !== undefined && isFinal(run.state)) return 'done'
+  if (run !== undefined && run.state !== 'available') return 'held'
+  if (run !== undefined && run.deliveries > 0) return 'free'
+  // Each early delivery splits a run in three. Half of the runs are kept for the oldest records.
+  return hasRoom(window, settings) && window.runCount < window.runsMax / 2 ? 'free' : 'held'
+}
+
+export function lockEndOf(
+  { owner, nowMs }: Pick<AcquireRequest, 'owner' | 'nowMs'>,
+  { hasLastingLocks = false, recordLockDurationMs }: DeliverySettings,
+): number {
+  return hasLastingLocks || owner === dispatcher ? Infinity : nowMs + recordLockDurationMs
 }
 
 /**
@@ -60,7 +100,7 @@ export function lastNewOffset(
   { recordsMax, batchSize, isRecordLimited }: Omit<AcquireRequest, 'nowMs'>,
   settings: DeliverySettings,
 ): number | null {
-  if (isRecordLimited || batchSize < recordsMax || window.available > 0) return null
+  if (isRecordLimited || batchSize < recordsMax || window.counts.available > 0) return null
   const room = locksLeft(window, settings)
   return recordsMax > 0 && room >= recordsMax ? window.end + recordsMax - 1 : null
 }
@@ -150,12 +190,13 @@ class Acquisition implements Acquired {
     const isLong = range !== undefined && range.lastOffset - range.firstOffset + 1 >= batchSize
     let isCut = isLong && !isRecordLimited
     for (let offset = first; offset <= last; ) {
-      const run = this.#window.runs[this.#window.indexAt(offset)]
+      const run = this.#window.at(offset)
       if (run === undefined) return false
       const runLast = Math.min(run.last, last)
       if (run.state === 'available') {
         const lastTaken = Math.min(runLast, this.#lastOf(run, offset))
-        if (lastTaken >= offset) this.#take(offset, lastTaken, run.deliveries + 1, isCut)
+        const deliveries = Math.min(run.deliveries + 1, deliveriesMax)
+        if (lastTaken >= offset) this.#take(offset, lastTaken, deliveries, isCut)
         if (lastTaken < runLast) return false
         isCut = false
       }
@@ -170,7 +211,7 @@ class Acquisition implements Acquired {
     const { deliveryCountLimit } = this.#settings
     const left = locksLeft(this.#window, this.#settings)
     const isNew = deliveries === 0
-    if (isNew && left <= 0) return offset - 1
+    if (isNew ? left <= 0 : offset >= deliverableEnd(this.#window)) return offset - 1
     let size = Number.POSITIVE_INFINITY
     if (isRecordLimited) {
       size = recordsMax - this.records
@@ -187,18 +228,16 @@ class Acquisition implements Acquired {
 
   /** Counts the consecutive available records from `offset` on with this delivery count. */
   #alikeFrom(offset: number, deliveries: number): number {
-    const { runs } = this.#window
-    let end = offset
-    for (let index = this.#window.indexAt(offset); ; index++) {
-      const run = runs[index]
+    for (let end = offset; ; ) {
+      const run = this.#window.at(end)
       if (run?.state !== 'available' || run.deliveries !== deliveries) return end - offset
       end = run.last + 1
     }
   }
 
   #take(first: number, last: number, deliveries: number, isCut: boolean): void {
-    const { owner, nowMs } = this.#request
-    const lockEndMs = nowMs + this.#settings.recordLockDurationMs
+    const { owner } = this.#request
+    const lockEndMs = lockEndOf(this.#request, this.#settings)
     this.#window.update(first, last, (run) => {
       run.state = 'acquired'
       run.deliveries = deliveries

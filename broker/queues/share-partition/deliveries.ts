@@ -4,17 +4,11 @@
 // fails; expired locks and ended sessions change the state at once. A record that gets a dead
 // letter (KIP-1191) is first stored as archiving, and is finished once the letter is written.
 
-import type {
-  SharePartitionState,
-  StateBatch,
-  StateWrite,
-} from '../../coordinator/share/persister.ts'
+import type { SharePartitionState, StateWrite } from '../../coordinator/share/persister.ts'
 import {
   type AckError,
   type AcknowledgementBatch,
   type AckStep,
-  freed,
-  outcomeOf,
   refusalOf,
   stepsOf,
 } from './acknowledgements.ts'
@@ -22,17 +16,43 @@ import {
   type Acquired,
   type AcquireRequest,
   acquire,
+  firstFree,
   hasRoom,
   lastNewOffset,
-  locksLeft,
+  lockEndOf,
+  standingOf,
 } from './acquire.ts'
-import { free, giveUp, giveUpAvailable } from './give-up.ts'
-import { runsMax } from './limits.ts'
-import { releaseDelayMs } from './release-backoff.ts'
+import { DeliveryMark } from './delivery-mark.ts'
+import {
+  dropOldest,
+  finishDeleted,
+  free,
+  giveUp,
+  giveUpAvailable,
+  purge,
+  ready,
+} from './give-up.ts'
+import { KeyOrder } from './key-order.ts'
+import {
+  claim,
+  expireLocks,
+  type Lock,
+  releaseLocks,
+  reserve,
+  settleLocks,
+  timeOf,
+} from './locks.ts'
+import { beginAcknowledgement, endAcknowledgement } from './pending.ts'
 import type { Standing } from './select/urgent-records.ts'
-import { stateWrite } from './stored-state.ts'
-import type { DeliverySettings, FoundRecords, GiveUpReason, OffsetRange } from './terms.ts'
-import { deadLetterReasons, isFinal, type Run, type RunWatcher, Window } from './window.ts'
+import { restore, stateWrite, unwritten } from './stored-state.ts'
+import type {
+  DeliverySettings,
+  FoundRecords,
+  GiveUpReason,
+  OffsetRange,
+  Settlement,
+} from './terms.ts'
+import { type Run, type RunWatcher, Window, where } from './window.ts'
 
 export type WindowWrite = Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'>
 
@@ -42,7 +62,17 @@ export interface Acknowledged {
   readonly write: number
 }
 
-const never = Number.POSITIVE_INFINITY
+/** What a new leader knows besides the stored state. */
+export interface Takeover {
+  readonly nowMs: number
+  readonly logEnd: number
+  readonly settings: Partial<DeliverySettings>
+}
+
+const writeOf = ({ write }: Readonly<Run>) => write || Infinity
+const withLetterDue = where(
+  (run) => run.state === 'archiving' && run.write === 0 && !run.isUnwritten,
+)
 
 export class Deliveries {
   readonly #window: Window
@@ -53,9 +83,12 @@ export class Deliveries {
   /** The last write failed, so the next one contains the whole state. */
   #isStoreStale = false
   /** No lock expires, and no delay of a released record ends, before this time. */
-  #nextLockEndMs = never
+  #nextLockEndMs = Infinity
   /** The log start offset. The window may start earlier, while dead letters are pending. */
   #logStart = 0
+  #mark = new DeliveryMark()
+  #doubtfulEnd = 0
+  #order: KeyOrder | null = null
 
   constructor(startOffset: number) {
     this.#window = new Window(startOffset)
@@ -65,26 +98,23 @@ export class Deliveries {
    * Restores the state that the previous leader stored. Offsets between stored batches were either
    * delivered and never finished, or had no record: both must be read again.
    */
-  static load({ startOffset, batches }: Pick<SharePartitionState, 'startOffset' | 'batches'>) {
-    const deliveries = new Deliveries(startOffset)
-    for (const batch of batches) deliveries.#restore(batch)
-    deliveries.#advance()
+  static load(
+    state: Pick<SharePartitionState, 'startOffset' | 'batches' | 'deliveryMark'>,
+    { nowMs, logEnd, settings }: Takeover = { nowMs: 0, logEnd: 0, settings: {} },
+  ): Deliveries {
+    const deliveries = new Deliveries(state.startOffset)
+    const window = deliveries.#window
+    // Bounds the effect of a wrong clock, and of delays that the group no longer has.
+    const dueMsMax = nowMs + 2 * Math.max(0, ...(settings.retryDelaysMs ?? []))
+    for (const batch of state.batches) restore(window, batch, { nowMs, dueMsMax })
+    window.advance()
+    deliveries.#mark = new DeliveryMark(state.deliveryMark)
+    deliveries.#doubtfulEnd = Math.min(state.deliveryMark ?? 0, logEnd)
+    const lockEndMs = nowMs + (settings.recordLockDurationMs ?? 0)
+    if (settings.hasHandover) reserve(window, { last: deliveries.#doubtfulEnd - 1, lockEndMs })
+    deliveries.#nextLockEndMs = window.lowest(timeOf)
+    deliveries.#orderFor(settings)
     return deliveries
-  }
-
-  #restore({ firstOffset, lastOffset, deliveryState, deliveryCount, reason }: StateBatch): void {
-    const window = this.#window
-    if (lastOffset < window.start) return
-    if (lastOffset >= window.end) window.extendTo(lastOffset)
-    window.update(Math.max(firstOffset, window.start), lastOffset, (run) => {
-      run.deliveries = deliveryCount
-      if (deliveryState === 2) run.state = 'acknowledged'
-      else if (deliveryState === 4) run.state = 'archived'
-      else if (deliveryState === 3) {
-        run.state = 'archiving'
-        run.reason = deadLetterReasons[(reason ?? 0) - 1] ?? null
-      }
-    })
   }
 
   /** Sets the watcher of state changes; null removes it. */
@@ -101,8 +131,44 @@ export class Deliveries {
     return this.#window.end
   }
 
+  /** An earlier leader may have delivered the records before this offset. */
+  get doubtfulEnd(): number {
+    return this.#doubtfulEnd
+  }
+
+  /** The offset from which an ordered group needs the keys of a read. */
+  get keysFrom(): number {
+    return this.#order?.end ?? 0
+  }
+
+  /** Copies the whole list. */
   get runs(): readonly Readonly<Run>[] {
     return this.#window.runs
+  }
+
+  /** Runs, and ordered records, which take as much memory. */
+  get size(): number {
+    return this.#window.runCount + (this.#order?.size ?? 0)
+  }
+
+  set runsMax(count: number) {
+    this.#window.runsMax = count
+  }
+
+  /** Offsets before `logEnd` that wait for a consumer; some may have no record. */
+  ready(logEnd: number): number {
+    const { counts, end } = this.#window
+    return counts.available + counts.blocked + Math.max(0, logEnd - end)
+  }
+
+  /** Those of them that lie before `endOffset`. */
+  readyRuns(): Iterable<OffsetRange> {
+    return this.#window.select(ready)
+  }
+
+  /** Records that consumers have, or may have. */
+  get locked(): number {
+    return this.#window.counts.acquired + this.#window.counts.reserved
   }
 
   /** Unfinished records that were delivered at least once or wait for their dead letters. */
@@ -112,12 +178,12 @@ export class Deliveries {
 
   /** Records that wait for their dead letters. */
   get archiving(): number {
-    return this.#window.archiving
+    return this.#window.counts.archiving
   }
 
   /** Released records that wait for the end of their backoff. */
   get delayed(): number {
-    return this.#window.waiting
+    return this.#window.counts.waiting
   }
 
   get nextLockEndMs(): number {
@@ -126,28 +192,32 @@ export class Deliveries {
 
   /** The first offset that can be acquired; null if the group must finish some records first. */
   fetchOffset(settings: DeliverySettings): number | null {
-    const mayLock = locksLeft(this.#window, settings) > 0
-    if (this.#window.available > 0) {
-      for (const { first, state, deliveries } of this.#window.runs) {
-        if (state === 'available' && (deliveries > 0 || mayLock)) return first
-      }
-    }
-    return hasRoom(this.#window, settings) ? this.#window.end : null
+    const window = this.#window
+    const order = this.#orderFor(settings)
+    const offset = firstFree(window, settings)
+    if (order === null || (offset !== null && offset < order.end)) return offset
+    const next = order.nextOffset(this.#logStart)
+    return next !== null && (next < window.end || hasRoom(window, settings)) ? next : null
   }
 
-  /**
-   * Whether a record with a priority (select/urgent-records.ts) can be delivered now, ahead of
-   * older records.
-   */
+  #orderFor({ isOrdered = false }: Partial<DeliverySettings>): KeyOrder | null {
+    if (!isOrdered) this.#order?.close()
+    this.#order = isOrdered ? (this.#order ?? new KeyOrder(this.#window)) : null
+    return this.#order
+  }
+
+  /** Nothing can be acquired until the next write is stored. */
+  get awaitsMark(): boolean {
+    return this.#mark.isBehind
+  }
+
+  /** Call when the last member has left, so that the next one need not wait for a handover. */
+  clearMark(): void {
+    if (this.locked === 0) this.#mark.clear()
+  }
+
   standingOf(offset: number, settings: DeliverySettings): Standing {
-    const window = this.#window
-    if (offset < window.start) return 'done'
-    const run = window.at(window.indexAt(offset))
-    if (run !== undefined && isFinal(run.state)) return 'done'
-    if (run !== undefined && run.state !== 'available') return 'held'
-    if (run !== undefined && run.deliveries > 0) return 'free'
-    // Each early delivery splits a run in three. Half of the runs are kept for the oldest records.
-    return hasRoom(window, settings) && window.runs.length < runsMax / 2 ? 'free' : 'held'
+    return standingOf(this.#window, offset, settings)
   }
 
   lastNewOffset(request: Omit<AcquireRequest, 'nowMs'>, settings: DeliverySettings): number | null {
@@ -155,23 +225,28 @@ export class Deliveries {
   }
 
   acquire(found: FoundRecords, request: AcquireRequest, settings: DeliverySettings): Acquired {
-    const [before, archiving] = [this.#window.start, this.#window.archiving]
-    const acquired = acquire(this.#window, found, request, settings)
-    this.#advance()
-    if (acquired.records > 0) this.#lockUntil(request.nowMs + settings.recordLockDurationMs)
+    const [before, archiving] = [this.#window.start, this.#window.counts.archiving]
+    const known = this.#orderFor(settings)?.admit(found, this.#logStart) ?? found
+    if (settings.marksDeliveries === true && request.recordsMax > 0) this.#mark.cover(known)
+    if (this.#mark.isBehind) return { ranges: [], records: 0 }
+    const acquired = acquire(this.#window, known, request, settings)
+    this.#window.advance()
+    if (acquired.records > 0) this.#lockUntil(lockEndOf(request, settings))
     // Archived offsets are stored with the next acknowledgements; if none will come, store now.
     else if (this.#window.start > before) this.#isWriteDue = true
-    if (this.#window.archiving > archiving) this.#isWriteDue = true
+    if (this.#window.counts.archiving > archiving) this.#isWriteDue = true
     return acquired
   }
 
-  /** All or nothing, except that locks renewed before a refused step stay renewed. */
+  /** All or nothing, except that locks that were renewed or claimed stay so. */
   acknowledge(
     owner: number,
     batches: readonly AcknowledgementBatch[],
     nowMs: number,
     settings: DeliverySettings,
   ): Acknowledged {
+    const lockEndMs = lockEndOf({ owner, nowMs }, settings)
+    if (this.#window.counts.reserved > 0) this.#claimReserved(batches, { owner, lockEndMs })
     const steps: AckStep[] = []
     let error: AckError | null = null
     for (const asked of stepsOf(batches)) {
@@ -181,7 +256,7 @@ export class Deliveries {
       const step = { ...asked, first: Math.max(asked.first, this.#logStart) }
       error = isRefused ? 'INVALID_RECORD_STATE' : refusalOf(this.#window, owner, step)
       if (error !== null) break
-      if (step.type === 'renew') this.#renew(step, nowMs + settings.recordLockDurationMs)
+      if (step.type === 'renew') this.#renew(step, lockEndMs)
       else steps.push(step)
     }
     if (error !== null) return { error, write: 0 }
@@ -191,16 +266,41 @@ export class Deliveries {
       if (type === 'renew' || last < this.#window.start) continue
       changed = true
       this.#window.update(first, last, (run) => {
-        const { state, reason } = outcomeOf(type, run.deliveries, settings)
-        run.next = state === 'available' && delayMs > 0 ? 'waiting' : state
-        run.delayMs = delayMs
-        run.reason = reason
-        run.write = write
-        run.isUnwritten = true
+        beginAcknowledgement(run, { type, delayMs, write, nowMs }, settings)
       })
     }
     this.#isWriteDue ||= changed
     return { error: null, write: changed ? write : 0 }
+  }
+
+  #claimReserved(batches: readonly AcknowledgementBatch[], lock: Lock): void {
+    for (const { firstOffset: first, lastOffset: last, deliveryCount } of batches) {
+      // A delivery whose count is stored has ended.
+      claim(this.#window, { first, last }, lock, ({ state, deliveries }) => {
+        return state === 'reserved' && deliveries < (deliveryCount || Infinity)
+      })
+    }
+    this.#lockUntil(lock.lockEndMs)
+  }
+
+  /** Locks records that an earlier leader has delivered. Returns those that were free. */
+  claim(owner: number, ranges: readonly OffsetRange[], lockEndMs: number): OffsetRange[] {
+    const isFree = ({ state }: Readonly<Run>) => state === 'available' || state === 'reserved'
+    this.#lockUntil(lockEndMs)
+    return ranges.flatMap((range) => {
+      if (range.last >= this.#window.end) this.#window.extendTo(range.last)
+      return claim(this.#window, range, { owner, lockEndMs }, isFree)
+    })
+  }
+
+  /** Unlike an acknowledgement, this takes effect at once and is never undone. */
+  settle(
+    owner: number,
+    ranges: readonly OffsetRange[],
+    how: Settlement,
+    settings: DeliverySettings,
+  ): number {
+    return this.#changed(settleLocks(this.#window, ranges, { owner, how }, settings))
   }
 
   #renew({ first, last }: AckStep, lockEndMs: number): void {
@@ -214,56 +314,22 @@ export class Deliveries {
     this.#nextLockEndMs = Math.min(this.#nextLockEndMs, lockEndMs)
   }
 
-  /**
-   * Releases the records whose locks have expired, and returns their number. Waiting records whose
-   * delay has passed become available; that needs no write, as they are stored as available.
-   */
+  /** Releases the records whose locks have expired, and returns their number. */
   expireLocks(nowMs: number, settings: DeliverySettings): number {
-    this.#window.updateEach(
-      ({ state, lockEndMs }) => state === 'waiting' && lockEndMs <= nowMs,
-      (run) => {
-        run.state = 'available'
-        run.lockEndMs = 0
-      },
-    )
-    const count = this.#giveBack((run) => run.lockEndMs <= nowMs, settings)
-    this.#findNextLockEnd()
-    return count
+    const count = expireLocks(this.#window, nowMs, settings)
+    this.#nextLockEndMs = this.#window.lowest(timeOf)
+    return this.#changed(count)
   }
 
   /** Releases the records of an ended session. Its pending acknowledgements are still stored. */
   release(owner: number, nowMs: number, settings: DeliverySettings): void {
-    this.#window.updateEach(
-      (run) => run.owner === owner && run.next !== null,
-      (run) => {
-        run.lockEndMs = nowMs
-      },
-    )
-    this.#giveBack((run) => run.owner === owner, settings)
+    this.#changed(releaseLocks(this.#window, { owner, lockEndMs: nowMs }, settings))
   }
 
-  #giveBack(applies: (run: Readonly<Run>) => boolean, settings: DeliverySettings): number {
-    let count = 0
-    this.#window.updateEach(
-      (run) => run.state === 'acquired' && run.next === null && applies(run),
-      (run) => {
-        count += run.last - run.first + 1
-        free(run, freed(run.deliveries, settings))
-      },
-    )
-    if (count === 0) return 0
-    this.#isWriteDue = true
-    this.#advance()
+  #changed(count: number): number {
+    if (count > 0) this.#isWriteDue = true
+    this.#window.advance()
     return count
-  }
-
-  /** Skips runs with a pending acknowledgement: endWrite checks their locks if the write fails. */
-  #findNextLockEnd(): void {
-    this.#nextLockEndMs = never
-    for (const { state, next, lockEndMs } of this.#window.runs) {
-      const isTimed = state === 'waiting' || (state === 'acquired' && next === null)
-      if (isTimed) this.#lockUntil(lockEndMs)
-    }
   }
 
   /**
@@ -279,66 +345,45 @@ export class Deliveries {
   }
 
   #finishDeleted(): void {
-    const offset = this.#logStart
-    if (offset <= this.#window.start) return
-    const isAwaited = this.#window.runs.some((run) => run.first < offset && isGivenUp(run))
-    if (isAwaited) this.#archiveBefore(offset)
-    else this.#window.startAt(offset)
+    if (this.#logStart <= this.#window.start) return
+    finishDeleted(this.#window, this.#logStart)
     this.#isWriteDue = true
-    this.#advance()
-  }
-
-  #archiveBefore(offset: number): void {
-    if (offset > this.#window.end) this.#window.extendTo(offset - 1)
-    this.#window.update(this.#window.start, offset - 1, (run) => {
-      if (isGivenUp(run) || isFinal(run.state)) return
-      free(run, { state: 'archived', reason: null })
-      run.next = null
-      run.write = 0
-    })
+    this.#window.advance()
   }
 
   /** Returns the number of records that were given up. */
   giveUp(range: OffsetRange, reason: GiveUpReason, settings: DeliverySettings): number {
-    const count = giveUp(this.#window, range, reason, settings)
-    if (count > 0) this.#isWriteDue = true
-    this.#advance()
-    return count
+    return this.#changed(giveUp(this.#window, range, reason, settings))
+  }
+
+  dropOldest(count: number, logEnd: number, settings: DeliverySettings): number {
+    return this.#changed(dropOldest(this.#window, { count, end: logEnd }, settings))
+  }
+
+  purge(logEnd: number): number {
+    return this.#changed(purge(this.#window, logEnd))
   }
 
   /** Each range splits a run in three; most runs are kept for deliveries. */
   get mayExpireAhead(): boolean {
-    return this.#window.runs.length < runsMax / 4
+    return this.#window.runCount < this.#window.runsMax / 4
   }
 
   /** Gives up expired records anywhere in the log. Returns false if some must stay for now. */
   finishExpired(ranges: readonly OffsetRange[], settings: DeliverySettings): boolean {
     const window = this.#window
-    const before = window.end - window.available
+    const before = window.done + this.archiving
     let isAll = true
     for (const range of ranges) {
       isAll = this.mayExpireAhead && giveUpAvailable(window, range, 'expired', settings) && isAll
     }
-    if (window.end - window.available > before) this.#isWriteDue = true
-    this.#advance()
+    this.#changed(window.done + this.archiving - before)
     return isAll
-  }
-
-  #advance(): void {
-    let start = this.#window.start
-    for (const { state, last } of this.#window.runs) {
-      if (!isFinal(state)) break
-      start = last + 1
-    }
-    if (start > this.#window.start) this.#window.startAt(start)
   }
 
   /** The records whose dead letters can be written now, in the order of their offsets. */
   dueLetters(): Readonly<Run>[] {
-    if (this.#window.archiving === 0) return []
-    return this.#window.runs.filter(({ state, write, isUnwritten }) => {
-      return state === 'archiving' && write === 0 && !isUnwritten
-    })
+    return this.archiving === 0 ? [] : [...this.#window.select(withLetterDue)]
   }
 
   /**
@@ -352,25 +397,28 @@ export class Deliveries {
       })
     }
     this.#isWriteDue = true
-    this.#advance()
+    this.#window.advance()
     return this.#writes + 1
+  }
+
+  get isWriteDue(): boolean {
+    return this.#isWriteDue || this.#mark.awaitsWrite || this.#order?.awaitsWrite === true
   }
 
   /** Starts the next write; returns null if none is due or one is in progress. */
   beginWrite(): WindowWrite | null {
-    if (this.#isWriting || !this.#isWriteDue) return null
+    if (this.#isWriting || !this.isWriteDue) return null
     this.#isWriting = true
     this.#isWriteDue = false
     this.#writes++
     const write = stateWrite(this.#window, { isWhole: this.#isStoreStale })
-    this.#window.updateEach(
-      (run) => run.isUnwritten,
-      (run) => {
-        run.isUnwritten = false
-        if (run.state === 'archiving') run.write = this.#writes
-      },
-    )
-    return write
+    this.#window.updateEach(this.#window.select(unwritten), (run) => {
+      run.isUnwritten = false
+      if (run.state === 'archiving') run.write = this.#writes
+    })
+    this.#order?.onWriteBegun()
+    const deliveryMark = this.#mark.onWriteBegun()
+    return deliveryMark === undefined ? write : { ...write, deliveryMark }
   }
 
   /** Applies the write's acknowledgements, or undoes them and expires the overdue locks. */
@@ -378,42 +426,19 @@ export class Deliveries {
     this.#isWriting = false
     this.#isStoreStale = !isStored
     if (!isStored) this.#isWriteDue = true
-    this.#window.updateEach(
-      ({ write }) => write > 0 && write === this.#writes,
-      (run) => {
-        run.write = 0
-        if (run.state === 'archiving') run.isUnwritten = !isStored
-        else this.#endAcknowledgement(run, isStored, nowMs, settings)
-      },
-    )
-    if (isStored) return this.#advance()
+    this.#window.updateEach(this.#window.select(writeOf, this.#writes), (run) => {
+      run.write = 0
+      if (run.state === 'archiving') run.isUnwritten = !isStored
+      else endAcknowledgement(run, isStored, nowMs, settings)
+      this.#lockUntil(timeOf(run))
+    })
+    if (isStored) {
+      this.#mark.onStored()
+      this.#order?.onStored()
+      return this.#window.advance()
+    }
     // An undone rejection must not bring back a record that the log has deleted meanwhile.
     this.#finishDeleted()
     this.expireLocks(nowMs, settings)
   }
-
-  #endAcknowledgement(
-    run: Run,
-    isStored: boolean,
-    nowMs: number,
-    { releaseBackoff = null }: DeliverySettings,
-  ): void {
-    const { next, reason, delayMs } = run
-    run.next = null
-    run.delayMs = 0
-    if (!isStored || next === null) {
-      run.reason = null
-      return
-    }
-    free(run, { state: next, reason })
-    run.isUnwritten = false
-    if (next !== 'waiting') return
-    const backoffMs = releaseBackoff === null ? 0 : releaseDelayMs(run, releaseBackoff)
-    run.lockEndMs = nowMs + (delayMs > 0 ? delayMs : backoffMs)
-    this.#lockUntil(run.lockEndMs)
-  }
-}
-
-function isGivenUp({ state, next }: Readonly<Run>): boolean {
-  return (next ?? state) === 'archiving'
 }

@@ -60,6 +60,9 @@ function stageOf(
   after: Readonly<Run>,
   reason: GiveUpReason | null,
 ): TraceStage | null {
+  if (reason === 'maxlen' || reason === 'purged') {
+    return before.state === after.state ? null : 'given-up'
+  }
   if (after.state === 'acquired') {
     if (before.state !== 'acquired') return 'delivered'
     if (after.next === before.next) return null
@@ -69,6 +72,7 @@ function stageOf(
   if (before.state !== 'acquired') return reason
   // An acknowledgement was already traced when it arrived.
   if (before.next !== null) return null
+  if (after.state === 'acknowledged') return 'accepted'
   return reason ?? (isGivenUp(after.state) ? 'given-up' : 'taken-back')
 }
 

@@ -7,8 +7,38 @@
  */
 export const runsMax = 20_000
 
-/** A window's timer visits all its runs; it waits at least a millisecond for each this many. */
-export const runsPerTimerMs = 1_000
+/** The same for queues, and for groups with order, retry delays or many locks. */
+export const largeRunsMax = 400_000
+
+/** Runs and ordered records beyond `runsMax` in all windows of a broker. */
+export const spareRunsMax = 1_000_000
+
+/** Redeliveries split runs, too. They go on up to this multiple of a window's limit. */
+export const overfullFactor = 1.5
+
+/** A stored run has up to 31 bytes, and redeliveries and locks can double their number. */
+export const stateBytesPerRun = 80
+
+/** Records that wait behind another of their key, as a share of the window's limit of runs. */
+export const blockedShareMax = 1 / 4
+
+/** Keys that one read adds to the order, in one step. */
+export const keysPerReadMax = 2_000
+
+/** How far the delivery mark is stored ahead, at least. */
+export const markStepRecords = 1_000
+
+/** Delivery counts have 16 bits, and stay at this. */
+export const deliveriesMax = 32_767
+
+/** A queue's head is checked at least this often if it can expire: the wall clock may jump. */
+export const headCheckMsMax = 60_000
+
+/** How long a dispatcher's last read is kept for its next. */
+export const readKeptMs = 1_000
+
+/** A window's timer visits all its pages; it waits a millisecond for each this many runs. */
+export const runsPerTimerMs = 10_000
 
 /** Share partitions of all groups on a broker; about 5 KB each if few records are acquired. */
 export const sharePartitionsMax = 100_000

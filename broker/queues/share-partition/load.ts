@@ -22,6 +22,10 @@ export interface LoadOptions {
   readonly lookUps: Pick<LookUps, 'find'>
   readonly settings: () => ShareGroupSettings
   readonly clock: Clock
+  /** Whether the state must exist without members. It then starts at the earliest offset. */
+  readonly isKept: boolean
+  /** Has the group's coordinator create the state, and the group if necessary. */
+  readonly createState: (key: SharePartitionKey) => Promise<KafkaErrorName | null>
 }
 
 export interface LoadedDeliveries {
@@ -34,17 +38,28 @@ export interface LoadedDeliveries {
 export async function loadDeliveries(
   options: LoadOptions,
 ): Promise<LoadedDeliveries | KafkaErrorName> {
-  const { key, leading, persister } = options
+  const { leading, settings, clock } = options
   // The high watermark, and so the end of the log for consumers, is only known after this.
   const ended = await leading.whenCaughtUp()
   if (ended !== null) return ended
-  const state = await persister.read(key, leading.leaderEpoch)
+  const state = await readState(options)
   if (typeof state === 'string') return state
   const { stateEpoch } = state
   const error = await begin(state, options)
   if (typeof error === 'string') return error
   const stored = error ?? state
-  return { deliveries: Deliveries.load(stored), stateEpoch, startOffset: stored.startOffset }
+  const takeover = { nowMs: clock.monotonicMs(), logEnd: leading.log.highWatermark }
+  const deliveries = Deliveries.load(stored, { ...takeover, settings: settings() })
+  return { deliveries, stateEpoch, startOffset: stored.startOffset }
+}
+
+async function readState(options: LoadOptions): Promise<SharePartitionState | KafkaErrorName> {
+  const { key, leading, persister, isKept, createState } = options
+  const state = await persister.read(key, leading.leaderEpoch)
+  // The group may not have recorded a state without a start yet, and would create it again.
+  const isNew = typeof state === 'string' ? state === 'INVALID_REQUEST' : state.startOffset < 0
+  if (!isNew || !isKept) return state
+  return (await createState(key)) ?? persister.read(key, leading.leaderEpoch)
 }
 
 /**
@@ -77,6 +92,7 @@ async function resetOffset(options: LoadOptions): Promise<number> {
   const { partition, leading, lookUps, settings, clock } = options
   const { offsetReset } = settings()
   const { log } = leading
+  if (options.isKept) return wholeLog(log).logStartOffset
   if (offsetReset.type !== 'duration') {
     return offsetReset.type === 'earliest' ? wholeLog(log).logStartOffset : log.highWatermark
   }

@@ -7,14 +7,8 @@ import type { QueueConfig } from '../../config/topic-configs.ts'
 import type { SharePartitionKey } from '../../coordinator/share/persister.ts'
 import { DownloadingError } from '../../log/log-errors.ts'
 import { type LogRange, type PartitionLog, wholeLog } from '../../log/partition-log.ts'
-import {
-  type ConsumerRead,
-  findForConsumer,
-  readForConsumer,
-  visibleEnd,
-} from '../../partition/io/read.ts'
+import { findForConsumer, readForConsumer, visibleEnd } from '../../partition/io/read.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
-import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { ResponsePart } from '../../runtime/file-range.ts'
 import type { Acquired, AcquireRequest } from './acquire.ts'
@@ -22,31 +16,26 @@ import type { Deliveries } from './deliveries.ts'
 import { DeliveryTrace, type TellTrace } from './delivery-trace.ts'
 import { foundRecords, hasGaps, packed, sliceOf } from './found-records.ts'
 import {
-  aheadReadBytes,
   backlogRecordsMin,
   readBytesMin,
   retryMs,
   selectedBytesMax,
-  settleMsMax,
   urgentTriesMax,
 } from './limits.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
-import type { ExpirySweep } from './select/expiry-sweep.ts'
 import { noRules } from './select/judge.ts'
-import { QueueReads, type QueueReadsOptions } from './select/queue-reads.ts'
+import { type QueueRead, QueueReads, type QueueReadsOptions } from './select/queue-reads.ts'
 import { select } from './select/select.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 import { clientError } from './store-errors.ts'
 import type { FoundRecords } from './terms.ts'
-import type { WaitingFetches } from './waiting-fetches.ts'
-import { noOwner } from './window.ts'
+import { dispatcher, noOwner } from './window.ts'
 
 export interface MemberReadsOptions extends QueueReadsOptions {
   readonly key: SharePartitionKey
   readonly partition: Partition
   /** Returns the receiver of trace events; null until one is set. */
   readonly tellTrace: () => TellTrace | null
-  readonly timers: Timers
   readonly metrics: ShareMetrics
   readonly scans: BacklogScans
 }
@@ -56,7 +45,11 @@ export interface ReadsHost {
   readonly deliveries: Deliveries | null
   readonly hasEnded: boolean
   readonly isLeft: boolean
-  readonly waiting: WaitingFetches
+  readonly isPaused: boolean
+  /** Tells the listeners of a change. */
+  notify(): void
+  /** Also wakes the next fetch. */
+  wake(): void
   /** A read may have changed the window. */
   afterRead(): void
 }
@@ -69,16 +62,22 @@ export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
   readonly memberId: string
   /** False once the member has left: nothing is acquired for it. */
   readonly isWanted: () => boolean
+  /** For a dispatcher: see select/judge.ts. */
+  readonly freshFrom?: number
 }
 
 export interface Taken extends Acquired {
   /** Whole batches; `ranges` lists the records in them that were acquired. */
   readonly batches: ResponsePart
+  /** If no records were asked for: none of those that were read expires before this time. */
+  readonly nextExpiryMs?: number
 }
 
 const allocateNew = (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes)
 const noBytes = Buffer.alloc(0)
 const nothing: Taken = { ranges: [], records: 0, batches: noBytes }
+/** The same, because the delivery mark has to be stored first. */
+const unmarked: Taken = { ...nothing }
 
 /** Counts deliverable records, at least 1: the fewer a read finds, the larger the next read is. */
 function countForGroup({ batches }: FoundRecords): number {
@@ -90,7 +89,7 @@ function countForGroup({ batches }: FoundRecords): number {
 export class MemberReads implements Backlog {
   readonly #options: MemberReadsOptions
   readonly #host: ReadsHost
-  readonly #queueReads: QueueReads
+  readonly queueReads: QueueReads
   #trace: DeliveryTrace | null = null
   /** A read for one member is in progress; other fetches wait. */
   #isRead = false
@@ -103,7 +102,7 @@ export class MemberReads implements Backlog {
   constructor(options: MemberReadsOptions, host: ReadsHost) {
     this.#options = options
     this.#host = host
-    this.#queueReads = new QueueReads(options)
+    this.queueReads = new QueueReads(options)
   }
 
   /** The error for clients while the log is unreadable; otherwise null. */
@@ -114,18 +113,23 @@ export class MemberReads implements Backlog {
   /** Whether the next fetch may find records. */
   get isReady(): boolean {
     if (this.#isRead || this.#isDownloading || this.#unreadable !== null) return false
-    const offset = this.#fetchOffset()
-    return offset !== null && offset < this.#visibleEnd
+    return this.nextOffset !== null && this.#host.deliveries?.awaitsMark !== true
   }
 
-  get #visibleEnd(): number {
+  /** Where the next read begins, now or after a wait; null if there is nothing to deliver. */
+  get nextOffset(): number | null {
+    const offset = this.#fetchOffset()
+    return offset !== null && offset < this.visibleEnd ? offset : null
+  }
+
+  get visibleEnd(): number {
     const { log } = this.#options.partition
     return log === null ? 0 : visibleEnd(log, this.#options.settings().isReadCommitted)
   }
 
   #fetchOffset(): number | null {
     const [deliveries, { log }] = [this.#host.deliveries, this.#options.partition]
-    if (deliveries === null || log === null || this.#host.hasEnded) return null
+    if (deliveries === null || log === null || this.#host.isPaused) return null
     if (deliveries.logStartsAt(wholeLog(log).logStartOffset)) this.#host.afterRead()
     return deliveries.fetchOffset(this.#options.settings())
   }
@@ -134,7 +138,7 @@ export class MemberReads implements Backlog {
   async bytesThere(enough: number): Promise<number> {
     const [offset, { log }] = [this.#fetchOffset(), this.#options.partition]
     if (offset === null || log === null || this.#isRead || this.#isDownloading) return 0
-    const end = this.#visibleEnd
+    const end = this.visibleEnd
     if (offset >= end) return 0
     // On an error, let the fetch go on to its read, which reports it.
     return wholeLog(log)
@@ -149,28 +153,31 @@ export class MemberReads implements Backlog {
     if (deliveries === null || log === null || offset === null || !this.isReady) return nothing
     const settings = this.#options.settings()
     const { isReadCommitted: committed } = settings
-    const end = this.#visibleEnd
+    const end = this.visibleEnd
     const queue = this.#options.queue()
-    const bytesMax = queue.isEnabled ? selectedBytesMax : Number.POSITIVE_INFINITY
+    const isSelective = queue.isEnabled || settings.isOrdered
+    const bytesMax = isSelective ? selectedBytesMax : Number.POSITIVE_INFINITY
     const maxBytes = Math.min(request.maxBytes, this.#bytesFor(request.recordsMax), bytesMax)
-    const { allocate, recordsMax } = request
+    const { allocate, recordsMax, freshFrom } = request
     const read = { offset, maxBytes, minOneBatch: true, committed, allocate, isImpatient: true }
     let hasUrgent = false
     this.#follow(queue, deliveries, request)
     this.#isRead = true
     try {
-      if (queue.isEnabled) {
-        const urgent = await this.#takeUrgent({ ...read, recordsMax }, log, request)
+      if (isSelective) {
+        const urgent = await this.#takeUrgent({ ...read, recordsMax, freshFrom }, log, request)
         hasUrgent = urgent.records > 0
-        if (hasUrgent) return urgent
-        const { found, records } = await this.#queueReads.read(log, read)
+        if (hasUrgent || urgent === unmarked) return urgent
+        const keysFrom = settings.isOrdered ? deliveries.keysFrom : undefined
+        const { found, records } = await this.queueReads.read(log, { ...read, freshFrom, keysFrom })
         // A worker that gets a whole batch would work through it before any urgent record.
-        const isFew = settings.hasPriorities && this.#queueReads.hasSeenPriorities
-        return this.#acquire(
+        const isFew = settings.hasPriorities && this.queueReads.hasSeenPriorities
+        const taken = this.#acquire(
           found,
           records,
           isFew ? { ...request, isRecordLimited: true } : request,
         )
+        return recordsMax > 0 ? taken : { ...taken, nextExpiryMs: found.nextExpiryMs }
       }
       const through = request.sendsFiles ? deliveries.lastNewOffset(request, settings) : null
       const range = through === null ? null : await findForConsumer(log, read, through)
@@ -194,9 +201,10 @@ export class MemberReads implements Backlog {
     } finally {
       this.#isRead = false
       // If nothing has changed, as in a log that ends in a gap, other fetches would find nothing.
-      const hasChanged = this.#fetchOffset() !== offset || this.#visibleEnd !== end
+      const hasChanged = this.#fetchOffset() !== offset || this.visibleEnd !== end
       const isForMember = request.owner !== noOwner
-      if (hasChanged || hasUrgent || !isForMember) this.#host.waiting.wakeNext()
+      if (hasChanged || hasUrgent || !isForMember) this.#host.wake()
+      else if (request.owner !== dispatcher) this.#host.notify()
       if (isForMember) this.scanBacklog()
     }
   }
@@ -215,13 +223,15 @@ export class MemberReads implements Backlog {
     const deliveries = this.#host.deliveries
     if (deliveries === null || !this.#hasPriorities) return
     const next = deliveries.fetchOffset(this.#options.settings()) ?? deliveries.endOffset
-    const unseen = this.#visibleEnd - Math.max(next, this.#queueReads.scannedEnd)
+    const unseen = this.visibleEnd - Math.max(next, this.queueReads.scannedEnd)
     if (unseen >= backlogRecordsMin) this.#options.scans.add(this)
   }
 
   get #hasPriorities(): boolean {
-    if (this.#host.hasEnded || this.#host.isLeft) return false
-    return this.#options.queue().isEnabled && this.#options.settings().hasPriorities
+    if (this.#host.isPaused || this.#host.isLeft) return false
+    // Strict priorities are scanned by the reads that need them.
+    const { hasPriorities, strictPriorityMax } = this.#options.settings()
+    return hasPriorities && strictPriorityMax === 0 && this.#options.queue().isEnabled
   }
 
   async scanNext(allocate: Allocate): Promise<boolean> {
@@ -230,7 +240,7 @@ export class MemberReads implements Backlog {
     const { isReadCommitted: committed } = this.#options.settings()
     const { startOffset } = deliveries
     try {
-      return await this.#queueReads.scan(log, { startOffset, committed, allocate })
+      return await this.queueReads.scan(log, { startOffset, committed, allocate })
     } catch {
       // The next fetch makes the same read, and reports its error.
       return false
@@ -256,7 +266,7 @@ export class MemberReads implements Backlog {
     // It never rejects.
     void arrival.then(() => {
       this.#isDownloading = false
-      if (!this.#host.hasEnded) this.#host.waiting.wakeNext()
+      if (!this.#host.hasEnded) this.#host.wake()
     })
   }
 
@@ -265,14 +275,14 @@ export class MemberReads implements Backlog {
     if (this.#host.hasEnded) return
     const timer = this.#options.timers.schedule(retryMs, () => {
       this.#unreadable = null
-      this.#host.waiting.wakeNext()
+      this.#host.wake()
     })
     this.#unreadable = { error: clientError(error), cancel: () => timer.cancel() }
   }
 
   /** Acquires urgent records, if any should overtake the oldest ones. */
   async #takeUrgent(
-    read: ConsumerRead & Pick<TakeRequest, 'recordsMax'>,
+    read: QueueRead & Pick<TakeRequest, 'recordsMax'>,
     log: PartitionLog,
     request: TakeRequest,
   ): Promise<Taken> {
@@ -285,9 +295,10 @@ export class MemberReads implements Backlog {
       // A fetch's memory is freed only with its response.
       const allocate = tries === 0 ? read.allocate : allocateNew
       const wanted = { ...read, allocate, startOffset: deliveries.startOffset, standingOf, tries }
-      const urgent = await this.#queueReads.readUrgent(log, wanted)
+      const urgent = await this.queueReads.readUrgent(log, wanted)
       if (urgent === null) break
       const taken = this.#acquire(urgent.found, urgent.records, request)
+      if (deliveries.awaitsMark) return unmarked
       if (taken.records > 0 || !request.isWanted()) return taken
     }
     return nothing
@@ -302,7 +313,8 @@ export class MemberReads implements Backlog {
     }
     const { ranges, records } = this.#lock(found, request)
     if (records === 0) return nothing
-    return { ranges, records, batches: isQueue ? packed(read, ranges) : sliceOf(read, ranges) }
+    const packs = request.owner !== dispatcher && (isQueue || found.keys !== undefined)
+    return { ranges, records, batches: packs ? packed(read, ranges) : sliceOf(read, ranges) }
   }
 
   /** Acquires a range of the file as if it were one batch. */
@@ -325,57 +337,6 @@ export class MemberReads implements Backlog {
     return acquired
   }
 
-  /** Finishes expired records that no member has, for a limited time. */
-  async finishExpired(sweep: ExpirySweep, stateEpoch: number): Promise<void> {
-    const { clock, partition, settings, queue } = this.#options
-    const endMs = clock.monotonicMs() + settleMsMax
-    await this.#finishOldest(endMs)
-    const [deliveries, { log, leaderEpoch }] = [this.#host.deliveries, partition]
-    if (deliveries === null || log === null || !queue().isEnabled) return
-    const { filter, isReadCommitted: committed } = settings()
-    await sweep.run({
-      premises: [leaderEpoch, stateEpoch, queue().ttlMs, filter, committed],
-      start: Math.max(deliveries.startOffset, log.logStartOffset),
-      end: this.#visibleEnd,
-      nowMs: clock.nowMs(),
-      look: async (offset) => {
-        if (clock.monotonicMs() >= endMs || !deliveries.mayExpireAhead) return null
-        const read = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed }
-        // A fetch that makes the same read reports its error.
-        const done = await this.#queueReads
-          .read(log, { ...read, allocate: allocateNew })
-          .catch(() => null)
-        if (done === null || this.#host.hasEnded) return null
-        const { batches, end, nextExpiryMs } = done.found
-        const expired = batches.filter(({ fate }) => fate === 'expired')
-        const isAll = deliveries.finishExpired(expired, settings())
-        this.#host.afterRead()
-        return { end, bytes: done.records.length, dueMs: isAll ? nextExpiryMs : 0 }
-      },
-    })
-  }
-
-  /** Reads without acquiring, which finishes all that lies before the next deliverable record. */
-  async #finishOldest(endMs: number): Promise<void> {
-    const { clock } = this.#options
-    for (let before = -1; clock.monotonicMs() < endMs && this.isReady; ) {
-      const offset = this.#fetchOffset()
-      if (offset === null || offset === before) break
-      before = offset
-      await this.take({
-        owner: noOwner,
-        memberId: '',
-        recordsMax: 0,
-        batchSize: 1,
-        isRecordLimited: true,
-        maxBytes: selectedBytesMax,
-        allocate: allocateNew,
-        sendsFiles: false,
-        isWanted: () => true,
-      })
-    }
-  }
-
   /** Call when a session has ended. */
   forget(owner: number): void {
     this.#trace?.forget(owner)
@@ -383,5 +344,6 @@ export class MemberReads implements Backlog {
 
   close(): void {
     this.#unreadable?.cancel()
+    this.queueReads.dropKept()
   }
 }

@@ -204,7 +204,7 @@ function registerInFlight(registry: MetricsRegistry, shared: SharePartitions): v
   gauge(
     'in_flight_batches',
     'InFlightBatchCount: ranges of records that are kept apart.',
-    ({ deliveries }) => deliveries?.runs.length ?? 0,
+    ({ deliveries }) => deliveries?.size ?? 0,
   )
   gauge(
     'delayed_records',

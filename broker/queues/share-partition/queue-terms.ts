@@ -1,5 +1,6 @@
 // What a dispatcher (../push/) and the share partition of its queue know of each other. Types only.
 
+import type { UnpackBatch } from '../../log/partition-log.ts'
 import type { AcquiredRange } from './acquire.ts'
 import type { GivenUp, Original } from './dead-letters/dead-letter.ts'
 import type { OffsetRange, Settlement } from './terms.ts'
@@ -11,9 +12,6 @@ export interface QueueRules {
   readonly ttlMs: number
   /** 0: no priorities. */
   readonly priorityMax: number
-  /** Ready records, and the bytes of their values, beyond which the oldest are dropped. */
-  readonly lengthMax: number
-  readonly bytesMax: number
   readonly hasDeadLetters: boolean
 }
 
@@ -41,6 +39,8 @@ export interface OpenQueue {
   readonly hasEnded: boolean
   /** Whether `take` may find records. */
   readonly isReady: boolean
+  /** Decompresses a large batch in another thread. */
+  readonly unpack: UnpackBatch
   /** Locks records that consumers have from an earlier leader. Returns those that were free. */
   claim(ranges: readonly OffsetRange[]): OffsetRange[]
   /** Until then nothing is delivered, expired or dropped. */
@@ -52,12 +52,13 @@ export interface OpenQueue {
   /** Resolves once all changes so far are stored; with false if the queue ends first. */
   stored(): Promise<boolean>
   /**
-   * Expires the head, and drops what exceeds the limits. Call whenever no consumer has credit left:
+   * Expires the head, and drops what exceeds the length. Call whenever no consumer has credit left:
    * one that has comes first, even with a time to live of 0.
    */
   trim(): Promise<void>
-  counts(): { readonly ready: number; readonly locked: number }
+  counts(): { readonly ready: number; readonly locked: number; readonly endOffset: number }
   /** Finishes all that is not locked, without dead letters, and returns the number. */
   purge(): number
+  /** Releases no locks: consumers can claim them again. */
   close(): void
 }

@@ -17,6 +17,20 @@ export function releaseDelayMs(
   return Math.round(Math.min(delayMs * factor, maxMs))
 }
 
+/**
+ * When a retry is due. Rounded up by at most 1/32 of the delay, so that neighbours which fail one
+ * after the other, as during an outage, are one run.
+ */
+export function retryDueMs(
+  { deliveries, delayMs: askedMs }: Pick<Run, 'deliveries' | 'delayMs'>,
+  delaysMs: readonly number[],
+  nowMs: number,
+): number {
+  const delayMs = askedMs || (delaysMs[Math.min(deliveries, delaysMs.length) - 1] ?? 0)
+  const grainMs = 2 ** Math.max(0, Math.floor(Math.log2(delayMs)) - 5)
+  return Math.ceil((nowMs + delayMs) / grainMs) * grainMs
+}
+
 /** Hashes a number to a value between 0 and 1. */
 function spread(value: number): number {
   return (Math.imul(value, 0x9e37_79b1) >>> 0) / 2 ** 32

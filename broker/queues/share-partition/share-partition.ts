@@ -1,8 +1,8 @@
 // A share partition on the leader of its partition, for one leader epoch: the shell around
-// deliveries.ts. Loads the state from the store, stores changes with one write at a time, and keeps
-// a timer for the next lock to expire; member-reads.ts reads the log. Ends with the leadership,
-// when the store refuses it or has another state, or when it is no longer used, and is never
-// reused.
+// deliveries.ts. Loads the state, has dead letters written, and keeps a timer for the next lock to
+// expire; member-reads.ts reads the log, and state-writes.ts stores changes. Ends with the
+// leadership, when the store refuses it or has another state, or when it is no longer used, and is
+// never reused.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Persister, SharePartitionKey } from '../../coordinator/share/persister.ts'
@@ -11,10 +11,16 @@ import type { Leading } from '../../partition/replica/leading.ts'
 import type { AdvanceListener } from '../../partition/replica/partition.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { AcknowledgementBatch } from './acknowledgements.ts'
-import { type DeadLetterTopics, DeadLetterWriter } from './dead-letters/letter-writer.ts'
-import type { Deliveries, WindowWrite } from './deliveries.ts'
+import {
+  type DeadLetterTopics,
+  DeadLetterWriter,
+  type DeadLetterWriterOptions,
+  type LetterWriter,
+} from './dead-letters/letter-writer.ts'
+import type { Deliveries } from './deliveries.ts'
+import { finishExpired } from './finish-expired.ts'
 import { retryMs, runsPerTimerMs, settleMsMax } from './limits.ts'
-import { type LoadedDeliveries, loadDeliveries } from './load.ts'
+import { type LoadedDeliveries, type LoadOptions, loadDeliveries } from './load.ts'
 import {
   MemberReads,
   type MemberReadsOptions,
@@ -22,9 +28,12 @@ import {
   type Taken,
   type TakeRequest,
 } from './member-reads.ts'
+import type { RunBudget } from './run-budget.ts'
 import type { ExpirySweep } from './select/expiry-sweep.ts'
+import { StateWrites } from './state-writes.ts'
 import { StoreChecks } from './store-checks.ts'
 import { clientError, isPassing } from './store-errors.ts'
+import type { DeliverySettings } from './terms.ts'
 import { WaitingFetches } from './waiting-fetches.ts'
 import type { Run } from './window.ts'
 
@@ -34,6 +43,13 @@ export interface SharePartitionOptions extends MemberReadsOptions {
   readonly persister: Persister
   readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
   readonly deadLetters: DeadLetterTopics
+  /** Replaces the writer to the group's dead-letter topic. */
+  readonly letterWriter?: (options: DeadLetterWriterOptions) => LetterWriter
+  /** A queue's share partition rests until its dispatcher resumes it (open-queue.ts). */
+  readonly isQueue: (key: SharePartitionKey) => boolean
+  readonly isKept: () => boolean
+  readonly createState: LoadOptions['createState']
+  readonly budget: RunBudget
   /** Resolves once the previous instance for this key has no write in progress. */
   readonly after: Promise<void>
   readonly onEnd: (partition: SharePartition) => void
@@ -43,29 +59,27 @@ export interface SharePartitionOptions extends MemberReadsOptions {
 
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
 
-type OnStored = (error: KafkaErrorName | null) => void
-
 export class SharePartition implements AdvanceListener, ReadsHost {
   readonly #options: SharePartitionOptions
-  readonly #reads: MemberReads
+  readonly reads: MemberReads
   readonly waiting = new WaitingFetches(() => this.isReady)
+  /** Called soon after each change, also of the log's end, and after the end. */
+  readonly listeners = new Set<() => void>()
+  /** Drops what exceeds a limit on the length (../backlog/). Never rejects. */
+  trimLength: (() => Promise<void>) | null = null
+  #isNotifying = false
+  #awaitsDispatcher: boolean
   /** No member uses it any more; it stays only to write its dead letters. */
   isLeft = false
   /** Resolves when the first attempt to load the state has ended. */
-  readonly #loaded: Promise<void>
+  readonly loaded: Promise<void>
   #deliveries: Deliveries | null = null
-  #leading: Leading | null = null
+  #writes: StateWrites | null = null
   #stateEpoch = 0
-  /** The highest start offset that the store is known to have. */
-  #storedStart = -1
   #checks: StoreChecks | null = null
   #ended: KafkaErrorName | null = null
-  /** Callbacks of waiting acknowledgements, by write number. One write runs at a time. */
-  readonly #onStored = new Map<number, OnStored[]>()
-  #writes = 0
-  #storing: Promise<void> | null = null
   #retry: { cancel(): void } | null = null
-  #letters: DeadLetterWriter | null = null
+  #letters: LetterWriter | null = null
   #writingLetters: Promise<void> | null = null
   /** The write that has to be stored before more dead letters are written; 0: none. */
   #lettersWrite = 0
@@ -74,9 +88,10 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   constructor(options: SharePartitionOptions) {
     this.#options = options
-    this.#reads = new MemberReads(options, this)
+    this.reads = new MemberReads(options, this)
+    this.#awaitsDispatcher = options.isQueue(options.key)
     options.partition.listen(this)
-    this.#loaded = this.#load(options.after)
+    this.loaded = this.#load(options.after)
   }
 
   get key(): SharePartitionKey {
@@ -96,19 +111,35 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     return this.#ended !== null
   }
 
+  /** Whether nothing may be delivered or given up. */
+  get isPaused(): boolean {
+    if (this.#deliveries === null || this.hasEnded) return true
+    return this.#awaitsDispatcher && this.#options.isQueue(this.key)
+  }
+
+  resume(): void {
+    this.#awaitsDispatcher = false
+    this.#afterChange()
+  }
+
   /** The error for clients if it has ended or its log is unreadable; otherwise null. */
   get error(): KafkaErrorName | null {
-    return this.#ended ?? this.#reads.error
+    return this.#ended ?? this.reads.error
   }
 
   /** Resolves when the write in progress, if any, has ended. */
   get settled(): Promise<void> {
-    return this.#storing ?? Promise.resolve()
+    return this.#writes?.current ?? Promise.resolve()
   }
 
   /** Resolves once all changes are stored, or a write has failed and is left for a retry. */
   async flushed(): Promise<void> {
-    while (this.#storing !== null) await this.#storing
+    while (this.#writes !== null && this.#writes.current !== null) await this.#writes.current
+  }
+
+  /** Resolves once all changes so far are stored, after retries; with false if it ends first. */
+  async stored(): Promise<boolean> {
+    return !this.hasEnded && (this.#writes?.stored() ?? true)
   }
 
   /** Whether dead letters are unfinished, or may turn out to be once the state is loaded. */
@@ -133,21 +164,11 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     this.#checks.ask()
   }
 
-  /**
-   * Ends this share partition if its stored state was replaced. Also compares the start offset: a
-   * new group with the same name may have the same state epoch. Returns false if the check must be
-   * repeated.
-   */
+  /** Returns false if the check must be repeated. */
   async #endIfReplaced(): Promise<boolean> {
-    if (this.#leading === null) return false
-    const { persister, key } = this.#options
-    const knownStart = this.#storedStart
-    const stored = await persister.readSummary(key, this.#leading.leaderEpoch).catch(() => null)
-    if (stored === null) return false
-    if (typeof stored === 'string') return !isPassing(stored)
-    if (stored.stateEpoch !== this.#stateEpoch || stored.startOffset < knownStart)
-      this.end(notLeader)
-    return true
+    const isReplaced = (await this.#writes?.isReplaced()) ?? null
+    if (isReplaced === true) this.end(notLeader)
+    return isReplaced !== null
   }
 
   async #load(after: Promise<void>): Promise<void> {
@@ -156,12 +177,14 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     await after
     try {
       const leading = await partition.lead()
-      const loaded = await loadDeliveries({ ...this.#options, leading })
+      const isKept = this.#awaitsDispatcher || this.#options.isKept()
+      const loaded = await loadDeliveries({ ...this.#options, leading, isKept })
       if (this.#ended !== null) return
       if (typeof loaded === 'string') return this.#afterFailedLoad(loaded)
-      this.#leading = leading
+      const { leaderEpoch } = leading
+      const onWritten = (error: KafkaErrorName | null) => this.#onWritten(error)
+      this.#writes = new StateWrites({ ...this.#options, ...loaded, leaderEpoch, onWritten })
       this.#stateEpoch = loaded.stateEpoch
-      this.#storedStart = loaded.startOffset
       this.#deliveries = loaded.deliveries
       this.#letters = this.#letterWriter(leading, loaded)
       metrics.onLoaded(clock.monotonicMs() - sinceMs)
@@ -185,30 +208,41 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   /** Whether the next fetch may find records. */
   get isReady(): boolean {
-    return this.#reads.isReady
+    return this.reads.isReady
   }
 
   bytesThere(enough: number): Promise<number> {
-    return this.#reads.bytesThere(enough)
+    return this.reads.bytesThere(enough)
   }
 
   take(request: TakeRequest): Promise<Taken> {
-    return this.#reads.take(request)
+    return this.reads.take(request)
+  }
+
+  async unpack(batch: Buffer): Promise<Buffer> {
+    const { log } = await this.#options.partition.lead()
+    return this.#options.lookUps.unpackerOf(log)(batch)
   }
 
   afterRead(): void {
-    this.#store()
+    const { budget, settings } = this.#options
+    if (this.#deliveries === null || this.hasEnded) return
+    if (settings().hasLargeWindow)
+      this.#deliveries.runsMax = budget.grant(this, this.#deliveries.size)
+    this.#writes?.store()
     this.#watchLocks()
   }
 
   /** Finishes expired records, as members' fetches would. */
   async settle(sweep: ExpirySweep): Promise<void> {
-    const { timers } = this.#options
+    const { timers, isQueue } = this.#options
+    // Its dispatcher does that.
+    if (isQueue(this.key)) return
     const { promise: isOver, resolve } = Promise.withResolvers<void>()
     const timer = timers.schedule(settleMsMax, resolve)
-    await Promise.race([this.#loaded, isOver])
+    await Promise.race([this.loaded, isOver])
     timer.cancel()
-    await this.#reads.finishExpired(sweep, this.#stateEpoch)
+    await finishExpired(this, this.#options, { sweep, stateEpoch: this.#stateEpoch })
     await this.flushed()
   }
 
@@ -222,7 +256,8 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   ): Promise<KafkaErrorName | null> {
     if (this.#ended !== null) return Promise.resolve(this.#ended)
     // The state is not loaded yet, so the records were acquired from an earlier leader.
-    if (this.#deliveries === null) return Promise.resolve('INVALID_RECORD_STATE')
+    if (this.#deliveries === null || this.#writes === null)
+      return Promise.resolve('INVALID_RECORD_STATE')
     const { clock, settings, metrics } = this.#options
     const nowMs = clock.monotonicMs()
     const { error, write } = this.#deliveries.acknowledge(owner, batches, nowMs, settings())
@@ -230,39 +265,70 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     if (error !== null) return Promise.resolve(error)
     metrics.onAcknowledged(batches)
     if (write === 0) return Promise.resolve(null)
-    return new Promise((resolve) => {
-      const waiting = this.#onStored.get(write) ?? []
-      if (waiting.length === 0) this.#onStored.set(write, waiting)
-      waiting.push(resolve)
-      this.#store()
-    })
+    const outcome = this.#writes.acknowledged(write)
+    this.#writes.store()
+    return outcome
+  }
+
+  /** Makes a change and stores it. Returns null if the state is not loaded, or has ended. */
+  change<T>(act: (deliveries: Deliveries, settings: DeliverySettings) => T): T | null {
+    if (this.#deliveries === null || this.hasEnded) return null
+    const result = act(this.#deliveries, this.#options.settings())
+    this.#afterChange()
+    return result
+  }
+
+  /** Gives up the oldest ready records, and returns their number. */
+  dropHead(count: number): number {
+    const end = this.reads.visibleEnd
+    if (this.isPaused || count <= 0 || this.#deliveries?.ready(end) === 0) return 0
+    return this.change((core, settings) => core.dropOldest(count, end, settings)) ?? 0
+  }
+
+  /** Finishes all that no consumer has, and returns the number; null while it is paused. */
+  purge(): number | null {
+    return this.isPaused ? null : this.change((core) => core.purge(this.reads.visibleEnd))
   }
 
   /** Releases the records that a session has acquired. */
   release(owner: number): void {
     const { clock, settings } = this.#options
     this.#deliveries?.release(owner, clock.monotonicMs(), settings())
-    this.#reads.forget(owner)
+    this.reads.forget(owner)
     this.#afterChange()
   }
 
   #afterChange(): void {
     this.#writeDeadLetters()
-    this.#store()
-    this.#watchLocks()
-    this.waiting.wakeNext()
+    this.afterRead()
+    this.wake()
   }
 
-  #letterWriter({ log }: Leading, { stateEpoch }: LoadedDeliveries): DeadLetterWriter {
+  wake(): void {
+    this.waiting.wakeNext()
+    this.notify()
+  }
+
+  notify(): void {
+    if (this.listeners.size === 0 || this.#isNotifying) return
+    this.#isNotifying = true
+    queueMicrotask(() => {
+      this.#isNotifying = false
+      for (const listener of this.listeners) listener()
+    })
+  }
+
+  #letterWriter({ log }: Leading, { stateEpoch }: LoadedDeliveries): LetterWriter {
     const { deadLetters: topics, lookUps } = this.#options
     const unpack = lookUps.unpackerOf(log)
     const { topic } = this
-    return new DeadLetterWriter({ ...this.#options, stateEpoch, topic, log, unpack, topics })
+    const options = { ...this.#options, stateEpoch, topic, log, unpack, topics }
+    return options.letterWriter?.(options) ?? new DeadLetterWriter(options)
   }
 
   /** Writes one batch at a time, once the previous batch's records are stored as archived. */
   #writeDeadLetters(): void {
-    if (this.#ended !== null || this.#writingLetters !== null || this.#lettersWrite > 0) return
+    if (this.isPaused || this.#writingLetters !== null || this.#lettersWrite > 0) return
     const due = this.#deliveries?.dueLetters() ?? []
     if (due.length > 0) this.#writingLetters = this.#writeLetters(due)
   }
@@ -277,47 +343,16 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     this.#afterChange()
   }
 
-  /** Starts a write if one is due. Changes made during a write go into the next one. */
-  #store(): void {
-    if (this.#ended !== null) return
-    const write = this.#deliveries?.beginWrite() ?? null
-    if (write === null) return
-    this.#retry?.cancel()
-    this.#writes++
-    this.#storing = this.#write(write)
-  }
-
-  async #write(write: WindowWrite): Promise<void> {
-    const { persister, key, clock, settings, metrics } = this.#options
-    const sinceMs = clock.monotonicMs()
-    const leaderEpoch = this.#leading?.leaderEpoch ?? -1
-    const stored = { ...write, stateEpoch: this.#stateEpoch, leaderEpoch }
-    let error: KafkaErrorName | null
-    try {
-      error = await persister.write(key, stored)
-    } catch {
-      error = 'UNKNOWN_SERVER_ERROR'
-    }
-    this.#storing = null
-    metrics.onWritten(clock.monotonicMs() - sinceMs, error === null)
-    this.#deliveries?.endWrite(error === null, clock.monotonicMs(), settings())
-    if (error === null) this.#storedStart = Math.max(this.#storedStart, write.startOffset)
-    if (error === null && this.#writes >= this.#lettersWrite) this.#lettersWrite = 0
-    const answer = error === null ? null : clientError(error)
-    const waiting = this.#onStored.get(this.#writes) ?? []
-    this.#onStored.delete(this.#writes)
-    for (const onStored of waiting) onStored(answer)
+  #onWritten(error: KafkaErrorName | null): void {
     if (error === null) {
+      if ((this.#writes?.lastStored ?? 0) >= this.#lettersWrite) this.#lettersWrite = 0
       this.#afterChange()
       if (this.isLeft) this.leave()
       return
     }
     if (!isPassing(error)) return this.#refuse(error)
     this.#watchLocks()
-    this.waiting.wakeNext()
-    // If no acknowledgement waits, retry after a delay, or with the next change.
-    if (this.#onStored.size > 0) this.#store()
-    else this.#retry = this.#options.timers.schedule(retryMs, () => this.#store())
+    this.wake()
   }
 
   /** Keeps one timer, for the lock that expires next. */
@@ -326,7 +361,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     if (this.#ended !== null || nextMs >= this.#lockTimerMs) return
     this.#lockTimer?.cancel()
     this.#lockTimerMs = nextMs
-    const leastMs = Math.floor((this.#deliveries?.runs.length ?? 0) / runsPerTimerMs)
+    const leastMs = Math.floor((this.#deliveries?.size ?? 0) / runsPerTimerMs)
     const delayMs = Math.max(leastMs, nextMs - this.#options.clock.monotonicMs())
     this.#lockTimer = this.#options.timers.schedule(delayMs, () => this.#expireLocks())
   }
@@ -340,8 +375,8 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   }
 
   onAdvance(): void {
-    this.waiting.wakeNext()
-    this.#reads.scanBacklog()
+    this.wake()
+    this.reads.scanBacklog()
   }
 
   /** Called when the leadership ends or restarts, or the log fails. */
@@ -364,16 +399,13 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     this.#options.partition.unlisten(this)
     this.#lockTimer?.cancel()
     this.#retry?.cancel()
-    this.#reads.close()
+    this.reads.close()
     this.#letters?.close()
     this.#checks?.close()
-    const underWay = this.#storing === null ? 0 : this.#writes
-    for (const [write, waiting] of this.#onStored) {
-      if (write === underWay) continue
-      this.#onStored.delete(write)
-      for (const onStored of waiting) onStored(error)
-    }
+    this.#writes?.close(error)
+    this.#options.budget.release(this)
     this.#options.onEnd(this)
     this.waiting.wakeAll()
+    this.notify()
   }
 }

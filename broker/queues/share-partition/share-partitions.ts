@@ -16,13 +16,17 @@ import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
 import type { TellTrace } from './delivery-trace.ts'
 import { refusalsToldEveryMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
 import { PartitionMap } from './partition-map.ts'
+import { RunBudget } from './run-budget.ts'
 import { BacklogScans } from './select/backlog-scans.ts'
 import { ExpirySweeps } from './select/expiry-sweep.ts'
 import { ShareMetrics } from './share-metrics.ts'
-import { SharePartition } from './share-partition.ts'
+import { SharePartition, type SharePartitionOptions } from './share-partition.ts'
 import { type ShareSession, ShareSessions } from './share-sessions.ts'
 
-export interface SharePartitionsOptions {
+export interface SharePartitionsOptions
+  extends Pick<SharePartitionOptions, 'isQueue' | 'createState'> {
+  /** The largest record that the state store takes. */
+  readonly stateBytesMax: () => number
   readonly persister: Persister
   readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
   readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
@@ -43,6 +47,8 @@ export interface ClientConnection {
   readonly signal: AbortSignal
 }
 
+type Adapt = (options: SharePartitionOptions) => SharePartitionOptions
+
 export class SharePartitions {
   readonly #options: SharePartitionsOptions
   #tellTrace: TellTrace | null = null
@@ -53,14 +59,16 @@ export class SharePartitions {
   /** Writes in progress of ended share partitions; a successor waits for them before it loads. */
   readonly #settling = new Map<string, Promise<void>>()
   readonly #connections = new WeakMap<object, Set<ShareSession>>()
-  /** Number of `settle` calls in progress by group; they keep a group without sessions in use. */
-  readonly #settledGroups = new Map<string, number>()
+  /** By group: what keeps it in use without sessions. */
+  readonly #keepers = new Map<string, Set<{ readonly creates: boolean }>>()
+  readonly #budget: RunBudget
   readonly #sweeps = new ExpirySweeps()
   #count = 0
   #refusalToldMs = Number.NEGATIVE_INFINITY
 
   constructor(options: SharePartitionsOptions) {
     this.#options = options
+    this.#budget = new RunBudget(options.stateBytesMax)
     const { sessionsMax } = options
     this.sessions = new ShareSessions({ sessionsMax, partitionsMax: sessionPartitionsMax })
   }
@@ -68,6 +76,10 @@ export class SharePartitions {
   /** Sets the receiver of trace events. */
   tellTraces(tell: TellTrace): void {
     this.#tellTrace = tell
+  }
+
+  get time(): Pick<SharePartitionsOptions, 'clock' | 'timers'> {
+    return this.#options
   }
 
   get count(): number {
@@ -91,6 +103,7 @@ export class SharePartitions {
     groupId: string,
     topic: TopicImage | undefined,
     index: number,
+    adapt?: Adapt,
   ): SharePartition | KafkaErrorName {
     // A leader that may not write may have a successor that delivers the same records.
     const partition = this.#options.replicas.writable(topic, index)
@@ -98,15 +111,18 @@ export class SharePartitions {
     const known = this.existing(groupId, partition.topicId, index)
     if (known !== undefined) return known
     return this.#count < sharePartitionsMax
-      ? this.#create(groupId, partition)
+      ? this.#create(groupId, partition, adapt)
       : 'UNKNOWN_SERVER_ERROR'
   }
 
-  #create(groupId: string, partition: Partition): SharePartition {
+  #create(groupId: string, partition: Partition, adapt?: Adapt): SharePartition {
     const { topicId, index } = partition
     const key = { groupId, topicId, partition: index }
-    const made = new SharePartition({
+    const options: SharePartitionOptions = {
       ...this.#options,
+      clock: anchored(this.#options.clock),
+      budget: this.#budget,
+      isKept: () => [...(this.#keepers.get(groupId) ?? [])].some(({ creates }) => creates),
       key,
       partition,
       settings: () => this.#options.settings(groupId),
@@ -117,7 +133,8 @@ export class SharePartitions {
       after: this.#settling.get(textOf(key)) ?? Promise.resolve(),
       onEnd: (ended) => this.#onEnd(ended),
       onRefused: (refused, error) => this.#onRefused(refused, error),
-    })
+    }
+    const made = new SharePartition(adapt?.(options) ?? options)
     const partitions = this.#groups.get(groupId) ?? new PartitionMap<SharePartition>()
     if (partitions.size === 0) this.#groups.set(groupId, partitions)
     partitions.set(topicId, index, made)
@@ -230,31 +247,75 @@ export class SharePartitions {
     for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.release(owner)
   }
 
+  /**
+   * Keeps the group's share partitions loaded without sessions, and has missing states created,
+   * until the returned function is called.
+   */
+  keep(groupId: string): () => void {
+    this.#refresh(groupId)
+    const release = this.#keep(groupId, { creates: true })
+    // It never rejects.
+    return () => void release()
+  }
+
+  #keep(groupId: string, keeper: { readonly creates: boolean }): () => Promise<void> {
+    const keepers = this.#keepers.get(groupId) ?? new Set()
+    this.#keepers.set(groupId, keepers.add(keeper))
+    return async () => {
+      if (keepers.delete(keeper) && keepers.size === 0) this.#keepers.delete(groupId)
+      if (!this.#isUsed(groupId)) await this.#endGroup(groupId)
+    }
+  }
+
+  /** Finishes all that no consumer has. Resolves with the number once that is stored. */
+  async purge(
+    groupId: string,
+    topic: TopicImage | undefined,
+    index: number,
+  ): Promise<number | KafkaErrorName> {
+    this.#refresh(groupId)
+    const release = this.#keep(groupId, { creates: false })
+    try {
+      const found = this.find(groupId, topic, index)
+      if (typeof found === 'string') return found
+      await found.loaded
+      const count = found.purge()
+      if (count !== null && (await found.stored())) return count
+      return found.error ?? 'COORDINATOR_LOAD_IN_PROGRESS'
+    } finally {
+      await release()
+    }
+  }
+
   /** Finishes expired records, even if the group has no members. */
   async settle(groupId: string, topic: TopicImage, partitions: readonly number[]): Promise<void> {
-    this.#settledGroups.set(groupId, (this.#settledGroups.get(groupId) ?? 0) + 1)
+    const release = this.#keep(groupId, { creates: false })
     try {
       const found = partitions.map((index) => this.find(groupId, topic, index))
       const nowMs = this.#options.clock.monotonicMs()
       const served = found.filter((one) => typeof one !== 'string')
       await Promise.all(served.map((one) => one.settle(this.#sweeps.of(textOf(one.key), nowMs))))
     } finally {
-      const others = (this.#settledGroups.get(groupId) ?? 1) - 1
-      if (others > 0) this.#settledGroups.set(groupId, others)
-      else this.#settledGroups.delete(groupId)
+      await release()
     }
-    if (!this.#isUsed(groupId)) await this.#endGroup(groupId)
   }
 
   #isUsed(groupId: string): boolean {
-    return this.sessions.has(groupId) || this.#settledGroups.has(groupId)
+    return this.sessions.has(groupId) || this.#keepers.has(groupId)
   }
 
   /** Ends the share partitions of a group without sessions here, after storing pending changes. */
   async #endGroup(groupId: string): Promise<void> {
     const partitions = this.#groups.get(groupId)?.values() ?? []
-    await Promise.all(partitions.map((partition) => partition.flushed()))
+    const flush = () => Promise.all(partitions.map((partition) => partition.flushed()))
+    await flush()
     if (this.#isUsed(groupId)) return
+    if (this.settingsOf(groupId).hasHandover) {
+      const ofMembers = partitions.filter(({ key }) => !this.#options.isQueue(key))
+      for (const partition of ofMembers) partition.change((core) => core.clearMark())
+      await flush()
+      if (this.#isUsed(groupId)) return
+    }
     for (const partition of partitions) partition.leave()
   }
 
@@ -267,4 +328,10 @@ export class SharePartitions {
 
 function textOf(key: SharePartition['key']): string {
   return `${key.groupId}:${key.topicId}:${key.partition}`
+}
+
+/** Monotonic time that begins at the wall time, so that stored times suit the next leader. */
+function anchored(clock: Clock): Clock {
+  const shiftMs = Math.round(clock.nowMs() - clock.monotonicMs())
+  return { nowMs: () => clock.nowMs(), monotonicMs: () => clock.monotonicMs() + shiftMs }
 }

@@ -1,5 +1,5 @@
-// Converts a window to the format of the state store: batches of offsets with Kafka's state codes.
-// Pure. Locks are never stored: they end with their leader.
+// Converts a window to the format of the state store, and back: batches of offsets with Kafka's
+// state codes. Pure. Locks are never stored.
 
 import type {
   StateBatch,
@@ -11,32 +11,30 @@ import {
   deadLetterReasons,
   isFinal,
   type Run,
-  sizeOf,
   type Window,
+  where,
 } from './window.ts'
 
 /** Kafka's field has 32 bits; more records can be finished behind one that waits for days. */
 const countMax = 2 ** 31 - 1
+
+export const unwritten = where(({ isUnwritten }) => isUnwritten)
+const unfinished = where(({ state, next }) => !isFinal(next ?? state))
 
 /**
  * Builds a write of the unwritten runs, or of all if `isWhole`. Pending acknowledgements count as
  * applied, which they are once stored. Finished runs at the start only advance the start offset.
  */
 export function stateWrite(
-  { start, runs }: Pick<Window, 'start' | 'runs'>,
+  window: Window,
   { isWhole }: { readonly isWhole: boolean },
 ): Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'> {
-  let startOffset = start
-  let deliveryCompleteCount = 0
+  const [first] = window.select(unfinished)
+  const startOffset = first?.first ?? window.end
+  const deliveryCompleteCount = window.done - (startOffset - window.start)
   const batches: StateBatch[] = []
-  for (const run of runs) {
-    const isDone = isFinal(run.next ?? run.state)
-    if (isDone && run.first === startOffset) {
-      startOffset = run.last + 1
-      continue
-    }
-    if (isDone) deliveryCompleteCount += sizeOf(run)
-    if (run.isUnwritten || isWhole) addBatch(batches, run)
+  for (const run of isWhole ? window.runs : window.select(unwritten)) {
+    if (run.first >= startOffset) addBatch(batches, run)
   }
   return { startOffset, deliveryCompleteCount: Math.min(deliveryCompleteCount, countMax), batches }
 }
@@ -54,13 +52,15 @@ function addBatch(batches: StateBatch[], run: Run): void {
     before?.lastOffset === first - 1 &&
     before.deliveryState === deliveryState &&
     before.deliveryCount === deliveryCount &&
-    before.reason === reason
+    before.reason === reason &&
+    (before.dueMs ?? 0) === run.dueMs
   if (goesOn) {
     batches[batches.length - 1] = { ...before, lastOffset: last }
     return
   }
   const batch = { firstOffset: first, lastOffset: last, deliveryState, deliveryCount }
-  batches.push(reason === undefined ? batch : { ...batch, reason })
+  if (run.dueMs > 0) batches.push({ ...batch, dueMs: run.dueMs })
+  else batches.push(reason === undefined ? batch : { ...batch, reason })
 }
 
 function storedReason({ reason }: Run): number | undefined {
@@ -71,4 +71,26 @@ function storedState(state: DeliveryState): StoredDeliveryState {
   if (state === 'acknowledged') return 2
   if (state === 'archiving') return 3
   return state === 'archived' ? 4 : 0
+}
+
+/** A stored pause counts if it ends after `nowMs`, and up to `dueMsMax`. */
+export function restore(
+  window: Window,
+  { firstOffset, lastOffset, deliveryState, deliveryCount, reason, dueMs = 0 }: StateBatch,
+  { nowMs, dueMsMax }: { readonly nowMs: number; readonly dueMsMax: number },
+): void {
+  if (lastOffset >= window.end) window.extendTo(lastOffset)
+  window.update(firstOffset, lastOffset, (run) => {
+    run.deliveries = deliveryCount
+    if (deliveryState === 2) run.state = 'acknowledged'
+    else if (deliveryState === 4) run.state = 'archived'
+    else if (deliveryState === 3) {
+      run.state = 'archiving'
+      run.reason = deadLetterReasons[(reason ?? 0) - 1] ?? null
+    } else if (Math.min(dueMs, dueMsMax) > nowMs) {
+      run.state = 'waiting'
+      run.dueMs = dueMs
+      run.lockEndMs = Math.min(dueMs, dueMsMax)
+    }
+  })
 }

@@ -6,15 +6,18 @@ export type DeliverySettings = Pick<
   ShareGroupSettings,
   'recordLockDurationMs' | 'deliveryCountLimit' | 'recordLocksMax' | 'mayRenew'
 > &
-  Partial<Pick<ShareGroupSettings, 'releaseBackoff' | 'deadLetters'>>
+  Partial<ShareGroupSettings>
 
 export interface OffsetRange {
   readonly first: number
   readonly last: number
 }
 
-/** `expired`: the record's time to live has passed. `unfiltered`: the group's filter rejects it. */
-export type GiveUpReason = 'expired' | 'unfiltered'
+/**
+ * `expired`: the record's time to live has passed. `unfiltered`: the group's filter rejects it.
+ * `maxlen`: it is the oldest of too many.
+ */
+export type GiveUpReason = 'expired' | 'unfiltered' | 'maxlen' | 'purged'
 
 /** A range of records: deliverable, or to be given up if it has a `fate`. */
 export interface FoundRange extends OffsetRange {
@@ -34,6 +37,14 @@ export interface FoundRecords<Range extends OffsetRange = FoundRange> {
   readonly batches: readonly Range[]
   /** Only selected records were read: they may lie anywhere ahead, and the gaps are unknown. */
   readonly isSparse?: boolean
+  readonly keys?: FoundKeys
+}
+
+/** The keys of the records of a read, up to `end`. Records without a key are left out. */
+export interface FoundKeys {
+  /** Ascending. */
+  readonly byOffset: ReadonlyMap<number, string>
+  readonly end: number
 }
 
 /** `unseen`: no consumer got the record, so its delivery does not count. */

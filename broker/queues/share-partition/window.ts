@@ -1,15 +1,20 @@
 // The window of a share partition: all offsets before its start are finished, and none from its end
-// on was delivered yet. Stored as runs of offsets with the same state, in one sorted array without
-// gaps. Owns the runs and their counts; the state transitions are in deliveries.ts, acquire.ts and
-// give-up.ts.
+// on was delivered yet. Kept as runs of offsets with the same state, without gaps. Owns the runs
+// and their counts; deliveries.ts leads to the state transitions.
 
 import { assert } from '../../runtime/assert.ts'
-import type { GiveUpReason } from './terms.ts'
+import { runsMax } from './limits.ts'
+import { type Rank, RunPages } from './run-pages.ts'
+import type { GiveUpReason, OffsetRange } from './terms.ts'
 
 export type DeliveryState =
   | 'available'
   /** Released, and not deliverable until its delay has passed (KIP-1395). */
   | 'waiting'
+  /** Behind an unfinished record with the same key (key-order.ts). */
+  | 'blocked'
+  /** A member may have it from an earlier leader, and gets time to say so. */
+  | 'reserved'
   | 'acquired'
   /** Given up, and archived once its dead letter is written (KIP-1191). */
   | 'archiving'
@@ -18,7 +23,7 @@ export type DeliveryState =
   | 'archived'
 
 /** Why a record gets a dead letter. Stored by position, from 1: add new reasons at the end. */
-export const deadLetterReasons = ['rejected', 'delivery_limit', 'expired'] as const
+export const deadLetterReasons = ['rejected', 'delivery_limit', 'expired', 'maxlen'] as const
 
 export type DeadLetterReason = (typeof deadLetterReasons)[number]
 
@@ -30,12 +35,14 @@ export interface Run {
   deliveries: number
   /** The session that has acquired the records. */
   owner: number
-  /** When acquired or waiting records become available again. */
+  /** When acquired, reserved or waiting records become available again. */
   lockEndMs: number
   /** The state of an acquired run once its acknowledgement is stored; null if none is pending. */
   next: DeliveryState | null
   /** The delay that the member requested with its release; 0: the group's backoff. */
   delayMs: number
+  /** The end of a pause that is stored; 0: none. */
+  dueMs: number
   /** Number of the write that stores `next` or the archiving state, counted from 1; 0: none. */
   write: number
   /** Why the run is archiving, or will be; null if unknown. */
@@ -50,6 +57,8 @@ export interface RunWatcher {
 }
 
 export const noOwner = 0
+/** The owner for all consumers of a queue that pushes. Its locks do not expire. */
+export const dispatcher = -1
 
 const untouched = {
   state: 'available',
@@ -58,12 +67,15 @@ const untouched = {
   lockEndMs: 0,
   next: null,
   delayMs: 0,
+  dueMs: 0,
   write: 0,
   reason: null,
   isUnwritten: false,
 } as const
 
-export function isFinal(state: DeliveryState): boolean {
+type FinalState = 'acknowledged' | 'archived'
+
+export function isFinal(state: DeliveryState): state is FinalState {
   return state === 'acknowledged' || state === 'archived'
 }
 
@@ -71,14 +83,28 @@ export function sizeOf({ first, last }: Pick<Run, 'first' | 'last'>): number {
   return last - first + 1
 }
 
+/** A search for `Window.select`. Make it once: pages remember their results by its identity. */
+export function where(applies: (run: Readonly<Run>) => boolean): Rank<Run> {
+  return (run) => (applies(run) ? 0 : Infinity)
+}
+
 export class Window {
   watcher: RunWatcher | null = null
+  /** Called when records are finished or dropped. Must not change the window. */
+  onFinished: ((run: Readonly<Run>) => void) | null = null
+  runsMax = runsMax
   #start: number
-  readonly #runs: Run[] = []
+  readonly #runs = new RunPages(absorb)
   #locks = 0
-  #available = 0
-  #waiting = 0
-  #archiving = 0
+  #done = 0
+  readonly #counts = {
+    available: 0,
+    waiting: 0,
+    blocked: 0,
+    reserved: 0,
+    acquired: 0,
+    archiving: 0,
+  }
 
   constructor(start: number) {
     this.#start = start
@@ -90,8 +116,7 @@ export class Window {
 
   /** Exclusive. */
   get end(): number {
-    const last = this.#runs.at(-1)
-    return last === undefined ? this.#start : last.last + 1
+    return (this.#runs.last?.last ?? this.#start - 1) + 1
   }
 
   /** Unfinished offsets that were delivered at least once or wait for their dead letters. */
@@ -99,35 +124,36 @@ export class Window {
     return this.#locks
   }
 
-  get available(): number {
-    return this.#available
+  /** Offsets that are finished, or will be once their acknowledgements are stored. */
+  get done(): number {
+    return this.#done
   }
 
-  get archiving(): number {
-    return this.#archiving
+  /** Unfinished offsets by state. */
+  get counts(): Readonly<Record<Exclude<DeliveryState, FinalState>, number>> {
+    return this.#counts
   }
 
-  get waiting(): number {
-    return this.#waiting
+  get runCount(): number {
+    return this.#runs.count
   }
 
+  /** Copies the whole list. */
   get runs(): readonly Readonly<Run>[] {
-    return this.#runs
+    return this.#runs.all()
   }
 
-  /** Index of the run that contains the offset; the number of runs if it is past the end. */
-  indexAt(offset: number): number {
-    let [low, high] = [0, this.#runs.length]
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.#runs[middle]?.last ?? offset) < offset) low = middle + 1
-      else high = middle
-    }
-    return low
+  /** The run with the offset; the first one for an offset before the start. */
+  at(offset: number): Readonly<Run> | undefined {
+    return this.#runs.at(offset)
   }
 
-  at(index: number): Readonly<Run> | undefined {
-    return this.#runs[index]
+  select(rank: Rank<Run>, rankMax = 0): Iterable<Readonly<Run>> {
+    return this.#runs.select(rank, rankMax)
+  }
+
+  lowest(rank: Rank<Run>): number {
+    return this.#runs.lowest(rank)
   }
 
   /** Extends the window to include `last`; the new offsets are available and undelivered. */
@@ -137,15 +163,13 @@ export class Window {
     const run = { ...untouched, first, last }
     this.#tally(run, 1)
     this.#runs.push(run)
-    this.#join(this.#runs.length - 1, this.#runs.length)
   }
 
   /** Removes the last run if it is available and was never delivered. */
   retract(): void {
-    const last = this.#runs.at(-1)
+    const { last } = this.#runs
     if (last === undefined || last.state !== 'available' || last.deliveries > 0) return
-    this.#runs.pop()
-    this.#tally(last, -1)
+    this.#runs.remove(last, (run) => this.#tally(run, -1))
   }
 
   /** Changes the offsets from `first` to `last`, then merges equal neighbouring runs. */
@@ -155,78 +179,53 @@ export class Window {
     change: (run: Run) => void,
     reason: GiveUpReason | null = null,
   ): void {
-    if (first > last || this.#runs.length === 0) return
-    const from = this.#cut(first)
-    const to = this.#cut(last + 1)
-    for (let index = from; index < to; index++) this.#change(index, change, reason)
-    this.#join(from, to)
+    if (first > last) return
+    this.#runs.update({ first, last }, (run) => {
+      const before = this.watcher === null ? null : { ...run }
+      const wasFinal = isFinal(run.state)
+      this.#tally(run, -1)
+      change(run)
+      this.#tally(run, 1)
+      if (before !== null) this.watcher?.onChange(before, run, reason)
+      if (!wasFinal && isFinal(run.state)) this.onFinished?.(run)
+    })
   }
 
-  /** Changes each run for which `applies` is true, without splitting it. */
-  updateEach(applies: (run: Readonly<Run>) => boolean, change: (run: Run) => void): void {
-    let [from, to] = [-1, 0]
-    for (let index = 0; index < this.#runs.length; index++) {
-      const run = this.#runs[index]
-      if (run === undefined || !applies(run)) continue
-      this.#change(index, change)
-      if (from < 0) from = index
-      to = index + 1
+  /** The ranges may be runs of this window. */
+  updateEach(ranges: Iterable<OffsetRange>, change: (run: Run) => void): void {
+    const joined: { first: number; last: number }[] = []
+    for (const { first, last } of ranges) {
+      const before = joined.at(-1)
+      if (before?.last === first - 1) before.last = last
+      else joined.push({ first, last })
     }
-    if (from >= 0) this.#join(from, to)
+    for (const { first, last } of joined) this.update(first, last, change)
   }
 
   /** Drops everything before the offset. */
   startAt(offset: number): void {
-    const count = this.#cut(offset)
-    for (const run of this.#runs.splice(0, count)) this.#tally(run, -1)
+    if (offset > this.end) this.extendTo(offset - 1)
+    this.#runs.remove({ first: this.#start, last: offset - 1 }, (run) => {
+      this.#tally(run, -1)
+      if (!isFinal(run.state)) this.onFinished?.({ ...run, isUnwritten: true })
+    })
     this.#start = offset
   }
 
-  #change(index: number, change: (run: Run) => void, reason: GiveUpReason | null = null): void {
-    const run = this.#runs[index]
-    if (run === undefined) return
-    const before = this.watcher === null ? null : { ...run }
-    this.#tally(run, -1)
-    change(run)
-    this.#tally(run, 1)
-    if (before !== null) this.watcher?.onChange(before, run, reason)
+  /** Drops the finished offsets at the start. */
+  advance(): void {
+    const run = this.at(this.#start)
+    if (run !== undefined && isFinal(run.state)) this.startAt(run.last + 1)
   }
 
   #tally(run: Run, sign: 1 | -1): void {
+    const { state, next, deliveries } = run
     const size = sign * sizeOf(run)
-    if (run.state === 'available') this.#available += size
-    if (run.state === 'waiting') this.#waiting += size
-    if (run.state === 'archiving') this.#archiving += size
-    if (!isFinal(run.state) && (run.state !== 'available' || run.deliveries > 0)) {
-      this.#locks += size
-    }
-  }
-
-  /**
-   * Splits a run at the offset and returns the index of the run that begins there. Splits nothing
-   * if the offset is outside the window.
-   */
-  #cut(offset: number): number {
-    const index = this.indexAt(offset)
-    const run = this.#runs[index]
-    if (run === undefined || run.first >= offset) return index
-    this.#runs.splice(index + 1, 0, { ...run, first: offset })
-    run.last = offset - 1
-    return index + 1
-  }
-
-  /** Merges equal neighbouring runs, from the one before `from` to the one at `to`. */
-  #join(from: number, to: number): void {
-    const begin = Math.max(0, from - 1)
-    const end = Math.min(this.#runs.length, to + 1)
-    let kept = begin
-    for (let index = begin + 1; index < end; index++) {
-      const [before, run] = [this.#runs[kept], this.#runs[index]]
-      if (before === undefined || run === undefined) break
-      if (areAlike(before, run)) absorb(before, run)
-      else this.#runs[++kept] = run
-    }
-    if (kept + 1 < end) this.#runs.splice(kept + 1, end - kept - 1)
+    if (isFinal(next ?? state)) this.#done += size
+    if (isFinal(state)) return
+    this.#counts[state] += size
+    if (state === 'blocked' || state === 'reserved') return
+    if (state !== 'available' || deliveries > 0) this.#locks += size
   }
 }
 
@@ -240,6 +239,7 @@ function areAlike(a: Run, b: Run): boolean {
     a.lockEndMs === b.lockEndMs &&
     a.next === b.next &&
     a.delayMs === b.delayMs &&
+    a.dueMs === b.dueMs &&
     a.write === b.write &&
     a.reason === b.reason &&
     a.isUnwritten === b.isUnwritten
@@ -251,10 +251,12 @@ function areAlike(a: Run, b: Run): boolean {
  * That batch has the larger delivery count, and is archived if the outcomes differ: by Kafka's
  * rules (merge-batches.ts) it then replaces all that is stored for its offsets.
  */
-function absorb(run: Run, next: Run): void {
+function absorb(run: Run, next: Run): boolean {
+  if (!areAlike(run, next)) return false
   run.isUnwritten ||=
     next.isUnwritten || run.state !== next.state || run.deliveries !== next.deliveries
   if (next.state === 'archived') run.state = 'archived'
   run.last = next.last
   run.deliveries = Math.max(run.deliveries, next.deliveries)
+  return true
 }

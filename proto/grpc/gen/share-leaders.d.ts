@@ -2,6 +2,26 @@
 import type * as grpc from '@grpc/grpc-js'
 import type { Codec, Method } from '../service.ts'
 
+export type SharePartition = {
+  groupId: string
+  topicId: string
+  partition: number
+}
+export interface SharePartitionInit {
+  readonly groupId?: string | null
+  readonly topicId?: string | null
+  readonly partition?: number | null
+}
+export const SharePartition: Codec<SharePartitionInit, SharePartition>
+
+export type Created = {
+  errorCode: number
+}
+export interface CreatedInit {
+  readonly errorCode?: number | null
+}
+export const Created: Codec<CreatedInit, Created>
+
 export type Shares = {
   groupId: string
   topicId: string
@@ -82,4 +102,11 @@ export const ShareCounts: {
 }
 export type ShareCountsHandlers = {
   count: grpc.handleUnaryCall<Starts, CountsInit>
+}
+
+export const ShareGroups: {
+  readonly createState: Method<SharePartitionInit, SharePartition, CreatedInit, Created>
+}
+export type ShareGroupsHandlers = {
+  createState: grpc.handleUnaryCall<SharePartition, CreatedInit>
 }

@@ -58,6 +58,7 @@ export type Write = {
   startOffset: number
   deliveryCompleteCount: number
   batches: Batch[]
+  deliveryMark: number | null
 }
 export interface WriteInit {
   readonly stateEpoch?: number | null
@@ -65,6 +66,7 @@ export interface WriteInit {
   readonly startOffset?: number | null
   readonly deliveryCompleteCount?: number | null
   readonly batches?: readonly BatchInit[] | null
+  readonly deliveryMark?: number | null
 }
 export const Write: Codec<WriteInit, Write>
 
@@ -86,6 +88,7 @@ export type Batch = {
   deliveryState: number
   deliveryCount: number
   reason: number
+  dueMs: number
 }
 export interface BatchInit {
   readonly firstOffset?: number | null
@@ -93,6 +96,7 @@ export interface BatchInit {
   readonly deliveryState?: number | null
   readonly deliveryCount?: number | null
   readonly reason?: number | null
+  readonly dueMs?: number | null
 }
 export const Batch: Codec<BatchInit, Batch>
 
@@ -120,6 +124,7 @@ export type State = {
   startOffset: number
   deliveryCompleteCount: number
   batches: Batch[]
+  deliveryMark: number | null
 }
 export interface StateInit {
   readonly stateEpoch?: number | null
@@ -127,6 +132,7 @@ export interface StateInit {
   readonly startOffset?: number | null
   readonly deliveryCompleteCount?: number | null
   readonly batches?: readonly BatchInit[] | null
+  readonly deliveryMark?: number | null
 }
 export const State: Codec<StateInit, State>
 

@@ -452,6 +452,15 @@ const samsa = $root.samsa = (() => {
             Write.prototype.startOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Write.prototype.deliveryCompleteCount = 0;
             Write.prototype.batches = $util.emptyArray;
+            Write.prototype.deliveryMark = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Write.prototype, "_deliveryMark", {
+                get: $util.oneOfGetter($oneOfFields = ["deliveryMark"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Write.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -471,6 +480,8 @@ const samsa = $root.samsa = (() => {
                 if (message.batches != null && message.batches.length)
                     for (let i = 0; i < message.batches.length; ++i)
                         $root.samsa.sharestate.Batch.encode(message.batches[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.deliveryMark != null && $Object.hasOwnProperty.call(message, "deliveryMark"))
+                    writer.uint32(48).int64(message.deliveryMark);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -546,6 +557,13 @@ const samsa = $root.samsa = (() => {
                             if (!(message.batches && message.batches.length))
                                 message.batches = [];
                             message.batches.push($root.samsa.sharestate.Batch.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.deliveryMark = reader.int64();
+                            message._deliveryMark = "deliveryMark";
                             continue;
                         }
                     }
@@ -714,6 +732,7 @@ const samsa = $root.samsa = (() => {
             Batch.prototype.deliveryState = 0;
             Batch.prototype.deliveryCount = 0;
             Batch.prototype.reason = 0;
+            Batch.prototype.dueMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Batch.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -732,6 +751,8 @@ const samsa = $root.samsa = (() => {
                     writer.uint32(32).int32(message.deliveryCount);
                 if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== 0)
                     writer.uint32(40).int32(message.reason);
+                if (message.dueMs != null && $Object.hasOwnProperty.call(message, "dueMs") && (typeof message.dueMs === "object" ? message.dueMs.low || message.dueMs.high : message.dueMs !== 0))
+                    writer.uint32(48).int64(message.dueMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -808,6 +829,15 @@ const samsa = $root.samsa = (() => {
                                 message.reason = value;
                             else
                                 delete message.reason;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.dueMs = value;
+                            else
+                                delete message.dueMs;
                             continue;
                         }
                     }
@@ -1019,6 +1049,15 @@ const samsa = $root.samsa = (() => {
             State.prototype.startOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             State.prototype.deliveryCompleteCount = 0;
             State.prototype.batches = $util.emptyArray;
+            State.prototype.deliveryMark = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(State.prototype, "_deliveryMark", {
+                get: $util.oneOfGetter($oneOfFields = ["deliveryMark"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             State.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1038,6 +1077,8 @@ const samsa = $root.samsa = (() => {
                 if (message.batches != null && message.batches.length)
                     for (let i = 0; i < message.batches.length; ++i)
                         $root.samsa.sharestate.Batch.encode(message.batches[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                if (message.deliveryMark != null && $Object.hasOwnProperty.call(message, "deliveryMark"))
+                    writer.uint32(48).int64(message.deliveryMark);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1113,6 +1154,13 @@ const samsa = $root.samsa = (() => {
                             if (!(message.batches && message.batches.length))
                                 message.batches = [];
                             message.batches.push($root.samsa.sharestate.Batch.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.deliveryMark = reader.int64();
+                            message._deliveryMark = "deliveryMark";
                             continue;
                         }
                     }

@@ -539,6 +539,7 @@ export type Acknowledgement = {
   lastOffset: number
   type: number
   delayMs: number
+  deliveryCount: number
 }
 export interface AcknowledgementInit {
   readonly id?: number | null
@@ -548,6 +549,7 @@ export interface AcknowledgementInit {
   readonly lastOffset?: number | null
   readonly type?: number | null
   readonly delayMs?: number | null
+  readonly deliveryCount?: number | null
 }
 export const Acknowledgement: Codec<AcknowledgementInit, Acknowledgement>
 
@@ -556,12 +558,14 @@ export type WorkResponse = {
   lockDurationMs: number
   results: AcknowledgementResult[]
   refused: RefusedPartition[]
+  hasHandover: boolean
 }
 export interface WorkResponseInit {
   readonly records?: readonly SharedRecordInit[] | null
   readonly lockDurationMs?: number | null
   readonly results?: readonly AcknowledgementResultInit[] | null
   readonly refused?: readonly RefusedPartitionInit[] | null
+  readonly hasHandover?: boolean | null
 }
 export const WorkResponse: Codec<WorkResponseInit, WorkResponse>
 

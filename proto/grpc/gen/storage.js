@@ -4389,6 +4389,7 @@ const samsa = $root.samsa = (() => {
                 Acknowledgement.prototype.lastOffset = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
                 Acknowledgement.prototype.type = 0;
                 Acknowledgement.prototype.delayMs = 0;
+                Acknowledgement.prototype.deliveryCount = 0;
 
                 Acknowledgement.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -4411,6 +4412,8 @@ const samsa = $root.samsa = (() => {
                         writer.uint32(48).int32(message.type);
                     if (message.delayMs != null && $Object.hasOwnProperty.call(message, "delayMs") && message.delayMs !== 0)
                         writer.uint32(56).int32(message.delayMs);
+                    if (message.deliveryCount != null && $Object.hasOwnProperty.call(message, "deliveryCount") && message.deliveryCount !== 0)
+                        writer.uint32(64).int32(message.deliveryCount);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -4507,6 +4510,15 @@ const samsa = $root.samsa = (() => {
                                     delete message.delayMs;
                                 continue;
                             }
+                        case 8: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.deliveryCount = value;
+                                else
+                                    delete message.deliveryCount;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -4543,6 +4555,7 @@ const samsa = $root.samsa = (() => {
                 WorkResponse.prototype.lockDurationMs = 0;
                 WorkResponse.prototype.results = $util.emptyArray;
                 WorkResponse.prototype.refused = $util.emptyArray;
+                WorkResponse.prototype.hasHandover = false;
 
                 WorkResponse.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -4562,6 +4575,8 @@ const samsa = $root.samsa = (() => {
                     if (message.refused != null && message.refused.length)
                         for (let i = 0; i < message.refused.length; ++i)
                             $root.samsa.storage.v1.RefusedPartition.encode(message.refused[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                    if (message.hasHandover != null && $Object.hasOwnProperty.call(message, "hasHandover") && message.hasHandover !== false)
+                        writer.uint32(40).bool(message.hasHandover);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -4626,6 +4641,15 @@ const samsa = $root.samsa = (() => {
                                 if (!(message.refused && message.refused.length))
                                     message.refused = [];
                                 message.refused.push($root.samsa.storage.v1.RefusedPartition.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.hasHandover = value;
+                                else
+                                    delete message.hasHandover;
                                 continue;
                             }
                         }

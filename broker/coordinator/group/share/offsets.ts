@@ -34,6 +34,7 @@ import {
   type StateTopics,
   withoutTopics,
 } from './state-partitions.ts'
+import { refreshEpoch } from './target.ts'
 
 function problemOf(group: Group | undefined): KafkaErrorName | null {
   if (group?.type !== 'share') return 'GROUP_ID_NOT_FOUND'
@@ -45,7 +46,8 @@ export function alterShareOffsets(step: Step, event: AlterShareOffsetsEvent): vo
   const { groupId, token, request } = event
   const known = step.state.groups.get(groupId)
   const error = known === undefined ? null : problemOf(known)
-  if (error !== null) return step.respond(token, alterOffsetsError(error))
+  const isAllowed = error === 'NON_EMPTY_GROUP' && event.isFirstState === true
+  if (error !== null && !isAllowed) return step.respond(token, alterOffsetsError(error))
   const asked = new Map<string, { name: string; offsets: Map<number, number> }>()
   const responses = request.topics.map(({ topicName, partitions }) => {
     const topic = step.topics.byName(topicName)
@@ -74,7 +76,7 @@ interface Altering {
 
 function beginAltering(
   step: Step,
-  { groupId, token }: AlterShareOffsetsEvent,
+  { groupId, token, isFirstState }: AlterShareOffsetsEvent,
   { known, asked, response }: Altering,
 ): void {
   const topics: StateTopics = new Map(
@@ -86,6 +88,8 @@ function beginAltering(
   attempt(step, { groupId, token }, alterOffsetsError, (changes) => {
     const group = known?.type === 'share' ? known : new ShareGroup(groupId)
     if (group !== known) admitGroup(step, changes, { made: group, replaced: undefined })
+    // A higher state epoch fences a request that a member's heartbeat has begun.
+    if (isFirstState === true) refreshEpoch(step, changes, { group, must: true })
     const value = beginInitializing(group, topics, step.topics)
     changeShare(changes, { type: 'statePartitions', groupId, value })
     const stateEpoch = group.groupEpoch

@@ -169,12 +169,15 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
   ],
   alterShareGroupOffsets: ({ groupId, topics }, { errorCode: ofAll, responses }) => {
     const byTopic = Map.groupBy(responses, ({ topicName }) => topicName)
-    return topics.map(({ topicName, partitions }) => {
+    return topics.map(({ topicName, partitions, samsaPurge }) => {
       const answers = byTopic.get(topicName)?.[0]?.partitions ?? []
       const offsets = partitions.map((one) => `${one.partitionIndex}:${one.startOffset}`)
       return {
         resource: `GROUP:${groupId}`,
-        change: `starts in ${topicName} at ${offsets.join(' ')}`,
+        change:
+          samsaPurge >= 0
+            ? `purged in ${topicName}-${samsaPurge}`
+            : `starts in ${topicName} at ${offsets.join(' ')}`,
         errorCode: ofAll || (answers.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0),
       }
     })

@@ -161,6 +161,9 @@ export const alterShareGroupOffsets: Guard<'alterShareGroupOffsets'> = (
   const [topics, hidden] = split(request.topics, ({ topicName }) =>
     rights.can('READ', 'TOPIC', topicName),
   )
+  if (hidden.some(({ samsaPurge }) => samsaPurge >= 0)) {
+    return { response: { ...topicDenied, responses: [] } }
+  }
   const refused = hidden.map(({ topicName, partitions }) => ({
     topicName,
     topicId: image.topicsByName.get(topicName)?.id ?? noTopicId,

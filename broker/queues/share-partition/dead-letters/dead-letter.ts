@@ -21,6 +21,7 @@ const messages: Readonly<Record<DeadLetterReason, string>> = {
   rejected: 'Offset rejected by client.',
   delivery_limit: 'Offset delivery count exceeded the threshold.',
   expired: 'Record expired before it was finished.',
+  maxlen: 'Record was the oldest of a full queue.',
 }
 
 export interface Origin {

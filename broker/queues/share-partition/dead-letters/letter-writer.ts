@@ -69,7 +69,7 @@ export interface DeadLetterWriterOptions {
   readonly metrics: ShareMetrics
 }
 
-type Due = Pick<Run, 'first' | 'last' | 'deliveries' | 'reason'>
+export type Due = Pick<Run, 'first' | 'last' | 'deliveries' | 'reason'>
 
 /** Letters are changed only after their topic has refused them: see `acceptable`. */
 type Form = 'copied' | 'acceptable'
@@ -79,6 +79,8 @@ interface Letters {
   readonly records: RecordInput[]
   readonly ranges: OffsetRange[]
 }
+
+export type LetterWriter = Pick<DeadLetterWriter, 'write' | 'close'>
 
 export class DeadLetterWriter {
   readonly #options: DeadLetterWriterOptions
@@ -247,7 +249,7 @@ function producerIdOf(
 }
 
 /** An upper bound of the record's size in a batch. */
-function sizeOf({ key, value, headers = [] }: RecordInput): number {
+export function sizeOf({ key, value, headers = [] }: RecordInput): number {
   const partBytes = 5
   let size = 30 + (key?.length ?? 0) + (value?.length ?? 0)
   for (const { key: name, value: text } of headers) {

@@ -2,13 +2,13 @@
 // or cannot be decompressed are skipped: their dead letters have only headers.
 
 import { baseOffset, batchHeaderBytes, batchSize, compressionId } from '@samsa/proto/record/batch'
-import { batchPositions } from '@samsa/proto/record/batches'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { type PartitionLog, type UnpackBatch, wholeLog } from '../../../log/partition-log.ts'
 import { readForConsumer } from '../../../partition/io/read.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { foundRecords } from '../found-records.ts'
 import { unpacked } from '../select/read-batches.ts'
 import type { OffsetRange } from '../terms.ts'
 import type { Original } from './dead-letter.ts'
@@ -18,6 +18,7 @@ export async function* originals(
   log: PartitionLog,
   ranges: readonly OffsetRange[],
   unpack: UnpackBatch,
+  { committed = false } = {},
 ): AsyncGenerator<readonly [offset: number, Original], void, void> {
   let [index, offset] = [0, wholeLog(log).logStartOffset]
   for (;;) {
@@ -25,8 +26,9 @@ export async function* originals(
     const next = ranges[index]
     if (next === undefined) return
     offset = Math.max(offset, next.first)
-    const { records, nextOffset } = await readAt(log, offset)
-    for (const at of batchPositions(records)) {
+    const read = await readAt(log, offset, committed)
+    const { records, nextOffset } = read
+    for (const { at } of foundRecords(offset, read).batches) {
       const batch = records.subarray(at, at + batchSize(records, at))
       const payload = await payloadOf(batch, unpack)
       if (payload === null) continue
@@ -47,12 +49,12 @@ export async function* originals(
   }
 }
 
-async function readAt(log: PartitionLog, offset: number) {
-  const nothing = { records: Buffer.alloc(0), nextOffset: offset }
+async function readAt(log: PartitionLog, offset: number, committed: boolean) {
+  const nothing = { records: Buffer.alloc(0), nextOffset: offset, abortedTransactions: null }
   if (offset >= log.highWatermark) return nothing
   try {
     // One batch at a time: only one record of it may be wanted.
-    const read = { offset, maxBytes: 1, minOneBatch: true, committed: false }
+    const read = { offset, maxBytes: 1, minOneBatch: true, committed }
     return await readForConsumer(log, { ...read, allocate: (size) => Buffer.allocUnsafe(size) })
   } catch (error) {
     // The log start offset has passed `offset` meanwhile.

@@ -22,6 +22,8 @@ export interface SelectionRules {
   readonly ttlMs: number
   /** The group's share.filter. */
   readonly filter: Filter | null
+  /** If set, a time to live of 0 is over for the records before this offset, and only for those. */
+  readonly freshFrom?: number | undefined
 }
 
 /** For topics without queue.enable: no record expires before this time. */
@@ -55,7 +57,7 @@ export class Judge implements BatchReader {
     const { ttlMs, nowMs, filter } = this.#rules
     const { at } = batch
     this.#countBefore = this.ranges.length
-    if (hasGaps(batch, this.#records)) return false
+    if (ttlMs === 0 || hasGaps(batch, this.#records)) return false
     // With a filter each record is checked: those that it rejects must not count as expired.
     if (filter !== null || !isExpired(maxTimestamp(this.#records, at), ttlMs, nowMs)) return false
     const latest = latestTimestampWithin(this.#records, at, 0)
@@ -105,11 +107,16 @@ export class Judge implements BatchReader {
   }
 
   #fateOf(cursor: RecordCursor, at: number): GiveUpReason | undefined {
-    const { nowMs, ttlMs, filter } = this.#rules
+    const { nowMs, ttlMs, filter, freshFrom } = this.#rules
     const headers = this.#headers
     headers.read(cursor)
     if (filter?.accepts(this.#filterText) === false) return 'unfiltered'
     const lifeMs = Math.min(ttlMs, ttlOf(headers.text(0)))
+    if (lifeMs === 0 && freshFrom !== undefined) {
+      if (baseOffset(this.#records, at) + cursor.offsetDelta < freshFrom) return 'expired'
+      this.nextExpiryMs = 0
+      return undefined
+    }
     const endMs = expiryMs(recordTimestamp(cursor, this.#records, at), lifeMs)
     if (endMs < nowMs) return 'expired'
     this.nextExpiryMs = Math.min(this.nextExpiryMs, endMs)

@@ -6,18 +6,20 @@ import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import type { FoundBatch } from '../terms.ts'
 import type { BatchReader } from './read-batches.ts'
 import { RecordHeaders, stepHeaderBytes, stepRecords } from './record-headers.ts'
-import { priorityOf, type UrgentRecords } from './urgent-records.ts'
+import { priorityOf, type Urgent } from './urgent-records.ts'
 
 const priorityHeaderBytes = Buffer.from(priorityHeader)
+/** 0 to 255. Such a message also has an x-priority, which ends at 9. */
+const exactPriorityHeader = 'amqp.priority'
 
 export class PriorityReader implements BatchReader {
   readonly #records: Buffer
   readonly #from: number
-  readonly #urgent: UrgentRecords
-  readonly #headers = new RecordHeaders([priorityHeader])
+  readonly #urgent: Urgent
+  readonly #headers = new RecordHeaders([priorityHeader, exactPriorityHeader])
 
   /** Offsets before `from` were already scanned. */
-  constructor(records: Buffer, from: number, urgent: UrgentRecords) {
+  constructor(records: Buffer, from: number, urgent: Urgent) {
     this.#records = records
     this.#from = from
     this.#urgent = urgent
@@ -39,13 +41,18 @@ export class PriorityReader implements BatchReader {
         this.#headers.read(cursor)
         const text = this.#headers.text(0)
         this.#urgent.isUsed ||= text !== null
-        this.#urgent.add(offset, priorityOf(text))
+        this.#urgent.add(offset, this.#exact(priorityOf(text)))
       }
       headerBytes += cursor.recordEnd - cursor.headersStart
       if (cursor.count % stepRecords !== 0 && headerBytes < stepHeaderBytes) continue
       headerBytes = 0
       yield
     }
+  }
+
+  #exact(priority: number): number {
+    if (priority < 9 || this.#urgent.priorityMax === undefined) return priority
+    return Math.max(priority, Math.trunc(Number(this.#headers.text(1, 3))) || 0)
   }
 
   leave(): void {

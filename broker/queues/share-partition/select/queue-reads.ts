@@ -9,29 +9,34 @@ import type { QueueConfig } from '../../../config/topic-configs.ts'
 import type { PartitionLog } from '../../../log/partition-log.ts'
 import type { LookUps } from '../../../partition/io/look-up.ts'
 import { type ConsumerRead, readForConsumer, visibleEnd } from '../../../partition/io/read.ts'
-import type { Clock } from '../../../runtime/clock.ts'
+import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { compileFilter, type Filter } from '../../filter/compile.ts'
 import { foundRecords } from '../found-records.ts'
 import {
   aheadReadBytes,
   aheadReadsMax,
   readBytesMin,
+  readKeptMs,
   urgentInRowMax,
   urgentReadsMax,
   urgentTriedMax,
 } from '../limits.ts'
-import type { FoundBatch, FoundRange, FoundRecords } from '../terms.ts'
+import type { FoundRange, FoundRecords } from '../terms.ts'
 import { reusing } from './backlog-scans.ts'
+import { noRules } from './judge.ts'
+import { KeyReader } from './keys.ts'
 import { PriorityReader } from './priorities.ts'
 import { readBatches } from './read-batches.ts'
 import { type Selected, select } from './select.ts'
-import { type Standing, UrgentRecords } from './urgent-records.ts'
+import { StrictPriorities } from './strict-priorities.ts'
+import { type Standing, type Urgent, UrgentRecords } from './urgent-records.ts'
 
 export interface QueueReadsOptions {
   readonly queue: () => QueueConfig
   readonly settings: () => ShareGroupSettings
   readonly lookUps: Pick<LookUps, 'unpackerOf'>
   readonly clock: Clock
+  readonly timers: Timers
 }
 
 /** The bytes that were read, and which records in them the group gets. */
@@ -40,7 +45,19 @@ export interface ReadRecords<Found = FoundRecords> {
   readonly records: Buffer
 }
 
-export interface UrgentRead extends ConsumerRead {
+export interface QueueRead extends ConsumerRead {
+  /** Set by a dispatcher (judge.ts). Its buffers are kept, so they must not be changed. */
+  readonly freshFrom?: number | undefined
+  /** Set if keys are needed, from this offset on. */
+  readonly keysFrom?: number | undefined
+}
+
+interface KeptRead extends ReadRecords<Selected> {
+  readonly ttlMs: number
+  readonly filter: Filter | null
+}
+
+export interface UrgentRead extends QueueRead {
   readonly recordsMax: number
   /** The group's start offset; earlier records are not scanned. */
   readonly startOffset: number
@@ -54,6 +71,10 @@ type ScanRead = Pick<UrgentRead, 'startOffset' | 'committed' | 'allocate'>
 export class QueueReads {
   readonly #options: QueueReadsOptions
   readonly #urgent = new UrgentRecords()
+  #strict: StrictPriorities | null = null
+  /** Consumers with a small prefetch take one batch in many steps. */
+  #kept: KeptRead | null = null
+  #keptTimer: { cancel(): void } | null = null
   /** Reads of urgent records since the oldest records last had their forced turn. */
   #inRow = 0
   #scanning: Promise<boolean> | null = null
@@ -63,18 +84,41 @@ export class QueueReads {
     this.#options = options
   }
 
-  async read(log: PartitionLog, read: ConsumerRead): Promise<ReadRecords<Selected>> {
-    const { records, ...rest } = await readForConsumer(log, read)
-    return {
-      found: await this.#judge(foundRecords(read.offset, { records, ...rest }), records, log),
-      records,
+  async read(log: PartitionLog, read: QueueRead): Promise<ReadRecords<Selected>> {
+    const { clock, queue, lookUps } = this.#options
+    const { offset, freshFrom, keysFrom } = read
+    const [{ isEnabled, ttlMs }, filter] = [queue(), this.#filter()]
+    const isKept = freshFrom !== undefined && keysFrom === undefined
+    if (isKept && this.#kept?.ttlMs === ttlMs && this.#kept.filter === filter) {
+      const { found, records } = this.#kept
+      const holds =
+        offset >= found.from && offset < found.end && clock.nowMs() <= found.nextExpiryMs
+      if (holds) return { found: { ...found, from: offset }, records }
     }
+    const stored = await readForConsumer(log, read)
+    const [all, { records }, unpack] = [
+      foundRecords(offset, stored),
+      stored,
+      lookUps.unpackerOf(log),
+    ]
+    const rules = isEnabled ? { nowMs: clock.nowMs(), ttlMs, filter, freshFrom } : noRules
+    const found = await select(all, records, rules, unpack)
+    if (isKept) this.#keep({ found, records, ttlMs, filter })
+    if (keysFrom === undefined) return { found, records }
+    const keys = new KeyReader(records, { from: Math.max(offset, keysFrom), end: all.end })
+    await readBatches(all.batches, records, keys, unpack)
+    return { found: { ...found, keys }, records }
   }
 
-  #judge(found: FoundRecords<FoundBatch>, records: Buffer, log: PartitionLog): Promise<Selected> {
-    const { clock, queue, lookUps } = this.#options
-    const rules = { nowMs: clock.nowMs(), ttlMs: queue().ttlMs, filter: this.#filter() }
-    return select(found, records, rules, lookUps.unpackerOf(log))
+  #keep(read: KeptRead): void {
+    this.#kept = read
+    this.#keptTimer ??= this.#options.timers.schedule(readKeptMs, () => this.dropKept())
+  }
+
+  dropKept(): void {
+    this.#keptTimer?.cancel()
+    this.#keptTimer = null
+    this.#kept = null
   }
 
   #filter(): Filter | null {
@@ -91,8 +135,11 @@ export class QueueReads {
    */
   async readUrgent(log: PartitionLog, read: UrgentRead): Promise<ReadRecords | null> {
     const end = visibleEnd(log, read.committed)
+    const { hasPriorities, strictPriorityMax } = this.#options.settings()
+    if (hasPriorities && strictPriorityMax > 0)
+      return this.#readStrictly(log, read, strictPriorityMax)
     // Priorities do not matter if the whole backlog fits into one response.
-    if (!this.#options.settings().hasPriorities || end - read.offset <= read.recordsMax) return null
+    if (!hasPriorities || end - read.offset <= read.recordsMax) return null
     const ahead = { ...read, allocate: reusing(read.allocate) }
     for (let count = 0; count < aheadReadsMax && this.#urgent.end < end; count++) {
       if (!(await this.scan(log, ahead))) break
@@ -101,12 +148,26 @@ export class QueueReads {
       this.#inRow = 0
       return null
     }
-    const countMax = Math.max(read.recordsMax, Math.min(4 ** read.tries, urgentTriedMax))
-    const offsets = this.#urgent.next(countMax, read.standingOf)
+    const offsets = this.#urgent.next(countMaxOf(read), read.standingOf)
     if (offsets.length === 0) return null
     const urgent = await this.#readAt(offsets, log, read)
     if (urgent.found.batches.some(({ fate }) => fate === undefined)) this.#inRow++
     return urgent
+  }
+
+  /** Scans the whole backlog first, however long it is. */
+  async #readStrictly(log: PartitionLog, read: UrgentRead, priorityMax: number) {
+    if (this.#strict?.priorityMax !== priorityMax) this.#strict = new StrictPriorities(priorityMax)
+    const [strict, end] = [this.#strict, visibleEnd(log, read.committed)]
+    const ahead = { ...read, allocate: (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes) }
+    for (;;) {
+      while (strict.end < end && (await this.#scan(log, ahead, strict))) {
+        // A read from the page cache may not yield to the event loop.
+        if (strict.end < end) await new Promise((resolve) => setImmediate(resolve))
+      }
+      const offsets = strict.next(countMaxOf(read), read.standingOf)
+      if (offsets !== null) return offsets.length === 0 ? null : this.#readAt(offsets, log, read)
+    }
   }
 
   /** Whether a scanned record had a priority, even 0. */
@@ -124,14 +185,17 @@ export class QueueReads {
    * order. Resolves with false if it made no progress.
    */
   scan(log: PartitionLog, read: ScanRead): Promise<boolean> {
-    this.#scanning ??= this.#scan(log, read).finally(() => {
+    this.#scanning ??= this.#scan(log, read, this.#urgent).finally(() => {
       this.#scanning = null
     })
     return this.#scanning
   }
 
-  async #scan(log: PartitionLog, { startOffset, committed, allocate }: ScanRead): Promise<boolean> {
-    const urgent = this.#urgent
+  async #scan(
+    log: PartitionLog,
+    { startOffset, committed, allocate }: ScanRead,
+    urgent: Urgent,
+  ): Promise<boolean> {
     const offset = Math.max(urgent.end, startOffset, log.logStartOffset)
     if (offset >= visibleEnd(log, committed) || !urgent.hasRoom) return false
     const part = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed, allocate }
@@ -166,8 +230,13 @@ export class QueueReads {
       end = found.end
     }
     const batches = only(offsets, ranges, end)
-    return { found: { from, end, batches, isSparse: true }, records: Buffer.concat(parts) }
+    const records = (parts.length === 1 ? parts[0] : undefined) ?? Buffer.concat(parts)
+    return { found: { from, end, batches, isSparse: true }, records }
   }
+}
+
+function countMaxOf({ recordsMax, tries }: UrgentRead): number {
+  return Math.max(recordsMax, Math.min(4 ** tries, urgentTriedMax))
 }
 
 /** Returns a range for each offset before `end`. Offsets outside `ranges` are given up. */

@@ -12,7 +12,18 @@ export function priorityOf(text: string | null): number {
 /** A record's status in its group: deliverable now, not deliverable now, or finished. */
 export type Standing = 'free' | 'held' | 'done'
 
-export class UrgentRecords {
+/** What a scan fills. */
+export interface Urgent {
+  isUsed: boolean
+  /** Set if priorities are strict, and may be above 9. */
+  readonly priorityMax?: number
+  readonly end: number
+  readonly hasRoom: boolean
+  add(offset: number, priority: number): void
+  lookedUpTo(end: number): void
+}
+
+export class UrgentRecords implements Urgent {
   /** Ascending offsets of each priority; those of 0 are not kept. */
   readonly #offsets: readonly number[][] = Array.from({ length: 10 }, () => [])
   /** A record with a priority header was scanned. */
@@ -45,32 +56,31 @@ export class UrgentRecords {
   /** Up to `countMax` deliverable offsets, ascending, of the highest priority that has any. */
   next(countMax: number, standingOf: (offset: number) => Standing): readonly number[] {
     for (let priority = 9; priority > 0; priority--) {
-      const free = this.#freeOf(this.#offsets[priority] ?? [], countMax, standingOf)
+      const offsets = this.#offsets[priority] ?? []
+      const { length } = offsets
+      const free = freeAmong(offsets, countMax, standingOf)
+      this.#count -= length - offsets.length
       if (free.length > 0) return free
     }
     return []
   }
+}
 
-  /** Also removes the finished offsets that it passes. Held ones stay: they may become free. */
-  #freeOf(
-    offsets: number[],
-    countMax: number,
-    standingOf: (offset: number) => Standing,
-  ): readonly number[] {
-    const free: number[] = []
-    const kept: number[] = []
-    let seen = 0
-    for (const offset of offsets) {
-      if (free.length >= countMax) break
-      seen++
-      const standing = standingOf(offset)
-      if (standing === 'free') free.push(offset)
-      if (standing !== 'done') kept.push(offset)
-    }
-    if (kept.length < seen) {
-      offsets.splice(0, seen, ...kept)
-      this.#count -= seen - kept.length
-    }
-    return free
+/** Also removes the finished offsets that it passes. Held ones stay: they may become free. */
+export function freeAmong(
+  offsets: number[],
+  countMax: number,
+  standingOf: (offset: number) => Standing,
+): readonly number[] {
+  const free: number[] = []
+  let [seen, kept] = [0, 0]
+  for (const offset of offsets) {
+    if (free.length >= countMax) break
+    seen++
+    const standing = standingOf(offset)
+    if (standing === 'free') free.push(offset)
+    if (standing !== 'done') offsets[kept++] = offset
   }
+  offsets.splice(kept, seen - kept)
+  return free
 }

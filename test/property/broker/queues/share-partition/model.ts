@@ -320,17 +320,21 @@ export function comparable(entry: Omit<Entry, 'write' | 'isTold'>): Partial<Entr
  */
 export class ModelStore {
   startOffset = 0
-  #states = new Map<number, { readonly deliveryState: number; readonly deliveryCount: number }>()
+  deliveryMark = 0
+  #states = new Map<number, Omit<StateBatch, 'firstOffset' | 'lastOffset'>>()
 
-  write({ startOffset, batches }: WindowWrite): void {
+  write({ startOffset, batches, deliveryMark }: WindowWrite): void {
+    this.deliveryMark = deliveryMark ?? this.deliveryMark
     this.startOffset = Math.max(this.startOffset, startOffset)
-    for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of batches) {
+    for (const { firstOffset, lastOffset, deliveryState, deliveryCount, dueMs = 0 } of batches) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
-        const known = this.#states.get(offset) ?? { deliveryState: -1, deliveryCount: -1 }
+        const known = this.#states.get(offset) ?? { deliveryState: -1, deliveryCount: -1, dueMs: 0 }
         const isNewer =
           deliveryCount > known.deliveryCount ||
-          (deliveryCount === known.deliveryCount && deliveryState > known.deliveryState)
-        if (isNewer) this.#states.set(offset, { deliveryState, deliveryCount })
+          (deliveryCount === known.deliveryCount &&
+            (deliveryState - known.deliveryState || dueMs - (known.dueMs ?? 0)) > 0)
+        if (isNewer)
+          this.#states.set(offset, { deliveryState, deliveryCount, ...(dueMs > 0 && { dueMs }) })
       }
     }
     for (const offset of this.#states.keys()) {
@@ -338,10 +342,11 @@ export class ModelStore {
     }
   }
 
-  read(): { readonly startOffset: number; readonly batches: StateBatch[] } {
+  read(): { startOffset: number; batches: StateBatch[]; deliveryMark?: number } {
     const batches = [...this.#states]
       .sort(([a], [b]) => a - b)
       .map(([offset, state]) => ({ firstOffset: offset, lastOffset: offset, ...state }))
-    return { startOffset: this.startOffset, batches: batches as StateBatch[] }
+    const { startOffset, deliveryMark } = this
+    return { startOffset, batches, ...(deliveryMark > 0 && { deliveryMark }) }
   }
 }

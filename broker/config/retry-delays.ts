@@ -1,0 +1,29 @@
+// The value of share.retry.delays: a list of times such as 10s,1m,2h.
+
+import type { Check } from './checks.ts'
+import { type ConfigValue, invalidValue } from './value.ts'
+
+const msPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5 }
+const delaysMax = 100
+/** A week: within what a timer can wait for, and the default retention. */
+const delayMsMax = 7 * 864e5
+
+/** NaN for a text that is no time. */
+export function retryDelaysMs(value: ConfigValue): number[] {
+  const texts = String(value) === '' ? [] : String(value).split(',')
+  return texts.map((text) => {
+    const [, count, unit = ''] = /^(\d+)(ms|s|m|h|d)$/.exec(text.trim()) ?? []
+    return Number(count) * (msPerUnit[unit] ?? Number.NaN)
+  })
+}
+
+const description = `up to ${delaysMax} times from 1ms to 7d, such as 10s,1m,2h`
+
+export const retryDelays: Check = {
+  description,
+  apply(name, value) {
+    const delays = retryDelaysMs(value)
+    if (delays.length <= delaysMax && delays.every((ms) => ms > 0 && ms <= delayMsMax)) return value
+    throw invalidValue(name, value, `Value must be ${description}`)
+  },
+}

@@ -1,0 +1,98 @@
+// How locks end without a stored acknowledgement, and how they pass to a new leader. Pure; changes
+// the window of records in flight (window.ts). The functions that end locks return their number.
+
+import { freed, type Outcome, outcomeOf } from './acknowledgements.ts'
+import { free } from './give-up.ts'
+import { deliveriesMax } from './limits.ts'
+import type { DeliverySettings, OffsetRange, Settlement } from './terms.ts'
+import { type Run, sizeOf, type Window, where } from './window.ts'
+
+const acquired = where(({ state }) => state === 'acquired')
+
+/** When the run changes by itself. A pending acknowledgement stops that, unless it is undone. */
+export function timeOf({ state, next, lockEndMs }: Readonly<Run>): number {
+  const isTimed = state === 'waiting' || state === 'reserved' || state === 'acquired'
+  return isTimed && next === null ? lockEndMs : Infinity
+}
+
+/** Also ends pauses and reservations; that needs no write, as they are stored as available. */
+export function expireLocks(window: Window, nowMs: number, settings: DeliverySettings): number {
+  const before = window.counts.acquired
+  window.updateEach(window.select(timeOf, nowMs), (run) => {
+    if (run.state === 'acquired') return free(run, freed(run.deliveries, settings))
+    run.state = 'available'
+    run.lockEndMs = 0
+    run.dueMs = 0
+  })
+  return before - window.counts.acquired
+}
+
+export type Lock = Readonly<Pick<Run, 'owner' | 'lockEndMs'>>
+
+/** Pending acknowledgements are still stored; if that fails, their locks end at `lockEndMs`. */
+export function releaseLocks(
+  window: Window,
+  { owner, lockEndMs }: Lock,
+  settings: DeliverySettings,
+): number {
+  const before = window.counts.acquired
+  const own = [...window.select(acquired)].filter((run) => run.owner === owner)
+  window.updateEach(own, (run) => {
+    if (run.next === null) free(run, freed(run.deliveries, settings))
+    else run.lockEndMs = lockEndMs
+  })
+  return before - window.counts.acquired
+}
+
+export function settleLocks(
+  window: Window,
+  ranges: readonly OffsetRange[],
+  { owner, how }: { readonly owner: number; readonly how: Settlement },
+  settings: DeliverySettings,
+): number {
+  const outcome = ({ deliveries }: Run): Outcome => {
+    if (how === 'unseen') return { state: 'available', reason: null }
+    return how === 'requeue' ? freed(deliveries, settings) : outcomeOf(how, deliveries, settings)
+  }
+  let count = 0
+  window.updateEach(ranges, (run) => {
+    if (run.state !== 'acquired' || run.owner !== owner || run.next !== null) return
+    count += sizeOf(run)
+    // The stored count never falls, and a lower one would lose against it.
+    if (how === 'unseen' && run.deliveries < deliveriesMax) run.deliveries--
+    free(run, outcome(run))
+  })
+  return count
+}
+
+/** Keeps the available records up to `last` for the members that may have them. */
+export function reserve(
+  window: Window,
+  { last, lockEndMs }: Pick<Run, 'last' | 'lockEndMs'>,
+): void {
+  if (last >= window.end) window.extendTo(last)
+  window.update(window.start, last, (run) => {
+    if (run.state !== 'available') return
+    run.state = 'reserved'
+    run.lockEndMs = lockEndMs
+  })
+}
+
+/** Locks records that an earlier leader has delivered, where `isFree`. Returns those. */
+export function claim(
+  window: Window,
+  { first, last }: OffsetRange,
+  { owner, lockEndMs }: Lock,
+  isFree: (run: Readonly<Run>) => boolean,
+): OffsetRange[] {
+  const granted: OffsetRange[] = []
+  window.update(first, last, (run) => {
+    if (!isFree(run)) return
+    granted.push({ first: run.first, last: run.last })
+    run.state = 'acquired'
+    run.deliveries = Math.min(run.deliveries + 1, deliveriesMax)
+    run.owner = owner
+    run.lockEndMs = lockEndMs
+  })
+  return granted
+}

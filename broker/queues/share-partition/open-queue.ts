@@ -1,0 +1,238 @@
+// A share partition as the dispatcher of a queue uses it (queue-terms.ts): without a session, with
+// the queue's rules, and with locks that never expire. Owns the timer for the expiry of the head.
+
+import type { TopicImage } from '@samsa/controller/image'
+import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { assert } from '../../runtime/assert.ts'
+import type { AcquiredRange } from './acquire.ts'
+import { headCheckMsMax } from './limits.ts'
+import type { Taken } from './member-reads.ts'
+import { withQueueRules } from './queue-options.ts'
+import type { OpenQueue, QueueRecords, QueueRules, QueueUser } from './queue-terms.ts'
+import type { SharePartition } from './share-partition.ts'
+import type { SharePartitions } from './share-partitions.ts'
+import type { OffsetRange, Settlement } from './terms.ts'
+import { dispatcher } from './window.ts'
+
+export interface QueuePlace {
+  readonly groupId: string
+  readonly topic: TopicImage
+  readonly index: number
+}
+
+const notLeader = 'NOT_LEADER_OR_FOLLOWER'
+const nothing: Taken = { batches: Buffer.alloc(0), ranges: [], records: 0 }
+
+export function openQueue(
+  shares: SharePartitions,
+  place: QueuePlace,
+  user: QueueUser,
+): OpenQueue | KafkaErrorName {
+  const { groupId, topic, index } = place
+  const release = shares.keep(groupId)
+  shares.existing(groupId, topic.id, index)?.end(notLeader)
+  const partition = shares.find(groupId, topic, index, (options) => withQueueRules(options, user))
+  if (typeof partition === 'string') {
+    release()
+    return partition
+  }
+  partition.listeners.add(() => partition.hasEnded && release())
+  return new Queue(partition, shares, place, user)
+}
+
+class Queue implements OpenQueue {
+  readonly #partition: SharePartition
+  readonly #shares: SharePartitions
+  readonly #place: QueuePlace
+  readonly #user: QueueUser
+  /** The last take or trim: they run one after the other. */
+  #turn: Promise<unknown> = Promise.resolve()
+  #nextTrim: Promise<void> | null = null
+  /** Earlier records have met no consumer with credit. */
+  #freshFrom = 0
+  /** The head does not expire up to `dueMs`. */
+  #head: { offset: number; dueMs: number; rules: QueueRules } | null = null
+  #timer: { cancel(): void } | null = null
+  #wake = () => {}
+  #isClosed = false
+
+  constructor(
+    partition: SharePartition,
+    shares: SharePartitions,
+    place: QueuePlace,
+    user: QueueUser,
+  ) {
+    this.#partition = partition
+    this.#shares = shares
+    this.#place = place
+    this.#user = user
+    partition.listeners.add(() => {
+      if (partition.hasEnded) this.#timer?.cancel()
+      this.#wake()
+      if (!this.#isClosed) user.onChange()
+    })
+  }
+
+  get isLoaded(): boolean {
+    return this.#partition.deliveries !== null
+  }
+
+  get hasEnded(): boolean {
+    return this.#isClosed || this.#partition.hasEnded
+  }
+
+  get unpack(): OpenQueue['unpack'] {
+    return (batch) => this.#partition.unpack(batch)
+  }
+
+  get isReady(): boolean {
+    return this.#nextOffset !== null
+  }
+
+  get #nextOffset(): number | null {
+    return this.#isClosed ? null : this.#partition.reads.nextOffset
+  }
+
+  claim(ranges: readonly OffsetRange[]): OffsetRange[] {
+    const end = this.#partition.reads.visibleEnd
+    const inLog = ranges
+      .filter(({ first }) => first < end)
+      .map(({ first, last }) => ({ first, last: Math.min(last, end - 1) }))
+    return this.#partition.change((core) => core.claim(dispatcher, inLog, Infinity)) ?? []
+  }
+
+  resume(): void {
+    this.#freshFrom = this.#partition.reads.visibleEnd
+    this.#partition.resume()
+  }
+
+  take(recordsMax: number, maxBytes: number): Promise<QueueRecords> {
+    return this.#inTurn(async () => {
+      const { batches, ranges, records } = await this.#take({ recordsMax, maxBytes })
+      assert(Buffer.isBuffer(batches), 'no range of a file was asked for')
+      const doubtfulEnd = this.#partition.deliveries?.doubtfulEnd ?? 0
+      return { batches, records, ranges: ranges.flatMap((range) => marked(range, doubtfulEnd)) }
+    })
+  }
+
+  async #take(size: { recordsMax: number; maxBytes: number }): Promise<Taken> {
+    // The first read of an offset may only move the delivery mark.
+    for (let fruitless = 0; fruitless < 2; ) {
+      const offset = this.#nextOffset
+      if (offset === null) break
+      if (!this.#partition.isReady) {
+        await new Promise<void>((resolve) => (this.#wake = resolve))
+        fruitless = 0
+        continue
+      }
+      const taken = await this.#read(size)
+      if (taken.records > 0) return taken
+      fruitless = this.#nextOffset === offset && this.#partition.isReady ? fruitless + 1 : 0
+      await nextIteration()
+    }
+    return nothing
+  }
+
+  #read({ recordsMax, maxBytes }: { recordsMax: number; maxBytes: number }): Promise<Taken> {
+    const { groupId, topic, index } = this.#place
+    const partition = this.#partition
+    // A leader that is cut off may have a successor.
+    if (this.#shares.find(groupId, topic, index) !== partition) partition.end(notLeader)
+    return partition.take({
+      owner: dispatcher,
+      memberId: 'queue',
+      recordsMax,
+      maxBytes,
+      batchSize: recordsMax,
+      isRecordLimited: true,
+      freshFrom: Math.max(this.#freshFrom, partition.deliveries?.endOffset ?? 0),
+      allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
+      sendsFiles: false,
+      isWanted: () => !this.#isClosed,
+    })
+  }
+
+  trim(): Promise<void> {
+    this.#freshFrom = this.#partition.reads.visibleEnd
+    this.#nextTrim ??= this.#inTurn(async () => {
+      this.#nextTrim = null
+      await this.#expireHead()
+      await this.#partition.trimLength?.()
+    })
+    return this.#nextTrim
+  }
+
+  async #expireHead(): Promise<void> {
+    const { clock, timers } = this.#shares.time
+    for (;;) {
+      const [offset, head, rules] = [this.#nextOffset, this.#head, this.#user.settings()]
+      if (offset === null || !this.#partition.isReady) return
+      if (head?.offset === offset && head.rules === rules && clock.nowMs() <= head.dueMs) return
+      const { nextExpiryMs: dueMs } = await this.#read({ recordsMax: 0, maxBytes: Infinity })
+      if (this.#nextOffset !== offset) {
+        await nextIteration()
+        continue
+      }
+      // The read has failed; its retry is a change.
+      if (dueMs === undefined) return
+      this.#head = { offset, dueMs, rules }
+      this.#timer?.cancel()
+      if (dueMs === Infinity) return
+      const delayMs = Math.min(Math.max(0, dueMs - clock.nowMs()) + 1, headCheckMsMax)
+      this.#timer = timers.schedule(delayMs, () => {
+        this.#head = null
+        this.#partition.notify()
+      })
+      return
+    }
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work)
+    // The caller gets result and error; the records must not stay in memory here.
+    this.#turn = done.then(ignore, ignore)
+    return done
+  }
+
+  settle(ranges: readonly OffsetRange[], how: Settlement): void {
+    this.#partition.change((core, settings) => core.settle(dispatcher, ranges, how, settings))
+  }
+
+  stored(): Promise<boolean> {
+    return this.#partition.stored()
+  }
+
+  counts(): { ready: number; locked: number; endOffset: number } {
+    const { deliveries, reads } = this.#partition
+    return {
+      ready: deliveries?.ready(reads.visibleEnd) ?? 0,
+      locked: deliveries?.locked ?? 0,
+      endOffset: reads.visibleEnd,
+    }
+  }
+
+  purge(): number {
+    return this.#partition.purge() ?? 0
+  }
+
+  close(): void {
+    this.#isClosed = true
+    // It never rejects.
+    void this.#partition.flushed().then(() => this.#partition.end(notLeader))
+  }
+}
+
+/** A first delivery before `doubtfulEnd` counts as the second: it may be. */
+function marked(range: AcquiredRange, doubtfulEnd: number): AcquiredRange[] {
+  const { firstOffset, lastOffset, deliveryCount } = range
+  if (deliveryCount > 1 || firstOffset >= doubtfulEnd) return [range]
+  const again = { firstOffset, lastOffset: Math.min(lastOffset, doubtfulEnd - 1), deliveryCount: 2 }
+  return lastOffset < doubtfulEnd ? [again] : [again, { ...range, firstOffset: doubtfulEnd }]
+}
+
+function ignore(): void {}
+
+/** A read from the page cache may not yield to the event loop. */
+function nextIteration(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve))
+}

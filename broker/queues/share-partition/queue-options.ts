@@ -1,0 +1,50 @@
+// Lays the rules of a queue over the configs of its group and its topic.
+
+import { manyRecordLocks, type ShareGroupSettings } from '../../config/share-groups.ts'
+import { QueueLetters } from './dead-letters/queue-letters.ts'
+import type { QueueRules, QueueUser } from './queue-terms.ts'
+import type { SharePartitionOptions } from './share-partition.ts'
+
+const routed = { topic: '', copiesRecords: true, takesExpired: true, mayBeLost: false }
+
+export function withQueueRules(
+  options: SharePartitionOptions,
+  user: QueueUser,
+): SharePartitionOptions {
+  /** Cached, because each read asks several times. */
+  const overlay = <T>(base: () => T, change: (base: T, rules: QueueRules) => T) => {
+    let last: { given: T; rules: QueueRules; result: T } | null = null
+    return () => {
+      const [given, rules] = [base(), user.settings()]
+      if (last === null || last.given !== given || last.rules !== rules) {
+        last = { given, rules, result: change(given, rules) }
+      }
+      return last.result
+    }
+  }
+  return {
+    ...options,
+    isQueue: () => true,
+    letterWriter: (given) => new QueueLetters(given, user),
+    settings: overlay(options.settings, groupSettings),
+    queue: overlay(options.queue, (queue, { ttlMs }) => ({
+      ...queue,
+      isEnabled: true,
+      ttlMs: Math.min(ttlMs, queue.isEnabled ? queue.ttlMs : Infinity),
+    })),
+  }
+}
+
+function groupSettings(settings: ShareGroupSettings, rules: QueueRules): ShareGroupSettings {
+  return {
+    ...settings,
+    deliveryCountLimit: rules.deliveryLimit,
+    recordLocksMax: manyRecordLocks,
+    isReadCommitted: true,
+    deadLetters: rules.hasDeadLetters ? routed : null,
+    hasPriorities: rules.priorityMax > 0 && !settings.isOrdered,
+    strictPriorityMax: rules.priorityMax,
+    marksDeliveries: true,
+    hasLargeWindow: true,
+  }
+}

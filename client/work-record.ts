@@ -1,0 +1,66 @@
+// A record as a worker hands it to the application, with the methods that acknowledge it.
+
+import {
+  type AcknowledgementInit,
+  AcknowledgeType,
+  type SharedRecord,
+} from '@samsa/proto/grpc/gen/storage'
+import { SamsaError } from './errors.ts'
+import type { ReceivedRecord } from './reader.ts'
+
+/** A record locked for this worker. Each method resolves once the broker has stored its effect. */
+export interface WorkRecord extends ReceivedRecord {
+  /** 1 for the first delivery. */
+  readonly deliveryCount: number
+  /** Marks the record as processed. */
+  acknowledge(): Promise<void>
+  /** Returns the record for redelivery, to this worker or another. */
+  release(): Promise<void>
+  /**
+   * Like release(), after a delay: at most the longest of the group's share.retry.delays, or else
+   * group.share.max.release.backoff.ms (default 60 s).
+   */
+  releaseAfter(delayMs: number): Promise<void>
+  /** Marks the record as unprocessable; it is not delivered again. */
+  reject(): Promise<void>
+  /** Restarts the record's lock timeout, for work that takes longer. */
+  renew(): Promise<void>
+}
+
+export function lockOf({ topicId, partition, deliveryCount, record }: SharedRecord) {
+  const offset = record?.offset ?? -1
+  return { topicId, partition, firstOffset: offset, lastOffset: offset, deliveryCount }
+}
+
+export function workRecord(
+  topic: string,
+  { partition, deliveryCount, record }: SharedRecord,
+  send: (what: AcknowledgementInit) => Promise<void>,
+): WorkRecord {
+  if (record === null) throw new SamsaError('NETWORK_EXCEPTION', 'a delivery without a record')
+  const { offset, timestampMs, key, value, headers } = record
+  const say = (type: number) => () => send({ type })
+  return {
+    topic,
+    partition,
+    offset,
+    timestampMs: timestampMs ?? -1,
+    key,
+    value,
+    headers,
+    deliveryCount,
+    acknowledge: say(AcknowledgeType.ACKNOWLEDGE_ACCEPT),
+    release: say(AcknowledgeType.ACKNOWLEDGE_RELEASE),
+    releaseAfter: async (ms) => {
+      await send({ type: AcknowledgeType.ACKNOWLEDGE_RELEASE, delayMs: wireDelayMs(ms) })
+    },
+    reject: say(AcknowledgeType.ACKNOWLEDGE_REJECT),
+    renew: say(AcknowledgeType.ACKNOWLEDGE_RENEW),
+  }
+}
+
+/** The delay as an int32 of at least 1, because 0 would select the group's own backoff. */
+function wireDelayMs(ms: number): number {
+  if (ms >= 0 && ms <= 2 ** 31 - 1) return Math.max(1, Math.ceil(ms))
+  throw new SamsaError('INVALID_REQUEST', `${ms} ms is not a possible delay`)
+}
