@@ -44,6 +44,7 @@ export interface QueueMessage extends DecodedRecord {
 }
 
 export interface DeadMessage {
+  readonly partition: number
   readonly record: Pick<DecodedRecord, 'offset' | 'key' | 'value'> & {
     readonly headers: readonly RecordHeader[]
   }

@@ -35,8 +35,6 @@ export interface SubscriptionHost {
   onCancelled(subscription: Subscription): void
 }
 
-const settledLock: Lock = { settle: () => undefined }
-
 export class Subscription implements Consumer, FeedOwner, QueueWatcher {
   readonly #host: SubscriptionHost
   readonly #queue: QueueClient
@@ -121,14 +119,10 @@ export class Subscription implements Consumer, FeedOwner, QueueWatcher {
   }
 
   deliver(message: QueueMessage, from: Attachment): void {
-    const { isAutoAck } = this.#options
-    const lock = isAutoAck ? settledLock : this.#host.lock(from, message.offset, this)
+    const lock = this.#host.lock(from, message.offset, this)
     this.#options.deliver(message, lock)
-    if (isAutoAck) {
-      from.settle(message, 'accept')
-      this.unreserve(1)
-    }
-    this.refill()
+    if (this.#options.isAutoAck) lock.settle('accept')
+    else this.refill()
   }
 
   onSettled(): void {

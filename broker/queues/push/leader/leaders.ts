@@ -87,7 +87,8 @@ export class Leaders {
       onError,
       onChange: () => led.dispatcher?.wake(),
       writeDeadLetters: async (messages) => {
-        await events.writeDeadLetters(led.queue, messages)
+        const dead = messages.map((message) => ({ ...message, partition }))
+        await events.writeDeadLetters(led.queue, dead)
         if (led.dispatcher !== null) led.dispatcher.totals.deadLettered += messages.length
       },
     })

@@ -28,7 +28,7 @@ export interface Wanted {
 
 export interface SourceHost {
   settings(): QueueSettings
-  writeDeadLetters(messages: readonly DeadMessage[]): Promise<void>
+  writeDeadLetters(messages: readonly Omit<DeadMessage, 'partition'>[]): Promise<void>
   onChange(): void
   onError(error: unknown): void
 }
