@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { installFromCondaForge, must, works } from './setup-commands.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const venvDir = join(root, '.cache/venv')
@@ -80,32 +81,13 @@ function setUpMinio(): void {
   }
   const env = join(root, '.cache/minio')
   rmSync(env, { recursive: true, force: true })
-  const channel = ['--override-channels', '--channel', 'conda-forge']
-  must('micromamba', ['create', '--yes', '--quiet', '--prefix', env, ...channel, minio])
+  installFromCondaForge(env, minio)
   mkdirSync(binDir, { recursive: true })
   rmSync(program, { force: true })
   // The program needs nothing else of its environment.
   copyFileSync(join(env, 'bin/minio'), program)
   rmSync(env, { recursive: true })
   report('minio', 'installed')
-}
-
-function works(command: string, args: readonly string[]): boolean {
-  return spawnSync(command, [...args], { stdio: 'ignore' }).status === 0
-}
-
-function must(
-  command: string,
-  args: readonly string[],
-  cwd = root,
-  more: Readonly<Record<string, string>> = {},
-): void {
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', ...more }
-  const done = spawnSync(command, [...args], { cwd, env, stdio: ['ignore', 'inherit', 'inherit'] })
-  if (done.status === 0) return
-  const reason = done.error === undefined ? `ended with ${done.status}` : done.error.message
-  console.error(`setup:clients: ${[command, ...args].join(' ')}: ${reason}`)
-  process.exit(1)
 }
 
 function report(what: string, state: string): void {

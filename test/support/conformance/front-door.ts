@@ -12,11 +12,19 @@ export class FrontDoor {
     this.#server = server
   }
 
-  /** Resolves when it accepts connections. */
-  static async open(port: number, behind: number, host = '127.0.0.1'): Promise<FrontDoor> {
+  /** Resolves when it accepts connections. Several ports behind it get them in turn. */
+  static async open(
+    port: number,
+    behind: number | readonly number[],
+    host = '127.0.0.1',
+  ): Promise<FrontDoor> {
     const server = createServer({ noDelay: true })
     const door = new FrontDoor(server)
-    server.on('connection', (socket) => door.#let(socket, { host, port: behind }))
+    const ports = [behind].flat()
+    let turn = 0
+    server.on('connection', (socket) => {
+      door.#let(socket, { host, port: ports[turn++ % ports.length] as number })
+    })
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject)
       server.listen(port, host, resolve)

@@ -13,6 +13,8 @@ export interface GoTestResults {
 }
 
 export interface GoTestOptions {
+  /** By default test/go. */
+  moduleDir?: string
   packageName: string
   pattern: string
   env: Record<string, string>
@@ -45,7 +47,7 @@ export async function goTest(options: GoTestOptions): Promise<GoTestResults> {
     packageName,
   ]
   const done = await run('go', args, {
-    cwd: goModuleDir,
+    cwd: options.moduleDir ?? goModuleDir,
     env,
     // `go test` reports hanging tests itself; this longer limit is for a hanging build.
     timeoutMs: timeoutMs + 120_000,

@@ -4,10 +4,11 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { beforeAll, describe } from 'vitest'
+import { isInstalled, type Part } from '../rabbit/installed.ts'
 import { chromiumIsThere } from './browser.ts'
 import { javaIsSetUp } from './java.ts'
 import { streamsIsSetUp } from './streams-app.ts'
-import { grpcurlPath, isCi, minioPath, pythonPath, targetKind } from './target.ts'
+import { grpcurlPath, isCi, minioPath, pythonPath, targetIsRabbitMq, targetKind } from './target.ts'
 
 export type Tool =
   | 'chromium'
@@ -19,6 +20,12 @@ export type Tool =
   | 'grpcurl'
   | 'minio'
   | 'apt-cache'
+  | Exclude<Part, 'rabbitmq' | 'perf-test'>
+
+const rabbitPart = (part: Part) => ({
+  isThere: () => isInstalled(part),
+  howToGet: `npm run setup:rabbit ${part}`,
+})
 
 const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   chromium: { isThere: chromiumIsThere, howToGet: 'npm run setup:clients' },
@@ -36,10 +43,16 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
     isThere: packageIndexIsThere,
     howToGet: 'run on Debian or Ubuntu after apt-get update',
   },
+  redis: rabbitPart('redis'),
+  amqplib: rabbitPart('amqplib'),
+  'amqp091-go': rabbitPart('amqp091-go'),
+  celery: rabbitPart('celery'),
+  spring: rabbitPart('spring'),
 }
 
 export function conformanceSuite(name: string, tools: readonly Tool[], body: () => void): void {
-  const needed: Tool[] = targetKind() === 'kafka' ? [...tools, 'java'] : [...tools]
+  const isKafka = !targetIsRabbitMq() && targetKind() === 'kafka'
+  const needed: Tool[] = isKafka ? [...tools, 'java'] : [...tools]
   const missing = needed.filter((tool) => !toolChecks[tool].isThere())
   if (missing.length === 0) {
     describe(name, body)

@@ -30,6 +30,11 @@ export function targetKind(): TargetKind {
   return wanted
 }
 
+/** RabbitMQ is the oracle of test/conformance/rabbit. */
+export function targetIsRabbitMq(): boolean {
+  return process.env.SAMSA_TEST_TARGET === 'rabbitmq'
+}
+
 export const samsaMain = join(repositoryDir, 'cli/from-source.js')
 
 /** Cluster size for suites that do not specify one. */

@@ -1,0 +1,113 @@
+// Installs into .cache/rabbit what `npm run test:rabbit` and `npm run bench:rabbit` need: RabbitMQ
+// itself, its clients with their own suites, Spring Boot and PerfTest. Arguments choose parts.
+// Idempotent: leaves alone what is there. Nothing that ships needs any of it.
+
+import { execFileSync } from 'node:child_process'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { repositoryDir } from '../test/support/conformance/target.ts'
+import { installed, isInstalled, type Part, stampOf } from '../test/support/rabbit/installed.ts'
+import { installFromCondaForge, must } from './setup-commands.ts'
+
+const springPom = join(repositoryDir, 'test/java/spring/pom.xml')
+const pythonSuites = ['kombu==5.7.0', 'celery==5.7.0']
+const pythonPackages = [
+  ...pythonSuites,
+  'pytest==8.4.2',
+  'pytest-timeout==2.4.0',
+  'pytest-rerunfailures==16.7',
+  'pytest-subtests==0.15.0',
+  'redis==8.2.1',
+  'pydantic==2.14.4',
+  'stomp.py==9.0.0',
+]
+
+/** A part is installed again when what is wanted changes. */
+const parts: [part: Part, wanted: string, install: (dir: string, wanted: string) => void][] = [
+  ['rabbitmq', 'rabbitmq-server=4.2.5', installFromCondaForge],
+  // Celery's suite keeps its results there.
+  ['redis', 'redis-server', installFromCondaForge],
+  // Later packages come without their tests.
+  ['amqplib', 'amqplib@0.10.9', installAmqplib],
+  ['amqp091-go', 'github.com/rabbitmq/amqp091-go@v1.17.0', installGoClient],
+  ['celery', pythonPackages.join(' '), installPython],
+  ['spring', readFileSync(springPom, 'utf8'), (dir) => copyDependencies(dir, springPom)],
+  ['perf-test', 'com.rabbitmq:perf-test:2.22.1', installPerfTest],
+]
+
+function main(chosen: readonly string[]): void {
+  const names: string[] = parts.map(([part]) => part)
+  const unknown = chosen.find((name) => !names.includes(name))
+  if (unknown !== undefined) throw new Error(`'${unknown}' is none of ${names.join(', ')}`)
+  for (const [part, wanted, install] of parts) {
+    if (chosen.length > 0 && !chosen.includes(part)) continue
+    const isThere = isInstalled(part) && readFileSync(stampOf(part), 'utf8') === wanted
+    if (!isThere) {
+      rmSync(installed(part), { recursive: true, force: true })
+      install(installed(part), wanted)
+      writeFileSync(stampOf(part), wanted)
+    }
+    console.log(`setup:rabbit: ${part}: ${isThere ? 'there' : 'installed'}`)
+  }
+}
+
+function installAmqplib(dir: string, wanted: string): void {
+  mkdirSync(dir, { recursive: true })
+  must('npm', ['pack', '--silent', '--pack-destination', dir, wanted], dir)
+  unpack(join(dir, `${wanted.replace('@', '-')}.tgz`), dir)
+  must('npm', ['install', '--silent', '--ignore-scripts', '--no-audit', '--prefix', dir], dir)
+}
+
+function installGoClient(dir: string, wanted: string): void {
+  const module = execFileSync('go', ['mod', 'download', '-json', wanted], { encoding: 'utf8' })
+  cpSync((JSON.parse(module) as { Dir: string }).Dir, dir, { recursive: true })
+  must('chmod', ['-R', 'u+w', dir])
+  // Three tests would pass without checking anything on another product.
+  replaceIn(join(dir, 'integration_test.go'), /== "RabbitMQ"/g, '!= ""')
+  // It closes connections by the management API: that of the test's broker, not the usual port's.
+  const http = join(dir, 'internal/utils/http.go')
+  replaceIn(http, /"http:\/\/localhost:.*?\/api/g, 'os.Getenv("MANAGEMENT_URL")+"/api')
+  replaceIn(http, /^import \(/m, '$&\n"os"')
+  must('go', ['mod', 'download'], dir)
+}
+
+function replaceIn(file: string, pattern: RegExp, replacement: string): void {
+  const text = readFileSync(file, 'utf8')
+  if (!pattern.test(text)) throw new Error(`${file} has no ${String(pattern)}`)
+  writeFileSync(file, text.replace(pattern, replacement))
+}
+
+function installPython(dir: string): void {
+  must('python3', ['-m', 'venv', dir])
+  const pip = (...args: string[]) => must(join(dir, 'bin/python'), ['-m', 'pip', '-q', ...args])
+  pip('install', '--no-compile', ...pythonPackages)
+  for (const wanted of pythonSuites) {
+    const [name = '', version] = wanted.split('==')
+    pip('download', '--no-deps', '--no-binary', name, '--dest', dir, wanted)
+    unpack(join(dir, `${name}-${version}.tar.gz`), join(dir, name))
+  }
+}
+
+function installPerfTest(dir: string, wanted: string): void {
+  for (const artifact of [wanted, `${wanted}:pom`]) {
+    maven(dir, 'dependency:copy', `-Dartifact=${artifact}`, '-Dmdep.stripVersion')
+  }
+  copyDependencies(dir, join(dir, 'perf-test.pom'))
+}
+
+function copyDependencies(dir: string, pom: string): void {
+  maven(dir, `--file=${pom}`, 'dependency:copy-dependencies', '-DincludeScope=runtime')
+}
+
+function maven(dir: string, ...goal: string[]): void {
+  mkdirSync(dir, { recursive: true })
+  must('mvn', ['--batch-mode', '--quiet', ...goal, `-DoutputDirectory=${dir}`], dir)
+}
+
+function unpack(archive: string, dir: string): void {
+  mkdirSync(dir, { recursive: true })
+  must('tar', ['-xf', archive, '-C', dir, '--strip-components=1'])
+  rmSync(archive)
+}
+
+main(process.argv.slice(2))

@@ -1,0 +1,99 @@
+// What tools ask of the management API. In a cluster they ask a node that has none of the clients.
+
+import { expect, vi } from 'vitest'
+import { manage, nodeAt } from '../../../support/rabbit/broker.ts'
+import {
+  consume,
+  patienceMs,
+  type Scenario,
+  type Scene,
+  unique,
+  until,
+} from '../../../support/rabbit/scene.ts'
+
+const ask = ({ broker }: Scene, request: string, body?: object) =>
+  manage(nodeAt(broker, 2), request, body)
+
+/** RabbitMQ gathers its figures every few seconds. */
+function shows(scene: Scene, path: string, body: unknown): Promise<void> {
+  const check = async () => expect(await ask(scene, `GET ${path}`)).toMatchObject({ body })
+  return vi.waitFor(check, { timeout: patienceMs, interval: 250 })
+}
+
+const listWith = (item: object): unknown => expect.arrayContaining([expect.objectContaining(item)])
+
+export function management(scenario: Scenario): void {
+  scenario('KEDA and Flower read the counts of queues', async (scene) => {
+    const name = await scene.queue({}, 'abc')
+    await scene.consumer.prefetch(1)
+    await consume(scene.consumer, name)
+    const counts = {
+      name,
+      messages: 3,
+      messages_ready: 2,
+      messages_unacknowledged: 1,
+      consumers: 1,
+    }
+    await shows(scene, `queues/%2F/${name}`, { ...counts, node: expect.any(String) })
+    await shows(scene, 'queues/%2F', listWith(counts))
+    await shows(scene, `queues/%2F?page=1&use_regex=true&name=^${name}`, { items: [counts] })
+    expect((await ask(scene, 'GET queues/%2F/missing')).status).toBe(404)
+  })
+
+  scenario('NServiceBus checks the broker, and writes a policy', async (scene) => {
+    await shows(scene, 'overview', { rabbitmq_version: expect.stringMatching(/^4\./) })
+    await shows(scene, 'feature-flags', listWith({ name: 'stream_queue', state: 'enabled' }))
+    const queue = await scene.queue({ arguments: { 'x-queue-type': 'quorum' } })
+    const definition = { 'delivery-limit': -1 }
+    const policy = { pattern: queue, definition, 'apply-to': 'quorum_queues' }
+    expect((await ask(scene, `PUT policies/%2F/${queue}`, policy)).status).toBe(201)
+    await shows(scene, `queues/%2F/${queue}`, { effective_policy_definition: definition })
+  })
+
+  scenario('the policy with the highest priority applies to an existing queue', async (scene) => {
+    const queue = await scene.queue({}, 'abcd')
+    for (const priority of [2, 1]) {
+      const policy = { pattern: `^${queue}$`, priority, definition: { 'max-length': priority } }
+      await ask(scene, `PUT policies/%2F/${queue}-${priority}`, policy)
+    }
+    await scene.untilReady(queue, 2)
+    await scene.send(queue, 'e')
+    expect(await scene.drain(queue)).toBe('de')
+  })
+
+  scenario('Rascal makes a vhost, which has queues of its own', async (scene) => {
+    const [vhost, queue] = [unique('vhost'), await scene.queue({}, 'a')]
+    expect((await ask(scene, `PUT vhosts/${vhost}`, {})).status).toBe(201)
+    const channel = await scene.channel({ path: `/${vhost}` })
+    expect(await channel.assertQueue(queue)).toMatchObject({ messageCount: 0 })
+    expect((await ask(scene, `DELETE vhosts/${vhost}`)).status).toBe(204)
+    expect(await scene.drain(queue)).toBe('a')
+  })
+
+  scenario('a script declares, binds, publishes and gets', async (scene) => {
+    const name = unique('script')
+    await ask(scene, `PUT queues/%2F/${name}`, { durable: true })
+    await ask(scene, `PUT exchanges/%2F/${name}`, { type: 'direct' })
+    await ask(scene, `POST bindings/%2F/e/${name}/q/${name}`, { routing_key: 'key' })
+    const properties = { headers: { number: 1 } }
+    const message = { routing_key: 'key', properties, payload: 'a', payload_encoding: 'string' }
+    const published = await ask(scene, `POST exchanges/%2F/${name}/publish`, message)
+    expect(published.body).toEqual({ routed: true })
+    const get = { count: 5, ackmode: 'ack_requeue_true', encoding: 'auto' }
+    expect((await ask(scene, `POST queues/%2F/${name}/get`, get)).body).toMatchObject([message])
+    expect(await scene.get(name)).toMatchObject({ properties })
+  })
+
+  scenario('an operator closes a connection', async (scene) => {
+    const mine = unique('connection')
+    const connection = await scene.connect({ clientProperties: { connection_name: mine } })
+    const closed = new Promise((resolve) => connection.on('close', resolve))
+    const find = async () => {
+      const all = (await ask(scene, 'GET connections')).body as { name: string }[]
+      return all.find((one) => JSON.stringify(one).includes(mine))
+    }
+    const { name } = await until('the connection to be listed', find, 250)
+    await ask(scene, `DELETE connections/${encodeURIComponent(name)}`)
+    expect(await closed).toMatchObject({ code: 320 })
+  })
+}

@@ -1,0 +1,85 @@
+// RabbitMQ itself, as one node or a cluster on loopback: the scenarios are checked against it, and
+// the bench compares with it.
+
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { freePort } from '../conformance/ports.ts'
+import { propertiesText } from '../conformance/server.ts'
+import { ServerProcess } from '../conformance/server-process.ts'
+import type { Broker } from './broker.ts'
+import { installed, isInstalled } from './installed.ts'
+
+const host = '127.0.0.1'
+/** From the port of a node. Erlang's port mapper has the port before the first node's. */
+const offsets = { amqp: 0, stomp: 10, webStomp: 20, management: 30, erlang: 40 }
+const readyTimeoutMs = 280_000
+
+export async function startRabbitMq(count: number): Promise<Broker> {
+  if (!isInstalled('rabbitmq')) throw new Error('RabbitMQ is missing: npm run setup:rabbit')
+  const ids = Array.from({ length: count }, (_, index) => index + 1)
+  const base = await freePort(ids.flatMap((id) => Object.values(offsets).map((at) => at + id)))
+  const dir = mkdtempSync(join(tmpdir(), 'rabbitmq-'))
+  const env = {
+    PATH: `${installed('rabbitmq', 'bin')}:${process.env.PATH}`,
+    HOME: dir,
+    ERL_EPMD_ADDRESS: host,
+    ERL_EPMD_PORT: String(base),
+  }
+  // Otherwise the first node starts the port mapper as a daemon, which outlives it.
+  const processes = [new ServerProcess('epmd', [], join(dir, 'epmd.log'), env)]
+  const close = async () => {
+    for (const one of processes.toReversed()) await one.kill9()
+    rmSync(dir, { recursive: true, force: true })
+  }
+  try {
+    const nodes = []
+    for (const id of ids) {
+      const port = base + id
+      const own = { ...env, ...configure(join(dir, String(id)), { id, port }) }
+      const server = new ServerProcess('rabbitmq-server', [], join(dir, `${id}.log`), own)
+      processes.push(server)
+      const isReady = () => /completed with \d+ plugins/.test(server.stdout)
+      await server.ready(isReady, { what: `RabbitMQ's node ${id}`, timeoutMs: readyTimeoutMs })
+      nodes.push({
+        amqp: `${host}:${port}`,
+        stomp: `${host}:${port + offsets.stomp}`,
+        management: `${host}:${port + offsets.management}`,
+        stompWebSocketUrl: `ws://${host}:${port + offsets.webStomp}/ws`,
+        pid: server.pid,
+      })
+    }
+    return { nodes, close }
+  } catch (error) {
+    await close()
+    throw error
+  }
+}
+
+/** Writes the files of a node, and returns its environment. */
+function configure(dir: string, { id, port }: { id: number; port: number }) {
+  const settings = {
+    'listeners.tcp.1': `${host}:${port}`,
+    'stomp.listeners.tcp.1': `${host}:${port + offsets.stomp}`,
+    'web_stomp.tcp.ip': host,
+    'web_stomp.tcp.port': String(port + offsets.webStomp),
+    'management.tcp.ip': host,
+    'management.tcp.port': String(port + offsets.management),
+    'distribution.listener.interface': host,
+    'cluster_formation.peer_discovery_backend': 'classic_config',
+    'cluster_formation.classic_config.nodes.1': 'node1@localhost',
+  }
+  mkdirSync(dir)
+  writeFileSync(join(dir, 'rabbitmq.conf'), propertiesText(settings))
+  writeFileSync(join(dir, 'plugins'), '[rabbitmq_management,rabbitmq_stomp,rabbitmq_web_stomp].')
+  return {
+    // The start script then becomes the server, so that its pid can be measured and killed.
+    RUNNING_UNDER_SYSTEMD: 'true',
+    RABBITMQ_NODENAME: `node${id}@localhost`,
+    RABBITMQ_DIST_PORT: String(port + offsets.erlang),
+    RABBITMQ_CONFIG_FILE: join(dir, 'rabbitmq.conf'),
+    RABBITMQ_ENABLED_PLUGINS_FILE: join(dir, 'plugins'),
+    RABBITMQ_MNESIA_BASE: join(dir, 'data'),
+    RABBITMQ_LOG_BASE: join(dir, 'log'),
+  }
+}
