@@ -2,8 +2,10 @@
 // phantom records, reads out of order, and offsets that went backwards.
 
 import type { Anomaly } from './anomaly.ts'
+import { checkAmqp } from './check-amqp.ts'
 import { checkGroups } from './check-groups.ts'
 import { checkLog } from './check-log.ts'
+import { checkOrder } from './check-order.ts'
 import { checkProgress } from './check-progress.ts'
 import { checkQueues } from './check-queues.ts'
 import { checkReads } from './check-reads.ts'
@@ -20,6 +22,8 @@ export function checkHistory(
     ...checkTransactions(events),
     ...checkGroups(events),
     ...checkQueues(events),
+    ...checkOrder(events),
+    ...checkAmqp(events),
     ...checkProgress(events, partitions),
   ]
 }

@@ -1,6 +1,7 @@
 // Everything that clients observed during a run, in order: the only input of the checker. Events
 // are plain data. Times are monotonic, in milliseconds since the start of the run.
 
+import type { AmqpHappening } from './amqp-events.ts'
 import type { QueueHappening } from './queue-events.ts'
 
 /** A record that was read. Its value contains its producer and number. */
@@ -8,6 +9,7 @@ export type SeenRecord = readonly [offset: number, value: string]
 
 export type HistoryEvent = { readonly atMs: number } & (
   | QueueHappening
+  | AmqpHappening
   | {
       /** A producer sends its records `first`, `first + 1`... to this partition. */
       readonly type: 'sent'

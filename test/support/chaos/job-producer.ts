@@ -1,12 +1,12 @@
 // Sends jobs to a queue: at once, with a delay, with a delay and a cancel, and as half messages
-// that are committed or rolled back.
+// that are committed or rolled back. Also sends the steps of the ordered group.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { Producer } from '@samsa/kafka-client/producer'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import type { SeededRandom } from '../conformance/random.ts'
-import type { History } from './history.ts'
+import { type History, valueOf } from './history.ts'
 
 export interface JobProducerOptions {
   readonly history: History
@@ -20,18 +20,46 @@ const plans = ['now', 'later', 'later', 'later', 'cancel', 'commit', 'rollback']
 const jobsPerRound = 6
 const pauseMs = 200
 const delayMsMax = 10_000
+const stepsPerRound = 3
+const stepKeys = 50
+
+export function produceJobs(options: JobProducerOptions): Promise<void> {
+  return inRounds(options, (producer, round) =>
+    sendRound(producer, `${options.topic}:${round}`, options),
+  )
+}
+
+export function produceSteps(options: JobProducerOptions): Promise<void> {
+  // A producer has keys of its own, because the last batch of one that gave up may arrive late.
+  const firstRounds = new WeakMap<Producer, number>()
+  return inRounds(options, async (producer, round) => {
+    if (!firstRounds.has(producer)) firstRounds.set(producer, round)
+    const key = `${firstRounds.get(producer)}.${options.random.below(stepKeys)}`
+    const first = round * stepsPerRound
+    const steps = Array.from({ length: stepsPerRound }, (_, index) => valueOf(key, first + index))
+    for (const step of steps) {
+      const record = { key: Buffer.from(key), value: Buffer.from(step), headers: [] }
+      producer.add({ ...record, timestampMs: undefined, partition: undefined })
+    }
+    await producer.flush()
+    for (const step of steps) options.history.add({ type: 'stepPromised', step })
+  })
+}
 
 /** Runs until the signal aborts. */
-export async function produceJobs(options: JobProducerOptions): Promise<void> {
+async function inRounds(
+  options: JobProducerOptions,
+  send: (producer: Producer, round: number) => Promise<void>,
+): Promise<void> {
   const { client, topic, signal } = options
   const settings = { topic, acks: 'all', compression: 'none', deliveryTimeoutMs: 60_000 } as const
   let producer: Producer | undefined
   for (let round = 0; !signal.aborted; round++) {
     try {
       producer ??= await Producer.open(client, settings)
-      await sendRound(producer, `${topic}:${round}`, options)
+      await send(producer, round)
     } catch {
-      // The remaining jobs of this round get no `jobPromised` event, so they may be lost.
+      // The rest of this round is not promised, so it may be lost.
       producer = undefined
     }
     await delay(pauseMs)

@@ -2,6 +2,17 @@
 
 export type Acknowledgement = 'accept' | 'release' | 'reject'
 
+interface Work {
+  readonly partition: number
+  readonly deliveryCount: number
+  readonly askedAtMs: number
+  readonly acquiredAtMs: number
+  readonly acknowledgedAtMs: number
+  readonly acknowledgement: Acknowledgement | null
+  /** The broker answered without an error; otherwise the outcome is unknown. */
+  readonly isConfirmed: boolean
+}
+
 export type QueueHappening =
   | {
       /** The job is about to be sent. `dueAtMs` is null for a half message. */
@@ -31,24 +42,22 @@ export type QueueHappening =
       readonly partition: number
       readonly isDeadLetter: boolean
     }
-  | {
+  | ({
       /** A worker has acquired the job and, unless it abandoned it, acknowledged it. */
       readonly type: 'jobWorked'
       readonly job: string
-      readonly partition: number
-      readonly deliveryCount: number
-      readonly askedAtMs: number
-      readonly acquiredAtMs: number
-      readonly acknowledgedAtMs: number
-      readonly acknowledgement: Acknowledgement | null
-      /** The broker answered without an error; otherwise the outcome is unknown. */
-      readonly isConfirmed: boolean
-    }
+    } & Work)
   | {
       /** A member of the second share group, which accepts everything, has received the job. */
       readonly type: 'jobAudited'
       readonly job: string
     }
+  | {
+      /** A step is a record of the ordered group: `key:number`, numbered as in the log. */
+      readonly type: 'stepPromised'
+      readonly step: string
+    }
+  | ({ readonly type: 'stepWorked'; readonly step: string } & Work)
 
 /** share.delivery.count.limit of the workers. */
 export const deliveriesMax = 4

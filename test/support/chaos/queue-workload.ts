@@ -1,6 +1,7 @@
 // The queue clients of a run. Jobs go to a topic with queue.enable, directly and through a topic
 // with delivery.target. One share group processes them and produces dead letters; a second one,
 // with changing members, accepts them all. Plain consumers read the jobs and the dead letters.
+// A third group works on the steps of another topic, in the order of their keys.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
@@ -17,13 +18,13 @@ import { lateMsMax } from './check-queues.ts'
 import { ClusterView } from './cluster-view.ts'
 import { readLeaders } from './final-copies.ts'
 import { History } from './history.ts'
-import { produceJobs } from './job-producer.ts'
+import { produceJobs, produceSteps } from './job-producer.ts'
 import { deliveriesMax, lockMs } from './queue-events.ts'
 import { RawPoller } from './raw-poller.ts'
 import { work } from './raw-worker.ts'
 import type { TestBed } from './test-bed.ts'
 
-const [jobs, laterJobs, deadJobs] = ['jobs', 'jobs.later', 'dlq.jobs']
+const [jobs, laterJobs, deadJobs, steps] = ['jobs', 'jobs.later', 'dlq.jobs', 'steps']
 const partitions = [0, 1, 2]
 const auditorLifeMs = 30_000
 
@@ -42,6 +43,12 @@ const groupConfigs = {
     'errors.deadletterqueue.copy.record.enable': 'true',
   },
   auditors: { 'share.delivery.count.limit': '10' },
+  ordered: {
+    'share.delivery.order': 'key',
+    'share.retry.delays': '100ms,1s',
+    'share.delivery.count.limit.enable': 'false',
+    'share.record.lock.duration.ms': String(lockMs),
+  },
 }
 
 export class QueueWorkload {
@@ -84,6 +91,7 @@ export class QueueWorkload {
     await admin.createTopic(jobs, count, { 'queue.enable': 'true' })
     await admin.createTopic(laterJobs, count - 1, { 'delivery.target': jobs })
     await admin.createTopic(deadJobs, count, { 'errors.deadletterqueue.group.enable': 'true' })
+    await admin.createTopic(steps, count)
     for (const [group, configs] of Object.entries(groupConfigs)) {
       const all = Object.entries({ 'share.auto.offset.reset': 'earliest', ...configs })
       const changes = all.map(([name, value]) => ({ name, value }))
@@ -92,28 +100,35 @@ export class QueueWorkload {
   }
 
   async #start(random: SeededRandom): Promise<void> {
-    const [history, client, groupId] = [this.#history, this.#client, 'workers']
-    for (const topic of [jobs, laterJobs]) {
-      const { signal } = this.#producing
-      this.#producers.push(produceJobs({ history, client, topic, random, signal }))
-    }
+    const history = this.#history
+    const producing = { history, client: this.#client, random, signal: this.#producing.signal }
+    for (const topic of [jobs, laterJobs])
+      this.#producers.push(produceJobs({ ...producing, topic }))
+    this.#producers.push(produceSteps({ ...producing, topic: steps }))
+    await this.#work('workers', jobs, random, 'job')
+    await this.#work('ordered', steps, random, 'step')
+    this.#workers.push(this.#audit())
+    this.#closers.push(this.#read(jobs), this.#read(deadJobs))
+  }
+
+  async #work(groupId: string, topic: string, random: SeededRandom, kind: 'job' | 'step') {
+    const [history, client] = [this.#history, this.#client]
     // Leaders do not check membership, so one member keeps the group alive for all raw workers.
     const member = new ShareMember(client, {
       groupId,
-      topics: [jobs],
+      topics: [topic],
       onAssigned: () => {},
       onRetrying: () => {},
       onRefused: (error) => this.#complain(error),
     })
     member.start()
-    const { id: topicId } = await client.topic(jobs)
-    const view = new ClusterView(jobs, this.#bed.cluster.all)
+    const { id: topicId } = await client.topic(topic)
+    const view = new ClusterView(topic, this.#bed.cluster.all)
     const { signal } = this.#working
     for (const partition of [...partitions, ...partitions]) {
-      this.#workers.push(work({ history, view, groupId, topicId, partition, random, signal }))
+      this.#workers.push(work({ history, view, groupId, topicId, partition, random, signal, kind }))
     }
-    this.#workers.push(this.#audit())
-    this.#closers.push(() => member.leave().catch(() => {}), this.#read(jobs), this.#read(deadJobs))
+    this.#closers.push(() => member.leave().catch(() => {}))
   }
 
   /** Reads a topic as it grows. Returns a function that reads the rest, and stops. */

@@ -17,6 +17,8 @@ export interface RawWorkerOptions {
   readonly history: History
   /** Shared by all workers, so that a leader change seen by one applies to all. */
   readonly view: ClusterView
+  /** What the history calls the records. */
+  readonly kind: 'job' | 'step'
   readonly groupId: string
   readonly topicId: string
   readonly partition: number
@@ -58,10 +60,10 @@ async function workOnce(link: LeaderLink, session: Session, options: RawWorkerOp
   const said = new ShareAcknowledgements()
   const place = { topicId, partition }
   for (const offset of gaps) said.add(place, offset, acknowledgeTypes.gap)
-  const jobs = records.map(({ key, offset, deliveryCount }) => {
+  const jobs = records.map(({ value, offset, deliveryCount }) => {
     const acknowledgement = choose(random, deliveryCount)
     if (acknowledgement !== null) said.add(place, offset, acknowledgeTypes[acknowledgement])
-    return { job: String(key), partition, deliveryCount, acknowledgement }
+    return { job: String(value), partition, deliveryCount, acknowledgement }
   })
   await delay(random.below(workMsMax))
   const times = { askedAtMs, acquiredAtMs, acknowledgedAtMs: history.nowMs() }
@@ -70,9 +72,11 @@ async function workOnce(link: LeaderLink, session: Session, options: RawWorkerOp
     await link.ask(partition, (client) => acknowledge(client, session, said, options))
     isAnswered = true
   } finally {
-    for (const one of jobs) {
+    for (const { job, ...one } of jobs) {
       const isConfirmed = isAnswered && one.acknowledgement !== null
-      history.add({ type: 'jobWorked', ...one, ...times, isConfirmed })
+      const done = { ...one, ...times, isConfirmed }
+      if (options.kind === 'job') history.add({ type: 'jobWorked', job, ...done })
+      else history.add({ type: 'stepWorked', step: job, ...done })
     }
   }
 }

@@ -17,10 +17,15 @@ export function reportLines(
   const leftBehind = left.filter(({ isLeftBehind }) => isLeftBehind).length
   const jobs = eventsOf(events, 'jobRead')
   const letters = jobs.filter(({ isDeadLetter }) => isDeadLetter).length
+  const steps = eventsOf(events, 'stepPromised').length
+  const confirmed = eventsOf(events, 'amqpConfirmed').length
+  const marked = eventsOf(events, 'amqpDelivered').filter((one) => one.isRedelivered).length
   return [
     `${left.length} group members came and went, ${leftBehind} of them did not close`,
     `${refused} batches were refused, and must not be in the log`,
     `${jobs.length - letters} jobs reached their queue, ${letters} became dead letters`,
+    `${steps} records went to the ordered group`,
+    `${confirmed} AMQP messages were confirmed, ${marked} deliveries were marked as repeats`,
     ...eventsOf(events, 'newEpoch').map(
       ({ atMs, producer, reason }) => `${clock(atMs)} ${producer} took a new epoch: ${reason}`,
     ),

@@ -6,6 +6,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '../conformance/random.ts'
 import { pythonPath, type TargetKind } from '../conformance/target.ts'
+import { AmqpWorkload, amqpNodeConfigs } from './amqp-workload.ts'
 import { progressLimitMs } from './check-progress.ts'
 import { type FaultName, faults } from './faults.ts'
 import { readFiles, readLeaders } from './final-copies.ts'
@@ -42,10 +43,12 @@ const quietMsMax = 4_000
 export async function runChaos(options: ChaosOptions): Promise<void> {
   const { log, seed } = options
   const history = new FileHistory(options.historyPath)
+  const isSamsa = options.kind === 'samsa'
   const bed = await TestBed.start({
     kind: options.kind,
     nodes: options.nodes,
     isTiered: options.isTiered,
+    listeners: isSamsa ? { AMQP: 'PLAINTEXT' } : {},
     // Small segments, so that faults also occur while a new one is started.
     configs: {
       'log.segment.bytes': '1048576',
@@ -56,6 +59,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
       'transaction.state.log.num.partitions': '6',
       'offsets.topic.num.partitions': '6',
       ...queueNodeConfigs,
+      ...(isSamsa && amqpNodeConfigs),
       ...(options.isDurable && { 'log.flush.interval.messages': '1' }),
     },
   })
@@ -74,11 +78,12 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
       seed,
     })
     // Apache Kafka has no delays and no dead letters.
-    const queues = options.kind === 'samsa' ? await QueueWorkload.start(history, bed, seed) : null
+    const queues = isSamsa ? await QueueWorkload.start(history, bed, seed) : null
+    const amqp = isSamsa ? await AmqpWorkload.start(history, bed.cluster, seed) : null
     const groups = groupWorkloads(history, bed, seed)
     if (groups.length === 0) log('warning: no consumer groups take part: npm run setup:clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
-    const run = { bed, history, workload, transactions, queues, groups }
+    const run = { bed, history, workload, transactions, queues, amqp, groups }
     await doFaults(options, run)
     await finish(options, run)
   } finally {
@@ -103,6 +108,7 @@ interface Run {
   readonly workload: Workload
   readonly transactions: TransactionalWorkload
   readonly queues: QueueWorkload | null
+  readonly amqp: AmqpWorkload | null
   readonly groups: readonly GroupWorkload[]
 }
 
@@ -152,14 +158,14 @@ function inSync(bed: TestBed) {
 
 /** Stops the clients and reads all replicas. */
 async function finish(options: ChaosOptions, run: Run): Promise<void> {
-  const { bed, history, workload, transactions, queues, groups } = run
+  const { bed, history, workload, transactions, queues, amqp, groups } = run
   options.log('the end: all replicas must come in sync, and then agree')
   // So that the replicas have files to compare.
   if (options.isTiered) await bed.admin.configure(topic, 'local.retention.ms', '-2')
   await workload.stop()
   await transactions.stop()
   for (const group of groups) await group.stop()
-  await queues?.stop()
+  await Promise.all([queues?.stop(), amqp?.stop()])
   const partitions = await inSync(bed)
   const named = [...(workload.confluent === undefined ? [] : [workload.confluent]), ...groups]
   for (const { group } of named) {

@@ -32,6 +32,7 @@ export interface TestBedOptions {
   readonly nodes: number
   readonly spares?: number
   readonly configs?: Record<string, string>
+  readonly listeners?: Record<string, string>
   readonly diskMegabytes?: number
   /** Gives the nodes a folder as their bucket, and tiers all topics of the test. */
   readonly isTiered?: boolean
@@ -74,6 +75,7 @@ export class TestBed {
         ...(isInSandbox() ? { port: sandboxPort } : {}),
         nodes: options.nodes,
         spares: options.spares ?? 0,
+        listeners: options.listeners ?? {},
         configs: { ...(isTiered && { ...tiering, 'samsa.bucket': bucket }), ...options.configs },
         place: (id) => ({
           ...breakable.network?.place(id),
