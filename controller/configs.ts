@@ -26,6 +26,7 @@ import type { NewRecord, RecordOf } from './records/record.ts'
 import { hasEligibleLeaders, minInsyncReplicasConfig } from './replication/topic-rules.ts'
 import type { AlterConfigs, AlterConfigsResult, IncrementalAlterConfigs } from './requests.ts'
 import { topicNameProblem } from './topic-names.ts'
+import { checkQueueConfigs } from './topology/state.ts'
 
 const resourceTypeCodes = {
   topic: 2,
@@ -159,6 +160,7 @@ function alterEach<R extends ConfigResource>(
       checkConfigFeatures(image, resource, { before, after: altered.after })
       if (type === 'topic') {
         checkMirroredConfigs(image, name, { before, after: altered.after })
+        checkQueueConfigs(image, name, { before, after: altered.after })
         checkDeliveryTarget({ image, pending }, name, { before, after: altered.after })
         records.push(...disablingRecords(image, name, altered.after))
         pending.set(name, altered.after)

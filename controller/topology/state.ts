@@ -1,7 +1,8 @@
 // Definitions in the metadata: their replay, and what follows from them for topics.
 
+import { Refusal } from '../decision.ts'
 import type { MetadataDraft } from '../image/draft.ts'
-import type { MetadataImage } from '../image.ts'
+import type { ConfigOverrides, MetadataImage } from '../image.ts'
 import { delayedTopic } from '../topic-names.ts'
 import { type Definition, definitionKey, detached, ownsTopic } from './definitions.ts'
 
@@ -46,4 +47,24 @@ export function ownedTopics({ queuesByGroup }: MetadataImage): ReadonlySet<strin
 export function queueCopies(image: MetadataImage) {
   const topics = [...ownedTopics(image), delayedTopic]
   return topics.map((topic) => ({ topic, replicationFactor: queueReplicas }))
+}
+
+/** Without its group in queue.groups, retention would delete the messages of a queue. */
+export function checkQueueConfigs(
+  { queuesByGroup }: MetadataImage,
+  topic: string,
+  { before, after }: { readonly before: ConfigOverrides; readonly after: ConfigOverrides },
+): void {
+  const groupsOf = (configs: ConfigOverrides) =>
+    configs
+      .get('queue.groups')
+      ?.split(',')
+      .map((group) => group.trim()) ?? []
+  for (const group of groupsOf(before)) {
+    const queue = queuesByGroup.get(group)
+    if (queue?.topic !== topic || queue.isAdopted) continue
+    if (groupsOf(after).includes(group) && after.get('queue.enable') === 'true') continue
+    const fix = `keep queue.enable=true, and ${group} in queue.groups`
+    throw new Refusal('POLICY_VIOLATION', `Topic ${topic} belongs to a queue: ${fix}.`)
+  }
 }

@@ -57,6 +57,7 @@ export class SoftState {
   readonly #peers = new Map<number, Peer>()
   #isLive = false
   #isReady = false
+  #isClosed = false
   #version = 0
   #sequence = 0
 
@@ -127,6 +128,7 @@ export class SoftState {
   }
 
   onMetadata(hasNewDefinitions: boolean): void {
+    if (this.#isClosed) return
     const options = this.#options
     const { brokers } = options.image()
     if (hasNewDefinitions) this.#version++
@@ -150,6 +152,7 @@ export class SoftState {
   }
 
   close(): void {
+    this.#isClosed = true
     for (const peer of this.#peers.values()) peer.close()
     this.#waits.close()
   }

@@ -2,6 +2,7 @@
 
 import { restoreParts } from '@samsa/broker/partition/tiering/restore-plan'
 import { restorePart } from '@samsa/controller/bucket/restore'
+import { incrementalAlterConfigs } from '@samsa/controller/configs'
 import { withQueueVersion } from '@samsa/controller/feature-updates'
 import { featureRecord, queueVersion } from '@samsa/controller/features'
 import { encodedSnapshot, imageOfSnapshot } from '@samsa/controller/image/snapshot'
@@ -95,6 +96,17 @@ describe('definitions', () => {
     const topics = names.map((name) => ({ name, count: 2, assignments: null }))
     const { response } = createPartitions(image, { topics, validateOnly: false }, context)
     expect(response.map(({ error }) => error)).toEqual(['POLICY_VIOLATION', 'NONE'])
+  })
+
+  it.each([
+    ['other', 'POLICY_VIOLATION'],
+    ['other, _vhost.v.own.queue', 'NONE'],
+  ])("answer queue.groups=%s on a queue's topic with %s", async (value, error) => {
+    const { image, context } = (await filled()).cluster
+    const changes = [{ name: 'queue.groups', operation: 'set', value } as const]
+    const resources = [{ type: 'topic', name: '_vhost.v.own', changes } as const]
+    const { response } = incrementalAlterConfigs(image, { resources, validateOnly: true }, context)
+    expect(response).toMatchObject([{ error }])
   })
 
   it('are kept by a snapshot, and by a restore from the bucket', async () => {
