@@ -6,6 +6,7 @@ import { queueReplicas } from '@samsa/controller/topology/state'
 import type { Logger } from '@samsa/proto/logger'
 import type { ClientQuotas } from '../access/quota/client-quotas.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import type { TopicConfig } from '../config/topic-configs.ts'
 import type { Producer } from '../peer/gateway/producer.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
 import { registerQueueMetrics } from '../queues/push/metrics.ts'
@@ -20,12 +21,15 @@ import { Publisher } from './publish/publisher.ts'
 import { Rights, type RightsOptions } from './rights.ts'
 import { Sessions } from './session/sessions.ts'
 import { Catalog } from './topology/catalog.ts'
+import { drainTimeoutMs } from './topology/limits.ts'
 import { DefinitionStore } from './topology/store.ts'
 import { Topology } from './topology/topology.ts'
 
 export interface MessagingOptions extends RightsOptions {
   readonly nodeId: number
   readonly config: () => BrokerConfig
+  readonly topicConfig: (topic: string) => TopicConfig
+  readonly replicas: { readonly inContact: boolean }
   readonly controller: Controller
   readonly gateway: Gateway
   readonly producer: Producer
@@ -48,11 +52,13 @@ export class Messaging {
   readonly sessions: Sessions
   readonly connections: ClusterConnections
   readonly #store: DefinitionStore
+  readonly #timers: Timers
   readonly #unsubscribe: () => void
 
   constructor(options: MessagingOptions) {
     const { controller, config, lengths, events } = options
     const image = () => controller.image()
+    this.#timers = options.timers
     this.rights = new Rights(options)
     this.push = new Push({
       ...options,
@@ -71,6 +77,7 @@ export class Messaging {
     const shared = { ...options, image, rights, catalog, queues: push }
     this.#store = new DefinitionStore({
       ...shared,
+      inContact: () => options.replicas.inContact,
       onFenced: () => this.#disconnect('the node has lost its cluster'),
       onVhostRemoved: (vhost) => this.#disconnect(`vhost '${vhost}' is deleted`, vhost),
     })
@@ -94,6 +101,17 @@ export class Messaging {
   /** Resolves when this node has the routes of all others; rejects after a time limit. */
   ready(): Promise<void> {
     return this.#store.ready()
+  }
+
+  /** Ends the sessions while the node is still in its cluster. Bounded in time. */
+  async drain(): Promise<void> {
+    const closed = this.sessions.close()
+    // Their clients will declare them again at other nodes at once.
+    this.#store.dropOwn()
+    const late = Promise.withResolvers<void>()
+    const timer = this.#timers.schedule(drainTimeoutMs, late.resolve)
+    await Promise.race([closed, late.promise])
+    timer.cancel()
   }
 
   async close(): Promise<void> {

@@ -59,6 +59,11 @@ export class MessagingService {
     return this.#opening
   }
 
+  /** Call before the controlled shutdown. */
+  async drain(): Promise<void> {
+    await this.#messaging?.drain()
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true
     this.#started.resolve()

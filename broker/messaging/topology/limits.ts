@@ -36,3 +36,9 @@ export const countTimeoutMs = 5_000
 
 /** Look-ups and matches for one message. One key cannot reach it, only many in `CC` and `BCC`. */
 export const routingStepsMax = 500_000
+
+/** Without a controller, a broker asks the others this often whether they still hear it. */
+export const probeMs = 2_000
+
+/** For a stopping node to store the acknowledgements of its clients before it gives up leading. */
+export const drainTimeoutMs = 3_000

@@ -1,9 +1,10 @@
 // Declares and deletes queues for topology.ts, and ends exclusive ones with their connections.
 
-import type { MetadataImage } from '@samsa/controller/image'
+import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import type { RecordOf } from '@samsa/controller/records/record'
 import type { FieldTable } from '@samsa/proto/amqp/field-table'
 import { textOf } from '@samsa/proto/amqp/field-values'
+import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Queues } from '../../queues/push/terms.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
@@ -27,6 +28,7 @@ export interface TopologyOptions {
   readonly queues: Pick<Queues, 'stats'>
   readonly timers: Timers
   readonly image: () => MetadataImage
+  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy' | 'deliveryTarget'>
   readonly config: () => TopicDefaults
 }
 
@@ -127,11 +129,20 @@ export class QueueChanges {
   }
 
   #checkAdoption(actor: Actor, record: RecordOf<'queue'>, table: FieldTable): void {
-    const { rights } = this.#options
+    const { rights, topicConfig, image } = this.#options
     const queue = { ...record, kind: 'queue' } as const
     rights.check(actor, 'read', queue, declareApi)
     if (record.topic === '' || record.topic.startsWith('__')) {
       throw invalidArgument('x-topic', described(queue), 'expected a topic that is not internal')
+    }
+    const { cleanupPolicy, deliveryTarget } = topicConfig(record.topic)
+    const isUnfit =
+      cleanupPolicy.compact || deliveryTarget !== '' || isMirrored(image(), record.topic)
+    if (isUnfit && !table.has('x-topic')) {
+      throw preconditionFailed(
+        `${described(queue)} cannot adopt a topic that is compacted, is a mirror or has a ` +
+          'delivery.target: choose another name, or only read the topic by x-topic',
+      )
     }
     const limit = ['x-max-length', 'x-max-length-bytes'].find((key) => table.has(key))
     if (limit === undefined) return
@@ -166,8 +177,8 @@ function checkEquivalent(vhost: string, wanted: QueueDeclaration, known: Queue |
 function locked(queue: Queue): MessagingError {
   return new MessagingError(
     'RESOURCE_LOCKED',
-    `cannot obtain exclusive access to locked ${described(queue)}. It could be originally declared ` +
-      'on another connection or the exclusive property value does not match that of the original ' +
-      'declaration.',
+    `cannot obtain exclusive access to locked ${described(queue)}. It could be originally ` +
+      'declared on another connection or the exclusive property value does not match that of ' +
+      'the original declaration.',
   )
 }

@@ -10,6 +10,7 @@ import { type Definition, decodeDefinition } from '@samsa/controller/topology/de
 import type { Gateway, Links } from '../../peer/gateway/service.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { probeMs } from './limits.ts'
 import { Peer, type Update } from './peer.ts'
 import { Waits } from './waits.ts'
 
@@ -40,6 +41,8 @@ export interface SoftStateOptions {
   /** Another broker asks for a change of a queue that this one owns. */
   onAsked(definition: Definition): void
   onFenced(): void
+  /** Whether the controller answers this broker. */
+  inContact(): boolean
   /** Resolves when the deletions that were decided without the latest update are done. */
   tidied(): Promise<void>
 }
@@ -58,12 +61,15 @@ export class SoftState {
   #isLive = false
   #isReady = false
   #isClosed = false
+  #cutOff: string | null = null
+  #timer: { cancel(): void }
   #version = 0
   #sequence = 0
 
   constructor(options: SoftStateOptions) {
     this.#options = options
     this.#waits = new Waits(options.timers)
+    this.#timer = options.timers.schedule(probeMs, () => this.#probe(-1))
     this.#links = options.gateway.serve<never, Request, Answer>('topology', {
       onCall: ({ nodeId }, request) => this.#answer(nodeId, request),
     })
@@ -92,6 +98,10 @@ export class SoftState {
     this.#options.onChanged([key])
   }
 
+  dropOwn(): void {
+    for (const key of this.#own.keys()) this.setOwn(key, undefined)
+  }
+
   get isComplete(): boolean {
     return this.#obstacle(({ isKnown }) => isKnown) === null
   }
@@ -99,7 +109,7 @@ export class SoftState {
   /** Why this broker may lack routes, or null. One that joins later brings none with it. */
   notReady(): string | null {
     this.#isReady ||= this.isComplete
-    return this.#isReady ? null : this.#obstacle(({ isKnown }) => isKnown)
+    return this.#isReady ? this.#cutOff : this.#obstacle(({ isKnown }) => isKnown)
   }
 
   ready(): Promise<void> {
@@ -146,15 +156,26 @@ export class SoftState {
     if (wasLive && !this.#isLive) {
       this.#isReady = false
       options.onFenced()
-      for (const key of this.#own.keys()) this.setOwn(key, undefined)
+      this.dropOwn()
     }
     this.#waits.wake()
   }
 
   close(): void {
     this.#isClosed = true
+    this.#timer.cancel()
     for (const peer of this.#peers.values()) peer.close()
     this.#waits.close()
+  }
+
+  /** A broker that is cut off never learns that it is fenced, and that routes change without it. */
+  #probe(asked: number): void {
+    const inContact = this.#options.inContact()
+    this.#cutOff = inContact ? null : this.#obstacle(({ confirmed }) => confirmed >= asked)
+    const version = inContact ? -1 : ++this.#version
+    if (!inContact) for (const peer of this.#peers.values()) peer.tell()
+    this.#timer = this.#options.timers.schedule(probeMs, () => this.#probe(version))
+    this.#waits.wake()
   }
 
   #obstacle(isDone: (peer: Peer) => boolean): string | null {

@@ -39,6 +39,7 @@ export interface StoreOptions {
   /** The other brokers have forgotten this one's queues, and it is no longer told of changes. */
   onFenced(): void
   onVhostRemoved(vhost: string): void
+  inContact(): boolean
 }
 
 export class DefinitionStore {
@@ -115,6 +116,11 @@ export class DefinitionStore {
   /** For a request that changes nothing: the same change by another may still be under way. */
   confirm(definition?: Definition): Promise<void> {
     return this.#finish(definition === undefined ? null : this.#ownerOf(definition), [])
+  }
+
+  /** Deletes this node's queues in memory. */
+  dropOwn(): void {
+    this.#soft.dropOwn()
   }
 
   close(): void {

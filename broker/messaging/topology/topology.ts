@@ -177,7 +177,7 @@ export class Topology {
     await store.remove(catalog.definition('policy', actor.vhost, name), asker)
   }
 
-  /** A policy can send the messages of any queue elsewhere, so it needs the right to change ACLs. */
+  /** A policy can divert the messages of any queue, so it needs the right to change ACLs. */
   #administrator(actor: Actor, api: string): Asker {
     this.#options.rights.checkOnCluster(actor, 'ALTER', api)
     return { actor, api }

@@ -170,6 +170,7 @@ export class TopologyCluster {
         undefine: (request) => later(() => undefine(this.image, request, 0)),
       },
       events: { debug: ignore, info: ignore, warn: ignore, error: ignore },
+      inContact: () => !this.behind.has(nodeId),
       onFenced: () => void this.disconnected.push(nodeId),
       onVhostRemoved: () => void this.disconnected.push(nodeId),
     })
@@ -177,6 +178,10 @@ export class TopologyCluster {
       ...shared,
       store,
       queues: { stats: () => Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE', 'no leader')) },
+      topicConfig: (topic) => ({
+        cleanupPolicy: { compact: topic === 'compacted', delete: true },
+        deliveryTarget: '',
+      }),
       config: () => ({ defaultReplicationFactor: 1, minInsyncReplicas: 1 }),
     })
     this.#brokers.set(nodeId, { catalog, store, topology })

@@ -24,7 +24,7 @@ async function channelAt(id: number) {
 }
 
 describe('the topology of a cluster', { timeout }, () => {
-  it("frees the names of a stopped node, and tells it the others' routes at its start", async () => {
+  it('frees the names of a stopped node, and tells it all routes at its start', async () => {
     const [staying, leaving] = [await channelAt(2), await channelAt(3)]
     await leaving.assertQueue('mine', { exclusive: true })
     await nodes.stop(3)

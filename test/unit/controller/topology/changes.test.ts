@@ -84,7 +84,7 @@ describe('definitions', () => {
     }
   })
 
-  it("give a queue's own topic more replicas when brokers join, but no more partitions", async () => {
+  it("give a queue's own topic replicas on new brokers, but no more partitions", async () => {
     const { cluster } = await filled()
     for (const id of [2, 3]) cluster.setFenced(id, false)
     cluster.commit(growInternalTopics(cluster.image, queueCopies(cluster.image), cluster.context))

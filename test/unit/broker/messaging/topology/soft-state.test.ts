@@ -109,6 +109,21 @@ describe('queues in memory', () => {
   })
 })
 
+describe('a broker without a controller', () => {
+  it('takes messages as long as the others answer it', async () => {
+    const { cluster } = await started()
+    cluster.behind.add(3)
+    await cluster.pass(500)
+    expect(cluster.routed(3, 'amq.fanout')).toEqual([])
+    cluster.setFenced(3, true)
+    await cluster.pass(500)
+    expect(() => cluster.routed(3, 'amq.fanout')).toThrow('CONNECTION_FORCED')
+    cluster.behind.clear()
+    cluster.setFenced(3, false)
+    await cluster.run(cluster.at(3).store.ready())
+  })
+})
+
 describe('a stored change', () => {
   it('is answered only when all live brokers have it, also to one who repeats it', async () => {
     const { cluster, on } = await started()
@@ -140,7 +155,7 @@ describe('a stored change', () => {
 describe('an auto-delete exchange', () => {
   const exchange = { ...fanout('x'), isAutoDelete: true }
 
-  it('goes with the last binding of the cluster, not with those that a broker loses sight of', async () => {
+  it('goes with the last binding of the cluster, whatever a fenced broker sees', async () => {
     const { cluster, on, subscribe } = await started()
     await cluster.run(on(1).declareExchange(admin, exchange))
     await cluster.run(Promise.all([subscribe(2, 'a', 'x'), subscribe(3, 'b', 'x')]))

@@ -27,7 +27,7 @@ describe('the topic of a queue', () => {
     expect(configs.get('queue.groups')).toBe('orders.queue')
   })
 
-  it('has another name where Kafka would refuse it, also if both are declared at once', async () => {
+  it('has another name where Kafka would refuse it, also in a race', async () => {
     const cluster = new TopologyCluster()
     const declared = ['a.b', 'a_b', 'a b', '__consumer_offsets'].map((name) =>
       cluster.at(1).topology.declareQueue(admin, durable(name)),
@@ -60,6 +60,14 @@ describe('the topic of a queue', () => {
       'queue.length.max',
     )
     expect((await topology.declareQueue(admin, durable('t'))).settings.lengthMax).toBe(Infinity)
+  })
+
+  it('is only read if compaction would remove confirmed messages', async () => {
+    const cluster = new TopologyCluster()
+    const { topology } = cluster.at(1)
+    cluster.createTopic('compacted')
+    await expect(topology.declareQueue(admin, durable('compacted'))).rejects.toThrow('x-topic')
+    await topology.declareQueue(admin, durable('compacted', { 'x-topic': 'compacted' }))
   })
 
   it('is not deleted on a condition that cannot be checked', async () => {
