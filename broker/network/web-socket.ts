@@ -2,7 +2,7 @@
 // incoming messages mean nothing; each write is one message, of text if it is UTF-8.
 
 import { isUtf8 } from 'node:buffer'
-import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { type WebSocket, WebSocketServer } from 'ws'
@@ -28,7 +28,8 @@ const pieceBytes = 64 * 1024
 
 export class WebSocketAcceptor {
   readonly #options: WebSocketOptions
-  readonly #http = createServer()
+  /** An import would also load Node's HTTP client, which takes 5 MB. */
+  readonly #http = process.getBuiltinModule('node:http').createServer()
   readonly #upgrades: WebSocketServer
   readonly #handlers = new WeakMap<Duplex, WebSocketHandler>()
 

@@ -16,6 +16,7 @@ import type { Services } from '../protocols/kafka/services.ts'
 import type { HeldTopics } from '../queues/held/held-topics.ts'
 import { collectAll } from '../runtime/garbage.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { watchBacklogs } from './backlogs.ts'
 import { makeClientServer } from './client-server.ts'
 import { descriptorShares } from './descriptor-shares.ts'
 import { serveEndOffsets } from './end-offsets.ts'
@@ -121,6 +122,7 @@ export class BrokerRole {
     const services = makeServices(parts, {
       replicas: replication.replicas,
       held: () => this.#held,
+      isDiskFull: () => logs.full,
       tiering,
     })
     await this.#startQueues(services)
@@ -132,11 +134,12 @@ export class BrokerRole {
     const grpcPort = await this.#openGrpc(services)
     await opened.add(() => replication.closeService())
     await opened.add(() => this.#leave())
+    await opened.add(() => services.messaging.close())
     const server = makeClientServer({
       config: file,
       tls,
       services,
-      protocolServers: makeProtocolServers(),
+      protocolServers: makeProtocolServers(services, events),
       metrics: parts.traffic,
       events,
       descriptors,
@@ -156,6 +159,7 @@ export class BrokerRole {
     })
     this.#phase = null
     bucket.start(this.#options.onFault)
+    await services.messaging.start(this.#options.onFault)
     await server.open()
     await opened.add(keepCopies(parts, logs))
     await opened.add(services.mirrors.start(this.#options.onFault))
@@ -252,6 +256,7 @@ export class BrokerRole {
 
   async #startQueues(services: NodeServices): Promise<void> {
     await this.#opened.add(followShareVersion(this.#parts.client, services.sharePartitions))
+    await this.#opened.add(watchBacklogs(services, this.#parts.events))
     await this.#opened.add(expireInBackground(services, this.#parts))
     const traces = writeTraces(services, this.#parts)
     await this.#opened.add(traces.close)

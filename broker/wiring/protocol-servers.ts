@@ -1,32 +1,65 @@
 // The servers of the protocols other than Kafka's. Each is loaded for its first connection.
 
+import type { Socket } from 'node:net'
+import { version } from '@samsa/kafka-client/version'
 import type { Logger } from '@samsa/proto/logger'
 import type { ListenerProtocol } from '../config/listener-protocols.ts'
-import type { ProtocolServer } from '../network/protocol-server.ts'
+import type { Peer, ProtocolServer } from '../network/protocol-server.ts'
+import type { NodeServices } from './services.ts'
 
-export type ProtocolServers = Partial<Record<ListenerProtocol, ProtocolServer>>
+export type ProtocolServers = Record<ListenerProtocol, ProtocolServer>
 
-export function makeProtocolServers(): ProtocolServers {
-  return {}
+interface Row {
+  load(): Promise<ProtocolServer>
+  /** Awaited for each connection, which is closed if it rejects. */
+  ready?(): Promise<unknown>
 }
 
-export function onDemand(events: Logger, load: () => Promise<ProtocolServer>): ProtocolServer {
+export function makeProtocolServers(services: NodeServices, events: Logger): ProtocolServers {
+  const { messaging } = services
+  const ready = () => messaging.load()
+  return {
+    amqp: onDemand(events, {
+      ready,
+      async load() {
+        const { AmqpServer } = await import('../protocols/amqp/server.ts')
+        const { sessions } = await messaging.open()
+        return new AmqpServer({ services, sessions, events, version: version() })
+      },
+    }),
+    stomp: onDemand(events, {
+      ready,
+      async load() {
+        const { StompServer } = await import('../protocols/stomp/server.ts')
+        return new StompServer({ services, messaging: await messaging.open(), events })
+      },
+    }),
+    management: onDemand(events, {
+      async load() {
+        const { ManagementServer } = await import('../protocols/management/server.ts')
+        return new ManagementServer(services)
+      },
+    }),
+  }
+}
+
+function onDemand(events: Logger, row: Row): ProtocolServer {
   let loading: Promise<ProtocolServer> | null = null
   let server: ProtocolServer | null = null
   let isDraining = false
+  const accept = async (socket: Socket, peer: Peer) => {
+    loading ??= row.load()
+    server = await loading
+    await row.ready?.()
+    if (isDraining || socket.destroyed) socket.destroy()
+    else server.accept(socket, peer)
+  }
   return {
     accept(socket, peer) {
-      loading ??= load()
-      loading
-        .then((loaded) => {
-          server = loaded
-          if (isDraining || socket.destroyed) socket.destroy()
-          else loaded.accept(socket, peer)
-        })
-        .catch((error: unknown) => {
-          socket.destroy()
-          events.error({ error, listener: peer.listener }, 'a connection could not be served')
-        })
+      accept(socket, peer).catch((error: unknown) => {
+        socket.destroy()
+        if (!isDraining) events.warn({ error, listener: peer.listener }, 'a client was not served')
+      })
     },
     drain() {
       isDraining = true

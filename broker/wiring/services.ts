@@ -8,25 +8,36 @@ import { countSharesBy } from '../peer/share-count-peers.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
+import { Lengths } from '../queues/backlog/lengths.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeDeadLetterTopics } from './dead-letter-topics.ts'
 import { makeEndOffsets } from './end-offsets.ts'
+import { makeManagement } from './management.ts'
+import { MessagingService } from './messaging.ts'
 import { MirrorService } from './mirrors.ts'
 import { makeAppends, type OwnAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 import { makeDelegationTokens, makeLogIn } from './security.ts'
 import { countSharesHere } from './share-counts.ts'
+import { serveShareGroups } from './share-groups.ts'
 import { makeSettleShares, makeSharePartitions } from './share-partitions.ts'
 
 export interface NodeServices extends Services {
   /** Appends the node's own batches to any partition, through its leader. */
   readonly ownAppends: OwnAppends
+  readonly lengths: Lengths
   readonly mirrors: MirrorService
+  readonly messaging: MessagingService
+}
+
+interface OpenedParts extends Pick<Services, 'held' | 'tiering'> {
+  readonly replicas: ReplicaManager
+  readonly isDiskFull: () => boolean
 }
 
 export function makeServices(
   parts: BrokerParts,
-  { replicas, held, tiering }: Pick<Services, 'held' | 'tiering'> & { replicas: ReplicaManager },
+  { replicas, held, tiering, isDiskFull }: OpenedParts,
 ): NodeServices {
   const { nodeId, config, image, brokers, largeBatches, events } = parts
   const delegationTokens = makeDelegationTokens(parts.security)
@@ -43,12 +54,14 @@ export function makeServices(
     grpc: parts.grpc,
     largeBatches,
     metrics: parts.traffic,
+    admitOf: (log, isCopy) => lengths.admitOf(log, isCopy),
   })
   const sharePartitions = makeSharePartitions(config, {
     image,
     replicas,
     lookUps,
     persister,
+    createState: serveShareGroups(parts),
     deadLetters: makeDeadLetterTopics({
       config,
       image,
@@ -58,7 +71,8 @@ export function makeServices(
     }),
     events,
   })
-  const services: Omit<NodeServices, 'mirrors'> = {
+  const lengths: Lengths = new Lengths({ image, replicas, shares: sharePartitions, events })
+  const services: Omit<NodeServices, 'mirrors' | 'messaging'> = {
     nodeId,
     config: () => config.broker,
     topicConfig: (topic) => config.topic(topic),
@@ -87,6 +101,8 @@ export function makeServices(
     producerIds: parts.producerIds,
     fetchSessions: parts.fetchSessions,
     sharePartitions,
+    lengths,
+    management: (caller, request) => management(caller, request),
     settleShares: makeSettleShares({ nodeId, brokers, image, sharePartitions }),
     countShares: countSharesBy({
       nodeId,
@@ -103,5 +119,7 @@ export function makeServices(
     advertisedApis: advertised(handlers),
     supportedFeatures,
   }
-  return { ...services, mirrors: new MirrorService(services, parts) }
+  const messaging = new MessagingService({ ...services, isDiskFull }, parts)
+  const management = makeManagement(services, messaging, events)
+  return { ...services, messaging, mirrors: new MirrorService(services, parts) }
 }

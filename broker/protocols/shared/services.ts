@@ -18,6 +18,7 @@ import type { Persister } from '../../coordinator/share/persister.ts'
 import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts'
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
 import type { TransactionJoins } from '../../coordinator/transaction/transaction-joins.ts'
+import type { Management } from '../../messaging/admin/terms.ts'
 import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -78,6 +79,8 @@ export interface BrokerServices {
     /** Rejects with a BrokerError or a ControllerError. */
     change(change: MirrorChange): Promise<MirrorReport[]>
   }
+  /** Answers a request of RabbitMQ's management API, with the caller's rights. */
+  readonly management: Management
   readonly tiering: Pick<Tiering, 'report' | 'change'>
   /** Enforces client quotas. */
   readonly quotas: ClientQuotas
