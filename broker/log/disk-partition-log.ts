@@ -20,7 +20,6 @@ import type {
   AppendOptions,
   EpochEndOffset,
   Excerpt,
-  Finished,
   LogCheck,
   LogRange,
   LogRead,
@@ -187,14 +186,6 @@ export class DiskPartitionLog implements LocalLog {
     this.#state.keepFrom = offset
   }
 
-  get finished(): Finished | null {
-    return this.#state.finished
-  }
-
-  set finished(finished: Finished | null) {
-    this.#state.finished = finished
-  }
-
   setConfig(config: LogConfig): void {
     this.#state.config = config
     this.#state.tiered = config.tiering && (this.tiered ?? this.#tier?.(this) ?? null)
@@ -267,14 +258,15 @@ export class DiskPartitionLog implements LocalLog {
     return Math.max(0, sizeBytes - (await this.bytesWithin(0, offset, sizeBytes)))
   }
 
-  async expiredEnd(): Promise<number> {
+  async expiredEnd(finished?: number): Promise<number> {
     const state = this.#state
     const { first } = state.segments
     // Records that arrive during the decision are not old.
     const ends = state.segments.all.map((_, index) => endOf(state, index))
     const nowMs = this.#environment.clock.nowMs()
     const isWanted = () => first === state.segments.first
-    const old = await this.#look(() => decideRetention(state, nowMs, isWanted, wholeLimits(state)))
+    const limits = wholeLimits(state, finished)
+    const old = await this.#look(() => decideRetention(state, nowMs, isWanted, limits))
     if (old.overdue !== undefined) this.onOverdue?.(old.overdue)
     return isWanted() ? (ends[old.count - 1] ?? -1) : -1
   }

@@ -6,7 +6,7 @@ import { assert } from '../runtime/assert.ts'
 import type { LeaderEpochs } from './checkpoint/leader-epochs.ts'
 import type { LoadedLog } from './lifecycle/log-loader.ts'
 import type { LogConfig } from './log-config.ts'
-import type { Finished, TieredLog, TopicId } from './partition-log.ts'
+import type { TieredLog, TopicId } from './partition-log.ts'
 import type { ProducerState } from './producer/producer-state.ts'
 import type { SnapshotFiles } from './producer/snapshot-files.ts'
 import type { SegmentList } from './segment/segment-list.ts'
@@ -37,7 +37,6 @@ export class LogState {
    * deleted.
    */
   keepFrom = 0
-  finished: Finished | null = null
   /** Number of truncations. A read during one may have seen bytes that are gone. */
   cuts = 0
   /**
@@ -179,8 +178,6 @@ export class LogState {
   /** Call after a truncation to `end`. If nothing is left, the log start is `end`, too. */
   cut(end: number, logStartOffset = Math.min(this.#logStartOffset, end)): void {
     if (end !== this.#logEndOffset) this.cuts++
-    // Other records will get these offsets.
-    this.finished = null
     this.#nextOffset = end
     this.#logEndOffset = end
     this.#logStartOffset = logStartOffset

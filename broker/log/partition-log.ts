@@ -204,12 +204,6 @@ export interface Overdue {
   readonly bytes: number
 }
 
-/** These share groups have finished all records below the offset. */
-export interface Finished {
-  readonly groups: readonly string[]
-  readonly offset: number
-}
-
 /** A log as clients see it. For a tiered topic that includes what only the bucket has. */
 export type WholeLog = Pick<
   PartitionLog,
@@ -285,8 +279,6 @@ export interface PartitionLog {
   keepFrom?: number
   /** Called by each check of retention that `keepFrom` holds up. Null if unused. */
   onOverdue?: ((overdue: Overdue) => void) | null
-  /** Set by the leader, for queue.groups; see `unfinishedFrom`. */
-  finished?: Finished | null
   /** Null unless the topic is tiered. */
   readonly tiered?: TieredLog | null
 
@@ -380,15 +372,16 @@ export interface PartitionLog {
   flush(): Promise<void>
 }
 
-/** Retention keeps the records from here on: all, while the position of a group is unknown. */
+/**
+ * Retention keeps the records from here on. `finished` is how far queue.groups are. Only a leader
+ * that has just asked knows that, so all other checks delete nothing beyond the log's start.
+ */
 export function unfinishedFrom(
-  log: Pick<PartitionLog, 'config' | 'finished' | 'logStartOffset' | 'tiered'>,
+  log: Pick<PartitionLog, 'config' | 'logStartOffset' | 'tiered'>,
+  finished = 0,
 ): number {
-  const { config, finished } = log
-  if (config.backlog === null) return Number.POSITIVE_INFINITY
-  const isKnown = finished && config.backlog.groups.every((id) => finished.groups.includes(id))
-  // A follower knows only the start of its leader's log.
-  return Math.max(isKnown ? finished.offset : 0, (log.tiered ?? log).logStartOffset)
+  if (log.config.backlog === null) return Number.POSITIVE_INFINITY
+  return Math.max(finished, (log.tiered ?? log).logStartOffset)
 }
 
 export function wholeLog(log: PartitionLog): WholeLog {

@@ -3,13 +3,13 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import { Background } from '../log/upkeep/background.ts'
-import { updateFinished } from '../queues/backlog/finished.ts'
+import { deleteFinished } from '../queues/backlog/finished.ts'
 import { checkEveryMs, checkedTogether } from '../queues/backlog/limits.ts'
 import type { NodeServices } from './services.ts'
 
 /** Returns a function that stops it. */
 export function watchBacklogs(services: NodeServices, events: Logger): () => Promise<void> {
-  const { replicas, lengths, sharePersister, timers } = services
+  const { replicas, lengths, sharePersister, tiering, timers } = services
   const background = new Background(timers, (what, error) =>
     events.warn({ error }, `${what} failed`),
   )
@@ -21,7 +21,10 @@ export function watchBacklogs(services: NodeServices, events: Logger): () => Pro
     while (waiting.length > 0) {
       if (isStopped) return
       const some = waiting.splice(0, checkedTogether)
-      await Promise.all(some.map((partition) => updateFinished(partition, sharePersister)))
+      // A log reports its own errors.
+      await Promise.allSettled(
+        some.map((partition) => deleteFinished(partition, sharePersister, tiering.rounds)),
+      )
     }
   })
   return async () => {

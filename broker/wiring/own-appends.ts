@@ -3,7 +3,7 @@
 
 import { hasHeldVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
-import { isInternalTopic, traceTopic } from '@samsa/controller/topic-names'
+import { delayedTopic, isInternalTopic, traceTopic } from '@samsa/controller/topic-names'
 import type { LogConfig } from '../log/log-config.ts'
 import {
   type AppendedOnce,
@@ -88,7 +88,7 @@ export class OwnAppends {
 
   async #appendHere(request: AppendOnceRequest): Promise<AppendedOnce> {
     const { name } = this.#here.topic(request.topicId) ?? { name: '' }
-    if (isInternalTopic(name) && name !== traceTopic) {
+    if (isInternalTopic(name) && name !== traceTopic && name !== delayedTopic) {
       throw new BrokerError('INVALID_TOPIC_EXCEPTION', 'only coordinators write to this topic')
     }
     return appendOnce(request, this.#here)

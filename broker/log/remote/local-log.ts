@@ -22,7 +22,7 @@ export interface LocalLog extends PartitionLog {
   /** Never more than the size of the batches from the offset on. */
   bytesFrom(offset: number): Promise<number>
   /** Where retention.* would let this log start if it were not tiered; -1 if nothing is due. */
-  expiredEnd(): Promise<number>
+  expiredEnd(finished?: number): Promise<number>
   /** Rises when compaction replaces segments. */
   readonly cleanings: number
   /** Everything below it is on the device. */

@@ -23,9 +23,9 @@ interface Limits {
   readonly isLocal: boolean
 }
 
-export function wholeLimits(state: LogState): Limits {
+export function wholeLimits(state: LogState, finished?: number): Limits {
   const { config } = state
-  const upTo = config.cleanupPolicy.delete ? unfinishedFrom(state) : -1
+  const upTo = config.cleanupPolicy.delete ? unfinishedFrom(state, finished) : -1
   const { retentionMs, retentionBytes } = config
   return { retentionMs, retentionBytes, upTo, isLocal: false }
 }

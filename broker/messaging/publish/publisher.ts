@@ -10,6 +10,7 @@ import type { AppendResult, OnAppended } from '../../peer/gateway/pending-batch.
 import type { DeadMessage, QueueSpec } from '../../queues/push/terms.ts'
 import { ByteBudget } from '../../runtime/byte-budget.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { MessagingError } from '../errors.ts'
 import { route } from '../routing/route.ts'
 import type { Catalog } from '../topology/catalog.ts'
 import type { Exchange, Queue } from '../topology/model.ts'
@@ -55,7 +56,8 @@ export class Publisher implements Publishing {
   }
 
   publish(vhost: string, message: Message, waiter: PublishWaiter): boolean {
-    const targets = this.#route(this.#options.catalog.exchange(vhost, message.exchange), message)
+    const exchange = this.#options.catalog.exchange(vhost, message.exchange)
+    const targets = this.#route(exchange, message, routingKeysOf(message))
     if (targets.length === 0) return false
     const record = storedRecord(message)
     let left = targets.length
@@ -100,7 +102,7 @@ export class Publisher implements Publishing {
     if (deadLetters === null) return []
     const message = storedMessage(record, { queue: name, partition, offset: record.offset })
     const letter = deadLetterOf(message, { queue: name, reason, nowMs: clock.nowMs() }, deadLetters)
-    const targets = this.#route(catalog.exchange(vhost, letter.exchange), letter)
+    const targets = this.#routeStored(catalog.exchange(vhost, letter.exchange), letter)
     return this.#copyToAll(targets, letter, reached)
   }
 
@@ -108,14 +110,24 @@ export class Publisher implements Publishing {
     const { catalog, ready } = this.#options
     await ready()
     const queue = catalog.queueById(targetId)
-    const targets = queue ? [queue] : this.#route(catalog.exchangeById(targetId), message)
+    const targets = queue ? [queue] : this.#routeStored(catalog.exchangeById(targetId), message)
     return (await this.#copyToAll(targets, message)).map(({ id }) => id)
   }
 
-  #route(exchange: Exchange | undefined, message: Routed): readonly Target[] {
+  /** It cannot be refused any more, so with too many keys in CC and BCC only its own counts. */
+  #routeStored(exchange: Exchange | undefined, message: Routed): readonly Target[] {
+    try {
+      return this.#route(exchange, message, routingKeysOf(message))
+    } catch (error) {
+      if (!(error instanceof MessagingError)) throw error
+      return this.#route(exchange, message, [message.routingKey])
+    }
+  }
+
+  #route(exchange: Exchange | undefined, message: Routed, keys: string[]): readonly Target[] {
     if (exchange === undefined) return []
     const { path, properties } = message
-    const [keys, headers] = [routingKeysOf(message), properties.headers ?? emptyTable]
+    const headers = properties.headers ?? emptyTable
     const targets = route(this.#options.catalog, exchange, keys, headers, delayMsOf(message) > 0)
     // A cycle in which no client takes part would never end.
     return path

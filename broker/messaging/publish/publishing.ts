@@ -12,7 +12,7 @@ export interface Publishing {
   /**
    * Routes a message, also by its headers CC and BCC, and copies it into each queue, in the order
    * of the calls. The caller has checked the exchange and the rights. Returns false if there is no
-   * route, and then never calls the waiter.
+   * route, and then never calls the waiter. Throws a MessagingError for too many keys.
    */
   publish(vhost: string, message: Message, waiter: PublishWaiter): boolean
   /** False while the copies that wait for their queues fill the budget: read no publisher then. */

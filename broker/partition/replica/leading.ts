@@ -377,8 +377,6 @@ export class Leading implements WriteWaiter {
     this.#deletionWaits?.end(error)
     this.#caughtUp.resolve(error)
     this.log.onWritten = null
-    // Only a leader learns if a group's position is set back.
-    this.log.finished = null
     const feeds = [...this.#feeds.values()]
     this.#feeds.clear()
     for (const feed of feeds) feed.onEnd(error)

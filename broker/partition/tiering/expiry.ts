@@ -6,12 +6,16 @@ import type { Span } from '@samsa/controller/bucket/fields'
 import { unfinishedFrom } from '../../log/partition-log.ts'
 import { floorOf, hasGap, type LedLog, stateOf } from './context.ts'
 
-/** May be below the present start. */
-export async function retainedStart(led: LedLog, hasStore: boolean): Promise<number> {
+/** May be below the present start. For `finished` see `unfinishedFrom`. */
+export async function retainedStart(
+  led: LedLog,
+  hasStore: boolean,
+  finished?: number,
+): Promise<number> {
   const { log, store } = led
   const { cleanupPolicy, retentionMs, retentionBytes, holdsRecords } = log.config
   const state = stateOf(led)
-  if (state?.isTiered !== true) return log.expiredEnd()
+  if (state?.isTiered !== true) return log.expiredEnd(finished)
   // What the gap hides is unknown, and so it is not expired.
   if (!cleanupPolicy.delete || hasGap(state, log)) return state.startOffset
   const oldestMs = retentionMs < 0 ? Number.NEGATIVE_INFINITY : store.clock.nowMs() - retentionMs
@@ -31,8 +35,8 @@ export async function retainedStart(led: LedLog, hasStore: boolean): Promise<num
   }
   // On the disk the rules of a plain log apply, which also keep the held records.
   if (start >= log.logStartOffset) {
-    const onDisk = Math.max(log.logStartOffset, await log.expiredEnd())
+    const onDisk = Math.max(log.logStartOffset, await log.expiredEnd(finished))
     start = holdsRecords ? onDisk : Math.max(start, onDisk)
   }
-  return Math.max(state.startOffset, Math.min(start, unfinishedFrom(log)))
+  return Math.max(state.startOffset, Math.min(start, unfinishedFrom(log, finished)))
 }

@@ -63,11 +63,13 @@ export class LedPartition {
     return this.#attempt('an upload', () => this.uploader.step())
   }
 
-  async expire(hasStore: boolean): Promise<void> {
+  /** A log with queue.groups expires only when their position is given. */
+  async expire(hasStore: boolean, finished?: number): Promise<void> {
     const { log, leading } = this.led
     if (!this.#isReady || !log.tiered) return
+    if (log.config.backlog !== null && finished === undefined) return
     await this.#attempt('retention', async () => {
-      const start = await retainedStart(this.led, hasStore)
+      const start = await retainedStart(this.led, hasStore, finished)
       const { tiered, logStartOffset } = log
       if (!tiered || start <= Math.min(tiered.logStartOffset, logStartOffset)) return
       if (!this.#isReady) return

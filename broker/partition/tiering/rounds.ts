@@ -134,6 +134,10 @@ export class Rounds {
     partition.isUploading = false
   }
 
+  async expire(leading: Leading, finished: number): Promise<void> {
+    await this.#led.get(leading)?.expire(this.#hasStore, finished)
+  }
+
   /** Those that have, or will have, something in the bucket. */
   partitions(): LedPartition[] {
     const { replicas, image } = this.#options

@@ -1,25 +1,34 @@
-// Tells the logs that this broker leads how far their queue.groups have finished, for retention.
-// Only stored positions count. Followers delete what their leader has deleted.
+// Retention of a led partition with queue.groups: asks for their stored positions, and at once
+// moves the log's start past what is both finished and expired. No position is kept, since it can
+// be reset. Followers get the new start, and each replica's next retention removes the files.
 
 import type { Persister } from '../../coordinator/share/persister.ts'
 import { wholeLog } from '../../log/partition-log.ts'
+import type { LocalLog } from '../../log/remote/local-log.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
+import type { Rounds } from '../../partition/tiering/rounds.ts'
 
-export async function updateFinished(
+export async function deleteFinished(
   partition: Pick<Partition, 'leading'>,
   persister: Pick<Persister, 'readSummary'>,
+  tiering: Pick<Rounds, 'expire'>,
 ): Promise<void> {
   const { leading } = partition
-  const groups = leading?.log.config.backlog?.groups
-  if (leading === null || groups === undefined) return
-  const { log, topicId, index } = leading
-  if (wholeLog(log).logStartOffset >= log.logEndOffset) return
-  const summaries = await Promise.all(
-    groups.map((groupId) => persister.readSummary({ groupId, topicId, partition: index }, -1)),
-  )
-  if (partition.leading !== leading) return
-  const starts = summaries.map((one) => (typeof one === 'string' ? -1 : one.startOffset))
-  // A position beyond the end is from before an unclean election, and about other records.
-  const isKnown = starts.every((start) => start >= 0 && start <= log.logEndOffset)
-  log.finished = isKnown ? { groups, offset: Math.min(...starts) } : null
+  if (leading === null) return
+  const log = leading.log as LocalLog
+  const { config, topicId, logEndOffset } = log
+  const isEmpty = Math.min(log.logStartOffset, wholeLog(log).logStartOffset) >= logEndOffset
+  if (config.backlog === null || isEmpty) return
+  const startOf = async (groupId: string) => {
+    const stored = await persister.readSummary({ groupId, topicId, partition: log.partition }, -1)
+    // A position beyond the end is from before an unclean election, and about other records.
+    const isKnown = typeof stored !== 'string' && stored.startOffset <= log.logEndOffset
+    return isKnown ? stored.startOffset : -1
+  }
+  const finished = Math.min(...(await Promise.all(config.backlog.groups.map(startOf))))
+  const isCurrent = () => partition.leading === leading && log.config === config
+  if (!isCurrent()) return
+  if (config.tiering !== null) return tiering.expire(leading, finished)
+  const end = await log.expiredEnd(finished)
+  if (end > log.logStartOffset && isCurrent()) await log.deleteRecords(end)
 }

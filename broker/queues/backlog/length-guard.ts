@@ -124,14 +124,14 @@ export class LengthGuard {
     const { share, log } = this.options
     const { deliveries } = share
     if (deliveries === null) return 0
-    const [first] = deliveries.readyRuns()
-    const from = (first?.firstOffset ?? deliveries.endOffset) - earlierSizes
+    const [run] = deliveries.readyRuns()
+    const from = (run?.first ?? deliveries.endOffset) - earlierSizes
     return Math.max(from, deliveries.startOffset, wholeLog(log).logStartOffset)
   };
 
   /** Oldest first; their ends are exclusive. */
   *#readyRanges(deliveries: Deliveries, end: number): Generator<[from: number, to: number], void> {
-    for (const run of deliveries.readyRuns()) yield [run.firstOffset, run.lastOffset + 1]
+    for (const run of deliveries.readyRuns()) yield [run.first, run.last + 1]
     if (deliveries.endOffset < end) yield [deliveries.endOffset, end]
   }
 

@@ -13,7 +13,7 @@ import { LengthGuard, lengthUnknown } from './length-guard.ts'
 export interface LengthsOptions {
   readonly image: () => MetadataImage
   readonly replicas: Pick<ReplicaManager, 'find'>
-  readonly shares: Pick<SharePartitions, 'find' | 'keep'>
+  readonly shares: Pick<SharePartitions, 'existing' | 'find' | 'keep'>
   readonly events: Logger
 }
 
@@ -106,6 +106,9 @@ export class Lengths {
       onClose: () => {
         guards.delete(groupId)
         release()
+        // A dispatcher replaces the share partition, perhaps after the first appends.
+        const isReplaced = share.hasEnded && shares.existing(groupId, topicId, partition)
+        if (isReplaced) queueMicrotask(() => this.update(log))
       },
       onError: (error) => events.warn({ topic, partition, error }, 'a queue cannot be measured'),
     })

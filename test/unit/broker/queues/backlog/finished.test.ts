@@ -5,7 +5,7 @@ import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import type { Leading } from '@samsa/broker/partition/replica/leading'
 import type { LedLog } from '@samsa/broker/partition/tiering/context'
 import { retainedStart } from '@samsa/broker/partition/tiering/expiry'
-import { updateFinished } from '@samsa/broker/queues/backlog/finished'
+import { deleteFinished } from '@samsa/broker/queues/backlog/finished'
 import { expect, it } from 'vitest'
 import {
   appendAll,
@@ -27,7 +27,7 @@ async function open() {
   )
   /** The coordinator of a group without a start does not answer. */
   const learn = (starts: Record<string, number>) =>
-    updateFinished(
+    deleteFinished(
       { leading: { log } as unknown as Leading },
       {
         readSummary: async ({ groupId }) =>
@@ -35,6 +35,7 @@ async function open() {
             ? ({ startOffset: starts[groupId] } as StateSummary)
             : 'NOT_COORDINATOR',
       },
+      { expire: async () => {} },
     )
   return { log, learn }
 }
@@ -48,15 +49,24 @@ it.each([
 ])('deletes %s', async (_, starts, count) => {
   const { log, learn } = await open()
   expect(await log.applyRetention()).toBe(0)
-  await learn({ a: 2, b: 2 })
   await learn(starts)
   expect(await log.applyRetention()).toBe(count)
 })
 
 it('keeps all for a group that was just added', async () => {
   const { log, learn } = await open()
-  await learn({ a: 3, b: 3 })
+  const learning = learn({ a: 3, b: 3 })
   log.setConfig({ ...log.config, backlog: { ...limit, groups: ['a', 'c'] } })
+  await learning
+  expect(await log.applyRetention()).toBe(0)
+})
+
+it('never deletes by an earlier position, which may have been reset', async () => {
+  const { log, learn } = await open()
+  const { config } = log
+  log.setConfig({ ...config, retentionBytes: -1 })
+  await learn({ a: 3, b: 3 })
+  log.setConfig(config)
   expect(await log.applyRetention()).toBe(0)
 })
 
@@ -68,11 +78,10 @@ it('frees the active segment of a follower whose leader has deleted all', async 
 })
 
 it('keeps unfinished records in the bucket', async () => {
-  const { log, learn } = await open()
+  const { log } = await open()
   const state = { isTiered: true, startOffset: 0, endOffset: 3, bytes: 1, retainedMs: 0, first: {} }
   const image = () => ({ remoteLogs: { get: () => state } })
   const led = { log, image, store: { clock: new FakeTime() } } as unknown as LedLog
   expect(await retainedStart(led, true)).toBe(0)
-  await learn({ a: 3, b: 2 })
-  expect(await retainedStart(led, true)).toBe(2)
+  expect(await retainedStart(led, true, 2)).toBe(2)
 })
