@@ -174,6 +174,11 @@ export const commandGroups: readonly CommandGroup[] = [
         outlivesReader: true,
         load: async () => (await import('../commands/group-redrive.ts')).groupRedrive,
       },
+      {
+        name: 'group purge',
+        summary: 'Discard the messages that wait for a share group.',
+        load: async () => (await import('../commands/group-purge.ts')).groupPurge,
+      },
     ],
   },
   {
