@@ -72,6 +72,7 @@ export class BrokerRole {
   #logs: LogManager | null = null
   #replication: Replication | null = null
   #held: HeldTopics | null = null
+  #messaging: NodeServices['messaging'] | null = null
   #server: NetworkServer | null = null
   #endpoints: readonly Endpoint[] = []
   /** Description of the current phase of the start or shutdown; null while the broker serves. */
@@ -134,6 +135,7 @@ export class BrokerRole {
     const grpcPort = await this.#openGrpc(services)
     await opened.add(() => replication.closeService())
     await opened.add(() => this.#leave())
+    this.#messaging = services.messaging
     await opened.add(() => services.messaging.close())
     const server = makeClientServer({
       config: file,
@@ -313,6 +315,8 @@ export class BrokerRole {
    */
   async close(): Promise<void> {
     this.#opened.seal()
+    // A fenced node could not store the last acknowledgements of its consumers.
+    await this.#messaging?.drain()
     if (this.#hasPeers()) await this.#session.shutDown(controlledShutdownMs)
     this.#phase = 'the node is stopping'
     await this.#opened.close()
