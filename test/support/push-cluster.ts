@@ -41,6 +41,8 @@ const plain: QueueSettings = {
 export interface TestQueue extends Partial<QueueSettings> {
   readonly kind?: 'topic' | 'memory'
   readonly partitions?: number
+  /** The memory limit of each node. */
+  readonly limitBytes?: number
 }
 
 interface Publishing extends Pick<BatchOptions, 'compression'> {
@@ -70,6 +72,7 @@ export class PushCluster {
   readonly dead: string[] = []
   readonly fenced = new Set<number>()
   isDeleted = false
+  readonly #limitBytes: number | null
   readonly #queue: QueueSpec
   readonly #stores: readonly Store[]
   readonly #nodes = new Map<number, TestNode>()
@@ -84,7 +87,7 @@ export class PushCluster {
     return cluster
   }
 
-  constructor({ kind = 'topic', ...settings }: TestQueue, stores: readonly Store[]) {
+  constructor({ kind = 'topic', limitBytes, ...settings }: TestQueue, stores: readonly Store[]) {
     const store = kind === 'topic' ? { kind, topicId, groupId: 'group' } : { kind, nodeId: 1 }
     this.#queue = {
       id: queueId,
@@ -94,6 +97,7 @@ export class PushCluster {
       settings: { ...plain, ...settings },
     }
     this.#stores = stores
+    this.#limitBytes = limitBytes ?? null
     for (const id of nodeIds) this.start(id)
   }
 
@@ -127,6 +131,7 @@ export class PushCluster {
       ...time,
       nodeId,
       shares,
+      config: () => ({ memory: { limitBytes: this.#limitBytes } }),
       gateway: this.gateways.of(nodeId),
       image: () => node.image,
       onError: (error) => this.errors.push(error),

@@ -14,6 +14,13 @@ export const overrunBytesMax = 4 * 1024 * 1024
 /** Unsettled messages of one receiver, whatever its prefetch; about 150 bytes each. */
 export const receiverLocksMax = 250_000
 
+/** Those of a node: one for so many bytes of its memory limit, up to the maximum. */
+export const limitBytesPerLock = 2048
+export const nodeLocksMax = 2_000_000
+
+/** What each receiver may hold beyond that, so that others cannot stop it. */
+export const receiverLocksMin = 4
+
 /** How long a leader keeps the locks and consumers of a live node that it cannot reach. */
 export const absenceMsMax = 30_000
 
@@ -32,15 +39,12 @@ export const reopenMs = 10
 /** How long the other nodes have to confirm a leader, and the pause before it asks again. */
 export const confirmMs = 3_000
 
-/** All queues in the memory of a node, and one of them, so that it cannot stop the others. */
+/** All queues in the memory of a node: a share of its memory limit, up to the maximum. */
+export const memoryShare = 1 / 8
 export const memoryBytesMax = 256 * 1024 * 1024
-export const memoryQueueBytesMax = 64 * 1024 * 1024
 
 /** An estimate of the objects that a message in memory needs. */
 export const messageOverheadBytes = 400
 
 /** A batch for a queue in memory is sent when it has this size. */
 export const putBatchBytes = 256 * 1024
-
-/** Batches for queues in the memory of one other node that wait for room in the link to it. */
-export const waitingPutBytesMax = 64 * 1024 * 1024

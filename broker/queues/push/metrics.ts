@@ -2,7 +2,6 @@
 // counts are not known has none.
 
 import { Gauge, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
-import { memoryBytesMax } from './limits.ts'
 import type { Push } from './push.ts'
 
 const metrics = [
@@ -36,5 +35,5 @@ export function registerQueueMetrics(registry: MetricsRegistry, { leaders, memor
     () => [...leaders.all()].filter(({ dispatcher }) => !dispatcher?.isServing).length,
   )
   gauge('samsa_queue_memory_bytes', 'Messages of queues in memory.', () => memory.usedBytes)
-  gauge('samsa_queue_memory_limit_bytes', 'The limit of queues in memory.', () => memoryBytesMax)
+  gauge('samsa_queue_memory_limit_bytes', 'The limit of queues in memory.', () => memory.bytesMax)
 }

@@ -4,10 +4,12 @@
 
 import type { MetadataDelta } from '@samsa/controller/image'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
+import type { MemoryBudgets } from '../../config/memory-budgets.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { openQueue } from '../share-partition/open-queue.ts'
 import type { SharePartitions } from '../share-partition/share-partitions.ts'
+import { LockBudget, MessageBudget } from './budgets.ts'
 import { QueueClient } from './consumer/queue-client.ts'
 import { QueueReceiver, untilStored } from './consumer/receiver.ts'
 import { Leaders, type Leadership, type LeadersOptions } from './leader/leaders.ts'
@@ -20,6 +22,7 @@ import { Puts } from './puts.ts'
 import type { PutResult, QueueMessage, QueueSpec, QueueStats, Queues, Receiver } from './terms.ts'
 
 export interface PushOptions extends Omit<LeadersOptions, 'links' | 'open'> {
+  readonly config: () => { readonly memory: Pick<MemoryBudgets, 'limitBytes'> }
   readonly gateway: Gateway
   readonly shares: SharePartitions
 }
@@ -35,12 +38,14 @@ const stopped = new BrokerError('LEADER_NOT_AVAILABLE', 'the node stops: connect
 
 export class Push implements Queues {
   readonly leaders: Leaders
-  /** Of all queues in memory. */
-  readonly memory = { usedBytes: 0 }
+  readonly memory: MessageBudget
+  readonly #locks: LockBudget
   readonly #options: PushOptions
   readonly #links: PushLinks
   readonly #known = new Map<string, Known>()
   readonly #clients = new Map<string, QueueClient>()
+  /** Those that a tick visits, so that idle queues cost nothing. */
+  readonly #busy = new Set<QueueClient>()
   /** By node. */
   readonly #puts = new Map<number, Puts>()
   #timer: { cancel(): void }
@@ -48,6 +53,9 @@ export class Push implements Queues {
 
   constructor(options: PushOptions) {
     this.#options = options
+    const limitBytes = options.config().memory.limitBytes ?? Number.POSITIVE_INFINITY
+    this.memory = new MessageBudget(limitBytes)
+    this.#locks = new LockBudget(limitBytes)
     this.#links = options.gateway.serve<Message, Call, Answer>('push', {
       onMessage: (link, message) => this.#onMessage(link, message),
       onCall: (_, call) => this.#onCall(call),
@@ -97,7 +105,7 @@ export class Push implements Queues {
     for (const { queue } of changed.size > 0 ? this.#known.values() : []) {
       if (queue.store.kind === 'topic' && changed.has(queue.store.topicId)) this.set(queue)
     }
-    if (delta.brokersChanged) for (const { dispatcher } of this.leaders.all()) dispatcher?.tick()
+    if (delta.brokersChanged) this.leaders.tick()
   }
 
   #open({ store }: QueueSpec, index: number, host: SourceHost): Source | null {
@@ -112,7 +120,8 @@ export class Push implements Queues {
 
   receiver(roomBytes: () => number): Receiver {
     const queueOf = (queueId: string) => this.#client(queueId)
-    return new QueueReceiver({ roomBytes, queueOf, timers: this.#options.timers })
+    const { timers } = this.#options
+    return new QueueReceiver({ roomBytes, queueOf, budget: this.#locks, timers })
   }
 
   async stats(queueId: string, timeoutMs?: number): Promise<QueueStats> {
@@ -142,12 +151,13 @@ export class Push implements Queues {
   #client(queueId: string): QueueClient {
     const known = this.#known.get(queueId)
     if (known === undefined) throw this.#isClosed ? stopped : noQueue
-    const client =
+    const client: QueueClient =
       this.#clients.get(queueId) ??
       new QueueClient({
         queue: known.queue,
         partitionCount: () => (this.#known.get(queueId) ?? known).leaderships.length,
         linkToLeader: (partition) => this.#linkToLeader({ queueId, partition }),
+        onBusy: () => this.#busy.add(client),
         clock: this.#options.clock,
       })
     this.#clients.set(queueId, client)
@@ -190,7 +200,7 @@ export class Push implements Queues {
 
   #onRoom(link: PushLink): void {
     if (link.isOutgoing) this.#puts.get(link.nodeId)?.flush()
-    for (const { dispatcher } of this.leaders.all()) dispatcher?.onRoom()
+    this.leaders.onRoom()
   }
 
   #onLost(link: PushLink): void {
@@ -203,8 +213,8 @@ export class Push implements Queues {
 
   #tick(): void {
     this.#timer = this.#options.timers.schedule(tickMs, () => this.#tick())
-    for (const { dispatcher } of this.leaders.all()) dispatcher?.tick()
-    for (const client of this.#clients.values()) client.tick()
+    this.leaders.tick()
+    for (const client of this.#busy) if (!client.tick()) this.#busy.delete(client)
   }
 
   /** Call when the receivers are closed. */

@@ -1,9 +1,10 @@
 // Carries records to the queues in the memory of one node, in a batch for each queue and iteration
-// of the event loop. Never sends a batch twice: one whose link is lost has failed.
+// of the event loop. Never sends a batch twice: one whose link is lost has failed. The caller
+// limits the records that wait for their results.
 
 import { BatchBuilder, type RecordInput } from '@samsa/proto/record/batch-builder'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
-import { putBatchBytes, waitingPutBytesMax } from './limits.ts'
+import { putBatchBytes } from './limits.ts'
 import type { PushLink } from './messages.ts'
 import type { PutResult } from './terms.ts'
 
@@ -20,24 +21,21 @@ export class Puts {
   readonly #waiting = new Set<Batch>()
   /** The last waiting batch of each queue. */
   readonly #open = new Map<string, Batch>()
-  #waitingBytes = 0
 
   constructor(link: () => PushLink) {
     this.#link = link
   }
 
   add(queueId: string, record: RecordInput, onDone: OnDone): void {
-    if (this.#waitingBytes >= waitingPutBytesMax) return onDone('failed')
     if (this.#waiting.size === 0) atIterationEnd(() => this.flush())
     let batch = this.#open.get(queueId)
     if (batch === undefined || batch.builder.sizeBytes >= putBatchBytes) {
       batch = { queueId, builder: new BatchBuilder(), callbacks: [] }
       this.#open.set(queueId, batch)
       this.#waiting.add(batch)
-    } else this.#waitingBytes -= batch.builder.sizeBytes
+    }
     batch.builder.append(record)
     batch.callbacks.push(onDone)
-    this.#waitingBytes += batch.builder.sizeBytes
   }
 
   /** Call also when the link has room again, or is lost. */
@@ -48,7 +46,6 @@ export class Puts {
       const { queueId, builder, callbacks } = batch
       this.#waiting.delete(batch)
       if (this.#open.get(queueId) === batch) this.#open.delete(queueId)
-      this.#waitingBytes -= builder.sizeBytes
       const tell = (results: readonly PutResult[], otherwise: PutResult) => {
         for (const [index, onDone] of callbacks.entries()) onDone(results[index] ?? otherwise)
       }

@@ -32,6 +32,14 @@ export interface AttachedConsumer {
   onDetached(): void
 }
 
+export interface AttachmentOptions {
+  /** Returns null while there is no leader. */
+  readonly linkToLeader: (partition: number) => PushLink | null
+  /** It needs ticks from now on, until one finds it no longer busy. */
+  readonly onBusy: () => void
+  readonly clock: Clock
+}
+
 interface Pending {
   readonly request: Request
   readonly deadlineMs: number
@@ -48,9 +56,7 @@ function noChanges(): Changes {
 
 export class Attachment {
   readonly address: Address
-  readonly #clock: Clock
-  /** Returns null while there is no leader. */
-  readonly #linkToLeader: () => PushLink | null
+  readonly #options: AttachmentOptions
   readonly #consumers = new Map<number, AttachedConsumer>()
   readonly #granting = new Set<AttachedConsumer>()
   readonly #locks = new Set<Held>()
@@ -67,10 +73,9 @@ export class Attachment {
   #sequence = 0
   #lastId = 0
 
-  constructor(address: Address, clock: Clock, linkToLeader: () => PushLink | null) {
+  constructor(address: Address, options: AttachmentOptions) {
     this.address = address
-    this.#clock = clock
-    this.#linkToLeader = linkToLeader
+    this.#options = options
     this.#join()
   }
 
@@ -110,7 +115,7 @@ export class Attachment {
   /** `read` runs as the reply arrives, so that no session can begin without what it adds. */
   request<T>(request: Request, timeoutMs: number, read: (reply: Reply) => T): Promise<T> {
     const id = this.newId()
-    const deadlineMs = this.#clock.monotonicMs() + timeoutMs
+    const deadlineMs = this.#options.clock.monotonicMs() + timeoutMs
     this.#change()?.requests.push({ ...request, id })
     return new Promise((resolve, reject) => {
       const onReply = (reply: Reply) => resolve(read(reply))
@@ -128,6 +133,10 @@ export class Attachment {
     return waiting.promise
   }
 
+  get isBusy(): boolean {
+    return this.#session === null || this.#requests.size > 0 || this.#hasUnstored
+  }
+
   get #hasUnstored(): boolean {
     return this.#isFlushDue || this.#hasOutcomes || this.#unstored.size > 0
   }
@@ -143,6 +152,7 @@ export class Attachment {
   #flush(claims: readonly number[] | null): void {
     this.#isFlushDue = false
     if (this.#session === null) return
+    this.#options.onBusy()
     const changes = this.#changes
     for (const consumer of this.#granting) changes.grants.push(consumer.takeGrant())
     this.#granting.clear()
@@ -155,7 +165,8 @@ export class Attachment {
   }
 
   #join(): void {
-    this.#linkToLeader()?.send({ type: 'join', ...this.address })
+    this.#options.onBusy()
+    this.#options.linkToLeader(this.address.partition)?.send({ type: 'join', ...this.address })
   }
 
   /** Answers the leader's `ask`. */
@@ -208,7 +219,7 @@ export class Attachment {
       case 'stored':
         return this.#onStored(event.sequence)
       case 'ended':
-        return this.#detach()
+        return this.rejoin()
       default:
         assertNever(event)
     }
@@ -239,7 +250,7 @@ export class Attachment {
   /** Returns false if it was no longer needed, and has left. */
   tick(queueName: string): boolean {
     for (const [id, { deadlineMs, reject }] of this.#requests) {
-      if (this.#clock.monotonicMs() < deadlineMs) continue
+      if (this.#options.clock.monotonicMs() < deadlineMs) continue
       this.#requests.delete(id)
       this.cancel({ id, received: 0 })
       const text = `queue '${queueName}' has no leader that answers: check its nodes, and try again`

@@ -1,18 +1,15 @@
 // A queue as a node uses it: owns the attachments to its partitions, and joins their answers.
 
-import type { Clock } from '../../../runtime/clock.ts'
 import type { BrokerError } from '../../../runtime/errors.ts'
 import { requestMsMax } from '../limits.ts'
-import type { PushLink, Reply } from '../messages.ts'
+import type { Reply } from '../messages.ts'
 import { messagesOf } from '../parcel.ts'
 import type { Got, QueueMessage, QueueSpec, QueueStats } from '../terms.ts'
-import { Attachment } from './attachment.ts'
+import { Attachment, type AttachmentOptions } from './attachment.ts'
 
-export interface QueueClientOptions {
+export interface QueueClientOptions extends AttachmentOptions {
   readonly queue: Pick<QueueSpec, 'id' | 'name'>
   readonly partitionCount: () => number
-  readonly linkToLeader: (partition: number) => PushLink | null
-  readonly clock: Clock
 }
 
 export interface QueueWatcher {
@@ -38,10 +35,9 @@ export class QueueClient {
   /** Use it at once: one that is not needed leaves. */
   attachment(partition: number): Attachment {
     if (this.#closed !== null) throw this.#closed
-    const { queue, clock, linkToLeader } = this.#options
     const attachment =
       this.attachments.get(partition) ??
-      new Attachment({ queueId: queue.id, partition }, clock, () => linkToLeader(partition))
+      new Attachment({ queueId: this.#options.queue.id, partition }, this.#options)
     this.attachments.set(partition, attachment)
     return attachment
   }
@@ -92,10 +88,12 @@ export class QueueClient {
     await Promise.all(Array.from(this.attachments.values(), (attachment) => attachment.stored()))
   }
 
-  tick(): void {
+  /** Returns whether it needs another tick. */
+  tick(): boolean {
     for (const [partition, attachment] of this.attachments) {
       if (!attachment.tick(this.#options.queue.name)) this.attachments.delete(partition)
     }
+    return [...this.attachments.values()].some(({ isBusy }) => isBusy)
   }
 
   close(error: BrokerError): void {

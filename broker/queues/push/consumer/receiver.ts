@@ -4,7 +4,8 @@
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { atIterationEnd } from '../../../runtime/iteration-end.ts'
-import { closeMsMax, overrunBytesMax, receiverLocksMax, requestMsMax } from '../limits.ts'
+import type { LockBudget } from '../budgets.ts'
+import { closeMsMax, overrunBytesMax, requestMsMax } from '../limits.ts'
 import type { Settlement } from '../messages.ts'
 import { messagesOf } from '../parcel.ts'
 import type { Consumer, ConsumerOptions, Got, Lock, Receiver } from '../terms.ts'
@@ -16,6 +17,7 @@ export interface ReceiverOptions {
   readonly roomBytes: () => number
   /** Throws if there is no such queue. */
   readonly queueOf: (queueId: string) => QueueClient
+  readonly budget: LockBudget
   readonly timers: Timers
 }
 
@@ -51,12 +53,16 @@ export class QueueReceiver implements Receiver, SubscriptionHost {
     this.#options = options
   }
 
+  get lockCount(): number {
+    return this.#locks.size
+  }
+
   get hasRoom(): boolean {
-    return this.#locks.size < receiverLocksMax && this.#options.roomBytes() > 0
+    return this.#options.budget.admits(this) && this.#options.roomBytes() > 0
   }
 
   get isOverrun(): boolean {
-    return this.#locks.size >= receiverLocksMax || this.#options.roomBytes() < -overrunBytesMax
+    return !this.#options.budget.admits(this) || this.#options.roomBytes() < -overrunBytesMax
   }
 
   #use(queueId: string): QueueClient {
@@ -80,8 +86,8 @@ export class QueueReceiver implements Receiver, SubscriptionHost {
   }
 
   async get(queueId: string): Promise<Got | null> {
-    if (this.#locks.size >= receiverLocksMax) {
-      const text = `the channel has ${receiverLocksMax} unacknowledged messages: acknowledge some`
+    if (!this.#options.budget.admits(this)) {
+      const text = 'the channel or its node has too many unacknowledged messages: acknowledge some'
       throw new BrokerError('POLICY_VIOLATION', text)
     }
     return this.#use(queueId).get((from, reply) => {
@@ -97,13 +103,14 @@ export class QueueReceiver implements Receiver, SubscriptionHost {
   lock(from: Attachment, offset: number, subscription: Subscription | null): HeldLock {
     const lock = new HeldLock(this, from, offset, subscription)
     this.#locks.add(lock)
+    this.#options.budget.take()
     from.hold(lock)
     return lock
   }
 
   settle(lock: HeldLock, settlement: Settlement): void {
-    if (this.#locks.size >= receiverLocksMax) this.refillSoon()
     if (!this.#locks.delete(lock)) return
+    this.#options.budget.give(this)
     // First, so that the new credit goes into the same update as the outcome.
     lock.subscription?.onSettled()
     lock.from.settle(lock, settlement)

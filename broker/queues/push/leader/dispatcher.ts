@@ -14,6 +14,8 @@ import { Usage, type UsageOptions } from './usage.ts'
 
 export interface DispatcherOptions extends NodesOptions, UsageOptions {
   readonly source: Source
+  /** A node is absent, or its link is full: it needs a tick, or to be woken when there is room. */
+  readonly onWaiting: () => void
   /** The source has ended or failed. */
   readonly onEnd: () => void
 }
@@ -55,19 +57,17 @@ export class Dispatcher {
   }
 
   onLost(link: PushLink): void {
-    this.#nodes?.onLost(link)
-  }
-
-  onRoom(): void {
-    if (this.#consumers.count > 0 || this.#nodes?.hasRequests) this.wake()
+    if (this.#nodes?.onLost(link)) this.wake()
   }
 
   tick(): void {
-    if (this.#nodes?.askAbsent()) this.wake()
+    this.#nodes?.askAbsent()
+    this.wake()
   }
 
   wake(): void {
     this.#usage?.onConsumers(this.#consumers.count)
+    if (this.#nodes?.isWaiting) this.#options.onWaiting()
     this.#isWoken = true
     // It never rejects.
     if (!this.#isRunning) void this.#run()
@@ -95,6 +95,7 @@ export class Dispatcher {
       this.#nodes.askAbsent()
     }
     const nodes = this.#nodes
+    if (nodes.isWaiting) this.#options.onWaiting()
     if (!this.#isServing) {
       if (nodes.awaitsClaims) return
       this.#isServing = true
@@ -107,7 +108,8 @@ export class Dispatcher {
     await this.#usage?.check(nodes)
     for (const node of nodes.all()) {
       for (const [id, request] of [...node.requests]) {
-        if (node.hasRoom && !this.#isClosed) await this.#answer(node, id, request)
+        if (!node.hasRoom) this.#options.onWaiting()
+        else if (!this.#isClosed) await this.#answer(node, id, request)
       }
     }
     this.#consumers.updateDemand(this.source.isReady, ({ node, id, hasDemand }) => {

@@ -39,6 +39,8 @@ export interface LedPartition {
 export class Leaders {
   readonly #options: LeadersOptions
   readonly #queues = new Map<string, Map<number, LedPartition>>()
+  /** Those that wait for a node. No others are visited, so that idle queues cost nothing. */
+  readonly #waiting = new Set<LedPartition>()
   #lastSession: number
 
   constructor(options: LeadersOptions) {
@@ -54,6 +56,20 @@ export class Leaders {
     for (const partitions of this.#queues.values()) yield* partitions.values()
   }
 
+  tick(): void {
+    for (const { dispatcher } of this.#takeWaiting()) dispatcher?.tick()
+  }
+
+  onRoom(): void {
+    for (const { dispatcher } of this.#takeWaiting()) dispatcher?.wake()
+  }
+
+  #takeWaiting(): LedPartition[] {
+    const waiting = [...this.#waiting]
+    this.#waiting.clear()
+    return waiting
+  }
+
   /** A queue that is deleted has no leaderships. */
   set(queue: QueueSpec, leaderships: readonly Leadership[]): void {
     const partitions = this.#queues.get(queue.id) ?? new Map<number, LedPartition>()
@@ -66,6 +82,7 @@ export class Leaders {
       partitions.delete(partition)
       led.retry?.cancel()
       led.dispatcher?.close()
+      led.dispatcher = null
     }
     for (const [partition, { leader, leaderEpoch }] of leaderships.entries()) {
       if (leader !== this.#options.nodeId || partitions.has(partition)) continue
@@ -110,6 +127,7 @@ export class Leaders {
       newSession: () => ++this.#lastSession,
       confirmLeadership: () => this.#confirm(address, leaderEpoch, brokers().filter(isLive)),
       onUnused: () => events.onUnused(led.queue),
+      onWaiting: () => this.#waiting.add(led),
       onEnd: () => this.#openLater(led),
     })
     led.dispatcher.wake()

@@ -10,15 +10,15 @@ import { Deliveries } from '../../share-partition/deliveries.ts'
 import { ttlOf } from '../../share-partition/select/expiry.ts'
 import { RecordHeaders } from '../../share-partition/select/record-headers.ts'
 import { priorityOf } from '../../share-partition/select/urgent-records.ts'
-import { memoryBytesMax, memoryQueueBytesMax, messageOverheadBytes } from '../limits.ts'
+import type { MessageBudget } from '../budgets.ts'
+import { messageOverheadBytes } from '../limits.ts'
 import type { Settlement } from '../messages.ts'
 import { type Item, messagesOf, parcelOf } from '../parcel.ts'
 import type { DeadMessage, PutResult } from '../terms.ts'
 import type { Source, SourceHost, Wanted } from './source.ts'
 
 export interface MemoryOptions {
-  /** Shared by the queues of a node. */
-  readonly memory: { usedBytes: number }
+  readonly memory: MessageBudget
   readonly clock: Clock
   readonly timers: Timers
 }
@@ -76,7 +76,7 @@ export class MemorySource implements Source {
 
   /** `offer` lets waiting consumers take messages before those count against the limits. */
   put(batch: Buffer, offer: () => void): PutResult[] {
-    const headers = new RecordHeaders([ttlHeader, priorityHeader])
+    const headers = new RecordHeaders([ttlHeader, priorityHeader, 'amqp.priority'])
     const results: PutResult[] = []
     this.#putMs = this.#options.clock.nowMs()
     for (const cursor = recordCursor(batch); cursor.next(); ) {
@@ -98,14 +98,15 @@ export class MemorySource implements Source {
 
   #add(cursor: RecordCursor, headers: RecordHeaders, timestampMs: number): PutResult {
     const end = cursor.recordEnd - cursor.recordStart
-    const { usedBytes } = this.#options.memory
-    const leftBytes = Math.min(memoryBytesMax - usedBytes, memoryQueueBytesMax - this.#usedBytes)
-    if (costOf({ end }) > leftBytes) return 'failed'
+    const { memory } = this.#options
+    if (!memory.admits(costOf({ end }), { queueBytes: this.#usedBytes })) return 'failed'
     // A buffer from Node's pool would keep its whole slab.
     const payload = Buffer.allocUnsafeSlow(end)
     cursor.payload.copy(payload, 0, cursor.recordStart)
     headers.read(cursor)
-    const priority = Math.min(priorityOf(headers.text(1)), this.#host.settings().priorityMax)
+    // x-priority ends at 9.
+    const given = Math.max(priorityOf(headers.text(1)), Math.trunc(Number(headers.text(2))) || 0)
+    const priority = Math.min(given, this.#host.settings().priorityMax)
     const lane = this.#lanes[priority] ?? newLane()
     this.#lanes[priority] = lane
     const kept = {

@@ -75,6 +75,11 @@ export class Nodes {
     return [...this.#nodes.values()]
   }
 
+  get isWaiting(): boolean {
+    for (const { hasRoom } of this.#nodes.values()) if (!hasRoom) return true
+    return false
+  }
+
   /** Whether an absent node may still claim locks. */
   get awaitsClaims(): boolean {
     return this.all().some((node) => node.link === null && !this.#isGivenUp(node))
@@ -118,20 +123,22 @@ export class Nodes {
 
   /**
    * Asks the absent nodes, and frees what those hold that are fenced or overdue. Only one that is
-   * both is forgotten: any other may come back with consumers. Returns whether any was absent.
+   * both is forgotten: any other may come back with consumers.
    */
-  askAbsent(): boolean {
+  askAbsent(): void {
     const absent = this.all().filter(({ link }) => link === null)
     for (const node of absent) {
       if (this.#isGivenUp(node)) this.#replace(node, [])
       if (this.#options.isLive(node.id)) this.#ask(node)
       else if (this.#isOverdue(node)) this.#nodes.delete(node.id)
     }
-    return absent.length > 0
   }
 
-  onLost(link: PushLink): void {
-    if (this.#nodes.get(link.nodeId)?.link === link) this.#await(link.nodeId)
+  /** Returns whether a node used the link. */
+  onLost(link: PushLink): boolean {
+    const isUsed = this.#nodes.get(link.nodeId)?.link === link
+    if (isUsed) this.#await(link.nodeId)
+    return isUsed
   }
 
   onMessage(link: PushLink, message: ToLeader): void {

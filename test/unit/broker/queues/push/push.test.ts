@@ -1,6 +1,11 @@
 // Queues that push, on topics and in memory: turns, credit, requests and limits.
 
-import { creditBytesMax, memoryBytesMax, overrunBytesMax } from '@samsa/broker/queues/push/limits'
+import { roomBytes as linkRoomBytes } from '@samsa/broker/peer/gateway/limits'
+import {
+  creditBytesMax,
+  limitBytesPerLock,
+  overrunBytesMax,
+} from '@samsa/broker/queues/push/limits'
 import { describe, expect, it } from 'vitest'
 import { PushCluster, queueId, type TestQueue } from '../../../../support/push-cluster.ts'
 
@@ -181,9 +186,16 @@ describe('a queue in memory', () => {
     expect(cluster.dead).toEqual(dead)
   })
 
-  it('refuses messages while the budget is used up', async () => {
+  it('goes on when a full link has room again', async () => {
     const cluster = await PushCluster.open({ kind: 'memory' })
-    cluster.node(1).memory.usedBytes = memoryBytesMax - 500
+    let count = 0
+    for (const _ of 'abc') await cluster.consume(2, { prefetch: 1, deliver: () => count++ })
+    await cluster.publish(Array(3).fill('x'.repeat(linkRoomBytes)))
+    expect(count).toBe(3)
+  })
+
+  it('refuses messages while the budget is used up', async () => {
+    const cluster = await PushCluster.open({ kind: 'memory', limitBytes: 8000 })
     expect(await cluster.publish('ab')).toEqual(['stored', 'failed'])
     await cluster.consume(2, { isAutoAck: true })
     expect(await cluster.publish('c')).toEqual(['stored'])
@@ -191,6 +203,17 @@ describe('a queue in memory', () => {
 })
 
 describe('shared credit', () => {
+  it("leaves each receiver a few locks when another has used up the node's", async () => {
+    const cluster = await PushCluster.open({ limitBytes: 8 * limitBytesPerLock })
+    await cluster.publish('abcdefghijklmnop')
+    const [greedy, other] = [await cluster.consume(2), await cluster.consume(2)]
+    expect([greedy.seen.join(''), other.seen.join('')]).toEqual(['abcdefgh', 'ijkl'])
+    greedy.consumer.cancel()
+    for (const lock of greedy.locks) lock.settle('accept')
+    await cluster.pass()
+    expect(other.seen.join('')).toBe('ijklmnop')
+  })
+
   it('goes to the partitions that have messages, and never exceeds the prefetch', async () => {
     const cluster = await PushCluster.open({ partitions: 3 })
     const { seen, locks } = await cluster.consume(2, { prefetch: 2 })
