@@ -9,7 +9,7 @@
 // partitions close the connection; a sequence gap behind a batch that got a retriable error gets
 // NOT_ENOUGH_REPLICAS once, and new producers get it while producers take half of a node's heap.
 
-import { auditTopic, isInternalTopic } from '@samsa/controller/topic-names'
+import { auditTopic, delayedTopic, isInternalTopic } from '@samsa/controller/topic-names'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import {
   baseSequence,
@@ -314,11 +314,12 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
 }
 
 /**
- * Kafka's tools that repair internal topics use this client id; the audit topic stays protected.
+ * Kafka's tools that repair internal topics use this client id. The audit topic stays protected,
+ * and that of delayed messages, whose records could reach any queue.
  */
 function isOpenTo({ clientId }: RequestContext, topic: string | undefined): boolean {
   if (topic === undefined || !isInternalTopic(topic)) return true
-  return clientId === '__admin_client' && topic !== auditTopic
+  return clientId === '__admin_client' && topic !== auditTopic && topic !== delayedTopic
 }
 
 function refusalOf(acks: number): KafkaErrorName | null {
