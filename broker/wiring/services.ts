@@ -4,6 +4,7 @@ import { supportedFeatures } from '@samsa/controller/features'
 import { PasswordLogIn } from '../access/security/password/log-in.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
+import type { Tiering } from '../partition/tiering/tiering.ts'
 import { countSharesBy } from '../peer/share-count-peers.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
@@ -25,12 +26,13 @@ import { makeSettleShares, makeSharePartitions } from './share-partitions.ts'
 export interface NodeServices extends Services {
   /** Appends the node's own batches to any partition, through its leader. */
   readonly ownAppends: OwnAppends
+  readonly tiering: Tiering
   readonly lengths: Lengths
   readonly mirrors: MirrorService
   readonly messaging: MessagingService
 }
 
-interface OpenedParts extends Pick<Services, 'held' | 'tiering'> {
+interface OpenedParts extends Pick<NodeServices, 'held' | 'tiering'> {
   readonly replicas: ReplicaManager
   readonly isDiskFull: () => boolean
 }

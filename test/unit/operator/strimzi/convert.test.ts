@@ -206,7 +206,7 @@ describe('a Kafka', () => {
   it.each([
     ['no KafkaNodePool', [kafka()]],
     ['part of Kafka shop', [pool()]],
-    ['port must be an integer from 9092', [listening({ port: 29_092 }), pool()]],
+    ['port must be an integer from 1024', [listening({ port: 80 }), pool()]],
     ['tls must be true or false', [listening({ tls: 'true' }), pool()]],
     ['has an item twice', [kafka({ listeners: [listener, listener] }), pool()]],
     ['replicas must be', [kafka(), pool({ replicas: 1e12 })]],
