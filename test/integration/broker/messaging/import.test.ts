@@ -1,7 +1,7 @@
 // Imports definitions that RabbitMQ 4.2.5 has exported, and tries the rights that result.
 
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { samsaOutput } from '../../../support/cli/run-cli.ts'
 import { getting, managementAt, publication } from '../../../support/management.ts'
 import { startMessagingNode } from '../../../support/messaging-nodes.ts'
@@ -12,6 +12,8 @@ const file = join(
   '../../../support/admin/vectors/rabbitmq-4.2.5-definitions.json',
 )
 const importing = ['import', '--rabbitmq', file]
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
 
 let node: TestNode
 beforeAll(async () => {

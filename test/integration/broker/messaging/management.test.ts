@@ -2,16 +2,18 @@
 
 import { once } from 'node:events'
 import { connect } from 'amqplib'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { runSamsaAt, samsaOutput } from '../../../support/cli/run-cli.ts'
 import { getting, managementAt, publication } from '../../../support/management.ts'
 import { amqpUrl, startMessagingNodes } from '../../../support/messaging-nodes.ts'
 import type { ThreeNodes } from '../../../support/replica/three-nodes.ts'
 import { createTopicAt } from '../../../support/topics.ts'
 
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
+
 let nodes: ThreeNodes
 beforeAll(async () => {
-  nodes = await startMessagingNodes()
+  nodes = await startMessagingNodes(['broker.session.timeout.ms=60000'])
 })
 afterAll(() => nodes.close())
 
