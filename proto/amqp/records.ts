@@ -143,15 +143,16 @@ function tableOf(
   if (headers.length === 0) return table
   const entries = typeList?.toString().split(',', frameBytesMax)
   const types = new Map(entries?.map((entry) => [entry.slice(2), entry.slice(0, 1)]))
-  // A table costs many times its bytes, so no more are decoded than a frame could carry.
-  let bytesLeft = 2 * frameBytesMax
+  // No more is decoded than a frame could carry. As text, a float takes four times its bytes.
+  let bytesLeft = 4 * frameBytesMax
   for (const { key, value } of headers) {
-    if (Buffer.byteLength(key) > shortStringBytesMax || (value?.length ?? 0) > bytesLeft) continue
+    const bytes = 2 + key.length + (value?.length ?? 0)
+    if (Buffer.byteLength(key) > shortStringBytesMax || bytes > bytesLeft) continue
+    bytesLeft -= bytes
     if (value === null) {
       table.set(key, { type: 'V', value })
       continue
     }
-    bytesLeft -= value.length
     const type = types.get(listed(key)) ?? (isPublished ? 'S' : null)
     table.set(key, (type === null ? null : headerToField(type, value)) ?? untyped(value))
   }

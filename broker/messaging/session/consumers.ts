@@ -9,7 +9,7 @@ import { described, MessagingError, preconditionFailed } from '../errors.ts'
 import type { Queue } from '../topology/model.ts'
 import type { SessionContext } from './context.ts'
 import { replyQueue } from './direct-replies.ts'
-import { unsentReplyBytesMax } from './limits.ts'
+import { closeMaxMs, unsentReplyBytesMax } from './limits.ts'
 import { answerOf } from './queue-errors.ts'
 import type { ConsumerView, Delivery, Subscription } from './terms.ts'
 import type { Unacked } from './unacked.ts'
@@ -103,7 +103,7 @@ export class Consumers {
     this.#remove(entry)
     if (entry.queue?.isAutoDelete !== true) return
     // The leader answers after the deletion, and what it answers does not matter.
-    await Promise.allSettled([this.#session.node.queues.stats(entry.queue.id)])
+    await Promise.allSettled([this.#session.node.queues.stats(entry.queue.id, closeMaxMs)])
   }
 
   get(name: string, noAck: boolean): Promise<GotDelivery | null> {

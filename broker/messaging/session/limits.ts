@@ -31,3 +31,6 @@ export const getsAtOnceMax = 4
 export const unsentReplyBytesMax = 16 * MiB
 /** The least time between two searches for a channel's overdue deliveries. */
 export const overdueCheckMs = 1000
+
+/** How long a cancel waits for an auto-delete queue to go, and a node that stops for sessions. */
+export const closeMaxMs = 5000

@@ -7,7 +7,7 @@ import type { Actor } from '../topology/model.ts'
 import { Arrivals } from './arrivals.ts'
 import type { NodeContext, SessionServices } from './context.ts'
 import { DirectReplies, type DirectRepliesOptions } from './direct-replies.ts'
-import { channelsMax } from './limits.ts'
+import { channelsMax, closeMaxMs } from './limits.ts'
 import { registerSessionMetrics } from './metrics.ts'
 import { Session } from './session.ts'
 import type { Client, ConnectionView, Wire } from './terms.ts'
@@ -83,7 +83,11 @@ export class Sessions {
   async close(): Promise<void> {
     this.#isClosed = true
     this.closeWhere(() => true, shutdownError())
-    await Promise.all([...this.#sessions].map((session) => session.close()))
+    const timeout = Promise.withResolvers<void>()
+    const timer = this.#node.timers.schedule(closeMaxMs, timeout.resolve)
+    const closes = [...this.#sessions].map((session) => session.close())
+    await Promise.race([Promise.all(closes), timeout.promise])
+    timer.cancel()
   }
 
   get #open(): Session[] {

@@ -62,7 +62,8 @@ function methodOf(random: Random, name: MethodName): MethodInput {
     return tableFromJson(random.chance(0.4) ? argument : {})
   }
   const fields = Object.entries<string>(methodTable[name][2])
-  return { ...Object.fromEntries(fields.map(([key, type]) => [key, pickValue(key, type)])), name }
+  const values = Object.fromEntries(fields.map(([key, type]) => [key, pickValue(key, type)]))
+  return { ...values, name } as MethodInput
 }
 
 function messageOf(random: Random): Message {

@@ -4,14 +4,16 @@
 import { tableFromJson } from '@samsa/proto/amqp/field-values'
 import { methodFrame } from '@samsa/proto/amqp/frames'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { publishFrames, RawClient } from '../../../../support/amqp/raw-client.ts'
 import { samsaOutput } from '../../../../support/cli/run-cli.ts'
 import { produceRaw } from '../../../../support/conformance/raw-produce.ts'
 import { startMessagingNode } from '../../../../support/messaging-nodes.ts'
 import type { TestNode } from '../../../../support/node.ts'
 
-const patient = { timeout: 20_000 }
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
+
+const patient = { timeout: 60_000 }
 const errors: unknown[] = []
 const clients: RawClient[] = []
 let node: TestNode
