@@ -123,7 +123,12 @@ export class Dispatcher {
     const wanted = this.#consumers.credit()
     if (wanted.count === 0) return
     const items = this.source.take(wanted)
-    return Array.isArray(items) ? this.#deal(items) : items.then((read) => this.#deal(read))
+    if (Array.isArray(items)) return this.#deal(items)
+    const returned = this.#nodes?.returned
+    // What came back during the read must not be overtaken.
+    return items.then((read) =>
+      this.#nodes?.returned === returned ? this.#deal(read) : this.#putBack(read),
+    )
   }
 
   #deal(items: readonly Item[]): void {

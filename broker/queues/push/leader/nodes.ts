@@ -59,6 +59,8 @@ const settlements = ['accept', 'reject', 'requeue', 'unseen'] as const
 export class Nodes {
   hadConsumer = false
   acked = 0
+  /** Messages that nodes have given back. */
+  returned = 0
   readonly #options: NodesOptions
   readonly #source: Source
   readonly #consumers: Consumers<Node>
@@ -203,5 +205,6 @@ export class Nodes {
     const own = offsets.filter((offset) => held.delete(offset))
     if (own.length > 0) this.#source.settle(own, settlement)
     if (settlement === 'accept') this.acked += own.length
+    else if (settlement !== 'reject') this.returned += own.length
   }
 }

@@ -79,6 +79,21 @@ describe('a new leader', () => {
   })
 })
 
+it('lets no message that is being read overtake one that comes back meanwhile', async () => {
+  const cluster = await PushCluster.open({ isSingleActive: true })
+  const [first, next] = [await cluster.consume(2), await cluster.consume(3)]
+  await cluster.publish('a')
+  const { log } = cluster.store().partition
+  const read = log.read.bind(log)
+  const slow = Promise.withResolvers<void>()
+  vi.spyOn(log, 'read').mockImplementation((...all) => slow.promise.then(() => read(...all)))
+  await cluster.publish('b')
+  await cluster.until(first.receiver.close())
+  slow.resolve()
+  await cluster.pass()
+  expect(next.seen).toEqual(['a*', 'b'])
+})
+
 describe('a node that is live and cannot be reached', () => {
   it('keeps its locks for a limited time', async () => {
     const cluster = await PushCluster.open()
