@@ -74,8 +74,8 @@ export class LogAppender implements WriteHost {
     const batch = checked(given, check, options.check)
     // The cluster's own producers are exempt from the memory limit: they are few and must not
     // stall.
-    if (origin === 'client' && options.isBackground !== true)
-      this.requireRoomFor(producerId(batch, 0))
+    const isOwn = isCopy || options.afterSerial !== undefined
+    if (origin === 'client' && !isOwn) this.requireRoomFor(producerId(batch, 0))
     const offset = state.nextOffset
     const duplicate = state.producers.check(batch, origin, offset, options)
     if (duplicate !== undefined) return this.#duplicate(duplicate)

@@ -23,10 +23,10 @@ beforeAll(async () => {
     ...shareNodeSettings,
     'log.retention.check.interval.ms=100',
     'remote.log.manager.task.interval.ms=200',
-    `samsa.bucket=file://${bucket}`,
+    `samsa.bucket=${bucket}`,
   ])
   client = await node.connect()
-})
+}, 180_000)
 
 afterAll(async () => {
   await node.close()

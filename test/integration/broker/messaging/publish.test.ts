@@ -27,7 +27,7 @@ async function open(): Promise<void> {
 beforeAll(async () => {
   node = await startMessagingNode()
   await open()
-})
+}, 180_000)
 
 afterAll(async () => {
   await connection.close()

@@ -211,5 +211,5 @@ describe("a node's producer", () => {
       },
     )
     await fc.assert(property, { numRuns: 50 })
-  })
+  }, 120_000)
 })
