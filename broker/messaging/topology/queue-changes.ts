@@ -59,11 +59,14 @@ export class QueueChanges {
     const { vhost, connectionId } = actor
     const name = wanted.name === '' ? `amq.gen-${randomUuid()}` : wanted.name
     if (wanted.isExclusive && connectionId !== undefined) this.#owners.add(connectionId)
+    const confirm = () => store.confirm(catalog.definition('queue', vhost, name))
+    // A client that reconnects can be faster than the news that its former node or queue is gone.
+    if (catalog.queue(vhost, name)?.isExclusive) await confirm()
     for (let attempt = 0; attempt < declareAttemptsMax; attempt++) {
       const known = this.find(actor, name, 'create', declareApi)
       checkEquivalent(vhost, wanted, known)
       if (known === undefined) await this.#create(actor, { ...wanted, name })
-      else await store.confirm(catalog.definition('queue', vhost, name))
+      else await confirm()
       // Meanwhile another client may have taken the name, or deleted the queue.
       const queue = this.find(actor, name, 'create', declareApi)
       if (queue !== undefined) {

@@ -29,8 +29,6 @@ describe('the topology of a cluster', { timeout }, () => {
     await leaving.assertQueue('mine', { exclusive: true })
     await nodes.stop(3)
     expect(String(await leaving.closed)).toContain('shutdown')
-    // A change waits until the node is known to be gone.
-    await staying.assertQueue('', { exclusive: true })
     await staying.assertQueue('mine', { exclusive: true })
     await staying.bindQueue('mine', 'amq.topic', 'a.#')
     await nodes.start(3)

@@ -82,6 +82,16 @@ describe('queues in memory', () => {
     expect(ids.flatMap((id) => cluster.at(id).catalog.queues('/'))).toEqual([])
   })
 
+  it('can be declared elsewhere by a client that is faster than the fencing', async () => {
+    const { cluster, on, subscribe } = await started()
+    await cluster.run(subscribe(3, 'q'))
+    cluster.gateways.stop(3)
+    const again = on(1).declareQueue(admin, exclusive('q'))
+    await cluster.pass(10)
+    cluster.setFenced(3, true)
+    expect((await cluster.run(again)).store).toEqual({ kind: 'memory', nodeId: 1 })
+  })
+
   it('go with a fenced broker, which routes again only when it knows all others', async () => {
     const { cluster, subscribe } = await started()
     await cluster.run(subscribe(3, 'lost'))
