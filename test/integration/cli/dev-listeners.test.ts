@@ -11,9 +11,9 @@ import { runSamsa } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 
-const patient = { timeout: 400_000 }
+const patient = { timeout: 60_000 }
 
-it('serves guest, and a web page once its origin is allowed', { timeout: 550_000 }, async () => {
+it('serves guest, and a web page once its origin is allowed', { timeout: 120_000 }, async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'samsa-dev-'))
   const port = await freePort([1, 2, 3, 10_000, 20_000])
   const ports = ['', 'amqp-', 'management-', 'stomp-'].map((one, at) => `--${one}port=${port + at}`)

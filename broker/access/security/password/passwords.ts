@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import type { MetadataImage, PasswordHash, ScramCredential } from '@samsa/controller/image'
 import { scramKey } from '@samsa/controller/security'
 import { FairTasks } from '@samsa/proto/limited-tasks'
+import { isLoopback } from '../../../config/checks.ts'
 import { digest } from '../digest.ts'
 import { scramKeysOf, scramMechanismOf, scramMechanisms } from '../sasl/scram.ts'
 import {
@@ -53,7 +54,10 @@ export class Passwords {
     const { user, password, host } = attempt
     if (password === '' || user.length + password.length > credentialCharsMax) return 'wrong'
     const imported = this.#image().passwordHashes.get(user)
-    if (imported !== undefined && matchesHash(imported, password)) return 'right'
+    if (imported !== undefined && matchesHash(imported, password)) {
+      // RabbitMQ's exports have this user, which must not open the HTTP port to other machines.
+      return user === 'guest' && password === user && !isLoopback(host) ? 'wrong' : 'right'
+    }
     const credential = this.#credentialOf(user)
     const shown = digest(JSON.stringify([this.#secret, user, password])).toString('base64')
     if (credential !== undefined && this.#remembered.get(credential) === shown) return 'right'

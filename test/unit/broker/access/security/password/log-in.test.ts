@@ -92,6 +92,15 @@ it('a certificate replaces the password only on SSL', async () => {
   expect(await by('OPEN', 'User:CN=bob')).toEqual({ type: 'refused' })
 })
 
+it('an imported guest/guest is for loopback on the HTTP port, too', () => {
+  const digest = hash('sha512', 'guest', 'buffer')
+  const stored = { name: 'guest', algorithm: 'sha512', salt: Buffer.alloc(0), digest }
+  const passwordHashes = new Map([['guest', stored]])
+  const passwords = new Passwords(() => ({ ...emptyImage, passwordHashes }))
+  const from = (at: string) => passwords.check({ user: 'guest', password: 'guest', host: at })
+  expect([from(host), from('192.0.2.1')]).toEqual(['right', 'wrong'])
+})
+
 const attempt = { user: 'sam', password: 'scram', host }
 
 it('10,000 log-ins share one derivation, which holds until the password changes', async () => {
