@@ -55,7 +55,8 @@ export class Transaction {
           if (!isStored) refusedCount++
           options.onOutcome?.(isStored)
         }
-        publishes.send(decodeMessage(bytes), { ...options, onOutcome })
+        // Its exchange, the right to it, or this node's knowledge of the routes may have gone.
+        publishes.send(publishes.checked(decodeMessage(bytes)), { ...options, onOutcome })
       }
       await publishes.stored()
       if (refusedCount > 0) throw preconditionFailed('partial tx completion')

@@ -2,7 +2,7 @@
 // RabbitMQ. The behaviour that both share is in test/conformance/rabbit.
 
 import { tableFromJson } from '@samsa/proto/amqp/field-values'
-import { methodFrame } from '@samsa/proto/amqp/frames'
+import { messageFrames, methodFrame } from '@samsa/proto/amqp/frames'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { publishFrames, RawClient } from '../../../../support/amqp/raw-client.ts'
@@ -192,6 +192,16 @@ describe('a session', () => {
     client.send({ name: 'basic.ack', deliveryTag }, publishFrames('output', 'b'))
     await expect(client.call({ name: 'tx.commit' })).rejects.toThrow('partial tx completion')
     expect(await readyIn(await connect().open(), 'input')).toBe(1)
+  })
+
+  it('does not commit a message whose exchange has gone', async () => {
+    const [client, exchange] = [await connect().open(), 'gone']
+    await client.call({ name: 'exchange.declare', exchange, type: 'fanout' })
+    await client.call({ name: 'tx.select' })
+    const [to, body] = [{ channel: 1, frameBytesMax: 4096 }, Buffer.from('a')]
+    client.send(messageFrames(to, { name: 'basic.publish', exchange }, { properties: {}, body }))
+    await client.call({ name: 'exchange.delete', exchange })
+    await expect(client.call({ name: 'tx.commit' })).rejects.toThrow("no exchange 'gone'")
   })
 
   it('has an address for direct replies only while it consumes them', async () => {
