@@ -248,9 +248,17 @@ spec:
                       port:
                         type: integer
                         format: int32
-                        minimum: 9092
-                        maximum: 19091
+                        minimum: 1024
+                        maximum: 65535
                         description: "Port of the pods and Services."
+                      protocol:
+                        type: string
+                        enum:
+                          - kafka
+                          - amqp
+                          - stomp
+                          - management
+                        description: "kafka when absent; management is RabbitMQ's HTTP API. With the others any broker serves any client, so there is only the bootstrap Service."
                       type:
                         type: string
                         enum:
@@ -530,13 +538,19 @@ spec:
                     x-kubernetes-validations:
                       - rule: "!(self.name in ['controller', 'grpc'])"
                         message: "controller and grpc are names of listeners that nodes have for each other"
+                      - rule: "!(self.port in [8080, 19092, 19093, 19094])"
+                        message: "nodes use the ports 8080, 19092, 19093 and 19094 themselves"
+                      - rule: "(!has(self.protocol) || self.protocol == 'kafka') || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))"
+                        message: "other protocols than kafka need authentication scram-sha-512, scram-sha-256 or tls"
+                      - rule: "(!has(self.protocol) || self.protocol == 'kafka') || !(has(self.brokers) || has(self.hostTemplate) || has(self.advertisedHostTemplate))"
+                        message: "brokers, hostTemplate and advertisedHostTemplate are for protocol kafka"
                       - rule: "!has(self.authentication) || self.authentication.type != 'tls' || self.tls"
                         message: "authentication by tls needs tls: true"
                       - rule: "!has(self.authentication) || self.authentication.type != 'oauth' || self.tls"
                         message: "authentication by oauth needs tls: true, or tokens could be read and used again"
                       - rule: "!(self.type in ['ingress', 'tlsroute']) || self.tls"
                         message: "ingress and tlsroute need tls: true: the proxy routes by the host name in TLS"
-                      - rule: "!(self.type in ['ingress', 'tlsroute']) || (has(self.bootstrap) && has(self.bootstrap.host) && (has(self.hostTemplate) || has(self.brokers)))"
+                      - rule: "!(self.type in ['ingress', 'tlsroute']) || (has(self.bootstrap) && has(self.bootstrap.host) && (!(!has(self.protocol) || self.protocol == 'kafka') || has(self.hostTemplate) || has(self.brokers)))"
                         message: "ingress and tlsroute need bootstrap.host, and hostTemplate or hosts in brokers"
                       - rule: "self.type in ['ingress', 'tlsroute'] || !(has(self.hostTemplate) || has(self.advertisedPortTemplate) || (has(self.bootstrap) && has(self.bootstrap.host)) || (has(self.brokers) && self.brokers.exists(one, has(one.host))))"
                         message: "host, hostTemplate and advertisedPortTemplate are for types ingress and tlsroute"
@@ -567,7 +581,7 @@ spec:
                   maxProperties: 200
                   description: "Broker configs under Kafka's names."
                   x-kubernetes-validations:
-                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine'))"
+                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.listener.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine'))"
                       message: "config may not hold settings that other fields of the spec decide: listeners, node and controller identity, log directories, ssl, sasl and authorization"
                     - rule: "!('min.insync.replicas' in self) || !('default.replication.factor' in self) || int(self['min.insync.replicas']) <= int(self['default.replication.factor'])"
                       message: "min.insync.replicas cannot be above default.replication.factor"
@@ -1049,8 +1063,8 @@ spec:
                   message: "there must be one broker at least"
                 - rule: "!has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
                   message: "default.replication.factor cannot be above the number of brokers"
-                - rule: "!has(self.console) || self.listeners.exists(one, (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
-                  message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none; console.listener can only name one of these"
+                - rule: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
+                  message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and protocol kafka; console.listener can only name one of these"
                 - rule: "!has(self.restore) || has(self.bucket)"
                   message: "restore needs the bucket that has the backup"
                 - rule: "!has(self.bucket) || has(self.bucket.encryption) || !has(self.encryption) || !self.encryption.enabled"
