@@ -85,6 +85,8 @@ export class TopologyCluster {
   readonly disconnected: number[] = []
   /** The brokers that get no metadata. */
   readonly behind = new Set<number>()
+  /** How long the controller takes. */
+  controllerTurns = 1
   authorizer: Authorizer | null = null
   image: MetadataImage
   readonly #images = new Map<number, MetadataImage>()
@@ -153,7 +155,8 @@ export class TopologyCluster {
     this.#images.set(nodeId, this.image)
     const ignore = () => {}
     const image = () => this.#images.get(nodeId) ?? this.image
-    const later = <T>(decide: () => Decision<T>) => turns(1).then(() => this.commit(decide()))
+    const later = <T>(decide: () => Decision<T>) =>
+      turns(this.controllerTurns).then(() => this.commit(decide()))
     const audit = {
       asksFor: (kind: string) => kind !== 'allowed',
       record: (event: AuditEvent) => void this.audited.push(event),

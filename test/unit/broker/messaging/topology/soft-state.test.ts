@@ -187,6 +187,7 @@ describe('an auto-delete exchange', () => {
       await cluster.run(
         Promise.all([subscribe(1, 'a', 'x'), on(2).declareQueue(admin, exclusive('b'))]),
       )
+      cluster.controllerTurns = 10
       const released = cluster.pass(steps).then(() => on(1).release('1'))
       const [bound] = await cluster.run(
         Promise.allSettled([on(2).bind(admin, binding('x', 'b')), released]),
