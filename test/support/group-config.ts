@@ -48,6 +48,13 @@ export const defaultGroupConfig: GroupConfig = {
       deadLetters: null,
       filter: null,
       hasPriorities: true,
+      strictPriorityMax: 0,
+      retryDelaysMs: null,
+      isOrdered: false,
+      hasLastingLocks: false,
+      hasHandover: false,
+      marksDeliveries: false,
+      hasLargeWindow: false,
     }),
   },
 }

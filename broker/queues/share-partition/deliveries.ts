@@ -18,20 +18,10 @@ import {
   acquire,
   firstFree,
   hasRoom,
-  lastNewOffset,
   lockEndOf,
-  standingOf,
 } from './acquire.ts'
 import { DeliveryMark } from './delivery-mark.ts'
-import {
-  dropOldest,
-  finishDeleted,
-  free,
-  giveUp,
-  giveUpAvailable,
-  purge,
-  ready,
-} from './give-up.ts'
+import { dropOldest, finishDeleted, free, giveUp, giveUpAvailable, purge } from './give-up.ts'
 import { KeyOrder } from './key-order.ts'
 import {
   claim,
@@ -43,7 +33,6 @@ import {
   timeOf,
 } from './locks.ts'
 import { beginAcknowledgement, endAcknowledgement } from './pending.ts'
-import type { Standing } from './select/urgent-records.ts'
 import { restore, stateWrite, unwritten } from './stored-state.ts'
 import type {
   DeliverySettings,
@@ -52,7 +41,8 @@ import type {
   OffsetRange,
   Settlement,
 } from './terms.ts'
-import { type Run, type RunWatcher, Window, where } from './window.ts'
+import { type Run, Window } from './window.ts'
+import { WindowView } from './window-view.ts'
 
 export type WindowWrite = Omit<StateWrite, 'stateEpoch' | 'leaderEpoch'>
 
@@ -70,11 +60,8 @@ export interface Takeover {
 }
 
 const writeOf = ({ write }: Readonly<Run>) => write || Infinity
-const withLetterDue = where(
-  (run) => run.state === 'archiving' && run.write === 0 && !run.isUnwritten,
-)
 
-export class Deliveries {
+export class Deliveries extends WindowView {
   readonly #window: Window
   /** Number of writes started so far. */
   #writes = 0
@@ -91,7 +78,9 @@ export class Deliveries {
   #order: KeyOrder | null = null
 
   constructor(startOffset: number) {
-    this.#window = new Window(startOffset)
+    const window = new Window(startOffset)
+    super(window)
+    this.#window = window
   }
 
   /**
@@ -117,20 +106,6 @@ export class Deliveries {
     return deliveries
   }
 
-  /** Sets the watcher of state changes; null removes it. */
-  watch(watcher: RunWatcher | null): void {
-    this.#window.watcher = watcher
-  }
-
-  get startOffset(): number {
-    return this.#window.start
-  }
-
-  /** Exclusive. */
-  get endOffset(): number {
-    return this.#window.end
-  }
-
   /** An earlier leader may have delivered the records before this offset. */
   get doubtfulEnd(): number {
     return this.#doubtfulEnd
@@ -141,11 +116,6 @@ export class Deliveries {
     return this.#order?.end ?? 0
   }
 
-  /** Copies the whole list. */
-  get runs(): readonly Readonly<Run>[] {
-    return this.#window.runs
-  }
-
   /** Runs, and ordered records, which take as much memory. */
   get size(): number {
     return this.#window.runCount + (this.#order?.size ?? 0)
@@ -153,37 +123,6 @@ export class Deliveries {
 
   set runsMax(count: number) {
     this.#window.runsMax = count
-  }
-
-  /** Offsets before `logEnd` that wait for a consumer; some may have no record. */
-  ready(logEnd: number): number {
-    const { counts, end } = this.#window
-    return counts.available + counts.blocked + Math.max(0, logEnd - end)
-  }
-
-  /** Those of them that lie before `endOffset`. */
-  readyRuns(): Iterable<OffsetRange> {
-    return this.#window.select(ready)
-  }
-
-  /** Records that consumers have, or may have. */
-  get locked(): number {
-    return this.#window.counts.acquired + this.#window.counts.reserved
-  }
-
-  /** Unfinished records that were delivered at least once or wait for their dead letters. */
-  get locks(): number {
-    return this.#window.locks
-  }
-
-  /** Records that wait for their dead letters. */
-  get archiving(): number {
-    return this.#window.counts.archiving
-  }
-
-  /** Released records that wait for the end of their backoff. */
-  get delayed(): number {
-    return this.#window.counts.waiting
   }
 
   get nextLockEndMs(): number {
@@ -211,17 +150,13 @@ export class Deliveries {
     return this.#mark.isBehind
   }
 
+  get hasMark(): boolean {
+    return this.#mark.isSet
+  }
+
   /** Call when the last member has left, so that the next one need not wait for a handover. */
   clearMark(): void {
     if (this.locked === 0) this.#mark.clear()
-  }
-
-  standingOf(offset: number, settings: DeliverySettings): Standing {
-    return standingOf(this.#window, offset, settings)
-  }
-
-  lastNewOffset(request: Omit<AcquireRequest, 'nowMs'>, settings: DeliverySettings): number | null {
-    return lastNewOffset(this.#window, request, settings)
   }
 
   acquire(found: FoundRecords, request: AcquireRequest, settings: DeliverySettings): Acquired {
@@ -364,11 +299,6 @@ export class Deliveries {
     return this.#changed(purge(this.#window, logEnd))
   }
 
-  /** Each range splits a run in three; most runs are kept for deliveries. */
-  get mayExpireAhead(): boolean {
-    return this.#window.runCount < this.#window.runsMax / 4
-  }
-
   /** Gives up expired records anywhere in the log. Returns false if some must stay for now. */
   finishExpired(ranges: readonly OffsetRange[], settings: DeliverySettings): boolean {
     const window = this.#window
@@ -379,11 +309,6 @@ export class Deliveries {
     }
     this.#changed(window.done + this.archiving - before)
     return isAll
-  }
-
-  /** The records whose dead letters can be written now, in the order of their offsets. */
-  dueLetters(): Readonly<Run>[] {
-    return this.archiving === 0 ? [] : [...this.#window.select(withLetterDue)]
   }
 
   /**
@@ -427,9 +352,10 @@ export class Deliveries {
     this.#isStoreStale = !isStored
     if (!isStored) this.#isWriteDue = true
     this.#window.updateEach(this.#window.select(writeOf, this.#writes), (run) => {
-      run.write = 0
-      if (run.state === 'archiving') run.isUnwritten = !isStored
-      else endAcknowledgement(run, isStored, nowMs, settings)
+      if (run.state === 'archiving') {
+        run.write = 0
+        run.isUnwritten = !isStored
+      } else endAcknowledgement(run, isStored, nowMs, settings)
       this.#lockUntil(timeOf(run))
     })
     if (isStored) {

@@ -24,6 +24,10 @@ export class DeliveryMark {
     return this.#stored < this.#needed
   }
 
+  get isSet(): boolean {
+    return this.#wanted > 0
+  }
+
   get awaitsWrite(): boolean {
     return this.#wanted !== this.#writing || this.isBehind
   }

@@ -92,7 +92,9 @@ async function resetOffset(options: LoadOptions): Promise<number> {
   const { partition, leading, lookUps, settings, clock } = options
   const { offsetReset } = settings()
   const { log } = leading
-  if (options.isKept) return wholeLog(log).logStartOffset
+  // What the topic has kept for the group must not be skipped.
+  const isNamed = log.config.backlog?.groups.includes(options.key.groupId) === true
+  if (options.isKept || isNamed) return wholeLog(log).logStartOffset
   if (offsetReset.type !== 'duration') {
     return offsetReset.type === 'earliest' ? wholeLog(log).logStartOffset : log.highWatermark
   }

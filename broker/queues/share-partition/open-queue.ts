@@ -4,6 +4,7 @@
 import type { TopicImage } from '@samsa/controller/image'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../runtime/assert.ts'
+import { nextIteration } from '../../runtime/time-slices.ts'
 import type { AcquiredRange } from './acquire.ts'
 import { headCheckMsMax } from './limits.ts'
 import type { Taken } from './member-reads.ts'
@@ -231,8 +232,3 @@ function marked(range: AcquiredRange, doubtfulEnd: number): AcquiredRange[] {
 }
 
 function ignore(): void {}
-
-/** A read from the page cache may not yield to the event loop. */
-function nextIteration(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve))
-}

@@ -33,8 +33,16 @@ export function endAcknowledgement(
   run: Run,
   isStored: boolean,
   nowMs: number,
-  { releaseBackoff = null }: DeliverySettings,
+  { releaseBackoff = null, hasHandover = false }: DeliverySettings,
 ): void {
+  if (!isStored && hasHandover) {
+    // Repeated, not undone: the write may have been stored after all, and the next leader would go
+    // on with the key beside a redelivery. And a lock without a timeout would never end.
+    run.write++
+    run.isUnwritten = true
+    return
+  }
+  run.write = 0
   const { next, reason, delayMs, dueMs } = run
   run.next = null
   run.delayMs = 0

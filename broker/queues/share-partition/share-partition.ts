@@ -19,8 +19,9 @@ import {
 } from './dead-letters/letter-writer.ts'
 import type { Deliveries } from './deliveries.ts'
 import { finishExpired } from './finish-expired.ts'
-import { retryMs, runsPerTimerMs, settleMsMax } from './limits.ts'
+import { retryMs, settleMsMax } from './limits.ts'
 import { type LoadedDeliveries, type LoadOptions, loadDeliveries } from './load.ts'
+import { LockTimer } from './lock-timer.ts'
 import {
   MemberReads,
   type MemberReadsOptions,
@@ -83,12 +84,12 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   #writingLetters: Promise<void> | null = null
   /** The write that has to be stored before more dead letters are written; 0: none. */
   #lettersWrite = 0
-  #lockTimer: { cancel(): void } | null = null
-  #lockTimerMs = Number.POSITIVE_INFINITY
+  readonly #lockTimer: LockTimer
 
   constructor(options: SharePartitionOptions) {
     this.#options = options
     this.reads = new MemberReads(options, this)
+    this.#lockTimer = new LockTimer(options, () => this.#expireLocks())
     this.#awaitsDispatcher = options.isQueue(options.key)
     options.partition.listen(this)
     this.loaded = this.#load(options.after)
@@ -230,7 +231,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     if (settings().hasLargeWindow)
       this.#deliveries.runsMax = budget.grant(this, this.#deliveries.size)
     this.#writes?.store()
-    this.#watchLocks()
+    this.#lockTimer.watch(this.#deliveries)
   }
 
   /** Finishes expired records, as members' fetches would. */
@@ -261,7 +262,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     const { clock, settings, metrics } = this.#options
     const nowMs = clock.monotonicMs()
     const { error, write } = this.#deliveries.acknowledge(owner, batches, nowMs, settings())
-    this.#watchLocks()
+    this.#lockTimer.watch(this.#deliveries)
     if (error !== null) return Promise.resolve(error)
     metrics.onAcknowledged(batches)
     if (write === 0) return Promise.resolve(null)
@@ -351,24 +352,12 @@ export class SharePartition implements AdvanceListener, ReadsHost {
       return
     }
     if (!isPassing(error)) return this.#refuse(error)
-    this.#watchLocks()
+    this.#lockTimer.watch(this.#deliveries)
     this.wake()
-  }
-
-  /** Keeps one timer, for the lock that expires next. */
-  #watchLocks(): void {
-    const nextMs = this.#deliveries?.nextLockEndMs ?? Number.POSITIVE_INFINITY
-    if (this.#ended !== null || nextMs >= this.#lockTimerMs) return
-    this.#lockTimer?.cancel()
-    this.#lockTimerMs = nextMs
-    const leastMs = Math.floor((this.#deliveries?.size ?? 0) / runsPerTimerMs)
-    const delayMs = Math.max(leastMs, nextMs - this.#options.clock.monotonicMs())
-    this.#lockTimer = this.#options.timers.schedule(delayMs, () => this.#expireLocks())
   }
 
   #expireLocks(): void {
     const { clock, settings, metrics } = this.#options
-    this.#lockTimerMs = Number.POSITIVE_INFINITY
     const count = this.#deliveries?.expireLocks(clock.monotonicMs(), settings()) ?? 0
     if (count > 0) metrics.of(this.key.groupId).expiredLocks += count
     this.#afterChange()
@@ -397,7 +386,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     if (this.#ended !== null) return
     this.#ended = error
     this.#options.partition.unlisten(this)
-    this.#lockTimer?.cancel()
+    this.#lockTimer.close()
     this.#retry?.cancel()
     this.reads.close()
     this.#letters?.close()

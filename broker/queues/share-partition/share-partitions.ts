@@ -1,6 +1,6 @@
 // The share partitions that this broker leads, and the share sessions that fetch from them. A share
-// partition exists from its group's first fetch or `settle` until the leadership ends, or until the
-// group has no session here and no dead letters to write. Owns both tables; what a share partition
+// partition exists from its first use until the leadership ends, or until its group has no session
+// or other user here and no dead letters to write. Owns both tables; what a share partition
 // does is in share-partition.ts.
 
 import type { TopicImage } from '@samsa/controller/image'
@@ -175,8 +175,10 @@ export class SharePartitions {
     if (connection.signal.aborted) return null
     this.#refresh(groupId)
     const old = this.sessions.find(groupId, memberId)
-    // A client that restarts its session on the same connection keeps its acquired records.
-    const owner = old?.connection === connection ? old.owner : null
+    // A client that restarts its session on the same connection keeps its acquired records,
+    // unless their locks never expire: it may have dropped its acknowledgements.
+    const { hasLastingLocks } = this.settingsOf(groupId)
+    const owner = old?.connection === connection && !hasLastingLocks ? old.owner : null
     if (old !== undefined) {
       this.sessions.close(old)
       if (owner === null) this.#release(old)
@@ -310,13 +312,27 @@ export class SharePartitions {
     const flush = () => Promise.all(partitions.map((partition) => partition.flushed()))
     await flush()
     if (this.#isUsed(groupId)) return
-    if (this.settingsOf(groupId).hasHandover) {
-      const ofMembers = partitions.filter(({ key }) => !this.#options.isQueue(key))
-      for (const partition of ofMembers) partition.change((core) => core.clearMark())
+    const marked = partitions.filter(({ deliveries, key, hasEnded }) => {
+      return deliveries?.hasMark === true && !hasEnded && !this.#options.isQueue(key)
+    })
+    if (marked.length > 0) {
+      for (const partition of marked) this.#clearMark(partition)
       await flush()
       if (this.#isUsed(groupId)) return
     }
     for (const partition of partitions) partition.leave()
+  }
+
+  /** Waits for a handover first, or each member that stays for less would start it anew. */
+  #clearMark(partition: SharePartition): void {
+    const isOver = () => partition.hasEnded || partition.deliveries?.locked === 0
+    if (isOver()) return void partition.change((core) => core.clearMark())
+    const release = this.#keep(partition.key.groupId, { creates: false })
+    const listener = () => {
+      // It never rejects.
+      if (isOver() && partition.listeners.delete(listener)) void release()
+    }
+    partition.listeners.add(listener)
   }
 
   /** share.version was switched off, or the broker stops. */

@@ -32,6 +32,8 @@ export class StateWrites {
   #lastStored = 0
   /** The highest start offset that the store is known to have. */
   #storedStart: number
+  /** The highest that it may have. */
+  #sentStart: number
   /** The last write that a member's acknowledgement waits for. */
   #pressing = 0
   #current: Promise<void> | null = null
@@ -41,6 +43,7 @@ export class StateWrites {
   constructor(options: StateWritesOptions) {
     this.#options = options
     this.#storedStart = options.startOffset
+    this.#sentStart = options.startOffset
   }
 
   /** Resolves when the write in progress has ended; null if there is none. */
@@ -81,6 +84,7 @@ export class StateWrites {
     if (write === null) return
     this.#retry?.cancel()
     this.#begun++
+    this.#sentStart = Math.max(this.#sentStart, write.startOffset)
     this.#current = this.#write(write)
   }
 
@@ -112,7 +116,7 @@ export class StateWrites {
 
   /**
    * Whether the store has another state by now; null if it did not tell. Also compares the start
-   * offset: a new group with the same name may have the same state epoch.
+   * offset: a reset, or a new group with the same name, may have the same state epoch.
    */
   async isReplaced(): Promise<boolean | null> {
     const { persister, key, stateEpoch, leaderEpoch } = this.#options
@@ -120,7 +124,8 @@ export class StateWrites {
     const stored = await persister.readSummary(key, leaderEpoch).catch(() => null)
     if (stored === null) return null
     if (typeof stored === 'string') return isPassing(stored) ? null : false
-    return stored.stateEpoch !== stateEpoch || stored.startOffset < knownStart
+    const isOwnStart = stored.startOffset >= knownStart && stored.startOffset <= this.#sentStart
+    return stored.stateEpoch !== stateEpoch || !isOwnStart
   }
 
   /** A write in progress still answers its acknowledgements; those of the next get `error`. */

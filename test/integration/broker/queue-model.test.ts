@@ -4,6 +4,7 @@
 
 import { Deliveries } from '@samsa/broker/queues/share-partition/deliveries'
 import { Judge } from '@samsa/broker/queues/share-partition/select/judge'
+import { KeyReader } from '@samsa/broker/queues/share-partition/select/keys'
 import { QueueReads } from '@samsa/broker/queues/share-partition/select/queue-reads'
 import { RedriveNotes } from '@samsa/kafka-client/redrive-notes'
 import * as fc from 'fast-check'
@@ -61,6 +62,11 @@ const mistakes: [string, () => void, RegExp][] = [
     'overlooks urgent records',
     () => vi.spyOn(QueueReads.prototype, 'readUrgent').mockResolvedValue(null),
     /overtaken/,
+  ],
+  [
+    'overlooks keys',
+    () => vi.spyOn(KeyReader.prototype, 'isKnown').mockReturnValue(true),
+    /of its key was finished/,
   ],
   [
     'takes no notes of a redrive',

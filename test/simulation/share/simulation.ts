@@ -29,7 +29,7 @@ const event = fc.record({
 
 export const events = fc.array(event, { maxLength: 150, size: 'max' })
 
-type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never
+export type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never
 
 /** Deliberate leader bugs, each with the check that must detect it. */
 export const mistakes = {

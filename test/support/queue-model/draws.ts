@@ -5,6 +5,7 @@ import { longBackoffMs, type Rules } from './group-model.ts'
 import type { Message } from './held-model.ts'
 
 export function drawRules(random: Random): Rules {
+  const backoffMs = random.pick([0, 30, longBackoffMs])
   return {
     isQueue: random.chance(0.85),
     hasTopicTtl: random.chance(0.3),
@@ -12,7 +13,10 @@ export function drawRules(random: Random): Rules {
     hasPriorities: random.chance(0.8),
     isReadCommitted: random.chance(0.5),
     deliveryLimit: random.pick([2, 2, 3]),
-    backoffMs: random.pick([0, 30, longBackoffMs]),
+    backoffMs,
+    // With a long pause, neither would let a round finish.
+    hasRetryDelays: backoffMs === 30 && random.chance(0.5),
+    isOrdered: backoffMs < longBackoffMs && random.chance(0.4),
     takesExpired: random.chance(0.6),
     copies: random.chance(0.5),
   }

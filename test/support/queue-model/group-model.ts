@@ -13,6 +13,9 @@ export interface Rules {
   readonly isReadCommitted: boolean
   readonly deliveryLimit: number
   readonly backoffMs: number
+  /** The backoff is given as share.retry.delays. */
+  readonly hasRetryDelays: boolean
+  readonly isOrdered: boolean
   readonly takesExpired: boolean
   readonly copies: boolean
 }
@@ -77,7 +80,7 @@ export class GroupModel {
       // Records that failed twice come alone, which may change the order.
       const hasSuspects = this.unfinished.some(({ deliveries }) => deliveries >= 2)
       const entries = some.map((one) => this.#lock(one, nowMs))
-      if (hasSuspects) this.#inRow.delete(partition)
+      if (hasSuspects || this.rules.isOrdered) this.#inRow.delete(partition)
       else this.#checkOrder(partition, entries, recordsMax)
     }
   }
@@ -90,6 +93,12 @@ export class GroupModel {
     demand(String(record?.value) === id, `${place} came without its record ${id}`)
     demand(entry.state === 'open', `${place} was delivered, though it is ${entry.state}`)
     demand(nowMs >= entry.pausedUntilMs, `${place} came before the end of its backoff`)
+    const { key } = entry.message
+    const first = this.unfinished.find(
+      (one) => one.partition === partition && one.message.key === key,
+    )
+    const isInOrder = !this.rules.isOrdered || key === null || first === entry
+    demand(isInOrder, `${place} came before ${first?.place} of its key was finished`)
     const least = (entry.mayForget ? entry.storedDeliveries : entry.deliveries) + 1
     const isCounted = deliveryCount >= least && deliveryCount <= entry.deliveries + 1
     demand(isCounted, `${place} has delivery count ${deliveryCount} after ${entry.deliveries}`)
@@ -127,7 +136,7 @@ export class GroupModel {
   /** The group's only worker has left, without answering. */
   left(): void {
     for (const entry of this.unfinished) {
-      entry.pausedUntilMs = 0
+      if (!this.rules.hasRetryDelays) entry.pausedUntilMs = 0
       if (entry.state === 'locked') this.#free(entry)
     }
   }

@@ -160,7 +160,8 @@ class History {
 
   /** At most once, because it takes as long as the rest. */
   async #restart(): Promise<void> {
-    if (!this.#mayRestart) return
+    // An ordered group would wait for the length of a lock.
+    if (!this.#mayRestart || this.#group.rules.isOrdered) return
     this.#mayRestart = false
     const { deliveryLimit } = this.#group.rules
     await this.#answer(({ deliveryCount }) => (deliveryCount >= deliveryLimit ? 'release' : null))

@@ -10,6 +10,7 @@ import type { PartitionLog } from '../../../log/partition-log.ts'
 import type { LookUps } from '../../../partition/io/look-up.ts'
 import { type ConsumerRead, readForConsumer, visibleEnd } from '../../../partition/io/read.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
+import { nextIteration } from '../../../runtime/time-slices.ts'
 import { compileFilter, type Filter } from '../../filter/compile.ts'
 import { foundRecords } from '../found-records.ts'
 import {
@@ -163,7 +164,7 @@ export class QueueReads {
     for (;;) {
       while (strict.end < end && (await this.#scan(log, ahead, strict))) {
         // A read from the page cache may not yield to the event loop.
-        if (strict.end < end) await new Promise((resolve) => setImmediate(resolve))
+        if (strict.end < end) await nextIteration()
       }
       const offsets = strict.next(countMaxOf(read), read.standingOf)
       if (offsets !== null) return offsets.length === 0 ? null : this.#readAt(offsets, log, read)

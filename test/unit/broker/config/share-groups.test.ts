@@ -25,6 +25,13 @@ describe('the settings of a share group', () => {
       deadLetters: null,
       filter: null,
       hasPriorities: true,
+      strictPriorityMax: 0,
+      retryDelaysMs: null,
+      isOrdered: false,
+      hasLastingLocks: false,
+      hasHandover: false,
+      marksDeliveries: false,
+      hasLargeWindow: false,
     })
   })
 
@@ -84,4 +91,17 @@ it.each([
 it('raises a broker’s share session limit to the maximum group size', () => {
   const { shareGroups } = brokerWith({ 'group.share.max.share.sessions': '10' })
   expect(shareGroups.maxShareSessions).toBe(200)
+})
+
+it('allows a delivery after each retry delay, unless the group has its own limit or none', () => {
+  const delays = { 'share.retry.delays': '500ms, 1m,1m,2h,7d' }
+  expect(settingsOf(delays).retryDelaysMs).toEqual([500, 60_000, 60_000, 7_200_000, 604_800_000])
+  const limitWith = (more = {}) => settingsOf({ ...delays, ...more }).deliveryCountLimit
+  expect(limitWith()).toBe(6)
+  expect(limitWith({ 'share.delivery.count.limit': '3' })).toBe(3)
+  expect(limitWith({ 'share.delivery.count.limit.enable': 'false' })).toBe(Infinity)
+})
+
+it.each(['10', '0s', '8d', '1m,', '-1s'])('refuses the retry delays %s', (text) => {
+  expect(() => settingsOf({ 'share.retry.delays': text })).toThrow('such as 10s,1m,2h')
 })

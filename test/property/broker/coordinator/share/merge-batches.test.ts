@@ -1,5 +1,6 @@
 // Merged batches compared with a plain array that has one cell per offset.
 
+import { type BatchPages, mergePages } from '@samsa/broker/coordinator/share/batch-pages'
 import { mergeBatches } from '@samsa/broker/coordinator/share/merge-batches'
 import type { StateBatch } from '@samsa/broker/coordinator/share/persister'
 import * as fc from 'fast-check'
@@ -13,14 +14,16 @@ const batch = fc
     length: fc.integer({ min: 1, max: 12 }),
     deliveryState: fc.constantFrom(0 as const, 2 as const, 3 as const, 4 as const),
     deliveryCount: fc.nat(3),
+    dueMs: fc.nat(1),
   })
   .map(({ firstOffset, length, ...rest }): StateBatch => {
     return { firstOffset, lastOffset: Math.min(offsets, firstOffset + length) - 1, ...rest }
   })
 const startOffset = fc.integer({ min: -1, max: offsets })
 
-/** An offset's delivery count and state as one number; the higher rank wins. */
-const rank = ({ deliveryCount, deliveryState }: StateBatch) => deliveryCount * 10 + deliveryState
+/** An offset's delivery count, state and due time as one number; the higher rank wins. */
+const rank = ({ deliveryCount, deliveryState, dueMs = 0 }: StateBatch) =>
+  deliveryCount * 100 + deliveryState * 10 + dueMs
 
 function cellsOf(batches: readonly StateBatch[], start: number): (number | undefined)[] {
   const cells = Array.from<number | undefined>({ length: offsets })
@@ -49,4 +52,21 @@ it('merges into the fewest batches that keep the winning state of each offset', 
     }),
     { numRuns: 2_000 },
   )
+})
+
+it('has the same result in pages', () => {
+  const spread = fc.tuple(batch, fc.nat(4)).map(([one, part]) => {
+    const by = part * offsets
+    return { ...one, firstOffset: one.firstOffset + by, lastOffset: one.lastOffset + by }
+  })
+  const writes = fc.array(fc.array(spread, { maxLength: 4 }), { maxLength: 40, size: 'max' })
+  const property = fc.property(writes, fc.constantFrom(1, 2, 8), (all, pageBatches) => {
+    let pages: BatchPages = []
+    for (const [start, changed] of all.entries()) {
+      const whole = mergeBatches(pages.flat(), changed, start)
+      pages = mergePages(pages, changed, start, { pageBatches })
+      expect(JSON.stringify(pages.flat())).toBe(JSON.stringify(whole))
+    }
+  })
+  fc.assert(property, { numRuns: 100 })
 })

@@ -1,6 +1,6 @@
 // The core of a share partition behaves like a plain list of offsets under random events: reads,
 // valid and invalid acknowledgements, lock expiries, ended sessions, failed writes, an advancing
-// log start and leader changes.
+// log start, leader changes, and what the dispatcher of a queue does.
 
 import { areWellFormed } from '@samsa/broker/queues/share-partition/acknowledgements'
 import { Deliveries } from '@samsa/broker/queues/share-partition/deliveries'
@@ -22,11 +22,13 @@ const kinds = [
   'letters',
 ] as const
 const rareKinds = ['ack', 'acks', 'leave', 'logStart', 'elect'] as const
+const queueKinds = ['accept', 'reject', 'requeue', 'unseen', 'claim', 'drop', 'purge'] as const
 
 const event = fc.record({
   kind: fc.oneof(
     { weight: 20, arbitrary: fc.constantFrom(...kinds) },
     { weight: 3, arbitrary: fc.constantFrom(...rareKinds) },
+    { weight: 4, arbitrary: fc.constantFrom(...queueKinds) },
   ),
   owner: fc.integer({ min: 1, max: 3 }),
   at: fc.nat(30),
@@ -110,6 +112,32 @@ class Both {
         this.#writing = null
         this.deliveries = Deliveries.load(this.#store.read())
         this.model = new ModelPartition(this.#store.startOffset, this.#store.read().batches)
+        return
+      default:
+        return this.#dispatch(kind, { owner, first, size })
+    }
+  }
+
+  #dispatch(
+    kind: (typeof queueKinds)[number],
+    { owner, first, size }: { owner: number; first: number; size: number },
+  ): void {
+    const [{ deliveries, model }, settings] = [this, this.#settings]
+    const [ranges, logEnd] = [[{ first, last: first + size - 1 }], model.end + owner]
+    if (kind === 'purge') {
+      const purged = model.drop(Infinity, logEnd, ['available', 'waiting'], 'archived')
+      return expect(deliveries.purge(logEnd)).toBe(purged)
+    }
+    if (kind === 'drop') {
+      const to = settings.deadLetters ? 'archiving' : 'archived'
+      const dropped = model.drop(size, logEnd, ['available'], to)
+      return expect(deliveries.dropOldest(size, logEnd, settings)).toBe(dropped)
+    }
+    if (kind === 'claim') deliveries.claim(owner, ranges, Infinity)
+    else deliveries.settle(owner, ranges, kind, settings)
+    for (let offset = first; offset < first + size; offset++) {
+      if (kind === 'claim') model.claim(owner, offset)
+      else model.settle(owner, offset, kind, settings)
     }
   }
 

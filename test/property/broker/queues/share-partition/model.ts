@@ -4,7 +4,11 @@ import type { StateBatch } from '@samsa/broker/coordinator/share/persister'
 import type { AcknowledgementBatch } from '@samsa/broker/queues/share-partition/acknowledgements'
 import type { AcquireRequest } from '@samsa/broker/queues/share-partition/acquire'
 import type { WindowWrite } from '@samsa/broker/queues/share-partition/deliveries'
-import type { DeliverySettings, FoundRecords } from '@samsa/broker/queues/share-partition/terms'
+import type {
+  DeliverySettings,
+  FoundRecords,
+  Settlement,
+} from '@samsa/broker/queues/share-partition/terms'
 import type { DeliveryState, Run } from '@samsa/broker/queues/share-partition/window'
 
 export interface Entry {
@@ -244,6 +248,38 @@ export class ModelPartition {
       this.start = offset
     }
     this.#advance()
+  }
+
+  settle(owner: number, offset: number, how: Settlement, settings: DeliverySettings): void {
+    const entry = this.entries[offset - this.start]
+    if (entry?.state !== 'acquired' || entry.next !== null || entry.owner !== owner) return
+    if (how === 'requeue') return this.#giveBack((one) => one === entry, settings)
+    const reject = settings.deadLetters ? 'archiving' : 'archived'
+    entry.state = ({ accept: 'acknowledged', unseen: 'available', reject } as const)[how]
+    entry.owner = 0
+    if (how === 'unseen') entry.deliveries--
+    this.#advance()
+  }
+
+  claim(owner: number, offset: number): void {
+    while (this.end <= offset) this.entries.push(fresh())
+    const entry = this.entries[offset - this.start]
+    if (entry?.state !== 'available') return
+    Object.assign(entry, { state: 'acquired', owner, lockEndMs: Infinity })
+    entry.deliveries++
+  }
+
+  /** Changes the first `count` records in one of the states, and returns their number. */
+  drop(count: number, logEnd: number, from: readonly DeliveryState[], to: DeliveryState): number {
+    let dropped = 0
+    for (let offset = this.start; offset < logEnd && dropped < count; offset++) {
+      if (offset === this.end) this.entries.push(fresh())
+      if (!from.includes(this.at(offset).state)) continue
+      this.at(offset).state = to
+      dropped++
+    }
+    this.#advance()
+    return dropped
   }
 
   /** Offsets of records whose dead letters may be written. */

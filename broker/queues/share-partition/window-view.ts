@@ -1,0 +1,87 @@
+// What others may ask of a share partition's window. Pure; deliveries.ts adds all that changes it.
+
+import { type AcquireRequest, lastNewOffset, standingOf } from './acquire.ts'
+import { ready } from './give-up.ts'
+import type { Standing } from './select/urgent-records.ts'
+import type { DeliverySettings, OffsetRange } from './terms.ts'
+import { type Run, type RunWatcher, type Window, where } from './window.ts'
+
+const withLetterDue = where(
+  (run) => run.state === 'archiving' && run.write === 0 && !run.isUnwritten,
+)
+
+export class WindowView {
+  readonly #window: Window
+
+  constructor(window: Window) {
+    this.#window = window
+  }
+
+  /** Sets the watcher of state changes; null removes it. */
+  watch(watcher: RunWatcher | null): void {
+    this.#window.watcher = watcher
+  }
+
+  get startOffset(): number {
+    return this.#window.start
+  }
+
+  /** Exclusive. */
+  get endOffset(): number {
+    return this.#window.end
+  }
+
+  /** Copies the whole list. */
+  get runs(): readonly Readonly<Run>[] {
+    return this.#window.runs
+  }
+
+  /** Offsets before `logEnd` that wait for a consumer; some may have no record. */
+  ready(logEnd: number): number {
+    const { counts, end } = this.#window
+    return counts.available + counts.blocked + Math.max(0, logEnd - end)
+  }
+
+  /** Those of them that lie before `endOffset`. */
+  readyRuns(): Iterable<OffsetRange> {
+    return this.#window.select(ready)
+  }
+
+  /** Records that consumers have, or may have. */
+  get locked(): number {
+    return this.#window.counts.acquired + this.#window.counts.reserved
+  }
+
+  /** Unfinished records that were delivered at least once or wait for their dead letters. */
+  get locks(): number {
+    return this.#window.locks
+  }
+
+  /** Records that wait for their dead letters. */
+  get archiving(): number {
+    return this.#window.counts.archiving
+  }
+
+  /** Released records that wait for the end of their backoff. */
+  get delayed(): number {
+    return this.#window.counts.waiting
+  }
+
+  standingOf(offset: number, settings: DeliverySettings): Standing {
+    return standingOf(this.#window, offset, settings)
+  }
+
+  lastNewOffset(request: Omit<AcquireRequest, 'nowMs'>, settings: DeliverySettings): number | null {
+    return lastNewOffset(this.#window, request, settings)
+  }
+
+  /** Each range splits a run in three; most runs are kept for deliveries. */
+  get mayExpireAhead(): boolean {
+    return this.#window.runCount < this.#window.runsMax / 4
+  }
+
+  /** The records whose dead letters can be written now, in the order of their offsets. */
+  dueLetters(): Readonly<Run>[] {
+    return this.archiving === 0 ? [] : [...this.#window.select(withLetterDue)]
+  }
+}
