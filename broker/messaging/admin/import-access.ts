@@ -58,8 +58,8 @@ export const planPermission: Planner = ({ call, name: user, fields, file, accept
     if (allowsAll(fields)) return { create: null }
     throw new ApiError(400, notEnforced)
   }
-  const isListed = file.objects('users').some(({ json }) => json.name === user)
-  if (isListed && !accepted('user').has(user)) throw new ApiError(400, 'its user is left out')
+  if (!accepted('user').has(user))
+    throw new ApiError(400, 'its user is left out or not in the file')
   // Queues that only this cluster has were never the user's.
   const grantee = { ...granteeOf(call, user), queues: [...accepted('queue').keys()] }
   const { acls, remarks } = grantsOf(grantee, fields)

@@ -115,5 +115,5 @@ function deadLetterQueues({ actor, messaging }: Call, queue: Queue): Queue[] {
       : [deadLetters.routingKey]
   return route(catalog, exchange, keys, emptyTable)
     .filter((target) => target.kind === 'queue')
-    .filter((target) => rights.may(actor, 'describe', target))
+    .filter((target) => target.id !== queue.id && rights.may(actor, 'describe', target))
 }

@@ -100,7 +100,7 @@ it('keeps a password and rights that were changed since', async () => {
 it("keeps Kafka's topics from a user who could do everything in /", async () => {
   const definitions = {
     users: ['app', '*'].map((name) => ({ name, password: 'secret' })),
-    permissions: ['app', '*'].map((user) => ({ user, vhost: '/', ...all })),
+    permissions: ['app', '*', 'stranger'].map((user) => ({ user, vhost: '/', ...all })),
     queues: ['payroll', 'tasks'].map((name) => ({ name, vhost: '/' })),
   }
   expect((await admin('POST definitions', definitions)).json.reason).toContain(
@@ -111,7 +111,7 @@ it("keeps Kafka's topics from a user who could do everything in /", async () => 
   const app = as('app:secret')
   expect((await app('DELETE queues/%2F/tasks/contents')).status).toBe(204)
   expect((await app('PUT queues/%2F/payroll')).status).toBe(401)
-  expect(await samsa('acl', 'list')).not.toMatch(/payroll|User:\*/)
+  expect(await samsa('acl', 'list')).not.toMatch(/payroll|stranger|User:\*/)
   expect((await admin('DELETE users/app')).status).toBe(204)
   expect(await samsa('acl', 'list')).not.toContain('User:app')
 })
