@@ -18,6 +18,8 @@ export class Requests {
   #confirms: Confirms | null = null
   #transaction: Transaction | null = null
   #lastQueue: string | null = null
+  /** What is sent after the answer to the running request; null if none runs. */
+  #afterAnswer: MethodInput[] | null = null
 
   constructor(channel: Channel, send: Send) {
     this.#channel = channel
@@ -38,7 +40,7 @@ export class Requests {
     else if (method.name === 'basic.nack' || method.name === 'basic.reject') {
       const isMultiple = method.name === 'basic.nack' && method.multiple
       target.settle(method.deliveryTag, isMultiple, method.requeue ? 'requeue' : 'reject')
-    } else return this.#request(method)
+    } else return this.#run(method)
     return null
   }
 
@@ -46,6 +48,13 @@ export class Requests {
   async close(): Promise<void> {
     await this.#channel.close()
     this.#confirms?.flush()
+  }
+
+  async #run(method: Method): Promise<void> {
+    this.#afterAnswer = []
+    await this.#request(method)
+    for (const later of this.#afterAnswer) this.#send(later)
+    this.#afterAnswer = null
   }
 
   async #request(method: Method): Promise<void> {
@@ -150,7 +159,12 @@ export class Requests {
         const name = 'basic.deliver'
         this.#send({ name, consumerTag, deliveryTag, redelivered, exchange, routingKey }, message)
       },
-      onCancelled: () => this.#send({ name: 'basic.cancel', consumerTag, noWait: true }),
+      onCancelled: () => {
+        const cancel = { name: 'basic.cancel', consumerTag, noWait: true } as const
+        // py-amqp fails if it deletes a queue that it consumes, and gets this before delete-ok.
+        if (this.#afterAnswer === null) this.#send(cancel)
+        else this.#afterAnswer.push(cancel)
+      },
     }
   }
 

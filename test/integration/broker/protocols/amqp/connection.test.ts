@@ -110,6 +110,13 @@ describe('an AMQP connection', () => {
     }
   })
 
+  it('answers the deletion of a queue before it cancels its consumer', async () => {
+    const client = await clientOf('deleted')
+    await client.call({ name: 'basic.consume' })
+    await client.call({ name: 'queue.delete' })
+    await client.expect('basic.cancel')
+  })
+
   const publish = '01 0001 00000009 003c0028 0000 00 00 00 ce'
   const header = '02 0001 0000000e 003c0000 0000000000000001 0000 ce'
   it.each([
