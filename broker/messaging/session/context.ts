@@ -14,7 +14,7 @@ import type { MessageTotals } from './metrics.ts'
 import type { Client } from './terms.ts'
 import type { VhostCounts } from './vhost-counts.ts'
 
-export interface SessionServices extends Omit<FlowServices, 'arrivals'> {
+export interface SessionServices extends Omit<FlowServices, 'arrivals' | 'young'> {
   readonly catalog: Catalog
   readonly topology: Topology
   readonly rights: Rights

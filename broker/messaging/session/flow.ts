@@ -3,6 +3,7 @@
 
 import type { ClientQuotas, QuotaClient } from '../../access/quota/client-quotas.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { YoungMemory } from '../../runtime/young-memory.ts'
 import type { Publishing } from '../publish/publishing.ts'
 import type { Arrivals, Sender } from './arrivals.ts'
 import { blockCheckMs, messageOverheadBytes, overdraftMaxMs, unstoredBytesMax } from './limits.ts'
@@ -11,6 +12,8 @@ import type { Client, Wire } from './terms.ts'
 export interface FlowServices {
   readonly publishing: Publishing
   readonly arrivals: Arrivals
+  /** Only under a memory limit: it saves memory, but costs processor time. */
+  readonly young: YoungMemory | null
   readonly quotas: ClientQuotas
   readonly clock: Clock
   readonly timers: Timers
@@ -91,7 +94,8 @@ export class Flow {
   }
 
   onPublished(bytes: number): void {
-    const { publishing } = this.#services
+    const { publishing, young } = this.#services
+    young?.shortLived(bytes)
     this.#unstoredBytes += bytes + messageOverheadBytes
     this.#charge('reading', { produceBytes: bytes })
     if (!this.#waits.has('shortage') && this.#shortage() !== null) {
@@ -108,6 +112,7 @@ export class Flow {
   }
 
   onDelivered(bytes: number): void {
+    this.#services.young?.shortLived(bytes)
     this.#charge('deliveries', { fetchBytes: bytes })
   }
 

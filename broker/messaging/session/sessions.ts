@@ -2,6 +2,7 @@
 
 import { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
+import { YoungMemory } from '../../runtime/young-memory.ts'
 import { MessagingError } from '../errors.ts'
 import type { Actor } from '../topology/model.ts'
 import { Arrivals } from './arrivals.ts'
@@ -35,6 +36,7 @@ export class Sessions {
       ...options,
       replies: new DirectReplies(options),
       arrivals: new Arrivals(memory.network.largeFrameBytes, options.timers),
+      young: memory.limitBytes === null ? null : new YoungMemory(),
       uncommitted: new ByteBudget(memory.queuedRequestBytes),
       channels: new VhostCounts('channels', countMax),
       consumers: new VhostCounts('consumers', countMax),

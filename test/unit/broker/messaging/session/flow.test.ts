@@ -28,7 +28,15 @@ function nodeWith(quota: Record<string, number> = {}) {
   }
   const isDiskFull = vi.fn(() => false)
   const arrivals = new Arrivals(10 * MiB, time)
-  const services = { publishing, arrivals, quotas, clock: time, timers: time, isDiskFull }
+  const services = {
+    publishing,
+    arrivals,
+    young: null,
+    quotas,
+    clock: time,
+    timers: time,
+    isDiskFull,
+  }
   const connect = () => {
     const evict = vi.fn(() => flow.close())
     const events = { roomBytes: () => 100, onFlow: vi.fn(), onRoom: vi.fn(), evict }
