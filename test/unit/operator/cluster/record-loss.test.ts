@@ -14,6 +14,18 @@ it.each([
   [{}, { 'retention.ms': 9 }, { 'log.retention.minutes': 1 }, 'retention.ms falls from 60000 to 9'],
   [{}, { 'retention.bytes': 9 }, {}, 'retention.bytes falls from no limit to 9'],
   [{}, { 'message.ttl.ms': 9 }, {}, 'message.ttl.ms falls from no limit to 9'],
+  [
+    { 'queue.groups': 'a, b' },
+    { 'queue.groups': 'b' },
+    {},
+    'retention no longer waits for group a',
+  ],
+  [
+    { 'queue.length.max': 9 },
+    { 'queue.length.max': 9, 'queue.overflow': 'drop-head' },
+    {},
+    'queue.length.max falls from no limit to 9',
+  ],
   [compact, {}, {}, 'retention.ms falls from no limit to 604800000'],
   [compact, { ...compact, 'retention.ms': 9 }, {}, null],
   [{}, compact, {}, 'only the last record of a key is kept'],
