@@ -30,5 +30,7 @@ export async function deleteFinished(
   if (!isCurrent()) return
   if (config.tiering !== null) return tiering.expire(leading, finished)
   const end = await log.expiredEnd(finished)
-  if (end > log.logStartOffset && isCurrent()) await log.deleteRecords(end)
+  if (end <= log.logStartOffset || !isCurrent()) return
+  // The start moves even if a full disk has no room for its checkpoint.
+  await log.deleteRecords(end).finally(() => leading.logStartMoved())
 }

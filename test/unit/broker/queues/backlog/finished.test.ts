@@ -28,7 +28,7 @@ async function open() {
   /** The coordinator of a group without a start does not answer. */
   const learn = (starts: Record<string, number>) =>
     deleteFinished(
-      { leading: { log } as unknown as Leading },
+      { leading: { log, logStartMoved() {} } as unknown as Leading },
       {
         readSummary: async ({ groupId }) =>
           groupId in starts
