@@ -41,9 +41,9 @@ export const queueDelete = destroying(deleteQueue, {
 export const queueRedrive = defineClientCommand({
   ...oneQueue,
   options: { vhost: vhostOption, count: integer('N', 'Send at most this many.', { min: 1 }) },
-  notes: `Name the queue that holds the dead letters. Each goes to the queue that gave it up last, by
-the default exchange, and is removed once it is stored there. If that is interrupted, it may be in
-both queues.`,
+  notes: `Name the queue that holds the dead letters. Each goes to the queue that gave it up last,
+by the default exchange, and is removed once it is stored there. If that is interrupted, it may be
+in both queues.`,
   async run({ options: { vhost, count }, positionals: [name = ''], cluster, io, json }) {
     const result = await redriveQueue(cluster, { vhost, name }, count ?? Infinity)
     if (json) await printJson(io, result)

@@ -27,7 +27,7 @@ const leftOut = (why: string) => () => {
 
 function stepsOf(call: Call): Step[] {
   const unsupported = leftOut('not supported')
-  const denied = leftOut('ACLs know no routing keys: where it limits them, the exchange is denied')
+  const denied = leftOut('ACLs know no routing keys: new permissions deny a limited exchange')
   return [
     ['vhosts', 'vhost', ['name'], planVhost],
     ['exchanges', 'exchange', ['name'], planExchange],
