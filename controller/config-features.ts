@@ -48,7 +48,8 @@ function checkQueueVersion({ brokers }: MetadataImage, config: string): void {
 
 /** The feature that must be finalized before the config can be set; null if there is none. */
 export function neededFeature(type: ConfigResource['type'], name: string): string | null {
-  return later[type]?.some((start) => name.startsWith(start)) ? shareVersion.name : null
+  const isLater = later[type]?.some((start) => name.startsWith(start)) || needsQueueVersion(name)
+  return isLater ? shareVersion.name : null
 }
 
 export function checkConfigFeatures(
