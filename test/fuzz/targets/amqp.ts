@@ -70,7 +70,7 @@ function messageOf(random: Random): Message {
   const message = random.pick(
     fc.sample(anyMessage, { seed: random.integer(0, 2 ** 30), numRuns: 1 }),
   )
-  const expiration = random.pick([undefined, undefined, '0', '5'])
+  const expiration = random.chance(0.5) ? random.pick(['0', '5']) : undefined
   return { ...message, properties: { ...message.properties, userId: undefined, expiration } }
 }
 
