@@ -77,6 +77,8 @@ export class HoldLeader {
   /** Batches that are being read and built. */
   readonly #building = new Set<Promise<void>>()
   readonly #ahead = new ReadAhead()
+  /** At the last plan no record was held or in flight. */
+  #wasIdle = false
 
   constructor(options: HoldLeaderOptions) {
     this.leading = options.leading
@@ -192,9 +194,14 @@ export class HoldLeader {
 
   /** Plans the due records of each destination. A metadata change wakes the leader for new ones. */
   async #due(nowMs: number, given: Constraints) {
-    await this.#options.feed.catchUp()
+    const { feed } = this.#options
+    await feed.catchUp()
     const parts: Plan['parts'][number][] = []
     let nextDueMs = never
+    // Most queues never hold a record. One empty plan is needed: it ends the index's burst.
+    const isIdle = feed.status?.pending === 0 && given.busy.length === 0
+    if (isIdle && this.#wasIdle) return { parts, nextDueMs }
+    this.#wasIdle = isIdle
     for (const destination of this.#options.destinations()) {
       const { isQuestion, topic } = destination
       const found = await this.#dueTo(destination, nowMs, given)

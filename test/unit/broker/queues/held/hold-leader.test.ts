@@ -13,6 +13,8 @@ import type { Indexes } from '@samsa/broker/queues/held/index-feed'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { FakeTime } from '../../../../support/fake-time.ts'
+import { turns } from '../../../../support/turns.ts'
 
 /** Too far apart to be fetched in one read. */
 const offsets = [0, 1_000]
@@ -228,6 +230,29 @@ it('does not search for due records while the only target partition is busy', as
   onTestFinished(() => leader.end())
   await vi.waitFor(() => expect(sleeps).toEqual([20, 1_000]))
   expect(ask.mock.calls.map(([{ type }]) => type)).toEqual(['parts', 'begin'])
+})
+
+it('leaves the index alone while it holds no record', async () => {
+  const status = { pending: 0 }
+  const plan = vi.fn(() => ({ parts: [], nextDueMs: null }))
+  const ask = async ({ type }: IndexRequest) => (type === 'parts' ? [] : plan())
+  const leader = new HoldLeader({
+    leading: { index: 0, log: {}, whenCaughtUp: async () => null },
+    feed: { status, catchUp: async () => undefined, ask },
+    destinations: () => [orders],
+    nextProducerId: async () => 2,
+    reachedMs: () => 0,
+    timers: new FakeTime(),
+  } as unknown as HoldLeaderOptions)
+  onTestFinished(() => leader.end())
+  const plans = []
+  for (const pending of [0, 0, 1, 0, 0]) {
+    status.pending = pending
+    leader.wake()
+    await turns(1)
+    plans.push(plan.mock.calls.length)
+  }
+  expect(plans).toEqual([1, 1, 2, 3, 3])
 })
 
 it('refuses to finish a batch whose first records were lost with a thread', () => {
