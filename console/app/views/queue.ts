@@ -186,7 +186,8 @@ function Redrive({ queue, path, ready = 1, onClose, reload }: ChangeProps): JSX.
       action: 'Redrive messages',
       isReady: Number(most) > 0,
       preview:
-        'Each dead letter will move to the queue that gave it up last, oldest first. ' +
+        'This is for a queue that holds the dead letters of others. ' +
+        'Each will move to the queue that gave it up last, oldest first. ' +
         'The redrive stops at a message that cannot be sent back.',
       onClose,
       onAction: () => send(`${path}/redrive`, { count: Number(most) }).finally(reload),

@@ -198,7 +198,7 @@ function summary({ partitions, configs, tiers }: TopicView): JSX.Element {
         ]
       : []),
     {
-      label: 'Retention',
+      label: config('queue.groups') ? 'Retention of finished messages' : 'Retention',
       value: retentionText({
         policy: config('cleanup.policy'),
         ms: config('retention.ms'),

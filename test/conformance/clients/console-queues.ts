@@ -61,6 +61,8 @@ export function queueTests(stage: Stage): void {
     await figure('Ready').toBe('0')
     expect(stage.audited).toContainEqual(expect.objectContaining({ action: 'redrive-queue' }))
 
+    const trace = () => samsaOutput(cluster.bootstrap, ['message', 'trace', 'resize:0:0'])
+    await eventually(trace).toContain('resize.queue')
     await stage.open('/topics/resize?record=0-0')
     await browser.press('Show trace')
     await browser.shows('group resize.queue')

@@ -24,7 +24,7 @@ function orders(...numbers: readonly number[]): string[] {
 export function recordTests(stage: Stage): void {
   const values = () => stage.browser.rows('Messages').locator('td.value').allTextContents()
   const panel = () => stage.browser.page.getByRole('complementary')
-  const value = () => panel().locator('section.bytes').last()
+  const value = () => panel().locator('section.bytes').nth(1)
   const shownValue = () => value().locator('pre').textContent()
   const download = async (link: Locator) => {
     const [file] = await Promise.all([stage.browser.page.waitForEvent('download'), link.click()])
