@@ -67,6 +67,8 @@ export interface Update extends Changes {
   /** Only in the first update of a session: the offsets that the node holds. */
   readonly claims: readonly number[] | null
   readonly hadConsumer: boolean
+  /** How much longer consumers that the node has disconnected may take to come back. */
+  readonly graceMs: number
   /** If not 0, the leader answers with `stored`. */
   readonly sequence: number
 }

@@ -16,7 +16,7 @@ import { Leaders, type Leadership, type LeadersOptions } from './leader/leaders.
 import { MemorySource } from './leader/memory-source.ts'
 import type { Source, SourceHost } from './leader/source.ts'
 import { queueUserOf, TopicSource } from './leader/topic-source.ts'
-import { tickMs } from './limits.ts'
+import { absenceMsMax, tickMs } from './limits.ts'
 import type { Address, Answer, Call, Message, PushLink, PushLinks } from './messages.ts'
 import { Puts } from './puts.ts'
 import type { PutResult, QueueMessage, QueueSpec, QueueStats, Queues, Receiver } from './terms.ts'
@@ -106,6 +106,17 @@ export class Push implements Queues {
       if (queue.store.kind === 'topic' && changed.has(queue.store.topicId)) this.set(queue)
     }
     if (delta.brokersChanged) this.leaders.tick()
+  }
+
+  /**
+   * Call before the node disconnects its clients because it stops or is fenced. They have not left
+   * their queues, which must not be deleted before they can connect again.
+   */
+  expectReturns(): void {
+    const endMs = this.#options.clock.monotonicMs() + absenceMsMax
+    for (const { attachments } of this.#clients.values()) {
+      for (const attachment of attachments.values()) attachment.expectReturnUntil(endMs)
+    }
   }
 
   #open({ store }: QueueSpec, index: number, host: SourceHost): Source | null {

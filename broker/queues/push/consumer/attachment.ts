@@ -70,6 +70,7 @@ export class Attachment {
   #isFlushDue = false
   #hasOutcomes = false
   #hadConsumer = false
+  #graceEndMs = 0
   #sequence = 0
   #lastId = 0
 
@@ -94,6 +95,10 @@ export class Attachment {
     if (consumer !== undefined) this.#granting.delete(consumer)
     this.#consumers.delete(progress.id)
     this.#change()?.cancelled.push(progress)
+  }
+
+  expectReturnUntil(endMs: number): void {
+    this.#graceEndMs = endMs
   }
 
   grant(consumer: AttachedConsumer): void {
@@ -160,7 +165,9 @@ export class Attachment {
     if (sequence > 0) this.#unstored.set(sequence, changes.settled)
     this.#hasOutcomes = false
     this.#changes = noChanges()
-    const update = { session: this.#session.id, claims, sequence, hadConsumer: this.#hadConsumer }
+    const graceMs = Math.max(0, this.#graceEndMs - this.#options.clock.monotonicMs())
+    const hadConsumer = this.#hadConsumer
+    const update = { session: this.#session.id, claims, sequence, hadConsumer, graceMs }
     this.#session.link.send({ type: 'update', ...this.address, ...update, ...changes })
   }
 

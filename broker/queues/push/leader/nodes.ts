@@ -58,6 +58,8 @@ const settlements = ['accept', 'reject', 'requeue', 'unseen'] as const
 
 export class Nodes {
   hadConsumer = false
+  /** Until then, consumers that a node has disconnected are expected back. */
+  graceEndMs = 0
   acked = 0
   /** Messages that nodes have given back. */
   returned = 0
@@ -173,6 +175,7 @@ export class Nodes {
 
   #apply(node: Node, update: Update): void {
     this.hadConsumer ||= update.hadConsumer
+    this.graceEndMs = Math.max(this.graceEndMs, this.#options.clock.monotonicMs() + update.graceMs)
     for (const info of update.added) this.addConsumer(node, info)
     for (const progress of update.cancelled) {
       const consumer = node.consumers.get(progress.id)

@@ -47,7 +47,8 @@ export class Usage {
     const { settings, clock, timers } = this.#options
     const { isAutoDelete, expiresMs } = settings()
     const isAbandoned = isAutoDelete && nodes.hadConsumer
-    const dueMs = Math.max(this.#retryMs, this.#usedMs + (isAbandoned ? 0 : expiresMs))
+    const unusedMs = this.#usedMs + (isAbandoned ? 0 : expiresMs)
+    const dueMs = Math.max(unusedMs, this.#retryMs, nodes.graceEndMs)
     const leftMs = dueMs - clock.monotonicMs()
     // A request renews the time of expiry, but comes too late after the last consumer.
     const isUnused = () => !nodes.mayHaveConsumers && (isAbandoned || !nodes.hasRequests)

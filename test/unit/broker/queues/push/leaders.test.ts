@@ -138,6 +138,18 @@ describe.each([{ isAutoDelete: true }, { expiresMs: 2000 }])('a queue with %o', 
     expect(cluster.isDeleted).toBe(false)
   })
 
+  it('waits for consumers that their node has disconnected', async () => {
+    const cluster = await PushCluster.open(settings)
+    const { consumer } = await cluster.consume(1)
+    cluster.node(1).expectReturns()
+    consumer.cancel()
+    cluster.elect(2)
+    await cluster.pass(absenceMsMax / 2)
+    expect(cluster.isDeleted).toBe(false)
+    await cluster.pass(absenceMsMax)
+    expect(cluster.isDeleted).toBe(true)
+  })
+
   it('is reported if its consumer left while it had no leader', async () => {
     const cluster = await PushCluster.open(settings)
     const { consumer } = await cluster.consume(2)
