@@ -259,7 +259,8 @@ class DiskLogManager implements LogManager {
   }
 
   get full(): boolean {
-    return this.#online.some((directory) => directory.full)
+    // `fullReason` looks for room again, which no append does while publishers are blocked.
+    return this.#online.some((directory) => directory.fullReason !== null)
   }
 
   get(topic: string, partition: number): DiskPartitionLog | undefined {

@@ -13,5 +13,5 @@ export const dueBytesMax = 8 * 1024 * 1024
 export const offerAgainMsMin = 1_000
 export const offerAgainMsMax = 600_000
 
-/** Dead letters that only some of their targets have are remembered for so long after an attempt. */
+/** Dead letters that only some of their targets have are remembered so long after an attempt. */
 export const partialLettersMs = 300_000

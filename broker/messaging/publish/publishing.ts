@@ -4,7 +4,7 @@ import type { Message } from '@samsa/proto/amqp/message'
 
 /** Called once, perhaps before `publish` returns, and not in the order of the publishes. */
 export interface PublishWaiter {
-  /** `isStored`: all its queues have the message. Otherwise some may, and the client gets a nack. */
+  /** `isStored`: all its queues have it. Otherwise some may, and the client gets a nack. */
   onOutcome(isStored: boolean): void
 }
 

@@ -228,6 +228,8 @@ export class Following implements LinkSubscriber {
     }
     if (producers !== undefined) {
       context.events.info(fields, 'the log starts anew: the bucket has the earlier records')
+    } else if (type === 'restart' && offset >= highWatermark && log.config.backlog !== null) {
+      context.events.info(fields, 'the log starts anew: the leader has deleted finished records')
     } else if (firstDropped < highWatermark) {
       // After an unclean election, or when the replica was offline longer than the retention time.
       context.events.warn(fields, 'the log is cut below what was committed: the leader lacks it')

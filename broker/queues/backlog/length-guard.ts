@@ -69,7 +69,7 @@ export class LengthGuard {
     if (share.isPaused) throw lengthUnknown()
     const nextFitting = room > 0 ? sizes.findIndex((size) => size <= bytesLeft) : -1
     throw new QueueFullError(
-      `the queue of group ${share.key.groupId} has room for ${fitting} of these ${count} records: ` +
+      `the queue of group ${share.key.groupId} has room for ${fitting} of ${count} records: ` +
         'send them later, or raise its limit on length',
       fitting || (nextFitting < 0 ? count : nextFitting),
     )

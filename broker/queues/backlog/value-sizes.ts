@@ -28,7 +28,7 @@ export class ValueSizes {
   readonly #offsets: number[] = []
   readonly #totals: number[] = []
 
-  /** Replaces those from `offset` on, as after a failed write. May forget those below `keepFrom`. */
+  /** Replaces those from `offset` on, as after a failed write. May forget all below `keepFrom`. */
   add(offset: number, sizes: readonly number[], keepFrom: () => number): void {
     let total = this.#totalAt(offset)
     this.#truncate(this.#countBelow(offset))

@@ -54,7 +54,7 @@ async function startOf(name: string): Promise<number | undefined> {
   return answer.topics[0]?.partitions[0]?.offset
 }
 
-it('refuses what exceeds the length until the group has taken some, but no repetition', async () => {
+it('refuses the excess until the group has taken some, but no repetition', async () => {
   await create('short', { 'queue.length.max': '3' })
   const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0 }
   expect(await produce('short', ['a', 'b'], producer)).toBe('NONE')

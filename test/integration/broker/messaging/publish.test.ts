@@ -102,7 +102,7 @@ it('refuses only the message that is too large for an adopted topic', async () =
   expect(await bodiesOf('adopted', 2)).toEqual(['a', 'b'])
 })
 
-it('keeps a dead letter until a full target takes it, and gives it to the others once', async () => {
+it('keeps a dead letter until a full target takes it, and others get it once', async () => {
   await channel.assertExchange('dead', 'fanout')
   await bindOpenAndFull('dead')
   await channel.assertQueue('dying', { messageTtl: 0, deadLetterExchange: 'dead' })

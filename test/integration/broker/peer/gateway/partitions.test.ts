@@ -60,7 +60,7 @@ async function start() {
   return { cluster, results, send, read: third.read }
 }
 
-it('appends in order and once while the leadership goes to another node, then to this', async () => {
+it('appends in order and once while another node takes over, and then this one', async () => {
   const { cluster, results, send } = await start()
   const sent: string[] = []
   for (const leader of [1, 2, 3]) {

@@ -118,7 +118,7 @@ describe("a node's producer", () => {
     expect(stage.values).toEqual(['a', 'b', 'c', 'f'])
   })
 
-  it('sends as many batches without an answer as a log remembers, and gathers the rest', async () => {
+  it('has as many batches in flight as a log remembers, and gathers the rest', async () => {
     const stage = new Stage()
     stage.partition.leader = 1
     for (const value of 'abcdefg') {
