@@ -19,9 +19,11 @@ import { ClusterConnections } from './admin/cluster-connections.ts'
 import { MessagingError } from './errors.ts'
 import { Publisher } from './publish/publisher.ts'
 import { Rights, type RightsOptions } from './rights.ts'
+import { PublishGate } from './routing/publish-gate.ts'
 import { Sessions } from './session/sessions.ts'
 import { Catalog } from './topology/catalog.ts'
 import { drainTimeoutMs } from './topology/limits.ts'
+import type { Actor } from './topology/model.ts'
 import { DefinitionStore } from './topology/store.ts'
 import { Topology } from './topology/topology.ts'
 
@@ -48,9 +50,10 @@ export class Messaging {
   readonly push: Push
   readonly catalog: Catalog
   readonly topology: Topology
-  readonly publisher: Publisher
+  readonly publisher: PublishGate
   readonly sessions: Sessions
   readonly connections: ClusterConnections
+  readonly #publisher: Publisher
   readonly #store: DefinitionStore
   readonly #timers: Timers
   readonly #unsubscribe: () => void
@@ -66,7 +69,7 @@ export class Messaging {
       shares: options.sharePartitions,
       events: {
         onUnused: (queue) => this.#deleteUnused(queue, events),
-        writeDeadLetters: (queue, messages) => this.publisher.writeDeadLetters(queue, messages),
+        writeDeadLetters: (queue, messages) => this.#publisher.writeDeadLetters(queue, messages),
       },
       onError: (error, { vhost, name: queue }) =>
         events.warn({ vhost, queue, error }, 'an operation on a queue failed'),
@@ -78,17 +81,23 @@ export class Messaging {
     this.#store = new DefinitionStore({
       ...shared,
       inContact: () => options.replicas.inContact,
-      onFenced: () => this.#disconnect('the node has lost its cluster'),
-      onVhostRemoved: (vhost) => this.#disconnect(`vhost '${vhost}' is deleted`, vhost),
+      onFenced: () => {
+        // Clients declare their queues in memory again only when they reconnect.
+        this.#sendAway((actor) => this.topology.usesMemory(actor))
+        this.publisher.awaitRoutes()
+      },
+      onVhostRemoved: (vhost) =>
+        this.#disconnect(`vhost '${vhost}' is deleted`, (actor) => actor.vhost === vhost),
     })
     this.topology = new Topology({ ...shared, store: this.#store })
-    this.publisher = new Publisher({
+    this.#publisher = new Publisher({
       ...shared,
       push,
       ready: () => this.ready(),
       replicationFactor: Math.max(queueReplicas, config().defaultReplicationFactor),
       budgetBytes: config().memory.grpcAppendBytes,
     })
+    this.publisher = new PublishGate(this.#publisher, this.#store, () => this.#sendAway(() => true))
     this.sessions = new Sessions({ ...shared, topology: this.topology, publishing: this.publisher })
     this.connections = new ClusterConnections(options.gateway, this.sessions, image)
     this.#unsubscribe = controller.subscribe((_, delta) => {
@@ -105,6 +114,7 @@ export class Messaging {
 
   /** Ends the sessions while the node is still in its cluster. Bounded in time. */
   async drain(): Promise<void> {
+    this.push.expectReturns()
     const closed = this.sessions.close()
     // Their clients will declare them again at other nodes at once.
     this.#store.dropOwn()
@@ -118,14 +128,18 @@ export class Messaging {
     // First, so that no session waits for other brokers. Its acknowledgements still need leaders.
     this.#store.close()
     await this.sessions.close()
-    await this.publisher.close()
+    await this.#publisher.close()
     await this.push.close()
     this.#unsubscribe()
   }
 
-  #disconnect(reason: string, only?: string): void {
-    const error = new MessagingError('CONNECTION_FORCED', reason)
-    this.sessions.closeWhere(({ vhost }) => only === undefined || vhost === only, error)
+  #sendAway(matches: (actor: Actor) => boolean): void {
+    this.push.expectReturns()
+    this.#disconnect('the node has lost its cluster', matches)
+  }
+
+  #disconnect(reason: string, matches: (actor: Actor) => boolean): void {
+    this.sessions.closeWhere(matches, new MessagingError('CONNECTION_FORCED', reason))
   }
 
   async #deleteUnused({ id, vhost, name, store }: QueueSpec, events: Logger): Promise<void> {

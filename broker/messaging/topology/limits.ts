@@ -42,3 +42,7 @@ export const probeMs = 2_000
 
 /** For a stopping node to store the acknowledgements of its clients before it gives up leading. */
 export const drainTimeoutMs = 3_000
+
+/** Publishes that wait for the routes of a fenced node. Beyond that no publisher is read. */
+export const heldBytesMax = 8 * 1024 * 1024
+export const heldMessagesMax = 10_000

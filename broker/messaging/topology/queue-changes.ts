@@ -35,6 +35,7 @@ export interface TopologyOptions {
 const declareApi = 'queue.declare'
 
 export class QueueChanges {
+  readonly memoryUsers = new WeakSet<Actor>()
   readonly #options: TopologyOptions
   /** The connections that have asked for an exclusive queue, and are still open. */
   readonly #owners = new Set<string>()
@@ -49,7 +50,9 @@ export class QueueChanges {
     const { vhost } = actor
     const queue = catalog.queue(vhost, name)
     rights.check(actor, access, queue ?? { kind: 'queue', vhost, name }, api)
-    if (queue?.store.kind !== 'memory' || !queue.isExclusive) return queue
+    if (queue?.store.kind !== 'memory') return queue
+    this.memoryUsers.add(actor)
+    if (!queue.isExclusive) return queue
     if (queue.store.nodeId === nodeId && queue.exclusiveTo === actor.connectionId) return queue
     throw locked(queue)
   }

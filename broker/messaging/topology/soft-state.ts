@@ -144,6 +144,11 @@ export class SoftState {
     if (hasNewDefinitions) this.#version++
     const wasLive = this.#isLive
     this.#isLive = brokers.size === 1 || brokers.get(options.nodeId)?.fenced === false
+    if (wasLive && !this.#isLive) {
+      this.#isReady = false
+      options.onFenced()
+      this.dropOwn()
+    }
     for (const broker of this.#isLive ? brokers.values() : []) {
       const isNew = broker.incarnationId !== this.#peers.get(broker.id)?.incarnationId
       if (isNew && broker.id !== options.nodeId && takesPart(broker))
@@ -152,11 +157,6 @@ export class SoftState {
     for (const nodeId of this.#peers.keys()) {
       const broker = brokers.get(nodeId)
       if (!this.#isLive || broker === undefined || !takesPart(broker)) this.#replace(nodeId, null)
-    }
-    if (wasLive && !this.#isLive) {
-      this.#isReady = false
-      options.onFenced()
-      this.dropOwn()
     }
     this.#waits.wake()
   }

@@ -79,10 +79,8 @@ export class DefinitionStore {
     return this.#soft.ready()
   }
 
-  /** A message that lacks its route would be confirmed, and lost. */
-  checkReady(): void {
-    const reason = this.#soft.notReady()
-    if (reason !== null) throw new MessagingError('CONNECTION_FORCED', reason)
+  get isReady(): boolean {
+    return this.#soft.notReady() === null
   }
 
   /** Resolves when no automatic deletion of an exchange is under way. */

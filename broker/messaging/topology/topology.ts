@@ -56,6 +56,11 @@ export class Topology {
     return this.#queues.release(connectionId)
   }
 
+  /** Whether this very object has declared, bound or consumed a queue in memory. */
+  usesMemory(actor: Actor): boolean {
+    return this.#queues.memoryUsers.has(actor)
+  }
+
   findExchange(actor: Actor, name: string): Exchange {
     checkNotDefault(name)
     return this.#exchange(actor, name, 'describe', 'exchange.declare') ?? missing(actor, name)
@@ -63,9 +68,8 @@ export class Topology {
 
   /** `keys` are the routing key and those of `CC` and `BCC`. Called for each message. */
   exchangeToPublish(actor: Actor, name: string, keys: readonly string[]): Exchange {
-    const { catalog, rights, store } = this.#options
+    const { catalog, rights } = this.#options
     const { vhost } = actor
-    store.checkReady()
     if (keys.length > 1) for (const key of keys.slice(1)) checkText('routing key', key)
     if (name !== '') {
       const exchange = this.#exchange(actor, name, 'write', 'basic.publish') ?? missing(actor, name)

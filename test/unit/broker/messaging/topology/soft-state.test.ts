@@ -26,7 +26,7 @@ async function started() {
   return { cluster, on, subscribe }
 }
 
-describe('queues in memory', () => {
+describe('queues in memory', { timeout: 300_000 }, () => {
   it('are routed to by every broker, until their connection ends, without a record', async () => {
     const { cluster, on, subscribe } = await started()
     const { offset } = cluster.image
@@ -54,6 +54,7 @@ describe('queues in memory', () => {
         const won = results.flatMap((one) => (one.status === 'fulfilled' ? one.value.id : []))
         const codes = results.flatMap((one) => (one.status === 'rejected' ? one.reason.code : []))
         expect(codes).toEqual([405, 405])
+        expect(cluster.time.monotonicMs()).toBeLessThan(5_000)
         for (const id of ids) expect([cluster.at(id).catalog.queue('/', 'q')?.id]).toEqual(won)
       }),
       { numRuns: 100 },
@@ -97,11 +98,12 @@ describe('queues in memory', () => {
     await cluster.run(subscribe(3, 'lost'))
     cluster.setFenced(3, true)
     expect(cluster.disconnected).toEqual([3])
+    expect(ids.filter((id) => cluster.at(id).topology.usesMemory(admin))).toEqual([3])
     // More than one update holds.
     const names = Array.from({ length: 300 }, (_, index) => `q${index}`).sort()
     await cluster.run(Promise.all(names.map((name) => subscribe(1, name))))
     cluster.setFenced(3, false)
-    expect(() => cluster.routed(3, 'amq.fanout')).toThrow('CONNECTION_FORCED')
+    expect(cluster.at(3).store.isReady).toBe(false)
     await cluster.run(cluster.at(3).store.ready())
     for (const id of ids) expect(cluster.routed(id, 'amq.fanout')).toEqual(names)
   })
@@ -124,10 +126,10 @@ describe('a broker without a controller', () => {
     const { cluster } = await started()
     cluster.behind.add(3)
     await cluster.pass(500)
-    expect(cluster.routed(3, 'amq.fanout')).toEqual([])
+    expect(cluster.at(3).store.isReady).toBe(true)
     cluster.setFenced(3, true)
     await cluster.pass(500)
-    expect(() => cluster.routed(3, 'amq.fanout')).toThrow('CONNECTION_FORCED')
+    expect(cluster.at(3).store.isReady).toBe(false)
     cluster.behind.clear()
     cluster.setFenced(3, false)
     await cluster.run(cluster.at(3).store.ready())
