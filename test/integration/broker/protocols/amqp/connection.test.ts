@@ -1,15 +1,18 @@
 // AMQP on a real node, frame by frame: what libraries hide or cannot send, and what Samsa adds to
 // RabbitMQ. The behaviour that both share is in test/conformance/rabbit.
 
+import { readFileSync } from 'node:fs'
 import { tableFromJson } from '@samsa/proto/amqp/field-values'
 import { messageFrames, methodFrame } from '@samsa/proto/amqp/frames'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import amqp from 'amqplib'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { publishFrames, RawClient } from '../../../../support/amqp/raw-client.ts'
 import { samsaOutput } from '../../../../support/cli/run-cli.ts'
 import { produceRaw } from '../../../../support/conformance/raw-produce.ts'
 import { startMessagingNode } from '../../../../support/messaging-nodes.ts'
 import type { TestNode } from '../../../../support/node.ts'
+import { certificatePath } from '../../../../support/tls/certificates.ts'
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 })
 
@@ -23,6 +26,13 @@ beforeAll(async () => {
     'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'allow.everyone.if.no.acl.found=true',
     'super.users=User:ANONYMOUS',
+    'listeners=PLAINTEXT://127.0.0.1:0,AMQP://127.0.0.1:0,SSL://127.0.0.1:0',
+    'samsa.listener.protocol.map=AMQP:amqp,SSL:amqp',
+    'ssl.keystore.type=PEM',
+    `ssl.keystore.location=${certificatePath('server')}`,
+    'ssl.truststore.type=PEM',
+    `ssl.truststore.location=${certificatePath('ca')}`,
+    'ssl.client.auth=requested',
   ]
   node = await startMessagingNode(configs, { events: { error: (...line) => errors.push(line) } })
 })
@@ -144,6 +154,23 @@ describe('an AMQP connection', () => {
     },
   )
 
+  it('logs in by EXTERNAL with a certificate, and not without', async () => {
+    const [ca, key] = [readFileSync(certificatePath('ca')), readFileSync(certificatePath('alice'))]
+    const options = {
+      ca,
+      key,
+      cert: key,
+      servername: 'localhost',
+      credentials: amqp.credentials.external(),
+    }
+    const connection = await amqp.connect(`amqps://127.0.0.1:${node.portOf('SSL')}`, options)
+    await connection.close()
+    const client = connect()
+    expect(String((await client.expect('connection.start')).mechanisms)).toBe('PLAIN AMQPLAIN')
+    client.send({ name: 'connection.start-ok', mechanism: 'EXTERNAL' })
+    expect((await client.expect('connection.close')).replyCode).toBe(403)
+  })
+
   it.each([100, 1_000_000])('refuses to agree on frames of %d bytes', async (frameMax) => {
     const client = connect()
     await client.logIn()
@@ -235,6 +262,27 @@ describe('a session', () => {
     client.send(publishFrames('secret', 'a'))
     await client.expect('basic.cancel')
     expect(await readyIn(client, 'secret')).toBe(1)
+  })
+
+  it('is blocked while the disk is full, and goes on by itself', async () => {
+    const reserve = (bytes: number) =>
+      samsaOutput(node.port, [
+        'config',
+        'set',
+        '--broker',
+        '1',
+        `samsa.log.dir.reserve.bytes=${bytes}`,
+      ])
+    const client = await connect().open()
+    await reserve(2 ** 52)
+    // This makes the node look at its disks.
+    await (await node.connect()).send('describeLogDirs', 4, { topics: [] })
+    client.send(publishFrames('none', 'a'), { name: 'basic.qos' })
+    expect((await client.expect('connection.blocked')).reason).toBe('low on disk')
+    await reserve(0)
+    await client.expect('connection.unblocked')
+    await client.expect('basic.qos-ok')
+    expect(String(errors.splice(0))).toContain('the disk is nearly full')
   })
 
   it('leaves nothing behind', async () => {
