@@ -17,11 +17,20 @@ import { startBroker } from '../../support/rabbit/start-broker.ts'
 
 const timeoutMs = 600_000
 
+const site = createServer((_, response) => response.end('<!doctype html><h1>Shop</h1>'))
+let origin: string
 let broker: Broker
+
 beforeAll(async () => {
-  broker = await startBroker()
+  const port = await freePort()
+  await once(site.listen(port, '127.0.0.1'), 'listening')
+  origin = `http://127.0.0.1:${port}`
+  broker = await startBroker({ configs: { 'samsa.websocket.allowed.origins': origin } })
 })
-afterAll(() => broker?.close())
+afterAll(async () => {
+  site.close()
+  await broker?.close()
+})
 
 conformanceSuite('Spring Boot', ['spring'], () => {
   it('listens, retries, rejects, asks and commits', async () => {
@@ -81,12 +90,9 @@ const echo = (url: string) => `new Promise((resolve, reject) => {
 
 conformanceSuite('stompjs in Chromium', ['chromium'], () => {
   it('answers an AMQP client over WebSocket', async () => {
-    const port = await freePort()
-    const site = createServer((_, response) => response.end('<!doctype html><h1>Shop</h1>'))
-    await once(site.listen(port, '127.0.0.1'), 'listening')
     const browser = await TestBrowser.start()
-    onTestFinished(() => browser.close().finally(() => site.close()))
-    const page = await browser.load(`http://127.0.0.1:${port}`)
+    onTestFinished(() => browser.close())
+    const page = await browser.load(origin)
     const path = join(repositoryDir, 'node_modules/@stomp/stompjs/bundles/stomp.umd.js')
     await page.addScriptTag({ path })
     expect(await page.evaluate(echo(nodeAt(broker, 2).stompWebSocketUrl))).toBe('v12.stomp')

@@ -53,7 +53,6 @@ describe.runIf(!targetIsRabbitMq())('three nodes', () => {
     const configs = {
       ...amqpNodeConfigs,
       ...messagingConfigs,
-      'log.initial.task.delay.ms': '0',
       'log.retention.check.interval.ms': '1000',
       'offsets.topic.num.partitions': '3',
       'share.coordinator.state.topic.num.partitions': '3',

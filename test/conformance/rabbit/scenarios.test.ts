@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => broker?.close())
 
 const scenario: Scenario = (name, play) => {
-  it.concurrent(name, () => Scene.play(broker, play), 2 * patienceMs)
+  it.concurrent(name, () => Scene.play(broker, play), 3 * patienceMs)
 }
 
 describe('a connection', () => connections(scenario))

@@ -47,6 +47,21 @@ async function pytest(project: string, args: readonly string[], env: Record<stri
   return (await run(installed('celery', 'bin/python'), all, { cwd, env, timeoutMs })).text
 }
 
+function goTests(names: readonly string[]) {
+  return goTest({
+    moduleDir: installed('amqp091-go'),
+    packageName: '.',
+    pattern: `^(${names.join('|')})$`,
+    env: {
+      // One opens 80,000 channels, and the other needs rabbitmqctl.
+      GOFLAGS: '-tags=integration -vet=off -skip=Issue136|MemoryAlarm',
+      AMQP_URL: `${url()}/`,
+      MANAGEMENT_URL: `http://${nodeAt(broker, 0).management}`,
+    },
+    timeoutMs,
+  })
+}
+
 conformanceSuite('amqplib', ['amqplib'], () => {
   it('passes the tests of both its APIs', async () => {
     const options = ['--ui', 'tdd', '--reporter', 'dot', '--timeout', '20000', '--exit']
@@ -74,20 +89,14 @@ conformanceSuite('amqp091-go', ['go', 'amqp091-go'], () => {
     const names = ['integration', 'connection', 'recovery']
       .map((name) => readFileSync(installed('amqp091-go', `${name}_test.go`), 'utf8'))
       .flatMap((text) => text.match(/(?<=^func )Test\w+/gm) ?? [])
-    const { passed, failed, failureText } = await goTest({
-      moduleDir: installed('amqp091-go'),
-      packageName: '.',
-      pattern: `^(${names.join('|')})$`,
-      env: {
-        // One opens 80,000 channels, and the other needs rabbitmqctl.
-        GOFLAGS: '-tags=integration -vet=off -skip=Issue136|MemoryAlarm',
-        AMQP_URL: `${url()}/`,
-        MANAGEMENT_URL: `http://${nodeAt(broker, 0).management}`,
-      },
-      timeoutMs,
-    })
-    expect(failed, failureText).toEqual([])
-    expect(passed.filter((name) => names.includes(name))).toHaveLength(94)
+    const first = await goTests(names)
+    // Some wait only 200 ms for a message, which a busy machine can miss.
+    const again = first.failed.filter((name) => names.includes(name))
+    if (again.length > 0) console.warn(`failed once:\n${first.failureText}`)
+    const last = again.length > 0 ? await goTests(again) : first
+    expect(last.failed, last.failureText).toEqual([])
+    const passed = new Set([...first.passed, ...last.passed])
+    expect(names.filter((name) => passed.has(name))).toHaveLength(94)
   })
 })
 

@@ -15,6 +15,7 @@ const methodIds = {
 
 interface ChannelInternals {
   rpc(method: number, fields: object, answer: number): Promise<unknown>
+  accept: (frame: { id: number }) => void
 }
 
 interface ConnectionInternals {
@@ -29,6 +30,18 @@ export function call(channel: Channel, name: keyof typeof methodIds, fields = {}
   const [classId, methodId] = methodIds[name]
   const id = (classId << 16) + methodId
   return (channel as unknown as ChannelInternals).rpc(id, fields, id + 1)
+}
+
+/** Collects `class.method` in the order of the wire, which promises and events do not keep. */
+export function methodsHeardBy(channel: Channel): string[] {
+  const heard: string[] = []
+  const internals = channel as unknown as ChannelInternals
+  const { accept } = internals
+  internals.accept = (frame) => {
+    heard.push(`${frame.id >> 16}.${frame.id & 0xffff}`)
+    accept.call(channel, frame)
+  }
+  return heard
 }
 
 export function internalsOf({ connection }: Channel | ChannelModel): ConnectionInternals {

@@ -68,6 +68,7 @@ function configure(dir: string, { id, port }: { id: number; port: number }) {
     'distribution.listener.interface': host,
     'cluster_formation.peer_discovery_backend': 'classic_config',
     'cluster_formation.classic_config.nodes.1': 'node1@localhost',
+    [`cluster_formation.classic_config.nodes.${id}`]: `node${id}@localhost`,
   }
   mkdirSync(dir)
   writeFileSync(join(dir, 'rabbitmq.conf'), propertiesText(settings))

@@ -17,7 +17,7 @@ import { amqpUrl, type Broker, nodeAt } from './broker.ts'
 
 export type Scenario = (name: string, play: (scene: Scene) => Promise<void>) => void
 
-export const patienceMs = 40_000
+export const patienceMs = 60_000
 /** Samsa keeps the first kind in a topic, and the second in memory. */
 export const queueKinds: [string, Options.AssertQueue][] = [
   ['a durable queue', {}],

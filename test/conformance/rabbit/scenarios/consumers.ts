@@ -2,7 +2,7 @@
 
 import type { Options } from 'amqplib'
 import { expect } from 'vitest'
-import { internalsOf } from '../../../support/rabbit/amqplib-internals.ts'
+import { internalsOf, methodsHeardBy } from '../../../support/rabbit/amqplib-internals.ts'
 import { consume, letters, type Scenario, until } from '../../../support/rabbit/scene.ts'
 
 export function consumers(scenario: Scenario, kind: Options.AssertQueue): void {
@@ -74,6 +74,15 @@ export function consumers(scenario: Scenario, kind: Options.AssertQueue): void {
     const inbox = await consume(scene.consumer, queue)
     await scene.publisher.deleteQueue(queue)
     await until('basic.cancel', () => inbox.isCancelled)
+  })
+
+  scenario('answers its deletion before it cancels a consumer of that channel', async (scene) => {
+    const queue = await scene.queue(kind)
+    const inbox = await consume(scene.consumer, queue)
+    const heard = methodsHeardBy(scene.consumer)
+    await scene.consumer.deleteQueue(queue)
+    await until('basic.cancel', () => inbox.isCancelled)
+    expect(heard).toEqual(['50.41', '60.30'])
   })
 
   scenario('serves a single active consumer, and then the next', async (scene) => {

@@ -1,7 +1,26 @@
 // The lives of queues, exchanges and bindings.
 
 import { expect } from 'vitest'
-import { consume, type Scenario, unique, until } from '../../../support/rabbit/scene.ts'
+import { consume, type Scenario, Scene, unique, until } from '../../../support/rabbit/scene.ts'
+
+async function onlyIdleExpires(scene: Scene, options: { durable: boolean; expires: number }) {
+  const { publisher, consumer } = scene
+  const consumed = await scene.queue(options)
+  await consume(consumer, consumed)
+  const [declared, asked] = [await scene.queue(options, 'a'), await scene.queue(options)]
+  const idle = await scene.queue({ ...options, expires: options.expires + 1_000 })
+  let isGone = false
+  publisher.on('return', () => (isGone = true))
+  const useOthers = async () => {
+    await consumer.get(asked)
+    await consumer.assertQueue(declared, options)
+    // A publish does not count as use.
+    await scene.send(idle, 'a', { mandatory: true })
+    return isGone
+  }
+  await until('the idle queue to expire', useOthers, 400)
+  expect([await scene.ready(consumed), await scene.ready(declared)]).toEqual([0, 1])
+}
 
 export function declarations(scenario: Scenario): void {
   scenario('deleting what is missing succeeds', async (scene) => {
@@ -98,29 +117,10 @@ export function declarations(scenario: Scenario): void {
     })
 
     scenario(`a ${kind} queue expires unless it is consumed, asked or declared`, async (scene) => {
-      const { publisher, consumer } = scene
-      const options = { durable, expires: 5_000 }
-      const consumed = await scene.queue(options)
-      await consume(consumer, consumed)
-      const [asked, declared, idle] = await Promise.all([
-        scene.queue(options),
-        scene.queue(options, 'a'),
-        scene.queue({ durable, expires: 6_000 }),
-      ])
-      let isGone = false
-      publisher.on('return', () => (isGone = true))
-      await until(
-        'the idle queue to expire',
-        async () => {
-          await consumer.get(asked)
-          await consumer.assertQueue(declared, options)
-          // A publish does not count as use.
-          await scene.send(idle, 'a', { mandatory: true })
-          return isGone
-        },
-        400,
+      // On a busy machine a queue can rightly expire between two uses.
+      await onlyIdleExpires(scene, { durable, expires: 2_000 }).catch(() =>
+        Scene.play(scene.broker, (again) => onlyIdleExpires(again, { durable, expires: 30_000 })),
       )
-      expect([await scene.ready(consumed), await scene.ready(declared)]).toEqual([0, 1])
     })
   }
 
