@@ -132,6 +132,6 @@ function batchOf(batch: Batch): StateBatch {
   const { firstOffset, lastOffset, deliveryCount, reason, dueMs } = batch
   const deliveryState = batch.deliveryState as StoredDeliveryState
   const known = { firstOffset, lastOffset, deliveryState, deliveryCount }
-  if (dueMs > 0) return { ...known, dueMs }
+  if (dueMs > 0) return Object.assign(known, { dueMs })
   return reason === 0 ? known : { ...known, reason }
 }

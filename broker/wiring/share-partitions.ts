@@ -29,6 +29,7 @@ import {
   type SharePartitionsOptions,
 } from '../queues/share-partition/share-partitions.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import { heapBytesMax } from './heap-limit.ts'
 import { countSharesHere } from './share-counts.ts'
 
 export interface SharePartitionsWiring {
@@ -52,6 +53,7 @@ export function makeSharePartitions(
     lookUps,
     deadLetters,
     createState,
+    heapBytesMax: heapBytesMax(),
     isQueue: ({ groupId, topicId }) => image().queuesByGroup.get(groupId)?.topicId === topicId,
     stateBytesMax: () => {
       const { maxMessageBytes, segmentBytes } = config.topic(shareStateTopic)

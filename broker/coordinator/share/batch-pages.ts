@@ -7,7 +7,8 @@ import type { StateBatch } from './persister.ts'
 /** Ascending; no page is empty. */
 export type BatchPages = readonly (readonly StateBatch[])[]
 
-const pageBatchesDefault = 256
+const pageBatchesDefault = 128
+const none: readonly StateBatch[] = []
 
 /** Has the same result as `mergeBatches`. */
 export function mergePages(
@@ -16,33 +17,45 @@ export function mergePages(
   startOffset: number,
   { pageBatches = pageBatchesDefault } = {},
 ): BatchPages {
-  const changes = mergeBatches([], changed, startOffset)
-  const merged: (readonly StateBatch[])[] = []
-  /** Adjacent pages that change, and the first of their changes. */
-  let open: StateBatch[] = []
-  let [from, to] = [0, 0]
-  const close = () => {
-    const batches = mergeBatches(open, changes.slice(from, to), startOffset)
-    const size = Math.ceil(batches.length / Math.ceil(batches.length / pageBatches))
-    for (let at = 0; at < batches.length; at += size) merged.push(batches.slice(at, at + size))
-    open = []
-    from = to
+  const merged = [...pages]
+  const rewrite = (from: number, to: number, changes: readonly StateBatch[]) => {
+    const batches = mergeBatches(none.concat(...merged.slice(from, to + 1)), changes, startOffset)
+    merged.splice(from, to - from + 1, ...paged(batches, pageBatches))
   }
-  for (const page of pages) {
-    const [first, last] = [page[0]?.firstOffset ?? 0, page.at(-1)?.lastOffset ?? 0]
-    const before = to
-    while ((changes[to]?.firstOffset ?? Infinity) <= last + 1) to++
-    const isTouched = to > before || (changes[to - 1]?.lastOffset ?? -Infinity) >= first - 1
-    // New batches at the end join the last page, and small pages their neighbours.
-    const joins = page === pages.at(-1) || page.length < pageBatches / 4
-    const isTooFew = open.length > 0 && open.length < pageBatches / 4
-    if (isTouched || joins || isTooFew || first < startOffset) open.push(...page)
+  if ((merged[0]?.[0]?.firstOffset ?? startOffset) < startOffset)
+    rewrite(0, pageAt(merged, startOffset), [])
+  // With their neighbours, which they may join.
+  const spans: { from: number; to: number; changes: StateBatch[] }[] = []
+  for (const change of mergeBatches([], changed, startOffset)) {
+    const [at, to] = [pageAt(merged, change.firstOffset - 1), pageAt(merged, change.lastOffset + 1)]
+    const from = at > 0 && (merged[at]?.length ?? 0) < pageBatches / 4 ? at - 1 : at
+    const span = spans.at(-1)
+    if (span === undefined || span.to < from) spans.push({ from, to, changes: [change] })
     else {
-      if (open.length > 0) close()
-      merged.push(page)
+      span.to = to
+      span.changes.push(change)
     }
   }
-  to = changes.length
-  close()
+  // From the end, so that the positions of the others stay.
+  for (const { from, to, changes } of spans.toReversed()) rewrite(from, to, changes)
   return merged
+}
+
+/** The last page that begins at the offset or before; else the first. */
+function pageAt(pages: BatchPages, offset: number): number {
+  let [low, high] = [0, pages.length - 1]
+  while (low < high) {
+    const middle = (low + high + 1) >>> 1
+    if ((pages[middle]?.[0]?.firstOffset ?? offset) <= offset) low = middle
+    else high = middle - 1
+  }
+  return low
+}
+
+/** Divides the items evenly among the fewest pages of at most this size. */
+export function paged<Item>(items: readonly Item[], sizeMax: number): Item[][] {
+  const size = Math.ceil(items.length / Math.ceil(items.length / sizeMax))
+  const pages: Item[][] = []
+  for (let at = 0; at < items.length; at += size) pages.push(items.slice(at, at + size))
+  return pages
 }

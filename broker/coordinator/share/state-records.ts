@@ -143,7 +143,7 @@ function batchesOf(stored: Decoded<typeof shareUpdateValue>['stateBatches']): St
       throw new DecodeError(`records in delivery state ${deliveryState}`, 0)
     }
     const batch = { firstOffset, lastOffset, deliveryState, deliveryCount }
-    if (one.samsaDueMs > 0) return { ...batch, dueMs: one.samsaDueMs }
+    if (one.samsaDueMs > 0) return Object.assign(batch, { dueMs: one.samsaDueMs })
     return one.samsaReason > 0 ? { ...batch, reason: one.samsaReason } : batch
   })
 }

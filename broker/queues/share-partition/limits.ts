@@ -13,6 +13,9 @@ export const largeRunsMax = 400_000
 /** Runs and ordered records beyond `runsMax` in all windows of a broker. */
 export const spareRunsMax = 1_000_000
 
+/** A smaller heap allows fewer: with its stored copy, a run takes an eighth of this. */
+export const heapBytesPerSpareRun = 2_000
+
 /** Redeliveries split runs, too. They go on up to this multiple of a window's limit. */
 export const overfullFactor = 1.5
 

@@ -1,6 +1,7 @@
 // Adjacent runs of offsets, in pages, so that a change or a search costs little however many runs
 // there are. Pure; what a run means is up to window.ts.
 
+import { paged } from '../../coordinator/share/batch-pages.ts'
 import type { OffsetRange } from './terms.ts'
 
 /** Runs of a new page. One that grows to twice as many is split. */
@@ -9,15 +10,11 @@ const pageRunsDefault = 128
 /** What a search looks for; infinite for the runs that it skips. Must depend on the run alone. */
 export type Rank<Run> = (run: Readonly<Run>) => number
 
-interface Page<Run> {
-  readonly runs: Run[]
-  /** The lowest ranks of its runs, as far as they were asked for since its last change. */
-  lowest: Map<Rank<Run>, number> | null
-}
-
 export class RunPages<Run extends { first: number; last: number }> {
   /** None is empty. */
-  readonly #pages: Page<Run>[] = []
+  readonly #pages: Run[][] = []
+  /** For each search, the lowest rank in each page; NaN if the page has changed since. */
+  readonly #lowest = new Map<Rank<Run>, number[]>()
   readonly #absorb: (run: Run, next: Run) => boolean
   readonly #pageRuns: number
   #count = 0
@@ -33,33 +30,61 @@ export class RunPages<Run extends { first: number; last: number }> {
   }
 
   get last(): Run | undefined {
-    return this.#pages.at(-1)?.runs.at(-1)
+    return this.#pages.at(-1)?.at(-1)
   }
 
   /** The first run that ends at the offset or later. */
   at(offset: number): Run | undefined {
-    const runs = this.#pages[this.#pageAt(offset)]?.runs
+    const runs = this.#pages[this.#pageAt(offset)]
     return runs?.[indexAt(runs, offset)]
   }
 
   all(): Run[] {
-    return this.#pages.flatMap(({ runs }) => runs)
+    return this.#pages.flat()
   }
 
   /** The runs up to a rank, by offset. Nothing may change while the caller goes through them. */
   *select(rank: Rank<Run>, rankMax = 0): Generator<Run, void> {
-    for (const page of this.#pages) {
-      if (this.#pages.length > 1 && lowestIn(page, rank) > rankMax) continue
-      for (const run of page.runs) if (rank(run) <= rankMax) yield run
+    for (
+      let at = this.#nextPage(0, rank, rankMax);
+      at >= 0;
+      at = this.#nextPage(at + 1, rank, rankMax)
+    ) {
+      for (const run of this.#pages[at] ?? []) if (rank(run) <= rankMax) yield run
     }
   }
 
+  /** The first page from this one on that may have such a run; -1 if there is none. */
+  #nextPage(from: number, rank: Rank<Run>, rankMax: number): number {
+    if (this.#pages.length <= 1) return from === 0 ? 0 : -1
+    const known = this.#known(rank)
+    for (let at = from; at < known.length; at++)
+      if (this.#lowestIn(at, rank, known) <= rankMax) return at
+    return -1
+  }
+
   lowest(rank: Rank<Run>): number {
-    return this.#pages.reduce((lowest, page) => Math.min(lowest, lowestIn(page, rank)), Infinity)
+    const known = this.#known(rank)
+    return known.reduce((all, _, at) => Math.min(all, this.#lowestIn(at, rank, known)), Infinity)
+  }
+
+  #known(rank: Rank<Run>): number[] {
+    const known = this.#lowest.get(rank) ?? this.#pages.map(() => Number.NaN)
+    if (known.length > 1) this.#lowest.set(rank, known)
+    return known
+  }
+
+  #lowestIn(at: number, rank: Rank<Run>, known: number[]): number {
+    let lowest = known[at] ?? Number.NaN
+    if (!Number.isNaN(lowest)) return lowest
+    lowest = Infinity
+    for (const run of this.#pages[at] ?? []) lowest = Math.min(lowest, rank(run))
+    known[at] = lowest
+    return lowest
   }
 
   push(run: Run): void {
-    if (this.#pages.length === 0) this.#pages.push({ runs: [], lowest: null })
+    if (this.#pages.length === 0) this.#pages.push([])
     this.#edit(run, (runs) => this.#join(runs, runs.push(run) - 1, runs.length))
   }
 
@@ -84,19 +109,21 @@ export class RunPages<Run extends { first: number; last: number }> {
   /** Gives `edit` one array with the runs of the range and their neighbours. */
   #edit({ first, last }: OffsetRange, edit: (runs: Run[]) => void): void {
     const [from, to] = [this.#pageAt(first - 1), this.#pageAt(last + 1)]
-    const page = this.#pages[from]
-    if (page === undefined) return
-    const { runs } = page
-    if (to > from)
-      for (const next of this.#pages.splice(from + 1, to - from)) runs.push(...next.runs)
+    const runs = this.#pages[from]
+    if (runs === undefined) return
+    for (let at = from + 1; at <= to; at++) runs.push(...(this.#pages[at] ?? []))
     this.#count -= runs.length
     edit(runs)
     this.#count += runs.length
-    page.lowest = null
-    if (runs.length === 0) this.#pages.splice(from, 1)
-    while (runs.length >= 2 * this.#pageRuns) {
-      this.#pages.splice(from + 1, 0, { runs: runs.splice(-this.#pageRuns), lowest: null })
+    if (from === to && runs.length > 0 && runs.length < 2 * this.#pageRuns) {
+      for (const known of this.#lowest.values()) known[from] = Number.NaN
+      return
     }
+    const pages = paged(runs, this.#pageRuns)
+    this.#pages.splice(from, to - from + 1, ...pages)
+    for (const known of this.#lowest.values())
+      known.splice(from, to - from + 1, ...pages.map(() => Number.NaN))
+    if (this.#pages.length <= 1 && this.#lowest.size > 0) this.#lowest.clear()
   }
 
   /** The page with the offset, or the nearest one. */
@@ -104,7 +131,7 @@ export class RunPages<Run extends { first: number; last: number }> {
     let [low, high] = [0, this.#pages.length - 1]
     while (low < high) {
       const middle = (low + high + 1) >>> 1
-      if ((this.#pages[middle]?.runs[0]?.first ?? offset) <= offset) low = middle
+      if ((this.#pages[middle]?.[0]?.first ?? offset) <= offset) low = middle
       else high = middle - 1
     }
     return low
@@ -121,16 +148,6 @@ export class RunPages<Run extends { first: number; last: number }> {
     }
     if (kept + 1 < end) runs.splice(kept + 1, end - kept - 1)
   }
-}
-
-function lowestIn<Run>(page: Page<Run>, rank: Rank<Run>): number {
-  let lowest = page.lowest?.get(rank)
-  if (lowest !== undefined) return lowest
-  lowest = Infinity
-  for (const run of page.runs) lowest = Math.min(lowest, rank(run))
-  page.lowest ??= new Map()
-  page.lowest.set(rank, lowest)
-  return lowest
 }
 
 /** Index of the run that contains the offset; the number of runs if it is past the end. */

@@ -27,6 +27,7 @@ export interface SharePartitionsOptions
   extends Pick<SharePartitionOptions, 'isQueue' | 'createState'> {
   /** The largest record that the state store takes. */
   readonly stateBytesMax: () => number
+  readonly heapBytesMax?: number
   readonly persister: Persister
   readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
   readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
@@ -68,7 +69,7 @@ export class SharePartitions {
 
   constructor(options: SharePartitionsOptions) {
     this.#options = options
-    this.#budget = new RunBudget(options.stateBytesMax)
+    this.#budget = new RunBudget(options.stateBytesMax, options.heapBytesMax)
     const { sessionsMax } = options
     this.sessions = new ShareSessions({ sessionsMax, partitionsMax: sessionPartitionsMax })
   }

@@ -59,7 +59,7 @@ function addBatch(batches: StateBatch[], run: Run): void {
     return
   }
   const batch = { firstOffset: first, lastOffset: last, deliveryState, deliveryCount }
-  if (run.dueMs > 0) batches.push({ ...batch, dueMs: run.dueMs })
+  if (run.dueMs > 0) batches.push(Object.assign(batch, { dueMs: run.dueMs }))
   else batches.push(reason === undefined ? batch : { ...batch, reason })
 }
 

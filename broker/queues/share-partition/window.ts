@@ -60,18 +60,22 @@ export const noOwner = 0
 /** The owner for all consumers of a queue that pushes. Its locks do not expire. */
 export const dispatcher = -1
 
-const untouched = {
-  state: 'available',
-  deliveries: 0,
-  owner: noOwner,
-  lockEndMs: 0,
-  next: null,
-  delayMs: 0,
-  dueMs: 0,
-  write: 0,
-  reason: null,
-  isUnwritten: false,
-} as const
+function untouched(first: number, last: number): Run {
+  return {
+    first,
+    last,
+    state: 'available',
+    deliveries: 0,
+    owner: noOwner,
+    lockEndMs: 0,
+    next: null,
+    delayMs: 0,
+    dueMs: 0,
+    write: 0,
+    reason: null,
+    isUnwritten: false,
+  }
+}
 
 type FinalState = 'acknowledged' | 'archived'
 
@@ -160,7 +164,7 @@ export class Window {
   extendTo(last: number): void {
     const first = this.end
     assert(last >= first, 'the window grows at its end')
-    const run = { ...untouched, first, last }
+    const run = untouched(first, last)
     this.#tally(run, 1)
     this.#runs.push(run)
   }
