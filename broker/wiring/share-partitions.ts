@@ -53,7 +53,8 @@ export function makeSharePartitions(
     lookUps,
     deadLetters,
     createState,
-    heapBytesMax: heapBytesMax(),
+    // V8's own limit, which follows NODE_OPTIONS, is exact enough here.
+    heapBytesMax: heapBytesMax(''),
     isQueue: ({ groupId, topicId }) => image().queuesByGroup.get(groupId)?.topicId === topicId,
     stateBytesMax: () => {
       const { maxMessageBytes, segmentBytes } = config.topic(shareStateTopic)

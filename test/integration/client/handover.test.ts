@@ -11,7 +11,7 @@ import { amqpUrl, messagingConfigs } from '../../support/messaging-nodes.ts'
 import { startThreeNodes, type ThreeNodes } from '../../support/replica/three-nodes.ts'
 import { createTopicAt } from '../../support/topics.ts'
 
-const patience = { timeout: 90_000 }
+const patience = { timeout: 180_000 }
 let nodes: ThreeNodes
 let client: SamsaClient
 

@@ -8,7 +8,12 @@ import type { ShareGroupSettings } from '../../../config/share-groups.ts'
 import type { QueueConfig } from '../../../config/topic-configs.ts'
 import type { PartitionLog } from '../../../log/partition-log.ts'
 import type { LookUps } from '../../../partition/io/look-up.ts'
-import { type ConsumerRead, readForConsumer, visibleEnd } from '../../../partition/io/read.ts'
+import {
+  type ConsumerRead,
+  readForConsumer,
+  readTail,
+  visibleEnd,
+} from '../../../partition/io/read.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { nextIteration } from '../../../runtime/time-slices.ts'
 import { compileFilter, type Filter } from '../../filter/compile.ts'
@@ -96,7 +101,7 @@ export class QueueReads {
         offset >= found.from && offset < found.end && clock.nowMs() <= found.nextExpiryMs
       if (holds) return { found: { ...found, from: offset }, records }
     }
-    const stored = await readForConsumer(log, read)
+    const stored = (isKept ? readTail(log, read) : null) ?? (await readForConsumer(log, read))
     const [all, { records }, unpack] = [
       foundRecords(offset, stored),
       stored,

@@ -21,7 +21,7 @@ import {
 } from '@samsa/broker/config/group-configs'
 import { topicConfigs, topicServerDefaults } from '@samsa/broker/config/topic-configs'
 import { ConfigError } from '@samsa/broker/config/value'
-import { neededFeature } from '@samsa/controller/config-features'
+import { neededFeature, needsQueueVersion } from '@samsa/controller/config-features'
 import { describe, expect, it } from 'vitest'
 
 interface Row {
@@ -119,6 +119,7 @@ describe.each([
     // Kafka's authorizer reads these directly; they are in none of Kafka's tables.
     const ofAuthorizer = ['super.users', 'allow.everyone.if.no.acl.found']
     const isOfQueues = (name: string) =>
+      needsQueueVersion(name) ||
       (['topic', 'group', 'broker'] as const).some((type) => neededFeature(type, name) !== null)
     // Kafka 4.3.1 has constants for these names, but defines them in none of its tables.
     const isOnlyNamed = (name: string) => name.endsWith('.assignor.offload.enable')
