@@ -1,6 +1,7 @@
 // All targets, in the order in which they run.
 
 import type { Target } from './engine/target.ts'
+import { amqpConversations, amqpFrames, amqpRecords } from './targets/amqp.ts'
 import { batches } from './targets/batches.ts'
 import { compression } from './targets/compression.ts'
 import { followCall } from './targets/follow-call.ts'
@@ -13,6 +14,7 @@ import { raftFiles } from './targets/raft-files.ts'
 import { requests } from './targets/requests.ts'
 import { resources } from './targets/resources.ts'
 import { logIn, logState, telemetry } from './targets/small-readers.ts'
+import { stomp } from './targets/stomp.ts'
 
 export const targets: readonly Target[] = [
   requests,
@@ -24,6 +26,10 @@ export const targets: readonly Target[] = [
   telemetry,
   grpcMessages,
   followCall,
+  amqpFrames,
+  amqpRecords,
+  amqpConversations,
+  stomp,
   raftFiles,
   metadataLog,
   logState,

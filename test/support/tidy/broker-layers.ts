@@ -79,8 +79,9 @@ const network = [
   part(
     'network',
     ['broker/config/memory-budgets.ts', 'proto/timers.ts', native],
-    ['node:crypto', 'node:net', 'node:tls'],
+    ['node:crypto', 'node:net', 'node:stream', 'node:tls'],
   ),
+  part('network/web-socket.ts', [], ['ws', 'node:buffer', 'node:http', 'node:net', 'node:stream']),
   // Uses node:fs for the descriptors of sockets, not for files.
   part('network/send-parts.ts', ['broker/network', native], ['node:fs', 'node:net']),
 ]
@@ -123,7 +124,7 @@ const access = [
   part(
     'access/security',
     ['broker/config', 'broker/network', 'controller/security.ts', 'proto/key-stores/read.ts'],
-    ['node:crypto', 'node:net', 'node:tls', 'node:util'],
+    ['node:crypto', 'node:http', 'node:net', 'node:tls', 'node:util'],
   ),
   // Externally issued tokens: their signatures, and the keys that verify them.
   part(
@@ -208,6 +209,19 @@ const peer = [
     ],
     ['@grpc/grpc-js', 'node:events', 'node:net', 'node:stream', 'node:tls'],
   ),
+  part(
+    'peer/gateway',
+    [
+      'broker/log/producer',
+      'broker/log/limits.ts',
+      'broker/partition/io',
+      'broker/peer',
+      'proto/grpc',
+      'proto/kafka/errors.ts',
+      'proto/record',
+    ],
+    ['node:net'],
+  ),
   // Follows another cluster as its client; loaded only if there is a mirror.
   part(
     'peer/mirror',
@@ -263,11 +277,32 @@ const queues = [
     [
       ...wholeLog,
       'broker/partition/io',
+      'broker/config/share-groups.ts',
       'broker/queues/filter',
       'broker/queues/trace',
       'proto/record',
     ],
     ['node:crypto'],
+  ),
+  part('queues/backlog', [...wholeLog, 'broker/config', 'broker/partition/io', 'proto/record']),
+  // Knows records, but neither exchanges nor a client's protocol.
+  part('queues/push', ['broker/queues/share-partition', 'proto/record']),
+]
+
+// Has no sockets, and reaches logs only through the gateway and queues/push.
+const belowMessaging = [
+  'broker/access',
+  'broker/config',
+  'controller',
+  'proto/amqp',
+  'proto/record',
+  'proto/wire',
+]
+const messaging = [
+  part(
+    'messaging',
+    [...belowMessaging, 'broker/queues/filter', 'broker/queues/push', 'proto/kafka/management.ts'],
+    ['node:buffer', 'node:crypto', 'node:util', 're2js'],
   ),
 ]
 
@@ -285,6 +320,15 @@ const belowProtocols = [
 ]
 const kafka = (path: string) => `broker/protocols/kafka/${path}`
 const group = (path: string) => `broker/coordinator/group/${path}.ts`
+const onMessaging = [
+  'broker/access/security',
+  'broker/config',
+  'broker/messaging',
+  'broker/network',
+  'proto/amqp',
+  'proto/wire',
+]
+const sockets = ['node:crypto', 'node:net', 'node:stream']
 const protocols = [
   part('protocols/shared', belowProtocols),
   part('protocols/kafka/services.ts'),
@@ -327,11 +371,18 @@ const protocols = [
   // Knows neither requests nor connections.
   part('protocols/kafka/telemetry', ['broker/config', 'proto/record'], ['re2js']),
   part('protocols/grpc', [...belowProtocols, 'proto/grpc'], ['@grpc/grpc-js']),
+  part('protocols/amqp', onMessaging, sockets),
+  part('protocols/stomp', [...onMessaging, 'proto/stomp'], sockets),
+  part(
+    'protocols/management',
+    [...onMessaging, 'proto/kafka/management.ts'],
+    ['node:http', 'node:net'],
+  ),
   part('protocols/http', ['broker/network/client-certificates.ts'], ['node:http', 'node:net']),
 ]
 
 // Creates the parts of a node, with real clocks, disks and sockets.
-const everything = ['broker', 'controller', 'raft', 'proto']
+const everything = ['broker', 'controller', 'raft', 'proto', 'kafka-client/version.ts']
 const wiring = [
   part('wiring', everything, [
     'node:crypto',
@@ -374,6 +425,7 @@ export const broker: readonly Layer[] = [
   partition,
   peer,
   queues,
+  messaging,
   protocols,
   wiring,
 ].flat()

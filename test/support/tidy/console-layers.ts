@@ -8,7 +8,7 @@ export const console: readonly Layer[] = [
   // The HTTP side: the caller's identity, requests and responses.
   {
     path: 'console/http',
-    values: ['kafka-client/client-error.ts', 'kafka-client/errors.ts'],
+    values: ['kafka-client/client-error.ts', 'kafka-client/errors.ts', 'kafka-client/queues.ts'],
     types: ['console', 'kafka-client/cluster.ts', 'kafka-client/schema-registry'],
     packages: ['node:http', 'node:net', 'node:util', 'node:zlib'],
   },
