@@ -38,7 +38,7 @@ export class StompClient {
   }
 
   /** The first unread frame that is wanted; the command CLOSED once there are no more. */
-  async next(isWanted = (_: Received) => true): Promise<Received> {
+  async next(isWanted: (frame: Received) => boolean = () => true): Promise<Received> {
     for (;;) {
       const at = this.#frames.findIndex(isWanted)
       const [frame] = at < 0 ? [] : this.#frames.splice(at, 1)

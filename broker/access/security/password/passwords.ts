@@ -56,7 +56,7 @@ export class Passwords {
     const imported = this.#image().passwordHashes.get(user)
     if (imported !== undefined && matchesHash(imported, password)) {
       // RabbitMQ's exports have this user, which must not open the HTTP port to other machines.
-      return user === 'guest' && password === user && !isLoopback(host) ? 'wrong' : 'right'
+      return user === 'guest' && password === 'guest' && !isLoopback(host) ? 'wrong' : 'right'
     }
     const credential = this.#credentialOf(user)
     const shown = digest(JSON.stringify([this.#secret, user, password])).toString('base64')

@@ -3,7 +3,7 @@
 import { encodeFrame, type Frame } from '@samsa/proto/stomp/frame'
 import { bodyBytesMax, headBytesMax, headersMax } from '@samsa/proto/stomp/limits'
 import { FrameParser } from '@samsa/proto/stomp/parser'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
 function parse(input: Buffer | string, pieceBytes = 65_536): Frame[] {
@@ -19,7 +19,7 @@ function parse(input: Buffer | string, pieceBytes = 65_536): Frame[] {
 }
 
 it('reads what was written, however it is split', () => {
-  const text = fc.string({ unit: fc.constantFrom(...'a é:\\\n\rcn'), minLength: 1 })
+  const text = fc.string({ unit: fc.constantFrom(...'a é:\\\n\rcn'.split('')), minLength: 1 })
   const frame = fc.record({
     command: fc.constant('SEND'),
     headers: fc.array(fc.tuple(text, text)).map((pairs) => new Map(pairs)),
