@@ -182,7 +182,7 @@ export function writeMethod(writer: AmqpWriter, method: MethodInput): void {
     const value = (method as object as Record<string, never>)[key]
     if (type === 'bit') {
       if (bitCount > 0) writer.size--
-      bits |= Number(value ?? 0) << bitCount++
+      bits |= (value ? 1 : 0) << bitCount++
       writer.int8(bits)
     } else if (type === 'shortstr') writer.shortString(value ?? '')
     else if (type === 'short') writer.int16(value ?? 0)

@@ -45,8 +45,18 @@ const requests = allMethods.filter(
 )
 const names = ['a', 'a', 'b', 'b', '', '', 'a.#', 'amq.topic', 'amq.rabbitmq.reply-to', '\0/é']
 const argumentNames = [
-  ...['message-ttl', 'expires', 'max-length', 'max-priority', 'dead-letter-exchange', 'overflow'],
-  ...['queue-type', 'single-active-consumer', 'priority', 'match', 'delayed-type', 'delay'],
+  'message-ttl',
+  'expires',
+  'max-length',
+  'max-priority',
+  'dead-letter-exchange',
+  'overflow',
+  'queue-type',
+  'single-active-consumer',
+  'priority',
+  'match',
+  'delayed-type',
+  'delay',
 ]
 const argumentValues = [0, 1, 5, -1, 2 ** 53 - 1, 0.5, true, null, [], '', 'a', 'quorum', 'topic']
 

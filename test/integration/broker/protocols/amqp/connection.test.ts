@@ -200,7 +200,7 @@ describe('a session', () => {
     await consumer.call({ name: 'basic.consume', queue: 'unread', noAck: true })
     watcher.send(...Array(count).fill(frames))
     await readyIn(watcher, 'unread')
-    getter.send(...Array(count).fill({ name: 'basic.get', queue: 'unread' }))
+    getter.send(...Array(count).fill(methodFrame(1, { name: 'basic.get', queue: 'unread' })))
     // Each of these takes as long as a get would.
     for (let round = 0; round < 4 * count; round++) {
       expect(await readyIn(watcher, 'unread')).toBeGreaterThan(0)
