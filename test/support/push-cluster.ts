@@ -138,7 +138,9 @@ export class PushCluster {
       events: {
         onUnused: async () => this.delete(),
         writeDeadLetters: async (_, messages) => {
-          this.dead.push(...messages.map(({ record, reason }) => `${record.value}:${reason}`))
+          this.dead.push(
+            ...messages.map(({ record, reason }) => `${String(record.value)}:${reason}`),
+          )
         },
       },
     })
@@ -274,7 +276,7 @@ export class PushCluster {
         isAutoAck: false,
         isExclusive: false,
         deliver: ({ value, deliveryCount }, lock) => {
-          seen.push(`${value}${deliveryCount > 1 ? '*' : ''}`)
+          seen.push(`${String(value)}${deliveryCount > 1 ? '*' : ''}`)
           locks.push(lock)
         },
         onCancelled: () => seen.push('cancelled'),

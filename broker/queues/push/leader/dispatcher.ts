@@ -107,7 +107,9 @@ export class Dispatcher {
     // Requests wait for a deletion, so that a client does not find the queue that it has just left.
     await this.#usage?.check(nodes)
     for (const node of nodes.all()) {
-      for (const [id, request] of [...node.requests]) {
+      // Those that arrive meanwhile wait for the next round, so that they hold up no consumer.
+      const requests = [...node.requests]
+      for (const [id, request] of requests) {
         if (!node.hasRoom) this.#options.onWaiting()
         else if (!this.#isClosed) await this.#answer(node, id, request)
       }

@@ -30,5 +30,5 @@ export interface SourceHost {
   settings(): QueueSettings
   writeDeadLetters(messages: readonly Omit<DeadMessage, 'partition'>[]): Promise<void>
   onChange(): void
-  onError(error: unknown): void
+  readonly onError: (error: unknown) => void
 }

@@ -3,7 +3,7 @@
 // has accepted it, every repeat is marked, prefetch is exact, and the queue never looks unused.
 
 import type { Lock, Receiver } from '@samsa/broker/queues/push/terms'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { nodeIds, PushCluster, queueId } from '../../../../support/push-cluster.ts'
 import { turns } from '../../../../support/turns.ts'
@@ -68,7 +68,8 @@ class History {
       isExclusive: false,
       deliver: ({ value, deliveryCount }, lock) => {
         this.#onMessage(channel, String(value), deliveryCount, lock)
-        if (channel.held.size > prefetch) this.problems.push(`${value} exceeds the prefetch`)
+        if (channel.held.size > prefetch)
+          this.problems.push(`${String(value)} exceeds the prefetch`)
       },
       onCancelled: () => undefined,
     })
