@@ -28,10 +28,11 @@ export function checkSerials(
 ): ProducerBatch | undefined {
   const first = producerEpoch(batch, 0) * serialsPerEpoch + baseSequence(batch, 0)
   const last = first + lastOffsetDelta(batch, 0)
+  const { batchCount = 0, producerEpoch: epoch = 0 } = entry ?? {}
   let written = -1
-  for (let index = 0; entry !== undefined && index < entry.batchCount; index++) {
-    const known = entry.batch(index) as ProducerBatch
-    written = entry.producerEpoch * serialsPerEpoch + known.lastSequence
+  for (let index = 0; index < batchCount; index++) {
+    const known = entry?.batch(index) as ProducerBatch
+    written = epoch * serialsPerEpoch + known.lastSequence
     if (written - known.offsetDelta <= first && last <= written) return known
   }
   if (written >= first) {

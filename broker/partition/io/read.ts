@@ -99,14 +99,14 @@ export function findForConsumer(
 }
 
 /**
- * Reads for the broker's own use: whole batches below the high watermark, as they are stored, with
+ * Reads for the broker's own use: whole batches below `upTo`, as they are stored, with
  * delayed and aborted records. The first batch is returned even if it is larger than `maxBytes`.
  */
 export function readStored(
   log: PartitionLog,
   { offset, maxBytes }: Pick<ConsumerRead, 'offset' | 'maxBytes'>,
+  upTo = log.highWatermark,
 ): Promise<LogRead> {
-  const upTo = log.highWatermark
   const source = offset < log.logStartOffset ? wholeLog(log) : log
   return source.read({ offset, maxBytes, minOneBatch: true, upTo, abortedTransactions: false })
 }

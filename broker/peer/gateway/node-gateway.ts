@@ -42,7 +42,7 @@ export class NodeGateway implements Gateway {
     service: Service<Message, Request, Answer>,
   ): Links<Message, Request, Answer> {
     assert(!this.#services.has(name), `${name} is served once`)
-    if (!this.#isClosed) this.#services.set(name, service as AnyService)
+    if (!this.#isClosed) this.#services.set(name, service)
     return { linkTo: (nodeId) => this.#to(nodeId).link(name) as Link<Message, Request, Answer> }
   }
 

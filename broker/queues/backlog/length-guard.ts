@@ -6,6 +6,7 @@ import { batchPositions } from '@samsa/proto/record/batches'
 import type { LengthLimit } from '../../config/backlogs.ts'
 import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
 import { QueueFullError } from '../../partition/io/full-error.ts'
+import { readStored } from '../../partition/io/read.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import type { Deliveries } from '../share-partition/deliveries.ts'
@@ -100,12 +101,11 @@ export class LengthGuard {
 
   /** After a failure the guard closes, and the next one tries again. */
   async #scanLog(): Promise<void> {
-    const log = wholeLog(this.options.log)
+    const { log } = this.options
     const upTo = this.#countsBytes ? this.#countedFrom : 0
-    const terms = { upTo, maxBytes: scanBytes, minOneBatch: true, abortedTransactions: false }
     try {
       for (let offset = this.#keepFrom(); offset < upTo && !this.#isClosed; ) {
-        const { records, nextOffset } = await log.read({ ...terms, offset })
+        const { records, nextOffset } = await readStored(log, { offset, maxBytes: scanBytes }, upTo)
         if (records.length === 0) break
         for (const at of batchPositions(records)) {
           this.#scanned.add(baseOffset(records, at), sizesIn(records, at), this.#keepFrom)

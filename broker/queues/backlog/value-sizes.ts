@@ -13,7 +13,7 @@ import { exactSizesMax } from './limits.ts'
 
 /** One for each offset. The records of a compressed batch share its stored size. */
 export function sizesIn(batches: Buffer, at = 0): number[] {
-  const sizes = new Array<number>(lastOffsetDelta(batches, at) + 1).fill(0)
+  const sizes = Array.from({ length: lastOffsetDelta(batches, at) + 1 }, () => 0)
   if (isControl(batches, at)) return sizes
   if (compressionId(batches, at) !== compressionIds.none) {
     return sizes.fill(Math.ceil((batchSize(batches, at) - batchHeaderBytes) / sizes.length))
