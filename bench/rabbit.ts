@@ -86,11 +86,11 @@ async function declare(broker: Broker, queue: string): Promise<number> {
 
 function perfTest(node: BrokerNode, queue: string, more: readonly string[]): string[] {
   return [
-    ...['-XX:+UseSerialGC', '-Duser.language=en', '-cp', installed('perf-test', '*')],
-    ...['com.rabbitmq.perf.PerfTest', '--uri', amqpUrl(node.amqp), '--predeclared'],
-    ...['--queue', queue, '--flag', 'persistent', '--size', options.bytes],
-    ...['--confirm', '500', '--qos', '500', ...more],
-  ]
+    ['-XX:+UseSerialGC', '-Duser.language=en', '-cp', installed('perf-test', '*')],
+    ['com.rabbitmq.perf.PerfTest', '--uri', amqpUrl(node.amqp), '--predeclared'],
+    ['--queue', queue, '--flag', 'persistent', '--size', options.bytes],
+    ['--confirm', '500', '--qos', '500', ...more],
+  ].flat()
 }
 
 function cpuOf({ nodes }: Broker): number {

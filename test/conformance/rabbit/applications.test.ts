@@ -25,7 +25,7 @@ beforeAll(async () => {
   const port = await freePort()
   await once(site.listen(port, '127.0.0.1'), 'listening')
   origin = `http://127.0.0.1:${port}`
-  broker = await startBroker({ configs: { 'samsa.websocket.allowed.origins': origin } })
+  broker = await startBroker({ 'samsa.websocket.allowed.origins': origin })
 })
 afterAll(async () => {
   site.close()
@@ -35,7 +35,7 @@ afterAll(async () => {
 conformanceSuite('Spring Boot', ['spring'], () => {
   it('listens, retries, rejects, asks and commits', async () => {
     const args = [
-      ...['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', installed('spring', '*')],
+      ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', installed('spring', '*')],
       join(repositoryDir, 'test/java/spring/Shop.java'),
       `--spring.rabbitmq.addresses=${nodeAt(broker, 0).amqp}`,
       `--shop.other-node=${nodeAt(broker, 1).amqp}`,
@@ -43,7 +43,7 @@ conformanceSuite('Spring Boot', ['spring'], () => {
       '--spring.rabbitmq.publisher-returns=true',
       '--spring.rabbitmq.template.reply-timeout=60s',
       '--logging.level.root=error',
-    ]
+    ].flat()
     const { text } = await run('java', args, { timeoutMs })
     expect(text.match(/(?<=^sees ).*/gm), text).toEqual([
       'health: UP',

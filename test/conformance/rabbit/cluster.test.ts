@@ -14,7 +14,7 @@ import type { Cluster } from '../../support/conformance/cluster.ts'
 import { targetIsRabbitMq } from '../../support/conformance/target.ts'
 import { messagingConfigs, startMessagingCluster } from '../../support/messaging-nodes.ts'
 import { consume, letters, patienceMs, Scene, unique, until } from '../../support/rabbit/scene.ts'
-import { asBroker } from '../../support/rabbit/start-broker.ts'
+import { asBroker, fewInternalPartitions } from '../../support/rabbit/start-broker.ts'
 
 let cluster: Cluster
 let admin: Admin
@@ -54,8 +54,7 @@ describe.runIf(!targetIsRabbitMq())('three nodes', () => {
       ...amqpNodeConfigs,
       ...messagingConfigs,
       'log.retention.check.interval.ms': '1000',
-      'offsets.topic.num.partitions': '3',
-      'share.coordinator.state.topic.num.partitions': '3',
+      ...fewInternalPartitions,
     }
     cluster = await startMessagingCluster({ nodes: 3, configs })
     admin = new Admin(cluster.nodes)

@@ -64,12 +64,14 @@ export class AmqpWorkload {
 
   async #start(): Promise<void> {
     const [work, audit, dead] = amqpQueues
-    await this.#connected(1, async ({ channel }) => {
+    const declare = async ({ channel }: Client) => {
       await channel.assertExchange(exchange, 'fanout')
       await channel.assertQueue(work, { deadLetterExchange: '', deadLetterRoutingKey: dead })
       for (const queue of [audit, dead]) await channel.assertQueue(queue)
       for (const queue of [work, audit]) await channel.bindQueue(queue, exchange, '')
-    })
+    }
+    // On a busy machine a node may be fenced even without a fault.
+    await this.#connected(1, declare).catch(() => this.#connected(1, declare))
     const ids = this.#cluster.nodes.map(({ id }) => id)
     this.#clients.push(
       ...ids.map((id) => this.#keep([id], (client) => this.#publish(client))),

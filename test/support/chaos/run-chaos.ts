@@ -65,6 +65,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
   })
   try {
     const { partitions } = options
+    const amqp = isSamsa ? await AmqpWorkload.start(history, bed.cluster, seed) : null
     const workload = await Workload.start(history, bed, {
       topic,
       partitions,
@@ -79,7 +80,6 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     })
     // Apache Kafka has no delays and no dead letters.
     const queues = isSamsa ? await QueueWorkload.start(history, bed, seed) : null
-    const amqp = isSamsa ? await AmqpWorkload.start(history, bed.cluster, seed) : null
     const groups = groupWorkloads(history, bed, seed)
     if (groups.length === 0) log('warning: no consumer groups take part: npm run setup:clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)

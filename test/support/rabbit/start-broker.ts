@@ -1,15 +1,23 @@
 // Starts the system that SAMSA_TEST_TARGET and SAMSA_TEST_NODES ask for.
 
-import type { Cluster, ClusterOptions } from '../conformance/cluster.ts'
+import type { Cluster } from '../conformance/cluster.ts'
 import { nodeCount, targetIsRabbitMq } from '../conformance/target.ts'
 import { startMessagingCluster } from '../messaging-nodes.ts'
 import type { Broker } from './broker.ts'
 import { startRabbitMq } from './rabbitmq.ts'
 
-/** The options are for Samsa. */
-export async function startBroker(options: ClusterOptions = {}): Promise<Broker> {
+/** Cheaper to create than the usual 50 each. */
+export const fewInternalPartitions = {
+  'offsets.topic.num.partitions': '3',
+  'share.coordinator.state.topic.num.partitions': '3',
+}
+
+/** The configs are for Samsa. */
+export async function startBroker(configs: Record<string, string> = {}): Promise<Broker> {
   if (targetIsRabbitMq()) return await startRabbitMq(nodeCount())
-  return asBroker(await startMessagingCluster(options))
+  return asBroker(
+    await startMessagingCluster({ configs: { ...fewInternalPartitions, ...configs } }),
+  )
 }
 
 export function asBroker(cluster: Cluster): Broker {
