@@ -149,6 +149,7 @@ export class BrokerRole {
     })
     this.#server = server
     await opened.add(() => server.close(drainGraceMs))
+    await opened.add(() => services.sharePartitions.beginStopping())
     registerBrokerMetrics(parts, services, server)
     const ports = await server.ports()
     this.#endpoints = brokerEndpoints(file, ports, grpcPort)

@@ -65,6 +65,7 @@ export class SharePartitions {
   readonly #budget: RunBudget
   readonly #sweeps = new ExpirySweeps()
   #count = 0
+  #isStopping = false
   #refusalToldMs = Number.NEGATIVE_INFINITY
 
   constructor(options: SharePartitionsOptions) {
@@ -247,6 +248,7 @@ export class SharePartitions {
   }
 
   #release({ groupId, owner }: ShareSession): void {
+    if (this.#isStopping && this.settingsOf(groupId).hasHandover) return
     for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.release(owner)
   }
 
@@ -334,6 +336,11 @@ export class SharePartitions {
       if (isOver() && partition.listeners.delete(listener)) void release()
     }
     partition.listeners.add(listener)
+  }
+
+  /** Call before the broker closes its connections: their members go on, and keep their locks. */
+  beginStopping(): void {
+    this.#isStopping = true
   }
 
   /** share.version was switched off, or the broker stops. */

@@ -71,6 +71,16 @@ it('a new leader grants locks that had not ended, and frees the others later', a
   expect(await take(2)).toEqual([1, 2])
 })
 
+it('a broker that stops while it still leads leaves the locks to the next leader', async () => {
+  const { take, elect, sharePartitions } = await stage(['a'])
+  const connection = new AbortController()
+  await take(sharePartitions.openSession('group', 'member', connection)?.owner)
+  sharePartitions.beginStopping()
+  connection.abort()
+  await settled()
+  expect(await (await elect()).acknowledge(7, answer(0, accept, 1))).toBeNull()
+})
+
 it('members that come and go wait for one handover only', async () => {
   const { take, elect, time, sharePartitions } = await stage(['a'])
   await take()
