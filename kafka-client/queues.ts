@@ -113,7 +113,12 @@ export function importDefinitions(
     unrestricted_users: `${unrestrictedUsers}`,
     dry_run: `${!execute}`,
   })
-  return askManagement(cluster, 'POST', `/api/definitions${partial}&${query}`, definitions)
+  return askManagement(
+    cluster,
+    'POST',
+    `/api/definitions${partial}&${query.toString()}`,
+    definitions,
+  )
 }
 
 function urlOf({ vhost, name }: QueueName, rest: string): string {

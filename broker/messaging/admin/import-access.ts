@@ -1,6 +1,7 @@
 // Plans the import of users and permissions. A name that is in use here may be somebody else's, so
 // it gets neither the file's password nor its permissions.
 
+import { timingSafeEqual } from 'node:crypto'
 import { aclKey } from '@samsa/controller/acls'
 import { Passwords } from '../../access/security/password/passwords.ts'
 import { type Call, isSet } from './call.ts'
@@ -46,7 +47,8 @@ export const planUser: Planner = async ({ call, name, fields }) => {
 async function hasSecret({ services }: Call, user: string, secret: Secret): Promise<boolean> {
   if (typeof secret !== 'string') {
     const known = services.metadata().passwordHashes.get(user)
-    return known !== undefined && secret?.digest.equals(known.digest) === true
+    if (known === undefined || secret === null) return false
+    return secret.algorithm === known.algorithm && timingSafeEqual(secret.digest, known.digest)
   }
   const passwords = new Passwords(() => services.metadata())
   return (await passwords.check({ user, password: secret, host: '' })) === 'right'
