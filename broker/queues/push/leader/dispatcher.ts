@@ -9,7 +9,7 @@ import { type Item, ParcelBuilder, parcelOf } from '../parcel.ts'
 import type { QueueStats } from '../terms.ts'
 import { Consumers } from './consumers.ts'
 import { type Node, Nodes, type NodesOptions } from './nodes.ts'
-import type { Source } from './source.ts'
+import type { Source, Wanted } from './source.ts'
 import { Usage, type UsageOptions } from './usage.ts'
 
 export interface DispatcherOptions extends NodesOptions, UsageOptions {
@@ -127,8 +127,10 @@ export class Dispatcher {
     const items = this.source.take(wanted)
     if (Array.isArray(items)) return this.#deal(items)
     const returned = this.#nodes?.returned
+    // Clients expect all that is ready together, also if they cancel at the first message.
+    const all = this.#options.settings().priorityMax > 0 ? this.#takeAll(wanted, items) : items
     // What came back during the read must not be overtaken.
-    return items.then((read) =>
+    return all.then((read) =>
       this.#nodes?.returned === returned ? this.#deal(read) : this.#putBack(read),
     )
   }
@@ -164,7 +166,8 @@ export class Dispatcher {
 
   async #answer(node: Node, id: number, request: Request): Promise<void> {
     const isGet = request.type === 'get'
-    const items = await this.#take(request.type === 'peek' ? request.count : Number(isGet))
+    const count = request.type === 'peek' ? Math.min(request.count, takenMax) : Number(isGet)
+    const items = await this.#takeAll({ count, sizeBytes: takenBytesMax })
     if (this.#isClosed || this.source.hasEnded) return
     this.#isWoken = true
     // Meanwhile it may have been cancelled, or its session may have ended.
@@ -178,11 +181,11 @@ export class Dispatcher {
   }
 
   /** One take may end early, as at a change of priority. */
-  async #take(countMax: number): Promise<Item[]> {
+  async #takeAll({ count, sizeBytes }: Wanted, begun?: Promise<Item[]>): Promise<Item[]> {
     const items: Item[] = []
-    const wanted = { count: Math.min(countMax, takenMax), sizeBytes: takenBytesMax }
-    while (wanted.count > 0 && wanted.sizeBytes > 0) {
-      const taken = await this.source.take(wanted)
+    const wanted = { count, sizeBytes }
+    for (let next = begun; wanted.count > 0 && wanted.sizeBytes > 0; next = undefined) {
+      const taken = await (next ?? this.source.take(wanted))
       if (taken.length === 0) break
       items.push(...taken)
       wanted.count -= taken.length

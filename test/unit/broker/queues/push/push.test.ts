@@ -6,7 +6,8 @@ import {
   limitBytesPerLock,
   overrunBytesMax,
 } from '@samsa/broker/queues/push/limits'
-import { describe, expect, it } from 'vitest'
+import { ParcelBuilder } from '@samsa/broker/queues/push/parcel'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PushCluster, queueId, type TestQueue } from '../../../../support/push-cluster.ts'
 
 describe.each(['topic', 'memory'] as const)('a queue of the kind %s', (kind) => {
@@ -99,10 +100,13 @@ describe.each(['topic', 'memory'] as const)('a queue of the kind %s', (kind) => 
     expect([seen, cluster.dead]).toEqual([['a'], ['b:expired']])
   })
 
-  it('delivers by priority, up to the highest that the queue has', async () => {
+  it('delivers together and by priority, up to the highest that the queue has', async () => {
     const cluster = await open({ priorityMax: 5 })
     for (const text of '05391') await cluster.publish(text, { headers: { 'x-priority': text } })
+    const parcels = vi.spyOn(ParcelBuilder.prototype, 'build')
+    onTestFinished(() => parcels.mockRestore())
     expect((await cluster.consume(2)).seen.join('')).toBe('59310')
+    expect(parcels.mock.results.filter(({ value }) => value.bytes.length > 0)).toHaveLength(1)
   })
 
   it('applies a changed prefetch to credit that the leader already has', async () => {
