@@ -78,6 +78,7 @@ it('a broker that stops while it still leads leaves the locks to the next leader
   sharePartitions.beginStopping()
   connection.abort()
   await settled()
+  sharePartitions.openSession('group', 'member', new AbortController())
   expect(await (await elect()).acknowledge(7, answer(0, accept, 1))).toBeNull()
 })
 
