@@ -27,8 +27,8 @@ const stateBatches = array({
 // KIP-1226: finished offsets at or above the start offset.
 const deliveryCompleteCount = tagged(0, int32, { default: -1 })
 
-// Samsa's: no record from this offset on was delivered. 0: no mark; -1: unchanged.
-const deliveryMark = tagged(10_000, int64, { default: -1 })
+// No record from this offset on was delivered. 0: no mark; -1: unchanged.
+const samsaDeliveryMark = tagged(10_000, int64, { default: -1 })
 
 export const shareSnapshotKey = message(
   { name: 'ShareSnapshotKey', ...keyVersions },
@@ -46,7 +46,7 @@ export const shareSnapshotValue = message(
     createTimestamp: int64,
     writeTimestamp: int64,
     stateBatches,
-    deliveryMark,
+    samsaDeliveryMark,
   },
 )
 
@@ -61,6 +61,6 @@ export const shareUpdateValue = message(
     startOffset: int64,
     deliveryCompleteCount,
     stateBatches,
-    deliveryMark,
+    samsaDeliveryMark,
   },
 )

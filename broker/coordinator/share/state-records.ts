@@ -43,7 +43,13 @@ export type Update = Pick<
 
 export function snapshotRecord(key: SharePartitionKey, snapshot: Snapshot): KeyValueRecord {
   const { createdMs: createTimestamp, writtenMs: writeTimestamp, batches, ...rest } = snapshot
-  const value = { ...rest, createTimestamp, writeTimestamp, stateBatches: storedOf(batches) }
+  const value = {
+    ...rest,
+    createTimestamp,
+    writeTimestamp,
+    stateBatches: storedOf(batches),
+    samsaDeliveryMark: rest.deliveryMark ?? -1,
+  }
   return {
     key: keyOf(shareStateRecordTypes.snapshot, key),
     value: encodeVersioned(shareSnapshotValue, value, version),
@@ -51,20 +57,14 @@ export function snapshotRecord(key: SharePartitionKey, snapshot: Snapshot): KeyV
 }
 
 export function updateRecord(key: SharePartitionKey, update: Update): KeyValueRecord {
-  const {
-    snapshotEpoch,
-    leaderEpoch,
-    startOffset,
-    deliveryCompleteCount,
-    deliveryMark = -1,
-  } = update
+  const { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = update
   const stateBatches = storedOf(update.batches)
   const value = {
     snapshotEpoch,
     leaderEpoch,
     startOffset,
     deliveryCompleteCount,
-    deliveryMark,
+    samsaDeliveryMark: update.deliveryMark ?? -1,
     stateBatches,
   }
   return {
@@ -107,9 +107,10 @@ export function decodeStateKey(bytes: Buffer): DecodedKey | undefined {
 /** Throws DecodeError if the value cannot be decoded. */
 export function decodeSnapshot(bytes: Buffer): Snapshot {
   const value = decodeVersioned(shareSnapshotValue, bytes)
-  const { stateBatches, createTimestamp, writeTimestamp, ...rest } = value
+  const { stateBatches, createTimestamp, writeTimestamp, samsaDeliveryMark, ...rest } = value
   return {
     ...rest,
+    deliveryMark: samsaDeliveryMark,
     createdMs: createTimestamp,
     writtenMs: writeTimestamp,
     batches: batchesOf(stateBatches),
@@ -118,8 +119,8 @@ export function decodeSnapshot(bytes: Buffer): Snapshot {
 
 /** Throws DecodeError if the value cannot be decoded. */
 export function decodeUpdate(bytes: Buffer): Update {
-  const { stateBatches, ...rest } = decodeVersioned(shareUpdateValue, bytes)
-  return { ...rest, batches: batchesOf(stateBatches) }
+  const { stateBatches, samsaDeliveryMark, ...rest } = decodeVersioned(shareUpdateValue, bytes)
+  return { ...rest, deliveryMark: samsaDeliveryMark, batches: batchesOf(stateBatches) }
 }
 
 function storedOf(batches: readonly StateBatch[]) {

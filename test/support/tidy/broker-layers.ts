@@ -278,6 +278,7 @@ const queues = [
       ...wholeLog,
       'broker/partition/io',
       'broker/config/share-groups.ts',
+      'broker/coordinator/share/batch-pages.ts',
       'broker/queues/filter',
       'broker/queues/trace',
       'proto/record',
