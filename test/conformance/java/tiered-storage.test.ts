@@ -110,19 +110,20 @@ conformanceSuite('tiered storage', ['java', 'minio'], () => {
     })
 
     it('deletes records within the bucket, by request and by retention.bytes', async () => {
-      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 15 }] }]
-      await ask.client.send('deleteRecords', 2, { topics, timeoutMs: 30_000 })
-      expect(await offsets(-2, -4, 0)).toEqual([15, 40, 15])
-      expect(await ask.fetch({ t: 14 })).toMatchObject([{ error: 'OFFSET_OUT_OF_RANGE' }])
+      // One after the other: the sizes must not depend on a deletion that is still under way.
       expect(await alter({ 'retention.bytes': '3200000' })).toBe('NONE')
       await eventually(async () => expect(await offsets(-2)).toEqual([20]))
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 25 }] }]
+      await ask.client.send('deleteRecords', 2, { topics, timeoutMs: 30_000 })
+      expect(await offsets(-2, -4, 0)).toEqual([25, 40, 25])
+      expect(await ask.fetch({ t: 24 })).toMatchObject([{ error: 'OFFSET_OUT_OF_RANGE' }])
     })
 
     it('serves the bucket while copying is off, and drops it only when told to', async () => {
       const paused = { 'remote.log.copy.disable': 'true', 'local.retention.bytes': '-2' }
       expect(await alter({ ...paused, 'retention.bytes': '-1' })).toBe('NONE')
       expect((await eventually(() => ask.values('t'))).map(Number)).toEqual(
-        Array.from({ length: 35 }, (_, at) => 20 + at),
+        Array.from({ length: 30 }, (_, at) => 25 + at),
       )
       const off = { 'remote.storage.enable': 'false' }
       expect(await alter(off)).toBe('INVALID_CONFIG')
