@@ -101,6 +101,12 @@ const untilDone = (id: number, args: string[]) =>
   expect.poll(() => samsaOutput(client(id), args), patience).toBeDefined()
 const untilWell = (id: number) => untilDone(id, pageCommand('RECOVERY.md', /cluster status/))
 
+/** A broker's copy is up to a second behind, and may not even name the other brokers before. */
+function untilCopied(id: number): Promise<void> {
+  const saved = () => readFileSync(join(data(id), 'metadata.copy'), 'latin1')
+  return expect.poll(saved, patience).toContain('orders')
+}
+
 /** The founder may have added it. */
 async function untilVoter(broker: number, id: string): Promise<void> {
   const args = pageCommand('RECOVERY.md', /add/, { 2: id })
@@ -167,8 +173,7 @@ it(
     await start(1, 2)
     await untilWell(2)
     await samsa(2, 'topic create orders')
-    const saved = () => readFileSync(join(data(2), 'metadata.copy'), 'latin1')
-    await expect.poll(saved, patience).toContain('orders')
+    await untilCopied(2)
     await stop('SIGKILL', 1, 2)
     await loseDisks(1)
     writeFileSync(file(2), readFileSync(file(2), 'utf8').replace(grpc(2), grpc(3)))
@@ -188,6 +193,7 @@ it(
     configure([1, 2, 3], [4, 5])
     await start(1, 2, 3, 4, 5)
     await fill(4)
+    await untilCopied(5)
     await loseDisks(1, 2, 3)
     // One broker runs on, and the other has only its disk.
     await stop('SIGKILL', 5)
