@@ -62,8 +62,12 @@ function listIn(json: string, name: string): string[] {
 }
 
 /** About what a copy of the record takes in memory. */
-export function sizeOf({ value, headers }: MessageRecord): number {
-  let bytes = copyOverheadBytes + (value?.length ?? 0)
+export function sizeOf(record: MessageRecord): number {
+  return copyOverheadBytes + contentBytes(record)
+}
+
+export function contentBytes({ value, headers }: MessageRecord): number {
+  let bytes = value?.length ?? 0
   for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0)
   return bytes
 }

@@ -6,6 +6,7 @@ import type { Message } from '@samsa/proto/amqp/message'
 import { recordToMessage } from '@samsa/proto/amqp/records'
 import type { Consumer, Lock, QueueMessage, Receiver } from '../../queues/push/terms.ts'
 import { described, MessagingError, preconditionFailed } from '../errors.ts'
+import { contentBytes } from '../publish/stored.ts'
 import type { Queue } from '../topology/model.ts'
 import type { SessionContext } from './context.ts'
 import { replyQueue } from './direct-replies.ts'
@@ -190,7 +191,7 @@ export class Consumers {
   #deliveryOf(queue: Queue, record: QueueMessage, lock: Lock | null): Delivery {
     const { node, flow } = this.#session
     node.totals.delivered++
-    flow.onDelivered(sizeOf(record))
+    flow.onDelivered(contentBytes(record))
     // A policy may have changed since the consumer began.
     const timeoutMs =
       node.catalog.queueById(queue.id)?.consumerTimeoutMs ?? node.config().consumerTimeoutMs
@@ -206,12 +207,6 @@ function messageOf(queue: Queue, record: QueueMessage): Message {
   const headers = new Map(message.properties.headers)
   headers.set('x-delivery-count', longField(deliveryCount - 1))
   return { ...message, properties: { ...message.properties, headers } }
-}
-
-function sizeOf({ value, headers }: QueueMessage): number {
-  let bytes = value?.length ?? 0
-  for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0)
-  return bytes
 }
 
 /** Also refuses the arguments that RabbitMQ knows and Samsa does not implement. */
