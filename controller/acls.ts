@@ -1,6 +1,7 @@
 // Decides CreateAcls and DeleteAcls. Duplicate entries are stored once; invalid ones are refused
 // with Kafka's messages.
 
+import { aclFilterProblem, filterOfResource } from '@samsa/proto/mqtt/acl-filters'
 import { type Decision, noError, outcomeOf, Refusal } from './decision.ts'
 import type { AccessControlEntry, MetadataImage } from './image.ts'
 import type { NewRecord } from './records/record.ts'
@@ -162,6 +163,9 @@ function check(binding: AclBinding): void {
     )
   }
   if (binding.host === '') throw invalid('The host must not be empty; * is every host')
+  const filter = resourceType === types.topic ? filterOfResource(resourceName) : null
+  const problem = filter === null ? null : aclFilterProblem(filter, patternType === prefixed)
+  if (problem !== null) throw invalid(problem)
 }
 
 function checkFilter({ resourceType, patternType, operation, permissionType }: AclFilter): void {
