@@ -13,6 +13,10 @@ export const auditTopic = '__samsa_audit'
 export const traceTopic = '__message_trace'
 /** Holds the messages of delayed exchanges. */
 export const delayedTopic = '__delayed_messages'
+/** Gets the MQTT messages that match no rule. It is not internal. */
+export const mqttTopic = 'mqtt'
+export const mqttSessionsTopic = '__mqtt_sessions'
+export const mqttRetainedTopic = '__mqtt_retained'
 export const clusterMetadataTopic = '__cluster_metadata'
 
 const internalTopics: ReadonlySet<string> = new Set([
@@ -22,6 +26,8 @@ const internalTopics: ReadonlySet<string> = new Set([
   auditTopic,
   traceTopic,
   delayedTopic,
+  mqttSessionsTopic,
+  mqttRetainedTopic,
 ])
 
 /**

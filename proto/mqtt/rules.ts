@@ -1,0 +1,68 @@
+// The rules that give each MQTT name its Kafka topic, and their notation in samsa.mqtt.rules:
+// `FILTER=TOPIC` or `FILTER=TOPIC:2+4`, separated by commas. The first match wins. Pure.
+
+import { levelsMax } from './limits.ts'
+import { isValidFilter, sharedOf } from './names.ts'
+
+export const rulesConfig = 'samsa.mqtt.rules'
+/** Each publish is compared with them in turn. */
+export const rulesMax = 100
+
+export interface Rule {
+  readonly filter: string
+  readonly topic: string
+  /** The levels of a name, counted from 1, that choose the partition; empty for the whole name. */
+  readonly levels: readonly number[]
+}
+
+export class RuleError extends Error {
+  override readonly name = 'RuleError'
+}
+
+const notation = /^(.+)=([\w.-]+)(?::(\d+(?:\+\d+)*))?$/s
+
+/** Throws a RuleError. */
+export function parseRules(text: string): Rule[] {
+  const entries = text.trim() === '' ? [] : text.split(',')
+  if (entries.length > rulesMax) throw new RuleError(`There can be at most ${rulesMax} rules`)
+  return entries.map((entry) => {
+    const [, filter, topic, levels] = notation.exec(entry.trim()) ?? []
+    if (filter === undefined || topic === undefined) {
+      throw new RuleError(`Write the rule '${entry}' as FILTER=TOPIC or FILTER=TOPIC:LEVEL+LEVEL`)
+    }
+    return checked({ filter, topic, levels: levels?.split('+').map(Number) ?? [] })
+  })
+}
+
+/** Throws a RuleError. */
+export function formatRules(rules: readonly Rule[]): string {
+  const format = ({ filter, topic, levels }: Rule) =>
+    `${filter}=${topic}${levels.length > 0 ? ':' : ''}${levels.join('+')}`
+  return rules.map(checked).map(format).join(',')
+}
+
+function checked(rule: Rule): Rule {
+  const { filter, topic, levels } = rule
+  const demand = (holds: boolean, what: string) => {
+    if (!holds) throw new RuleError(`The rule for '${filter}' needs ${what}`)
+  }
+  demand(isValidFilter(filter) && sharedOf(filter) === null, 'a filter such as sensors/+/data/#')
+  demand(!/,|^\s|\s$/.test(filter), 'a filter without commas, or spaces at its ends')
+  demand(/^[\w.-]+$/.test(topic), "a topic of letters, digits, '.', '_' and '-'")
+  const depth = filter.endsWith('#') ? levelsMax : filter.split('/').length
+  const isLevel = (level: number) => Number.isInteger(level) && level >= 1 && level <= depth
+  demand(levels.every(isLevel) && levels.length <= depth, `levels from 1 to ${depth}`)
+  return rule
+}
+
+/** Whether some name matches both filters. */
+export function overlaps(one: string, other: string): boolean {
+  if (one.startsWith('$') !== other.startsWith('$')) return false
+  const [left, right] = [one.split('/'), other.split('/')]
+  for (let index = 0; ; index++) {
+    const [a, b] = [left[index], right[index]]
+    if (a === '#' || b === '#') return true
+    if (a === undefined || b === undefined) return a === b
+    if (a !== b && a !== '+' && b !== '+') return false
+  }
+}
