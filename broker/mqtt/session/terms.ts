@@ -1,0 +1,57 @@
+// What a connection and its session ask of each other, wherever the session is kept. Types only.
+
+import type { Delivery, Message, Subscription, Version, Will } from '@samsa/proto/mqtt/message'
+import type { MqttError } from '@samsa/proto/mqtt/reasons'
+import type { Actor } from '../rights.ts'
+
+/** A CONNECT whose log-in has succeeded. */
+export interface ConnectRequest {
+  /** Plain data: it is stored, and sent to other nodes. */
+  readonly actor: Actor
+  readonly version: Version
+  readonly cleanStart: boolean
+  /** Before 5.0: 0 with Clean Session, else `neverExpires`. */
+  readonly expirySeconds: number
+  readonly receiveMax: number
+  readonly will: Will | null
+}
+
+export interface ClientSocket {
+  /** After it was false, the socket calls `onRoom`. Some messages may be on their way meanwhile. */
+  readonly hasRoom: boolean
+  /** Sends CONNACK. */
+  accept(isSessionPresent: boolean): void
+  /** Sends PUBLISH; false if it is too large for the client. Must not call the session. */
+  deliver(message: Message, delivery: Delivery): boolean
+  /** Sends PUBREL. */
+  release(packetId: number): void
+  /** Refuses or disconnects the client. The socket then calls `close`, as after any other end. */
+  end(error: MqttError): void
+}
+
+export type AckType = 'puback' | 'pubrec' | 'pubcomp'
+
+/** Gets a reason code for each filter, or a single one. May be called at once. */
+export type OnAnswer = (reasons: readonly number[]) => void
+
+/** Before `accept`, only `close` may be called. */
+export interface ClientSession {
+  /** Until the answer, hold back the client's later packets, except acknowledgements and pings. */
+  subscribe(subscriptions: readonly Subscription[], onAnswer: OnAnswer): void
+  /** As for `subscribe`. */
+  unsubscribe(filters: readonly string[], onAnswer: OnAnswer): void
+  /**
+   * A PUBLISH of QoS 2, also a repeated one; answered when it is in its topic. Several may be under
+   * way: they keep their order in a partition, but their answers may not.
+   */
+  publishOnce(packetId: number, message: Message, onAnswer: OnAnswer): void
+  /** The client's PUBREL. */
+  release(packetId: number, onAnswer: OnAnswer): void
+  acknowledge(type: AckType, packetId: number, reason: number): void
+  onRoom(): void
+  /**
+   * Call it once for every session, when the connection's publishes are settled: its will and the
+   * client's next CONNACK wait for that. `expirySeconds` is that of a DISCONNECT.
+   */
+  close(how: { readonly sendsWill: boolean; readonly expirySeconds?: number | undefined }): void
+}
