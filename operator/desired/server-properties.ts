@@ -130,10 +130,16 @@ function quorumSettings({ cluster, node, controllers, clusterId }: NodeFacts): [
 
 const nameOf = ({ name }: Listener) => name.toUpperCase()
 
-/** Left out unless it is needed: older nodes refuse the key, and adding it restarts the pods. */
+/** Left out unless needed: older nodes refuse the keys, and adding one restarts the pods. */
 function protocolSettings(listeners: readonly Listener[]): [string, string][] {
   const map = listeners.flatMap((one) => (isKafka(one) ? [] : `${nameOf(one)}:${one.protocol}`))
-  return map.length === 0 ? [] : [['samsa.listener.protocol.map', map.join(',')]]
+  const anonymous = listeners.filter(
+    (one) => one.protocol === 'mqtt' && (one.authentication?.type ?? 'none') === 'none',
+  )
+  return Object.entries({
+    'samsa.listener.protocol.map': map.join(','),
+    'samsa.mqtt.anonymous.listeners': anonymous.map(nameOf).join(','),
+  }).filter(([, value]) => value !== '')
 }
 
 function advertised({ cluster, node, addresses }: NodeFacts): string {

@@ -1,6 +1,7 @@
 // The ACLs and quotas that the spec of a KafkaUser requires.
 
 import type { Acl, AclResourceType } from '@samsa/kafka-client/acls'
+import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import { keepRights, otherRights, type WantedRights } from '../cluster/keep-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
@@ -14,6 +15,7 @@ const resourceTypes = {
   group: 'group',
   cluster: 'cluster',
   transactionalId: 'transactional-id',
+  mqtt: 'topic',
 } as const satisfies Record<string, AclResourceType>
 
 const quotaKeys = {
@@ -51,13 +53,18 @@ export function asksForAny(user: KafkaUser): boolean {
   return asksForRights(user) || user.spec.quotas !== undefined
 }
 
+function resourceNameOf({ type, name = '' }: NonNullable<Spec['acls']>[number]['resource']) {
+  if (type === 'cluster') return clusterResource
+  return type === 'mqtt' ? mqttResourcePrefix + name : name
+}
+
 export function wantedAcls(user: KafkaUser): Acl[] {
   const principal = `User:${usernameOf(user)}`
   const acls = (user.spec.acls ?? []).flatMap(({ resource, operations, type, host }) =>
     operations.map(
       (operation): Acl => ({
         resourceType: resourceTypes[resource.type],
-        resourceName: resource.type === 'cluster' ? clusterResource : (resource.name ?? ''),
+        resourceName: resourceNameOf(resource),
         patternType:
           resource.patternType === 'prefix' && resource.type !== 'cluster' ? 'prefixed' : 'literal',
         principal,

@@ -1,5 +1,5 @@
 // KafkaCluster: a complete cluster in one resource, its spec and status. Parts of the spec are in
-// node-pools.ts, listeners.ts, cluster-policies.ts, bucket.ts and web-console.ts.
+// node-pools.ts, listeners.ts, cluster-policies.ts, mqtt.ts, bucket.ts and web-console.ts.
 
 import { bucket, bucketRules, givenBucket, restore, restored } from './bucket.ts'
 import { clusterName } from './cluster-name.ts'
@@ -13,6 +13,7 @@ import {
 } from './cluster-policies.ts'
 import { listeners } from './listeners.ts'
 import { clusterTemplates } from './metadata-template.ts'
+import { mqtt } from './mqtt.ts'
 import { nodePools } from './node-pools.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
 import { scalePaths, scaleRules, scaleTo } from './scale.ts'
@@ -55,6 +56,8 @@ export const forbiddenPrefixes = [
   'samsa.listener.',
   'samsa.log.encryption.',
   'samsa.machine',
+  'samsa.mqtt.anonymous.',
+  'samsa.mqtt.rules',
 ]
 
 const config = kafkaConfig("Broker configs under Kafka's names.", [
@@ -62,7 +65,7 @@ const config = kafkaConfig("Broker configs under Kafka's names.", [
     cel: `!self.exists(key, ${forbiddenPrefixes.map((prefix) => `key.startsWith('${prefix}')`).join(' || ')})`,
     message:
       'config may not hold settings that other fields of the spec decide: listeners, node and ' +
-      'controller identity, log directories, ssl, sasl and authorization',
+      'controller identity, log directories, MQTT rules, ssl, sasl and authorization',
   },
   {
     cel: "!('min.insync.replicas' in self) || !('default.replication.factor' in self) || int(self['min.insync.replicas']) <= int(self['default.replication.factor'])",
@@ -129,6 +132,7 @@ const spec = object(
       maxItems: 100,
       identity: 'set',
     }),
+    mqtt,
     authorization,
     certificates,
     encryption,

@@ -52,8 +52,8 @@ const acl = object(
       object(
         {
           type: required(
-            oneOf(['topic', 'group', 'cluster', 'transactionalId'], {
-              description: "Kafka's resource type.",
+            oneOf(['topic', 'group', 'cluster', 'transactionalId', 'mqtt'], {
+              description: "Kafka's resource type, or mqtt for a filter such as devices/%u/#.",
             }),
           ),
           name: text({ description: 'Its name, or the beginning of it.', maxLength: 249 }),
@@ -68,6 +68,15 @@ const acl = object(
             {
               cel: "self.type == 'cluster' || has(self.name)",
               message: 'name is required for a topic, a group and a transactionalId',
+            },
+            {
+              cel: "self.type != 'mqtt' || (has(self.name) && self.patternType == 'literal')",
+              message: 'mqtt needs a filter as its name, with /# in place of patternType prefix',
+            },
+            {
+              // The cluster would refuse such a denial, but take the permissions beside it.
+              cel: "self.type != 'mqtt' || !has(self.name) || !self.name.matches('^$|^[$]share/|[^/]([+#]|%[uc])|([+]|%[uc])[^/]|#.')",
+              message: 'a filter has +, #, %u and %c as whole levels, # last, and no $share',
             },
           ],
         },

@@ -57,7 +57,7 @@ const listener = object(
     port: required(
       integer({ description: 'Port of the pods and Services.', minimum: 1024, maximum: 65_535 }),
     ),
-    protocol: oneOf(['kafka', 'amqp', 'stomp', 'management'], {
+    protocol: oneOf(['kafka', 'amqp', 'stomp', 'mqtt', 'management'], {
       description:
         "kafka when absent; management is RabbitMQ's HTTP API. With the others any broker serves " +
         'any client, so there is only the bootstrap Service.',
@@ -164,9 +164,9 @@ const listener = object(
         message: 'nodes use the ports 8080, 19092, 19093 and 19094 themselves',
       },
       {
-        cel: `${isKafka} || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))`,
+        cel: `${isKafka} || self.protocol == 'mqtt' || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))`,
         message:
-          'other protocols than kafka need authentication scram-sha-512, scram-sha-256 or tls',
+          'amqp, stomp and management need authentication scram-sha-512, scram-sha-256 or tls',
       },
       {
         cel: `${isKafka} || !(has(self.brokers) || has(self.hostTemplate) || has(self.advertisedHostTemplate))`,

@@ -1,6 +1,7 @@
 // Step: sets the spec's broker configs that need no restart as cluster-wide dynamic configs, and
 // removes those that the spec no longer has. Reports what in the spec is invalid or has no effect.
 
+import { formatRules, RuleError, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { withoutEffect } from '../desired/without-effect.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { announceDynamicLoss } from './announce-loss.ts'
@@ -15,10 +16,15 @@ export const dynamicConfig: Step = {
   async run(pass) {
     const { problem, ignored } = checkConfig(pass)
     if (problem !== null) return { finding: bad('InvalidConfig', problem), againMs: null }
+    const rules = mqttRules(pass)
+    if (rules instanceof RuleError) {
+      return { finding: bad('InvalidConfig', `spec.mqtt.rules: ${rules.message}`), againMs: null }
+    }
     if (pass.live === null) {
       return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
     }
     const wanted = wantedDefaults(pass)
+    if (rules !== '') wanted[rulesConfig] = rules
     const present = await pass.admin.brokerDefaults(pass.signal)
     const changes: Record<string, string | null> = {}
     for (const [name, value] of Object.entries(wanted)) {
@@ -46,6 +52,16 @@ async function applied({ cluster, events }: Pass, ignored: readonly string[]): P
     await events.record(cluster, { type: 'Warning', reason: 'NoEffect', action: 'Configure', note })
   }
   return good('NoEffect', note)
+}
+
+function mqttRules({ cluster }: Pass): string | RuleError {
+  const rules = cluster.spec.mqtt?.rules ?? []
+  try {
+    return formatRules(rules.map((rule) => ({ ...rule, levels: rule.levels ?? [] })))
+  } catch (error) {
+    if (error instanceof RuleError) return error
+    throw error
+  }
 }
 
 function wantedDefaults({ cluster }: Pass): Record<string, string> {

@@ -1,6 +1,7 @@
-// Listeners for AMQP, STOMP and the management API: one Service each, and the cluster's users.
+// Listeners for AMQP, STOMP, MQTT and the management API: one Service each, and the cluster's users.
 
 import { connect } from 'amqplib'
+import { connectAsync } from 'mqtt'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { kinds, type Secret } from '../../../operator/kube/objects.ts'
 import { decoded } from '../../../operator/pki/authority.ts'
@@ -28,7 +29,9 @@ beforeAll(async () => {
       { ...listener('amqp', 5671), tls: true },
       listener('stomp', 61_613),
       listener('management', 15_672),
+      listener('mqtt', 1883),
     ],
+    mqtt: { rules: [{ filter: 'lost/#', topic: 'absent', levels: [2] }] },
     config: { 'default.replication.factor': 3, 'samsa.sasl.plain.without.tls.enable': 'true' },
   })
 })
@@ -46,7 +49,13 @@ it.each([
   expect((await apply('KafkaCluster', 'refused', spec)).text).toContain(reason)
 })
 
-it('a KafkaUser publishes by AMQP, and finds the message by HTTP and STOMP', async () => {
+it('the API server refuses a right on an invalid filter of MQTT', async () => {
+  const acls = [{ resource: { type: 'mqtt', name: 'a/#/b' }, operations: ['Read'] }]
+  const spec = { clusterRef: { name: cluster.name }, acls }
+  expect((await apply('KafkaUser', 'refused', spec)).text).toContain('whole levels')
+})
+
+it('a KafkaUser uses AMQP, HTTP, STOMP and MQTT', async () => {
   const { status } = await cluster.ready()
   const addressOf = (name: string) =>
     status?.listeners?.find((one) => one.name === name)?.bootstrap?.split(',')[0] ?? ''
@@ -76,4 +85,11 @@ it('a KafkaUser publishes by AMQP, and finds the message by HTTP and STOMP', asy
   stomp.send('SUBSCRIBE', { id: '1', destination: '/amq/queue/orders' })
   expect(await stomp.next()).toMatchObject({ command: 'MESSAGE', body: 'one' })
   stomp.close()
+
+  await kubectl('-n', namespace, 'wait', `kc/${cluster.name}`, '--for=condition=ConfigApplied')
+  const logIn = { username: 'alice', password, protocolVersion: 5, reconnectPeriod: 0 } as const
+  const device = await connectAsync(`mqtt://${addressOf('mqtt')}`, logIn, false)
+  await device.publishAsync('stored/a', 'one', { qos: 1 })
+  await expect(device.publishAsync('lost/a', 'two', { qos: 1 })).rejects.toThrow('Publish error')
+  await device.endAsync(true)
 })
