@@ -7,6 +7,12 @@ import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror
 import type { Reassignment } from '@samsa/kafka-client/partitions'
 import type { QueueInfo } from '@samsa/kafka-client/queues'
 
+export type {
+  MqttPage,
+  RetainedInfo,
+  Rule as MqttRule,
+  SessionInfo,
+} from '@samsa/kafka-client/mqtt'
 export type { BindingInfo, ConsumerInfo, QueueDescription } from '@samsa/kafka-client/queues'
 export type { Trace, TracedEvent } from '@samsa/kafka-client/traces'
 export type { BucketStatus, BucketTopic, DeletedTopic, PartitionProblem, Reassignment }

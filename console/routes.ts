@@ -7,6 +7,7 @@ import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
 import { listedRecordRoutes } from './api/listed-records.ts'
 import { mirrorRoutes } from './api/mirrors.ts'
+import { mqttRoutes } from './api/mqtt.ts'
 import { overviewRoutes } from './api/overview.ts'
 import { partitionRoutes } from './api/partitions.ts'
 import { purgeRoutes } from './api/purge.ts'
@@ -31,6 +32,7 @@ export const routes: readonly Route[] = [
   ...configRoutes,
   ...groupRoutes,
   ...queueRoutes,
+  ...mqttRoutes,
   ...transactionRoutes,
   ...mirrorRoutes,
   ...backupRoutes,

@@ -115,3 +115,8 @@ function linesOf(content: Buffer, decode: (line: Buffer, number: number) => stri
 export function visible(name: string): string {
   return name.replace(/[^ -~]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
+
+/** For users' text on a terminal: as `visible`, but letters and signs of all scripts stay. */
+export function printable(text: string): string {
+  return text.replace(/[\p{Other}\p{Separator}]/gu, visible)
+}

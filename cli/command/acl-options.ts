@@ -7,6 +7,7 @@ import {
   aclOperations,
   clusterResource,
 } from '@samsa/kafka-client/acls'
+import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import { UsageError } from '../errors.ts'
 import { flag, type OptionTable, repeated, text, type Values } from './options.ts'
 
@@ -15,6 +16,7 @@ export const aclOptions = {
   topic: text('NAME', 'A topic; * stands for all.'),
   group: text('NAME', 'A consumer group; * stands for all.'),
   transactionalId: text('NAME', 'A transactional id; * stands for all.'),
+  mqtt: text('FILTER', 'MQTT names; a level %u is the user name, and %c the client id.'),
   onCluster: flag('The cluster itself.'),
   prefixed: flag('Match all names that begin with the given one.'),
   operation: repeated('NAME', 'Read, Write, Describe, ..., or All; may be given several times.'),
@@ -36,9 +38,14 @@ export function resourceOf(options: AclOptions): AclFilter | null {
     const resourceName = options[option]
     return typeof resourceName === 'string' ? [{ resourceType, resourceName }] : []
   })
+  if (options.mqtt !== undefined) {
+    named.push({ resourceType: 'topic', resourceName: mqttResourcePrefix + options.mqtt })
+  }
   if (options.onCluster) named.push({ resourceType: 'cluster', resourceName: clusterResource })
   if (named.length > 1) {
-    throw new UsageError('give one of --topic, --group, --transactional-id and --on-cluster')
+    throw new UsageError(
+      'give one of --topic, --group, --transactional-id, --mqtt and --on-cluster',
+    )
   }
   const [resource] = named
   if (options.prefixed && (resource === undefined || options.onCluster)) {

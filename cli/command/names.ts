@@ -4,6 +4,7 @@
 
 import { isIP } from 'node:net'
 import type { Acl } from '@samsa/kafka-client/acls'
+import { aclFilterProblem, filterOfResource } from '@samsa/proto/mqtt/acl-filters'
 import { UsageError } from '../errors.ts'
 
 const topicName = /^[a-zA-Z0-9._-]+$/
@@ -16,17 +17,30 @@ export function checkAcl({ principal, host, ...resource }: Acl): void {
     )
   }
   if (host !== every) checkAddress('host', host)
-  if (resource.resourceType === 'topic') checkTopic(resource)
+  if (resource.resourceType !== 'topic') return
+  const filter = filterOfResource(resource.resourceName)
+  if (filter === null) checkTopic(resource)
+  else checkFilter(filter, resource)
+}
+
+function checkFilter(filter: string, acl: Pick<Acl, 'patternType' | 'operation'>): void {
+  const problem = aclFilterProblem(filter, acl.patternType === 'prefixed')
+  if (problem !== null) throw new UsageError(problem)
+  if (['Read', 'Write', 'All'].includes(acl.operation)) return
+  throw new UsageError('MQTT has the operations Read (subscribe), Write (publish) and All')
 }
 
 function checkTopic({ resourceName, patternType }: Pick<Acl, 'resourceName' | 'patternType'>) {
   if (topicName.test(resourceName)) return
   if (resourceName === every && patternType === 'literal') return
+  // The exchanges of RabbitMQ's clients, and their queues with reserved names.
+  if (/^(_vhost\.[\w-]+\.)?\/(exchange|queue)\/[^*]*$/.test(resourceName)) return
   const prefix = resourceName.replace(/\*$/, '')
   const fix = topicName.test(prefix)
     ? `for all that begin so, write --topic ${prefix} --prefixed`
     : 'write letters, digits, dots, underscores and hyphens, or * alone for every topic'
-  throw new UsageError(`no topic can have the name '${resourceName}': ${fix}`)
+  const mqtt = /[/+#]/.test(resourceName) ? '; for a filter of MQTT, use --mqtt' : ''
+  throw new UsageError(`no topic can have the name '${resourceName}': ${fix}${mqtt}`)
 }
 
 /** Clients are matched by IP address; host names are not resolved. */

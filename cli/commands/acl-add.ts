@@ -15,6 +15,7 @@ export const aclAdd = defineClientCommand({
   notes: `Examples:
   samsa acl add --principal User:alice --topic orders --operation Read --operation Describe
   samsa acl add --principal User:alice --group billing- --prefixed --operation Read
+  samsa acl add --principal 'User:*' --mqtt 'devices/%u/#' --operation Read --operation Write
   samsa acl add --principal User:mallory --topic '*' --operation All --deny`,
   async run({ options, cluster, io, json }) {
     const resource = resourceOf(options)
@@ -22,7 +23,7 @@ export const aclAdd = defineClientCommand({
     const { resourceType, resourceName } = resource ?? {}
     if (principal === undefined || resourceType === undefined || resourceName === undefined) {
       throw new UsageError(
-        'give --principal and one of --topic, --group, --transactional-id and --on-cluster',
+        'give --principal and one of --topic, --group, --transactional-id, --mqtt and --on-cluster',
       )
     }
     const operations = operationsOf(options)

@@ -93,6 +93,9 @@ async function rights({ cluster, query, user }: Call): Promise<RightsAnswer> {
     resourceType: wordField(fields, 'type', resourceTypes),
     resourceName: textField(fields, 'name'),
   }
+  if (question.resourceType === 'topic' && question.resourceName.startsWith('/mqtt/')) {
+    throw new HttpError(400, 'this check does not know the filters of MQTT: see the list of ACLs')
+  }
   try {
     const answer = answerOf(await listAcls(cluster, {}), question)
     const isOwn = user !== null && question.principal === `User:${user}`

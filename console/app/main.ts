@@ -13,6 +13,7 @@ import { Group } from './views/group.ts'
 import { Groups } from './views/groups.ts'
 import { LogIn } from './views/log-in.ts'
 import { Mirrors } from './views/mirrors.ts'
+import { Mqtt } from './views/mqtt.ts'
 import { Node } from './views/node.ts'
 import { Overview } from './views/overview.ts'
 import { ProblemPartitions } from './views/partitions.ts'
@@ -57,6 +58,8 @@ function viewOf({ path, query }: Place, mayChange: boolean): JSX.Element {
       return name === undefined || part === undefined
         ? h(Queues, { query })
         : h(Queue, { key: pathTo(name, part), vhost: name, queue: part, part: path[3], mayChange })
+    case 'mqtt':
+      return h(Mqtt, { part: name, query, mayChange })
     case 'mirrors':
       return h(Mirrors, {})
     case 'backup':

@@ -18,6 +18,7 @@ import {
 import { bucketAnswer, bucketQuery, bucketTag } from './bucket.ts'
 import { managementAnswer, managementRequest, managementTag } from './management.ts'
 import { mirrorsAnswer, mirrorsTag } from './mirrors.ts'
+import { mqttAdminAnswer, mqttAdminRequest, mqttAdminTag } from './mqtt-admin.ts'
 
 export const describeClusterRequest = message(
   { name: 'DescribeClusterRequest', versions: '0-2', flexible: '0+' },
@@ -31,6 +32,7 @@ export const describeClusterRequest = message(
     samsaManagement: tagged(managementTag, nullable(taggedStruct(managementRequest)), {
       default: null,
     }),
+    samsaMqtt: tagged(mqttAdminTag, nullable(taggedStruct(mqttAdminRequest)), { default: null }),
   },
 )
 
@@ -56,5 +58,6 @@ export const describeClusterResponse = message(
     samsaManagement: tagged(managementTag, nullable(taggedStruct(managementAnswer)), {
       default: null,
     }),
+    samsaMqtt: tagged(mqttAdminTag, nullable(taggedStruct(mqttAdminAnswer)), { default: null }),
   },
 )

@@ -15,6 +15,7 @@ const views = [
   { path: '/topics', title: 'Topics' },
   { path: '/groups', title: 'Consumer groups' },
   { path: '/queues', title: 'Queues' },
+  { path: '/mqtt', title: 'MQTT' },
   { path: '/transactions', title: 'Transactions' },
   { path: '/mirrors', title: 'Mirrors' },
   { path: '/backup', title: 'Backup' },

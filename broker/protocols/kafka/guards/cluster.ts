@@ -1,8 +1,9 @@
 // Guards of APIs for the whole cluster: a single right decides about the complete request.
-// DescribeCluster needs none, except for its authorized operations, mirrors and the bucket. The
-// management API, which it also carries, checks rights by itself.
+// DescribeCluster needs none, except for its authorized operations, mirrors, the bucket and MQTT.
+// The management API, which it also carries, checks rights by itself.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
+import type { Rights } from '../../../access/authorization/authorizer.ts'
 import type { Guard } from './guard.ts'
 import { clusterOperations } from './topics.ts'
 
@@ -12,15 +13,29 @@ const errorMessage = errorByName('CLUSTER_AUTHORIZATION_FAILED').text
 export const describeCluster: Guard<'describeCluster'> = (request, rights) => {
   const { samsaMirrors, samsaBucket } = request
   const isRefused = Boolean(samsaMirrors || samsaBucket) && !rights.canOnCluster('DESCRIBE')
+  const mqtt = request.samsaMqtt && mqttRefusal(request.samsaMqtt.action, rights)
   return {
-    request: isRefused ? { ...request, samsaMirrors: false, samsaBucket: null } : request,
+    request: {
+      ...request,
+      ...(isRefused && { samsaMirrors: false, samsaBucket: null }),
+      ...(mqtt && { samsaMqtt: null }),
+    },
     complete: (response) => ({
       ...response,
       ...clusterOperations(response.clusterAuthorizedOperations, rights),
       ...(isRefused && samsaMirrors && { samsaMirrors: { errorCode, errorMessage } }),
       ...(isRefused && samsaBucket && { samsaBucket: { errorCode, errorMessage } }),
+      ...(mqtt && { samsaMqtt: mqtt }),
     }),
   }
+}
+
+function mqttRefusal(action: string, rights: Rights) {
+  // These are checked name by name.
+  if (action === 'retained' || action === 'delete-retained') return null
+  const operation = action === 'sessions' ? 'DESCRIBE' : 'ALTER'
+  if (rights.canOnCluster(operation)) return null
+  return { errorCode, errorMessage: `this needs ${operation} on the cluster`, page: null }
 }
 
 export const describeAcls: Guard<'describeAcls'> = (request, rights) =>

@@ -10,6 +10,7 @@ import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { allClusterOperations } from './shared/authorized-operations.ts'
 import { bucketAnswer } from './shared/bucket.ts'
 import { mirrorsAnswer } from './shared/mirrors.ts'
+import { mqttAnswer } from './shared/mqtt.ts'
 import { endpointOf, ListenerView } from './shared/topic-view.ts'
 
 const endpointTypes = { broker: 1, controller: 2 } as const
@@ -32,17 +33,22 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, c
       ? allClusterOperations
       : operationsNotAsked,
   }
-  if (!request.samsaMirrors && !request.samsaBucket && !request.samsaManagement) return response
+  if (
+    !(request.samsaMirrors || request.samsaBucket || request.samsaManagement || request.samsaMqtt)
+  )
+    return response
+  const caller = { principal, host, listener }
   return Promise.all([
     request.samsaMirrors ? mirrorsAnswer(services.mirrors.reports(), services) : null,
     request.samsaBucket && bucketAnswer(services.tiering.report(request.samsaBucket.topics)),
-    request.samsaManagement &&
-      services.management({ principal, host, listener }, request.samsaManagement),
-  ]).then(([samsaMirrors, samsaBucket, samsaManagement]) => ({
+    request.samsaManagement && services.management(caller, request.samsaManagement),
+    request.samsaMqtt && mqttAnswer(request.samsaMqtt, caller, services),
+  ]).then(([samsaMirrors, samsaBucket, samsaManagement, samsaMqtt]) => ({
     ...response,
     samsaMirrors,
     samsaBucket,
     samsaManagement,
+    samsaMqtt,
   }))
 }
 

@@ -1,0 +1,79 @@
+// `samsa mqtt rules`, `add-rule` and `remove-rule`: which topics store which of MQTT's names.
+
+import { lastRule, listRules, type Rule, setRules } from '@samsa/kafka-client/mqtt'
+import { overlaps } from '@samsa/proto/mqtt/rules'
+import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
+import type { Io } from '../command/io.ts'
+import { integer, integers } from '../command/options.ts'
+import { CommandError } from '../errors.ts'
+import { note, printJson, printTable } from '../format/print.ts'
+import type { Column } from '../format/table.ts'
+
+async function printRules(io: Io, json: boolean, rules: readonly Rule[]): Promise<void> {
+  const columns: Column<Rule>[] = [
+    { title: 'POSITION', value: (rule) => rules.indexOf(rule) + 1 || null },
+    { title: 'FILTER', value: ({ filter }) => filter },
+    { title: 'TOPIC', value: ({ topic }) => topic },
+    { title: 'LEVELS', value: ({ levels }) => levels.join() || 'all' },
+  ]
+  await (json ? printJson(io, rules) : printTable(io, columns, [...rules, lastRule]))
+}
+
+export const mqttRules = defineClientCommand({
+  positionals: '',
+  options: {},
+  notes: `The first rule that matches a name gives its topic, and LEVELS of the name choose the
+partition. Other names go to the topic mqtt.`,
+  run: async ({ cluster, io, json }) => await printRules(io, json, await listRules(cluster)),
+})
+
+export const mqttAddRule = defineClientCommand({
+  positionals: '<filter> <topic>',
+  positionalsMin: 2,
+  positionalsMax: 2,
+  options: {
+    levels: integers('N,N', 'The levels of a name that choose its partition, from 1; else all.'),
+    position: integer('N', 'Its place among the rules; by default the last.', { min: 1 }),
+  },
+  notes: `Replaces a rule with the same filter, in its place. The topic must exist. Messages from
+before and after the change may reach a subscriber out of order. On Kubernetes, set
+spec.mqtt.rules instead.
+
+Example:
+  samsa mqtt add-rule 'sensors/#' telemetry --levels 2`,
+  async run({ options, positionals: [filter = '', topic = ''], cluster, io, json }) {
+    await cluster.retrying(() => cluster.refresh([topic]))
+    const before = await listRules(cluster)
+    const others = before.filter((rule) => rule.filter !== filter)
+    const former = before.findIndex((rule) => rule.filter === filter) + 1
+    const index = (options.position ?? (former || before.length + 1)) - 1
+    const rules = others.toSpliced(index, 0, { filter, topic, levels: options.levels ?? [] })
+    await setRules(cluster, rules)
+    await printRules(io, json, rules)
+    const rival = others.slice(0, index).find((rule) => overlaps(rule.filter, filter))
+    if (rival === undefined) return
+    const fix = `--position ${rules.indexOf(rival) + 1} puts the new rule before it`
+    await note(io, `names that also match ${rival.filter} go to ${rival.topic}; ${fix}`)
+  },
+})
+
+export const mqttRemoveRule = defineClientCommand({
+  positionals: '<filter>',
+  positionalsMin: 1,
+  positionalsMax: 1,
+  options: { yes: yesOption },
+  notes: 'The topic keeps its records, but sessions that are behind may not get them any more.',
+  async run(invocation) {
+    const { positionals, cluster, io, json } = invocation
+    const [filter] = positionals
+    await confirm(invocation, () => [`Sessions may lose their queued messages under ${filter}.`])
+    const before = await listRules(cluster)
+    const rules = before.filter((rule) => rule.filter !== filter)
+    if (rules.length === before.length) {
+      throw new CommandError(`no rule has the filter '${filter}'; 'samsa mqtt rules' lists them`)
+    }
+    await setRules(cluster, rules)
+    await printRules(io, json, rules)
+  },
+})
