@@ -1,10 +1,10 @@
 // Configs of topics, groups and brokers that nodes of earlier versions do not know. As the active
 // controller, such a node would refuse every further change of a resource that has one. So they can
 // be added only while share.version is finalized, which no such node supports.
-// Those of samsa.queue.version also need all brokers to support that.
+// Those of samsa.queue.version and samsa.mqtt.version need all brokers to support that.
 
 import { Refusal } from './decision.ts'
-import { queueVersion, shareVersion } from './features.ts'
+import { mqttVersion, queueVersion, shareVersion } from './features.ts'
 import type { ConfigOverrides, ConfigResource, MetadataImage } from './image.ts'
 
 /** Names or name prefixes of these configs, by resource type. */
@@ -38,9 +38,17 @@ export function needsQueueVersion(name: string): boolean {
   return ofQueueVersion.some((start) => name.startsWith(start))
 }
 
-function checkQueueVersion({ brokers }: MetadataImage, config: string): void {
+/** The feature that the first use of a config finalizes; null if there is none. */
+export function finalizedBy(config: string): string | null {
+  if (config.startsWith('samsa.mqtt.')) return mqttVersion.name
+  return needsQueueVersion(config) ? queueVersion.name : null
+}
+
+function checkBrokers({ brokers }: MetadataImage, config: string): void {
+  const feature = finalizedBy(config)
+  if (feature === null) return
   for (const { id, features } of brokers.values()) {
-    if (features.some(({ name }) => name === queueVersion.name)) continue
+    if (features.some(({ name }) => name === feature)) continue
     const why = `Upgrade all nodes first: broker ${id} does not support ${config}.`
     throw new Refusal('INVALID_CONFIG', why)
   }
@@ -58,7 +66,7 @@ export function checkConfigFeatures(
   { before, after }: { readonly before: ConfigOverrides; readonly after: ConfigOverrides },
 ): void {
   for (const name of after.keys()) {
-    if (needsQueueVersion(name)) checkQueueVersion(image, name)
+    checkBrokers(image, name)
     const feature = before.has(name) ? null : neededFeature(type, name)
     if (feature === null || (image.features.get(feature) ?? 0) > 0) continue
     throw new Refusal(

@@ -3,7 +3,7 @@
 // supports it, and lowered only if no metadata depends on it.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { holderOfFeature, holderOfRecords, needsQueueVersion } from './config-features.ts'
+import { finalizedBy, holderOfFeature, holderOfRecords } from './config-features.ts'
 import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import {
@@ -15,6 +15,7 @@ import {
   metadataLevelFeature,
   minInsyncReplicasUnset,
   mirrorVersion,
+  mqttVersion,
   queueVersion,
   supportedFeatures,
 } from './features.ts'
@@ -33,6 +34,7 @@ const neverLowered = [
   mirrorVersion.name,
   bucketVersion.name,
   queueVersion.name,
+  mqttVersion.name,
 ]
 
 export function updateFeatures(
@@ -79,13 +81,14 @@ export function finalized(
 }
 
 /** For every request that can set configs; checkConfigFeatures has looked at the brokers. */
-export function withQueueVersion(image: MetadataImage, records: readonly NewRecord[]) {
-  const isFirstUse =
-    !image.features.has(queueVersion.name) &&
-    records.some(
-      (one) => one.type === 'config' && one.value !== null && needsQueueVersion(one.name),
-    )
-  return isFirstUse ? [featureRecord(queueVersion.name, 1), ...records] : records
+export function withFeatures(image: MetadataImage, records: readonly NewRecord[]) {
+  const added = new Set<string>()
+  for (const one of records) {
+    const name = one.type === 'config' && one.value !== null ? finalizedBy(one.name) : null
+    if (name !== null && !image.features.has(name)) added.add(name)
+  }
+  if (added.size === 0) return records
+  return [...Array.from(added, (name) => featureRecord(name, 1)), ...records]
 }
 
 function levelOf(image: MetadataImage, name: string): number {

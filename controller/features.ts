@@ -49,6 +49,9 @@ export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 1 } as
 /** RabbitMQ's model, and the configs of queues that came with it. The first use finalizes it. */
 export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 1 } as const
 
+/** MQTT's topics and configs. The first client or config finalizes it. */
+export const mqttVersion = { name: 'samsa.mqtt.version', min: 0, max: 1 } as const
+
 export function hasHeldVersion({ features }: MetadataImage): boolean {
   return (features.get(heldVersion.name) ?? 0) >= 1
 }
@@ -78,6 +81,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: mirrorVersion.name, minVersion: mirrorVersion.min, maxVersion: mirrorVersion.max },
   { name: bucketVersion.name, minVersion: bucketVersion.min, maxVersion: bucketVersion.max },
   { name: queueVersion.name, minVersion: queueVersion.min, maxVersion: queueVersion.max },
+  { name: mqttVersion.name, minVersion: mqttVersion.min, maxVersion: mqttVersion.max },
 ]
 
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */

@@ -28,7 +28,7 @@ import {
   renewDelegationToken,
 } from './delegation-tokens.ts'
 import { ControllerError, MetadataRecordError } from './errors.ts'
-import { updateFeatures, withQueueVersion } from './feature-updates.ts'
+import { updateFeatures, withFeatures } from './feature-updates.ts'
 import { bootstrapRecords } from './features.ts'
 import { FormerTopics } from './former-topics.ts'
 import { diffImages } from './image/delta.ts'
@@ -433,7 +433,7 @@ export class QuorumController implements Controller, MetadataLogListener {
       })
       return response
     }
-    const encoded = withQueueVersion(this.#decided, records).map(encodeRecord)
+    const encoded = withFeatures(this.#decided, records).map(encodeRecord)
     const draft = new MetadataDraft(this.#decided)
     for (const bytes of encoded) replay(draft, decodeRecord(bytes))
     this.#decided = draft.finish(this.#decided.offset + encoded.length, this.#leader.leaderId).image

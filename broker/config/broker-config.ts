@@ -456,6 +456,10 @@ function samsaFields(values: BrokerValues) {
       keyFile: values.string('samsa.log.encryption.key.file'),
     },
     consumerTimeoutMs: values.number('samsa.consumer.timeout.ms'),
+    mqttAnonymousListeners: values
+      .list('samsa.mqtt.anonymous.listeners')
+      .map((name) => name.toUpperCase()),
+    mqttRetainedBytesMax: values.number('samsa.mqtt.retained.max.bytes'),
     logLevel: values.string('samsa.log.level') ?? 'info',
   }
 }

@@ -2,8 +2,13 @@
 // cross-checks.ts, topic-configs.ts and group-configs.ts.
 
 import { isIPv4 } from 'node:net'
-import { topicNameProblem } from '@samsa/controller/topic-names'
+import {
+  clusterMetadataTopic,
+  isInternalTopic,
+  topicNameProblem,
+} from '@samsa/controller/topic-names'
 import type { Address } from '@samsa/proto/address'
+import { parseRules, RuleError } from '@samsa/proto/mqtt/rules'
 import { FilterError } from './filter/filter-error.ts'
 import { parseFilter } from './filter/parse.ts'
 import { ConfigError, type ConfigValue, formatValue, invalidValue } from './value.ts'
@@ -153,6 +158,20 @@ export const headerFilter: Check = accepts('a filter, or empty', (value) => {
     return undefined
   } catch (error) {
     if (error instanceof FilterError) return error.message
+    throw error
+  }
+})
+
+export const mqttRules: Check = accepts('rules, or empty', (value) => {
+  try {
+    for (const { topic } of parseRules(String(value))) {
+      const isInternal = isInternalTopic(topic) || topic === clusterMetadataTopic
+      const problem = isInternal ? `${topic} is an internal topic` : topicNameProblem(topic)
+      if (problem !== null) return problem
+    }
+    return undefined
+  } catch (error) {
+    if (error instanceof RuleError) return error.message
     throw error
   }
 })

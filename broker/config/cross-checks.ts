@@ -3,6 +3,7 @@
 
 import { isIP } from 'node:net'
 import type { Endpoint } from '@samsa/controller/image'
+import { rulesConfig } from '@samsa/proto/mqtt/rules'
 import type { BrokerConfig } from './broker-config.ts'
 import { checkBucket } from './bucket.ts'
 import { isLoopback } from './checks.ts'
@@ -41,6 +42,10 @@ export function brokerConfigProblems(config: BrokerConfig): string[] {
   findings.attempt(null, () => checkNodeSecurity(config))
   checkAuthorizer(values, demand)
   checkQuorum(config, demand)
+  demand(
+    !values.layers.file.get(rulesConfig) && !values.layers.dynamicBroker.has(rulesConfig),
+    `${rulesConfig} must be the same on all nodes: set it for the cluster, by samsa mqtt rules`,
+  )
   findings.attempt(null, () => checkGroupDefaults(values))
   return findings.problems
 }

@@ -4,7 +4,7 @@
 import { configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
 import { finalized } from '../feature-updates.ts'
-import { bucketVersion, mirrorVersion, queueVersion } from '../features.ts'
+import { bucketVersion, mirrorVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import { newPartition, placeNew } from '../partitions.ts'
 import { skipUsedProducerIds, unusedProducerId } from '../producer-ids.ts'
@@ -60,14 +60,12 @@ export function restorePart(
     }
     const records = encoded.map(decodeRecord).filter((record) => isWanted(image, record, nowMs))
     const hasMirror = records.some(({ type }) => type === 'mirror')
-    const hasQueues = records.some(
-      (one) => one.type === 'featureLevel' && one.name === queueVersion.name,
-    )
+    const features = records.filter((one) => one.type === 'featureLevel')
     const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
     return [
       ...finalized(image, bucketVersion.name, context),
       ...(hasMirror ? finalized(image, mirrorVersion.name, context) : []),
-      ...(hasQueues ? finalized(image, queueVersion.name, context) : []),
+      ...features.flatMap(({ name }) => finalized(image, name, context)),
       skipUsedProducerIds(image, nowMs),
       ...records,
       ...missing.flatMap((topic) => topicRecords(image, topic, context)),

@@ -1,6 +1,6 @@
 // Samsa's own broker configs. All start with `samsa.`.
 
-import { atLeast, hostAndPort, listOf, oneOf } from '../checks.ts'
+import { atLeast, hostAndPort, listOf, mqttRules, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
 
 /** The kinds of audit events. */
@@ -15,7 +15,7 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   list('samsa.listener.protocol.map', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
     effective:
-      "Listeners that are not for Kafka's clients, as NAME:amqp, NAME:stomp or NAME:management.",
+      "Listeners that are not for Kafka's clients, as NAME:amqp, :stomp, :mqtt or :management.",
   }),
   flag('samsa.guest.enable', false, 'low', {
     effective: 'Whether guest/guest logs in on AMQP, STOMP and management listeners on loopback.',
@@ -29,6 +29,22 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     check: atLeast(0),
     dynamic: 'cluster-wide',
     effective: 'Time for a consumer of AMQP or STOMP to acknowledge a message; 0: no limit.',
+  }),
+  list('samsa.mqtt.anonymous.listeners', [], 'medium', {
+    check: listOf({ empty: 'allowed' }),
+    effective: 'MQTT listeners that admit clients without a log-in, as User:ANONYMOUS.',
+  }),
+  list('samsa.mqtt.rules', [], 'medium', {
+    check: mqttRules,
+    dynamic: 'cluster-wide',
+    effective:
+      'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; the first match wins. Only ' +
+      'as a dynamic config of the cluster.',
+  }),
+  long('samsa.mqtt.retained.max.bytes', 134_217_728, 'low', {
+    check: atLeast(0),
+    dynamic: 'cluster-wide',
+    effective: 'Memory for retained messages; more are stored, but not sent until it is raised.',
   }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,
@@ -100,7 +116,7 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   }),
   flag('samsa.sasl.plain.without.tls.enable', false, 'low', {
     effective:
-      'Whether listeners without TLS may take passwords in clear: PLAIN, AMQP, STOMP, management.',
+      'Whether listeners without TLS may take passwords: PLAIN, AMQP, STOMP, MQTT, management.',
   }),
   flag('samsa.sasl.oauthbearer.without.tls.enable', false, 'low', {
     effective: 'Whether SASL_PLAINTEXT listeners may offer OAUTHBEARER: tokens are sent in clear.',

@@ -6,6 +6,7 @@ import type { ConfigEntry, CreateTopicResult, NewTopic } from '@samsa/controller
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { firstCopies } from '../../config/internal-topics.ts'
+import { isOfMqtt, newMqttTopic } from '../../config/mqtt.ts'
 import { type Asked, askController } from './ask-controller.ts'
 import type { BrokerServices } from './services.ts'
 
@@ -31,6 +32,7 @@ export function autoCreateTopics(
 
 /** The settings of a new topic; internal topics have their own. */
 function newTopic(name: string, config: BrokerConfig, image: MetadataImage): NewTopic {
+  if (isOfMqtt(name, config)) return newMqttTopic(name, config, image)
   switch (name) {
     case offsetsTopic:
       return {

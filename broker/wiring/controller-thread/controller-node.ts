@@ -27,6 +27,7 @@ import { probe } from '@samsa/raft/grpc/probe'
 import { applyChanges, replaceOverrides } from '../../config/alter.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { internalTopicCopies } from '../../config/internal-topics.ts'
+import { mqttCopies } from '../../config/mqtt.ts'
 import type { DirectoryLock } from '../../disk/disk.ts'
 import type { DirectoryLease } from '../../disk/lease/directory-lease.ts'
 import { lockAndLease, waitingForLease } from '../../disk/lease/leased-disk.ts'
@@ -344,7 +345,10 @@ export class ControllerNode {
 
   #makeGrower(): ActiveRounds {
     const { config, events } = this.#options
-    const wanted = () => [...internalTopicCopies(config), ...queueCopies(this.#controller.image())]
+    const wanted = () => {
+      const image = this.#controller.image()
+      return [...internalTopicCopies(config), ...queueCopies(image), ...mqttCopies(image)]
+    }
     const rounds = new CopiesRounds({
       image: () => this.#controller.image(),
       hasAllCopies: (image) => hasAllCopies(image, wanted()),

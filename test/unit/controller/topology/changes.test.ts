@@ -3,7 +3,7 @@
 import { restoreParts } from '@samsa/broker/partition/tiering/restore-plan'
 import { restorePart } from '@samsa/controller/bucket/restore'
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
-import { withQueueVersion } from '@samsa/controller/feature-updates'
+import { withFeatures } from '@samsa/controller/feature-updates'
 import { featureRecord, queueVersion } from '@samsa/controller/features'
 import { encodedSnapshot, imageOfSnapshot } from '@samsa/controller/image/snapshot'
 import { createPartitions } from '@samsa/controller/partitions'
@@ -128,7 +128,7 @@ describe('definitions', () => {
     const topics = [newTopic('t', { configs: [{ name: 'queue.groups', value: 'g' }] })]
     const create = () =>
       createTopics(cluster.image, { topics, validateOnly: false }, cluster.context)
-    expect(withQueueVersion(cluster.image, create().records)[0]).toEqual(
+    expect(withFeatures(cluster.image, create().records)[0]).toEqual(
       featureRecord(queueVersion.name, 1),
     )
     cluster.apply([brokerRecordOf({ id: 2, features: [] })])
