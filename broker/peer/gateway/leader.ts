@@ -2,11 +2,13 @@
 // recognizes repeated batches and gaps (log/producer/serials.ts).
 
 import type { MetadataImage } from '@samsa/controller/image'
-import type { AbortedTransaction } from '../../log/partition-log.ts'
+import { compressionId } from '@samsa/proto/record/batch'
+import { batchPositions } from '@samsa/proto/record/batches'
+import { type AbortedTransaction, wholeLog } from '../../log/partition-log.ts'
 import { acked } from '../../partition/io/append.ts'
 import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import { QueueFullError } from '../../partition/io/full-error.ts'
-import { readForConsumer, visibleEnd } from '../../partition/io/read.ts'
+import { readForConsumer, readTail, visibleEnd } from '../../partition/io/read.ts'
 import { RecordsWait } from '../../partition/io/wait.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -35,10 +37,19 @@ export interface ReadCall extends Place {
   readonly committed: boolean
   /** Time to wait for records at the end of the log. */
   readonly waitMs: number
+  /** The batches may be left out if none of them has this text. */
+  readonly containing?: string
+}
+
+export interface LeaderRead extends ReadCall {
+  readonly leaderEpoch: number
 }
 
 export interface ReadAnswer {
+  /** That of the call, or the start or end of the log if it lies outside. */
+  readonly offset: number
   readonly nextOffset: number
+  readonly endOffset: number
   readonly abortedTransactions: readonly AbortedTransaction[] | null
   readonly bytes: readonly [batches: Buffer]
 }
@@ -64,11 +75,21 @@ export async function appendHere(call: AppendCall, options: LeaderOptions): Prom
   }
 }
 
-export async function readHere(call: ReadCall, options: LeaderOptions): Promise<ReadAnswer> {
-  const { offset, committed, waitMs } = call
+export async function readHere(call: LeaderRead, options: LeaderOptions): Promise<ReadAnswer> {
+  const { committed, waitMs, containing } = call
   const partition = ledPartition(call, options)
-  const { log } = await partition.lead()
-  if (waitMs > 0 && offset >= visibleEnd(log, committed)) {
+  const { log, leaderEpoch, isCaughtUp } = await partition.lead()
+  // The caller would take the lower end of a former or a new leader for a truncation.
+  if (leaderEpoch !== call.leaderEpoch || !isCaughtUp) {
+    throw new BrokerError('OFFSET_NOT_AVAILABLE', 'the leader of the partition is changing')
+  }
+  const endOffset = visibleEnd(log, committed)
+  const within = call.offset > log.logEndOffset ? endOffset : call.offset
+  const offset = Math.max(within, wholeLog(log).logStartOffset)
+  if (offset >= endOffset) {
+    if (waitMs === 0 || offset !== call.offset) {
+      return { offset, nextOffset: offset, endOffset, abortedTransactions: null, bytes: [none] }
+    }
     const wait = new RecordsWait()
     const terms = {
       bytesMin: 1,
@@ -79,14 +100,20 @@ export async function readHere(call: ReadCall, options: LeaderOptions): Promise<
     await new Promise<void>((resolve) => wait.begin(terms, resolve))
     return readHere({ ...call, waitMs: 0 }, options)
   }
-  const { records, nextOffset, abortedTransactions } = await readForConsumer(log, {
-    offset,
-    committed,
-    maxBytes: Math.min(call.maxBytes, readBytesMax),
-    minOneBatch: true,
-    allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
-  })
-  return { nextOffset, abortedTransactions, bytes: [records] }
+  const maxBytes = Math.min(call.maxBytes, readBytesMax)
+  const read = { offset, committed, maxBytes, minOneBatch: true, allocate }
+  const { records, nextOffset, abortedTransactions } =
+    readTail(log, read) ?? (await readForConsumer(log, read))
+  const isWanted = containing === undefined || mayContain(records, containing)
+  return { offset, nextOffset, endOffset, abortedTransactions, bytes: [isWanted ? records : none] }
+}
+
+const none = Buffer.alloc(0)
+const allocate = (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes)
+
+function mayContain(batches: Buffer, text: string): boolean {
+  for (const at of batchPositions(batches)) if (compressionId(batches, at) !== 0) return true
+  return batches.includes(text)
 }
 
 function ledPartition(

@@ -6,6 +6,7 @@ import {
   type AppendCall,
   appendHere,
   type LeaderOptions,
+  type LeaderRead,
   type ReadAnswer,
   type ReadCall,
   readHere,
@@ -28,13 +29,15 @@ export function servePartitions(
     onRoom: () => producer.resume(),
   })
   const producer: Producer = new Producer({ ...options, links })
-  const reads = gateway.serve<never, ReadCall, ReadAnswer>('reads', {
+  const reads = gateway.serve<never, LeaderRead, ReadAnswer>('reads', {
     onCall: (_, call) => readHere(call, options),
   })
   const read = async (call: ReadCall) => {
-    const leader = options.image().topicsById.get(call.topicId)?.partitions[call.partition]?.leader
-    if (leader !== undefined && leader >= 0) return reads.linkTo(leader).call(call)
-    const error = leader === undefined ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'LEADER_NOT_AVAILABLE'
+    const led = options.image().topicsById.get(call.topicId)?.partitions[call.partition]
+    if (led !== undefined && led.leader >= 0) {
+      return reads.linkTo(led.leader).call({ ...call, leaderEpoch: led.leaderEpoch })
+    }
+    const error = led === undefined ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'LEADER_NOT_AVAILABLE'
     throw new BrokerError(error, 'the partition has no leader')
   }
   return { producer, read }
