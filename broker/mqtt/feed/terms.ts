@@ -41,6 +41,8 @@ export interface RetainedQuery {
   readonly after: string
   /** Where the subscription begins: all before counts, and what comes live is left out. */
   readonly positions: Positions
+  /** For a list: leaves nothing out. */
+  readonly withLater?: boolean
 }
 
 export interface RetainedPage {
@@ -86,4 +88,9 @@ export interface Publishing {
   placeOf(message: Message, clientId: string): Place | MqttError
   /** One attempt, for a batch of `toRecord` (records.ts). */
   appendOnce(request: AppendOnceRequest): Promise<AppendedOnce>
+}
+
+export interface Origins {
+  /** The offset from which a source counts for MQTT, once that is stored. */
+  originOf(source: SourceId): Promise<number>
 }

@@ -1,0 +1,79 @@
+// Repeats a request until a partition's leader has answered it. Owns the attempts in progress, and
+// gives one up when the leader changes, so that nobody waits for a node that hangs.
+
+import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
+import type { Place } from '../../peer/gateway/leader.ts'
+import { retryMsMax, retryMsMin } from '../../peer/gateway/limits.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { patienceMs } from './limits.ts'
+
+export interface LeadersOptions {
+  readonly image: () => MetadataImage
+  readonly clock: Clock
+  readonly timers: Timers
+}
+
+export class Leaders {
+  readonly #options: LeadersOptions
+  readonly #checks = new Set<() => void>()
+  #isClosed = false
+
+  constructor(options: LeadersOptions) {
+    this.#options = options
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  /** For a request that begins now. */
+  deadlineMs(): number {
+    return this.#options.clock.monotonicMs() + patienceMs
+  }
+
+  /** Null if the partition does not exist. */
+  async ask<Answer>(
+    place: Place,
+    request: (partition: PartitionImage) => Promise<Answer>,
+    deadlineMs = this.deadlineMs(),
+  ): Promise<Answer | null> {
+    for (let pauseMs = retryMsMin; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
+      const partition = this.#find(place)
+      if (partition === undefined) return null
+      const { promise, resolve, reject } = Promise.withResolvers<Answer>()
+      const giveUp = () => reject(new BrokerError('LEADER_NOT_AVAILABLE', 'no leader answers'))
+      const check = () => {
+        if (this.#isClosed || this.#find(place)?.leaderEpoch !== partition.leaderEpoch) giveUp()
+      }
+      if (this.#isClosed || partition.leader < 0) giveUp()
+      else request(partition).then(resolve, reject)
+      this.#checks.add(check)
+      try {
+        return await promise
+      } catch (error) {
+        if (this.#isClosed || this.#options.clock.monotonicMs() >= deadlineMs) throw error
+      } finally {
+        this.#checks.delete(check)
+      }
+      await this.pause(pauseMs)
+    }
+  }
+
+  pause(durationMs = retryMsMax): Promise<void> {
+    return new Promise((resolve) => this.#options.timers.schedule(durationMs, resolve))
+  }
+
+  #find({ topicId, partition }: Place): PartitionImage | undefined {
+    return this.#options.image().topicsById.get(topicId)?.partitions[partition]
+  }
+
+  onMetadata(): void {
+    for (const check of this.#checks) check()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.onMetadata()
+  }
+}

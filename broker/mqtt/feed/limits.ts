@@ -1,0 +1,27 @@
+// The limits of MQTT's reads of the log.
+
+const kibibyte = 1024
+const mebibyte = 1024 * kibibyte
+
+/** A request to a leader is repeated for this long. */
+export const patienceMs = 30_000
+/** A read waits this long at the end of a log. */
+export const pollMs = 5_000
+
+/** A read of a range asks for the minimum, and this much for each offset. */
+export const offsetBytes = 256
+export const readBytesMin = 32 * kibibyte
+export const readBytesMax = mebibyte
+/** Reads of ranges at a time, for each partition. */
+export const rangeReadsMax = 2
+
+/** About what a parsed message, and each of its headers, take in memory without their contents. */
+export const messageBytes = 200
+export const headerBytes = 60
+/** A page ends at this size in memory, however well its records were compressed. */
+export const pageBytesMax = 4 * mebibyte
+
+/** For the whole node: the pages that followers have just passed, and those of ranges. */
+export const recentBytesMax = 4 * mebibyte
+export const rangesBytesMax = 16 * mebibyte
+export const cachedPagesMax = 256

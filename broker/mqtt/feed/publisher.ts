@@ -1,0 +1,129 @@
+// Turns messages into records, and hands them to the gateway's producer. Owns the first records for
+// each partition, which wait until its origin is stored: nobody would read a record before that.
+
+import type { Logger } from '@samsa/proto/logger'
+import type { Message } from '@samsa/proto/mqtt/message'
+import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import { batchHeaderBytes } from '@samsa/proto/record/batch'
+import type { TopicConfig } from '../../config/topic-configs.ts'
+import type { AppendedOnce, AppendOnceRequest } from '../../partition/io/append-once.ts'
+import type { Place } from '../../peer/gateway/leader.ts'
+import type { AppendResult, OnAppended } from '../../peer/gateway/pending-batch.ts'
+import type { Producer } from '../../peer/gateway/producer.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import { type MessageRecord, recordBytes, toRecord } from './records.ts'
+import type { Routes, Source } from './routes.ts'
+import type { Origins, Publishing, SourceId } from './terms.ts'
+
+export interface PublisherOptions extends Pick<Publishing, 'appendOnce'> {
+  readonly routes: Routes
+  readonly retained: Origins
+  readonly producer: Pick<Producer, 'append'>
+  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'maxMessageBytes'>
+  readonly onMissingTopic: () => void
+  readonly clock: Clock
+  readonly events: Logger
+}
+
+type Waiting = [MessageRecord, OnAppended][]
+
+const outcomes: Record<AppendResult, MqttError | null> = {
+  stored: null,
+  deleted: new MqttError(reasons.topicNameInvalid, 'The Kafka topic has been deleted.'),
+  full: new MqttError(reasons.quotaExceeded, 'The Kafka topic is a queue, and full.'),
+  failed: new MqttError(reasons.unspecifiedError, "It may not be stored: see the node's log."),
+}
+
+export class Publisher implements Publishing {
+  readonly #options: PublisherOptions
+  /** Null once the origin is stored. */
+  readonly #waiting = new Map<SourceId, Waiting | null>()
+  readonly #missing = new Set<string>()
+
+  constructor(options: PublisherOptions) {
+    const { routes } = options
+    this.#options = options
+    routes.onChange(() => {
+      this.#missing.clear()
+      for (const [id, waiting] of this.#waiting) {
+        if (waiting === null && routes.source(id) === undefined) this.#waiting.delete(id)
+      }
+    })
+  }
+
+  get packetBytesMax(): number {
+    const { routes, topicConfig } = this.#options
+    return Math.max(...routes.topics().map((topic) => topicConfig(topic).maxMessageBytes))
+  }
+
+  topicOf(name: string): string {
+    return this.#options.routes.ruleOf(name).topic
+  }
+
+  topicsOf(filter: string): readonly string[] {
+    return this.#options.routes.topics(filter)
+  }
+
+  publish(message: Message, clientId: string, onDone: (error: MqttError | null) => void): void {
+    const { producer, clock } = this.#options
+    const record = toRecord(message, clientId, clock.nowMs())
+    const source = this.#sourceOf(message.name, record)
+    if (source instanceof MqttError) return onDone(source)
+    const onAppended: OnAppended = (result) => onDone(outcomes[result])
+    const waiting = this.#waiting.get(source.id)
+    if (waiting === null) producer.append(source.place, record, onAppended)
+    else if (waiting !== undefined) waiting.push([record, onAppended])
+    else this.#awaitOrigin(source, [[record, onAppended]])
+  }
+
+  #awaitOrigin({ id, topic, place }: Source, waiting: Waiting): void {
+    const { retained, producer, events } = this.#options
+    this.#waiting.set(id, waiting)
+    retained.originOf(id).then(
+      () => {
+        for (const [record, onAppended] of waiting) producer.append(place, record, onAppended)
+        this.#waiting.set(id, null)
+      },
+      (error: unknown) => {
+        events.warn({ topic, error }, 'published messages could not be stored')
+        this.#waiting.delete(id)
+        for (const [, onAppended] of waiting) onAppended('failed')
+      },
+    )
+  }
+
+  placeOf(message: Message, clientId: string): Place | MqttError {
+    const source = this.#sourceOf(message.name, toRecord(message, clientId, 0))
+    return source instanceof MqttError ? source : source.place
+  }
+
+  async appendOnce(request: AppendOnceRequest): Promise<AppendedOnce> {
+    const { routes, retained, appendOnce } = this.#options
+    const id = routes.idOf(request)
+    if (this.#waiting.get(id) !== null && routes.source(id) !== undefined) {
+      await retained.originOf(id)
+      if (!this.#waiting.has(id)) this.#waiting.set(id, null)
+    }
+    return appendOnce(request)
+  }
+
+  #sourceOf(name: string, record: MessageRecord): Source | MqttError {
+    const { routes, topicConfig } = this.#options
+    const source = routes.sourceOf(name)
+    if (source === undefined) return this.#refuseMissing(this.topicOf(name))
+    const { maxMessageBytes } = topicConfig(source.topic)
+    if (batchHeaderBytes + recordBytes(record) <= maxMessageBytes) return source
+    const fix = `raise max.message.bytes (${maxMessageBytes}) of the Kafka topic ${source.topic}`
+    return new MqttError(reasons.quotaExceeded, `The message is too large: ${fix}.`)
+  }
+
+  #refuseMissing(topic: string): MqttError {
+    const { events, onMissingTopic } = this.#options
+    const text = `The Kafka topic ${topic} does not exist: create it, or change samsa.mqtt.rules.`
+    // Clients of 3.1.1 cannot be told.
+    if (!this.#missing.has(topic)) events.warn({ topic, reason: text }, 'MQTT refuses messages')
+    this.#missing.add(topic)
+    onMissingTopic()
+    return new MqttError(reasons.topicNameInvalid, text)
+  }
+}

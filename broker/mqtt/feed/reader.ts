@@ -1,0 +1,66 @@
+// Asks the leaders of the rules' partitions for committed records, and for their ends. Owns the
+// rounds in which all who want the end of a partition share one request.
+
+import type { Logger } from '@samsa/proto/logger'
+import type { UnpackBatch } from '../../log/partition-log.ts'
+import type { ReadCall } from '../../peer/gateway/leader.ts'
+import type { AnyPartition } from '../../peer/gateway/partitions.ts'
+import { nextIteration } from '../../runtime/time-slices.ts'
+import type { Leaders } from './leaders.ts'
+import { type ParsedPage, parsePage } from './pages.ts'
+import type { Routes, Source } from './routes.ts'
+import type { Positions, SourceId } from './terms.ts'
+
+export interface ReaderOptions extends Pick<AnyPartition, 'read'> {
+  readonly routes: Routes
+  readonly leaders: Leaders
+  readonly unpackerOf: (topic: string) => UnpackBatch
+  readonly events: Logger
+}
+
+export type Wanted = Pick<ReadCall, 'offset' | 'maxBytes' | 'waitMs' | 'containing'>
+
+const beyondEnd: Wanted = { offset: Number.MAX_SAFE_INTEGER, maxBytes: 0, waitMs: 0 }
+
+export class Reader {
+  readonly #options: ReaderOptions
+  /** Those that are not sent yet: an earlier answer could lack what has been confirmed since. */
+  readonly #rounds = new Map<SourceId, Promise<number | undefined>>()
+
+  constructor(options: ReaderOptions) {
+    this.#options = options
+  }
+
+  /** Null if the source is gone. */
+  async page(id: SourceId, wanted: Wanted, deadlineMs?: number): Promise<ParsedPage | null> {
+    const { routes, unpackerOf, events } = this.#options
+    const source = routes.source(id)
+    const answer = source && (await this.#read(source, wanted, deadlineMs))
+    if (!source || !answer || routes.source(id) === undefined) return null
+    return parsePage(source, answer, {
+      routes,
+      unpack: (batch) => unpackerOf(source.topic)(batch),
+      onUnreadable: (offset) =>
+        events.error({ ...routes.describe(id), offset }, 'MQTT skips a damaged batch'),
+    })
+  }
+
+  async ends(ids: readonly SourceId[]): Promise<Positions> {
+    for (const id of ids) if (!this.#rounds.has(id)) this.#rounds.set(id, this.#end(id))
+    const ends = await Promise.all(ids.map((id) => this.#rounds.get(id)))
+    const entries = ids.map((id, index) => [id, ends[index]])
+    return Object.fromEntries(entries.filter(([, end]) => end !== undefined))
+  }
+
+  async #end(id: SourceId): Promise<number | undefined> {
+    await nextIteration()
+    this.#rounds.delete(id)
+    const source = this.#options.routes.source(id)
+    return source && (await this.#read(source, beyondEnd))?.offset
+  }
+
+  #read({ place }: Source, wanted: Wanted, deadlineMs?: number) {
+    const { leaders, read } = this.#options
+    return leaders.ask(place, () => read({ ...place, ...wanted, committed: true }), deadlineMs)
+  }
+}

@@ -1,0 +1,117 @@
+// The rules, applied to the topics that exist: where a name is stored, and which partitions a
+// filter needs. Follows the metadata, and tells its listeners of changes.
+
+import { configOverrides, type MetadataImage } from '@samsa/controller/image'
+import { mqttTopic } from '@samsa/controller/topic-names'
+import { isValidName, matches } from '@samsa/proto/mqtt/names'
+import { overlaps, parseRules, type Rule, rulesConfig } from '@samsa/proto/mqtt/rules'
+import { partitionOfKey } from '@samsa/proto/record/murmur2'
+import { brokerConfigs } from '../../config/broker-configs.ts'
+import { parseConfig } from '../../config/definition.ts'
+import type { Place } from '../../peer/gateway/leader.ts'
+import type { SourceId } from './terms.ts'
+
+export interface Source {
+  readonly id: SourceId
+  readonly topic: string
+  readonly place: Place
+}
+
+const defaultRule: Rule = { filter: '#', topic: mqttTopic, levels: [] }
+
+export class Routes {
+  readonly #listeners = new Set<() => void>()
+  #text = ''
+  #rules: readonly Rule[] = []
+  /** Empty for a topic that does not exist. */
+  #byTopic = new Map<string, readonly Source[]>()
+  #byId = new Map<SourceId, Source>()
+  #version = ''
+  #restores = 0
+
+  update(image: MetadataImage): void {
+    const text = configOverrides(image, 'broker', '').get(rulesConfig) ?? ''
+    if (text !== this.#text) {
+      // In the form in which it was checked.
+      this.#rules = parseRules(String(parseConfig(brokerConfigs.expect(rulesConfig), text)))
+      this.#text = text
+    }
+    const topics = [...this.#rules, defaultRule].map(({ topic }) => {
+      const found = image.topicsByName.get(topic)
+      return { topic, topicId: found?.id ?? '', length: found?.partitions.length ?? 0 }
+    })
+    const version = JSON.stringify([text, topics])
+    if (version === this.#version) return
+    this.#version = version
+    this.#restores = image.backup.formerClusters.length
+    this.#byTopic = new Map()
+    for (const { topic, topicId, length } of topics) {
+      const sources = Array.from({ length }, (_, partition) => {
+        const place = { topicId, partition }
+        return { id: this.idOf(place), topic, place }
+      })
+      this.#byTopic.set(topic, sources)
+    }
+    this.#byId = new Map([...this.#byTopic.values()].flat().map((source) => [source.id, source]))
+    for (const listener of this.#listeners) listener()
+  }
+
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** A restored cluster keeps the ids of its topics, and uses their offsets again. */
+  idOf({ topicId, partition }: Place): SourceId {
+    return `${topicId}:${partition}:${this.#restores}`
+  }
+
+  /** For the node's log. */
+  describe(id: SourceId): object {
+    const source = this.source(id)
+    return { topic: source?.topic, partition: source?.place.partition }
+  }
+
+  source(id: SourceId): Source | undefined {
+    return this.#byId.get(id)
+  }
+
+  sourcesOf(topic: string): readonly Source[] {
+    return this.#byTopic.get(topic) ?? []
+  }
+
+  /** Those that can have messages for the filter; by default all. */
+  topics(filter?: string): string[] {
+    if (filter === undefined) return [...this.#byTopic.keys()]
+    const rules = this.#rules.filter(
+      (rule) => overlaps(filter, rule.filter) || matches(filter, rule.topic),
+    )
+    return [...new Set([...rules, defaultRule].map(({ topic }) => topic))]
+  }
+
+  ruleOf(name: string): Rule {
+    for (const rule of this.#rules) if (matches(rule.filter, name)) return rule
+    return defaultRule
+  }
+
+  /** Undefined if the name's topic does not exist. */
+  sourceOf(name: string): Source | undefined {
+    const { topic, levels } = this.ruleOf(name)
+    const sources = this.sourcesOf(topic)
+    if (sources.length <= 1) return sources[0]
+    const parts = levels.length === 0 ? null : name.split('/')
+    const key = parts === null ? name : levels.map((level) => parts[level - 1] ?? '').join('/')
+    return sources[partitionOfKey(Buffer.from(key), sources.length)]
+  }
+
+  /**
+   * The name of a record. A producer gets only the names of its topic's rules. All of these count,
+   * not only the first match, or a new rule would rename the messages that sessions have queued.
+   */
+  nameOf(topic: string, key: string): string {
+    const isOwn =
+      topic === mqttTopic ||
+      this.#rules.some((rule) => rule.topic === topic && matches(rule.filter, key))
+    return isOwn && isValidName(key) ? key : topic
+  }
+}

@@ -1,0 +1,105 @@
+// Retained messages and origins for any node: asks the leader of __mqtt_retained over the gateway.
+// Owns the store while this node is that leader.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import { mqttRetainedTopic } from '@samsa/controller/topic-names'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import type { Gateway, Links } from '../../peer/gateway/service.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { nextIteration } from '../../runtime/time-slices.ts'
+import type { Leaders } from '../feed/leaders.ts'
+import type { Origins, RetainedPage, RetainedQuery, SourceId } from '../feed/terms.ts'
+import { queriesMax } from './limits.ts'
+import type { EncodedPage, RetainedMessages } from './messages.ts'
+import { decodeRetained } from './records.ts'
+import { RetainedStore, type StoreOptions } from './store.ts'
+
+export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'bytesMax'> {
+  readonly nodeId: number
+  readonly image: () => MetadataImage
+  readonly config: () => { readonly mqttRetainedBytesMax: number }
+  readonly gateway: Gateway
+  readonly leaders: Leaders
+}
+
+export class Retained implements Origins {
+  readonly #options: RetainedOptions
+  readonly #pages: Links<never, RetainedQuery, EncodedPage>
+  readonly #origins: Links<never, { source: SourceId }, { origin: number }>
+  readonly #queries = new LimitedTasks(queriesMax)
+  #store: RetainedStore | null = null
+
+  constructor(options: RetainedOptions) {
+    const { gateway, routes } = options
+    this.#options = options
+    this.#pages = gateway.serve('mqtt-retained', {
+      onCall: (_, query: RetainedQuery) => this.#loaded().page(query),
+    })
+    this.#origins = gateway.serve('mqtt-origins', {
+      onCall: (_, call: { source: SourceId }) => ({ origin: this.#loaded().originOf(call.source) }),
+    })
+    routes.onChange(() => this.#store?.onRoutes())
+  }
+
+  /** Null unless this node serves them. */
+  get messages(): RetainedMessages | null {
+    return this.#store?.isLoaded ? this.#store.messages : null
+  }
+
+  #loaded(): RetainedStore {
+    if (this.#store?.isLoaded) return this.#store
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', `${mqttRetainedTopic} is not loaded`)
+  }
+
+  /** A new limit loads the messages again, with those that did not fit. */
+  onMetadata(): void {
+    const { nodeId, image, config } = this.#options
+    const partition = image().topicsByName.get(mqttRetainedTopic)?.partitions[0]
+    if (partition?.leader !== nodeId) return this.close()
+    const [{ leaderEpoch }, bytesMax, store] = [
+      partition,
+      config().mqttRetainedBytesMax,
+      this.#store,
+    ]
+    if (store?.leaderEpoch === leaderEpoch && store.messages.bytesMax === bytesMax) return
+    this.close()
+    this.#store = new RetainedStore({ ...this.#options, leaderEpoch, bytesMax })
+  }
+
+  async originOf(source: SourceId): Promise<number> {
+    return (await this.#ask((leader) => this.#origins.linkTo(leader).call({ source }))).origin
+  }
+
+  async page({
+    filter,
+    after,
+    positions: all,
+    withLater = false,
+  }: RetainedQuery): Promise<RetainedPage> {
+    const { routes, leaders } = this.#options
+    const deadlineMs = leaders.deadlineMs()
+    const request = (leader: number) => {
+      const positions = Object.fromEntries(Object.entries(all).filter(([id]) => routes.source(id)))
+      return this.#pages.linkTo(leader).call({ filter, after, positions, withLater })
+    }
+    const { bytes = [], next } = await this.#queries.run(async () => {
+      // Within a node, page after page would otherwise keep the event loop.
+      await nextIteration()
+      return this.#ask(request, deadlineMs)
+    })
+    return { messages: bytes.map(decodeRetained), next }
+  }
+
+  async #ask<Answer>(request: (leader: number) => Promise<Answer>, deadlineMs?: number) {
+    const { image, leaders } = this.#options
+    const place = { topicId: image().topicsByName.get(mqttRetainedTopic)?.id ?? '', partition: 0 }
+    const answer = await leaders.ask(place, ({ leader }) => request(leader), deadlineMs)
+    if (answer !== null) return answer
+    throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `${mqttRetainedTopic} does not exist`)
+  }
+
+  close(): void {
+    this.#store?.close()
+    this.#store = null
+  }
+}

@@ -1,0 +1,168 @@
+// The leader of __mqtt_retained, for one leader epoch: loads the topic, gives each partition of the
+// rules an origin and a copier, and answers queries. The only writer of that topic.
+
+import { SerialTasks } from '@samsa/proto/limited-tasks'
+import type { KeyValueRecord, PartitionWriter } from '../../coordinator/partition-writer.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import type { Leaders } from '../feed/leaders.ts'
+import { patienceMs } from '../feed/limits.ts'
+import type { RetainedQuery, SourceId } from '../feed/terms.ts'
+import { Copier, type CopierOptions } from './copier.ts'
+import { sweepMs } from './limits.ts'
+import { type EncodedPage, RetainedMessages } from './messages.ts'
+import { type Progress, progressRecord, readRecord } from './records.ts'
+
+export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write'> {
+  readonly writer: PartitionWriter
+  readonly leaders: Pick<Leaders, 'pause'>
+  readonly leaderEpoch: number
+  readonly bytesMax: number
+}
+
+export class RetainedStore {
+  readonly leaderEpoch: number
+  readonly messages: RetainedMessages
+  readonly #options: StoreOptions
+  readonly #copiers = new Map<SourceId, Copier>()
+  /** Topics whose new partitions are getting their origins. */
+  readonly #joining = new Set<string>()
+  readonly #writes = new SerialTasks()
+  readonly #closing = new AbortController()
+  #sweep: { cancel(): void } | null = null
+  #isLoaded = false
+  #hasWarned = false
+
+  constructor(options: StoreOptions) {
+    this.#options = options
+    this.leaderEpoch = options.leaderEpoch
+    this.messages = new RetainedMessages(options.bytesMax)
+    // It never rejects, like all that are not awaited below.
+    void this.#insist(() => this.#load())
+  }
+
+  get isLoaded(): boolean {
+    return this.#isLoaded
+  }
+
+  async #load(): Promise<void> {
+    const { signal } = this.#closing
+    const stored = new Map<SourceId, Progress | null>()
+    const onRecord = (raw: KeyValueRecord) => {
+      const record = readRecord(raw)
+      if (record.kind === 'message') this.messages.load(record.name, record.value)
+      else stored.set(record.source, record.progress)
+    }
+    await this.#options.writer.readAll(0, { onRecord }, signal)
+    if (signal.aborted) return
+    this.#isLoaded = true
+    for (const [id, progress] of stored) if (progress !== null) void this.#copy(id, progress)
+    this.onRoutes()
+    void this.#expire()
+  }
+
+  onRoutes(): void {
+    if (!this.#isLoaded) return
+    const { routes } = this.#options
+    // The former leader wrote before this one was elected, so it knew no later metadata.
+    const gone = [...this.#copiers].filter(([id]) => routes.source(id) === undefined)
+    for (const [id, copier] of gone) {
+      copier.stop()
+      this.#copiers.delete(id)
+    }
+    void this.#write(gone.map(([id]) => progressRecord(id, null)))
+    for (const topic of routes.topics()) {
+      if (this.#joining.has(topic)) continue
+      if (routes.sourcesOf(topic).every(({ id }) => this.#copiers.has(id))) continue
+      this.#joining.add(topic)
+      void this.#insist(() => this.#join(topic))
+    }
+  }
+
+  /** A topic counts from its present end, and a partition that is added to it from its start. */
+  async #join(topic: string): Promise<void> {
+    const { routes, reader } = this.#options
+    const all = routes.sourcesOf(topic).map(({ id }) => id)
+    const added = all.filter((id) => !this.#copiers.has(id))
+    const origins =
+      added.length === all.length
+        ? Object.entries(await reader.ends(all))
+        : added.map((id) => [id, 0] as const)
+    const at = (origin: number) => ({ origin, position: origin })
+    await this.#write(origins.map(([id, origin]) => progressRecord(id, at(origin))))
+    if (!this.#isLoaded) return
+    for (const [id, origin] of origins) void this.#copy(id, at(origin))
+    this.#joining.delete(topic)
+    this.onRoutes()
+  }
+
+  async #copy(id: SourceId, progress: Progress): Promise<void> {
+    const options = { ...this.#options, messages: this.messages, write: this.#write }
+    const copier = new Copier(id, progress, options)
+    this.#copiers.set(id, copier)
+    while (!copier.isStopped) await this.#insist(() => copier.step())
+  }
+
+  async #expire(): Promise<void> {
+    const { clock, timers } = this.#options
+    const records = this.messages.expire(clock.nowMs())
+    await this.#write(records)
+    const pauseMs = records.length > 0 ? sweepMs / 10 : sweepMs
+    if (this.#isLoaded) this.#sweep = timers.schedule(pauseMs, () => void this.#expire())
+  }
+
+  /** In the order of the calls, which is that of the changes in memory. */
+  readonly #write = async (records: readonly KeyValueRecord[]): Promise<void> => {
+    const { writer, leaderEpoch, clock, events } = this.#options
+    if (this.messages.omittedCount > 0 && !this.#hasWarned) {
+      this.#hasWarned = true
+      const fix = 'raise samsa.mqtt.retained.max.bytes; a message may have at most 16 MiB'
+      events.error({ fix }, 'some retained messages are not sent to new subscribers')
+    }
+    const append = () => writer.append(0, records, { leaderEpoch, timestampMs: clock.nowMs() })
+    if (records.length > 0) await this.#writes.run(() => this.#insist(append))
+  }
+
+  /** Repeats the work until it succeeds or the store is closed. */
+  async #insist(work: () => Promise<unknown>): Promise<void> {
+    const { leaders, clock, events } = this.#options
+    let quietSinceMs = clock.monotonicMs()
+    while (!this.#closing.signal.aborted) {
+      try {
+        await work()
+        return
+      } catch (error) {
+        if (clock.monotonicMs() - quietSinceMs >= patienceMs) {
+          quietSinceMs = clock.monotonicMs()
+          events.warn({ error }, 'retained messages cannot be kept up to date')
+        }
+        await leaders.pause()
+      }
+    }
+  }
+
+  originOf(id: SourceId): number {
+    return this.#copierOf(id).origin
+  }
+
+  async page(query: RetainedQuery): Promise<EncodedPage> {
+    for (const [id, position] of Object.entries(query.positions)) {
+      await this.#copierOf(id).reach(position)
+    }
+    return this.messages.page(query, this.#options.clock.nowMs())
+  }
+
+  #copierOf(id: SourceId): Copier {
+    const copier = this.#copiers.get(id)
+    if (copier !== undefined) return copier
+    const why = 'MQTT has not begun to read the topic: all its partitions need a leader for that'
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', why)
+  }
+
+  close(): void {
+    this.#isLoaded = false
+    this.#closing.abort()
+    this.#sweep?.cancel()
+    for (const copier of this.#copiers.values()) copier.stop()
+    this.#copiers.clear()
+  }
+}
