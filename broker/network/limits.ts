@@ -100,6 +100,10 @@ export const pushedBytesMax = 256 * KiB
 export const pushReadBytesMax = 256 * KiB
 /** What an unsent answer takes besides its bytes. */
 export const answerOverheadBytes = 256
+/** Buffers of a write are joined if they are smaller on average: each costs more than its copy. */
+export const joinedAverageBytesMax = 512
+/** The time to complete its messages, for a connection on whose memory others wait. */
+export const arrivalMaxMs = 30_000
 /** Time for its client to log in, and to read the last frames. */
 export const greetingMaxMs = 30_000
 export const farewellMaxMs = 5_000

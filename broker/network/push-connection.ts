@@ -1,6 +1,7 @@
 // A connection on which the server also sends unasked. Owns the stream: one write per iteration of
 // the event loop, flow control in both directions, and heartbeats. Knows nothing of frames.
 
+import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { Timers } from '../runtime/clock.ts'
 import { atIterationEnd } from '../runtime/iteration-end.ts'
@@ -8,10 +9,12 @@ import {
   answerOverheadBytes,
   farewellMaxMs,
   greetingMaxMs,
+  joinedAverageBytesMax,
   pushedBytesMax,
   pushReadBytesMax,
   unsentBytesMax,
 } from './limits.ts'
+import { sendBuffers } from './send-parts.ts'
 
 export interface PushHandler {
   /** The bytes are never reused, so views of them stay valid; each keeps up to 64 KiB alive. */
@@ -50,7 +53,7 @@ export class PushConnection {
   #isEnding = false
   #hasSent = false
   #silentChecks = 0
-  #closeTimer: Timer
+  #closeTimer: Timer | null
   #sendTimer: Timer | null = null
   #fault: Error | null = null
 
@@ -112,7 +115,8 @@ export class PushConnection {
   /** Call once, when the client has logged in. */
   keepAlive({ frame, sendMs, silenceMs }: Heartbeats): void {
     if (this.#isEnding) return
-    this.#closeTimer.cancel()
+    this.#closeTimer?.cancel()
+    this.#closeTimer = null
     if (silenceMs > 0) this.#checkSilence(silenceMs / silentChecksMax)
     if (sendMs > 0) this.#beat(frame, sendMs / 2)
   }
@@ -135,7 +139,7 @@ export class PushConnection {
   #stop(): void {
     this.#isEnding = true
     this.#gathered = []
-    this.#closeTimer.cancel()
+    this.#closeTimer?.cancel()
     this.#sendTimer?.cancel()
   }
 
@@ -160,19 +164,21 @@ export class PushConnection {
   }
 
   #flush(): void {
-    const buffers = this.#gathered
-    const last = buffers.pop()
-    if (last === undefined) return
+    if (this.#gathered.length === 0) return
+    const stream = this.#stream
+    const isSocket = stream instanceof Socket
+    const buffers = isSocket ? joinedIfTiny(this.#gathered) : this.#gathered
+    const bytes = bytesOf(buffers)
+    const onSent = (error?: Error | null) => (error ? this.destroy() : this.#onSent(bytes))
     this.#gathered = []
     this.#hasSent = true
-    let bytes = last.length
-    this.#stream.cork()
-    for (const buffer of buffers) {
-      bytes += buffer.length
-      this.#stream.write(buffer)
+    // This calls back at once. With `onRoom` due, a fast client could keep the event loop here.
+    if (isSocket && !this.isCongested) return sendBuffers(stream, buffers, onSent)
+    stream.cork()
+    for (const [index, buffer] of buffers.entries()) {
+      stream.write(buffer, index === buffers.length - 1 ? onSent : undefined)
     }
-    this.#stream.write(last, (error) => (error ? this.destroy() : this.#onSent(bytes)))
-    this.#stream.uncork()
+    stream.uncork()
   }
 
   #onSent(bytes: number): void {
@@ -208,4 +214,15 @@ export class PushConnection {
       this.destroy()
     }
   }
+}
+
+export function joinedIfTiny(buffers: readonly Buffer[]): readonly Buffer[] {
+  const isWorthIt = buffers.length > 1 && bytesOf(buffers) < buffers.length * joinedAverageBytesMax
+  return isWorthIt ? [Buffer.concat(buffers)] : buffers
+}
+
+function bytesOf(buffers: readonly Buffer[]): number {
+  let bytes = 0
+  for (const { length } of buffers) bytes += length
+  return bytes
 }

@@ -2,10 +2,10 @@
 // memory or disk stops a connection only when it publishes, so that consumers can end that lack.
 
 import type { ClientQuotas, QuotaClient } from '../../access/quota/client-quotas.ts'
+import type { Arrivals, Sender } from '../../network/arrivals.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { YoungMemory } from '../../runtime/young-memory.ts'
 import type { Publishing } from '../publish/publishing.ts'
-import type { Arrivals, Sender } from './arrivals.ts'
 import { blockCheckMs, messageOverheadBytes, overdraftMaxMs, unstoredBytesMax } from './limits.ts'
 import type { Client, Wire } from './terms.ts'
 

@@ -22,8 +22,6 @@ export const overdraftMaxMs = 1000
 
 /** Of incomplete messages a connection may hold this much outside the node's budget. */
 export const arrivingFreeBytes = 128 * KiB
-/** The time to complete its messages, for a connection on whose memory others wait. */
-export const arrivalMaxMs = 30_000
 
 /** Of one connection. Each can add a whole message to a socket that is nearly full. */
 export const getsAtOnceMax = 4

@@ -1,14 +1,14 @@
 // The sessions of this node, and the budgets that they share.
 
+import { Arrivals } from '../../network/arrivals.ts'
 import { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
 import { YoungMemory } from '../../runtime/young-memory.ts'
 import { MessagingError } from '../errors.ts'
 import type { Actor } from '../topology/model.ts'
-import { Arrivals } from './arrivals.ts'
 import type { NodeContext, SessionServices } from './context.ts'
 import { DirectReplies, type DirectRepliesOptions } from './direct-replies.ts'
-import { channelsMax, closeMaxMs } from './limits.ts'
+import { arrivingFreeBytes, channelsMax, closeMaxMs, messageBytesMax } from './limits.ts'
 import { registerSessionMetrics } from './metrics.ts'
 import { Session } from './session.ts'
 import type { Client, ConnectionView, Wire } from './terms.ts'
@@ -35,7 +35,10 @@ export class Sessions {
     this.#node = {
       ...options,
       replies: new DirectReplies(options),
-      arrivals: new Arrivals(memory.network.largeFrameBytes, options.timers),
+      arrivals: new Arrivals(
+        { bytesMax: memory.network.largeFrameBytes, freeBytes: arrivingFreeBytes, messageBytesMax },
+        options.timers,
+      ),
       young: memory.limitBytes === null ? null : new YoungMemory(),
       uncommitted: new ByteBudget(memory.queuedRequestBytes),
       channels: new VhostCounts('channels', countMax),

@@ -1,13 +1,15 @@
 // When a connection is read and gets deliveries: backlogs, shortages, quotas and large messages.
 
 import { ClientQuotas } from '@samsa/broker/access/quota/client-quotas'
-import { Arrivals } from '@samsa/broker/messaging/session/arrivals'
 import { Flow } from '@samsa/broker/messaging/session/flow'
 import {
-  arrivalMaxMs,
+  arrivingFreeBytes,
   blockCheckMs,
+  messageBytesMax,
   unstoredBytesMax,
 } from '@samsa/broker/messaging/session/limits'
+import { Arrivals } from '@samsa/broker/network/arrivals'
+import { arrivalMaxMs } from '@samsa/broker/network/limits'
 import { quotaEntityKey } from '@samsa/controller/client-quotas'
 import { describe, expect, it, vi } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
@@ -27,7 +29,10 @@ function nodeWith(quota: Record<string, number> = {}) {
     whenRoom: vi.fn<(action: () => void) => void>(),
   }
   const isDiskFull = vi.fn(() => false)
-  const arrivals = new Arrivals(10 * MiB, time)
+  const arrivals = new Arrivals(
+    { bytesMax: 10 * MiB, freeBytes: arrivingFreeBytes, messageBytesMax },
+    time,
+  )
   const services = {
     publishing,
     arrivals,

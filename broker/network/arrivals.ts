@@ -2,8 +2,8 @@
 // connection that began first is read. So some message always completes, and an announced size
 // reserves nothing.
 
-import type { Timers } from '../../runtime/clock.ts'
-import { arrivalMaxMs, arrivingFreeBytes, messageBytesMax } from './limits.ts'
+import type { Timers } from '../runtime/clock.ts'
+import { arrivalMaxMs } from './limits.ts'
 
 export interface Sender {
   /** `mustWait` may have changed. */
@@ -12,8 +12,15 @@ export interface Sender {
   evict(reason: string): void
 }
 
+export interface ArrivalLimits {
+  readonly bytesMax: number
+  /** Each connection may hold this much outside the budget. */
+  readonly freeBytes: number
+  readonly messageBytesMax: number
+}
+
 export class Arrivals {
-  readonly #bytesMax: number
+  readonly #limits: ArrivalLimits
   readonly #timers: Timers
   readonly #held = new Map<Sender, number>()
   #bytes = 0
@@ -21,8 +28,8 @@ export class Arrivals {
   #first: Sender | undefined
   #deadline: { cancel(): void } | undefined
 
-  constructor(bytesMax: number, timers: Timers) {
-    this.#bytesMax = bytesMax
+  constructor(limits: ArrivalLimits, timers: Timers) {
+    this.#limits = limits
     this.#timers = timers
   }
 
@@ -31,15 +38,16 @@ export class Arrivals {
   }
 
   set(sender: Sender, heldBytes: number): void {
-    const bytes = Math.max(0, heldBytes - arrivingFreeBytes)
+    const { bytesMax, freeBytes, messageBytesMax } = this.#limits
+    const bytes = Math.max(0, heldBytes - freeBytes)
     if (bytes === 0 && !this.#held.has(sender)) return
-    if (bytes > Math.max(this.#bytesMax, messageBytesMax)) {
+    if (bytes > Math.max(bytesMax, messageBytesMax)) {
       return sender.evict('too many large messages arrive at once: publish them one by one')
     }
     this.#bytes += bytes - (this.#held.get(sender) ?? 0)
     if (bytes === 0) this.#held.delete(sender)
     else this.#held.set(sender, bytes)
-    const first = this.#bytes > this.#bytesMax ? this.#held.keys().next().value : undefined
+    const first = this.#bytes > bytesMax ? this.#held.keys().next().value : undefined
     if (first !== this.#first) this.#prefer(first)
     sender.update()
   }
