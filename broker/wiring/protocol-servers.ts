@@ -34,6 +34,12 @@ export function makeProtocolServers(services: NodeServices, events: Logger): Pro
         return new StompServer({ services, messaging: await messaging.open(), events })
       },
     }),
+    mqtt: onDemand(events, {
+      async load() {
+        const { MqttServer } = await import('../protocols/mqtt/server.ts')
+        return new MqttServer({ services, mqtt: await services.mqtt.open(), events })
+      },
+    }),
     management: onDemand(events, {
       async load() {
         const { ManagementServer } = await import('../protocols/management/server.ts')

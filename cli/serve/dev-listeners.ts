@@ -9,6 +9,7 @@ const table: Record<ListenerProtocol, { title: string; scheme: string; port: num
   amqp: { title: 'AMQP', scheme: 'amqp', port: 5672 },
   management: { title: "RabbitMQ's management API", scheme: 'http', port: 15_672 },
   stomp: { title: 'STOMP', scheme: 'stomp', port: 61_613 },
+  mqtt: { title: 'MQTT', scheme: 'mqtt', port: 1883 },
 }
 const protocols = Object.keys(table) as ListenerProtocol[]
 
@@ -57,5 +58,6 @@ export async function chooseListeners(
 
 /** Tells people how to reach the first node. */
 export function listenerLine(host: string, { protocol, port }: DevListener): string {
-  return `${protocol}: ${table[protocol].scheme}://guest:guest@${host}:${port}\n`
+  const logIn = protocol === 'mqtt' ? '' : 'guest:guest@'
+  return `${protocol}: ${table[protocol].scheme}://${logIn}${host}:${port}\n`
 }

@@ -9,6 +9,7 @@ const marker = '# Written by samsa dev.'
 const controllerListener = 'CONTROLLER'
 const protocolMapKey = 'samsa.listener.protocol.map'
 const guestKey = 'samsa.guest.enable'
+const anonymousKey = 'samsa.mqtt.anonymous.listeners'
 
 /** For another protocol than Kafka's, after which it is named. */
 export interface DevListener {
@@ -66,7 +67,7 @@ export function devProperties(node: DevNode, existing: string | undefined): stri
     .split('\n')
     .filter((line) => !line.startsWith('#') && line.trim() !== '')
     .filter((line) => !owned.has(keyOf(line)) && !ownedBefore.has(keyOf(line)))
-    .filter((line) => ![protocolMapKey, guestKey].includes(keyOf(line)))
+    .filter((line) => ![protocolMapKey, guestKey, anonymousKey].includes(keyOf(line)))
     .filter((line) => !isUntouched(line, before))
   const changed = new Set(users.map(keyOf))
   // An initial setting that is missing was removed by the user, and is not added again.
@@ -120,6 +121,7 @@ function ownedSettings({ cluster, id, logDir }: DevNode): Map<string, string> {
     const map = listeners.map((one) => `${nameOf(one)}:${one.protocol}`)
     settings.set(protocolMapKey, map.join(',')).set(guestKey, 'true')
   }
+  if (listeners.some(({ protocol }) => protocol === 'mqtt')) settings.set(anonymousKey, 'MQTT')
   if (nodes === 1) return settings
   const voters = Array.from(
     { length: controllers },

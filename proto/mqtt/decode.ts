@@ -21,10 +21,9 @@ import {
   packetTypes,
 } from './packets.ts'
 import { type Place, type Properties, readProperties } from './properties.ts'
-import { isFailure, MqttError, reasons } from './reasons.ts'
+import { isFailure, MqttError, publishReasons, reasons } from './reasons.ts'
 
 const typeNames = Object.keys(packetTypes) as (keyof typeof packetTypes)[]
-const publishReasons = [0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99]
 const releaseReasons = [0x00, 0x92]
 
 /** The start of CONNECT. */
@@ -70,7 +69,7 @@ export function readConnect(reader: FieldReader, version: Version): Connect {
     will: hasWill ? readWill(reader, version, flags) : null,
     user: follows(hasUser) ? reader.utf8() : '',
     password: follows(hasPassword) ? reader.binary().toString() : '',
-    receiveMaximum: properties.receiveMaximum ?? 0xffff,
+    receiveMax: properties.receiveMaximum ?? 0xffff,
     packetBytesMax: properties.maximumPacketSize ?? 0,
     wantsReasonStrings: properties.requestProblemInformation !== 0,
   }

@@ -20,6 +20,7 @@ export type Refusal = Pick<MqttError, 'reason' | 'message'>
 
 export const pingresp = Buffer.from([packetTypes.pingresp << 4, 0])
 
+const connectReasons = [0x80, 0x81, 0x82, 0x83, 0x85, 0x87, 0x89, 0x8c, 0x90, 0x95, 0x97]
 /** Of CONNACK before 5.0; any other reason is "server unavailable". */
 const returnCodes = new Map<number, number | null>([
   [reasons.malformedPacket, null],
@@ -27,7 +28,6 @@ const returnCodes = new Map<number, number | null>([
   [reasons.packetTooLarge, null],
   [reasons.unsupportedProtocolVersion, 1],
   [reasons.clientIdentifierNotValid, 2],
-  [reasons.badUserNameOrPassword, 4],
   [reasons.notAuthorized, 5],
 ])
 
@@ -41,12 +41,16 @@ export function encodeConnack(to: Receiver, isPresent: boolean, properties: Prop
 }
 
 export function encodeRefusedConnect(to: Receiver, { reason, message }: Refusal): Buffer | null {
-  const code = to.version === 5 ? reason : returnCodes.get(reason)
+  // CONNACK lacks the reasons that end an established connection.
+  const known = connectReasons.includes(reason) ? reason : reasons.serverUnavailable
+  const code = to.version === 5 ? known : returnCodes.get(reason)
   return code === null ? null : explained(to, packetTypes.connack << 4, [0, code ?? 3], message)
 }
 
 export function encodeDisconnect(to: Receiver, { reason, message }: Refusal): Buffer | null {
-  return to.version < 5 ? null : explained(to, packetTypes.disconnect << 4, [reason], message)
+  // Only CONNACK has the former.
+  const code = reason === reasons.serverUnavailable ? reasons.serverBusy : reason
+  return to.version < 5 ? null : explained(to, packetTypes.disconnect << 4, [code], message)
 }
 
 /** Before 5.0 a failure looks like success: close the connection to refuse a PUBLISH. */

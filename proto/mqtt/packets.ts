@@ -32,7 +32,7 @@ export interface Connect {
   /** Both are empty if they were not sent. */
   readonly user: string
   readonly password: string
-  readonly receiveMaximum: number
+  readonly receiveMax: number
   /** 0 for no limit. */
   readonly packetBytesMax: number
   readonly wantsReasonStrings: boolean

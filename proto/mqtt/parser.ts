@@ -10,6 +10,8 @@ import { MqttError, reasons } from './reasons.ts'
 export class PacketParser {
   /** Null until CONNECT has named it, even if the rest of that packet is refused. */
   version: Version | null = null
+  /** The size of the packet that was returned last. */
+  lastBytes = 0
   /** Bytes in it are never overwritten, so payloads can be views. */
   #store = noBytes
   #start = 0
@@ -68,6 +70,7 @@ export class PacketParser {
       throw new MqttError(reasons.packetTooLarge, `a packet may have ${packetBytesMax} bytes`)
     }
     if (end > this.#end) return null
+    this.lastBytes = end - this.#start
     if (end === this.#end) this.#use(noBytes, 0)
     else this.#start = end
     return new FieldReader(store, at, end)

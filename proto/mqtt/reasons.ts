@@ -31,6 +31,9 @@ export const reasons = {
   maximumConnectTime: 0xa0,
 } as const
 
+/** Those that PUBACK and PUBREC may have. */
+export const publishReasons = [0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99]
+
 export function isFailure(reason: number): boolean {
   return reason >= reasons.unspecifiedError
 }
@@ -41,7 +44,11 @@ export class MqttError extends Error {
   readonly reason: number
 
   constructor(reason: number, message: string) {
+    // No stack trace: it is slow to capture, and each packet of a client can cause an error.
+    const { stackTraceLimit } = Error
+    Error.stackTraceLimit = 0
     super(message)
+    Error.stackTraceLimit = stackTraceLimit
     this.reason = reason
   }
 }

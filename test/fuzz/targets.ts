@@ -8,6 +8,7 @@ import { followCall } from './targets/follow-call.ts'
 import { grpcMessages } from './targets/grpc-messages.ts'
 import { messages } from './targets/messages.ts'
 import { metadataLog } from './targets/metadata-log.ts'
+import { mqtt } from './targets/mqtt.ts'
 import { packedBatches } from './targets/packed-batches.ts'
 import { properties } from './targets/properties.ts'
 import { raftFiles } from './targets/raft-files.ts'
@@ -30,6 +31,7 @@ export const targets: readonly Target[] = [
   amqpRecords,
   amqpConversations,
   stomp,
+  mqtt,
   raftFiles,
   metadataLog,
   logState,

@@ -22,6 +22,11 @@ export function originRefusal(
   return `the origin ${origin} is not allowed: add it to samsa.websocket.allowed.origins`
 }
 
+/** Whether the page comes from the machine of its browser. */
+export function isLocalOrigin(origin = ''): boolean {
+  return isLoopback(URL.parse(origin)?.hostname.replace(/^\[|\]$/g, '') ?? '')
+}
+
 function isAddress(hostname: string): boolean {
   return isLoopback(hostname) || /^(\[.*\]|[\d.]+)$/.test(hostname)
 }

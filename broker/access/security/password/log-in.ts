@@ -9,6 +9,7 @@ import type { Peer } from '../../../network/protocol-server.ts'
 import type { Timers } from '../../../runtime/clock.ts'
 import type { Audit } from '../../audit/audit.ts'
 import { digest } from '../digest.ts'
+import { TokenError, type TokenVerifier } from '../sasl/oauth/bearer.ts'
 import { Passwords, type Verdict } from './passwords.ts'
 
 export interface PasswordLogInOptions {
@@ -26,8 +27,13 @@ export interface Credentials {
 }
 
 export type LogInOutcome =
-  /** `principal` is `User:` and the name. */
-  | { readonly type: 'accepted'; readonly user: string; readonly principal: string }
+  /** `principal` is `User:` and the name. Only a log-in by token expires. */
+  | {
+      readonly type: 'accepted'
+      readonly user: string
+      readonly principal: string
+      readonly expiresAtMs?: number
+    }
   /** `busy`: the client should try again, which most do not after a refusal. */
   | { readonly type: 'refused' | 'busy' }
 
@@ -49,7 +55,7 @@ export class PasswordLogIn {
     // HMAC pads its key with zeros, so SCRAM keys also match a password that ends with them.
     if (credentials.user === guest && credentials.password.replaceAll('\0', '') === guest) {
       // Also if it is a stored user: imported definitions often have it.
-      if (!this.#isLocal(peer)) {
+      if (!this.isLocal(peer)) {
         return this.#refuse(peer, credentials, 'guest/guest is only for listeners on loopback')
       }
       if (this.#options.config().guestEnable) return this.#accept(peer, credentials)
@@ -72,6 +78,29 @@ export class PasswordLogIn {
     return await this.#refuse(peer, attempt, 'it needs a certificate and a listener with SSL')
   }
 
+  async byToken(peer: Peer, token: string, verify: TokenVerifier): Promise<LogInOutcome> {
+    const mechanism = 'OAUTHBEARER'
+    try {
+      const { user, expiresAtMs } = await verify(token)
+      return { ...this.#accept(peer, { mechanism, user }), expiresAtMs }
+    } catch (error) {
+      if (!(error instanceof TokenError)) throw error
+      return await this.#refuse(peer, { mechanism, user: '' }, error.message)
+    }
+  }
+
+  /** For MQTT only. */
+  async anonymously(peer: Peer): Promise<LogInOutcome> {
+    const attempt = { mechanism: 'ANONYMOUS', user: 'ANONYMOUS' }
+    const { mqttAnonymousListeners } = this.#options.config()
+    if (mqttAnonymousListeners.includes(peer.listener)) return this.#accept(peer, attempt)
+    return await this.#refuse(
+      peer,
+      attempt,
+      'the listener is not in samsa.mqtt.anonymous.listeners',
+    )
+  }
+
   #check({ listener, host }: Peer, { user, password }: Credentials): Verdict | Promise<Verdict> {
     const expected = this.#options.config().listenerSecurity(listener).sasl?.plainUsers.get(user)
     const isPlainUser = timingSafeEqual(digest(password), digest(expected ?? '')) && password !== ''
@@ -79,7 +108,7 @@ export class PasswordLogIn {
   }
 
   /** The listener counts, too: behind a proxy on this machine, every client seems local. */
-  #isLocal(peer: Peer): boolean {
+  isLocal(peer: Peer): boolean {
     return isLoopback(peer.host) && isLoopback(this.#listenerOf(peer)?.host ?? '')
   }
 
@@ -87,10 +116,10 @@ export class PasswordLogIn {
     return this.#options.config().listeners.find(({ listener }) => listener === peer.listener)
   }
 
-  #accept({ host, listener }: Peer, { mechanism, user }: Attempt): LogInOutcome {
+  #accept({ host, listener }: Peer, { mechanism, user }: Attempt) {
     const principal = `User:${user}`
     this.#options.audit.record({ event: 'log-in', principal, host, listener, mechanism })
-    return { type: 'accepted', user, principal }
+    return { type: 'accepted', user, principal } as const
   }
 
   #refuse({ host, listener }: Peer, { mechanism, user }: Attempt, reason: string) {

@@ -52,6 +52,12 @@ export class LogIn {
     this.#options = options
   }
 
+  /** Null if the listener does not offer OAUTHBEARER. */
+  tokenVerifierOf(listener: string): TokenVerifier | null {
+    const oauth = this.#options.config(listener)?.oauth ?? null
+    return oauth && this.#options.tokenVerifier(listener, oauth)
+  }
+
   /** Call before the connection's first frame is read. */
   onOpened(connection: Connection): void {
     const { config, timers } = this.#options

@@ -1,0 +1,77 @@
+// What a CONNECT settles before a session is asked for: the user, the client id, and whether the
+// will could be published.
+
+import { randomBytes } from 'node:crypto'
+import type { Receiver } from '@samsa/proto/mqtt/encode'
+import type { Connect } from '@samsa/proto/mqtt/packets'
+import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import type { LogInOutcome } from '../../access/security/password/log-in.ts'
+import type { Actor } from '../../mqtt/rights.ts'
+import type { Peer } from '../../network/protocol-server.ts'
+import type { MqttOptions } from './context.ts'
+import { clientIdBytesMax } from './limits.ts'
+
+/** What a connection keeps of its CONNECT. */
+export interface Client extends Receiver {
+  readonly actor: Actor
+  readonly isIdAssigned: boolean
+  readonly isPersistent: boolean
+  readonly keepAliveSeconds: number
+  readonly tokenExpiresAtMs: number | undefined
+}
+
+const tokenForm = /^e[\w-]+\.e[\w-]+\.[\w-]+$/
+
+/** Rejects with an MqttError, or with a BrokerError if the cluster cannot serve MQTT yet. */
+export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Promise<Client> {
+  if (Buffer.byteLength(connect.clientId) > clientIdBytesMax) {
+    const text = `a client id may have ${clientIdBytesMax} bytes`
+    throw new MqttError(reasons.clientIdentifierNotValid, text)
+  }
+  const outcome = await logIn(node, connect, peer)
+  if (outcome.type !== 'accepted') {
+    throw outcome.type === 'busy'
+      ? new MqttError(reasons.serverBusy, 'too many log-ins are waiting: try again')
+      : new MqttError(reasons.notAuthorized, 'log in with a valid user name and password')
+  }
+  await node.mqtt.ready()
+  const clientId = connect.clientId || `auto${randomBytes(9).toString('hex')}`
+  const actor = { principal: outcome.principal, host: peer.host, listener: peer.listener, clientId }
+  const { will } = connect
+  if (will !== null) {
+    const place =
+      writeRefusal(node, actor, will.name) ?? node.mqtt.publisher.placeOf(will, clientId)
+    if (place instanceof MqttError) throw place
+  }
+  return {
+    actor,
+    version: connect.version,
+    packetBytesMax: connect.packetBytesMax,
+    wantsReasonStrings: connect.wantsReasonStrings,
+    isIdAssigned: connect.clientId === '',
+    isPersistent: connect.sessionExpirySeconds > 0,
+    keepAliveSeconds: connect.keepAliveSeconds,
+    tokenExpiresAtMs: outcome.expiresAtMs,
+  }
+}
+
+export function writeRefusal({ mqtt }: MqttOptions, actor: Actor, name: string): MqttError | null {
+  if (mqtt.rights.mayPublish(actor, name, mqtt.publisher.topicOf(name))) return null
+  return new MqttError(reasons.notAuthorized, `${actor.principal} needs an ACL to write ${name}`)
+}
+
+/** A client that names a user never becomes anonymous. */
+function logIn(
+  { services }: MqttOptions,
+  { user, password }: Connect,
+  peer: Peer,
+): Promise<LogInOutcome> {
+  const { passwordLogIn } = services
+  if (password === '') {
+    if (passwordLogIn.takesCertificate(peer)) return passwordLogIn.byCertificate(peer)
+    if (user === '') return passwordLogIn.anonymously(peer)
+  }
+  const verify = tokenForm.test(password) ? services.logIn.tokenVerifierOf(peer.listener) : null
+  if (verify !== null) return passwordLogIn.byToken(peer, password, verify)
+  return passwordLogIn.byPassword(peer, { mechanism: 'PLAIN', user, password })
+}

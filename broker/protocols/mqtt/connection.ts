@@ -1,0 +1,304 @@
+// One connection of MQTT: its packets one after the other, its deliveries, and its end. Packets that
+// have arrived are carried out even if the client has left: at QoS 0 it has nothing to wait for.
+
+import type { Duplex } from 'node:stream'
+import {
+  encodeAck,
+  encodeConnack,
+  encodeDisconnect,
+  encodeRefusedConnect,
+  fits,
+  pingresp,
+  type Receiver,
+} from '@samsa/proto/mqtt/encode'
+import type { Delivery, Message } from '@samsa/proto/mqtt/message'
+import type { Connect, Disconnect, Packet } from '@samsa/proto/mqtt/packets'
+import { PacketParser } from '@samsa/proto/mqtt/parser'
+import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import type { ClientSocket } from '../../mqtt/session/terms.ts'
+import { greetingMaxMs } from '../../network/limits.ts'
+import type { Peer } from '../../network/protocol-server.ts'
+import { PushConnection, type PushHandler } from '../../network/push-connection.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { atIterationEnd } from '../../runtime/iteration-end.ts'
+import { admit } from './admit.ts'
+import type { NodeContext } from './context.ts'
+import { Flow } from './flow.ts'
+import { connectBytesMax, tickMs, topicAliasMax } from './limits.ts'
+import { reasonName } from './metrics.ts'
+import { Requests } from './requests.ts'
+
+/** While `draining` and `closing` it waits for the outcomes of the requests that have started. */
+type State = 'new' | 'connecting' | 'connected' | 'draining' | 'closing' | 'closed'
+
+const shutdown = new MqttError(reasons.serverShuttingDown, 'the node is stopping')
+
+export class MqttConnection implements PushHandler, ClientSocket {
+  readonly wire: PushConnection
+  readonly flow: Flow
+  readonly #node: NodeContext
+  readonly #peer: Peer
+  readonly #parser = new PacketParser()
+  #state: State = 'new'
+  #receiver: Receiver | null = null
+  #requests: Requests | null = null
+  #packetBytesMax = connectBytesMax
+  /** A packet that could not start. Those behind it wait, too. */
+  #held: Packet | null = null
+  #isWaking = false
+  #arrivingBytes = 0
+  #silentMs = 0
+  #hasClientLeft = false
+  #disconnect: Disconnect | null = null
+
+  constructor(stream: Duplex, peer: Peer, node: NodeContext) {
+    this.#node = node
+    this.#peer = peer
+    this.wire = new PushConnection(stream, this, node.services.timers)
+    this.flow = new Flow(node, stream, this)
+    // `tick` keeps all deadlines.
+    this.wire.keepAlive({ frame: pingresp, sendMs: 0, silenceMs: 0 })
+  }
+
+  get isConnected(): boolean {
+    return this.#state === 'connected' || this.#state === 'draining'
+  }
+
+  get isOver(): boolean {
+    return this.#state === 'closing' || this.#state === 'closed'
+  }
+
+  get #takesPackets(): boolean {
+    return this.#held === null && (this.#state === 'connected' || this.#state === 'new')
+  }
+
+  onData(bytes: Buffer): void {
+    this.#node.young?.shortLived(bytes.length)
+    if (this.isConnected) this.#silentMs = 0
+    this.#parser.add(bytes)
+    this.#advance(null)
+  }
+
+  /** Of a WebSocket's message that is not complete yet. */
+  onArriving(bytes: number): void {
+    this.#arrivingBytes = bytes
+    if (!this.isConnected && bytes > 2 * connectBytesMax) this.wire.destroy()
+    else this.#countInput()
+  }
+
+  onClosed(fault: Error | null): void {
+    this.#hasClientLeft = true
+    this.#silentMs = 0
+    if (fault === null) this.#advance(null)
+    else this.#fail(fault)
+  }
+
+  /** Later, so that neither the session nor the publisher is called from within its callback. */
+  wake(): void {
+    if (this.#isWaking || (this.#takesPackets && this.#parser.pendingBytes === 0)) return
+    this.#isWaking = true
+    atIterationEnd(() => {
+      const held = this.#held
+      this.#isWaking = false
+      this.#held = null
+      this.#advance(held)
+    })
+  }
+
+  #advance(held: Packet | null): void {
+    const { clock, quotas } = this.#node.services
+    const beganMs = quotas.enforced ? clock.monotonicMs() : null
+    try {
+      for (let packet = held; this.#takesPackets; packet = null) {
+        packet ??= this.#parser.next(this.#packetBytesMax)
+        if (packet === null) break
+        if (!this.#tryStart(packet)) this.#held = packet
+      }
+      if (beganMs !== null) this.flow.charge('busyMs', clock.monotonicMs() - beganMs)
+      this.#countInput()
+      this.#finishIfDue()
+    } catch (error) {
+      this.#fail(error)
+    }
+  }
+
+  #countInput(): void {
+    if (this.isOver) return
+    const heldBytes = this.#held === null ? 0 : this.#parser.lastBytes
+    const bytes = heldBytes + this.#parser.pendingBytes + this.#arrivingBytes
+    this.flow.setInput(bytes, !this.#takesPackets)
+  }
+
+  #tryStart(packet: Packet): boolean {
+    // The parser lets only CONNECT come first, and nothing is parsed until that is accepted.
+    const requests = this.#requests as Requests
+    switch (packet.type) {
+      case 'connect':
+        void this.#connect(packet) // It never rejects.
+        return true
+      case 'pingreq':
+        this.send(pingresp)
+        return true
+      case 'puback':
+      case 'pubrec':
+      case 'pubcomp':
+        requests.session.acknowledge(packet.type, packet.packetId, packet.reason)
+        return true
+      case 'disconnect':
+        if (packet.sessionExpirySeconds && !requests.client.isPersistent) {
+          throw new MqttError(reasons.protocolError, 'give the session an expiry in CONNECT')
+        }
+        this.#disconnect = packet
+        this.#close()
+        return true
+      default:
+        return requests.tryStart(packet)
+    }
+  }
+
+  async #connect(connect: Connect): Promise<void> {
+    this.#state = 'connecting'
+    this.#receiver = connect
+    try {
+      const client = await admit(this.#node, connect, this.#peer)
+      if (this.isOver) return
+      const { actor, version } = client
+      const { cleanStart, sessionExpirySeconds: expirySeconds, receiveMax, will } = connect
+      const request = { actor, version, cleanStart, expirySeconds, receiveMax, will }
+      const session = this.#node.mqtt.sessions.connect(request, this)
+      this.#receiver = client
+      this.#requests = new Requests(this.#node, client, session, this)
+      this.flow.onLoggedIn(actor)
+    } catch (error) {
+      this.#fail(error)
+    }
+  }
+
+  accept(isSessionPresent: boolean): void {
+    if (this.#state !== 'connecting' || this.#requests === null) return
+    const { mqtt, services } = this.#node
+    const { client } = this.#requests
+    const { socketRequestMaxBytes } = services.config()
+    this.#packetBytesMax = Math.min(mqtt.publisher.packetBytesMax, socketRequestMaxBytes)
+    const properties = {
+      assignedClientId: client.isIdAssigned ? client.actor.clientId : undefined,
+      maximumPacketSize: this.#packetBytesMax,
+      topicAliasMaximum: topicAliasMax,
+    }
+    this.send(encodeConnack(client, isSessionPresent, properties))
+    if (this.isOver) return
+    this.#state = 'connected'
+    this.#silentMs = 0
+    this.wake()
+  }
+
+  get hasRoom(): boolean {
+    return this.#state === 'connected' && this.flow.hasRoom
+  }
+
+  onRoom(): void {
+    if (this.hasRoom) this.#requests?.session.onRoom()
+  }
+
+  deliver(message: Message, delivery: Delivery): boolean {
+    const { totals, young } = this.#node
+    const to = this.#to
+    const outgoing = this.#node.outgoing(message)
+    const head = outgoing.head(to.version, delivery)
+    const bytes = head.length + outgoing.tail.length
+    if (!fits(to, bytes)) {
+      totals.messages.too_large++
+      return false
+    }
+    this.wire.push(head)
+    if (bytes > head.length) this.wire.push(outgoing.tail)
+    totals.messages.delivered++
+    young?.shortLived(head.length)
+    this.flow.charge('fetchBytes', bytes)
+    return true
+  }
+
+  release(packetId: number): void {
+    this.send(encodeAck(this.#to, { type: 'pubrel', packetId, reason: reasons.success }))
+  }
+
+  send(packet: Buffer): void {
+    if (fits(this.#to, packet.length)) this.wire.send(packet)
+    else this.end(new MqttError(reasons.packetTooLarge, 'raise your Maximum Packet Size'))
+  }
+
+  /** Also for a client whose CONNECT could not be read. */
+  get #to(): Receiver {
+    if (this.#receiver !== null) return this.#receiver
+    return { version: this.#parser.version ?? 4, packetBytesMax: 0, wantsReasonStrings: true }
+  }
+
+  tick(nowMs: number, isShort: boolean): void {
+    const client = this.#requests?.client
+    this.#silentMs += tickMs
+    this.flow.tick(isShort)
+    if (client === undefined || !this.isConnected || this.#hasClientLeft) {
+      if (this.#silentMs <= greetingMaxMs) return
+      if (this.#state !== 'connecting') return this.#close()
+      this.end(new MqttError(reasons.serverUnavailable, 'connecting took too long: try again'))
+    } else if (client.tokenExpiresAtMs !== undefined && client.tokenExpiresAtMs <= nowMs) {
+      this.end(new MqttError(reasons.maximumConnectTime, 'connect again with a new token'))
+    } else if (client.keepAliveSeconds === 0 || this.flow.isPaused) {
+      this.#silentMs = 0
+    } else if (this.#silentMs > 1_500 * client.keepAliveSeconds) {
+      this.end(new MqttError(reasons.keepAliveTimeout, 'nothing came within the keep-alive'))
+    }
+  }
+
+  /** Publishes that are under way are still acknowledged, or the client would repeat them. */
+  drain(): void {
+    if (this.#state === 'new') return this.#close()
+    if (this.#state !== 'connected') return this.end(shutdown)
+    this.#state = 'draining'
+    this.wake()
+  }
+
+  end(error: MqttError): void {
+    if (this.isOver) return
+    const { events, totals } = this.#node
+    const packet = (this.isConnected ? encodeDisconnect : encodeRefusedConnect)(this.#to, error)
+    if (packet !== null && fits(this.#to, packet.length)) this.wire.send(packet)
+    const name = reasonName(error.reason)
+    totals.closes[name] = (totals.closes[name] ?? 0) + 1
+    const clientId = this.#requests?.client.actor.clientId
+    const fields = { remoteHost: this.#peer.host, clientId, reason: error.message }
+    events.debug(fields, 'an MQTT client was disconnected')
+    this.#close()
+  }
+
+  #fail(error: unknown): void {
+    if (error instanceof MqttError) return this.end(error)
+    if (error instanceof BrokerError) {
+      return this.end(new MqttError(reasons.serverUnavailable, error.message))
+    }
+    const fields = { error, remoteHost: this.#peer.host }
+    this.#node.events.error(fields, 'a packet failed unexpectedly; its connection was closed')
+    this.end(new MqttError(reasons.unspecifiedError, "see the node's log"))
+  }
+
+  #close(): void {
+    if (this.isOver) return
+    this.#state = 'closing'
+    this.wire.end()
+    this.flow.close()
+    this.wake()
+  }
+
+  #finishIfDue(): void {
+    const isEmpty = this.#held === null && this.#parser.pendingBytes === 0
+    if (this.#hasClientLeft && (isEmpty || this.#takesPackets)) this.#close()
+    if (this.#requests?.isIdle === false) return
+    if (this.#state === 'draining') this.end(shutdown)
+    if (this.#state !== 'closing') return
+    this.#state = 'closed'
+    this.#requests?.session.close({
+      sendsWill: this.#disconnect?.reason !== reasons.success,
+      expirySeconds: this.#disconnect?.sessionExpirySeconds,
+    })
+  }
+}

@@ -1,0 +1,31 @@
+// What the connections of a node share. Types only.
+
+import type { Logger } from '@samsa/proto/logger'
+import type { Message } from '@samsa/proto/mqtt/message'
+import type { Outgoing } from '@samsa/proto/mqtt/outgoing'
+import type { Mqtt } from '../../mqtt/mqtt.ts'
+import type { Arrivals } from '../../network/arrivals.ts'
+import type { ByteBudget } from '../../runtime/byte-budget.ts'
+import type { YoungMemory } from '../../runtime/young-memory.ts'
+import type { BrokerServices } from '../shared/services.ts'
+import type { Totals } from './metrics.ts'
+
+export interface MqttOptions {
+  readonly services: Pick<
+    BrokerServices,
+    'audit' | 'clock' | 'config' | 'logIn' | 'passwordLogIn' | 'quotas' | 'timers'
+  >
+  readonly mqtt: Pick<Mqtt, 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'>
+  readonly events: Logger
+}
+
+export interface NodeContext extends MqttOptions {
+  readonly arrivals: Arrivals
+  /** For clients that have not logged in, which must not hold up the others. */
+  readonly firstArrivals: Arrivals
+  readonly unanswered: ByteBudget
+  /** Only under a memory limit: it saves memory, but costs processor time. */
+  readonly young: YoungMemory | null
+  readonly totals: Totals
+  outgoing(message: Message): Outgoing
+}

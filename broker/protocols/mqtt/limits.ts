@@ -1,0 +1,22 @@
+// Limits of MQTT's connections. Those of a packet's fields are in proto/mqtt/limits.ts.
+
+const KiB = 1024
+
+/** Room for the largest will beside the largest token. */
+export const connectBytesMax = 192 * KiB
+export const clientIdBytesMax = 1_024
+/** From a client, as in Mosquitto. */
+export const topicAliasMax = 10
+
+/** Input that a connection may hold outside the node's budget, or behind a packet that waits. */
+export const inputFreeBytes = 16 * KiB
+/** A connection's requests wait while this much of them is unanswered. */
+export const unansweredBytesMax = 2_048 * KiB
+/** What an unanswered request takes besides its bytes. */
+export const requestOverheadBytes = 256
+
+/** One timer checks all connections. Time counts in its ticks, so that a stall closes nobody. */
+export const tickMs = 500
+/** A node that stops disconnects this many clients at a time. */
+export const drainedAtOnceMax = 250
+export const drainEveryMs = 10

@@ -1,0 +1,185 @@
+// The packets of a connected client that change something. They take effect in the order in which
+// they came, and are answered in that order. Owns the unanswered ones and the topic aliases.
+
+import { encodeAck, encodeSuback, encodeUnsuback } from '@samsa/proto/mqtt/encode'
+import type { Subscription } from '@samsa/proto/mqtt/message'
+import { sharedOf } from '@samsa/proto/mqtt/names'
+import type { Ack, Publish, Subscribe, Unsubscribe } from '@samsa/proto/mqtt/packets'
+import { isFailure, MqttError, publishReasons, reasons } from '@samsa/proto/mqtt/reasons'
+import type { ClientSession } from '../../mqtt/session/terms.ts'
+import { type Client, writeRefusal } from './admit.ts'
+import type { NodeContext } from './context.ts'
+import type { Flow, FlowHost } from './flow.ts'
+import { requestOverheadBytes, topicAliasMax, unansweredBytesMax } from './limits.ts'
+
+/** The Ack is a PUBREL. */
+export type Request = Publish | Subscribe | Unsubscribe | Ack
+
+export interface RequestsHost extends Pick<FlowHost, 'wake' | 'end'> {
+  readonly flow: Flow
+  send(packet: Buffer): void
+}
+
+/** A packet, the end of the connection, or nothing. */
+type Answer = Buffer | MqttError | null
+
+interface Unanswered {
+  readonly bytes: number
+  answer: Answer | undefined
+  next: Unanswered | null
+}
+
+/** Requests on different ways could overtake each other, so only one is in use at a time. */
+type Way = 'publisher' | 'session' | 'alone'
+
+export class Requests {
+  readonly client: Client
+  readonly session: ClientSession
+  readonly #node: NodeContext
+  readonly #host: RequestsHost
+  #first: Unanswered | null = null
+  #last: Unanswered | null = null
+  #bytes = 0
+  #way: Way = 'publisher'
+  #aliases: string[] | null = null
+
+  constructor(node: NodeContext, client: Client, session: ClientSession, host: RequestsHost) {
+    this.client = client
+    this.session = session
+    this.#node = node
+    this.#host = host
+  }
+
+  get isIdle(): boolean {
+    return this.#first === null
+  }
+
+  /** False if it has to wait until the host is woken. Throws an MqttError for a wrong alias. */
+  tryStart(request: Request): boolean {
+    const way = this.#wayOf(request)
+    const mayOverlap = way === this.#way && way !== 'alone' && this.#bytes < unansweredBytesMax
+    if (!(this.isIdle || mayOverlap) || this.#host.flow.isThrottled) return false
+    if (request.type === 'publish' && this.#node.unanswered.isSpent) {
+      this.#node.unanswered.wait(() => this.#host.wake())
+      return false
+    }
+    this.#way = way
+    if (request.type === 'publish') this.#publish(this.#named(request))
+    else if (request.type === 'subscribe') this.#subscribe(request)
+    else if (request.type === 'unsubscribe') this.#unsubscribe(request)
+    else this.#release(request)
+    return true
+  }
+
+  #wayOf(request: Request): Way {
+    if (request.type === 'publish') return request.qos === 2 ? 'session' : 'publisher'
+    return request.type === 'pubrel' && this.#way !== 'alone' ? this.#way : 'alone'
+  }
+
+  #named(publish: Publish): Publish {
+    const { alias } = publish
+    if (alias === 0) return publish
+    if (alias > topicAliasMax) {
+      throw new MqttError(reasons.topicAliasInvalid, `the highest topic alias is ${topicAliasMax}`)
+    }
+    this.#aliases ??= []
+    const name = publish.name || this.#aliases[alias]
+    if (name === undefined) throw new MqttError(reasons.protocolError, 'the topic alias is not set')
+    this.#aliases[alias] = name
+    return { ...publish, name, bytes: publish.bytes + name.length - publish.name.length }
+  }
+
+  #publish(publish: Publish): void {
+    const { mqtt, totals } = this.#node
+    const { actor } = this.client
+    const { qos, packetId } = publish
+    const bytes = publish.bytes + actor.clientId.length
+    const entry = this.#enqueue(bytes)
+    const onDone = (error: MqttError | null) => {
+      if (error !== null) totals.messages.refused++
+      const type = qos === 1 ? 'puback' : 'pubrec'
+      this.#answer(entry, qos === 0 ? error : this.#ackOf(type, packetId, error))
+    }
+    totals.messages.published++
+    this.#host.flow.charge('produceBytes', bytes)
+    const refusal = writeRefusal(this.#node, actor, publish.name)
+    if (refusal !== null) return onDone(refusal)
+    if (qos < 2) return mqtt.publisher.publish(publish, actor.clientId, onDone)
+    this.session.publishOnce(packetId, publish, ([reason = reasons.unspecifiedError]) => {
+      onDone(isFailure(reason) ? new MqttError(reason, 'the message was not stored') : null)
+    })
+  }
+
+  /**
+   * A refusal that the acknowledgement cannot express ends the connection. So does an unknown
+   * outcome: only then does the client send the message again.
+   */
+  #ackOf(type: Ack['type'], packetId: number, error: MqttError | null): Answer {
+    const reason = error?.reason ?? reasons.success
+    const isFinal = reason !== reasons.unspecifiedError && publishReasons.includes(reason)
+    if (error !== null && (this.client.version < 5 || !isFinal)) return error
+    return encodeAck(this.client, { type, packetId, reason }, error?.message)
+  }
+
+  #release({ packetId }: Ack): void {
+    const entry = this.#enqueue(0)
+    this.session.release(packetId, ([reason = reasons.unspecifiedError]) => {
+      if (reason === reasons.success || reason === reasons.packetIdentifierNotFound) {
+        this.#answer(entry, encodeAck(this.client, { type: 'pubcomp', packetId, reason }))
+      } else this.#answer(entry, new MqttError(reason, 'the release was not stored'))
+    })
+  }
+
+  #subscribe({ packetId, subscriptions }: Subscribe): void {
+    const allowed = new Set(subscriptions.filter((one) => this.#maySubscribe(one)))
+    const entry = this.#enqueue(0)
+    const onAnswer = (granted: readonly number[]) => {
+      let index = 0
+      const codes = subscriptions.map((one) =>
+        allowed.has(one) ? (granted[index++] ?? reasons.unspecifiedError) : reasons.notAuthorized,
+      )
+      this.#answer(entry, encodeSuback(this.client, packetId, codes))
+    }
+    if (allowed.size === 0) onAnswer([])
+    else this.session.subscribe([...allowed], onAnswer)
+  }
+
+  #maySubscribe(subscription: Subscription): boolean {
+    const { rights, publisher } = this.#node.mqtt
+    const { filter } = sharedOf(subscription.filter) ?? subscription
+    return rights.maySubscribe(this.client.actor, filter, publisher.topicsOf(filter))
+  }
+
+  #unsubscribe({ packetId, filters }: Unsubscribe): void {
+    const entry = this.#enqueue(0)
+    this.session.unsubscribe(filters, (codes) => {
+      const failure = codes.find(isFailure)
+      if (failure === undefined) this.#answer(entry, encodeUnsuback(this.client, packetId, codes))
+      else this.#answer(entry, new MqttError(failure, 'the subscription could not be ended'))
+    })
+  }
+
+  #enqueue(bytes: number): Unanswered {
+    const entry = { bytes: bytes + requestOverheadBytes, answer: undefined, next: null }
+    if (this.#last === null) this.#first = entry
+    else this.#last.next = entry
+    this.#last = entry
+    this.#bytes += entry.bytes
+    this.#node.unanswered.take(entry.bytes)
+    return entry
+  }
+
+  #answer(entry: Unanswered, given: Answer): void {
+    entry.answer = given
+    while (this.#first?.answer !== undefined) {
+      const { answer, bytes, next } = this.#first
+      this.#first = next
+      if (next === null) this.#last = null
+      this.#bytes -= bytes
+      this.#node.unanswered.give(bytes)
+      if (answer instanceof MqttError) this.#host.end(answer)
+      else if (answer) this.#host.send(answer)
+    }
+    this.#host.wake()
+  }
+}
