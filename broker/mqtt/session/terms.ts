@@ -31,7 +31,7 @@ export interface ClientSocket {
 
 export type AckType = 'puback' | 'pubrec' | 'pubcomp'
 
-/** Gets a reason code for each filter, or a single one. May be called at once. */
+/** Gets a reason code for each filter, or one; none after `end`. May be called at once. */
 export type OnAnswer = (reasons: readonly number[]) => void
 
 /** Before `accept`, only `close` may be called. */

@@ -1,0 +1,31 @@
+// The limits and intervals of a shard of the sessions' coordinator.
+
+const mebibyte = 1024 * 1024
+
+/** Unacknowledged messages of a stored session. All of them are in each of its writes. */
+export const flightsMax = 128
+/** The same for a member of a shared subscription; less than its block of packet ids. */
+export const shareFlightsMax = 64
+export const shareMembersMax = 1_000
+/** QoS 2 messages of a stored session that await their PUBREL. */
+export const receivedMax = 4_096
+/** Estimated memory of a stored client, without its texts, will and subscriptions. */
+export const memberBytes = 1_500
+
+/** QoS 2 that waits for one partition, from which more is refused. Wills are always taken. */
+export const laneBytesMax = 16 * mebibyte
+export const laneBatchBytes = mebibyte / 2
+/** Deliveries to one node that wait for a commit. */
+export const uncommittedBytesMax = 8 * mebibyte
+
+export const sweepMs = 250
+/** Least time between two checkpoints. Each session that one must write adds to it. */
+export const checkpointMs = 2_000
+export const checkpointMsPerSession = 1
+
+/** How long a connection still counts after another one has asked for its session. */
+export const takeoverMs = 5_000
+/** The same, after its node was fenced or restarted: this node's metadata may be behind. */
+export const fencedMs = 3_000
+/** The same, while its node is alive but has not attached it. */
+export const detachedMs = 30_000

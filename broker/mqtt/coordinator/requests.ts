@@ -1,0 +1,107 @@
+// Carries out what a connection asks of its stored session. Every request may come again after a
+// lost answer.
+
+import type { Message } from '@samsa/proto/mqtt/message'
+import { sharedOf } from '@samsa/proto/mqtt/names'
+import { isFailure, MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import { assert, assertNever } from '../../runtime/assert.ts'
+import type { Positions } from '../feed/terms.ts'
+import type { Request } from '../session/protocol.ts'
+import type { Router } from '../session/router.ts'
+import type { Requested } from '../session/subscriptions.ts'
+import type { OnAnswer } from '../session/terms.ts'
+import type { Member } from './entry.ts'
+import { receivedMax } from './limits.ts'
+import type { Outbox } from './outbox.ts'
+
+export interface RequestHost {
+  readonly router: Router
+  readonly outbox: Outbox
+  readonly positions: Positions
+  checkpoint(): void
+}
+
+export interface Asked {
+  readonly host: RequestHost
+  readonly member: Member
+  readonly answer: OnAnswer
+}
+
+export function carryOut(
+  asked: Asked,
+  request: Exclude<Request, { type: 'close' }>,
+  message: Message | undefined,
+): void {
+  const { member, answer } = asked
+  switch (request.type) {
+    case 'subscribe': {
+      const { subscriptions } = request
+      const [share] = subscriptions
+      if (member.state.share !== null && share !== undefined) return join(asked, share)
+      const filters = subscriptions.map(({ filter }) => filter)
+      return change(asked, filters, (positions) => member.entry.subscribe(subscriptions, positions))
+    }
+    case 'unsubscribe':
+      return change(asked, request.filters, () => member.entry.unsubscribe(request.filters))
+    case 'publish':
+      assert(message !== undefined, 'a publish has a message')
+      return publish(asked, request.packetId, message)
+    case 'release': {
+      const wasKnown = member.flights?.freeReceived(request.packetId)
+      return answer([wasKnown ? reasons.success : reasons.packetIdentifierNotFound])
+    }
+    default:
+      assertNever(request)
+  }
+}
+
+function change(
+  { host, member, answer }: Asked,
+  filters: readonly string[],
+  apply: (positions: Positions) => number[],
+): void {
+  const { route } = member
+  host.router.catchUp(filters, (reached) => {
+    if (member.route !== route) return
+    if (reached instanceof MqttError) return route?.end(reached.reason, reached.message)
+    // Without a stored position, the next leader would read the source from its origin.
+    if (Object.keys(reached).some((source) => !(source in host.positions))) host.checkpoint()
+    answer(apply(reached))
+    member.flights?.pump()
+  })
+}
+
+/** The shared session takes messages as they were published; each member has its own options. */
+function join(asked: Asked, share: Requested): void {
+  const { member, answer } = asked
+  const filter = sharedOf(share.filter)?.filter ?? share.filter
+  member.update({ share })
+  if (member.entry.session?.subscriptions.has(filter)) return answer([share.qos])
+  const options = { noLocal: false, retainAsPublished: true, identifier: 0 }
+  change(asked, [filter], (positions) => {
+    const all = { ...options, filter, qos: 2, retainHandling: 2 } as const
+    const granted = member.entry.subscribe([all], positions)
+    if (granted.some(isFailure)) {
+      member.route?.end(reasons.quotaExceeded, 'The memory for sessions is full: end unused ones.')
+    }
+    return granted
+  })
+}
+
+function publish({ host, member, answer }: Asked, packetId: number, message: Message): void {
+  const { entry, flights, state } = member
+  const { clientId } = state.actor
+  assert(flights !== null, 'only a stored session takes publishes')
+  if (flights.received.includes(packetId)) {
+    const letters = [...(host.outbox.lettersOf(clientId) ?? [])]
+    const letter = letters.findLast((one) => one.packetId === packetId)
+    if (letter === undefined) answer([reasons.success])
+    else letter.waiting.push(answer)
+    return
+  }
+  if (flights.received.length >= receivedMax) return answer([reasons.quotaExceeded])
+  const letter = host.outbox.post(message, { clientId, packetId }, entry)
+  if (letter instanceof MqttError) return answer([letter.reason])
+  letter.waiting.push(answer)
+  flights.holdReceived(packetId)
+}

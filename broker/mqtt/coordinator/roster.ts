@@ -1,0 +1,270 @@
+// Decides which connection has a session, and when sessions end and wills are due. Owns a shard's
+// entries, and the connections that wait for them. Pure.
+
+import { type Message, neverExpires } from '@samsa/proto/mqtt/message'
+import { reasons } from '@samsa/proto/mqtt/reasons'
+import type { Clock } from '../../runtime/clock.ts'
+import { type Attach, type EndCall, messageBytes } from '../session/protocol.ts'
+import { Entry, type EntryHost, type Kept, type Member } from './entry.ts'
+import { detachedMs, fencedMs, memberBytes, shareMembersMax, takeoverMs } from './limits.ts'
+import type { Route } from './peer.ts'
+import { type Connection, fromStored, type Stored, toStored } from './records.ts'
+
+export interface RosterHost extends EntryHost {
+  readonly clock: Clock
+  /** Whether the metadata shows the process of the connection as a broker in service. */
+  isAlive(connection: Connection): boolean
+  /** Whether a will or a message of this client is still on its way to a topic. */
+  hasLetters(clientId: string): boolean
+  postWill(member: Member, will: Message): void
+  endMembership(call: Required<EndCall>, entry: Entry): void
+}
+
+interface Arrival {
+  readonly route: Route
+  readonly attach: Attach
+  readonly will: Message | undefined
+  readonly sinceMs: number
+}
+
+type Whose = Pick<Route, 'key' | 'clientId'>
+
+const idOf = ({ key, clientId }: Whose) => `${key}\0${clientId}`
+const takenOver = [reasons.sessionTakenOver, 'Another connection uses this client id.'] as const
+const givenUp = [reasons.serverUnavailable, 'The cluster has given this connection up.'] as const
+
+export class Roster {
+  readonly entries = new Map<string, Entry>()
+  readonly #host: RosterHost
+  readonly #arrivals = new Map<string, Arrival>()
+  #lastEpoch: number
+
+  constructor(host: RosterHost, leaderEpoch: number) {
+    this.#host = host
+    // Above those of earlier leaders, which are not all stored.
+    this.#lastEpoch = leaderEpoch * 2 ** 32
+  }
+
+  *load(stored: Stored): Generator<void> {
+    for (const [state, key] of stored('session')) yield this.#entry(key, 'session').load(state)
+    for (const [one, key] of stored('subscription')) yield this.entries.get(key)?.session?.add(one)
+    for (const [state, key] of stored('member')) {
+      this.#entry(key, 'will').add(state)
+      if (state.share === null) this.#lastEpoch = Math.max(this.#lastEpoch, state.epoch)
+      yield
+    }
+    for (const [flights, key, clientId] of stored('flights')) {
+      yield this.member({ key, clientId })?.flights?.load(flights)
+    }
+  }
+
+  #entry(key: string, kept: Kept): Entry {
+    const entry = this.entries.get(key) ?? new Entry(this.#host, key, kept)
+    this.entries.set(key, entry)
+    return entry
+  }
+
+  member({ key, clientId }: Whose): Member | undefined {
+    return this.entries.get(key)?.member(clientId)
+  }
+
+  /** Undefined unless this connection has the session. */
+  memberAt(route: Route): Member | undefined {
+    const member = this.member(route)
+    return member?.route === route ? member : undefined
+  }
+
+  attach(route: Route, attach: Attach, will: Message | undefined): void {
+    this.#expire(this.member(route))
+    const member = this.member(route)
+    const connection = member?.state.connection
+    const isKnown =
+      connection?.incarnationId === route.peer.incarnationId && connection.attachmentId === route.id
+    if (member !== undefined && isKnown) {
+      this.#accept(member, route, attach)
+      if (this.#arrivals.has(idOf(route))) route.end(...takenOver)
+      return
+    }
+    const waiting = this.#arrivals.get(idOf(route))
+    const refusal = refusalOf(attach, member, waiting)
+    if (refusal !== null) return route.end(...refusal)
+    waiting?.route.end(...takenOver)
+    member?.route?.end(...takenOver)
+    const sinceMs = waiting?.sinceMs ?? this.#host.clock.monotonicMs()
+    this.#arrivals.set(idOf(route), { route, attach, will, sinceMs })
+    this.admit(route)
+  }
+
+  /**
+   * Lets a waiting connection in, once the one before has closed and its will is in the log.
+   * Otherwise a retained "offline" could replace the new connection's "online".
+   */
+  admit(whose: Whose): void {
+    const arrival = this.#arrivals.get(idOf(whose))
+    const before = this.member(whose)
+    if (arrival === undefined || before?.state.connection) return
+    const { attach } = arrival
+    if (before !== undefined && attach.mode === 'clean') this.#remove(before)
+    if (attach.share === null && this.#host.hasLetters(whose.clientId)) return
+    this.#arrivals.delete(idOf(whose))
+    this.#connect(arrival)
+  }
+
+  #connect({ route, attach, will }: Arrival): void {
+    const { actor, share, expirySeconds, willDelaySeconds: delaySeconds } = attach
+    const known = this.member(route)
+    const kept = share !== null || expirySeconds > 0 ? 'session' : will ? 'will' : 'nothing'
+    if (!known && (this.entries.get(route.key)?.members.length ?? 0) >= shareMembersMax) {
+      const text = `A shared subscription has at most ${shareMembersMax} members.`
+      return route.end(reasons.quotaExceeded, text)
+    }
+    const bytes = memberBytes + 2 * route.key.length + (will ? messageBytes(will) : 0)
+    if (!known && kept !== 'nothing' && !this.#host.router.admit(bytes)) {
+      return route.end(reasons.quotaExceeded, 'The memory for sessions is full: end unused ones.')
+    }
+    const { sender, incarnationId } = route.peer
+    const { nodeId } = sender.link
+    const state = {
+      actor,
+      share,
+      epoch: attach.epoch || ++this.#lastEpoch,
+      connection: { nodeId, incarnationId, attachmentId: route.id, isPresent: known !== undefined },
+      leftAtMs: 0,
+      expirySeconds,
+      will: will ? { ...toStored(will), delaySeconds } : null,
+    }
+    const member = known ?? this.#entry(route.key, kept).add(state)
+    member.update(state)
+    this.#accept(member, route, attach)
+  }
+
+  #accept(member: Member, route: Route, { progress }: Attach): void {
+    const { entry, flights, state } = member
+    member.route = route
+    member.doubtedSinceMs = null
+    route.send({
+      type: 'accepted',
+      epoch: state.epoch,
+      isPresent: state.connection?.isPresent === true,
+      isHosted: flights !== null,
+      shares: entry.shares,
+    })
+    flights?.onAttached(progress)
+  }
+
+  /** The route's round is over. Its node may attach the connection again. */
+  detach(route: Route): void {
+    const member = this.memberAt(route)
+    if (member !== undefined && member.entry.kept !== 'nothing') member.route = null
+    else this.close(route, { sendsWill: false, expirySeconds: 0 })
+  }
+
+  close(route: Route, how: { readonly sendsWill: boolean; readonly expirySeconds: number }): void {
+    if (this.#arrivals.get(idOf(route))?.route === route) this.#arrivals.delete(idOf(route))
+    const member = this.memberAt(route)
+    if (member !== undefined) this.#disconnect(member, how)
+  }
+
+  #disconnect(
+    member: Member,
+    { sendsWill = true, expirySeconds = member.state.expirySeconds },
+  ): void {
+    const { entry, flights, state } = member
+    member.route = null
+    member.update({
+      connection: null,
+      leftAtMs: this.#host.clock.nowMs(),
+      expirySeconds: flights === null ? 0 : expirySeconds,
+      will: sendsWill ? state.will : null,
+    })
+    flights?.onDisconnected()
+    this.#expire(member, member.state.leftAtMs)
+    entry.session?.pump()
+    this.admit({ key: entry.key, clientId: state.actor.clientId })
+  }
+
+  #giveUp(member: Member): void {
+    member.route?.end(...givenUp)
+    this.#disconnect(member, {})
+  }
+
+  /** Returns whether there was anything to end. */
+  end({ key, member: only }: EndCall): boolean {
+    const members = (this.entries.get(key)?.members ?? []).filter(
+      ({ state }) => !only || (state.actor.clientId === only.clientId && state.epoch <= only.epoch),
+    )
+    for (const member of members) {
+      member.route?.end(reasons.administrativeAction, 'The session was ended.')
+      this.#disconnect(member, { expirySeconds: 0 })
+    }
+    return members.length > 0
+  }
+
+  sweep(): void {
+    const [nowMs, monotonicMs] = [this.#host.clock.nowMs(), this.#host.clock.monotonicMs()]
+    for (const { route, sinceMs } of this.#arrivals.values()) {
+      const member = this.member(route)
+      if (member?.state.connection && monotonicMs - sinceMs >= takeoverMs) this.#giveUp(member)
+    }
+    for (const { kept, members } of this.entries.values()) {
+      if (kept === 'nothing') continue
+      for (const member of members) {
+        this.#expire(member, nowMs)
+        if (this.#isLost(member, monotonicMs)) this.#giveUp(member)
+      }
+    }
+  }
+
+  #isLost(member: Member, monotonicMs: number): boolean {
+    const { connection } = member.state
+    if (connection === null) return false
+    const isAlive = this.#host.isAlive(connection)
+    member.doubtedSinceMs = isAlive && member.route ? null : (member.doubtedSinceMs ?? monotonicMs)
+    return monotonicMs - (member.doubtedSinceMs ?? monotonicMs) >= (isAlive ? detachedMs : fencedMs)
+  }
+
+  #expire(member: Member | undefined, nowMs = this.#host.clock.nowMs()): void {
+    if (member?.state.connection !== null) return
+    const { leftAtMs, expirySeconds, will } = member.state
+    const awaySeconds = (nowMs - leftAtMs) / 1000
+    if (expirySeconds !== neverExpires && awaySeconds >= expirySeconds) this.#remove(member)
+    else if (will !== null && awaySeconds >= will.delaySeconds) this.#sendWill(member)
+  }
+
+  #sendWill(member: Member): void {
+    const { will } = member.state
+    if (will === null) return
+    member.update({ will: null })
+    this.#host.postWill(member, fromStored(will))
+  }
+
+  #remove(member: Member): void {
+    const { entry, state } = member
+    const { shares } = entry
+    this.#sendWill(member)
+    entry.remove(member)
+    if (entry.members.length === 0) this.entries.delete(entry.key)
+    const membership = { clientId: state.actor.clientId, epoch: state.epoch }
+    for (const { filter: key } of shares) {
+      this.#host.endMembership({ key, member: membership }, entry)
+    }
+  }
+}
+
+function refusalOf(
+  { mode, epoch, actor, share }: Attach,
+  member: Member | undefined,
+  waiting: Arrival | undefined,
+): readonly [reason: number, text: string] | null {
+  if (mode === 'continue') return member?.state.connection ? takenOver : givenUp
+  // Whatever is stored or waits has come after a connection that was accepted without a record.
+  const isStored = member !== undefined && member.entry.kept !== 'nothing'
+  if (mode === 'remind' && (isStored || waiting !== undefined)) return takenOver
+  const rivalEpoch = member?.state.connection ? member.state.epoch : 0
+  if (epoch > 0 && epoch < Math.max(rivalEpoch, waiting?.attach.epoch ?? 0)) return takenOver
+  const owner = (member?.state ?? waiting?.attach)?.actor.principal ?? actor.principal
+  if (share !== null || owner === actor.principal) return null
+  const text =
+    'Another user has a session with this client id: choose another, or end that session.'
+  return [reasons.notAuthorized, text]
+}

@@ -1,0 +1,246 @@
+// One partition of the sessions' topic, while this node leads it in one epoch: loads it, joins its
+// parts, takes what the nodes send, and writes checkpoints. A new election makes a new one.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import type { Message } from '@samsa/proto/mqtt/message'
+import { MqttError } from '@samsa/proto/mqtt/reasons'
+import type { KeyValueRecord, PartitionWriter } from '../../coordinator/partition-writer.ts'
+import type { ProducerIds } from '../../coordinator/producer-ids.ts'
+import { Targets } from '../../queues/held/targets.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import { nextIteration } from '../../runtime/time-slices.ts'
+import type { Positions, Publishing } from '../feed/terms.ts'
+import { retryMs } from '../session/limits.ts'
+import {
+  type Batch,
+  clientKey,
+  type EndCall,
+  type Envelope,
+  forEachItem,
+  Sender,
+  type SessionLink,
+  type ToShard,
+} from '../session/protocol.ts'
+import { Router, type RouterOptions } from '../session/router.ts'
+import type { OnAnswer } from '../session/terms.ts'
+import type { Entry, Member } from './entry.ts'
+import { Journal } from './journal.ts'
+import { checkpointMs, checkpointMsPerSession, sweepMs } from './limits.ts'
+import { type Letter, Outbox } from './outbox.ts'
+import { Peer, Route } from './peer.ts'
+import { type Connection, readStored, record } from './records.ts'
+import { carryOut, type RequestHost } from './requests.ts'
+import { Roster, type RosterHost } from './roster.ts'
+
+export interface ShardOptions extends RouterOptions {
+  readonly image: () => MetadataImage
+  readonly writer: PartitionWriter
+  readonly publisher: Publishing
+  readonly producerIds: Pick<ProducerIds, 'next'>
+  readonly endElsewhere: (call: EndCall) => Promise<unknown>
+}
+
+const recordsPerSlice = 500
+/** Failures in a row for each warning. */
+const warnEvery = 50
+
+export class Shard implements RosterHost, RequestHost {
+  readonly leaderEpoch: number
+  readonly clock: Clock
+  readonly router: Router
+  readonly journal: Journal
+  readonly outbox: Outbox
+  readonly roster: Roster
+  readonly unsaved = new Set<Entry>()
+  positions: Positions = {}
+  isLoaded = false
+  readonly #options: ShardOptions
+  readonly #partition: number
+  readonly #abort = new AbortController()
+  readonly #peers = new Map<SessionLink, Peer>()
+  #timer: { cancel(): void } | null = null
+  #checkpointed = { atMs: 0, json: '{}' }
+
+  constructor(options: ShardOptions, led: { partition: number; leaderEpoch: number }) {
+    const { writer, publisher, producerIds, image, clock, timers } = options
+    const { partition, leaderEpoch } = led
+    const { signal } = this.#abort
+    this.#options = options
+    this.#partition = partition
+    this.leaderEpoch = leaderEpoch
+    this.clock = clock
+    this.router = new Router(options)
+    this.roster = new Roster(this, leaderEpoch)
+    const append = (records: readonly KeyValueRecord[]) =>
+      writer.append(partition, records, { timestampMs: clock.nowMs(), leaderEpoch })
+    this.journal = new Journal((records) => this.#retry('write', () => append(records)), signal)
+    this.outbox = new Outbox({
+      journal: this.journal,
+      publisher,
+      targets: new Targets({
+        append: (request) => publisher.appendOnce(request),
+        exists: ({ topicId }) => image().topicsById.has(topicId),
+        timers,
+      }),
+      nextProducerId: () => this.#retry('get a producer id', () => producerIds.next()),
+      clock,
+      signal,
+      onDone: (letter, refusal) => this.#onLetterDone(letter, refusal),
+    })
+  }
+
+  /** Undefined if the shard is closed first. */
+  async #retry<Result>(step: string, attempt: () => Promise<Result>): Promise<Result | undefined> {
+    const { events, timers } = this.#options
+    for (let count = 1; !this.#abort.signal.aborted; count++) {
+      try {
+        return await attempt()
+      } catch (error) {
+        const level = count % warnEvery === 0 ? 'warn' : 'debug'
+        events[level]({ partition: this.#partition, step, error }, 'MQTT sessions are waiting')
+        await new Promise<void>((resolve) => timers.schedule(retryMs, resolve))
+      }
+    }
+    return undefined
+  }
+
+  /** Rejects if a record cannot be understood. */
+  async load(): Promise<void> {
+    const { signal } = this.#abort
+    const read = () => readStored(this.#options.writer, this.#partition, signal)
+    const stored = await this.#retry('load', read)
+    if (stored === undefined) return
+    let count = 0
+    for (const _ of this.roster.load(stored)) {
+      if (++count % recordsPerSlice === 0) await nextIteration()
+    }
+    if (signal.aborted) return
+    for (const [positions] of stored('positions')) this.positions = positions
+    this.#checkpointed.json = JSON.stringify(this.positions)
+    this.outbox.load(stored)
+    for (const [call] of stored('leaving')) this.endMembership(call)
+    this.router.start(this.positions)
+    this.isLoaded = true
+    this.#sweep()
+  }
+
+  close(): void {
+    this.#abort.abort()
+    this.#timer?.cancel()
+    this.router.close()
+    for (const [link, { sender }] of this.#peers) {
+      sender.flush()
+      link.send({ type: 'closed', ...sender.round })
+    }
+  }
+
+  #sweep(): void {
+    this.roster.sweep()
+    const intervalMs = checkpointMs + checkpointMsPerSession * this.unsaved.size
+    if (this.clock.monotonicMs() - this.#checkpointed.atMs >= intervalMs) this.checkpoint()
+    this.#timer = this.#options.timers.schedule(sweepMs, () => this.#sweep())
+  }
+
+  /** Stores how far the log is matched, after the sessions that have got something from it. */
+  checkpoint(): void {
+    for (const entry of this.unsaved) entry.save()
+    const positions = this.router.positions()
+    const before = this.#checkpointed
+    this.#checkpointed = { atMs: this.clock.monotonicMs(), json: JSON.stringify(positions) }
+    if (before.json === this.#checkpointed.json) return
+    this.journal.put([record(['positions'], positions)])
+    this.journal.afterCommit(() => {
+      this.positions = positions
+    })
+  }
+
+  receive(link: SessionLink, envelope: Envelope): void {
+    const peer = this.#peers.get(link)
+    if (envelope.type === 'open') {
+      this.onLost(link)
+      const opened = new Peer(new Sender(link, envelope), envelope.incarnationId, this.journal)
+      this.#peers.set(link, opened)
+      link.send({ type: 'opened', ...opened.sender.round })
+    } else if (envelope.type === 'batch' && peer?.sender.round.round === envelope.round) {
+      forEachItem(envelope as Batch<ToShard>, (id, item, message) =>
+        this.#take(peer, id, item, message),
+      )
+    }
+  }
+
+  onRoom(link: SessionLink): void {
+    this.#peers.get(link)?.onRoom()
+  }
+
+  onLost(link: SessionLink): void {
+    for (const route of this.#peers.get(link)?.routes.values() ?? []) this.roster.detach(route)
+    this.#peers.delete(link)
+  }
+
+  #take(peer: Peer, id: number, item: ToShard, message: Message | undefined): void {
+    if (item.type === 'attach') {
+      const { clientId } = item.actor
+      const key = item.share?.filter ?? clientKey(clientId)
+      const route = new Route(peer, { id, key, clientId, receiveMax: item.receiveMax })
+      peer.routes.set(id, route)
+      return this.roster.attach(route, item, message)
+    }
+    const route = peer.routes.get(id)
+    if (route === undefined) return
+    const member = this.roster.memberAt(route)
+    if (item.type === 'credit') {
+      route.credit += item.bytes
+      return member?.flights?.pump()
+    }
+    if (item.type !== 'request') return member?.flights?.acknowledge(item.type, item.packetId)
+    const { serial, request } = item
+    const answer: OnAnswer = (reasons) => route.send({ type: 'answer', serial, reasons })
+    if (request.type === 'close') {
+      peer.routes.delete(id)
+      this.roster.close(route, request)
+      answer([])
+    } else if (member === undefined) answer([])
+    else carryOut({ host: this, member, answer }, request, message)
+  }
+
+  isAlive({ nodeId, incarnationId }: Connection): boolean {
+    const broker = this.#options.image().brokers.get(nodeId)
+    return broker?.incarnationId === incarnationId && !broker.fenced
+  }
+
+  hasLetters(clientId: string): boolean {
+    return this.outbox.lettersOf(clientId) !== undefined
+  }
+
+  postWill({ entry, state: { actor } }: Member, will: Message): void {
+    const { rights, publisher } = this.#options
+    if (!rights.mayPublish(actor, will.name, publisher.topicOf(will.name))) return
+    const posted = this.outbox.post(will, { clientId: actor.clientId, packetId: 0 }, entry)
+    if (posted instanceof MqttError) this.#warnRefused(actor.clientId, posted.message)
+  }
+
+  #onLetterDone({ clientId, packetId }: Letter, refusal: string | null): void {
+    const whose = { key: clientKey(clientId), clientId }
+    if (refusal !== null) {
+      if (packetId === 0) this.#warnRefused(clientId, refusal)
+      else this.roster.member(whose)?.flights?.freeReceived(packetId)
+    }
+    this.roster.admit(whose)
+  }
+
+  #warnRefused(clientId: string, reason: string): void {
+    this.#options.events.warn({ clientId, reason }, "an MQTT client's will could not be stored")
+  }
+
+  /** Stored with the end of the session, so that the next leader does it if this one cannot. */
+  endMembership(call: Required<EndCall>, entry?: Entry): void {
+    const key = ['leaving', call.key, call.member.clientId, call.member.epoch] as const
+    entry?.save(record(key, call))
+    const end = async () => {
+      await this.#retry('leave a shared subscription', () => this.#options.endElsewhere(call))
+      this.journal.put([record(key, null)])
+    }
+    // Never rejects.
+    this.journal.afterCommit(() => void end())
+  }
+}

@@ -1,0 +1,40 @@
+// Sessions as the commands and the console show them. Pure.
+
+import type { SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
+import { recordCount } from '../session/backlog.ts'
+import type { Client } from '../session/client.ts'
+import type { Session } from '../session/session.ts'
+import type { Entry } from './entry.ts'
+
+export interface SessionView extends Pick<SessionInfo, 'clientId' | 'principal'> {
+  describe(): SessionInfo
+}
+
+export function viewOfClient({ actor, session, window }: Client, nodeId: number): SessionView {
+  const { clientId, principal, host } = actor
+  const state = { connection: { nodeId, host }, expirySeconds: 0, inFlight: window.unackedCount }
+  return viewOf(session, { clientId, principal, ...state })
+}
+
+export function viewOfEntry({ key, session, members, receivers }: Entry): SessionView {
+  const own = members.find(({ state }) => state.share === null)?.state
+  return viewOf(session, {
+    clientId: own?.actor.clientId ?? key,
+    principal: own?.actor.principal ?? '',
+    connection: own?.connection ? { nodeId: own.connection.nodeId, host: own.actor.host } : null,
+    expirySeconds: Math.max(0, ...members.map(({ state }) => state.expirySeconds)),
+    inFlight: receivers.reduce((sum, { count }) => sum + count, 0),
+  })
+}
+
+function viewOf(
+  session: Session | null,
+  info: Omit<SessionInfo, 'subscriptions' | 'queued'>,
+): SessionView {
+  const describe = () => {
+    const all = [...(session?.subscriptions.values() ?? [])]
+    const subscriptions = all.map(({ filter, qos }) => ({ filter, qos }))
+    return { ...info, subscriptions, queued: recordCount(session?.backlog ?? []) }
+  }
+  return { clientId: info.clientId, principal: info.principal, describe }
+}

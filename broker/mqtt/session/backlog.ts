@@ -1,0 +1,68 @@
+// What a session has yet to send, in order: ranges of the log, which are matched again when they
+// are read, and retained messages. It holds no payloads, and drops nothing when it is full. Pure,
+// and a stored format.
+
+import type { Positions, SourceId } from '../feed/terms.ts'
+import { exactRangesMax } from './limits.ts'
+
+export interface Range {
+  readonly kind: 'range'
+  readonly source: SourceId
+  from: number
+  /** Exclusive. */
+  to: number
+  /** The session's, when the records arrived: later subscriptions do not apply to them. */
+  readonly version: number
+}
+
+/** The retained messages for one SUBSCRIBE. */
+export interface RetainedCursor {
+  readonly kind: 'retained'
+  readonly filters: string[]
+  /** The last name that was sent for the first filter. */
+  after: string
+  readonly positions: Positions
+}
+
+export type Backlog = (Range | RetainedCursor)[]
+
+export function lastRange(backlog: Backlog, source: SourceId): Range | undefined {
+  return backlog.findLast((item): item is Range => item.kind === 'range' && item.source === source)
+}
+
+export function append(backlog: Backlog, source: SourceId, offset: number, version: number): void {
+  const last = lastRange(backlog, source)
+  const grows = last?.to === offset || backlog.length >= exactRangesMax
+  if (grows && last?.version === version) last.to = offset + 1
+  else backlog.push({ kind: 'range', source, from: offset, to: offset + 1, version })
+}
+
+export function prepend(backlog: Backlog, source: SourceId, offset: number): void {
+  // No session reaches this version, so the range never grows over what was sent after it.
+  const version = Number.MAX_SAFE_INTEGER
+  backlog.unshift({ kind: 'range', source, from: offset, to: offset + 1, version })
+}
+
+/** Without the source's offsets outside of `kept`. */
+export function trimmed(backlog: Backlog, kept: Pick<Range, 'source' | 'from' | 'to'>): Backlog {
+  return backlog.flatMap((item): Backlog => {
+    if (item.kind !== 'range' || item.source !== kept.source) return [item]
+    const [from, to] = [Math.max(item.from, kept.from), Math.min(item.to, kept.to)]
+    return from < to ? [{ ...item, from, to }] : []
+  })
+}
+
+export function recordCount(backlog: Backlog): number {
+  return backlog.reduce((sum, item) => sum + (item.kind === 'range' ? item.to - item.from : 0), 0)
+}
+
+/** Estimated, in memory or stored. */
+export function backlogBytes(backlog: Backlog): number {
+  let bytes = 100 * backlog.length
+  for (const item of backlog) {
+    if (item.kind === 'range') continue
+    bytes += 50 * Object.keys(item.positions).length
+    for (const filter of item.filters) bytes += 30 + 3 * filter.length
+  }
+  return bytes
+}

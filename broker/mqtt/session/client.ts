@@ -1,0 +1,210 @@
+// A connected client, at the node of its socket. A session that ends with the connection runs here;
+// for any other, and for shared subscriptions, this only relays to the coordinator.
+
+import type { Message, Qos, Subscription } from '@samsa/proto/mqtt/message'
+import { sharedOf } from '@samsa/proto/mqtt/names'
+import { isFailure, MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import type { Positions, Publishing } from '../feed/terms.ts'
+import type { Actor } from '../rights.ts'
+import { Attachment, type AttachmentOwner } from './attachment.ts'
+import { ownPacketIdMax, sharePacketIds, sharesMax } from './limits.ts'
+import { type Accepted, clientKey } from './protocol.ts'
+import type { Router } from './router.ts'
+import { type Receiver, Session } from './session.ts'
+import type { ShardLine } from './shard-line.ts'
+import type { Requested, Terms } from './subscriptions.ts'
+import type { AckType, ClientSession, ClientSocket, ConnectRequest, OnAnswer } from './terms.ts'
+import { Window } from './window.ts'
+
+export interface ClientHost {
+  readonly router: Router
+  readonly publisher: Pick<Publishing, 'publish'>
+  /** The clients whose sessions run on this node. */
+  readonly local: Set<Client>
+  lineFor(key: string): ShardLine
+}
+
+export class Client implements ClientSession, AttachmentOwner, Receiver {
+  readonly request: ConnectRequest
+  readonly window: Window
+  epoch = 0
+  isOnline = true
+  /** Null until the first SUBSCRIBE, and if the coordinator has the session. */
+  session: Session | null = null
+  readonly #host: ClientHost
+  readonly #socket: ClientSocket
+  readonly #own: Attachment
+  #isHosted = false
+  /** By filter. */
+  #shares: Map<string, Attachment> | null = null
+  /** QoS 2 from the client until its PUBREL, with those who wait until it is stored. */
+  #received: Map<number, OnAnswer[] | 'stored'> | null = null
+
+  constructor(host: ClientHost, request: ConnectRequest, socket: ClientSocket) {
+    this.request = request
+    this.window = new Window(socket, request.receiveMax)
+    this.#host = host
+    this.#socket = socket
+    const line = host.lineFor(clientKey(request.actor.clientId))
+    this.#own = new Attachment(this, line, null, request.cleanStart)
+  }
+
+  get actor(): Actor {
+    return this.request.actor
+  }
+
+  onAccepted({ epoch, isHosted, isPresent, shares }: Accepted): void {
+    this.epoch = epoch
+    this.#isHosted = isHosted
+    if (!isHosted) this.#host.local.add(this)
+    for (const share of shares) this.#join(share, { isClean: false }, () => {})
+    this.#socket.accept(isPresent)
+  }
+
+  end(error: MqttError): void {
+    if (!this.isOnline) return
+    this.isOnline = false
+    this.#socket.end(error)
+  }
+
+  close(how: Parameters<ClientSession['close']>[0]): void {
+    const { sendsWill, expirySeconds = this.request.expirySeconds } = how
+    this.isOnline = false
+    this.session?.end()
+    this.#host.local.delete(this)
+    for (const each of [this.#own, ...(this.#shares?.values() ?? [])]) {
+      each.close({ sendsWill, expirySeconds })
+    }
+  }
+
+  subscribe(subscriptions: readonly Subscription[], onAnswer: OnAnswer): void {
+    const requested = this.#withBlocks(subscriptions)
+    if (requested === null) return onAnswer(subscriptions.map(() => reasons.quotaExceeded))
+    // The session knows of a share first, so that no membership exists that it would not end.
+    const join: OnAnswer = (granted) => {
+      const shares = requested.filter(
+        ({ block }, index) => block !== undefined && !isFailure(granted[index] ?? 0),
+      )
+      const onJoined = countDown(shares.length, () => onAnswer(granted))
+      for (const share of shares) this.#join(share, { isClean: true }, onJoined)
+    }
+    if (this.#isHosted) return this.#own.ask({ type: 'subscribe', subscriptions: requested }, join)
+    const filters = requested.map(({ filter }) => filter)
+    this.#change(filters, join, (session, positions) => session.subscribe(requested, positions))
+  }
+
+  /** Null if there are too many shared subscriptions. */
+  #withBlocks(subscriptions: readonly Subscription[]): readonly Requested[] | null {
+    const shared = subscriptions.filter(({ filter }) => sharedOf(filter) !== null)
+    if (shared.length === 0) return subscriptions
+    const blocks = new Map<string, number | undefined>()
+    for (const [filter, { share }] of this.#shares ?? []) blocks.set(filter, share?.block)
+    const used = new Set(blocks.values())
+    for (const [packetId] of this.window.unackedOf(null)) {
+      used.add(Math.floor((packetId - ownPacketIdMax - 1) / sharePacketIds))
+    }
+    let free = 0
+    for (const { filter } of shared) {
+      while (used.has(free)) free++
+      if (blocks.has(filter)) continue
+      if (free >= sharesMax) return null
+      blocks.set(filter, free++)
+    }
+    return subscriptions.map((one) => {
+      const block = blocks.get(one.filter)
+      return block === undefined ? one : { ...one, block }
+    })
+  }
+
+  #join(share: Requested, { isClean }: { isClean: boolean }, onJoined: () => void): void {
+    if (!this.isOnline) return onJoined()
+    const { filter } = share
+    this.#shares ??= new Map()
+    const attachment =
+      this.#shares.get(filter) ?? new Attachment(this, this.#host.lineFor(filter), share, isClean)
+    this.#shares.set(filter, attachment)
+    attachment.ask({ type: 'subscribe', subscriptions: [share] }, onJoined)
+  }
+
+  unsubscribe(filters: readonly string[], onAnswer: OnAnswer): void {
+    const onLeft = countDown(filters.length, () => {
+      if (!this.isOnline) onAnswer([])
+      else if (this.#isHosted) this.#own.ask({ type: 'unsubscribe', filters }, onAnswer)
+      else this.#change(filters, onAnswer, (own) => filters.map((one) => own.unsubscribe(one)))
+    })
+    for (const filter of filters) {
+      const attachment = this.#shares?.get(filter)
+      this.#shares?.delete(filter)
+      if (attachment === undefined) onLeft()
+      attachment?.close({ sendsWill: false, expirySeconds: 0 }, () => {
+        if (this.isOnline) this.window.adopt(attachment)
+        onLeft()
+      })
+    }
+  }
+
+  #change(
+    filters: readonly string[],
+    onAnswer: OnAnswer,
+    change: (session: Session, positions: Positions) => number[],
+  ): void {
+    const { router } = this.#host
+    router.catchUp(filters, (reached) => {
+      if (reached instanceof MqttError) this.end(reached)
+      if (reached instanceof MqttError || !this.isOnline) return onAnswer([])
+      this.session ??= new Session(router, { receivers: [this] })
+      onAnswer(change(this.session, reached))
+      this.session.pump()
+    })
+  }
+
+  publishOnce(packetId: number, message: Message, onAnswer: OnAnswer): void {
+    if (this.#isHosted) return this.#own.ask({ type: 'publish', packetId }, onAnswer, message)
+    this.#received ??= new Map()
+    const known = this.#received.get(packetId)
+    if (known === 'stored') return onAnswer([reasons.success])
+    const waiting = known ?? []
+    waiting.push(onAnswer)
+    if (known !== undefined) return
+    this.#received.set(packetId, waiting)
+    this.#host.publisher.publish(message, this.actor.clientId, (error) => {
+      if (error !== null) this.#received?.delete(packetId)
+      else if (this.#received?.get(packetId) === waiting) this.#received.set(packetId, 'stored')
+      for (const each of waiting) each([error?.reason ?? reasons.success])
+    })
+  }
+
+  release(packetId: number, onAnswer: OnAnswer): void {
+    if (this.#isHosted) return this.#own.ask({ type: 'release', packetId }, onAnswer)
+    const wasKnown = this.#received?.delete(packetId)
+    onAnswer([wasKnown ? reasons.success : reasons.packetIdentifierNotFound])
+  }
+
+  acknowledge(type: AckType, packetId: number, reason: number): void {
+    this.window.acknowledge(type, packetId, reason)
+    this.onRoom()
+  }
+
+  onRoom(): void {
+    this.session?.pump()
+    this.#own.giveCredit()
+    if (this.#shares !== null) for (const each of this.#shares.values()) each.giveCredit()
+  }
+
+  hasRoom(qos: Qos): boolean {
+    return this.isOnline && this.window.hasRoom(qos)
+  }
+
+  send(message: Message, terms: Terms): void {
+    this.window.sendOwn(message, terms)
+  }
+}
+
+/** Calls `onZero` when the returned function has been called so often. */
+function countDown(count: number, onZero: () => void): () => void {
+  let left = count
+  if (left === 0) onZero()
+  return () => {
+    if (--left === 0) onZero()
+  }
+}

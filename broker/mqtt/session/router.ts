@@ -1,0 +1,237 @@
+// Connects a set of sessions to the log: follows the partitions that their filters overlap, matches
+// each record once for all of them, and reads for those that are behind. Owns the trie and the
+// positions. It never waits for a client.
+
+import type { Logger } from '@samsa/proto/logger'
+import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import { nextIteration } from '../../runtime/time-slices.ts'
+import { unexpired } from '../feed/records.ts'
+import type { Feed, LogMessage, Page, Positions, SourceId } from '../feed/terms.ts'
+import type { Actor, Rights } from '../rights.ts'
+import { FilterTrie } from './filter-trie.ts'
+import { keptPagesMax, retryMs, sliceSteps, unfollowMs } from './limits.ts'
+import type { Session, SessionHost } from './session.ts'
+import type { Subscribed } from './subscriptions.ts'
+
+export interface RouterOptions {
+  readonly feed: Feed
+  readonly rights: Pick<Rights, 'mayReceive' | 'mayPublish'>
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly events: Logger
+  readonly admit: (bytes: number) => boolean
+  readonly onLost: (recordCount: number) => void
+}
+
+interface Followed {
+  /** All before it has been offered; -1 while the origin is unknown. */
+  position: number
+  readonly stop: () => void
+}
+
+export class Router implements SessionHost {
+  readonly trie = new FilterTrie<Session, Subscribed>()
+  readonly admit: RouterOptions['admit']
+  readonly onLost: RouterOptions['onLost']
+  readonly #options: RouterOptions
+  readonly #followed = new Map<SourceId, Followed>()
+  /** Each looks whether its ends are reached. */
+  readonly #waiting = new Set<() => void>()
+  readonly #keepingPages = new Set<Session>()
+  #stopListening: (() => void) | null = null
+  #unfollowTimer: { cancel(): void } | null = null
+  #steps = 0
+  #nextSlice: Promise<void> | null = null
+
+  constructor(options: RouterOptions) {
+    this.#options = options
+    this.admit = options.admit
+    this.onLost = options.onLost
+  }
+
+  /** Call when the stored sessions are in the trie. */
+  start(positions: Positions): void {
+    for (const source of this.#wanted()) this.#follow(source, positions[source] ?? 'origin')
+    this.#stopListening = this.#options.feed.onChange(() => {
+      this.#keepOnly(new Set(this.#options.feed.sources()))
+      for (const source of this.#wanted()) this.#follow(source, 'origin')
+      for (const check of this.#waiting) check()
+    })
+  }
+
+  close(): void {
+    this.#stopListening?.()
+    this.#stopListening = null
+    this.#unfollowTimer?.cancel()
+    this.#keepOnly(new Set())
+  }
+
+  nowMs(): number {
+    return this.#options.clock.nowMs()
+  }
+
+  mayReceive(actor: Actor, { name, topic }: LogMessage): boolean {
+    return this.#options.rights.mayReceive(actor, name, topic)
+  }
+
+  positions(sources: Iterable<SourceId> = this.#followed.keys()): Positions {
+    const positions: Record<SourceId, number> = {}
+    for (const source of sources) {
+      const position = this.#followed.get(source)?.position ?? -1
+      if (position >= 0) positions[source] = position
+    }
+    return positions
+  }
+
+  /**
+   * Calls back once all that was confirmed so far under these filters has been offered. A
+   * subscription that begins then gets no old message as a live one.
+   */
+  catchUp(filters: readonly string[], onDone: (reached: Positions | MqttError) => void): void {
+    const sources = this.#sourcesOf(filters)
+    const wait = (ends: Positions) => {
+      if (this.#stopListening === null) return
+      for (const source of this.#sourcesOf(filters)) {
+        if (ends[source] !== undefined) this.#follow(source, ends[source])
+      }
+      const isBehind = (source: SourceId) =>
+        (this.#followed.get(source)?.position ?? Number.POSITIVE_INFINITY) < (ends[source] ?? -1)
+      const check = () => {
+        if (sources.some(isBehind)) return
+        this.#waiting.delete(check)
+        const present = this.#sourcesOf(filters)
+        const asked = new Set(sources)
+        if (present.every((source) => asked.has(source))) onDone(this.positions(present))
+        else this.catchUp(filters, onDone)
+      }
+      this.#waiting.add(check)
+      check()
+    }
+    this.#options.feed.ends(sources).then(wait, (error: Error) => {
+      onDone(new MqttError(reasons.serverUnavailable, `A topic cannot be read: ${error.message}`))
+    })
+  }
+
+  #sourcesOf(filters: readonly string[]): SourceId[] {
+    const sources = new Set<SourceId>()
+    for (const filter of filters) {
+      for (const source of this.#options.feed.sources(filter)) sources.add(source)
+    }
+    return [...sources]
+  }
+
+  #wanted(): Set<SourceId> {
+    const { feed } = this.#options
+    const wanted = new Set<SourceId>()
+    const { length } = feed.sources()
+    for (const [first] of this.trie.all()) {
+      for (const source of feed.sources(first?.[1].filter)) wanted.add(source)
+      if (wanted.size === length) break
+    }
+    return wanted
+  }
+
+  #follow(source: SourceId, from: number | 'origin'): void {
+    if (this.#followed.has(source)) return
+    const followed: Followed = {
+      position: from === 'origin' ? -1 : from,
+      stop: this.#options.feed.follow(source, from, (page) => this.#onPage(source, followed, page)),
+    }
+    this.#followed.set(source, followed)
+    if (this.#unfollowTimer === null) this.#unfollowLater()
+  }
+
+  #unfollowLater(): void {
+    this.#unfollowTimer = this.#options.timers.schedule(unfollowMs, () => {
+      if (this.#waiting.size === 0) this.#keepOnly(this.#wanted())
+      this.#unfollowTimer = null
+      if (this.#followed.size > 0) this.#unfollowLater()
+    })
+  }
+
+  #keepOnly(sources: ReadonlySet<SourceId>): void {
+    for (const [source, { stop }] of this.#followed) {
+      if (!sources.has(source) && this.#followed.delete(source)) stop()
+    }
+  }
+
+  async #onPage(source: SourceId, followed: Followed, page: Page): Promise<void> {
+    if (page.from < followed.position) {
+      const sessions = new Set([...this.trie.all()].flatMap((each) => [...each.keys()]))
+      for (const session of sessions) session.truncate(source, page.from)
+    } else if (followed.position >= 0) this.onLost(page.from - followed.position)
+    const nowMs = this.nowMs()
+    for (const stored of page.messages) {
+      if (this.#steps > sliceSteps) {
+        await this.#yield()
+        if (this.#followed.get(source) !== followed) return
+      }
+      const message = unexpired(stored, nowMs)
+      if (message !== null) this.#offer(source, message)
+      followed.position = stored.offset + 1
+    }
+    followed.position = page.to
+    for (const check of this.#waiting) check()
+  }
+
+  #offer(source: SourceId, message: LogMessage): void {
+    const found = this.trie.match(message.name)
+    const [first] = found
+    this.#steps += 1 + (first?.size ?? 0)
+    if (first === undefined) return
+    if (found.length === 1) {
+      for (const [session, subscription] of first) session.offer(source, message, [subscription])
+      return
+    }
+    const bySession = new Map<Session, Subscribed[]>()
+    for (const subscribers of found) {
+      this.#steps += subscribers.size
+      for (const [session, subscription] of subscribers) {
+        const matching = bySession.get(session)
+        if (matching === undefined) bySession.set(session, [subscription])
+        else matching.push(subscription)
+      }
+    }
+    for (const [session, matching] of bySession) session.offer(source, message, matching)
+  }
+
+  #yield(): Promise<void> {
+    this.#nextSlice ??= nextIteration().then(() => {
+      this.#nextSlice = null
+      this.#steps = 0
+    })
+    return this.#nextSlice
+  }
+
+  readonly read: SessionHost['read'] = (range, onRead) =>
+    this.#pass(this.#options.feed.read(range.source, range), onRead)
+
+  readonly readRetained: SessionHost['readRetained'] = (query, onRead) =>
+    this.#pass(this.#options.feed.retained(query), onRead)
+
+  #pass<Read extends Pick<Page, 'messages'> | null>(
+    reading: Promise<Read>,
+    onRead: (page?: Read) => void,
+  ): void {
+    const pass = (page?: Read): void => {
+      if (this.#stopListening === null) return
+      // Cached pages would otherwise follow each other without a turn for the sockets.
+      if (this.#steps > sliceSteps) return void this.#yield().then(() => pass(page))
+      this.#steps += 10 + (page?.messages.length ?? 0)
+      onRead(page)
+    }
+    reading.then(pass, (error: unknown) => {
+      this.#options.events.debug({ error }, 'the messages of an MQTT session cannot be read yet')
+      if (this.#stopListening !== null) this.#options.timers.schedule(retryMs, () => pass())
+    })
+  }
+
+  onPageKept(session: Session): void {
+    this.#keepingPages.delete(session)
+    const [oldest = session] = this.#keepingPages.add(session)
+    if (this.#keepingPages.size <= keptPagesMax) return
+    this.#keepingPages.delete(oldest)
+    oldest.dropPage()
+  }
+}

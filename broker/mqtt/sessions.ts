@@ -1,0 +1,224 @@
+// A node's part in MQTT's sessions: the clients of its sockets (session/), and the shards of the
+// coordinator that it leads (coordinator/). Owns both, and the gateway's service between them.
+
+import { mqttSessionsTopic } from '@samsa/controller/topic-names'
+import { sharedOf } from '@samsa/proto/mqtt/names'
+import type { Gateway } from '../peer/gateway/service.ts'
+import { assert } from '../runtime/assert.ts'
+import { BrokerError } from '../runtime/errors.ts'
+import { MemoryBudget } from '../runtime/memory-budget.ts'
+import { Counter, gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
+import type { Entry } from './coordinator/entry.ts'
+import { Shard, type ShardOptions } from './coordinator/shard.ts'
+import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
+import { Client, type ClientHost } from './session/client.ts'
+import {
+  clientKey,
+  type EndCall,
+  type Envelope,
+  type SessionLink,
+  shardCount,
+  shardOf,
+} from './session/protocol.ts'
+import { Router } from './session/router.ts'
+import { ShardLine } from './session/shard-line.ts'
+import type { ClientSession, ClientSocket, ConnectRequest } from './session/terms.ts'
+
+export interface SessionsOptions extends Omit<ShardOptions, 'admit' | 'onLost' | 'endElsewhere'> {
+  readonly nodeId: number
+  readonly incarnationId: string
+  readonly gateway: Gateway
+  readonly registry: MetricsRegistry
+  /** Memory for subscriptions and stored sessions. */
+  readonly bytesMax: number
+}
+
+const drainMs = 2_000
+const drainStepMs = 10
+
+export class Sessions {
+  readonly #options: SessionsOptions & ShardOptions
+  readonly #host: ClientHost
+  readonly #links: { linkTo(nodeId: number): SessionLink }
+  readonly #lines: readonly ShardLine[]
+  readonly #shards = new Map<number, Shard>()
+  readonly #memory: MemoryBudget
+  #isClosed = false
+
+  constructor(options: SessionsOptions) {
+    const { gateway, publisher, incarnationId, bytesMax, clock, timers, events } = options
+    this.#memory = new MemoryBudget({
+      bytesMax,
+      count: () => this.#bytes(),
+      onFull: (shortage) =>
+        events.warn(
+          shortage,
+          'the memory for MQTT sessions is full: end unused ones, or add memory',
+        ),
+    })
+    const lost = this.#registerMetrics(options.registry)
+    this.#options = {
+      ...options,
+      admit: (bytes) => this.#memory.admit(bytes, { monotonicMs: clock.monotonicMs() }),
+      onLost: (count) => lost.inc(count),
+      endElsewhere: (call) => this.#end(call),
+    }
+    this.#lines = Array.from({ length: shardCount }, (_, shard) => {
+      const linkToLeader = () => this.#linkToLeader(shard)
+      return new ShardLine({ shard, incarnationId, linkToLeader, timers })
+    })
+    const router = new Router(this.#options)
+    router.start({})
+    this.#host = { router, publisher, local: new Set(), lineFor: (key) => this.#line(shardOf(key)) }
+    this.#links = gateway.serve<Envelope, EndCall, { wasFound: boolean }>('mqtt-sessions', {
+      onMessage: (link, envelope) => this.#receive(link, envelope),
+      onCall: (_, call) => this.#endHere(call),
+      onRoom: (link) => {
+        for (const shard of this.#shards.values()) shard.onRoom(link)
+      },
+      onLost: (link) => {
+        if (link.isOutgoing) for (const line of this.#lines) line.findLeader()
+        else for (const shard of this.#shards.values()) shard.onLost(link)
+      },
+    })
+  }
+
+  /** Never calls the socket at once. Waits for the coordinator until the session is closed. */
+  connect(request: ConnectRequest, socket: ClientSocket): ClientSession {
+    return new Client(this.#host, request, socket)
+  }
+
+  /** Call it at the start, too, and always after the feed knows of the change. */
+  onMetadata(): void {
+    if (this.#isClosed) return
+    for (const [partition, line] of this.#lines.entries()) {
+      const image = this.#partition(partition)
+      const leaderEpoch = image?.leader === this.#options.nodeId ? image.leaderEpoch : undefined
+      const shard = this.#shards.get(partition)
+      if (shard?.leaderEpoch !== leaderEpoch) {
+        shard?.close()
+        this.#shards.delete(partition)
+        if (leaderEpoch !== undefined) this.#lead({ partition, leaderEpoch })
+      }
+      line.findLeader()
+    }
+  }
+
+  #lead(led: { partition: number; leaderEpoch: number }): void {
+    const shard = new Shard(this.#options, led)
+    this.#shards.set(led.partition, shard)
+    shard.load().then(
+      () => this.#memory.onLoaded(),
+      (error: unknown) =>
+        this.#options.events.error({ ...led, error }, 'stored MQTT sessions cannot be read'),
+    )
+  }
+
+  #partition(shard: number) {
+    return this.#options.image().topics.get(mqttSessionsTopic)?.partitions[shard]
+  }
+
+  #line(shard: number): ShardLine {
+    const line = this.#lines[shard]
+    assert(line !== undefined, 'each shard has a line')
+    return line
+  }
+
+  #linkToLeader(shard: number): SessionLink | null {
+    const leader = this.#partition(shard)?.leader ?? -1
+    return leader < 0 || this.#isClosed ? null : this.#links.linkTo(leader)
+  }
+
+  #receive(link: SessionLink, envelope: Envelope): void {
+    const { shard, round } = envelope
+    const led = this.#shards.get(shard)
+    if (link.isOutgoing) this.#line(shard).receive(envelope)
+    else if (led?.isLoaded) led.receive(link, envelope)
+    else link.send({ type: 'closed', shard, round })
+  }
+
+  /** Those that run on this node. Throws a BrokerError while some are not loaded. */
+  *views(): Generator<SessionView> {
+    if (this.#loadingCount() > 0) throw notLoaded()
+    for (const client of this.#host.local) yield viewOfClient(client, this.#options.nodeId)
+    for (const entry of this.#entries()) if (entry.session !== null) yield viewOfEntry(entry)
+  }
+
+  /** Ends a session or a shared subscription anywhere in the cluster; false if there is none. */
+  async end(id: string): Promise<boolean> {
+    const wasShared = sharedOf(id) !== null && (await this.#end({ key: id }))
+    return wasShared || this.#end({ key: clientKey(id) })
+  }
+
+  async #end(call: EndCall): Promise<boolean> {
+    const link = this.#linkToLeader(shardOf(call.key))
+    if (link === null) throw notLoaded()
+    return (await link.call(call)).wasFound
+  }
+
+  #endHere(call: EndCall): Promise<{ wasFound: boolean }> {
+    const shard = this.#shards.get(shardOf(call.key))
+    if (!shard?.isLoaded) throw notLoaded()
+    const wasFound = shard.roster.end(call)
+    return new Promise((resolve) => shard.journal.afterCommit(() => resolve({ wasFound })))
+  }
+
+  #entries(): Entry[] {
+    return [...this.#shards.values()].flatMap(({ roster }) => [...roster.entries.values()])
+  }
+
+  #loadingCount(): number {
+    return [...this.#shards.values()].filter(({ isLoaded }) => !isLoaded).length
+  }
+
+  #bytes(): number {
+    let bytes = 0
+    for (const { session } of this.#host.local) bytes += session?.bytes ?? 0
+    for (const entry of this.#entries()) bytes += entry.bytes
+    return bytes
+  }
+
+  /** Returns the counter of lost records. */
+  #registerMetrics(registry: MetricsRegistry) {
+    const gauge = gaugesIn(registry)
+    gauge(
+      'samsa_mqtt_sessions_stored',
+      'Persistent sessions and shared subscriptions that this node coordinates.',
+      () => this.#entries().filter(({ session }) => session !== null).length,
+    )
+    gauge(
+      'samsa_mqtt_session_partitions_waiting',
+      'Partitions of sessions that this node leads and does not serve yet.',
+      () => this.#loadingCount(),
+    )
+    gauge('samsa_mqtt_session_memory_bytes', 'Estimated memory of sessions.', () => this.#bytes())
+    gauge(
+      'samsa_mqtt_session_memory_limit_bytes',
+      'Memory above which new sessions and subscriptions are refused.',
+      () => this.#memory.bytesMax,
+    )
+    return new Counter({
+      name: 'samsa_mqtt_records_missed_total',
+      help: 'Records that were deleted while sessions had yet to read them.',
+      registers: [registry],
+    })
+  }
+
+  /** Gives the coordinators a moment to learn of the connections that have closed. */
+  async drain(): Promise<void> {
+    const isBusy = () => this.#lines.some((line) => line.isOpen && !line.isIdle)
+    for (let waitedMs = 0; waitedMs < drainMs && isBusy(); waitedMs += drainStepMs) {
+      await new Promise<void>((resolve) => this.#options.timers.schedule(drainStepMs, resolve))
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const each of [...this.#lines, ...this.#shards.values(), this.#host.router]) each.close()
+    this.#shards.clear()
+  }
+}
+
+function notLoaded(): BrokerError {
+  return new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'MQTT sessions are not loaded: try again.')
+}
