@@ -115,7 +115,7 @@ export class Sessions {
   }
 
   #partition(shard: number) {
-    return this.#options.image().topics.get(mqttSessionsTopic)?.partitions[shard]
+    return this.#options.image().topicsByName.get(mqttSessionsTopic)?.partitions[shard]
   }
 
   #line(shard: number): ShardLine {

@@ -10,7 +10,7 @@ import type { Actor } from '../rights.ts'
 import type { Requested } from './subscriptions.ts'
 
 /** The partitions of the sessions' topic. Stored sessions depend on it. */
-export const shardCount = 4
+export const shardCount = 3
 /** Sent to a connection before its node must confirm that the socket has taken them. */
 export const creditBytes = 128 * 1024
 const batchBytes = 1024 * 1024
