@@ -22,7 +22,7 @@ export interface Client extends Receiver {
 
 const tokenForm = /^e[\w-]+\.e[\w-]+\.[\w-]+$/
 
-/** Rejects with an MqttError, or with a BrokerError if the cluster cannot serve MQTT yet. */
+/** Rejects with an MqttError. */
 export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Promise<Client> {
   if (Buffer.byteLength(connect.clientId) > clientIdBytesMax) {
     const text = `a client id may have ${clientIdBytesMax} bytes`
@@ -34,7 +34,9 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
       ? new MqttError(reasons.serverBusy, 'too many log-ins are waiting: try again')
       : new MqttError(reasons.notAuthorized, 'log in with a valid user name and password')
   }
-  await node.mqtt.ready()
+  await node.mqtt.ready().catch(({ message }: Error) => {
+    throw new MqttError(reasons.serverUnavailable, message)
+  })
   const clientId = connect.clientId || `auto${randomBytes(9).toString('hex')}`
   const actor = { principal: outcome.principal, host: peer.host, listener: peer.listener, clientId }
   const { will } = connect

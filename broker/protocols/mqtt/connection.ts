@@ -19,7 +19,6 @@ import type { ClientSocket } from '../../mqtt/session/terms.ts'
 import { greetingMaxMs } from '../../network/limits.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { PushConnection, type PushHandler } from '../../network/push-connection.ts'
-import { BrokerError } from '../../runtime/errors.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
 import { admit } from './admit.ts'
 import type { NodeContext } from './context.ts'
@@ -162,9 +161,9 @@ export class MqttConnection implements PushHandler, ClientSocket {
     try {
       const client = await admit(this.#node, connect, this.#peer)
       if (this.isOver) return
-      const { actor, version } = client
+      const { actor } = client
       const { cleanStart, sessionExpirySeconds: expirySeconds, receiveMax, will } = connect
-      const request = { actor, version, cleanStart, expirySeconds, receiveMax, will }
+      const request = { actor, cleanStart, expirySeconds, receiveMax, will }
       const session = this.#node.mqtt.sessions.connect(request, this)
       this.#receiver = client
       this.#requests = new Requests(this.#node, client, session, this)
@@ -273,9 +272,6 @@ export class MqttConnection implements PushHandler, ClientSocket {
 
   #fail(error: unknown): void {
     if (error instanceof MqttError) return this.end(error)
-    if (error instanceof BrokerError) {
-      return this.end(new MqttError(reasons.serverUnavailable, error.message))
-    }
     const fields = { error, remoteHost: this.#peer.host }
     this.#node.events.error(fields, 'a packet failed unexpectedly; its connection was closed')
     this.end(new MqttError(reasons.unspecifiedError, "see the node's log"))

@@ -1,10 +1,11 @@
-// `samsa dev` for RabbitMQ's clients: the addresses that it prints, and web pages.
+// `samsa dev` for clients of other protocols: the addresses that it prints, and web pages.
 
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from 'amqplib'
+import { connectAsync } from 'mqtt'
 import { expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
 import { runSamsa } from '../../support/cli/run-cli.ts'
@@ -15,17 +16,20 @@ const patient = { timeout: 60_000 }
 
 it('serves guest, and a web page once its origin is allowed', { timeout: 120_000 }, async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'samsa-dev-'))
-  const port = await freePort([1, 2, 3, 10_000, 20_000])
-  const ports = ['', 'amqp-', 'management-', 'stomp-'].map((one, at) => `--${one}port=${port + at}`)
+  const port = await freePort([1, 2, 3, 4, 10_000, 20_000])
+  const names = ['', 'amqp-', 'management-', 'stomp-', 'mqtt-']
+  const ports = names.map((one, at) => `--${one}port=${port + at}`)
   const dev = SamsaProcess.fromSource('dev', '--data-dir', dataDir, ...ports)
   onTestFinished(async () => {
     await dev.stop()
     rmSync(dataDir, { recursive: true })
   })
-  await expect.poll(() => dev.stdout + dev.stderr, patient).toMatch(/^stomp: /m)
+  await expect.poll(() => dev.stdout + dev.stderr, patient).toMatch(/^mqtt: /m)
 
   const amqp = await connect(/^amqp: (.*)$/m.exec(dev.stdout)?.[1] ?? 'not printed:')
   await amqp.close()
+  const mqtt = await connectAsync(/^mqtt: (.*)$/m.exec(dev.stdout)?.[1] ?? 'not printed:')
+  await mqtt.endAsync()
   const headers = { authorization: `Basic ${btoa('guest:guest')}` }
   const me = await fetch(`http://127.0.0.1:${port + 2}/api/whoami`, { headers })
   expect(await me.json()).toMatchObject({ name: 'guest' })
