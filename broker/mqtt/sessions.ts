@@ -133,13 +133,13 @@ export class Sessions {
     const { shard, round } = envelope
     const led = this.#shards.get(shard)
     if (link.isOutgoing) this.#line(shard).receive(envelope)
-    else if (led?.isLoaded) led.receive(link, envelope)
+    else if (led?.isServing) led.receive(link, envelope)
     else link.send({ type: 'closed', shard, round })
   }
 
-  /** Those that run on this node. Throws a BrokerError while some are not loaded. */
+  /** Those that run on this node. Throws a BrokerError while some are not served. */
   *views(): Generator<SessionView> {
-    if (this.#loadingCount() > 0) throw notLoaded()
+    if (this.#waitingCount() > 0) throw notServed()
     for (const client of this.#host.local) yield viewOfClient(client, this.#options.nodeId)
     for (const entry of this.#entries()) if (entry.session !== null) yield viewOfEntry(entry)
   }
@@ -152,13 +152,13 @@ export class Sessions {
 
   async #end(call: EndCall): Promise<boolean> {
     const link = this.#linkToLeader(shardOf(call.key))
-    if (link === null) throw notLoaded()
+    if (link === null) throw notServed()
     return (await link.call(call)).wasFound
   }
 
   #endHere(call: EndCall): Promise<{ wasFound: boolean }> {
     const shard = this.#shards.get(shardOf(call.key))
-    if (!shard?.isLoaded) throw notLoaded()
+    if (!shard?.isServing) throw notServed()
     const wasFound = shard.roster.end(call)
     return new Promise((resolve) => shard.journal.afterCommit(() => resolve({ wasFound })))
   }
@@ -167,8 +167,8 @@ export class Sessions {
     return [...this.#shards.values()].flatMap(({ roster }) => [...roster.entries.values()])
   }
 
-  #loadingCount(): number {
-    return [...this.#shards.values()].filter(({ isLoaded }) => !isLoaded).length
+  #waitingCount(): number {
+    return [...this.#shards.values()].filter(({ isServing }) => !isServing).length
   }
 
   #bytes(): number {
@@ -188,8 +188,8 @@ export class Sessions {
     )
     gauge(
       'samsa_mqtt_session_partitions_waiting',
-      'Partitions of sessions that this node leads and does not serve yet.',
-      () => this.#loadingCount(),
+      'Partitions of sessions that this node leads and cannot load or write yet.',
+      () => this.#waitingCount(),
     )
     gauge('samsa_mqtt_session_memory_bytes', 'Estimated memory of sessions.', () => this.#bytes())
     gauge(
@@ -219,6 +219,6 @@ export class Sessions {
   }
 }
 
-function notLoaded(): BrokerError {
-  return new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'MQTT sessions are not loaded: try again.')
+function notServed(): BrokerError {
+  return new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'MQTT sessions are unavailable: try again.')
 }

@@ -5,6 +5,7 @@
 import { appendBytesMax } from '../../coordinator/limits.ts'
 import type { KeyValueRecord } from '../../coordinator/partition-writer.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
+import { atomicBytesMax } from './limits.ts'
 
 export interface Write {
   /** Called when its turn has come, so many changes share it. They go into one batch. */
@@ -52,28 +53,29 @@ export class Journal {
     this.#isRunning = true
     while (this.#queue.length > 0) {
       await nextIteration()
-      const { records, steps } = this.#takeBatch()
-      if (records.length > 0) await this.#append(records)
+      const { batches, steps } = this.#take()
+      for (const records of batches) if (records.length > 0) await this.#append(records)
       if (this.#signal.aborted) return
       for (const step of steps) if (typeof step === 'function') step()
     }
     this.#isRunning = false
   }
 
-  #takeBatch() {
-    const records: KeyValueRecord[] = []
+  #take() {
+    const batches: KeyValueRecord[][] = [[]]
     let [count, bytes] = [0, 0]
     for (const step of this.#queue) {
       if (typeof step !== 'function') {
         if (bytes >= appendBytesMax) break
         this.#queued.delete(step)
         for (const one of step.takeRecords()) {
-          records.push(one)
+          if (bytes > batches.length * atomicBytesMax) batches.push([])
+          batches.at(-1)?.push(one)
           bytes += one.key.length + (one.value?.length ?? 0)
         }
       }
       count++
     }
-    return { records, steps: this.#queue.splice(0, count) }
+    return { batches, steps: this.#queue.splice(0, count) }
   }
 }

@@ -18,6 +18,11 @@ export const laneBatchBytes = mebibyte / 2
 /** Deliveries to one node that wait for a commit. */
 export const uncommittedBytesMax = 8 * mebibyte
 
+/** A larger change of one entry is split: a batch that the topic refuses would stop the shard. */
+export const atomicBytesMax = 8 * mebibyte
+/** A shard whose write takes longer serves nobody until it ends, or its queue would grow. */
+export const stalledMs = 5_000
+
 export const sweepMs = 250
 /** Least time between two checkpoints. Each session that one must write adds to it. */
 export const checkpointMs = 2_000

@@ -25,7 +25,7 @@ import { Router, type RouterOptions } from '../session/router.ts'
 import type { OnAnswer } from '../session/terms.ts'
 import type { Entry, Member } from './entry.ts'
 import { Journal } from './journal.ts'
-import { checkpointMs, checkpointMsPerSession, sweepMs } from './limits.ts'
+import { checkpointMs, checkpointMsPerSession, stalledMs, sweepMs } from './limits.ts'
 import { type Letter, Outbox } from './outbox.ts'
 import { Peer, Route } from './peer.ts'
 import { type Connection, readStored, record } from './records.ts'
@@ -53,16 +53,18 @@ export class Shard implements RosterHost, RequestHost {
   readonly roster: Roster
   readonly unsaved = new Set<Entry>()
   positions: Positions = {}
-  isLoaded = false
+  /** False while it loads, and while it cannot write. */
+  isServing = false
   readonly #options: ShardOptions
   readonly #partition: number
   readonly #abort = new AbortController()
   readonly #peers = new Map<SessionLink, Peer>()
   #timer: { cancel(): void } | null = null
+  #writingSinceMs = Number.POSITIVE_INFINITY
   #checkpointed = { atMs: 0, json: '{}' }
 
   constructor(options: ShardOptions, led: { partition: number; leaderEpoch: number }) {
-    const { writer, publisher, producerIds, image, clock, timers } = options
+    const { publisher, producerIds, image, clock, timers } = options
     const { partition, leaderEpoch } = led
     const { signal } = this.#abort
     this.#options = options
@@ -71,9 +73,7 @@ export class Shard implements RosterHost, RequestHost {
     this.clock = clock
     this.router = new Router(options)
     this.roster = new Roster(this, leaderEpoch)
-    const append = (records: readonly KeyValueRecord[]) =>
-      writer.append(partition, records, { timestampMs: clock.nowMs(), leaderEpoch })
-    this.journal = new Journal((records) => this.#retry('write', () => append(records)), signal)
+    this.journal = new Journal((records) => this.#append(records), signal)
     this.outbox = new Outbox({
       journal: this.journal,
       publisher,
@@ -87,6 +87,13 @@ export class Shard implements RosterHost, RequestHost {
       signal,
       onDone: (letter, refusal) => this.#onLetterDone(letter, refusal),
     })
+  }
+
+  async #append(records: readonly KeyValueRecord[]): Promise<void> {
+    const as = { timestampMs: this.clock.nowMs(), leaderEpoch: this.leaderEpoch }
+    this.#writingSinceMs = this.clock.monotonicMs()
+    await this.#retry('write', () => this.#options.writer.append(this.#partition, records, as))
+    this.#writingSinceMs = Number.POSITIVE_INFINITY
   }
 
   /** Undefined if the shard is closed first. */
@@ -120,7 +127,6 @@ export class Shard implements RosterHost, RequestHost {
     this.outbox.load(stored)
     for (const [call] of stored('leaving')) this.endMembership(call)
     this.router.start(this.positions)
-    this.isLoaded = true
     this.#sweep()
   }
 
@@ -128,17 +134,24 @@ export class Shard implements RosterHost, RequestHost {
     this.#abort.abort()
     this.#timer?.cancel()
     this.router.close()
+    this.#endRounds()
+  }
+
+  #endRounds(): void {
     for (const [link, { sender }] of this.#peers) {
       sender.flush()
       link.send({ type: 'closed', ...sender.round })
+      this.onLost(link)
     }
   }
 
   #sweep(): void {
+    this.#timer = this.#options.timers.schedule(sweepMs, () => this.#sweep())
+    this.isServing = this.clock.monotonicMs() - this.#writingSinceMs < stalledMs
+    if (!this.isServing) return this.#endRounds()
     this.roster.sweep()
     const intervalMs = checkpointMs + checkpointMsPerSession * this.unsaved.size
     if (this.clock.monotonicMs() - this.#checkpointed.atMs >= intervalMs) this.checkpoint()
-    this.#timer = this.#options.timers.schedule(sweepMs, () => this.#sweep())
   }
 
   /** Stores how far the log is matched, after the sessions that have got something from it. */

@@ -7,7 +7,7 @@ import { isFailure, MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Positions, Publishing } from '../feed/terms.ts'
 import type { Actor } from '../rights.ts'
 import { Attachment, type AttachmentOwner } from './attachment.ts'
-import { ownPacketIdMax, sharePacketIds, sharesMax } from './limits.ts'
+import { ownPacketIdMax, shareFilterLengthMax, sharePacketIds, sharesMax } from './limits.ts'
 import { type Accepted, clientKey } from './protocol.ts'
 import type { Router } from './router.ts'
 import { type Receiver, Session } from './session.ts'
@@ -93,7 +93,7 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     this.#change(filters, join, (session, positions) => session.subscribe(requested, positions))
   }
 
-  /** Null if there are too many shared subscriptions. */
+  /** Null if the shared subscriptions exceed a limit. */
   #withBlocks(subscriptions: readonly Subscription[]): readonly Requested[] | null {
     const shared = subscriptions.filter(({ filter }) => sharedOf(filter) !== null)
     if (shared.length === 0) return subscriptions
@@ -107,7 +107,7 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     for (const { filter } of shared) {
       while (used.has(free)) free++
       if (blocks.has(filter)) continue
-      if (free >= sharesMax) return null
+      if (free >= sharesMax || filter.length > shareFilterLengthMax) return null
       blocks.set(filter, free++)
     }
     return subscriptions.map((one) => {
@@ -132,15 +132,21 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
       else if (this.#isHosted) this.#own.ask({ type: 'unsubscribe', filters }, onAnswer)
       else this.#change(filters, onAnswer, (own) => filters.map((one) => own.unsubscribe(one)))
     })
-    for (const filter of filters) {
-      const attachment = this.#shares?.get(filter)
-      this.#shares?.delete(filter)
-      if (attachment === undefined) onLeft()
-      attachment?.close({ sendsWill: false, expirySeconds: 0 }, () => {
-        if (this.isOnline) this.window.adopt(attachment)
-        onLeft()
-      })
+    for (const filter of filters) this.#leave(filter, onLeft)
+  }
+
+  #leave(filter: string, onLeft: () => void): void {
+    const attachment = this.#shares?.get(filter)
+    if (attachment === undefined) return onLeft()
+    this.#shares?.delete(filter)
+    const onClosed = () => {
+      if (this.isOnline) this.window.adopt(attachment)
+      onLeft()
     }
+    // An empty request waits until the connection has the membership: only then can it end it.
+    attachment.ask({ type: 'unsubscribe', filters: [] }, () =>
+      attachment.close({ sendsWill: false, expirySeconds: 0 }, onClosed),
+    )
   }
 
   #change(

@@ -20,3 +20,5 @@ export const unackedMax = 1_024
 export const ownPacketIdMax = 32_767
 export const sharePacketIds = 128
 export const sharesMax = 256
+/** It is in the key of each record of the shared subscription. */
+export const shareFilterLengthMax = 1_024

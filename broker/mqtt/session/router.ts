@@ -204,8 +204,13 @@ export class Router implements SessionHost {
     return this.#nextSlice
   }
 
-  readonly read: SessionHost['read'] = (range, onRead) =>
-    this.#pass(this.#options.feed.read(range.source, range), onRead)
+  readonly read: SessionHost['read'] = (range, onRead) => {
+    const reading = this.#options.feed.read(range.source, range).then((page) => {
+      if (page?.to === range.from) throw new Error('the new leader has not committed so far yet')
+      return page
+    })
+    this.#pass(reading, onRead)
+  }
 
   readonly readRetained: SessionHost['readRetained'] = (query, onRead) =>
     this.#pass(this.#options.feed.retained(query), onRead)

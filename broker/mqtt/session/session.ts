@@ -4,6 +4,7 @@
 
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
+import { firstWhere } from '../feed/pages.ts'
 import { unexpired } from '../feed/records.ts'
 import type {
   LogMessage,
@@ -215,7 +216,7 @@ export class Session {
       return false
     }
     const nowMs = this.#host.nowMs()
-    for (let index = indexFrom(page.messages, range.from); ; index++) {
+    for (let index = firstWhere(page.messages, ({ offset }) => offset >= range.from); ; index++) {
       const next = page.messages[index]
       if (next === undefined || next.offset >= range.to) break
       range.from = next.offset
@@ -287,14 +288,3 @@ export class Session {
 
 const isOnline = (receiver: Receiver) => receiver.isOnline
 const hasRoom = (receiver: Receiver) => receiver.hasRoom(1)
-
-/** Of the first message at or after the offset. */
-function indexFrom(messages: readonly LogMessage[], offset: number): number {
-  let low = 0
-  for (let high = messages.length; low < high; ) {
-    const middle = (low + high) >>> 1
-    if ((messages[middle]?.offset ?? offset) < offset) low = middle + 1
-    else high = middle
-  }
-  return low
-}

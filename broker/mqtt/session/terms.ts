@@ -1,6 +1,6 @@
 // What a connection and its session ask of each other, wherever the session is kept. Types only.
 
-import type { Delivery, Message, Subscription, Version, Will } from '@samsa/proto/mqtt/message'
+import type { Delivery, Message, Subscription, Will } from '@samsa/proto/mqtt/message'
 import type { MqttError } from '@samsa/proto/mqtt/reasons'
 import type { Actor } from '../rights.ts'
 
@@ -8,7 +8,6 @@ import type { Actor } from '../rights.ts'
 export interface ConnectRequest {
   /** Plain data: it is stored, and sent to other nodes. */
   readonly actor: Actor
-  readonly version: Version
   readonly cleanStart: boolean
   /** Before 5.0: 0 with Clean Session, else `neverExpires`. */
   readonly expirySeconds: number
