@@ -4,6 +4,7 @@
 
 import { parseArgs } from 'node:util'
 import { runSeed as runHeld } from '../test/simulation/held/run-seed.ts'
+import { runSeed as runMqtt } from '../test/simulation/mqtt/run-seed.ts'
 import { runSeed as runRaft } from '../test/simulation/raft/run-seed.ts'
 import { runSeed as runReplica } from '../test/simulation/replica/run-seed.ts'
 import { runSeed as runShare } from '../test/simulation/share/run-seed.ts'
@@ -16,6 +17,7 @@ const simulators = {
   share: runShare,
   held: runHeld,
   tiered: runTiered,
+  mqtt: runMqtt,
 }
 
 const usage = `usage: npm run sim -- [options]

@@ -220,5 +220,8 @@ export class Sessions {
 }
 
 function notServed(): BrokerError {
-  return new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'MQTT sessions are unavailable: try again.')
+  return new BrokerError(
+    'COORDINATOR_LOAD_IN_PROGRESS',
+    'MQTT sessions are unavailable: try again.',
+  )
 }

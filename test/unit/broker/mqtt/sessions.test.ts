@@ -1,0 +1,157 @@
+// Sessions on three simulated nodes: times, limits and failures that real nodes show only slowly.
+
+import { reasons } from '@samsa/proto/mqtt/reasons'
+import { expect, it } from 'vitest'
+import type { ConnectRequest } from '../../../../broker/mqtt/session/terms.ts'
+import { Cluster } from '../../../simulation/mqtt/cluster.ts'
+import { Device, message } from '../../../simulation/mqtt/device.ts'
+
+async function subscriber(
+  cluster: Cluster,
+  id: string,
+  filter: string,
+  given?: Partial<ConnectRequest>,
+) {
+  const device = new Device(cluster, id)
+  device.connect(0, given)
+  await cluster.run(500)
+  device.socket.subscribe(filter)
+  await cluster.run(500)
+  return device
+}
+
+async function restartAll(cluster: Cluster): Promise<void> {
+  await cluster.run(100)
+  for (const { id } of cluster.nodes) cluster.restart(id)
+  await cluster.run(500)
+}
+
+const publish = ({ topics }: Cluster, name: string, text: string) =>
+  topics.append(message(name, text), '', 0)
+const logged = ({ topics }: Cluster) => topics.all.map(({ payload }) => String(payload))
+const listed = ({ nodes }: Cluster) =>
+  nodes.flatMap(({ sessions }) => [...sessions.views()].map(({ clientId }) => clientId))
+
+it('writes nothing for a clean session without a will', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a', { expirySeconds: 0 })
+  publish(cluster, 'a', 'live')
+  await cluster.run(5_000)
+  expect([device.texts, cluster.writeCount]).toEqual([['live'], 0])
+})
+
+it('keeps a long backlog in a small record, and applies no later filter to it', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  device.socket.close()
+  const texts = Array.from({ length: 500 }, (_, index) => String(index))
+  for (const text of texts) for (const name of ['a', 'c']) publish(cluster, name, text)
+  await cluster.run(3_000)
+  const stored = cluster.shards.flatMap(({ records }) => [...records.values()])
+  expect(Math.max(...stored.map(({ value }) => value?.length ?? 0))).toBeLessThan(5_000)
+  await restartAll(cluster)
+  device.connect(1)
+  await cluster.run(100)
+  device.socket.subscribe('c')
+  await cluster.run(5_000)
+  expect(device.texts).toEqual(texts)
+})
+
+it('counts what retention has deleted, and sends the rest', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  device.socket.close()
+  for (const text of ['0', '1', '2']) publish(cluster, 'a', text)
+  await cluster.run(500)
+  cluster.topics.startOffset = 2
+  device.connect(1)
+  await cluster.run(500)
+  expect(device.texts).toEqual(['2'])
+  const metrics = await Promise.all(cluster.nodes.map(({ registry }) => registry.metrics()))
+  expect(metrics.join('')).toContain('samsa_mqtt_records_missed_total 2')
+})
+
+it('stops relaying to a socket without room, and goes on afterwards', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  device.socket.block(1_000)
+  for (let count = 0; count < 8; count++) publish(cluster, 'a', 'x'.repeat(100_000))
+  await cluster.run(900)
+  expect(device.got).toHaveLength(2)
+  await cluster.run(900)
+  expect(device.got).toHaveLength(8)
+})
+
+it('delays a will and the expiry through a restart', async () => {
+  const cluster = new Cluster(1)
+  const will = { ...message('state', 'offline'), delaySeconds: 5 }
+  const device = await subscriber(cluster, 'one', 'a', { will, expirySeconds: 10 })
+  device.socket.close()
+  await restartAll(cluster)
+  await cluster.run(4_000)
+  expect(logged(cluster)).toEqual([])
+  await cluster.run(1_000)
+  expect([logged(cluster), listed(cluster)]).toEqual([['offline'], ['one']])
+  await cluster.run(5_000)
+  expect([logged(cluster), listed(cluster)]).toEqual([['offline'], []])
+})
+
+it('lets no other user take a session', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  const other = new Device(cluster, 'one').connect(1, { cleanStart: true }, 'User:b')
+  await cluster.run(500)
+  expect([other.reason, device.socket.isOpen]).toEqual([reasons.notAuthorized, true])
+})
+
+it('refuses only the bad message of a batch, and frees its packet id', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  for (const texts of [
+    ['1', '2', 'invalid', '3'],
+    ['4', '5', '6'],
+  ]) {
+    for (const text of texts) device.publish(message('a', text, 2))
+    await cluster.run(1_000)
+  }
+  expect([logged(cluster).join(''), device.refused]).toEqual(['123456', ['invalid']])
+})
+
+it('holds a shared message for a member that may read it, and ends with the last member', async () => {
+  const cluster = new Cluster(1, {
+    rights: { mayPublish: () => true, mayReceive: ({ clientId }) => clientId === 'allowed' },
+  })
+  const allowed = await subscriber(cluster, 'allowed', '$share/g/a')
+  const denied = await subscriber(cluster, 'denied', '$share/g/a', { expirySeconds: 0 })
+  allowed.socket.close()
+  publish(cluster, 'a', 'job')
+  await cluster.run(500)
+  allowed.connect(2)
+  await cluster.run(500)
+  expect([allowed.texts, denied.texts]).toEqual([['job'], []])
+  allowed.socket.unsubscribe('$share/g/a')
+  denied.socket.close()
+  await cluster.run(500)
+  expect(listed(cluster)).toEqual(['allowed'])
+})
+
+it('keeps its clients, and says that it is unavailable, while it cannot write', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  cluster.takesWrites = false
+  publish(cluster, 'a', 'late')
+  await cluster.run(40_000)
+  expect(device.texts).toEqual([])
+  expect(() => listed(cluster)).toThrow('unavailable')
+  cluster.takesWrites = true
+  await cluster.run(2_000)
+  expect([device.texts, device.socket.isOpen]).toEqual([['late'], true])
+})
+
+it('refuses sessions and subscriptions without memory', async () => {
+  const cluster = new Cluster(1, { bytesMax: 100 })
+  const stored = await subscriber(cluster, 'one', 'a')
+  const clean = await subscriber(cluster, 'two', 'a', { expirySeconds: 0 })
+  expect(stored.socket.reason).toBe(reasons.quotaExceeded)
+  expect(clean.socket.granted).toEqual([reasons.quotaExceeded])
+})
