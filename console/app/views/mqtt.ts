@@ -146,7 +146,7 @@ function listView<Item, Row>(list: List<Item, Row>): (props: MqttProps) => JSX.E
         const onClick = () => open((onClose) => h(Dialog, { ...asked, onClose }))
         const button = {
           type: 'button',
-          class: 'quiet small',
+          class: 'quiet',
           'aria-label': title,
           onClick,
         } as const

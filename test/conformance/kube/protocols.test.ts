@@ -1,4 +1,4 @@
-// Listeners for AMQP, STOMP, MQTT and the management API: one Service each, and the cluster's users.
+// Listeners for AMQP, STOMP, MQTT and the management API: one Service each, and KafkaUsers.
 
 import { connect } from 'amqplib'
 import { connectAsync } from 'mqtt'

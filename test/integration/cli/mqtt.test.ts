@@ -1,0 +1,152 @@
+// `samsa mqtt` and rights by filter, on three nodes with an authorizer.
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pageItemsMax } from '@samsa/broker/mqtt/admin/limits'
+import { connectAsync, type IClientOptions } from 'mqtt'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { questionOf, runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
+import { propertiesText } from '../../support/conformance/server.ts'
+import { startThreeNodes, type ThreeNodes } from '../../support/replica/three-nodes.ts'
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
+const patience = { timeout: 60_000, interval: 200 }
+const dir = mkdtempSync(join(tmpdir(), 'samsa-mqtt-'))
+const ann = { username: 'ann', password: 'secret' }
+let nodes: ThreeNodes
+
+const run = (line: string) => runSamsaAt(nodes.port(1), line.split(' '))
+const samsa = (line: string) => samsaOutput(nodes.port(1), line.split(' '))
+const json = async (line: string) => JSON.parse(await samsa(`${line} --json`))
+const asAnn = (line: string) =>
+  runSamsaAt(nodes.portOf(1, 'SASL_PLAINTEXT'), [
+    ...line.split(' '),
+    '--command-config',
+    join(dir, 'ann'),
+  ])
+
+async function connect(id: number, options: IClientOptions = {}) {
+  const url = `mqtt://127.0.0.1:${nodes.portOf(id, 'MQTT')}`
+  const client = await connectAsync(
+    url,
+    { protocolVersion: 5, reconnectPeriod: 0, ...options },
+    false,
+  )
+  onTestFinished(() => client.endAsync(true))
+  return client
+}
+
+beforeAll(async () => {
+  const configs = [
+    'samsa.listener.protocol.map=MQTT:mqtt',
+    'samsa.mqtt.anonymous.listeners=MQTT',
+    'advertised.listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',
+    'sasl.enabled.mechanisms=SCRAM-SHA-256',
+    'samsa.bootstrap.scram=SCRAM-SHA-256=[name=ann,password=secret]',
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users=User:ANONYMOUS',
+  ]
+  const listeners = ['MQTT://127.0.0.1:0', 'SASL_PLAINTEXT://127.0.0.1:0']
+  nodes = await startThreeNodes(configs, () => [], listeners)
+  const logIn = {
+    'security.protocol': 'SASL_PLAINTEXT',
+    'sasl.mechanism': 'SCRAM-SHA-256',
+    'sasl.username': ann.username,
+    'sasl.password': ann.password,
+  }
+  writeFileSync(join(dir, 'ann'), propertiesText(logIn), { mode: 0o600 })
+  await samsa('acl add --principal User:* --mqtt own/%u/# --operation All')
+  await samsa('acl add --principal User:ann --mqtt own/news --operation Read')
+})
+
+afterAll(async () => {
+  await nodes?.close()
+  rmSync(dir, { recursive: true })
+})
+
+it('creates nothing by looking at a cluster that does not use MQTT', async () => {
+  for (const list of ['clients', 'retained', 'rules'])
+    expect(await json(`mqtt ${list}`)).toEqual([])
+  expect(await samsa('topic list --internal')).not.toContain('mqtt')
+})
+
+it('lists the sessions of all brokers once each, and ends them', async () => {
+  const stored = { clean: false, properties: { sessionExpiryInterval: 600 } }
+  const away = await connect(1, { clientId: 'c-away', ...stored })
+  await away.subscribeAsync('a/#', { qos: 1 })
+  await away.endAsync()
+  const clean = await connect(2, { clientId: 'c-clean' })
+  await clean.subscribeAsync('b/+')
+  await connect(3, { clientId: 'c-kept', ...stored, ...ann })
+  await expect.poll(() => samsa('mqtt clients c-away'), patience).toContain('offline')
+  await clean.publishAsync('a/1', 'x', { qos: 1 })
+  await expect
+    .poll(() => json('mqtt clients c-'), patience)
+    .toMatchObject([
+      { clientId: 'c-away', connection: null, queued: 1, expirySeconds: 600 },
+      { clientId: 'c-clean', connection: { nodeId: 2 } },
+      { clientId: 'c-kept', connection: { nodeId: 3 }, principal: 'User:ann' },
+    ])
+  expect(await samsa('mqtt subscriptions')).toMatch(/c-away +a\/# +1\nc-clean +b\/\+ +0\n/)
+
+  expect((await asAnn('mqtt clients')).stderr).toContain('DESCRIBE on the cluster')
+  expect((await asAnn('mqtt end-session c-away')).stderr).toContain('ALTER on the cluster')
+  const told = new Promise((resolve) => clean.once('disconnect', resolve))
+  for (const id of ['c-away', 'c-clean', 'c-kept']) await samsa(`mqtt end-session ${id}`)
+  expect(await told).toMatchObject({ reasonCode: 0x98 })
+  await expect.poll(() => json('mqtt clients c-'), patience).toEqual([])
+  expect((await run('mqtt end-session c-away')).stderr).toContain('has no session')
+})
+
+it('lists and deletes retained messages, page by page and within the rights', async () => {
+  const client = await connect(2)
+  const many = Array.from({ length: pageItemsMax + 1 }, (_, at) => `own/bob/${at}`)
+  const retain = (name: string) => client.publishAsync(name, '21 °C\u001b', { retain: true })
+  for (const name of [...many, 'own/ann/a']) await retain(name)
+  await client.publishAsync('own/news', Buffer.of(0xff), { retain: true, qos: 1 })
+  const { stdout } = await asAnn('mqtt retained')
+  expect(stdout).toMatch(/^NAME.*\nown\/ann\/a .* 21 °C\\u001b\nown\/news .*\(binary\)\n$/)
+  expect((await asAnn('mqtt retained own/bob/#')).stderr).toContain('needs Read')
+  expect((await asAnn('mqtt delete-retained #')).stderr).toContain("Write on 'own/news'")
+  const question = await questionOf(nodes.port(1), ['mqtt', 'delete-retained', '#'])
+  expect(question).toContain(`${many.length + 2} retained messages`)
+  expect(await json('mqtt delete-retained own/bob/#')).toEqual({ deleted: many.toSorted() })
+  expect(await json('mqtt retained')).toMatchObject([{ name: 'own/ann/a' }, { name: 'own/news' }])
+})
+
+it('applies a denial to a connection and a subscription that exist', async () => {
+  const [device, admin] = [await connect(3, ann), await connect(1)]
+  await device.subscribeAsync('own/+/live/#', { qos: 1, nl: true })
+  const first = new Promise((resolve) => device.once('message', resolve))
+  const publish = () => device.publishAsync('own/ann/live/old', 'x', { qos: 1 })
+  await publish()
+  await samsa('acl add --principal User:ann --mqtt +/+/live/old --operation All --deny')
+  await vi.waitFor(() => expect(publish()).rejects.toThrow('Not authorized'), patience)
+  for (const name of ['bob/live/new', 'ann/live/old', 'ann/live/new']) {
+    await admin.publishAsync(`own/${name}`, 'x', { qos: 1 })
+  }
+  expect(await first).toBe('own/ann/live/new')
+})
+
+it('adds, moves and removes rules', async () => {
+  await samsa('topic create fleet')
+  await samsa('mqtt add-rule s/# fleet --levels 2')
+  expect((await run('mqtt add-rule s/alarm mqtt')).stderr).toContain('--position 1')
+  await samsa('mqtt add-rule s/alarm mqtt --position 1')
+  expect(await samsa('mqtt rules')).toMatch(/1 +s\/alarm +mqtt +all\n +2 +s\/# +fleet +2\n +- +#/)
+  await samsa('mqtt remove-rule s/alarm')
+  expect(await json('mqtt rules')).toEqual([{ filter: 's/#', topic: 'fleet', levels: [2] }])
+})
+
+it.each([
+  ['mqtt add-rule a/# absent', 'samsa topic create'],
+  ['mqtt add-rule a# mqtt', 'needs a filter'],
+  ['mqtt remove-rule a/#', 'no rule has'],
+  ['mqtt retained a#', 'a filter such as'],
+  ['acl add --principal User:a --operation Read --mqtt dev-%u', 'whole levels'],
+  ['acl add --principal User:a --operation Read --mqtt a/ --prefixed', 'end it with /#'],
+  ['acl add --principal User:a --operation Read --topic a/#', 'use --mqtt'],
+])('%s names the fix', async (line, fix) => {
+  expect((await run(line)).stderr).toContain(fix)
+})

@@ -1,0 +1,39 @@
+// What the operator makes of MQTT's listeners, rules and rights.
+
+import { expect, it, onTestFinished } from 'vitest'
+import { wantedAcls } from '../../../../operator/reconcile/user-rights.ts'
+import type { KafkaUser } from '../../../../operator/resources/kafka-user.ts'
+import { poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
+
+const mqtt = { protocol: 'mqtt', type: 'internal' }
+const listeners = [
+  { ...mqtt, name: 'open', port: 1883 },
+  { ...mqtt, name: 'closed', port: 8883, tls: true, authentication: { type: 'scram-sha-512' } },
+]
+const specWith = (...rules: object[]) =>
+  specOf({ nodePools: [poolOf(1)], listeners, mqtt: { rules } })
+
+it('opens only a listener without authentication, and sets valid rules without a restart', async () => {
+  const stage = await Stage.open()
+  onTestFinished(() => stage.close())
+  stage.create(specWith({ filter: 'a/#', topic: 't', levels: [2, 3] }))
+  await stage.settle()
+  expect(stage.properties('c-nodes-0')).toContain('samsa.mqtt.anonymous.listeners=OPEN\n')
+  const pods = stage.podUids()
+
+  stage.change(specWith({ filter: 'a#', topic: 't' }))
+  await stage.passes(1)
+  expect(stage.condition('ConfigApplied')).toMatchObject({ reason: 'InvalidConfig' })
+  expect(stage.cluster.defaults['samsa.mqtt.rules']).toBe('a/#=t:2+3')
+
+  stage.change(specWith())
+  await stage.settle()
+  expect(stage.cluster.defaults['samsa.mqtt.rules']).toBeUndefined()
+  expect(stage.podUids()).toEqual(pods)
+})
+
+it('gives a right on a filter as an ACL of a topic resource', () => {
+  const acls = [{ resource: { type: 'mqtt', name: 'd/%u/#' }, operations: ['Read'] }]
+  const user = { metadata: { name: 'ann' }, spec: { acls } } as unknown as KafkaUser
+  expect(wantedAcls(user)).toMatchObject([{ resourceType: 'topic', resourceName: '/mqtt/d/%u/#' }])
+})
