@@ -12,7 +12,7 @@ import { firstCopies } from './internal-topics.ts'
 export const mqttTopics = [mqttTopic, mqttSessionsTopic, mqttRetainedTopic]
 
 /** Few, because each matches all messages for its sessions. */
-const sessionPartitions = 3
+export const sessionPartitions = 3
 
 const ofMessages = { 'cleanup.policy': 'delete' }
 /** Small segments are compacted early, and so loaded quickly. They also limit a batch. */

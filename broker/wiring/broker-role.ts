@@ -51,7 +51,6 @@ const settledMs = 10_000
 
 export interface BrokerRoleOptions extends PartsOptions {
   readonly identity: NodeIdentity
-  readonly incarnationId: string
   readonly onLogLevel: (level: string) => void
   readonly onFault: (error: Error) => void
 }
@@ -136,7 +135,9 @@ export class BrokerRole {
     await opened.add(() => replication.closeService())
     await opened.add(() => this.#leave())
     this.#messaging = services.messaging
-    await opened.add(() => services.messaging.close())
+    for (const part of [services.gateway, services.messaging, services.mqtt]) {
+      await opened.add(() => part.close())
+    }
     const server = makeClientServer({
       config: file,
       tls,
@@ -163,6 +164,7 @@ export class BrokerRole {
     this.#phase = null
     bucket.start(this.#options.onFault)
     await services.messaging.start(this.#options.onFault)
+    services.mqtt.start(this.#options.onFault)
     await server.open()
     await opened.add(keepCopies(parts, logs))
     await opened.add(services.mirrors.start(this.#options.onFault))

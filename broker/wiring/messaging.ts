@@ -3,13 +3,11 @@
 
 import { delayedTopic } from '@samsa/controller/topic-names'
 import type { Messaging, MessagingOptions } from '../messaging/messaging.ts'
-import type { BrokerServices } from '../protocols/shared/services.ts'
 import { BrokerError } from '../runtime/errors.ts'
-import { GatewayService } from './gateway.ts'
+import type { GatewayService } from './gateway.ts'
 import type { BrokerParts } from './parts.ts'
 
-type Services = Omit<MessagingOptions, 'gateway' | 'producer' | 'registry' | 'events'> &
-  Pick<BrokerServices, 'replicas' | 'appends'>
+type Services = Omit<MessagingOptions, 'gateway' | 'producer' | 'registry' | 'events'>
 
 export class MessagingService {
   readonly #services: Services
@@ -22,22 +20,32 @@ export class MessagingService {
   #unsubscribe = () => {}
   #isClosed = false
 
-  /** Call before the gRPC server starts. */
-  constructor(services: Services, parts: BrokerParts) {
+  constructor(services: Services, parts: BrokerParts, gateway: GatewayService) {
     this.#services = services
     this.#parts = parts
-    this.#gateway = new GatewayService(services, parts, () => this.open())
+    this.#gateway = gateway
   }
 
   get isLoaded(): boolean {
     return this.#opening !== null
   }
 
+  get #isUsed(): boolean {
+    const { definitions, topicsByName } = this.#parts.image()
+    return definitions.size > 0 || topicsByName.has(delayedTopic)
+  }
+
+  /** Before the first append of another node, which the limits of queues may refuse. */
+  async openIfUsed(): Promise<void> {
+    await this.#started.promise
+    if (this.#isUsed) await this.open()
+  }
+
   /** Call once the broker is unfenced. Resolves when the limits of stored queues apply. */
   async start(onFault: (error: Error) => void): Promise<void> {
-    const { client, image } = this.#parts
+    const { client } = this.#parts
     const update = async () => {
-      if (image().definitions.size === 0 && !image().topicsByName.has(delayedTopic)) return
+      if (!this.#isUsed) return
       this.#unsubscribe()
       await this.open().catch((error: Error) => this.#isClosed || onFault(error))
     }
@@ -69,7 +77,6 @@ export class MessagingService {
     this.#started.resolve()
     this.#unsubscribe()
     await this.#messaging?.close()
-    await this.#gateway.close()
   }
 
   async #make(): Promise<Messaging> {

@@ -27,6 +27,7 @@ import { makeAuthorizer, type SecurityOptions } from './security.ts'
 
 export interface PartsOptions {
   readonly file: BrokerConfig
+  readonly incarnationId: string
   readonly cluster: ClusterLink
   readonly keys: OpenedKeys
   readonly registry: MetricsRegistry
@@ -54,6 +55,8 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
   return {
     ...shared,
     file,
+    incarnationId: options.incarnationId,
+    heapBytesMax,
     client,
     registry,
     security,

@@ -13,9 +13,11 @@ import { Lengths } from '../queues/backlog/lengths.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeDeadLetterTopics } from './dead-letter-topics.ts'
 import { makeEndOffsets } from './end-offsets.ts'
+import { GatewayService } from './gateway.ts'
 import { makeManagement } from './management.ts'
 import { MessagingService } from './messaging.ts'
 import { MirrorService } from './mirrors.ts'
+import { MqttService } from './mqtt.ts'
 import { makeAppends, type OwnAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 import { makeDelegationTokens, makeLogIn } from './security.ts'
@@ -29,7 +31,9 @@ export interface NodeServices extends Services {
   readonly tiering: Tiering
   readonly lengths: Lengths
   readonly mirrors: MirrorService
+  readonly gateway: GatewayService
   readonly messaging: MessagingService
+  readonly mqtt: MqttService
 }
 
 interface OpenedParts extends Pick<NodeServices, 'held' | 'tiering'> {
@@ -74,7 +78,7 @@ export function makeServices(
     events,
   })
   const lengths: Lengths = new Lengths({ image, replicas, shares: sharePartitions, events })
-  const services: Omit<NodeServices, 'mirrors' | 'messaging'> = {
+  const services: Omit<NodeServices, 'mirrors' | 'gateway' | 'messaging' | 'mqtt'> = {
     nodeId,
     config: () => config.broker,
     topicConfig: (topic) => config.topic(topic),
@@ -105,6 +109,7 @@ export function makeServices(
     sharePartitions,
     lengths,
     management: (caller, request) => management(caller, request),
+    mqttAdmin: (...asked) => mqtt.admin(...asked),
     settleShares: makeSettleShares({ nodeId, brokers, image, sharePartitions }),
     countShares: countSharesBy({
       nodeId,
@@ -121,7 +126,13 @@ export function makeServices(
     advertisedApis: advertised(handlers),
     supportedFeatures,
   }
-  const messaging = new MessagingService({ ...services, isDiskFull }, parts)
+  const gateway: GatewayService = new GatewayService(services, parts, async (name) => {
+    await messaging.openIfUsed()
+    if (name.startsWith('mqtt-')) await mqtt.open()
+    else if (name !== 'appends' && name !== 'reads') await messaging.open()
+  })
+  const mqtt = new MqttService(services, parts, gateway)
+  const messaging = new MessagingService({ ...services, isDiskFull }, parts, gateway)
   const management = makeManagement(services, messaging, events)
-  return { ...services, messaging, mirrors: new MirrorService(services, parts) }
+  return { ...services, gateway, messaging, mqtt, mirrors: new MirrorService(services, parts) }
 }

@@ -63,7 +63,10 @@ export class LogFeed implements Feed {
     let isStopped = false
     const isWanted = () => !isStopped && !leaders.isClosed && routes.source(id) !== undefined
     const step = async () => {
-      if (from === 'origin') from = await retained.originOf(id)
+      if (from === 'origin') {
+        from = await retained.originOf(id)
+        if (isWanted()) await onPage({ from, to: from, messages: [] })
+      }
       const page = this.#cached(id, from) ?? (await this.#poll(id, from))
       if (page === null) return leaders.pause()
       if (page.to === from || !isWanted()) return

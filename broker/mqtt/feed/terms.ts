@@ -62,7 +62,8 @@ export interface Feed {
   ends(sources: readonly SourceId[]): Promise<Positions>
   /**
    * Passes on page after page, until the returned function is called or the source is gone, and
-   * never fails. `origin` is where the source began to count for MQTT. Awaits `onPage`.
+   * never fails. `origin` is where the source began to count for MQTT; an empty first page tells
+   * that offset. Awaits `onPage`.
    */
   follow(
     source: SourceId,

@@ -19,6 +19,7 @@ import type { ShareCoordinator } from '../../coordinator/share/share-coordinator
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
 import type { TransactionJoins } from '../../coordinator/transaction/transaction-joins.ts'
 import type { Management } from '../../messaging/admin/terms.ts'
+import type { MqttAdmin } from '../../mqtt/admin/terms.ts'
 import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -81,6 +82,7 @@ export interface BrokerServices {
   }
   /** Answers a request of RabbitMQ's management API, with the caller's rights. */
   readonly management: Management
+  readonly mqttAdmin: MqttAdmin
   readonly tiering: Pick<Tiering, 'report' | 'change'>
   /** Enforces client quotas. */
   readonly quotas: ClientQuotas

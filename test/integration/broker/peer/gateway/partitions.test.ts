@@ -90,4 +90,8 @@ it('refuses only the record that is too large, and a waiting read gets the other
   expect([await waiting, await from(1)]).toEqual([['a'], ['b']])
   await until('all results', () => results.length === 3)
   expect(results).toEqual(['stored', 'failed', 'stored'])
+  const wanted = { ...place, offset: 0, maxBytes: 1000, committed: true, waitMs: 10_000 }
+  expect(await read({ ...wanted, offset: 9 })).toMatchObject({ offset: 2, nextOffset: 2 })
+  const { nextOffset, bytes } = await read({ ...wanted, containing: 'absent' })
+  expect([nextOffset, bytes[0].length]).toEqual([2, 0])
 })

@@ -1,0 +1,56 @@
+// Joins the parts of MQTT on one node: rights, the way through the log, sessions, and what the
+// commands and the console ask.
+
+import type { PartitionWriter } from '../coordinator/partition-writer.ts'
+import type { MetricsRegistry } from '../runtime/prometheus.ts'
+import { Admin, type AdminOptions } from './admin/admin.ts'
+import type { Publishing } from './feed/terms.ts'
+import { MqttLog, type MqttLogOptions } from './log.ts'
+import { Rights, type RightsOptions } from './rights.ts'
+import { Sessions, type SessionsOptions } from './sessions.ts'
+
+type OfParts = MqttLogOptions & RightsOptions & SessionsOptions & AdminOptions
+
+export interface MqttOptions
+  extends Omit<OfParts, 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
+  readonly sessionsWriter: PartitionWriter
+  readonly retainedWriter: PartitionWriter
+}
+
+export class Mqtt {
+  readonly rights: Rights
+  readonly publisher: Publishing
+  readonly sessions: Sessions
+  readonly admin: Admin
+  readonly registry: MetricsRegistry
+  readonly #log: MqttLog
+
+  constructor(options: MqttOptions) {
+    this.registry = options.registry
+    this.rights = new Rights(options)
+    this.#log = new MqttLog({ ...options, writer: options.retainedWriter })
+    const { feed, publisher } = this.#log
+    const shared = { ...options, rights: this.rights, feed, publisher }
+    this.publisher = publisher
+    this.sessions = new Sessions({ ...shared, writer: options.sessionsWriter })
+    this.admin = new Admin({ ...shared, sessions: this.sessions })
+    this.sessions.onMetadata()
+  }
+
+  /** Creates MQTT's topics if they are missing, so call it only for a client that has logged in. */
+  ready(): Promise<void> {
+    return this.#log.ready()
+  }
+
+  onMetadata(): void {
+    this.#log.onMetadata()
+    this.sessions.onMetadata()
+  }
+
+  /** Call after the listeners have closed. */
+  async close(): Promise<void> {
+    await this.sessions.drain()
+    this.sessions.close()
+    this.#log.close()
+  }
+}

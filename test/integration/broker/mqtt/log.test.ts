@@ -1,0 +1,108 @@
+// Rules, origins and retained messages on a real node, while its topics and configs change.
+
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { partitionOfKey } from '@samsa/proto/record/murmur2'
+import { connectAsync } from 'mqtt'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { produceRaw } from '../../../support/conformance/raw-produce.ts'
+import type { KafkaClient } from '../../../support/kafka-client.ts'
+import { startMqttNode } from '../../../support/mqtt-nodes.ts'
+import type { TestNode } from '../../../support/node.ts'
+import { createTopic } from '../../../support/topics.ts'
+
+let node: TestNode
+let kafka: KafkaClient
+beforeAll(async () => {
+  node = await startMqttNode()
+  kafka = await node.connect()
+})
+afterAll(() => node.close())
+
+async function configure(name: string, value: string) {
+  const configs = [{ name: `samsa.mqtt.${name}`, configOperation: 0, value }]
+  const resources = [{ resourceType: 4, resourceName: '', configs }]
+  const { responses } = await kafka.send('incrementalAlterConfigs', 1, {
+    resources,
+    validateOnly: false,
+  })
+  expect(responses[0]?.errorCode).toBe(0)
+}
+
+/** Retained, and compressed. Resolves with the offset. */
+async function produce(topic: string, names: readonly string[], partition = 0) {
+  const headers = [{ key: 'mqtt.retain', value: Buffer.from('1') }]
+  const rest = { value: Buffer.from('k'), headers, timestampMs: Date.now() }
+  const all = names.map((name) => ({ key: Buffer.from(name), ...rest }))
+  const records = encodeBatch(all, { compression: 'gzip' })
+  const { error, baseOffset } = await produceRaw(kafka, { topic, partition, records })
+  expect(error).toBe('NONE')
+  return baseOffset
+}
+
+async function connect(filter?: string) {
+  const url = `mqtt://127.0.0.1:${node.portOf('MQTT')}`
+  const client = await connectAsync(url, { protocolVersion: 5, reconnectPeriod: 0 })
+  onTestFinished(() => client.endAsync(true))
+  const got: string[] = []
+  client.on('message', (name, payload) => got.push(`${name}=${payload}`))
+  if (filter !== undefined) await client.subscribeAsync(filter, { qos: 1 })
+  const retain = (name: string, text: string) =>
+    client.publishAsync(name, text, { qos: 1, retain: true })
+  const awaited = (text: string) =>
+    expect.poll(() => got.includes(text), { timeout: 30_000 }).toBe(true)
+  return { got, retain, awaited }
+}
+
+/** A live message marks their end. */
+async function retainedBelow(level: string) {
+  const { got, retain, awaited } = await connect(`${level}/#`)
+  await retain(`${level}/end`, '')
+  await awaited(`${level}/end=`)
+  return got.slice(0, -1)
+}
+
+it('a new rule replays nothing of an old topic, and loses no first message', async () => {
+  await createTopic(kafka, 'old')
+  await produce('old', ['old/before'])
+  const { got, retain, awaited } = await connect('old/#')
+  await configure('rules', 'old/#=old')
+  await retain('old/first', '1')
+  await produce('old', ['foreign/name', 'old/second'])
+  await awaited('old/second=k')
+  expect(got).toEqual(['old/first=1', 'old=k', 'old/second=k'])
+  expect(await retainedBelow('old')).toEqual(['old=k', 'old/first=1', 'old/second=k'])
+})
+
+it('follows a topic that is missing, created, grown and created again', async () => {
+  await configure('rules', 'plant/#=plant:2')
+  const { retain, awaited } = await connect('plant/#')
+  await expect(retain('plant/a/1', 'lost')).rejects.toMatchObject({ code: 0x90 })
+  await createTopic(kafka, 'plant', { partitions: 3 })
+  for (const last of [1, 2, 3]) await retain(`plant/a/${last}`, 'm')
+  expect(await produce('plant', ['plant/a/4'], partitionOfKey(Buffer.from('a'), 3))).toBe(3)
+  const topics = [{ name: 'plant', count: 4, assignments: null }]
+  await kafka.send('createPartitions', 3, { topics, timeoutMs: 30_000, validateOnly: false })
+  await produce('plant', ['plant/grown'], 3)
+  for (const text of ['plant/a/1=m', 'plant/grown=k']) await awaited(text)
+  await kafka.send('deleteTopics', 5, { topicNames: ['plant'], timeoutMs: 30_000 })
+  await createTopic(kafka, 'plant')
+  await retain('plant/again', 'm')
+  await awaited('plant/again=m')
+})
+
+it('retained messages outlive their records, a restart and a limit that was too low', async () => {
+  const { retain } = await connect()
+  await retain('kept/deleted', 'm')
+  await retain('kept/deleted', '')
+  await configure('retained.max.bytes', '20000')
+  const names = Array.from({ length: 600 }, (_, at) => `kept/${1000 + at}`)
+  await produce('mqtt', names)
+  expect((await retainedBelow('kept')).length).toBeLessThan(100)
+  const topics = [{ name: 'mqtt', partitions: [{ partitionIndex: 0, offset: -1 }] }]
+  await kafka.send('deleteRecords', 2, { topics, timeoutMs: 30_000 })
+  await configure('retained.max.bytes', '1000000')
+  const all = names.map((name) => `${name}=k`)
+  expect(await retainedBelow('kept')).toEqual(all)
+  await node.restart()
+  expect(await retainedBelow('kept')).toEqual(all)
+})

@@ -1,0 +1,32 @@
+// MQTT's rules as a config.
+
+import { replaceOverrides } from '@samsa/broker/config/alter'
+import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
+import { formatRules, parseRules, rulesConfig } from '@samsa/proto/mqtt/rules'
+import { expect, it } from 'vitest'
+
+const text = 'node.id=1\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://127.0.0.1:0'
+const load = (...overrides: string[]) => loadBrokerConfig({ text, overrides }).config
+const config = load()
+const set = (value: string, name = '') => {
+  const outcome = replaceOverrides(config, { type: 'broker', name }, [{ name: rulesConfig, value }])
+  return outcome.type === 'refused' ? outcome.message : 'accepted'
+}
+
+it.each(['', 'a/#=t', 'a=b/0:1/+=t:3+1,#=rest'])('accepts and prints "%s"', (rules) => {
+  expect([set(rules), formatRules(parseRules(rules))]).toEqual(['accepted', rules])
+})
+
+it.each([
+  ['a/#', 'FILTER=TOPIC'],
+  ['a#=t', 'a filter such as'],
+  ['$share/g/a=t', 'a filter such as'],
+  ['a/+=t:3', 'levels from 1 to 2'],
+  ['a=..', 'not allowed'],
+  ['a=__consumer_offsets', 'internal'],
+])('refuses %s', (rules, why) => expect(set(rules)).toContain(why))
+
+it('refuses rules that only one node would have', () => {
+  expect(set('a=t', '1')).toContain('the same on all nodes')
+  expect(() => load(`${rulesConfig}=a=t`)).toThrow('the same on all nodes')
+})

@@ -1,0 +1,119 @@
+// The feed against a leader whose answers the test gives.
+
+import { Leaders } from '@samsa/broker/mqtt/feed/leaders'
+import { LogFeed } from '@samsa/broker/mqtt/feed/log-feed'
+import { Reader } from '@samsa/broker/mqtt/feed/reader'
+import { Routes } from '@samsa/broker/mqtt/feed/routes'
+import type { Page } from '@samsa/broker/mqtt/feed/terms'
+import type { ReadAnswer } from '@samsa/broker/peer/gateway/leader'
+import type { MetadataImage } from '@samsa/controller/image'
+import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { FakeTime } from '../../../../support/fake-time.ts'
+import { turns } from '../../../../support/turns.ts'
+
+const textOf = (page: Page | null) =>
+  page && `${page.from}-${page.to} ${page.messages.map(({ name }) => name).join('')}`
+
+function start() {
+  const topic = { id: 'id', partitions: [{ leader: 1, leaderEpoch: 0 }] }
+  const image = {
+    configs: new Map(),
+    topicsByName: new Map([['mqtt', topic]]),
+    topicsById: new Map([['id', topic]]),
+    backup: { formerClusters: [] },
+  } as unknown as MetadataImage
+  const time = new FakeTime()
+  const events = { debug() {}, info() {}, warn() {}, error() {} }
+  const routes = new Routes()
+  const leaders = new Leaders({ image: () => image, clock: time, timers: time })
+  const reads: ((answer: ReadAnswer) => void)[] = []
+  const read = () => new Promise<ReadAnswer>((resolve) => reads.push(resolve))
+  const reader = new Reader({ routes, leaders, read, events, unpackerOf: vi.fn() })
+  const retained = { originOf: vi.fn(), page: vi.fn() }
+  const feed = new LogFeed({ routes, leaders, reader, retained, events })
+  routes.update(image)
+  onTestFinished(() => leaders.close())
+  const [id = ''] = feed.sources()
+  /** Answers the oldest read with a record for each letter. Producer 7 has aborted. */
+  const answer = async (offset: number, names: string, options: BatchOptions = {}) => {
+    await turns(2)
+    const records = Array.from(names, (name) => ({ key: Buffer.from(name), value: null }))
+    const bytes = [encodeBatch(records, { baseOffset: offset, ...options })] as const
+    const [nextOffset, abortedTransactions] = [
+      offset + names.length,
+      [{ producerId: 7, firstOffset: 0 }],
+    ]
+    reads.shift()?.({ offset, nextOffset, endOffset: nextOffset, abortedTransactions, bytes })
+    await turns(3)
+  }
+  const follow = (from: number) => {
+    const pages: Page[] = []
+    feed.follow(id, from, (page) => void pages.push(page))
+    return pages
+  }
+  return { feed, id, reads, answer, follow, topic, leaders, time }
+}
+
+it('reads once for followers and ranges, also for one that joins from behind', async () => {
+  const { feed, id, reads, answer, follow } = start()
+  const first = follow(0)
+  await answer(0, 'abc')
+  const second = follow(1)
+  await answer(3, 'd', { compression: 'gzip' })
+  expect(second.map(textOf)).toEqual(['1-3 bc', '3-4 d'])
+  expect(second[1]?.messages[0]).toBe(first[1]?.messages[0])
+  expect(textOf(await feed.read(id, { from: 1, to: 2 }))).toBe('1-2 b')
+  expect(reads).toHaveLength(1)
+})
+
+it('passes over deleted and aborted records, and forgets truncated ones', async () => {
+  const { answer, follow } = start()
+  const pages = follow(0)
+  await answer(5, 'ab')
+  await answer(7, 'x', { producerId: 7, isTransactional: true })
+  await answer(6, '')
+  await answer(6, 'c')
+  expect(pages.map(textOf)).toEqual(['5-7 ab', '7-8 ', '6-6 ', '6-7 c'])
+})
+
+it('does not wait for a former leader', async () => {
+  const { answer, follow, topic, leaders, time } = start()
+  const pages = follow(0)
+  await turns(1)
+  topic.partitions = [{ leader: 2, leaderEpoch: 1 }]
+  leaders.onMetadata()
+  await turns(1)
+  await time.advance(10)
+  await answer(0, 'old')
+  await answer(0, 'new')
+  expect(pages.map(textOf)).toEqual(['0-3 new'])
+})
+
+it('serves many returning sessions by a few reads', async () => {
+  const { feed, id, reads, answer } = start()
+  const pages = Array.from({ length: 100 }, () => feed.read(id, { from: 0, to: 1 }))
+  await answer(0, 'ab')
+  await answer(0, 'ab')
+  expect(reads).toEqual([])
+  expect(new Set((await Promise.all(pages)).map(textOf))).toEqual(new Set(['0-1 a']))
+})
+
+it('shares a request for an end only until it is sent', async () => {
+  const { feed, id, answer } = start()
+  const ends = [feed.ends([id, 'gone']), feed.ends([id])]
+  await turns(2)
+  ends.push(feed.ends([id]))
+  await answer(1, '')
+  await answer(2, '')
+  expect(await Promise.all(ends)).toEqual([{ [id]: 1 }, { [id]: 1 }, { [id]: 2 }])
+})
+
+it('ends a page within a batch that would take too much memory', async () => {
+  const { feed, id, answer } = start()
+  const reading = feed.read(id, { from: 0, to: 25_000 })
+  await answer(0, 'a'.repeat(25_000))
+  const page = await reading
+  expect(page?.to).toBeLessThan(25_000)
+  expect(page?.messages.length).toBe(page?.to)
+})

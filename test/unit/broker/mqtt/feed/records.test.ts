@@ -1,0 +1,65 @@
+// Messages as records, and records of any producer as messages.
+
+import { recordBytes, toMessage, toRecord, unexpired } from '@samsa/broker/mqtt/feed/records'
+import { decodeRetained, encodeRetained } from '@samsa/broker/mqtt/retained/records'
+import type { Message } from '@samsa/proto/mqtt/message'
+import { batchHeaderBytes } from '@samsa/proto/record/batch'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
+import { expect, it } from 'vitest'
+
+const message: Message = {
+  name: 'küche/licht',
+  payload: Buffer.from('on'),
+  qos: 2,
+  retain: true,
+  properties: {
+    payloadFormat: 1,
+    expirySeconds: 10,
+    contentType: 'text/plain',
+    responseTopic: 'answers/1',
+    correlationData: Buffer.of(0, 255),
+    userProperties: ['b', 'X-Delay-Cancel', 'mqtt.user.a', 'b'].map((name, at) => [name, `${at}`]),
+  },
+}
+const record = toRecord(message, 'lamp', 1000)
+const read = toMessage({ ...record, headers: [...record.headers], offset: 0 }, message.name, 't')
+
+it('keeps all of a message, also as a retained one', () => {
+  expect(read).toEqual({
+    ...message,
+    topic: 't',
+    offset: 0,
+    publisher: 'lamp',
+    expiresAtMs: 11_000,
+  })
+  expect(decodeRetained(encodeRetained(read))).toEqual(read)
+  expect(encodeBatch([record]).length).toBeLessThanOrEqual(batchHeaderBytes + recordBytes(record))
+})
+
+it('escapes user properties that the broker would act on', () => {
+  const keys = record.headers.slice(-4).map(({ key }) => key)
+  expect(keys).toEqual(['b', 'mqtt.user.X-Delay-Cancel', 'mqtt.user.mqtt.user.a', 'b'])
+})
+
+it('counts the expiry down', () => {
+  expect(unexpired(read, 1999)).toBe(read)
+  expect(unexpired(read, 10_999)?.properties.expirySeconds).toBe(1)
+  expect(unexpired(read, 11_000)).toBeNull()
+})
+
+it("leaves out a producer's headers that would make a packet malformed", () => {
+  const texts = {
+    'mqtt.qos': '7',
+    'mqtt.response-topic': '#',
+    'a\0': '',
+    b: '\0',
+    c: '\xff',
+    d: 'ok',
+  }
+  const headers = Object.entries({ ...texts, 'mqtt.correlation-data': 'x'.repeat(65_536) }).map(
+    ([key, text]) => ({ key, value: Buffer.from(text, 'latin1') }),
+  )
+  const got = toMessage({ offset: 0, timestampMs: -1, value: null, headers }, 'n', 't')
+  expect([got.qos, got.payload.length]).toEqual([1, 0])
+  expect(got.properties).toEqual({ userProperties: [['d', 'ok']] })
+})
