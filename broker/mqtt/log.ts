@@ -4,6 +4,7 @@
 import type { Controller } from '@samsa/controller/controller'
 import { mqttVersion } from '@samsa/controller/features'
 import type { Outcome } from '@samsa/controller/requests'
+import { mqttTopic } from '@samsa/controller/topic-names'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { mqttTopics, newMqttTopic } from '../config/mqtt.ts'
 import { BrokerError } from '../runtime/errors.ts'
@@ -72,15 +73,13 @@ export class MqttLog {
   }
 
   #registerMetrics(): void {
-    const [gauge, routes, retained] = [
-      gaugesIn(this.#options.registry),
-      this.#routes,
-      this.#retained,
-    ]
+    const gauge = gaugesIn(this.#options.registry)
+    const [routes, retained] = [this.#routes, this.#retained]
+    const isMissing = (topic: string) => topic !== mqttTopic && routes.sourcesOf(topic).length === 0
     gauge(
       'samsa_mqtt_missing_topics',
       'Topics that a rule names and that do not exist.',
-      () => routes.topics().filter((topic) => routes.sourcesOf(topic).length === 0).length,
+      () => routes.topics().filter(isMissing).length,
     )
     for (const [field, name, help] of retainedMetrics) {
       gauge(name, help, () => retained.messages?.[field] ?? 0)

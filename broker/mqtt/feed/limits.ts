@@ -12,6 +12,8 @@ export const pollMs = 5_000
 export const offsetBytes = 256
 export const readBytesMin = 32 * kibibyte
 export const readBytesMax = mebibyte
+/** Divided among the partitions, which may all be read at once, over one stream. */
+export const allReadsBytes = 16 * mebibyte
 /** Reads of ranges at a time, for each partition. */
 export const rangeReadsMax = 2
 

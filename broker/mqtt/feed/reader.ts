@@ -7,6 +7,7 @@ import type { ReadCall } from '../../peer/gateway/leader.ts'
 import type { AnyPartition } from '../../peer/gateway/partitions.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import type { Leaders } from './leaders.ts'
+import { allReadsBytes } from './limits.ts'
 import { type ParsedPage, parsePage } from './pages.ts'
 import type { Routes, Source } from './routes.ts'
 import type { Positions, SourceId } from './terms.ts'
@@ -35,7 +36,8 @@ export class Reader {
   async page(id: SourceId, wanted: Wanted, deadlineMs?: number): Promise<ParsedPage | null> {
     const { routes, unpackerOf, events } = this.#options
     const source = routes.source(id)
-    const answer = source && (await this.#read(source, wanted, deadlineMs))
+    const maxBytes = Math.min(wanted.maxBytes, Math.ceil(allReadsBytes / routes.sourceCount))
+    const answer = source && (await this.#read(source, { ...wanted, maxBytes }, deadlineMs))
     if (!source || !answer || routes.source(id) === undefined) return null
     return parsePage(source, answer, {
       routes,

@@ -72,6 +72,10 @@ export class Routes {
     return { topic: source?.topic, partition: source?.place.partition }
   }
 
+  get sourceCount(): number {
+    return this.#byId.size
+  }
+
   source(id: SourceId): Source | undefined {
     return this.#byId.get(id)
   }

@@ -56,11 +56,8 @@ export class Retained implements Origins {
     const { nodeId, image, config } = this.#options
     const partition = image().topicsByName.get(mqttRetainedTopic)?.partitions[0]
     if (partition?.leader !== nodeId) return this.close()
-    const [{ leaderEpoch }, bytesMax, store] = [
-      partition,
-      config().mqttRetainedBytesMax,
-      this.#store,
-    ]
+    const { leaderEpoch } = partition
+    const [bytesMax, store] = [config().mqttRetainedBytesMax, this.#store]
     if (store?.leaderEpoch === leaderEpoch && store.messages.bytesMax === bytesMax) return
     this.close()
     this.#store = new RetainedStore({ ...this.#options, leaderEpoch, bytesMax })

@@ -104,6 +104,8 @@ export async function readHere(call: LeaderRead, options: LeaderOptions): Promis
   const read = { offset, committed, maxBytes, minOneBatch: true, allocate }
   const { records, nextOffset, abortedTransactions } =
     readTail(log, read) ?? (await readForConsumer(log, read))
+  // A log that was truncated within a gap of offsets; the caller would ask again at once.
+  if (nextOffset === offset) throw new BrokerError('OFFSET_NOT_AVAILABLE', 'no batch follows yet')
   const isWanted = containing === undefined || mayContain(records, containing)
   return { offset, nextOffset, endOffset, abortedTransactions, bytes: [isWanted ? records : none] }
 }
