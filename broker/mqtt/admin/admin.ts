@@ -96,7 +96,7 @@ export class Admin {
       throw refusal('Read', filter)
     const positions = await feed.ends(feed.sources(filter))
     for (let after: string | null = query.after; after !== null; ) {
-      const page: RetainedPage = await feed.retained({ filter, after, positions })
+      const page: RetainedPage = await feed.retained({ filter, after, positions, withLater: true })
       for (const message of page.messages) {
         const { name, topic, expiresAtMs } = message
         if (expiresAtMs > clock.nowMs() && rights.mayReceive(actor, name, topic))

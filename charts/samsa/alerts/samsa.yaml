@@ -165,3 +165,50 @@
       annotations:
         summary: "{{ $labels.pod }} has little memory left for short-lived queues"
         description: At the limit they refuse messages. `samsa queue list` shows them without a topic.
+    - alert: SamsaMqttTopicMissing
+      expr: max by (namespace, cluster) (samsa_mqtt_missing_topics) > 0
+      for: 5m
+      labels:
+        severity: critical
+      annotations:
+        summary: A rule of MQTT names a topic that does not exist
+        description: Messages that match it are refused. `samsa mqtt rules` shows the topics; create the missing one.
+    - alert: SamsaMqttSessionsUnavailable
+      expr: sum by (namespace, cluster, pod) (samsa_mqtt_session_partitions_waiting) > 0
+      for: 5m
+      labels:
+        severity: critical
+      annotations:
+        summary: "{{ $labels.pod }} cannot load or store MQTT sessions"
+        description: Their clients cannot connect. See the broker's log, and `samsa topic describe __mqtt_sessions`.
+    - alert: SamsaMqttMessagesMissed
+      expr: sum by (namespace, cluster, pod) (increase(samsa_mqtt_records_missed_total[10m])) > 0
+      labels:
+        severity: warning
+      annotations:
+        summary: Records were deleted before MQTT sessions on {{ $labels.pod }} had read them
+        description: Raise the topic's retention, or end abandoned sessions. `samsa mqtt clients` shows what each has queued.
+    - alert: SamsaMqttSessionMemoryHigh
+      expr: max by (namespace, cluster, pod) (samsa_mqtt_session_memory_bytes / samsa_mqtt_session_memory_limit_bytes) > 0.8
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        summary: "{{ $labels.pod }} has little memory left for MQTT sessions"
+        description: At the limit new sessions and subscriptions are refused. End unused ones, or give the broker more memory.
+    - alert: SamsaMqttRetainedMemoryHigh
+      expr: max by (namespace, cluster, pod) (samsa_mqtt_retained_bytes / (samsa_mqtt_retained_limit_bytes > 0)) > 0.8
+      for: 15m
+      labels:
+        severity: warning
+      annotations:
+        summary: "{{ $labels.pod }} has little memory left for retained messages"
+        description: Raise samsa.mqtt.retained.max.bytes, or make room by `samsa mqtt delete-retained`.
+    - alert: SamsaMqttRetainedOmitted
+      expr: max by (namespace, cluster, pod) (samsa_mqtt_retained_omitted) > 0
+      for: 1m
+      labels:
+        severity: critical
+      annotations:
+        summary: New MQTT subscribers do not get all retained messages
+        description: They do not fit into memory. Raise samsa.mqtt.retained.max.bytes.

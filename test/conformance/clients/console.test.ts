@@ -13,6 +13,7 @@ import { accessTests } from './console-access.ts'
 import { clusterTests } from './console-cluster.ts'
 import { groupTests } from './console-groups.ts'
 import { mistakeTests } from './console-mistakes.ts'
+import { mqttTests } from './console-mqtt.ts'
 import { pageTests } from './console-pages.ts'
 import { queueTests } from './console-queues.ts'
 import { recordTests } from './console-records.ts'
@@ -43,6 +44,7 @@ conformanceSuite('The console in a browser', ['chromium'], () => {
   describe('mistakes', () => mistakeTests(stage))
   describe('safety', () => safetyTests(stage))
   if (hasQueues) describe('queues', () => queueTests(stage))
+  if (hasQueues) describe('MQTT', () => mqttTests(stage))
   // Last, as it stops a node.
   describe('the cluster', () => clusterTests(stage))
 })

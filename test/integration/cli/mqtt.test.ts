@@ -143,6 +143,7 @@ it.each([
   ['mqtt add-rule a/# absent', 'samsa topic create'],
   ['mqtt add-rule a# mqtt', 'needs a filter'],
   ['mqtt remove-rule a/#', 'no rule has'],
+  ['topic alter __mqtt_sessions --partitions 9', 'fixed number'],
   ['mqtt retained a#', 'a filter such as'],
   ['acl add --principal User:a --operation Read --mqtt dev-%u', 'whole levels'],
   ['acl add --principal User:a --operation Read --mqtt a/ --prefixed', 'end it with /#'],

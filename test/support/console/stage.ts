@@ -12,8 +12,9 @@ import { patienceMs, TestBrowser } from '../conformance/browser.ts'
 import { type Cluster, startCluster } from '../conformance/cluster.ts'
 import { freePort } from '../conformance/ports.ts'
 import { waitFor } from '../conformance/wait.ts'
+import { startMqttCluster } from '../mqtt-nodes.ts'
 import { MockRegistry } from '../schema-registry.ts'
-import { type Closable, fill, schemas } from './contents.ts'
+import { type Closable, fill, hasQueues, schemas } from './contents.ts'
 import { longSessions } from './members.ts'
 
 const configs = {
@@ -70,7 +71,8 @@ export class Stage {
 
   async start(): Promise<void> {
     const listeners = { PEOPLE: 'SASL_PLAINTEXT' }
-    const cluster = await startCluster({ nodes: 3, listeners, configs })
+    const start = hasQueues ? startMqttCluster : startCluster
+    const cluster = await start({ nodes: 3, listeners, configs })
     this.#opened.push(cluster, { close: () => cluster.kill9() })
     const stop = new AbortController()
     const bootstrap = parseAddresses(cluster.bootstrap)

@@ -48,6 +48,7 @@ describe('createAcls', () => {
     [{ resourceName: '' }, 'should not be empty'],
     [{ resourceType: 4, operation: 8 }, 'kafka-cluster'],
     [{ principal: 'alice' }, 'Could not parse principal'],
+    [{ resourceName: '/mqtt/a#' }, 'not an MQTT filter'],
     [{ host: '' }, 'host must not be empty'],
   ])('refuses %j and creates the other ACLs', (wrong, message) => {
     const bindings = [{ ...binding, ...wrong }, binding]

@@ -3,12 +3,17 @@
 // A topic in which named delayed records or half messages wait does not grow (DELAYS.md).
 
 import type { Outcome } from '@samsa/controller/requests'
+import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { askController, errorFields } from '../../shared/ask-controller.ts'
 import type { Handler } from './handler.ts'
 import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
 
 /** First version with THROTTLING_QUOTA_EXCEEDED. */
 const strictSince = 3
+const fixed: Outcome = {
+  error: 'INVALID_REQUEST',
+  message: "MQTT's internal topics have a fixed number of partitions.",
+}
 
 export const createPartitions: Handler<'createPartitions'> = async (request, services, context) => {
   const { validateOnly, timeoutMs } = request
@@ -26,7 +31,8 @@ export const createPartitions: Handler<'createPartitions'> = async (request, ser
     if (grows && !held.has(name) && services.topicConfig(name).holdsRecords) {
       held.set(name, (await services.held()?.growthRefusal(name)) ?? null)
     }
-    const refusal = held.get(name)
+    const isFixed = name === mqttSessionsTopic || name === mqttRetainedTopic
+    const refusal = isFixed ? fixed : held.get(name)
     if (refusal) refusals.set(topic, refusal)
     else if (!quota.allows(added(name, count))) refusals.set(topic, quotaExceeded)
   }

@@ -13,7 +13,7 @@ const listeners = [
 const specWith = (...rules: object[]) =>
   specOf({ nodePools: [poolOf(1)], listeners, mqtt: { rules } })
 
-it('opens only a listener without authentication, and sets valid rules without a restart', async () => {
+it('admits anonymous clients only where asked, and sets rules without a restart', async () => {
   const stage = await Stage.open()
   onTestFinished(() => stage.close())
   stage.create(specWith({ filter: 'a/#', topic: 't', levels: [2, 3] }))

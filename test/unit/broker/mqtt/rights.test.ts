@@ -6,7 +6,7 @@ import { Rights } from '@samsa/broker/mqtt/rights'
 import { isValidFilter, matches } from '@samsa/proto/mqtt/names'
 import { expect, it } from 'vitest'
 
-const ann = { principal: 'User:ann', host: '10.0.0.1', listener: 'MQTT', clientId: 'lamp' }
+const ann = { principal: 'User:ann', host: '::1', listener: 'MQTT', clientId: 'lamp' }
 
 /** `ann ALLOW READ name [host]`; a name that ends with ... is a prefix. */
 function entryOf(line: string) {
@@ -44,7 +44,7 @@ it.each([
   [['bob ALLOW ALL /mqtt/e/#'], false, true],
   [['bob ALLOW ALL fleet'], false, false],
   [['ann ALLOW ALL /mqtt/# 10.0.0.2'], false, false],
-  [['ann ALLOW ALL /mqtt/# ::ffff:10.0.0.1'], true, true],
+  [['ann ALLOW ALL /mqtt/# 0:0:0:0:0:0:0:1'], true, true],
   [['ann ALLOW WRITE fl...'], true, true],
   [['ann ALLOW ALL /...'], false, true],
   [['ann ALLOW ALL *', '* DENY WRITE /mqtt/d/+/lamp'], false, false],
