@@ -3,6 +3,7 @@
 
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { sharedOf } from '@samsa/proto/mqtt/names'
+import { sessionPartitions } from '../config/mqtt.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
 import { assert } from '../runtime/assert.ts'
 import { BrokerError } from '../runtime/errors.ts'
@@ -17,7 +18,6 @@ import {
   type EndCall,
   type Envelope,
   type SessionLink,
-  shardCount,
   shardOf,
 } from './session/protocol.ts'
 import { Router } from './session/router.ts'
@@ -63,7 +63,7 @@ export class Sessions {
       onLost: (count) => lost.inc(count),
       endElsewhere: (call) => this.#end(call),
     }
-    this.#lines = Array.from({ length: shardCount }, (_, shard) => {
+    this.#lines = Array.from({ length: sessionPartitions }, (_, shard) => {
       const linkToLeader = () => this.#linkToLeader(shard)
       return new ShardLine({ shard, incarnationId, linkToLeader, timers })
     })
@@ -175,6 +175,7 @@ export class Sessions {
     let bytes = 0
     for (const { session } of this.#host.local) bytes += session?.bytes ?? 0
     for (const entry of this.#entries()) bytes += entry.bytes
+    for (const { outbox } of this.#shards.values()) bytes += outbox.bytes
     return bytes
   }
 

@@ -52,6 +52,10 @@ export class Outbox {
     this.#options = options
   }
 
+  get bytes(): number {
+    return [...this.#lanes.values()].reduce((sum, { bytes }) => sum + bytes, 0)
+  }
+
   load(stored: Stored): void {
     for (const [batch] of stored('batch')) {
       this.#laneOf(batch.place).batch = batch

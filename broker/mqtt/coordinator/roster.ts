@@ -118,8 +118,9 @@ export class Roster {
       const text = `A shared subscription has at most ${shareMembersMax} members.`
       return route.end(reasons.quotaExceeded, text)
     }
-    const bytes = memberBytes + 2 * route.key.length + (will ? messageBytes(will) : 0)
-    if (!known && kept !== 'nothing' && !this.#host.router.admit(bytes)) {
+    // A full node still lets a client return, unless it brings a large will.
+    const bytes = (known ? -memberBytes : memberBytes) + (will ? messageBytes(will) : 0)
+    if (kept !== 'nothing' && !this.#host.router.admit(bytes)) {
       return route.end(reasons.quotaExceeded, 'The memory for sessions is full: end unused ones.')
     }
     const { sender, incarnationId } = route.peer

@@ -3,21 +3,20 @@
 // again. What belongs to an earlier round is ignored.
 
 import { type Delivery, type Message, noProperties } from '@samsa/proto/mqtt/message'
+import { sessionPartitions } from '../../config/mqtt.ts'
 import { keyPartition } from '../../coordinator/key-partition.ts'
 import type { Link } from '../../peer/gateway/service.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
 import type { Actor } from '../rights.ts'
 import type { Requested } from './subscriptions.ts'
 
-/** The partitions of the sessions' topic. Stored sessions depend on it. */
-export const shardCount = 3
 /** Sent to a connection before its node must confirm that the socket has taken them. */
 export const creditBytes = 128 * 1024
 const batchBytes = 1024 * 1024
 
 /** The key of a client's session. That of a shared subscription is its filter. */
 export const clientKey = (clientId: string) => `client:${clientId}`
-export const shardOf = (key: string) => keyPartition(key, shardCount)
+export const shardOf = (key: string) => keyPartition(key, sessionPartitions)
 
 /** Of an unacknowledged message: after PUBLISH, PUBREC, or PUBREL. */
 export type Stage = 'sent' | 'received' | 'released'

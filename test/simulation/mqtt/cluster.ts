@@ -3,11 +3,11 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
+import { sessionPartitions } from '../../../broker/config/mqtt.ts'
 import type {
   KeyValueRecord,
   PartitionWriter,
 } from '../../../broker/coordinator/partition-writer.ts'
-import { shardCount } from '../../../broker/mqtt/session/protocol.ts'
 import { Sessions, type SessionsOptions } from '../../../broker/mqtt/sessions.ts'
 import {
   type AnyService,
@@ -41,7 +41,7 @@ export class Cluster {
   readonly nodes: Node[] = []
   readonly fenced = new Set<number>()
   /** Their logs are always compacted. */
-  readonly shards = Array.from({ length: shardCount }, (_, index) => ({
+  readonly shards = Array.from({ length: sessionPartitions }, (_, index) => ({
     leader: index % 3,
     leaderEpoch: 0,
     records: new Map<string, KeyValueRecord>(),
