@@ -3,7 +3,7 @@
 // last image.
 
 import type { AccessControlEntry } from '@samsa/controller/image'
-import { auditTopic } from '@samsa/controller/topic-names'
+import { auditTopic, mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
 import {
   clusterResource,
   type Operation,
@@ -16,6 +16,9 @@ import {
   wildcardPrincipal,
 } from './acl.ts'
 import { AclIndex } from './acl-index.ts'
+
+/** Only open to principals with explicit rights. MQTT's have copies of other topics' records. */
+const closedTopics = [auditTopic, mqttRetainedTopic, mqttSessionsTopic]
 
 export interface Caller {
   /** In Kafka's form, `User:alice`. */
@@ -57,8 +60,7 @@ export class Authorizer {
       } else if (permits(entry, operation)) allowed = true
     }
     if (allowed || found || !this.#options.allowIfNoneFound) return allowed
-    // The audit topic is only open to principals with explicit rights.
-    return type !== 'TOPIC' || name !== auditTopic
+    return type !== 'TOPIC' || !closedTopics.includes(name)
   }
 
   /** Whether there may be a resource of this type for which the operation is allowed. */
