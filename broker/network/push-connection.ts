@@ -39,6 +39,10 @@ type Timer = ReturnType<Timers['schedule']>
 /** Silence is counted in checks, not in time, so that a stall of this node closes nobody. */
 const silentChecksMax = 4
 
+/** All streams share their listeners: closures would take 300 bytes for each device of a fleet. */
+const owner = Symbol('owner')
+type OwnedStream = Duplex & { readonly [owner]: PushConnection }
+
 export class PushConnection {
   readonly #stream: Duplex
   readonly #handler: PushHandler
@@ -63,14 +67,25 @@ export class PushConnection {
     this.#handler = handler
     this.#timers = timers
     this.#closeTimer = timers.schedule(greetingMaxMs, () => this.destroy())
-    stream.on('data', (bytes: Buffer) => this.#read(bytes))
-    stream.on('end', () => this.end())
-    stream.on('error', () => this.destroy())
-    stream.on('close', () => {
-      this.destroy()
-      handler.onClosed(this.#fault)
-    })
+    Object.assign(stream, { [owner]: this })
+    stream.on('data', PushConnection.#onData)
+    stream.on('end', PushConnection.#onEnd)
+    stream.on('close', PushConnection.#onClose)
+    if (stream.listenerCount('error') === 0) stream.on('error', () => this.destroy())
     stream.resume()
+  }
+
+  static readonly #onData = function (this: OwnedStream, bytes: Buffer): void {
+    this[owner].#read(bytes)
+  }
+
+  static readonly #onEnd = function (this: OwnedStream): void {
+    this[owner].end()
+  }
+
+  static readonly #onClose = function (this: OwnedStream): void {
+    this[owner].destroy()
+    this[owner].#handler.onClosed(this[owner].#fault)
   }
 
   /** Whether deliveries have to wait for `onRoom`. Stays true once the connection ends. */

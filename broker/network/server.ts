@@ -243,8 +243,8 @@ export class NetworkServer {
     // It may have failed while a rate limit held it.
     if (socket.destroyed) return this.#count(listener.name, host, -1)
     this.#handedOver.add(socket)
-    socket.on('error', () => socket.destroy())
-    socket.once('close', () => {
+    socket.on('error', destroyItself)
+    socket.on('close', () => {
       this.#handedOver.delete(socket)
       this.#count(listener.name, host, -1)
     })
@@ -310,6 +310,10 @@ export class NetworkServer {
     for (const connection of this.#connections) connection.close(null)
     for (const socket of this.#handedOver) socket.destroy()
   }
+}
+
+function destroyItself(this: Socket): void {
+  this.destroy()
 }
 
 function add(counts: Map<string, number>, name: string, change: 1 | -1): void {

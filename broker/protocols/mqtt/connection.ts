@@ -36,7 +36,8 @@ export class MqttConnection implements PushHandler, ClientSocket {
   readonly wire: PushConnection
   readonly flow: Flow
   readonly #node: NodeContext
-  readonly #peer: Peer
+  /** Until the log-in, after which the actor has what is needed. */
+  #peer: Peer | null
   readonly #parser = new PacketParser()
   #state: State = 'new'
   #receiver: Receiver | null = null
@@ -159,12 +160,13 @@ export class MqttConnection implements PushHandler, ClientSocket {
     this.#state = 'connecting'
     this.#receiver = connect
     try {
-      const client = await admit(this.#node, connect, this.#peer)
+      const client = await admit(this.#node, connect, this.#peer as Peer)
       if (this.isOver) return
       const { actor } = client
       const { cleanStart, sessionExpirySeconds: expirySeconds, receiveMax, will } = connect
       const request = { actor, cleanStart, expirySeconds, receiveMax, will }
       const session = this.#node.mqtt.sessions.connect(request, this)
+      this.#peer = null
       this.#receiver = client
       this.#requests = new Requests(this.#node, client, session, this)
       this.flow.onLoggedIn(actor)
@@ -264,17 +266,20 @@ export class MqttConnection implements PushHandler, ClientSocket {
     if (packet !== null && fits(this.#to, packet.length)) this.wire.send(packet)
     const name = reasonName(error.reason)
     totals.closes[name] = (totals.closes[name] ?? 0) + 1
-    const clientId = this.#requests?.client.actor.clientId
-    const fields = { remoteHost: this.#peer.host, clientId, reason: error.message }
-    events.debug(fields, 'an MQTT client was disconnected')
+    events.debug({ ...this.#logFields, reason: error.message }, 'an MQTT client was disconnected')
     this.#close()
   }
 
   #fail(error: unknown): void {
     if (error instanceof MqttError) return this.end(error)
-    const fields = { error, remoteHost: this.#peer.host }
+    const fields = { ...this.#logFields, error }
     this.#node.events.error(fields, 'a packet failed unexpectedly; its connection was closed')
     this.end(new MqttError(reasons.unspecifiedError, "see the node's log"))
+  }
+
+  get #logFields() {
+    const actor = this.#requests?.client.actor
+    return { remoteHost: (actor ?? this.#peer)?.host, clientId: actor?.clientId }
   }
 
   #close(): void {
