@@ -36,3 +36,10 @@ function run(work: () => void, durationMs: number): number {
   }
   return Number(nowNs - startNs) / calls
 }
+
+/** The entry that an option names. */
+export function chosen<T>(table: Readonly<Record<string, T>>, name: string): T {
+  const found = table[name]
+  if (found === undefined) throw new Error(`'${name}' is none of ${Object.keys(table).join(', ')}`)
+  return found
+}

@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util'
 import { connect } from 'amqplib'
 import { Admin } from '../test/support/chaos/admin.ts'
 import { quantile } from '../test/support/chaos/check-progress.ts'
+import { installed, isInstalled } from '../test/support/conformance/installed.ts'
 import { waitFor } from '../test/support/conformance/wait.ts'
 import { startMessagingCluster } from '../test/support/messaging-nodes.ts'
 import {
@@ -14,10 +15,9 @@ import {
   manage,
   nodeAt,
 } from '../test/support/rabbit/broker.ts'
-import { installed, isInstalled } from '../test/support/rabbit/installed.ts'
 import { startRabbitMq } from '../test/support/rabbit/rabbitmq.ts'
 import { asBroker } from '../test/support/rabbit/start-broker.ts'
-import { printMachine } from './micro.ts'
+import { chosen, printMachine } from './micro.ts'
 import { cpuTime, memory, sumCpu } from './process-stats.ts'
 import { run, startDialog } from './processes.ts'
 
@@ -180,12 +180,6 @@ async function measureBacklog(): Promise<void> {
   } finally {
     await system.close()
   }
-}
-
-function chosen<T>(table: Readonly<Record<string, T>>, name: string): T {
-  const found = table[name]
-  if (found === undefined) throw new Error(`'${name}' is none of ${Object.keys(table).join(', ')}`)
-  return found
 }
 
 const rows = { one: () => compare(1), three: () => compare(3), backlog: measureBacklog }

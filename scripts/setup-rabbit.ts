@@ -3,11 +3,18 @@
 // Idempotent: leaves alone what is there. Nothing that ships needs any of it.
 
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { repositoryDir } from '../test/support/conformance/target.ts'
-import { installed, isInstalled, type Part, stampOf } from '../test/support/rabbit/installed.ts'
-import { installFromCondaForge, must } from './setup-commands.ts'
+import {
+  installFromCondaForge,
+  installParts,
+  installPython,
+  must,
+  type Recipe,
+  replaceIn,
+  unpack,
+} from './setup-commands.ts'
 
 const springPom = join(repositoryDir, 'test/java/spring/pom.xml')
 const pythonSuites = ['kombu==5.7.0', 'celery==5.7.0']
@@ -22,34 +29,17 @@ const pythonPackages = [
   'stomp.py==9.0.0',
 ]
 
-/** A part is installed again when what is wanted changes. */
-const parts: [part: Part, wanted: string, install: (dir: string, wanted: string) => void][] = [
+const parts: Recipe[] = [
   ['rabbitmq', 'rabbitmq-server=4.2.5', installFromCondaForge],
   // Celery's suite keeps its results there.
   ['redis', 'redis-server', installFromCondaForge],
   // Later packages come without their tests.
   ['amqplib', 'amqplib@0.10.9', installAmqplib],
   ['amqp091-go', 'github.com/rabbitmq/amqp091-go@v1.17.0', installGoClient],
-  ['celery', pythonPackages.join(' '), installPython],
+  ['celery', pythonPackages.join(' '), (dir) => installPython(dir, pythonPackages, pythonSuites)],
   ['spring', readFileSync(springPom, 'utf8'), (dir) => copyDependencies(dir, springPom)],
   ['perf-test', 'com.rabbitmq:perf-test:2.22.1', installPerfTest],
 ]
-
-function main(chosen: readonly string[]): void {
-  const names: string[] = parts.map(([part]) => part)
-  const unknown = chosen.find((name) => !names.includes(name))
-  if (unknown !== undefined) throw new Error(`'${unknown}' is none of ${names.join(', ')}`)
-  for (const [part, wanted, install] of parts) {
-    if (chosen.length > 0 && !chosen.includes(part)) continue
-    const isThere = isInstalled(part) && readFileSync(stampOf(part), 'utf8') === wanted
-    if (!isThere) {
-      rmSync(installed(part), { recursive: true, force: true })
-      install(installed(part), wanted)
-      writeFileSync(stampOf(part), wanted)
-    }
-    console.log(`setup:rabbit: ${part}: ${isThere ? 'there' : 'installed'}`)
-  }
-}
 
 function installAmqplib(dir: string, wanted: string): void {
   mkdirSync(dir, { recursive: true })
@@ -71,23 +61,6 @@ function installGoClient(dir: string, wanted: string): void {
   must('go', ['mod', 'download'], dir)
 }
 
-function replaceIn(file: string, pattern: RegExp, replacement: string): void {
-  const text = readFileSync(file, 'utf8')
-  if (!pattern.test(text)) throw new Error(`${file} has no ${String(pattern)}`)
-  writeFileSync(file, text.replace(pattern, replacement))
-}
-
-function installPython(dir: string): void {
-  must('python3', ['-m', 'venv', dir])
-  const pip = (...args: string[]) => must(join(dir, 'bin/python'), ['-m', 'pip', '-q', ...args])
-  pip('install', '--no-compile', ...pythonPackages)
-  for (const wanted of pythonSuites) {
-    const [name = '', version] = wanted.split('==')
-    pip('download', '--no-deps', '--no-binary', name, '--dest', dir, wanted)
-    unpack(join(dir, `${name}-${version}.tar.gz`), join(dir, name))
-  }
-}
-
 function installPerfTest(dir: string, wanted: string): void {
   for (const artifact of [wanted, `${wanted}:pom`]) {
     maven(dir, 'dependency:copy', `-Dartifact=${artifact}`, '-Dmdep.stripVersion')
@@ -104,10 +77,4 @@ function maven(dir: string, ...goal: string[]): void {
   must('mvn', ['--batch-mode', '--quiet', ...goal, `-DoutputDirectory=${dir}`], dir)
 }
 
-function unpack(archive: string, dir: string): void {
-  mkdirSync(dir, { recursive: true })
-  must('tar', ['-xf', archive, '-C', dir, '--strip-components=1'])
-  rmSync(archive)
-}
-
-main(process.argv.slice(2))
+installParts(parts, process.argv.slice(2))

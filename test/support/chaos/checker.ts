@@ -5,6 +5,7 @@ import type { Anomaly } from './anomaly.ts'
 import { checkAmqp } from './check-amqp.ts'
 import { checkGroups } from './check-groups.ts'
 import { checkLog } from './check-log.ts'
+import { checkMqtt } from './check-mqtt.ts'
 import { checkOrder } from './check-order.ts'
 import { checkProgress } from './check-progress.ts'
 import { checkQueues } from './check-queues.ts'
@@ -24,6 +25,7 @@ export function checkHistory(
     ...checkQueues(events),
     ...checkOrder(events),
     ...checkAmqp(events),
+    ...checkMqtt(events),
     ...checkProgress(events, partitions),
   ]
 }

@@ -2,6 +2,7 @@
 // are plain data. Times are monotonic, in milliseconds since the start of the run.
 
 import type { AmqpHappening } from './amqp-events.ts'
+import type { MqttHappening } from './mqtt-events.ts'
 import type { QueueHappening } from './queue-events.ts'
 
 /** A record that was read. Its value contains its producer and number. */
@@ -10,6 +11,7 @@ export type SeenRecord = readonly [offset: number, value: string]
 export type HistoryEvent = { readonly atMs: number } & (
   | QueueHappening
   | AmqpHappening
+  | MqttHappening
   | {
       /** A producer sends its records `first`, `first + 1`... to this partition. */
       readonly type: 'sent'

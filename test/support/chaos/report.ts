@@ -3,6 +3,7 @@
 import { type Anomaly, anomalyLines } from './anomaly.ts'
 import { eventsOf } from './check-progress.ts'
 import type { HistoryEvent } from './history.ts'
+import { isWill } from './mqtt-events.ts'
 
 export function reportLines(
   events: readonly HistoryEvent[],
@@ -20,12 +21,15 @@ export function reportLines(
   const steps = eventsOf(events, 'stepPromised').length
   const confirmed = eventsOf(events, 'amqpConfirmed').length
   const marked = eventsOf(events, 'amqpDelivered').filter((one) => one.isRedelivered).length
+  const promised = eventsOf(events, 'mqttPromised')
+  const wills = promised.filter(({ payload }) => isWill(payload)).length
   return [
     `${left.length} group members came and went, ${leftBehind} of them did not close`,
     `${refused} batches were refused, and must not be in the log`,
     `${jobs.length - letters} jobs reached their queue, ${letters} became dead letters`,
     `${steps} records went to the ordered group`,
     `${confirmed} AMQP messages were confirmed, ${marked} deliveries were marked as repeats`,
+    `${promised.length - wills} MQTT messages were acknowledged, ${wills} wills were due`,
     ...eventsOf(events, 'newEpoch').map(
       ({ atMs, producer, reason }) => `${clock(atMs)} ${producer} took a new epoch: ${reason}`,
     ),

@@ -13,6 +13,7 @@ import { readFiles, readLeaders } from './final-copies.ts'
 import { GroupWorkload } from './group-workload.ts'
 import type { History } from './history.ts'
 import { FileHistory } from './history-file.ts'
+import { MqttWorkload } from './mqtt-workload.ts'
 import { QueueWorkload, queueNodeConfigs } from './queue-workload.ts'
 import { clock } from './report.ts'
 import { TestBed } from './test-bed.ts'
@@ -48,7 +49,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     kind: options.kind,
     nodes: options.nodes,
     isTiered: options.isTiered,
-    listeners: isSamsa ? { AMQP: 'PLAINTEXT' } : {},
+    listeners: isSamsa ? { AMQP: 'PLAINTEXT', MQTT: 'PLAINTEXT' } : {},
     // Small segments, so that faults also occur while a new one is started.
     configs: {
       'log.segment.bytes': '1048576',
@@ -59,13 +60,18 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
       'transaction.state.log.num.partitions': '6',
       'offsets.topic.num.partitions': '6',
       ...queueNodeConfigs,
-      ...(isSamsa && amqpNodeConfigs),
+      ...(isSamsa && {
+        ...amqpNodeConfigs,
+        'samsa.listener.protocol.map': 'AMQP:amqp,MQTT:mqtt',
+        'samsa.mqtt.anonymous.listeners': 'MQTT',
+      }),
       ...(options.isDurable && { 'log.flush.interval.messages': '1' }),
     },
   })
   try {
     const { partitions } = options
     const amqp = isSamsa ? await AmqpWorkload.start(history, bed.cluster, seed) : null
+    const mqtt = isSamsa ? await MqttWorkload.start(history, bed.cluster, seed) : null
     const workload = await Workload.start(history, bed, {
       topic,
       partitions,
@@ -83,7 +89,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     const groups = groupWorkloads(history, bed, seed)
     if (groups.length === 0) log('warning: no consumer groups take part: npm run setup:clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
-    const run = { bed, history, workload, transactions, queues, amqp, groups }
+    const run = { bed, history, workload, transactions, queues, amqp, mqtt, groups }
     await doFaults(options, run)
     await finish(options, run)
   } finally {
@@ -109,6 +115,7 @@ interface Run {
   readonly transactions: TransactionalWorkload
   readonly queues: QueueWorkload | null
   readonly amqp: AmqpWorkload | null
+  readonly mqtt: MqttWorkload | null
   readonly groups: readonly GroupWorkload[]
 }
 
@@ -158,14 +165,14 @@ function inSync(bed: TestBed) {
 
 /** Stops the clients and reads all replicas. */
 async function finish(options: ChaosOptions, run: Run): Promise<void> {
-  const { bed, history, workload, transactions, queues, amqp, groups } = run
+  const { bed, history, workload, transactions, queues, amqp, mqtt, groups } = run
   options.log('the end: all replicas must come in sync, and then agree')
   // So that the replicas have files to compare.
   if (options.isTiered) await bed.admin.configure(topic, 'local.retention.ms', '-2')
   await workload.stop()
   await transactions.stop()
   for (const group of groups) await group.stop()
-  await Promise.all([queues?.stop(), amqp?.stop()])
+  await Promise.all([queues?.stop(), amqp?.stop(), mqtt?.stop()])
   const partitions = await inSync(bed)
   const named = [...(workload.confluent === undefined ? [] : [workload.confluent]), ...groups]
   for (const { group } of named) {

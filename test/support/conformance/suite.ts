@@ -4,11 +4,19 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { beforeAll, describe } from 'vitest'
-import { isInstalled, type Part } from '../rabbit/installed.ts'
 import { chromiumIsThere } from './browser.ts'
+import { isInstalled, type Part, setupOf } from './installed.ts'
 import { javaIsSetUp } from './java.ts'
 import { streamsIsSetUp } from './streams-app.ts'
-import { grpcurlPath, isCi, minioPath, pythonPath, targetIsRabbitMq, targetKind } from './target.ts'
+import {
+  grpcurlPath,
+  isCi,
+  minioPath,
+  pythonPath,
+  targetIsMosquitto,
+  targetIsRabbitMq,
+  targetKind,
+} from './target.ts'
 
 export type Tool =
   | 'chromium'
@@ -22,9 +30,9 @@ export type Tool =
   | 'apt-cache'
   | Exclude<Part, 'rabbitmq' | 'perf-test'>
 
-const rabbitPart = (part: Part) => ({
+const installedPart = (part: Part) => ({
   isThere: () => isInstalled(part),
-  howToGet: `npm run setup:rabbit ${part}`,
+  howToGet: `npm run setup:${setupOf(part)} ${part}`,
 })
 
 const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
@@ -43,15 +51,17 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
     isThere: packageIndexIsThere,
     howToGet: 'run on Debian or Ubuntu after apt-get update',
   },
-  redis: rabbitPart('redis'),
-  amqplib: rabbitPart('amqplib'),
-  'amqp091-go': rabbitPart('amqp091-go'),
-  celery: rabbitPart('celery'),
-  spring: rabbitPart('spring'),
+  redis: installedPart('redis'),
+  amqplib: installedPart('amqplib'),
+  'amqp091-go': installedPart('amqp091-go'),
+  celery: installedPart('celery'),
+  spring: installedPart('spring'),
+  mosquitto: installedPart('mosquitto'),
+  'mqtt-suites': installedPart('mqtt-suites'),
 }
 
 export function conformanceSuite(name: string, tools: readonly Tool[], body: () => void): void {
-  const isKafka = !targetIsRabbitMq() && targetKind() === 'kafka'
+  const isKafka = !targetIsRabbitMq() && !targetIsMosquitto() && targetKind() === 'kafka'
   const needed: Tool[] = isKafka ? [...tools, 'java'] : [...tools]
   const missing = needed.filter((tool) => !toolChecks[tool].isThere())
   if (missing.length === 0) {

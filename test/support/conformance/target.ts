@@ -35,6 +35,11 @@ export function targetIsRabbitMq(): boolean {
   return process.env.SAMSA_TEST_TARGET === 'rabbitmq'
 }
 
+/** Mosquitto is the oracle of test/conformance/mqtt. */
+export function targetIsMosquitto(): boolean {
+  return process.env.SAMSA_TEST_TARGET === 'mosquitto'
+}
+
 export const samsaMain = join(repositoryDir, 'cli/from-source.js')
 
 /** Cluster size for suites that do not specify one. */

@@ -4,11 +4,11 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { installed, isInstalled } from '../conformance/installed.ts'
 import { freePort } from '../conformance/ports.ts'
 import { propertiesText } from '../conformance/server.ts'
 import { ServerProcess } from '../conformance/server-process.ts'
 import type { Broker } from './broker.ts'
-import { installed, isInstalled } from './installed.ts'
 
 const host = '127.0.0.1'
 /** From the port of a node. Erlang's port mapper has the port before the first node's. */

@@ -1,8 +1,8 @@
-// Where `npm run setup:rabbit` puts RabbitMQ, its clients and their suites.
+// Where `npm run setup:rabbit` and `setup:mqtt` put other brokers, clients and their suites.
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheDir } from '../conformance/target.ts'
+import { cacheDir } from './target.ts'
 
 export type Part =
   | 'rabbitmq'
@@ -12,9 +12,15 @@ export type Part =
   | 'celery'
   | 'spring'
   | 'perf-test'
+  | 'mosquitto'
+  | 'mqtt-suites'
+
+export function setupOf(part: Part): 'rabbit' | 'mqtt' {
+  return part === 'mosquitto' || part === 'mqtt-suites' ? 'mqtt' : 'rabbit'
+}
 
 export function installed(part: Part, ...path: readonly string[]): string {
-  return join(cacheDir, 'rabbit', part, ...path)
+  return join(cacheDir, setupOf(part), part, ...path)
 }
 
 /** Written last, so that an interrupted installation is repeated. */

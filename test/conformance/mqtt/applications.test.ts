@@ -1,0 +1,90 @@
+// Mosquitto's commands, and MQTT.js in Chromium.
+
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { TestBrowser } from '../../support/conformance/browser.ts'
+import { installed } from '../../support/conformance/installed.ts'
+import { freePort } from '../../support/conformance/ports.ts'
+import { run } from '../../support/conformance/processes.ts'
+import { conformanceSuite } from '../../support/conformance/suite.ts'
+import { repositoryDir, targetIsMosquitto } from '../../support/conformance/target.ts'
+import { type Broker, host, user } from '../../support/mqtt/broker.ts'
+import { numbers, Scene } from '../../support/mqtt/scene.ts'
+import { startBroker } from '../../support/mqtt/start-broker.ts'
+
+const site = createServer((_, response) => response.end('<!doctype html><h1>Home</h1>'))
+let origin: string
+let broker: Broker
+
+beforeAll(async () => {
+  const port = await freePort()
+  await once(site.listen(port, host), 'listening')
+  origin = `http://${host}:${port}`
+  broker = await startBroker({ 'samsa.websocket.allowed.origins': origin })
+})
+afterAll(async () => {
+  site.close()
+  await broker?.close()
+})
+
+async function mosquitto(tool: 'pub' | 'sub', args: string, input = ''): Promise<string> {
+  const all = `-h ${host} -p ${broker.ports.at(tool === 'pub' ? 0 : -1)} ${args}`.split(' ')
+  return (await run(installed('mosquitto', `bin/mosquitto_${tool}`), all, { input })).text
+}
+
+conformanceSuite('mosquitto_pub and mosquitto_sub', ['mosquitto'], () => {
+  it.each(['mqttv31', 'mqttv311', 'mqttv5'])(
+    'pass lines through a session in %s',
+    async (version) => {
+      const common = `-V ${version} -t ${version} -q 2 -u ${user.username} -P ${user.password}`
+      const lines = `${numbers(50).join('\n')}\n`
+      await mosquitto('sub', `${common} -c -i ${version} -E`)
+      await mosquitto('pub', `${common} -l`, lines)
+      expect(await mosquitto('sub', `${common} -c -i ${version} -C 50`)).toBe(lines)
+    },
+  )
+
+  it('pass a retained message with their defaults', async () => {
+    await mosquitto('pub', '-t home/hall -m 21.5 -r')
+    expect(await mosquitto('sub', '-t home/# -v -C 1')).toBe('home/hall 21.5\n')
+  })
+
+  it('report a wrong password', async () => {
+    await expect(mosquitto('pub', `-t a -n -u ${user.username} -P wrong`)).rejects.toThrow(
+      'not authorised',
+    )
+  })
+})
+
+const echo = (url: string) => `(async () => {
+  const will = { topic: 'page/state', payload: 'gone' }
+  const client = await mqtt.connectAsync('${url}', { protocolVersion: 5, will }, false)
+  client.on('message', (_, payload, { properties: { responseTopic, correlationData } }) => {
+    client.publish(responseTopic, payload, { qos: 2, properties: { correlationData } })
+  })
+  await client.subscribeAsync('page/requests', { qos: 2 })
+})()`
+
+conformanceSuite('MQTT.js in Chromium', ['chromium'], () => {
+  it.runIf(!targetIsMosquitto())('answers requests, and leaves a will', async () => {
+    const browser = await TestBrowser.start()
+    onTestFinished(() => browser.close())
+    const page = await browser.load(origin)
+    await page.addScriptTag({ path: join(repositoryDir, 'node_modules/mqtt/dist/mqtt.min.js') })
+    await page.evaluate(echo(`ws://${host}:${broker.ports.at(-1)}`))
+    await new Scene(broker, 5).play(async (scene) => {
+      const client = await scene.subscriber('page/state')
+      const correlationData = Buffer.of(0, 255)
+      for (const payload of ['a', 'x'.repeat(200_000)]) {
+        const properties = { responseTopic: 'page/state', correlationData }
+        await scene.publish('page/requests', payload, { qos: 2, properties })
+        await scene.receives(client, [{ payload, properties: { correlationData } }])
+      }
+      expect(browser.faults).toEqual([])
+      await page.close()
+      await scene.receives(client, ['gone'])
+    })
+  })
+})
