@@ -27,6 +27,8 @@ const foreignCommands = new Map([
   ['group seek', 'group reset'],
   ['list', 'topic list'],
   ['ls', 'topic list'],
+  ['mqtt list', 'mqtt clients'],
+  ['mqtt sessions', 'mqtt clients'],
   ['profile', 'context'],
   ['status', 'cluster status'],
   ['topic add-partitions', 'topic alter --partitions'],

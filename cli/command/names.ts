@@ -23,7 +23,14 @@ export function checkAcl({ principal, host, ...resource }: Acl): void {
   else checkFilter(filter, resource)
 }
 
+/** A valid level, but nearly always meant as a wildcard. */
+export function refuseStar(filter: string): void {
+  if (!filter.split('/').includes(every)) return
+  throw new UsageError('* is no wildcard in MQTT: write + for one level, or # for the rest')
+}
+
 function checkFilter(filter: string, acl: Pick<Acl, 'patternType' | 'operation'>): void {
+  refuseStar(filter)
   const problem = aclFilterProblem(filter, acl.patternType === 'prefixed')
   if (problem !== null) throw new UsageError(problem)
   if (['Read', 'Write', 'All'].includes(acl.operation)) return

@@ -5,6 +5,7 @@ import { overlaps } from '@samsa/proto/mqtt/rules'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import type { Io } from '../command/io.ts'
+import { refuseStar } from '../command/names.ts'
 import { integer, integers } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
@@ -43,7 +44,9 @@ spec.mqtt.rules instead.
 Example:
   samsa mqtt add-rule 'sensors/#' telemetry --levels 2`,
   async run({ options, positionals: [filter = '', topic = ''], cluster, io, json }) {
-    await cluster.retrying(() => cluster.refresh([topic]))
+    refuseStar(filter)
+    // The first client creates the default topic.
+    if (topic !== lastRule.topic) await cluster.retrying(() => cluster.refresh([topic]))
     const before = await listRules(cluster)
     const others = before.filter((rule) => rule.filter !== filter)
     const former = before.findIndex((rule) => rule.filter === filter) + 1

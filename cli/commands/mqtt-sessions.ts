@@ -49,7 +49,8 @@ export const mqttSubscriptions = defineClientCommand({
   notes: searchNote,
   async run({ positionals: [text = ''], cluster, io, json }) {
     const sessions = await mqttItems(cluster, 'sessions', text)
-    const rows = sessions.flatMap(({ clientId, subscriptions }) =>
+    const clients = sessions.filter((session) => stateOf(session) !== 'shared')
+    const rows = clients.flatMap(({ clientId, subscriptions }) =>
       subscriptions.map(({ filter, qos }) => ({ clientId, filter, qos })),
     )
     const columns: Column<(typeof rows)[number]>[] = [

@@ -80,7 +80,8 @@ function stateOf({ principal, connection }: SessionInfo): JSX.Element {
 const Subscriptions = listView<SessionInfo, { clientId: string; filter: string; qos: number }>({
   ...ofSessions,
   label: 'Subscriptions',
-  rowsOf: ({ clientId, subscriptions }) => subscriptions.map((one) => ({ ...one, clientId })),
+  rowsOf: ({ clientId, principal, subscriptions }) =>
+    principal === '' ? [] : subscriptions.map((one) => ({ ...one, clientId })),
   keyOf: ({ clientId, filter }) => `${clientId}\n${filter}`,
   columns: [
     { title: 'Client id', cell: ({ clientId }) => name(clientId), class: 'wide' },

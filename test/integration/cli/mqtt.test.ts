@@ -142,6 +142,7 @@ it('adds, moves and removes rules', async () => {
 it.each([
   ['mqtt add-rule a/# absent', 'samsa topic create'],
   ['mqtt add-rule a# mqtt', 'needs a filter'],
+  ['mqtt add-rule a/* mqtt', 'no wildcard'],
   ['mqtt remove-rule a/#', 'no rule has'],
   ['topic alter __mqtt_sessions --partitions 9', 'fixed number'],
   ['mqtt retained a#', 'a filter such as'],
