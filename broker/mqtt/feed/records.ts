@@ -22,14 +22,16 @@ export const headerNames = {
   retain: 'mqtt.retain',
   clientId: 'mqtt.client-id',
   payloadFormat: 'mqtt.payload-format',
-  contentType: 'mqtt.content-type',
+  contentType: 'content-type',
   responseTopic: 'mqtt.response-topic',
   correlationData: 'mqtt.correlation-data',
 } as const
 
 /** With these a device could pose as another, or cancel another's delayed record. */
-const reserved = /^(?:mqtt\.|amqp\.|x-|__)/i
+const reserved = /^(?:mqtt\.|amqp\.|x-|__|content-type$)/i
 const escapePrefix = 'mqtt.user.'
+/** The broker's notes on a message of AMQP, among them its BCC. */
+const hidden = ['amqp.routing', 'amqp.types']
 const expirySecondsMax = 0xffff_ffff
 
 const header = (key: string, text: string): RecordHeader => ({ key, value: Buffer.from(text) })
@@ -90,7 +92,7 @@ export function toMessage(
     else if (key === headerNames.clientId) publisher = value.toString()
     else if (key === headerNames.retain) retain = isDigit(value, 1) || value.toString() === 'true'
     else if (key === ttlHeader) ttlMs = ttlOf(value.toString())
-    else properties = withProperty(properties ?? {}, key, value)
+    else if (!hidden.includes(key)) properties = withProperty(properties ?? {}, key, value)
   }
   if (Number.isFinite(ttlMs)) properties = { ...properties, expirySeconds: secondsOf(ttlMs) }
   return {

@@ -9,7 +9,13 @@
 // partitions close the connection; a sequence gap behind a batch that got a retriable error gets
 // NOT_ENOUGH_REPLICAS once, and new producers get it while producers take half of a node's heap.
 
-import { auditTopic, delayedTopic, isInternalTopic } from '@samsa/controller/topic-names'
+import {
+  auditTopic,
+  delayedTopic,
+  isInternalTopic,
+  mqttRetainedTopic,
+  mqttSessionsTopic,
+} from '@samsa/controller/topic-names'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import {
   baseSequence,
@@ -313,13 +319,13 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
   return null
 }
 
-/**
- * Kafka's tools that repair internal topics use this client id. The audit topic stays protected,
- * and that of delayed messages, whose records could reach any queue.
- */
+/** Records in these could forge the audit log, or reach any queue or subscriber. */
+const closedTopics = [auditTopic, delayedTopic, mqttSessionsTopic, mqttRetainedTopic]
+
+/** Kafka's tools that repair internal topics use this client id. */
 function isOpenTo({ clientId }: RequestContext, topic: string | undefined): boolean {
   if (topic === undefined || !isInternalTopic(topic)) return true
-  return clientId === '__admin_client' && topic !== auditTopic && topic !== delayedTopic
+  return clientId === '__admin_client' && !closedTopics.includes(topic)
 }
 
 function refusalOf(acks: number): KafkaErrorName | null {

@@ -47,9 +47,10 @@ it('counts the expiry down', () => {
   expect(unexpired(read, 11_000)).toBeNull()
 })
 
-it("leaves out a producer's headers that would make a packet malformed", () => {
+it("leaves out a producer's headers that are private, or would make a packet malformed", () => {
   const texts = {
     'mqtt.qos': '7',
+    'amqp.routing': '{}',
     'mqtt.response-topic': '#',
     'a\0': '',
     b: '\0',
