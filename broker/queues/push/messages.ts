@@ -79,7 +79,7 @@ export type ToLeader =
   | { readonly type: 'leave'; readonly session: number }
 
 export type SessionEvent =
-  | ({ readonly type: 'deliver' } & Parcel)
+  | ({ readonly type: 'deliver'; readonly isFifo: boolean } & Parcel)
   | ({ readonly type: 'reply'; readonly id: number } & Reply)
   | { readonly type: 'demand'; readonly id: number; readonly hasDemand: boolean }
   | { readonly type: 'stored'; readonly sequence: number }

@@ -90,6 +90,10 @@ class Queue implements OpenQueue {
     return this.#nextOffset !== null
   }
 
+  get isFifo(): boolean {
+    return this.#partition.isFifo
+  }
+
   get #nextOffset(): number | null {
     return this.#isClosed ? null : this.#partition.reads.nextOffset
   }

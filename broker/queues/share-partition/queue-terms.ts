@@ -39,6 +39,7 @@ export interface OpenQueue {
   readonly hasEnded: boolean
   /** Whether `take` may find records. */
   readonly isReady: boolean
+  readonly isFifo: boolean
   /** Decompresses a large batch in another thread. */
   readonly unpack: UnpackBatch
   /** Locks records that consumers have from an earlier leader. Returns those that were free. */

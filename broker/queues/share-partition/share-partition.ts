@@ -149,6 +149,12 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     return this.#deliveries.archiving > 0 || this.#lettersWrite > 0
   }
 
+  /** Whether records go out in the order of their offsets. */
+  get isFifo(): boolean {
+    const { hasPriorities, isOrdered } = this.#options.settings()
+    return !hasPriorities && !isOrdered
+  }
+
   /** Marks it as unused. It ends once its dead letters are written: nothing else writes them. */
   leave(): void {
     this.isLeft = true

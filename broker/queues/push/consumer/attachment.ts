@@ -26,7 +26,7 @@ export interface AttachedConsumer {
   readonly info: ConsumerInfo
   /** Returns the credit that was given since the last call. */
   takeGrant(): Grant
-  onMessage(message: QueueMessage, sizeBytes: number): void
+  onMessage(message: QueueMessage, sizeBytes: number, isFifo: boolean): void
   onDemand(hasDemand: boolean): void
   /** The leader no longer has its credit. */
   onDetached(): void
@@ -217,7 +217,7 @@ export class Attachment {
     switch (event.type) {
       case 'deliver':
         return readParcel(event, this.address.partition, (message, id, sizeBytes) => {
-          this.#consumers.get(id)?.onMessage(message, sizeBytes)
+          this.#consumers.get(id)?.onMessage(message, sizeBytes, event.isFifo)
         })
       case 'reply':
         return this.#onReply(event.id, event)

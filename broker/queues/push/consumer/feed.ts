@@ -23,6 +23,7 @@ export class Feed implements AttachedConsumer {
   readonly #attachment: Attachment
   #hasDemand = false
   #received = 0
+  #highestOffset = -1
   /** Includes what is not sent yet. */
   #credit = { count: 0, sizeBytes: 0 }
   #unsent = { count: 0, sizeBytes: 0 }
@@ -55,13 +56,16 @@ export class Feed implements AttachedConsumer {
     return { id: this.info.id, received: this.#received, count, sizeBytes }
   }
 
-  onMessage(message: QueueMessage, sizeBytes: number): void {
+  onMessage(message: QueueMessage, sizeBytes: number, isFifo: boolean): void {
     // Each consumer of a connection has its own credit, so credit alone does not bound its socket.
     if (this.#owner.isOverrun) return this.recall()
     this.#received++
     this.#credit.count--
     this.#credit.sizeBytes -= sizeBytes
-    this.#owner.deliver(message, this.#attachment)
+    // It was on its way to another consumer. RabbitMQ promises the order of all that is unmarked.
+    const isLate = isFifo && message.deliveryCount === 1 && message.offset < this.#highestOffset
+    this.#highestOffset = Math.max(this.#highestOffset, message.offset)
+    this.#owner.deliver(isLate ? { ...message, deliveryCount: 2 } : message, this.#attachment)
   }
 
   onDemand(hasDemand: boolean): void {

@@ -149,7 +149,8 @@ export class Dispatcher {
       parcels.get(node)?.add(id, item)
       this.#hand(node, item)
     }
-    for (const [node, parcel] of parcels) node.send({ type: 'deliver', ...parcel.build() })
+    const { isFifo } = this.source
+    for (const [node, parcel] of parcels) node.send({ type: 'deliver', isFifo, ...parcel.build() })
     this.#isWoken = true
   }
 

@@ -74,6 +74,10 @@ export class MemorySource implements Source {
     return this.#ready > 0
   }
 
+  get isFifo(): boolean {
+    return this.#lanes.length <= 1
+  }
+
   /** `offer` lets waiting consumers take messages before those count against the limits. */
   put(batch: Buffer, offer: () => void): PutResult[] {
     const headers = new RecordHeaders([ttlHeader, priorityHeader, 'amqp.priority'])

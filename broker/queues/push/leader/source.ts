@@ -9,6 +9,8 @@ export interface Source {
   readonly isLoaded: boolean
   readonly hasEnded: boolean
   readonly isReady: boolean
+  /** False if priorities or keys decide the order. */
+  readonly isFifo: boolean
   claim(offsets: readonly number[]): readonly number[]
   resume?(): void
   /** The last item may exceed `sizeBytes`. */

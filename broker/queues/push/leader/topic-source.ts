@@ -53,6 +53,10 @@ export class TopicSource implements Source {
     return this.#queue.isReady
   }
 
+  get isFifo(): boolean {
+    return this.#queue.isFifo
+  }
+
   claim(offsets: readonly number[]): number[] {
     return this.#queue.claim(rangesOf(offsets)).flatMap(offsetsOf)
   }

@@ -61,12 +61,18 @@ class History {
   async consume(nodeId: number, prefetch: number, isShared: boolean): Promise<void> {
     const channel = this.#open(nodeId)
     if (isShared) channel.receiver.setPrefetch(prefetch)
+    const lastFirsts = new Map<number, number>()
     const consumer = await channel.receiver.consume(queueId, {
       prefetch: isShared ? 0 : prefetch,
       priority: 0,
       isAutoAck: false,
       isExclusive: false,
-      deliver: ({ value, deliveryCount }, lock) => {
+      deliver: ({ value, deliveryCount, partition, offset }, lock) => {
+        if (deliveryCount === 1) {
+          const isLate = offset < (lastFirsts.get(partition) ?? 0)
+          if (isLate) this.problems.push(`${String(value)} is late, and not marked`)
+          lastFirsts.set(partition, offset)
+        }
         this.#onMessage(channel, String(value), deliveryCount, lock)
         if (channel.held.size > prefetch)
           this.problems.push(`${String(value)} exceeds the prefetch`)

@@ -161,3 +161,14 @@ describe.each([{ isAutoDelete: true }, { expiresMs: 2000 }])('a queue with %o', 
     expect(cluster.isDeleted).toBe(true)
   })
 })
+
+it('marks a message that another consumer never got, if later ones have overtaken it', async () => {
+  const cluster = await PushCluster.open()
+  let room = 1
+  const overrun = cluster.node(2).receiver(() => room)
+  await cluster.consume(2, {}, overrun)
+  const { seen } = await cluster.consume(3)
+  room = Number.NEGATIVE_INFINITY
+  await cluster.publish('ab')
+  expect(seen).toEqual(['b', 'a*'])
+})
