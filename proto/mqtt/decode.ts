@@ -26,17 +26,23 @@ import { isFailure, MqttError, publishReasons, reasons } from './reasons.ts'
 const typeNames = Object.keys(packetTypes) as (keyof typeof packetTypes)[]
 const releaseReasons = [0x00, 0x92]
 
+type Protocol = Pick<Connect, 'version' | 'isBridge'>
+
 /** The start of CONNECT. */
-export function readVersion(reader: FieldReader): Version {
+export function readProtocol(reader: FieldReader): Protocol {
   const name = reader.utf8()
-  const level = reader.uint8()
+  const byte = reader.uint8()
+  const isBridge = byte === 0x83 || byte === 0x84
+  const level = isBridge ? byte - 0x80 : byte
   if (name !== 'MQTT' && name !== 'MQIsdp') throw protocolError('the protocol is not MQTT')
-  if (name === 'MQTT' ? level === 4 || level === 5 : level === 3) return level as Version
+  if (name === 'MQTT' ? level === 4 || level === 5 : level === 3) {
+    return { version: level as Version, isBridge }
+  }
   throw new MqttError(reasons.unsupportedProtocolVersion, 'use MQTT 3.1, 3.1.1 or 5.0')
 }
 
 /** The rest of it. */
-export function readConnect(reader: FieldReader, version: Version): Connect {
+export function readConnect(reader: FieldReader, { version, isBridge }: Protocol): Connect {
   const flags = reader.uint8()
   const cleanStart = (flags & 0x02) !== 0
   const [hasWill, hasPassword, hasUser] = [flags & 0x04, flags & 0x40, flags & 0x80]
@@ -62,6 +68,7 @@ export function readConnect(reader: FieldReader, version: Version): Connect {
   return {
     type: 'connect',
     version,
+    isBridge,
     clientId,
     cleanStart,
     sessionExpirySeconds: isKept ? neverExpires : (properties.sessionExpirySeconds ?? 0),

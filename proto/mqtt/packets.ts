@@ -23,6 +23,8 @@ export const packetTypes = {
 export interface Connect {
   readonly type: 'connect'
   readonly version: Version
+  /** Mosquitto's `try_private`: asks for No Local and Retain As Published before 5.0. */
+  readonly isBridge: boolean
   /** Empty if the server is to choose it. */
   readonly clientId: string
   readonly cleanStart: boolean

@@ -1,7 +1,7 @@
 // Cuts a client's bytes into packets, in linear time however they are split. Allocates by what has
 // arrived, never by what is announced. Throws only MqttError, which ends the stream.
 
-import { readConnect, readPacket, readVersion } from './decode.ts'
+import { readConnect, readPacket, readProtocol } from './decode.ts'
 import { FieldReader, malformed, noBytes, protocolError, variableBytes } from './fields.ts'
 import type { Version } from './message.ts'
 import { type Packet, packetTypes } from './packets.ts'
@@ -44,12 +44,16 @@ export class PacketParser {
       if (this.#start > 0) this.#move(this.pendingBytes)
       return null
     }
-    const isFirst = this.version === null
-    this.version ??= readVersion(reader)
-    const { version } = this
-    const packet = isFirst ? readConnect(reader, version) : readPacket(reader, version, first)
+    const packet = this.#decode(reader, first)
     if (reader.remaining > 0) throw malformed(`${packet.type} is longer than its fields`)
     return packet
+  }
+
+  #decode(reader: FieldReader, first: number): Packet {
+    if (this.version !== null) return readPacket(reader, this.version, first)
+    const protocol = readProtocol(reader)
+    this.version = protocol.version
+    return readConnect(reader, protocol)
   }
 
   #takeBody(packetBytesMax: number): FieldReader | null {
@@ -67,7 +71,8 @@ export class PacketParser {
     }
     const end = at + length
     if (end - this.#start > packetBytesMax) {
-      throw new MqttError(reasons.packetTooLarge, `a packet may have ${packetBytesMax} bytes`)
+      const fix = this.version === null ? '' : ": raise the Kafka topic's max.message.bytes"
+      throw new MqttError(reasons.packetTooLarge, `a packet may have ${packetBytesMax} bytes${fix}`)
     }
     if (end > this.#end) return null
     this.lastBytes = end - this.#start

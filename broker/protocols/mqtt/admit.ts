@@ -14,6 +14,7 @@ import { clientIdBytesMax } from './limits.ts'
 /** What a connection keeps of its CONNECT. */
 export interface Client extends Receiver {
   readonly actor: Actor
+  readonly isBridge: boolean
   readonly isIdAssigned: boolean
   readonly isPersistent: boolean
   readonly keepAliveSeconds: number
@@ -21,6 +22,8 @@ export interface Client extends Receiver {
 }
 
 const tokenForm = /^e[\w-]+\.e[\w-]+\.[\w-]+$/
+/** As in Mosquitto, whose bridges report their state there. */
+const reservedName = /^\$(SYS|share)\/(?!broker\/connection\/[^/]*\/state$)/
 
 /** Rejects with an MqttError. */
 export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Promise<Client> {
@@ -50,6 +53,7 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
     version: connect.version,
     packetBytesMax: connect.packetBytesMax,
     wantsReasonStrings: connect.wantsReasonStrings,
+    isBridge: connect.isBridge,
     isIdAssigned: connect.clientId === '',
     isPersistent: connect.sessionExpirySeconds > 0,
     keepAliveSeconds: connect.keepAliveSeconds,
@@ -58,6 +62,9 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
 }
 
 export function writeRefusal({ mqtt }: MqttOptions, actor: Actor, name: string): MqttError | null {
+  if (name[0] === '$' && reservedName.test(name)) {
+    return new MqttError(reasons.notAuthorized, 'publish outside of $SYS and $share')
+  }
   if (mqtt.rights.mayPublish(actor, name, mqtt.publisher.topicOf(name))) return null
   return new MqttError(reasons.notAuthorized, `${actor.principal} needs an ACL to write ${name}`)
 }

@@ -23,8 +23,7 @@ import { atIterationEnd } from '../../runtime/iteration-end.ts'
 import { admit } from './admit.ts'
 import type { NodeContext } from './context.ts'
 import { Flow } from './flow.ts'
-import { connectBytesMax, tickMs, topicAliasMax } from './limits.ts'
-import { reasonName } from './metrics.ts'
+import { clientIdBytesMax, connectBytesMax, tickMs, topicAliasMax } from './limits.ts'
 import { Requests } from './requests.ts'
 
 /** While `draining` and `closing` it waits for the outcomes of the requests that have started. */
@@ -40,7 +39,7 @@ export class MqttConnection implements PushHandler, ClientSocket {
   #peer: Peer | null
   readonly #parser = new PacketParser()
   #state: State = 'new'
-  #receiver: Receiver | null = null
+  #receiver: (Receiver & Partial<Pick<Connect, 'clientId'>>) | null = null
   #requests: Requests | null = null
   #packetBytesMax = connectBytesMax
   /** A packet that could not start. Those behind it wait, too. */
@@ -261,12 +260,9 @@ export class MqttConnection implements PushHandler, ClientSocket {
 
   end(error: MqttError): void {
     if (this.isOver) return
-    const { events, totals } = this.#node
     const packet = (this.isConnected ? encodeDisconnect : encodeRefusedConnect)(this.#to, error)
     if (packet !== null && fits(this.#to, packet.length)) this.wire.send(packet)
-    const name = reasonName(error.reason)
-    totals.closes[name] = (totals.closes[name] ?? 0) + 1
-    events.debug({ ...this.#logFields, reason: error.message }, 'an MQTT client was disconnected')
+    this.#node.onEnded(error, this.#logFields)
     this.#close()
   }
 
@@ -279,7 +275,8 @@ export class MqttConnection implements PushHandler, ClientSocket {
 
   get #logFields() {
     const actor = this.#requests?.client.actor
-    return { remoteHost: (actor ?? this.#peer)?.host, clientId: actor?.clientId }
+    const clientId = (actor ?? this.#receiver)?.clientId?.slice(0, clientIdBytesMax)
+    return { remoteHost: (actor ?? this.#peer)?.host, clientId }
   }
 
   #close(): void {

@@ -3,6 +3,7 @@
 import type { Logger } from '@samsa/proto/logger'
 import type { Message } from '@samsa/proto/mqtt/message'
 import type { Outgoing } from '@samsa/proto/mqtt/outgoing'
+import type { MqttError } from '@samsa/proto/mqtt/reasons'
 import type { Mqtt } from '../../mqtt/mqtt.ts'
 import type { Arrivals } from '../../network/arrivals.ts'
 import type { ByteBudget } from '../../runtime/byte-budget.ts'
@@ -27,5 +28,7 @@ export interface NodeContext extends MqttOptions {
   /** Only under a memory limit: it saves memory, but costs processor time. */
   readonly young: YoungMemory | null
   readonly totals: Totals
+  /** Counts and logs it: before 5.0 a client is told nothing. */
+  onEnded(error: MqttError, client: object): void
   outgoing(message: Message): Outgoing
 }

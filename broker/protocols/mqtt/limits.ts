@@ -17,6 +17,8 @@ export const requestOverheadBytes = 256
 
 /** One timer checks all connections. Time counts in its ticks, so that a stall closes nobody. */
 export const tickMs = 500
+/** Clients that are logged as refused or disconnected for one reason; the rest only at debug. */
+export const loggedPerMinuteMax = 10
 /** A node that stops disconnects this many clients at a time. */
 export const drainedAtOnceMax = 250
 export const drainEveryMs = 10

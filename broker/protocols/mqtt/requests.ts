@@ -141,7 +141,11 @@ export class Requests {
       this.#answer(entry, encodeSuback(this.client, packetId, codes))
     }
     if (allowed.size === 0) onAnswer([])
-    else this.session.subscribe([...allowed], onAnswer)
+    else
+      this.session.subscribe(
+        this.client.isBridge ? [...allowed].map(bridged) : [...allowed],
+        onAnswer,
+      )
   }
 
   #maySubscribe(subscription: Subscription): boolean {
@@ -182,4 +186,8 @@ export class Requests {
     }
     this.#host.wake()
   }
+}
+
+function bridged(subscription: Subscription): Subscription {
+  return { ...subscription, noLocal: !sharedOf(subscription.filter), retainAsPublished: true }
 }

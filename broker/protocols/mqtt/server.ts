@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { Outgoing } from '@samsa/proto/mqtt/outgoing'
+import { type MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { isLocalOrigin } from '../../access/security/http/origins.ts'
 import { Arrivals } from '../../network/arrivals.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
@@ -12,8 +13,14 @@ import { YoungMemory } from '../../runtime/young-memory.ts'
 import { pageRefusal } from '../shared/page-refusal.ts'
 import { MqttConnection } from './connection.ts'
 import type { MqttOptions, NodeContext } from './context.ts'
-import { drainEveryMs, drainedAtOnceMax, inputFreeBytes, tickMs } from './limits.ts'
-import { registerMqttMetrics } from './metrics.ts'
+import {
+  drainEveryMs,
+  drainedAtOnceMax,
+  inputFreeBytes,
+  loggedPerMinuteMax,
+  tickMs,
+} from './limits.ts'
+import { reasonName, registerMqttMetrics } from './metrics.ts'
 
 export class MqttServer implements ProtocolServer {
   readonly #node: NodeContext
@@ -21,6 +28,8 @@ export class MqttServer implements ProtocolServer {
   readonly #connections = new Set<MqttConnection>()
   /** Its subscribers get a message one after the other, so the last one is cache enough. */
   #outgoing: Outgoing | null = null
+  /** By reason. */
+  readonly #logged = new Map<number, { minute: number; count: number }>()
   #timer: { cancel(): void } | null = null
 
   constructor(options: MqttOptions) {
@@ -36,6 +45,7 @@ export class MqttServer implements ProtocolServer {
       unanswered: new ByteBudget(memory.queuedRequestBytes),
       young: memory.limitBytes === null ? null : new YoungMemory(),
       totals: registerMqttMetrics(options.mqtt.registry, connected),
+      onEnded: (error, client) => this.#onEnded(error, client),
       outgoing: (message) => this.#outgoingOf(message),
     }
     const protocols = ['mqtt', 'mqttv3.1']
@@ -61,12 +71,25 @@ export class MqttServer implements ProtocolServer {
   drain(): void {
     this.#timer?.cancel()
     this.#acceptor.drain()
-    for (const connection of this.#connections.values().take(drainedAtOnceMax)) {
+    for (const connection of [...this.#connections].slice(0, drainedAtOnceMax)) {
       this.#connections.delete(connection)
       connection.drain()
     }
     if (this.#connections.size === 0) return
     this.#timer = this.#node.services.timers.schedule(drainEveryMs, () => this.drain())
+  }
+
+  #onEnded({ reason, message }: MqttError, client: object): void {
+    const { events, services, totals } = this.#node
+    const name = reasonName(reason)
+    totals.closes[name] = (totals.closes[name] ?? 0) + 1
+    const minute = Math.floor(services.clock.monotonicMs() / 60_000)
+    const before = this.#logged.get(reason)
+    const count = before?.minute === minute ? before.count + 1 : 1
+    this.#logged.set(reason, { minute, count })
+    const isNews = count <= loggedPerMinuteMax && reason !== reasons.serverShuttingDown
+    const fields = { ...client, reason: message.slice(0, 1000) }
+    events[isNews ? 'info' : 'debug'](fields, 'an MQTT client was refused or disconnected')
   }
 
   #outgoingOf(message: Message): Outgoing {

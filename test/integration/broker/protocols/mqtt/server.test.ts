@@ -39,7 +39,7 @@ beforeAll(async () => {
     'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users=User:alice;User:pat;User:tom',
   ])
-})
+}, 120_000)
 
 afterAll(async () => {
   await node?.close()

@@ -29,9 +29,10 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     onRoom: vi.fn(),
     close: vi.fn(),
   }
+  const info = vi.fn()
   const quotas = { enforced: false, spend: () => 1000, leave() {} }
   const server = new MqttServer({
-    events: { debug() {}, error: ({ error }: { error: Error }) => expect.fail(error.stack) },
+    events: { info, debug() {}, error: ({ error }: { error: Error }) => expect.fail(error.stack) },
     services: {
       clock: time,
       timers: time,
@@ -56,7 +57,12 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     },
   } as unknown as MqttOptions)
 
-  async function connect({ protocolVersion = 5 as 4 | 5, keepalive = 0, isAccepted = true } = {}) {
+  async function connect({
+    protocolVersion = 5 as 4 | 5,
+    keepalive = 0,
+    isAccepted = true,
+    bridgeMode = false,
+  } = {}) {
     const got: Packet[] = []
     const reader = parser({ protocolVersion }).on('packet', (packet) => got.push(packet))
     const stream = new Duplex({
@@ -72,7 +78,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     }
     const take = () => turns(2).then(() => got.splice(0))
     server.accept(stream as Socket, {} as Peer)
-    await send({ cmd: 'connect', protocolVersion, clientId: 'c', keepalive })
+    await send({ cmd: 'connect', protocolVersion, clientId: 'c', keepalive, bridgeMode } as Packet)
     const socket = sockets.at(-1) as ClientSocket
     if (isAccepted) socket.accept(false)
     await take()
@@ -82,7 +88,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     appends[index]?.(error)
     return turns(2)
   }
-  return { time, server, session, quotas, appends, settle, connect }
+  return { info, time, server, session, quotas, appends, settle, connect }
 }
 
 function publish(qos: 0 | 1 | 2, messageId = 1, bytes = 1): Packet {
@@ -228,4 +234,27 @@ it('acknowledges what is under way before the node stops, and starts nothing mor
     { cmd: 'puback' },
     { reasonCode: reasons.serverShuttingDown },
   ])
+})
+
+it("sends Mosquitto's bridges no echo, and lets them write only their state to $SYS", async () => {
+  const { connect, session, appends, settle } = setUp()
+  const { send, stream } = await connect({ protocolVersion: 4, bridgeMode: true })
+  await send({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: '#', qos: 0 }] })
+  const [asked, onAnswer] = session.subscribe.mock.lastCall ?? []
+  expect(asked).toMatchObject([{ noLocal: true, retainAsPublished: true }])
+  onAnswer?.([0])
+  const names = ['$SYS/broker/connection/c/state', '$SYS/broker/uptime']
+  await send(...names.map((topic) => ({ ...publish(0), topic })))
+  await settle(0)
+  expect([appends.length, stream.writableEnded]).toEqual([1, true])
+})
+
+it('logs why it closes clients, ten times a minute', async () => {
+  const { connect, info, time } = setUp()
+  const refuse = async () => (await connect()).socket.end(new MqttError(0x87, 'no'))
+  for (let count = 0; count < 12; count++) await refuse()
+  time.advance(60_000)
+  await refuse()
+  expect(info).toHaveBeenCalledTimes(11)
+  expect(info.mock.lastCall?.[0]).toEqual({ clientId: 'c', reason: 'no' })
 })
