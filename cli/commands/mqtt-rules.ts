@@ -21,6 +21,9 @@ async function printRules(io: Io, json: boolean, rules: readonly Rule[]): Promis
   await (json ? printJson(io, rules) : printTable(io, columns, [...rules, lastRule]))
 }
 
+const lossOf = ({ filter, topic }: Rule) =>
+  `Sessions will lose the messages under ${filter} that they have queued in topic ${topic}.`
+
 export const mqttRules = defineClientCommand({
   positionals: '',
   options: {},
@@ -36,17 +39,22 @@ export const mqttAddRule = defineClientCommand({
   options: {
     levels: integers('N,N', 'The levels of a name that choose its partition, from 1; else all.'),
     position: integer('N', 'Its place among the rules; by default the last.', { min: 1 }),
+    yes: yesOption,
   },
-  notes: `Replaces a rule with the same filter, in its place. The topic must exist. Messages from
-before and after the change may reach a subscriber out of order. On Kubernetes, set
-spec.mqtt.rules instead.
+  notes: `The topic must exist. A rule with the same filter is replaced; if it had another topic,
+sessions lose what they have queued under it. Messages from before and after the change may reach
+a subscriber out of order. On Kubernetes, set spec.mqtt.rules instead.
 
 Example:
   samsa mqtt add-rule 'sensors/#' telemetry --levels 2`,
-  async run({ options, positionals: [filter = '', topic = ''], cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
+    const [filter = '', topic = ''] = positionals
     refuseStar(filter)
     // The first client creates the default topic.
     if (topic !== lastRule.topic) await cluster.retrying(() => cluster.refresh([topic]))
+    const isDropped = (rule: Rule) => rule.filter === filter && rule.topic !== topic
+    await confirm(invocation, async () => (await listRules(cluster)).filter(isDropped).map(lossOf))
     const before = await listRules(cluster)
     const others = before.filter((rule) => rule.filter !== filter)
     const former = before.findIndex((rule) => rule.filter === filter) + 1
@@ -66,11 +74,12 @@ export const mqttRemoveRule = defineClientCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: { yes: yesOption },
-  notes: 'The topic keeps its records, but sessions that are behind may not get them any more.',
+  notes: 'Sessions lose what they have queued under the rule. The topic keeps its records.',
   async run(invocation) {
     const { positionals, cluster, io, json } = invocation
     const [filter] = positionals
-    await confirm(invocation, () => [`Sessions may lose their queued messages under ${filter}.`])
+    const isDropped = (rule: Rule) => rule.filter === filter
+    await confirm(invocation, async () => (await listRules(cluster)).filter(isDropped).map(lossOf))
     const before = await listRules(cluster)
     const rules = before.filter((rule) => rule.filter !== filter)
     if (rules.length === before.length) {

@@ -26,7 +26,7 @@ const clientColumns: readonly Column<SessionInfo>[] = [
   { title: 'BROKER', value: ({ connection }) => connection?.nodeId ?? null },
   { title: 'SUBSCRIPTIONS', value: ({ subscriptions }) => subscriptions.length },
   { title: 'UNACKED', value: ({ inFlight }) => inFlight },
-  { title: 'QUEUED', value: ({ queued }) => queued },
+  { title: 'QUEUED-AT-MOST', value: ({ queued }) => queued },
   {
     title: 'EXPIRY',
     value: ({ expirySeconds }) => (expirySeconds === neverExpires ? 'never' : `${expirySeconds}s`),
@@ -36,8 +36,8 @@ const clientColumns: readonly Column<SessionInfo>[] = [
 export const mqttClients = defineClientCommand({
   ...search,
   notes: `${searchNote}
-EXPIRY is how long a session outlives its connection. For a client that is far behind, QUEUED also
-counts messages that it will skip. A shared subscription has a row of its own.`,
+EXPIRY is how long a session outlives its connection. For a client that is far behind, messages
+that it will skip count as queued, too. A shared subscription has a row of its own.`,
   async run({ positionals: [text = ''], cluster, io, json }) {
     const sessions = await mqttItems(cluster, 'sessions', text)
     await (json ? printJson(io, sessions) : printTable(io, clientColumns, sessions))

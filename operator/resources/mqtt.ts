@@ -17,7 +17,9 @@ const rule = object({
 export const mqtt = object(
   {
     rules: list(rule, {
-      description: 'The first that matches a name gives its topic; others go to the topic mqtt.',
+      description:
+        'The first that matches a name gives its topic; others go to the topic mqtt. ' +
+        'If one is removed or gets another topic, sessions lose what they have queued under it.',
       maxItems: rulesMax,
     }),
   },

@@ -61,7 +61,7 @@ const Clients = listView<SessionInfo, SessionInfo>({
         row.expirySeconds === neverExpires ? 'never' : duration(row.expirySeconds * 1000),
     },
     { title: 'Unacked', isNumber: true, isExtra: true, cell: (row) => count(row.inFlight) },
-    { title: 'Queued', isNumber: true, isExtra: true, cell: (row) => count(row.queued) },
+    { title: 'Queued, at most', isNumber: true, isExtra: true, cell: (row) => count(row.queued) },
   ],
   removal: {
     path: 'end',

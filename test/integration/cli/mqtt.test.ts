@@ -42,6 +42,9 @@ beforeAll(async () => {
     'samsa.listener.protocol.map=MQTT:mqtt',
     'samsa.mqtt.anonymous.listeners=MQTT',
     'advertised.listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',
+    'listener.security.protocol.map=' +
+      'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,MQTT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT',
+    'broker.session.timeout.ms=60000',
     'sasl.enabled.mechanisms=SCRAM-SHA-256',
     'samsa.bootstrap.scram=SCRAM-SHA-256=[name=ann,password=secret]',
     'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -135,6 +138,9 @@ it('adds, moves and removes rules', async () => {
   expect((await run('mqtt add-rule s/alarm mqtt')).stderr).toContain('--position 1')
   await samsa('mqtt add-rule s/alarm mqtt --position 1')
   expect(await samsa('mqtt rules')).toMatch(/1 +s\/alarm +mqtt +all\n +2 +s\/# +fleet +2\n +- +#/)
+  for (const line of ['mqtt add-rule s/# mqtt', 'mqtt remove-rule s/#']) {
+    expect(await questionOf(nodes.port(1), line.split(' '))).toContain('queued in topic fleet')
+  }
   await samsa('mqtt remove-rule s/alarm')
   expect(await json('mqtt rules')).toEqual([{ filter: 's/#', topic: 'fleet', levels: [2] }])
 })
