@@ -88,6 +88,7 @@ export class MqttService {
       registry,
       events,
       incarnationId,
+      reachedMs: () => this.#parts.time.reachedMs(),
       bytesMax: Math.floor(heapBytesMax * sessionsHeapShare),
       sessionsWriter: writerOf(mqttSessionsTopic),
       retainedWriter: writerOf(mqttRetainedTopic),
