@@ -151,6 +151,7 @@ function memoryFields(values: BrokerValues, memory: MemoryBudgets) {
     socketRequestMaxBytes: unlessSet('socket.request.max.bytes', requestBytes),
     /** Kafka's -1 is no limit; here everything received is limited. */
     queuedMaxRequestBytes: queuedBytes > 0 ? queuedBytes : memory.queuedRequestBytes,
+    mqttRetainedBytesMax: unlessSet('samsa.mqtt.retained.max.bytes', memory.mqttRetainedBytes),
     logCleanerDedupeBufferBytes: unlessSet(
       'log.cleaner.dedupe.buffer.size',
       memory.cleanerMapBytes,
@@ -459,7 +460,6 @@ function samsaFields(values: BrokerValues) {
     mqttAnonymousListeners: values
       .list('samsa.mqtt.anonymous.listeners')
       .map((name) => name.toUpperCase()),
-    mqttRetainedBytesMax: values.number('samsa.mqtt.retained.max.bytes'),
     logLevel: values.string('samsa.log.level') ?? 'info',
   }
 }

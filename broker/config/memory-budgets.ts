@@ -41,6 +41,10 @@ export interface MemoryBudgets {
   readonly followerBytes: number
   /** The default of log.cleaner.dedupe.buffer.size; Kafka's is more than the rest of a node uses. */
   readonly cleanerMapBytes: number
+  /** The default of samsa.mqtt.retained.max.bytes. */
+  readonly mqttRetainedBytes: number
+  /** MQTT's reads of all partitions together; also its cache of them. */
+  readonly mqttReadBytes: number
 }
 
 /** The first three are for chunks larger than a connection's first, over all connections. */
@@ -86,6 +90,8 @@ export const unlimited: MemoryBudgets = {
   grpcResponseBytes: 64 * MiB,
   followerBytes: 8 * MiB,
   cleanerMapBytes: 32 * MiB,
+  mqttRetainedBytes: 128 * MiB,
+  mqttReadBytes: 16 * MiB,
 }
 
 /**
@@ -124,6 +130,8 @@ export function memoryBudgets(limitBytes: number | null): MemoryBudgets {
     // Small beside the others, and the speed of replication depends on it.
     followerBytes: Math.min(unlimited.followerBytes, share(unlimited.followerBytes * 4)),
     cleanerMapBytes: share(unlimited.cleanerMapBytes),
+    mqttRetainedBytes: share(unlimited.mqttRetainedBytes),
+    mqttReadBytes: share(unlimited.mqttReadBytes),
   }
 }
 

@@ -1,7 +1,7 @@
 // The configs of the topics that MQTT creates for itself.
 
 import { mqttVersion } from '@samsa/controller/features'
-import type { MetadataImage } from '@samsa/controller/image'
+import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import type { InternalTopicCopies } from '@samsa/controller/replication/internal-copies'
 import type { NewTopic } from '@samsa/controller/requests'
 import { mqttRetainedTopic, mqttSessionsTopic, mqttTopic } from '@samsa/controller/topic-names'
@@ -14,9 +14,11 @@ export const mqttTopics = [mqttTopic, mqttSessionsTopic, mqttRetainedTopic]
 /** Few, because each matches all messages for its sessions. */
 export const sessionPartitions = 3
 
-const ofMessages = { 'cleanup.policy': 'delete' }
+const ofAll = { 'compression.type': 'producer', 'unclean.leader.election.enable': false }
+/** By these, with their unusual size, our `mqtt` is told from one that somebody else has created. */
+const ofMessages = { ...ofAll, 'cleanup.policy': 'delete', 'segment.bytes': 255 * 1024 * 1024 }
 /** Small segments are compacted early, and so loaded quickly. They also limit a batch. */
-const ofState = { 'cleanup.policy': 'compact', 'segment.bytes': 32 * 1024 * 1024 }
+const ofState = { ...ofAll, 'cleanup.policy': 'compact', 'segment.bytes': 32 * 1024 * 1024 }
 
 /** A consumer may ask for `mqtt` before the first device connects. */
 export function isOfMqtt(name: string, config: BrokerConfig): boolean {
@@ -29,10 +31,8 @@ export function newMqttTopic(name: string, config: BrokerConfig, image: Metadata
   const replicationFactor = firstCopies(wanted, image)
   const configs = {
     ...(name === mqttTopic ? ofMessages : ofState),
-    'compression.type': 'producer',
     // As for queues, an acknowledgement means two replicas, or with only one its disk.
     'min.insync.replicas': Math.max(2, config.minInsyncReplicas),
-    'unclean.leader.election.enable': false,
     ...(replicationFactor === 1 && { 'flush.messages': 1 }),
   }
   return {
@@ -51,5 +51,9 @@ export function usesMqtt({ features, topicsByName }: MetadataImage): boolean {
 /** If the first client came before all brokers had joined, they get their other replicas later. */
 export function mqttCopies(image: MetadataImage): InternalTopicCopies[] {
   if (!usesMqtt(image)) return []
-  return mqttTopics.map((topic) => ({ topic, replicationFactor: queueReplicas }))
+  const configs = configOverrides(image, 'topic', mqttTopic)
+  const isOurs = Object.entries(ofMessages).every(([key, value]) => configs.get(key) === `${value}`)
+  return mqttTopics
+    .filter((topic) => isOurs || topic !== mqttTopic)
+    .map((topic) => ({ topic, replicationFactor: queueReplicas }))
 }

@@ -17,7 +17,7 @@ import { Routes } from './feed/routes.ts'
 import type { Feed, Publishing } from './feed/terms.ts'
 import { Retained, type RetainedOptions } from './retained/retained.ts'
 
-type Own = 'routes' | 'leaders' | 'reader' | 'retained' | 'onMissingTopic'
+type Own = 'routes' | 'leaders' | 'reader' | 'retained' | 'onMissingTopic' | 'budgetBytes'
 
 export interface MqttLogOptions
   extends Omit<PublisherOptions & ReaderOptions & RetainedOptions, Own> {
@@ -38,7 +38,8 @@ export class MqttLog {
   constructor(options: MqttLogOptions) {
     this.#options = options
     this.#leaders = new Leaders(options)
-    const shared = { ...options, routes: this.#routes, leaders: this.#leaders }
+    const budgetBytes = options.config().memory.mqttReadBytes
+    const shared = { ...options, budgetBytes, routes: this.#routes, leaders: this.#leaders }
     const reader = new Reader(shared)
     const retained = new Retained({ ...shared, reader })
     // The publisher has reported the topic, and the next client learns why it is not created.

@@ -6,10 +6,10 @@ import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { Admin, type AdminOptions } from './admin/admin.ts'
 import type { Publishing } from './feed/terms.ts'
 import { MqttLog, type MqttLogOptions } from './log.ts'
-import { Rights, type RightsOptions } from './rights.ts'
+import { Rights, type RightsServices } from './rights.ts'
 import { Sessions, type SessionsOptions } from './sessions.ts'
 
-type OfParts = MqttLogOptions & RightsOptions & SessionsOptions & AdminOptions
+type OfParts = MqttLogOptions & RightsServices & SessionsOptions & AdminOptions
 
 export interface MqttOptions
   extends Omit<OfParts, 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {

@@ -44,7 +44,9 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   long('samsa.mqtt.retained.max.bytes', 134_217_728, 'low', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
-    effective: 'Memory for retained messages; more are stored, but not sent until it is raised.',
+    effective:
+      'Memory for retained messages; more are stored, but not sent until it is raised. ' +
+      'Unless set, less under a memory limit.',
   }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,

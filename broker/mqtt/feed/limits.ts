@@ -12,8 +12,6 @@ export const pollMs = 5_000
 export const offsetBytes = 256
 export const readBytesMin = 32 * kibibyte
 export const readBytesMax = mebibyte
-/** Divided among the partitions, which may all be read at once, over one stream. */
-export const allReadsBytes = 16 * mebibyte
 /** Reads of ranges at a time, for each partition. */
 export const rangeReadsMax = 2
 
@@ -23,7 +21,5 @@ export const headerBytes = 60
 /** A page ends at this size in memory, however well its records were compressed. */
 export const pageBytesMax = 4 * mebibyte
 
-/** For the whole node: the pages that followers have just passed, and those of ranges. */
-export const recentBytesMax = 4 * mebibyte
-export const rangesBytesMax = 16 * mebibyte
+/** In each cache. Their bytes follow from the node's memory (config/memory-budgets.ts). */
 export const cachedPagesMax = 256

@@ -23,20 +23,23 @@ export interface LogFeedOptions {
   readonly leaders: Leaders
   readonly reader: Reader
   readonly retained: Origins & { readonly page: Feed['retained'] }
+  readonly budgetBytes: number
   readonly events: Logger
 }
 
 export class LogFeed implements Feed {
   readonly #options: LogFeedOptions
   /** Two, so that live traffic does not push out what returning sessions share. */
-  readonly #recent = new PageCache(limits.recentBytesMax)
-  readonly #ranges = new PageCache(limits.rangesBytesMax)
+  readonly #recent: PageCache
+  readonly #ranges: PageCache
   /** By source and offset. */
   readonly #polls = new Map<string, Promise<Page | null>>()
   readonly #rangeReads = new Map<SourceId, LimitedTasks>()
 
   constructor(options: LogFeedOptions) {
     this.#options = options
+    this.#recent = new PageCache(options.budgetBytes / 4)
+    this.#ranges = new PageCache(options.budgetBytes)
     options.routes.onChange(() => this.#forget())
   }
 

@@ -7,7 +7,6 @@ import type { ReadCall } from '../../peer/gateway/leader.ts'
 import type { AnyPartition } from '../../peer/gateway/partitions.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import type { Leaders } from './leaders.ts'
-import { allReadsBytes } from './limits.ts'
 import { type ParsedPage, parsePage } from './pages.ts'
 import type { Routes, Source } from './routes.ts'
 import type { Positions, SourceId } from './terms.ts'
@@ -16,6 +15,8 @@ export interface ReaderOptions extends Pick<AnyPartition, 'read'> {
   readonly routes: Routes
   readonly leaders: Leaders
   readonly unpackerOf: (topic: string) => UnpackBatch
+  /** Divided among the partitions, which may all be read at once, over one stream. */
+  readonly budgetBytes: number
   readonly events: Logger
 }
 
@@ -34,9 +35,9 @@ export class Reader {
 
   /** Null if the source is gone. */
   async page(id: SourceId, wanted: Wanted, deadlineMs?: number): Promise<ParsedPage | null> {
-    const { routes, unpackerOf, events } = this.#options
+    const { routes, unpackerOf, budgetBytes, events } = this.#options
     const source = routes.source(id)
-    const maxBytes = Math.min(wanted.maxBytes, Math.ceil(allReadsBytes / routes.sourceCount))
+    const maxBytes = Math.min(wanted.maxBytes, Math.ceil(budgetBytes / routes.sourceCount))
     const answer = source && (await this.#read(source, { ...wanted, maxBytes }, deadlineMs))
     if (!source || !answer || routes.source(id) === undefined) return null
     return parsePage(source, answer, {

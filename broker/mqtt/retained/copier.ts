@@ -84,7 +84,8 @@ export class Copier {
   /** Rejects after a while, so that those who have given up are not kept. */
   reach(position: number): Promise<void> | undefined {
     if (this.#position >= position) return
-    // The log has been truncated below the position if a later read finds nothing.
+    // Positions are last stable offsets, and a new leader answers only when it has caught up. So if
+    // a read that begins later finds nothing, the log has been truncated below the position.
     const idleCountMax = this.#idleCount + 2
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const fail = () => reject(new BrokerError('REQUEST_TIMED_OUT', 'retained messages are behind'))

@@ -17,6 +17,8 @@ export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write'> 
   readonly leaders: Pick<Leaders, 'pause'>
   readonly leaderEpoch: number
   readonly bytesMax: number
+  /** The cluster's time: one clock that is ahead must not delete messages. */
+  readonly reachedMs: () => number
 }
 
 export class RetainedStore {
@@ -103,8 +105,8 @@ export class RetainedStore {
   }
 
   async #expire(): Promise<void> {
-    const { clock, timers } = this.#options
-    const records = this.messages.expire(clock.nowMs())
+    const { reachedMs, timers } = this.#options
+    const records = this.messages.expire(reachedMs())
     await this.#write(records)
     const pauseMs = records.length > 0 ? sweepMs / 10 : sweepMs
     if (this.#isLoaded) this.#sweep = timers.schedule(pauseMs, () => void this.#expire())
@@ -148,7 +150,7 @@ export class RetainedStore {
     for (const [id, position] of Object.entries(query.positions)) {
       await this.#copierOf(id).reach(position)
     }
-    return this.messages.page(query, this.#options.clock.nowMs())
+    return this.messages.page(query, this.#options.reachedMs())
   }
 
   #copierOf(id: SourceId): Copier {

@@ -1,22 +1,31 @@
 // Rules, origins and retained messages on a real node, while its topics and configs change.
 
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { partitionOfKey } from '@samsa/proto/record/murmur2'
-import { connectAsync } from 'mqtt'
+import { connect as connectClient, type IClientOptions } from 'mqtt'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { produceRaw } from '../../../support/conformance/raw-produce.ts'
 import type { KafkaClient } from '../../../support/kafka-client.ts'
 import { startMqttNode } from '../../../support/mqtt-nodes.ts'
 import type { TestNode } from '../../../support/node.ts'
+import { tieredRequests } from '../../../support/tiering/tiered-node.ts'
 import { createTopic } from '../../../support/topics.ts'
 
+const bucket = mkdtempSync(join(tmpdir(), 'samsa-bucket-'))
+const settings = [`samsa.bucket=${bucket}`, 'remote.log.manager.task.interval.ms=500']
 let node: TestNode
 let kafka: KafkaClient
 beforeAll(async () => {
-  node = await startMqttNode()
+  node = await startMqttNode(settings)
   kafka = await node.connect()
 })
-afterAll(() => node.close())
+afterAll(async () => {
+  await node.close()
+  rmSync(bucket, { recursive: true })
+})
 
 async function configure(name: string, value: string) {
   const configs = [{ name: `samsa.mqtt.${name}`, configOperation: 0, value }]
@@ -39,12 +48,13 @@ async function produce(topic: string, names: readonly string[], partition = 0) {
   return baseOffset
 }
 
-async function connect(filter?: string) {
+async function connect(filter?: string, options: IClientOptions = {}) {
   const url = `mqtt://127.0.0.1:${node.portOf('MQTT')}`
-  const client = await connectAsync(url, { protocolVersion: 5, reconnectPeriod: 0 })
+  const client = connectClient(url, { ...options, protocolVersion: 5, reconnectPeriod: 0 })
   onTestFinished(() => client.endAsync(true))
   const got: string[] = []
   client.on('message', (name, payload) => got.push(`${name}=${payload}`))
+  await new Promise((resolve, reject) => client.on('connect', resolve).on('error', reject))
   if (filter !== undefined) await client.subscribeAsync(filter, { qos: 1 })
   const retain = (name: string, text: string) =>
     client.publishAsync(name, text, { qos: 1, retain: true })
@@ -90,7 +100,7 @@ it('follows a topic that is missing, created, grown and created again', async ()
   await awaited('plant/again=m')
 })
 
-it('retained messages outlive their records, a restart and a limit that was too low', async () => {
+it('retained messages outlive their records, a low limit, a restart and a restore', async () => {
   const { retain } = await connect()
   await retain('kept/deleted', 'm')
   await retain('kept/deleted', '')
@@ -105,4 +115,14 @@ it('retained messages outlive their records, a restart and a limit that was too 
   expect(await retainedBelow('kept')).toEqual(all)
   await node.restart()
   expect(await retainedBelow('kept')).toEqual(all)
+
+  const session = { clientId: 'stays', clean: false, properties: { sessionExpiryInterval: 3600 } }
+  await connect('kept/new', session)
+  await tieredRequests(await node.connect()).backUp()
+  await node.close()
+  node = await startMqttNode([...settings, 'samsa.restore.from=latest'])
+  // At offset 0, far below the positions that the backup has.
+  await (await connect()).retain('kept/new', 'm')
+  expect(await retainedBelow('kept')).toEqual([...all, 'kept/new=m'])
+  await (await connect(undefined, session)).awaited('kept/new=m')
 })

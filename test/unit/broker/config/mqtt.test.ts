@@ -1,7 +1,9 @@
-// MQTT's rules as a config.
+// MQTT's rules as a config, and the topics that it creates.
 
 import { replaceOverrides } from '@samsa/broker/config/alter'
+import { mqttCopies, newMqttTopic } from '@samsa/broker/config/mqtt'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
+import type { MetadataImage } from '@samsa/controller/image'
 import { formatRules, parseRules, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { expect, it } from 'vitest'
 
@@ -29,4 +31,18 @@ it.each([
 it('refuses rules that only one node would have', () => {
   expect(set('a=t', '1')).toContain('the same on all nodes')
   expect(() => load(`${rulesConfig}=a=t`)).toThrow('the same on all nodes')
+})
+
+it("adds replicas to its own topic mqtt, and not to a user's", () => {
+  const own = new Map<string, string | null>([['cleanup.policy', 'delete']])
+  const image = {
+    features: new Map([['samsa.mqtt.version', 1]]),
+    topicsByName: new Map([['__mqtt_sessions', {}]]),
+    brokers: new Map(),
+    configs: new Map([['topic:mqtt', own]]),
+  } as unknown as MetadataImage
+  const grown = () => mqttCopies(image).map(({ topic }) => topic)
+  expect(grown()).toEqual(['__mqtt_sessions', '__mqtt_retained'])
+  for (const { name, value } of newMqttTopic('mqtt', config, image).configs) own.set(name, value)
+  expect(grown()).toContain('mqtt')
 })

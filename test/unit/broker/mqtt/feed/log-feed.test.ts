@@ -29,9 +29,10 @@ function start() {
   const leaders = new Leaders({ image: () => image, clock: time, timers: time })
   const reads: ((answer: ReadAnswer) => void)[] = []
   const read = () => new Promise<ReadAnswer>((resolve) => reads.push(resolve))
-  const reader = new Reader({ routes, leaders, read, events, unpackerOf: vi.fn() })
+  const shared = { routes, leaders, events, budgetBytes: 1e6 }
+  const reader = new Reader({ ...shared, read, unpackerOf: vi.fn() })
   const retained = { originOf: vi.fn(), page: vi.fn() }
-  const feed = new LogFeed({ routes, leaders, reader, retained, events })
+  const feed = new LogFeed({ ...shared, reader, retained })
   routes.update(image)
   onTestFinished(() => leaders.close())
   const [id = ''] = feed.sources()

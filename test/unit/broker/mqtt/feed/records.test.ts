@@ -1,7 +1,7 @@
 // Messages as records, and records of any producer as messages.
 
 import { recordBytes, toMessage, toRecord, unexpired } from '@samsa/broker/mqtt/feed/records'
-import { decodeRetained, encodeRetained } from '@samsa/broker/mqtt/retained/records'
+import { decodeRetained, encodeRetained, readRecord } from '@samsa/broker/mqtt/retained/records'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -36,9 +36,40 @@ it('keeps all of a message, also as a retained one', () => {
   expect(encodeBatch([record]).length).toBeLessThanOrEqual(batchHeaderBytes + recordBytes(record))
 })
 
-it('escapes user properties that the broker would act on', () => {
-  const keys = record.headers.slice(-4).map(({ key }) => key)
-  expect(keys).toEqual(['b', 'mqtt.user.X-Delay-Cancel', 'mqtt.user.mqtt.user.a', 'b'])
+it('keeps the stored formats, and escapes user properties that the broker would act on', () => {
+  const headers = [
+    'mqtt.qos=2',
+    'mqtt.client-id=lamp',
+    'mqtt.retain=1',
+    'x-ttl-ms=10000',
+    'mqtt.payload-format=1',
+    'content-type=text/plain',
+    'mqtt.response-topic=answers/1',
+    'mqtt.correlation-data=\0\xff',
+    'b=0',
+    'mqtt.user.X-Delay-Cancel=1',
+    'mqtt.user.mqtt.user.a=2',
+    'b=3',
+    'topic=t',
+  ]
+    .map((text) => text.split('='))
+    .map(([key = '', value = '']) => ({ key, value: Buffer.from(value, 'latin1') }))
+  const value = encodeBatch([
+    { key: Buffer.from('küche/licht'), value: Buffer.from('on'), timestampMs: 1000, headers },
+  ])
+  expect(record.headers).toEqual(headers.slice(0, -1))
+  expect(encodeRetained(read)).toEqual(value)
+  expect(readRecord({ key: Buffer.from('m:a'), value })).toEqual({
+    kind: 'message',
+    name: 'a',
+    value,
+  })
+  const progress = { key: Buffer.from('p:id:0:0'), value: Buffer.from('{"origin":1,"position":2}') }
+  expect(readRecord(progress)).toEqual({
+    kind: 'progress',
+    source: 'id:0:0',
+    progress: { origin: 1, position: 2 },
+  })
 })
 
 it('counts the expiry down', () => {
