@@ -21,7 +21,7 @@ import {
   shardOf,
 } from './session/protocol.ts'
 import { Router } from './session/router.ts'
-import { ShardLine } from './session/shard-line.ts'
+import { ShardClient } from './session/shard-client.ts'
 import type { ClientSession, ClientSocket, ConnectRequest } from './session/terms.ts'
 
 export interface SessionsOptions extends Omit<ShardOptions, 'admit' | 'onLost' | 'endElsewhere'> {
@@ -40,7 +40,7 @@ export class Sessions {
   readonly #options: SessionsOptions & ShardOptions
   readonly #host: ClientHost
   readonly #links: { linkTo(nodeId: number): SessionLink }
-  readonly #lines: readonly ShardLine[]
+  readonly #shardClients: readonly ShardClient[]
   readonly #shards = new Map<number, Shard>()
   readonly #memory: MemoryBudget
   #isClosed = false
@@ -63,13 +63,18 @@ export class Sessions {
       onLost: (count) => lost.inc(count),
       endElsewhere: (call) => this.#end(call),
     }
-    this.#lines = Array.from({ length: sessionPartitions }, (_, shard) => {
+    this.#shardClients = Array.from({ length: sessionPartitions }, (_, shard) => {
       const linkToLeader = () => this.#linkToLeader(shard)
-      return new ShardLine({ shard, incarnationId, linkToLeader, timers })
+      return new ShardClient({ shard, incarnationId, linkToLeader, timers })
     })
     const router = new Router(this.#options)
     router.start({})
-    this.#host = { router, publisher, local: new Set(), lineFor: (key) => this.#line(shardOf(key)) }
+    this.#host = {
+      router,
+      publisher,
+      local: new Set(),
+      shardClientFor: (key) => this.#shardClient(shardOf(key)),
+    }
     this.#links = gateway.serve<Envelope, EndCall, { wasFound: boolean }>('mqtt-sessions', {
       onMessage: (link, envelope) => this.#receive(link, envelope),
       onCall: (_, call) => this.#endHere(call),
@@ -77,7 +82,7 @@ export class Sessions {
         for (const shard of this.#shards.values()) shard.onRoom(link)
       },
       onLost: (link) => {
-        if (link.isOutgoing) for (const line of this.#lines) line.findLeader()
+        if (link.isOutgoing) for (const shardClient of this.#shardClients) shardClient.findLeader()
         else for (const shard of this.#shards.values()) shard.onLost(link)
       },
     })
@@ -91,7 +96,7 @@ export class Sessions {
   /** Call it at the start, too, and always after the feed knows of the change. */
   onMetadata(): void {
     if (this.#isClosed) return
-    for (const [partition, line] of this.#lines.entries()) {
+    for (const [partition, shardClient] of this.#shardClients.entries()) {
       const image = this.#partition(partition)
       const leaderEpoch = image?.leader === this.#options.nodeId ? image.leaderEpoch : undefined
       const shard = this.#shards.get(partition)
@@ -100,7 +105,7 @@ export class Sessions {
         this.#shards.delete(partition)
         if (leaderEpoch !== undefined) this.#lead({ partition, leaderEpoch })
       }
-      line.findLeader()
+      shardClient.findLeader()
     }
   }
 
@@ -118,10 +123,10 @@ export class Sessions {
     return this.#options.image().topicsByName.get(mqttSessionsTopic)?.partitions[shard]
   }
 
-  #line(shard: number): ShardLine {
-    const line = this.#lines[shard]
-    assert(line !== undefined, 'each shard has a line')
-    return line
+  #shardClient(shard: number): ShardClient {
+    const shardClient = this.#shardClients[shard]
+    assert(shardClient !== undefined, 'each shard has a client')
+    return shardClient
   }
 
   #linkToLeader(shard: number): SessionLink | null {
@@ -132,7 +137,7 @@ export class Sessions {
   #receive(link: SessionLink, envelope: Envelope): void {
     const { shard, round } = envelope
     const led = this.#shards.get(shard)
-    if (link.isOutgoing) this.#line(shard).receive(envelope)
+    if (link.isOutgoing) this.#shardClient(shard).receive(envelope)
     else if (led?.isServing) led.receive(link, envelope)
     else link.send({ type: 'closed', shard, round })
   }
@@ -159,12 +164,12 @@ export class Sessions {
   #endHere(call: EndCall): Promise<{ wasFound: boolean }> {
     const shard = this.#shards.get(shardOf(call.key))
     if (!shard?.isServing) throw notServed()
-    const wasFound = shard.roster.end(call)
-    return new Promise((resolve) => shard.journal.afterCommit(() => resolve({ wasFound })))
+    const wasFound = shard.table.end(call)
+    return new Promise((resolve) => shard.writes.afterCommit(() => resolve({ wasFound })))
   }
 
   #entries(): Entry[] {
-    return [...this.#shards.values()].flatMap(({ roster }) => [...roster.entries.values()])
+    return [...this.#shards.values()].flatMap(({ table }) => [...table.entries.values()])
   }
 
   #waitingCount(): number {
@@ -207,7 +212,8 @@ export class Sessions {
 
   /** Gives the coordinators a moment to learn of the connections that have closed. */
   async drain(): Promise<void> {
-    const isBusy = () => this.#lines.some((line) => line.isOpen && !line.isIdle)
+    const isBusy = () =>
+      this.#shardClients.some((shardClient) => shardClient.isOpen && !shardClient.isIdle)
     for (let waitedMs = 0; waitedMs < drainMs && isBusy(); waitedMs += drainStepMs) {
       await new Promise<void>((resolve) => this.#options.timers.schedule(drainStepMs, resolve))
     }
@@ -215,7 +221,8 @@ export class Sessions {
 
   close(): void {
     this.#isClosed = true
-    for (const each of [...this.#lines, ...this.#shards.values(), this.#host.router]) each.close()
+    for (const each of [...this.#shardClients, ...this.#shards.values(), this.#host.router])
+      each.close()
     this.#shards.clear()
   }
 }

@@ -5,15 +5,15 @@ import type { KeyValueRecord } from '../../coordinator/partition-writer.ts'
 import type { Positions, SourceId } from '../feed/terms.ts'
 import { Session, type SessionHost, type SessionOwner } from '../session/session.ts'
 import type { Requested } from '../session/subscriptions.ts'
-import { Flights, type FlightsOwner } from './flights.ts'
-import type { Journal, Write } from './journal.ts'
+import { InFlight, type InFlightOwner } from './in-flight.ts'
 import { memberBytes } from './limits.ts'
 import type { Route } from './peer.ts'
 import { type MemberState, record, type Values } from './records.ts'
+import type { Write, WriteQueue } from './write-queue.ts'
 
 export interface EntryHost {
   readonly router: SessionHost
-  readonly journal: Pick<Journal, 'write'>
+  readonly writes: Pick<WriteQueue, 'write'>
   /** For the next checkpoint. */
   readonly unsaved: Set<Entry>
   /** Those of the last checkpoint that is committed. */
@@ -21,35 +21,35 @@ export interface EntryHost {
 }
 
 /** What is stored. With less than the session, that runs at the node of its socket. */
-export type Kept = 'session' | 'will' | 'nothing'
+export type Persisted = 'session' | 'will' | 'nothing'
 
 export class Entry implements SessionOwner, Write {
   readonly key: string
-  readonly kept: Kept
+  readonly persisted: Persisted
   readonly session: Session | null
   /** The entry ends with the last one. */
   members: readonly Member[] = []
-  receivers: readonly Flights[] = []
+  receivers: readonly InFlight[] = []
   readonly #host: EntryHost
   /** The next leader matches again from the checkpoint, and must skip what is before these. */
   #offered: Map<SourceId, number> | null = null
-  #records: KeyValueRecord[] = []
+  #records: KeyValueRecord[] | null = null
 
-  constructor(host: EntryHost, key: string, kept: Kept) {
+  constructor(host: EntryHost, key: string, persisted: Persisted) {
     this.key = key
-    this.kept = kept
-    this.session = kept === 'session' ? new Session(host.router, this) : null
+    this.persisted = persisted
+    this.session = persisted === 'session' ? new Session(host.router, this) : null
     this.#host = host
   }
 
   get bytes(): number {
-    if (this.kept === 'nothing') return 0
+    if (this.persisted === 'nothing') return 0
     return this.members.reduce((sum, { bytes }) => sum + bytes, this.session?.bytes ?? 0)
   }
 
   /** The shared subscriptions of a client. */
   get shares(): Requested[] {
-    const all = [...(this.session?.subscriptions.values() ?? [])]
+    const all = this.session?.subscriptions.values() ?? []
     return all.filter(({ block }) => block !== undefined)
   }
 
@@ -73,16 +73,16 @@ export class Entry implements SessionOwner, Write {
     this.#setMembers(this.members.filter((other) => other !== member))
     this.save(record(['member', this.key, clientId], null))
     if (this.session === null) return
-    this.save(record(['flights', this.key, clientId], null))
+    this.save(record(['inFlight', this.key, clientId], null))
     if (this.members.length > 0) return this.session.pump()
-    this.unsubscribe([...this.session.subscriptions.keys()])
+    this.unsubscribe(this.session.subscriptions.values().map(({ filter }) => filter))
     this.session.end()
     this.save(record(['session', this.key], null))
   }
 
   #setMembers(members: readonly Member[]): void {
     this.members = members
-    this.receivers = members.flatMap(({ flights }) => flights ?? [])
+    this.receivers = members.flatMap(({ inFlight }) => inFlight ?? [])
   }
 
   subscribe(requested: readonly Requested[], positions: Positions): number[] {
@@ -118,16 +118,17 @@ export class Entry implements SessionOwner, Write {
     this.#host.unsaved.add(this)
   }
 
-  /** Writes the backlog and the flights as they are by then, and this record with them. */
+  /** Writes the backlog and the packet ids as they are by then, and this record with them. */
   save(also?: KeyValueRecord): void {
-    if (this.kept === 'nothing') return
+    if (this.persisted === 'nothing') return
+    this.#records ??= []
     if (also !== undefined) this.#records.push(also)
-    this.#host.journal.write(this)
+    this.#host.writes.write(this)
   }
 
   takeRecords(): KeyValueRecord[] {
-    const records = this.#records
-    this.#records = []
+    const records = this.#records ?? []
+    this.#records = null
     this.#host.unsaved.delete(this)
     if (this.session === null || this.members.length === 0) return records
     const offered: Record<SourceId, number> = {}
@@ -143,44 +144,46 @@ export class Entry implements SessionOwner, Write {
 }
 
 /** A client in an entry, online or not. */
-export class Member implements FlightsOwner {
+export class Member implements InFlightOwner {
   readonly entry: Entry
-  readonly flights: Flights | null
+  readonly inFlight: InFlight | null
   state: MemberState
   /** Null while offline, and until the connection's node has attached it in the present round. */
   route: Route | null = null
   /** Monotonic time since which the connection may be gone. */
   doubtedSinceMs: number | null = null
   #stateBytes: number | null = null
-  #hasUnsavedFlights = false
+  #isInFlightUnsaved = false
 
   constructor(entry: Entry, state: MemberState, host: SessionHost) {
     this.entry = entry
     this.state = state
-    this.flights = entry.session && new Flights(this, entry.session, host)
+    this.inFlight = entry.session && new InFlight(this, entry.session, host)
   }
 
   get bytes(): number {
     this.#stateBytes ??= JSON.stringify(this.state).length
-    return memberBytes + this.#stateBytes + 150 * (this.flights?.count ?? 0)
+    return memberBytes + this.#stateBytes + (this.inFlight?.bytes ?? 0)
   }
 
   update(change: Partial<MemberState>): void {
     this.state = { ...this.state, ...change }
     this.#stateBytes = null
-    if (this.entry.kept === 'nothing') return
+    if (this.entry.persisted === 'nothing') return
     this.entry.save(record(['member', this.entry.key, this.state.actor.clientId], this.state))
   }
 
-  saveFlights(when: 'now' | 'later'): void {
-    this.#hasUnsavedFlights = true
+  saveInFlight(when: 'now' | 'later'): void {
+    this.#isInFlightUnsaved = true
     if (when === 'now') this.entry.save()
     else this.entry.onBacklogChanged()
   }
 
   takeRecords(): KeyValueRecord[] {
-    if (!this.#hasUnsavedFlights || this.flights === null) return []
-    this.#hasUnsavedFlights = false
-    return [record(['flights', this.entry.key, this.state.actor.clientId], this.flights.toStored())]
+    if (!this.#isInFlightUnsaved || this.inFlight === null) return []
+    this.#isInFlightUnsaved = false
+    return [
+      record(['inFlight', this.entry.key, this.state.actor.clientId], this.inFlight.toStored()),
+    ]
   }
 }

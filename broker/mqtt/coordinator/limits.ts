@@ -3,17 +3,15 @@
 const mebibyte = 1024 * 1024
 
 /** Unacknowledged messages of a stored session. All of them are in each of its writes. */
-export const flightsMax = 128
+export const inFlightMax = 128
 /** The same for a member of a shared subscription; less than its block of packet ids. */
-export const shareFlightsMax = 64
+export const shareInFlightMax = 64
 export const shareMembersMax = 1_000
-/** QoS 2 messages of a stored session that await their PUBREL. */
-export const receivedMax = 4_096
 /** Estimated memory of a stored client, without its texts, will and subscriptions. */
 export const memberBytes = 1_500
 
 /** QoS 2 that waits for one partition, from which more is refused. Wills are always taken. */
-export const laneBytesMax = 16 * mebibyte
+export const laneBytesMax = 32 * mebibyte
 export const laneBatchBytes = mebibyte / 2
 /** Deliveries to one node that wait for a commit. */
 export const uncommittedBytesMax = 8 * mebibyte

@@ -1,5 +1,5 @@
 // Passes a shard's wills and messages of QoS 2 to their topics, exactly once. Each is first stored
-// as a letter, together with the change of its session. A batch of letters is recorded before it is
+// in the outbox, together with the change of its session. A batch of them is recorded before it is
 // sent, so the next leader sends the same one, and the partition recognizes it (append-once.ts).
 
 import type { Message } from '@samsa/proto/mqtt/message'
@@ -13,30 +13,30 @@ import { toRecord } from '../feed/records.ts'
 import type { Publishing } from '../feed/terms.ts'
 import { messageBytes } from '../session/protocol.ts'
 import type { OnAnswer } from '../session/terms.ts'
-import type { Journal } from './journal.ts'
 import { laneBatchBytes, laneBytesMax } from './limits.ts'
 import { fromStored, record, type Stored, toStored, type Values } from './records.ts'
+import type { WriteQueue } from './write-queue.ts'
 
 export interface OutboxOptions {
-  readonly journal: Journal
+  readonly writes: WriteQueue
   readonly publisher: Pick<Publishing, 'placeOf'>
   readonly targets: Pick<Targets, 'deliver'>
   /** Undefined once the signal has aborted. */
   readonly nextProducerId: () => Promise<number | undefined>
   readonly clock: Clock
   readonly signal: AbortSignal
-  /** The letter has left the outbox. `refusal` is null if it is in its topic. */
-  readonly onDone: (letter: Letter, refusal: string | null) => void
+  /** The item has left the outbox. `refusal` is null if it is in its topic. */
+  readonly onDone: (item: OutboxItem, refusal: string | null) => void
 }
 
-export type Letter = Values['letter'] & {
+export type OutboxItem = Values['outbox'] & {
   readonly bytes: number
   readonly waiting: OnAnswer[]
 }
 
-/** The letters for one partition. It is sending while it has any. */
+/** The items for one partition. It is sending while it has any. */
 interface Lane {
-  readonly letters: Letter[]
+  readonly items: OutboxItem[]
   bytes: number
   /** The one under way, or the last. Its producer id is -1 if the next needs a new one. */
   batch: Values['batch']
@@ -45,7 +45,7 @@ interface Lane {
 export class Outbox {
   readonly #options: OutboxOptions
   readonly #lanes = new Map<string, Lane>()
-  readonly #byClient = new Map<string, Set<Letter>>()
+  readonly #byClient = new Map<string, Set<OutboxItem>>()
   #lastSerial = 0
 
   constructor(options: OutboxOptions) {
@@ -61,92 +61,92 @@ export class Outbox {
       this.#laneOf(batch.place).batch = batch
       this.#lastSerial = Math.max(this.#lastSerial, batch.lastSerial)
     }
-    for (const [letter] of [...stored('letter')].sort(([a], [b]) => a.serial - b.serial)) {
-      this.#lastSerial = Math.max(this.#lastSerial, letter.serial)
-      this.#queue({ ...letter, bytes: messageBytes(fromStored(letter.message)), waiting: [] })
+    for (const [item] of [...stored('outbox')].sort(([a], [b]) => a.serial - b.serial)) {
+      this.#lastSerial = Math.max(this.#lastSerial, item.serial)
+      this.#queue({ ...item, bytes: messageBytes(fromStored(item.message)), waiting: [] })
     }
   }
 
-  lettersOf(clientId: string): ReadonlySet<Letter> | undefined {
+  itemsOf(clientId: string): ReadonlySet<OutboxItem> | undefined {
     return this.#byClient.get(clientId)
   }
 
-  /** `session` writes the letter with its own changes. */
+  /** `session` writes the item with its own changes. */
   post(
     message: Message,
-    from: Pick<Letter, 'clientId' | 'packetId'>,
+    from: Pick<OutboxItem, 'clientId' | 'packetId'>,
     session: { save(record: KeyValueRecord): void },
-  ): Letter | MqttError {
+  ): OutboxItem | MqttError {
     const found = this.#options.publisher.placeOf(message, from.clientId)
     if (found instanceof MqttError) return found
     const place = { topicId: found.topicId, partition: found.partition }
     if (from.packetId !== 0 && this.#laneOf(place).bytes > laneBytesMax) {
-      return new MqttError(reasons.quotaExceeded, 'Too many messages wait for the partition.')
+      return new MqttError(reasons.serverBusy, 'Too many messages wait for the partition.')
     }
     const [serial, timestampMs] = [++this.#lastSerial, this.#options.clock.nowMs()]
     const stored = { ...from, serial, place, timestampMs, message: toStored(message) }
-    session.save(record(['letter', serial], stored))
+    session.save(record(['outbox', serial], stored))
     return this.#queue({ ...stored, bytes: messageBytes(message), waiting: [] })
   }
 
   #laneOf(place: Place): Lane {
     const key = `${place.topicId}/${place.partition}`
     const batch = { place, producerId: -1, afterOffset: -1, lastSerial: 0 }
-    const lane = this.#lanes.get(key) ?? { letters: [], bytes: 0, batch }
+    const lane = this.#lanes.get(key) ?? { items: [], bytes: 0, batch }
     this.#lanes.set(key, lane)
     return lane
   }
 
-  #queue(letter: Letter): Letter {
-    const lane = this.#laneOf(letter.place)
-    const { clientId } = letter
-    this.#byClient.set(clientId, (this.#byClient.get(clientId) ?? new Set<Letter>()).add(letter))
-    lane.bytes += letter.bytes
-    if (lane.letters.push(letter) > 1) return letter
-    // Later, so that the letters that arrive or are loaded together share a batch.
+  #queue(item: OutboxItem): OutboxItem {
+    const lane = this.#laneOf(item.place)
+    const { clientId } = item
+    this.#byClient.set(clientId, (this.#byClient.get(clientId) ?? new Set<OutboxItem>()).add(item))
+    lane.bytes += item.bytes
+    if (lane.items.push(item) > 1) return item
+    // Later, so that the items that arrive or are loaded together share a batch.
     Promise.resolve()
       .then(() => this.#run(lane))
       .catch((error: unknown) => {
         if (!this.#options.signal.aborted) throw error
       })
-    return letter
+    return item
   }
 
   async #run(lane: Lane): Promise<void> {
-    const { journal, nextProducerId } = this.#options
+    const { writes, nextProducerId } = this.#options
     const key = ['batch', lane.batch.place.topicId, lane.batch.place.partition] as const
     let countMax = Number.POSITIVE_INFINITY
-    while (lane.letters.length > 0) {
+    while (lane.items.length > 0) {
       const { producerId: known, lastSerial: recorded } = lane.batch
-      let letters = lane.letters.filter(({ serial }) => serial <= recorded)
-      if (letters.length === 0) {
+      let items = lane.items.filter(({ serial }) => serial <= recorded)
+      if (items.length === 0) {
         const producerId = known >= 0 ? known : await nextProducerId()
         if (producerId === undefined) return
-        letters = firstBatch(lane.letters, countMax)
-        lane.batch = { ...lane.batch, producerId, lastSerial: letters.at(-1)?.serial ?? 0 }
-        journal.put([record(key, lane.batch)])
-        await new Promise<void>((resolve) => journal.afterCommit(resolve))
+        items = firstBatch(lane.items, countMax)
+        lane.batch = { ...lane.batch, producerId, lastSerial: items.at(-1)?.serial ?? 0 }
+        writes.put([record(key, lane.batch)])
+        await new Promise<void>((resolve) => writes.afterCommit(resolve))
       }
-      const refusal = await this.#send(lane, letters)
-      // A refused batch is halved until the letter at fault is alone.
-      countMax = refusal === null ? 2 * countMax : Math.ceil(letters.length / 2)
-      if (refusal !== null && letters.length > 1) continue
-      for (const letter of letters) this.#finish(lane, letter, refusal)
-      lane.letters.splice(0, letters.length)
-      const removals = letters.map(({ serial }) => record(['letter', serial], null))
-      journal.put([...removals, record(key, null)])
-      // Answers follow the removal: a letter that was reported as refused is never sent again.
+      const refusal = await this.#send(lane, items)
+      // A refused batch is halved until the item at fault is alone.
+      countMax = refusal === null ? 2 * countMax : Math.ceil(items.length / 2)
+      if (refusal !== null && items.length > 1) continue
+      for (const item of items) this.#finish(lane, item, refusal)
+      lane.items.splice(0, items.length)
+      const removals = items.map(({ serial }) => record(['outbox', serial], null))
+      writes.put([...removals, record(key, null)])
+      // Answers follow the removal: an item that was reported as refused is never sent again.
       const reason = refusal === null ? reasons.success : reasons.implementationSpecificError
-      for (const answer of letters.flatMap(({ waiting }) => waiting)) answer([reason])
+      for (const answer of items.flatMap(({ waiting }) => waiting)) answer([reason])
     }
   }
 
-  /** Returns why the partition refuses the letters; null once it has them. */
-  async #send(lane: Lane, letters: readonly Letter[]): Promise<string | null> {
+  /** Returns why the partition refuses the items; null once it has them. */
+  async #send(lane: Lane, items: readonly OutboxItem[]): Promise<string | null> {
     const { targets, signal } = this.#options
     const { place, producerId, afterOffset } = lane.batch
     const records = encodeBatch(
-      letters.map((one) => toRecord(fromStored(one.message), one.clientId, one.timestampMs)),
+      items.map((one) => toRecord(fromStored(one.message), one.clientId, one.timestampMs)),
       { producerId, producerEpoch: 0, baseSequence: 0 },
     )
     let refusal: string | null = null
@@ -161,19 +161,19 @@ export class Outbox {
     return refusal
   }
 
-  #finish(lane: Lane, letter: Letter, refusal: string | null): void {
-    const ofClient = this.#byClient.get(letter.clientId)
-    ofClient?.delete(letter)
-    if (ofClient?.size === 0) this.#byClient.delete(letter.clientId)
-    lane.bytes -= letter.bytes
-    this.#options.onDone(letter, refusal)
+  #finish(lane: Lane, item: OutboxItem, refusal: string | null): void {
+    const ofClient = this.#byClient.get(item.clientId)
+    ofClient?.delete(item)
+    if (ofClient?.size === 0) this.#byClient.delete(item.clientId)
+    lane.bytes -= item.bytes
+    this.#options.onDone(item, refusal)
   }
 }
 
-function firstBatch(letters: readonly Letter[], countMax: number): Letter[] {
+function firstBatch(items: readonly OutboxItem[], countMax: number): OutboxItem[] {
   let bytes = 0
-  return letters.filter((letter, index) => {
-    bytes += letter.bytes
+  return items.filter((item, index) => {
+    bytes += item.bytes
     return index === 0 || (index < countMax && bytes <= laneBatchBytes)
   })
 }

@@ -1,10 +1,10 @@
 // A node with sockets, as a shard sees it during one round. All that is sent to it waits for the
-// journal. Owns the flow control towards the node and each of its connections.
+// commit. Owns the flow control towards the node and each of its connections.
 
 import type { Message } from '@samsa/proto/mqtt/message'
 import { creditBytes, messageBytes, type Sender, type ToNode } from '../session/protocol.ts'
-import type { Journal } from './journal.ts'
 import { uncommittedBytesMax } from './limits.ts'
+import type { WriteQueue } from './write-queue.ts'
 
 interface Pumped {
   pump(): void
@@ -15,14 +15,14 @@ export class Peer {
   readonly incarnationId: string
   /** By attachment id. */
   readonly routes = new Map<number, Route>()
-  readonly #journal: Journal
+  readonly #writes: WriteQueue
   readonly #stalled = new Set<Pumped>()
   #uncommittedBytes = 0
 
-  constructor(sender: Sender<ToNode>, incarnationId: string, journal: Journal) {
+  constructor(sender: Sender<ToNode>, incarnationId: string, writes: WriteQueue) {
     this.sender = sender
     this.incarnationId = incarnationId
-    this.#journal = journal
+    this.#writes = writes
   }
 
   get #hasRoom(): boolean {
@@ -38,7 +38,7 @@ export class Peer {
 
   send(id: number, item: ToNode, message?: Message, bytes = 0): void {
     this.#uncommittedBytes += bytes
-    this.#journal.afterCommit(() => {
+    this.#writes.afterCommit(() => {
       this.#uncommittedBytes -= bytes
       this.sender.send(id, item, message)
       if (this.#stalled.size > 0) this.onRoom()
@@ -62,6 +62,7 @@ export class Route {
   readonly clientId: string
   readonly receiveMax: number
   credit = creditBytes
+  isEnded = false
 
   constructor(peer: Peer, to: Pick<Route, 'id' | 'key' | 'clientId' | 'receiveMax'>) {
     this.peer = peer
@@ -82,6 +83,7 @@ export class Route {
   }
 
   end(reason: number, text: string): void {
+    this.isEnded = true
     this.send({ type: 'end', reason, text })
   }
 }

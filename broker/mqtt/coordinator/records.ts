@@ -1,5 +1,6 @@
 // The records of the sessions' topic, a stored format: keys are JSON arrays that begin with a type,
-// and values are JSON. The last value of a key counts. Unknown types are left alone.
+// and values are JSON. The last value of a key counts. Unknown types are left alone, and the shard
+// serves without them: a new type or field that matters needs a higher `samsa.mqtt.version`.
 
 import type { Message } from '@samsa/proto/mqtt/message'
 import type { KeyValueRecord, PartitionWriter } from '../../coordinator/partition-writer.ts'
@@ -34,7 +35,7 @@ export interface MemberState {
 }
 
 /** A message to a client that is not acknowledged. */
-export interface Flight {
+export interface Unacked {
   readonly packetId: number
   readonly qos: 1 | 2
   readonly retain: boolean
@@ -53,11 +54,11 @@ export interface Values {
   readonly subscription: Subscribed
   /** These two by key and client id. */
   readonly member: MemberState
-  readonly flights: { sent: Flight[]; retainedAt: Positions; received: readonly number[] }
+  readonly inFlight: { sent: Unacked[]; retainedAt: Positions; received: readonly number[] }
   /** The membership of a session that has ended, until the share's shard has ended it, too. */
   readonly leaving: Required<EndCall>
   /** By serial: a will (packet id 0) or a message of QoS 2 on its way to a topic. */
-  readonly letter: {
+  readonly outbox: {
     readonly serial: number
     readonly place: Place
     readonly clientId: string
@@ -65,7 +66,7 @@ export interface Values {
     readonly timestampMs: number
     readonly message: StoredMessage
   }
-  /** By place: its letters up to a serial are one batch, which may have been appended. */
+  /** By place: its items up to a serial are one batch, which may have been appended. */
   readonly batch: { place: Place; producerId: number; afterOffset: number; lastSerial: number }
 }
 

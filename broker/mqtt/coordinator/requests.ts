@@ -11,7 +11,6 @@ import type { Router } from '../session/router.ts'
 import type { Requested } from '../session/subscriptions.ts'
 import type { OnAnswer } from '../session/terms.ts'
 import type { Member } from './entry.ts'
-import { receivedMax } from './limits.ts'
 import type { Outbox } from './outbox.ts'
 
 export interface RequestHost {
@@ -47,7 +46,7 @@ export function carryOut(
       assert(message !== undefined, 'a publish has a message')
       return publish(asked, request.packetId, message)
     case 'release': {
-      const wasKnown = member.flights?.freeReceived(request.packetId)
+      const wasKnown = member.inFlight?.freeReceived(request.packetId)
       return answer([wasKnown ? reasons.success : reasons.packetIdentifierNotFound])
     }
     default:
@@ -67,7 +66,7 @@ function change(
     // Without a stored position, the next leader would read the source from its origin.
     if (Object.keys(reached).some((source) => !(source in host.positions))) host.checkpoint()
     answer(apply(reached))
-    member.flights?.pump()
+    member.inFlight?.pump()
   })
 }
 
@@ -76,7 +75,7 @@ function join(asked: Asked, share: Requested): void {
   const { member, answer } = asked
   const filter = sharedOf(share.filter)?.filter ?? share.filter
   member.update({ share })
-  if (member.entry.session?.subscriptions.has(filter)) return answer([share.qos])
+  if (member.entry.session?.subscriptions.get(filter)) return answer([share.qos])
   const options = { noLocal: false, retainAsPublished: true, identifier: 0 }
   change(asked, [filter], (positions) => {
     const all = { ...options, filter, qos: 2, retainHandling: 2 } as const
@@ -89,19 +88,23 @@ function join(asked: Asked, share: Requested): void {
 }
 
 function publish({ host, member, answer }: Asked, packetId: number, message: Message): void {
-  const { entry, flights, state } = member
+  const { entry, inFlight, state, route } = member
   const { clientId } = state.actor
-  assert(flights !== null, 'only a stored session takes publishes')
-  if (flights.received.includes(packetId)) {
-    const letters = [...(host.outbox.lettersOf(clientId) ?? [])]
-    const letter = letters.findLast((one) => one.packetId === packetId)
-    if (letter === undefined) answer([reasons.success])
-    else letter.waiting.push(answer)
+  assert(inFlight !== null, 'only a stored session takes publishes')
+  if (inFlight.hasReceived(packetId)) {
+    const items = [...(host.outbox.itemsOf(clientId) ?? [])]
+    const item = items.findLast((one) => one.packetId === packetId)
+    if (item === undefined) answer([reasons.success])
+    else item.waiting.push(answer)
     return
   }
-  if (flights.received.length >= receivedMax) return answer([reasons.quotaExceeded])
-  const letter = host.outbox.post(message, { clientId, packetId }, entry)
-  if (letter instanceof MqttError) return answer([letter.reason])
-  letter.waiting.push(answer)
-  flights.holdReceived(packetId)
+  // Once one is put off, the later ones must not overtake it: the client will repeat them all.
+  if (route?.isEnded) return answer([])
+  const item = host.outbox.post(message, { clientId, packetId }, entry)
+  if (item instanceof MqttError) {
+    if (item.reason === reasons.serverBusy) route?.end(item.reason, item.message)
+    return answer([item.reason])
+  }
+  item.waiting.push(answer)
+  inFlight.holdReceived(packetId)
 }

@@ -24,13 +24,13 @@ import {
 import { Router, type RouterOptions } from '../session/router.ts'
 import type { OnAnswer } from '../session/terms.ts'
 import type { Entry, Member } from './entry.ts'
-import { Journal } from './journal.ts'
 import { checkpointMs, checkpointMsPerSession, stalledMs, sweepMs } from './limits.ts'
-import { type Letter, Outbox } from './outbox.ts'
+import { Outbox, type OutboxItem } from './outbox.ts'
 import { Peer, Route } from './peer.ts'
 import { type Connection, readStored, record } from './records.ts'
 import { carryOut, type RequestHost } from './requests.ts'
-import { Roster, type RosterHost } from './roster.ts'
+import { SessionTable, type TableHost } from './session-table.ts'
+import { WriteQueue } from './write-queue.ts'
 
 export interface ShardOptions extends RouterOptions {
   readonly image: () => MetadataImage
@@ -44,13 +44,13 @@ const recordsPerSlice = 500
 /** Failures in a row for each warning. */
 const warnEvery = 50
 
-export class Shard implements RosterHost, RequestHost {
+export class Shard implements TableHost, RequestHost {
   readonly leaderEpoch: number
   readonly clock: Clock
   readonly router: Router
-  readonly journal: Journal
+  readonly writes: WriteQueue
   readonly outbox: Outbox
-  readonly roster: Roster
+  readonly table: SessionTable
   readonly unsaved = new Set<Entry>()
   positions: Positions = {}
   /** False while it loads, and while it cannot write. */
@@ -72,10 +72,10 @@ export class Shard implements RosterHost, RequestHost {
     this.leaderEpoch = leaderEpoch
     this.clock = clock
     this.router = new Router(options)
-    this.roster = new Roster(this, leaderEpoch)
-    this.journal = new Journal((records) => this.#append(records), signal)
+    this.table = new SessionTable(this, leaderEpoch)
+    this.writes = new WriteQueue((records) => this.#append(records), signal)
     this.outbox = new Outbox({
-      journal: this.journal,
+      writes: this.writes,
       publisher,
       targets: new Targets({
         append: (request) => publisher.appendOnce(request),
@@ -85,7 +85,7 @@ export class Shard implements RosterHost, RequestHost {
       nextProducerId: () => this.#retry('get a producer id', () => producerIds.next()),
       clock,
       signal,
-      onDone: (letter, refusal) => this.#onLetterDone(letter, refusal),
+      onDone: (item, refusal) => this.#onLeftOutbox(item, refusal),
     })
   }
 
@@ -118,7 +118,7 @@ export class Shard implements RosterHost, RequestHost {
     const stored = await this.#retry('load', read)
     if (stored === undefined) return
     let count = 0
-    for (const _ of this.roster.load(stored)) {
+    for (const _ of this.table.load(stored)) {
       if (++count % recordsPerSlice === 0) await nextIteration()
     }
     if (signal.aborted) return
@@ -149,7 +149,7 @@ export class Shard implements RosterHost, RequestHost {
     this.#timer = this.#options.timers.schedule(sweepMs, () => this.#sweep())
     this.isServing = this.clock.monotonicMs() - this.#writingSinceMs < stalledMs
     if (!this.isServing) return this.#endRounds()
-    this.roster.sweep()
+    this.table.sweep()
     const intervalMs = checkpointMs + checkpointMsPerSession * this.unsaved.size
     if (this.clock.monotonicMs() - this.#checkpointed.atMs >= intervalMs) this.checkpoint()
   }
@@ -161,8 +161,8 @@ export class Shard implements RosterHost, RequestHost {
     const before = this.#checkpointed
     this.#checkpointed = { atMs: this.clock.monotonicMs(), json: JSON.stringify(positions) }
     if (before.json === this.#checkpointed.json) return
-    this.journal.put([record(['positions'], positions)])
-    this.journal.afterCommit(() => {
+    this.writes.put([record(['positions'], positions)])
+    this.writes.afterCommit(() => {
       this.positions = positions
     })
   }
@@ -171,7 +171,7 @@ export class Shard implements RosterHost, RequestHost {
     const peer = this.#peers.get(link)
     if (envelope.type === 'open') {
       this.onLost(link)
-      const opened = new Peer(new Sender(link, envelope), envelope.incarnationId, this.journal)
+      const opened = new Peer(new Sender(link, envelope), envelope.incarnationId, this.writes)
       this.#peers.set(link, opened)
       link.send({ type: 'opened', ...opened.sender.round })
     } else if (envelope.type === 'batch' && peer?.sender.round.round === envelope.round) {
@@ -186,7 +186,7 @@ export class Shard implements RosterHost, RequestHost {
   }
 
   onLost(link: SessionLink): void {
-    for (const route of this.#peers.get(link)?.routes.values() ?? []) this.roster.detach(route)
+    for (const route of this.#peers.get(link)?.routes.values() ?? []) this.table.detach(route)
     this.#peers.delete(link)
   }
 
@@ -196,21 +196,21 @@ export class Shard implements RosterHost, RequestHost {
       const key = item.share?.filter ?? clientKey(clientId)
       const route = new Route(peer, { id, key, clientId, receiveMax: item.receiveMax })
       peer.routes.set(id, route)
-      return this.roster.attach(route, item, message)
+      return this.table.attach(route, item, message)
     }
     const route = peer.routes.get(id)
     if (route === undefined) return
-    const member = this.roster.memberAt(route)
+    const member = this.table.memberAt(route)
     if (item.type === 'credit') {
       route.credit += item.bytes
-      return member?.flights?.pump()
+      return member?.inFlight?.pump()
     }
-    if (item.type !== 'request') return member?.flights?.acknowledge(item.type, item.packetId)
+    if (item.type !== 'request') return member?.inFlight?.acknowledge(item.type, item.packetId)
     const { serial, request } = item
     const answer: OnAnswer = (reasons) => route.send({ type: 'answer', serial, reasons })
     if (request.type === 'close') {
       peer.routes.delete(id)
-      this.roster.close(route, request)
+      this.table.close(route, request)
       answer([])
     } else if (member === undefined) answer([])
     else carryOut({ host: this, member, answer }, request, message)
@@ -221,8 +221,8 @@ export class Shard implements RosterHost, RequestHost {
     return broker?.incarnationId === incarnationId && !broker.fenced
   }
 
-  hasLetters(clientId: string): boolean {
-    return this.outbox.lettersOf(clientId) !== undefined
+  isInOutbox(clientId: string): boolean {
+    return this.outbox.itemsOf(clientId) !== undefined
   }
 
   postWill({ entry, state: { actor } }: Member, will: Message): void {
@@ -232,13 +232,13 @@ export class Shard implements RosterHost, RequestHost {
     if (posted instanceof MqttError) this.#warnRefused(actor.clientId, posted.message)
   }
 
-  #onLetterDone({ clientId, packetId }: Letter, refusal: string | null): void {
+  #onLeftOutbox({ clientId, packetId }: OutboxItem, refusal: string | null): void {
     const whose = { key: clientKey(clientId), clientId }
     if (refusal !== null) {
       if (packetId === 0) this.#warnRefused(clientId, refusal)
-      else this.roster.member(whose)?.flights?.freeReceived(packetId)
+      else this.table.member(whose)?.inFlight?.freeReceived(packetId)
     }
-    this.roster.admit(whose)
+    this.table.admit(whose)
   }
 
   #warnRefused(clientId: string, reason: string): void {
@@ -251,9 +251,9 @@ export class Shard implements RosterHost, RequestHost {
     entry?.save(record(key, call))
     const end = async () => {
       await this.#retry('leave a shared subscription', () => this.#options.endElsewhere(call))
-      this.journal.put([record(key, null)])
+      this.writes.put([record(key, null)])
     }
     // Never rejects.
-    this.journal.afterCommit(() => void end())
+    this.writes.afterCommit(() => void end())
   }
 }

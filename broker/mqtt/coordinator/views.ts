@@ -32,7 +32,7 @@ function viewOf(
   info: Omit<SessionInfo, 'subscriptions' | 'queued'>,
 ): SessionView {
   const describe = () => {
-    const all = [...(session?.subscriptions.values() ?? [])]
+    const all = session?.subscriptions.values() ?? []
     const subscriptions = all.map(({ filter, qos }) => ({ filter, qos }))
     return { ...info, subscriptions, queued: recordCount(session?.backlog ?? []) }
   }

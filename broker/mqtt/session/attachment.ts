@@ -6,7 +6,7 @@ import type { Message } from '@samsa/proto/mqtt/message'
 import { MqttError } from '@samsa/proto/mqtt/reasons'
 import { assert, assertNever } from '../../runtime/assert.ts'
 import { type Accepted, creditBytes, messageBytes, type Request, type ToNode } from './protocol.ts'
-import type { Attached, ShardLine } from './shard-line.ts'
+import type { Attached, ShardClient } from './shard-client.ts'
 import type { Requested } from './subscriptions.ts'
 import type { ConnectRequest, OnAnswer } from './terms.ts'
 import type { Remote, Window } from './window.ts'
@@ -29,9 +29,9 @@ interface Pending {
 export class Attachment implements Attached, Remote {
   readonly share: Requested | null
   readonly #owner: AttachmentOwner
-  readonly #line: ShardLine
+  readonly #shardClient: ShardClient
   readonly #id: number
-  #mode: 'clean' | 'resume' | 'continue' | 'remind'
+  #mode: 'clean' | 'resume' | 'reattach' | 'reregister'
   #wasSent = false
   #isClosing = false
   #pending: Map<number, Pending> | null = null
@@ -39,13 +39,18 @@ export class Attachment implements Attached, Remote {
   #deliveredCount = 0
   #owedBytes = 0
 
-  constructor(owner: AttachmentOwner, line: ShardLine, share: Requested | null, isClean: boolean) {
+  constructor(
+    owner: AttachmentOwner,
+    shardClient: ShardClient,
+    share: Requested | null,
+    isClean: boolean,
+  ) {
     this.share = share
     this.#owner = owner
-    this.#line = line
+    this.#shardClient = shardClient
     this.#mode = isClean ? 'clean' : 'resume'
-    this.#id = line.add(this)
-    if (line.isOpen) this.onRound()
+    this.#id = shardClient.add(this)
+    if (shardClient.isOpen) this.onRound()
   }
 
   get #isNew(): boolean {
@@ -62,7 +67,7 @@ export class Attachment implements Attached, Remote {
       share: this.share,
       epoch,
       // A connection that has ended must not take a session over.
-      mode: this.#isClosing ? 'continue' : this.#mode,
+      mode: this.#isClosing ? 'reattach' : this.#mode,
       expirySeconds,
       receiveMax,
       willDelaySeconds: will?.delaySeconds ?? 0,
@@ -70,7 +75,7 @@ export class Attachment implements Attached, Remote {
     } as const
     this.#wasSent = true
     this.#owedBytes = 0
-    this.#line.send(this.#id, attach, will ?? undefined)
+    this.#shardClient.send(this.#id, attach, will ?? undefined)
     this.#sendPending()
   }
 
@@ -87,14 +92,14 @@ export class Attachment implements Attached, Remote {
 
   #send(serial: number, { request, message }: Pending): void {
     if (this.#isNew && request.type !== 'close') return
-    this.#line.send(this.#id, { type: 'request', serial, request }, message)
+    this.#shardClient.send(this.#id, { type: 'request', serial, request }, message)
   }
 
   close(how: { sendsWill: boolean; expirySeconds: number }, onClosed?: () => void): void {
     if (this.#isClosing) return onClosed?.()
     this.#isClosing = true
     const remove = () => {
-      this.#line.remove(this.#id)
+      this.#shardClient.remove(this.#id)
       this.#abandon()
       onClosed?.()
     }
@@ -135,7 +140,7 @@ export class Attachment implements Attached, Remote {
         return
       case 'end':
         if (this.#isClosing) return
-        this.#mode = 'continue'
+        this.#mode = 'reattach'
         this.#owner.end(new MqttError(item.reason, item.text))
         return this.#abandon()
       default:
@@ -145,18 +150,18 @@ export class Attachment implements Attached, Remote {
 
   #onAccepted(accepted: Accepted): void {
     if (!this.#isNew || this.#isClosing) return
-    this.#mode = accepted.isHosted || this.#owner.request.will !== null ? 'continue' : 'remind'
+    this.#mode = accepted.isHosted || this.#owner.request.will !== null ? 'reattach' : 'reregister'
     this.#sendPending()
     if (this.share === null) this.#owner.onAccepted(accepted)
   }
 
   onAcknowledged(type: 'received' | 'done', packetId: number): void {
-    this.#line.send(this.#id, { type, packetId })
+    this.#shardClient.send(this.#id, { type, packetId })
   }
 
   giveCredit(): void {
     if (this.#owedBytes < creditBytes / 4 || !this.#owner.window.isClearFor(this)) return
-    this.#line.send(this.#id, { type: 'credit', bytes: this.#owedBytes })
+    this.#shardClient.send(this.#id, { type: 'credit', bytes: this.#owedBytes })
     this.#owedBytes = 0
   }
 }

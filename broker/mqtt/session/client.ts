@@ -11,7 +11,7 @@ import { ownPacketIdMax, shareFilterLengthMax, sharePacketIds, sharesMax } from 
 import { type Accepted, clientKey } from './protocol.ts'
 import type { Router } from './router.ts'
 import { type Receiver, Session } from './session.ts'
-import type { ShardLine } from './shard-line.ts'
+import type { ShardClient } from './shard-client.ts'
 import type { Requested, Terms } from './subscriptions.ts'
 import type { AckType, ClientSession, ClientSocket, ConnectRequest, OnAnswer } from './terms.ts'
 import { Window } from './window.ts'
@@ -21,7 +21,7 @@ export interface ClientHost {
   readonly publisher: Pick<Publishing, 'publish'>
   /** The clients whose sessions run on this node. */
   readonly local: Set<Client>
-  lineFor(key: string): ShardLine
+  shardClientFor(key: string): ShardClient
 }
 
 export class Client implements ClientSession, AttachmentOwner, Receiver {
@@ -45,8 +45,8 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     this.window = new Window(socket, request.receiveMax)
     this.#host = host
     this.#socket = socket
-    const line = host.lineFor(clientKey(request.actor.clientId))
-    this.#own = new Attachment(this, line, null, request.cleanStart)
+    const shardClient = host.shardClientFor(clientKey(request.actor.clientId))
+    this.#own = new Attachment(this, shardClient, null, request.cleanStart)
   }
 
   get actor(): Actor {
@@ -121,7 +121,8 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     const { filter } = share
     this.#shares ??= new Map()
     const attachment =
-      this.#shares.get(filter) ?? new Attachment(this, this.#host.lineFor(filter), share, isClean)
+      this.#shares.get(filter) ??
+      new Attachment(this, this.#host.shardClientFor(filter), share, isClean)
     this.#shares.set(filter, attachment)
     attachment.ask({ type: 'subscribe', subscriptions: [share] }, onJoined)
   }

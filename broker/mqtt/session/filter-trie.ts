@@ -1,23 +1,25 @@
 // Finds the filters that match a name, without visiting the others. Each filter has a value for
 // each of its subscribers. Pure.
 
-interface Level<Key, Value> {
-  children: Map<string, Level<Key, Value>> | null
-  subscribers: Map<Key, Value> | null
+import { SmallMap } from './small-map.ts'
+
+interface Level<Key, Value extends object> {
+  children: SmallMap<string, Level<Key, Value>> | null
+  subscribers: SmallMap<Key, Value> | null
 }
 
-export class FilterTrie<Key, Value> {
+export class FilterTrie<Key, Value extends object> {
   readonly #root: Level<Key, Value> = { children: null, subscribers: null }
 
   set(filter: string, key: Key, value: Value): void {
     let level = this.#root
     for (const text of filter.split('/')) {
-      level.children ??= new Map()
+      level.children ??= new SmallMap()
       const child = level.children.get(text) ?? { children: null, subscribers: null }
       level.children.set(text, child)
       level = child
     }
-    level.subscribers ??= new Map()
+    level.subscribers ??= new SmallMap()
     level.subscribers.set(key, value)
   }
 
@@ -35,13 +37,18 @@ export class FilterTrie<Key, Value> {
   }
 
   /** The subscribers of each filter that matches. */
-  match(name: string): ReadonlyMap<Key, Value>[] {
-    const found: Map<Key, Value>[] = []
+  match(name: string): SmallMap<Key, Value>[] {
+    const found: SmallMap<Key, Value>[] = []
     this.#collect(this.#root, name, 0, found)
     return found
   }
 
-  #collect(level: Level<Key, Value>, name: string, at: number, found: Map<Key, Value>[]): void {
+  #collect(
+    level: Level<Key, Value>,
+    name: string,
+    at: number,
+    found: SmallMap<Key, Value>[],
+  ): void {
     const { children, subscribers } = level
     if (at > name.length && subscribers !== null) found.push(subscribers)
     if (children === null) return
@@ -58,7 +65,7 @@ export class FilterTrie<Key, Value> {
   }
 
   /** The subscribers of each filter. */
-  *all(level = this.#root): Generator<ReadonlyMap<Key, Value>> {
+  *all(level = this.#root): Generator<SmallMap<Key, Value>> {
     if (level.subscribers !== null) yield level.subscribers
     for (const child of level.children?.values() ?? []) yield* this.all(child)
   }

@@ -35,8 +35,8 @@ export interface Attach {
   readonly share: Requested | null
   /** Orders the connections of a client id. 0 until its own session has accepted this one. */
   readonly epoch: number
-  /** `continue` needs a stored connection. `remind` is for one that was never stored. */
-  readonly mode: 'clean' | 'resume' | 'continue' | 'remind'
+  /** `reattach` needs a stored connection. `reregister` is for one that was never stored. */
+  readonly mode: 'clean' | 'resume' | 'reattach' | 'reregister'
   readonly expirySeconds: number
   readonly receiveMax: number
   /** The will is the item's message. */

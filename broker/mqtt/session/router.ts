@@ -18,6 +18,8 @@ export interface RouterOptions {
   readonly feed: Feed
   readonly rights: Pick<Rights, 'mayReceive' | 'mayPublish'>
   readonly clock: Clock
+  /** For expiry: wall time that one wrong clock cannot advance (peer/cluster-time.ts). */
+  readonly reachedMs: () => number
   readonly timers: Timers
   readonly events: Logger
   readonly admit: (bytes: number) => boolean
@@ -68,7 +70,7 @@ export class Router implements SessionHost {
   }
 
   nowMs(): number {
-    return this.#options.clock.nowMs()
+    return this.#options.reachedMs()
   }
 
   mayReceive(actor: Actor, { name, topic }: LogMessage): boolean {
@@ -125,7 +127,8 @@ export class Router implements SessionHost {
     const { feed } = this.#options
     const wanted = new Set<SourceId>()
     const { length } = feed.sources()
-    for (const [first] of this.trie.all()) {
+    for (const subscribers of this.trie.all()) {
+      const [first] = subscribers.entries()
       for (const source of feed.sources(first?.[1].filter)) wanted.add(source)
       if (wanted.size === length) break
     }
@@ -158,8 +161,8 @@ export class Router implements SessionHost {
 
   async #onPage(source: SourceId, followed: Followed, page: Page): Promise<void> {
     if (page.from < followed.position) {
-      const sessions = new Set([...this.trie.all()].flatMap((each) => [...each.keys()]))
-      for (const session of sessions) session.truncate(source, page.from)
+      const sessions = new Map([...this.trie.all()].flatMap((each) => [...each.entries()]))
+      for (const session of sessions.keys()) session.truncate(source, page.from)
     } else if (followed.position >= 0) this.onLost(page.from - followed.position)
     const nowMs = this.nowMs()
     for (const stored of page.messages) {
@@ -181,13 +184,15 @@ export class Router implements SessionHost {
     this.#steps += 1 + (first?.size ?? 0)
     if (first === undefined) return
     if (found.length === 1) {
-      for (const [session, subscription] of first) session.offer(source, message, [subscription])
+      for (const [session, subscription] of first.entries()) {
+        session.offer(source, message, [subscription])
+      }
       return
     }
     const bySession = new Map<Session, Subscribed[]>()
     for (const subscribers of found) {
       this.#steps += subscribers.size
-      for (const [session, subscription] of subscribers) {
+      for (const [session, subscription] of subscribers.entries()) {
         const matching = bySession.get(session)
         if (matching === undefined) bySession.set(session, [subscription])
         else matching.push(subscription)

@@ -28,6 +28,7 @@ import {
 } from './backlog.ts'
 import type { FilterTrie } from './filter-trie.ts'
 import { sessionBytesMax } from './limits.ts'
+import { SmallMap } from './small-map.ts'
 import {
   type Requested,
   type Subscribed,
@@ -70,7 +71,7 @@ export interface SessionHost {
 }
 
 export class Session {
-  readonly subscriptions = new Map<string, Subscribed>()
+  readonly subscriptions = new SmallMap<string, Subscribed>()
   backlog: Backlog = []
   /** Rises with each SUBSCRIBE. */
   version = 0
@@ -115,20 +116,21 @@ export class Session {
   /** A shared subscription is only remembered here: it is a session of its own. */
   add(subscription: Subscribed): void {
     const { filter, block } = subscription
-    if (!this.subscriptions.has(filter)) this.#subscriptionBytes += subscriptionBytes(filter)
+    if (!this.subscriptions.get(filter)) this.#subscriptionBytes += subscriptionBytes(filter)
     this.subscriptions.set(filter, subscription)
     if (block === undefined) this.#host.trie.set(filter, this, subscription)
   }
 
   unsubscribe(filter: string): number {
-    if (!this.subscriptions.delete(filter)) return reasons.noSubscriptionExisted
+    if (!this.subscriptions.get(filter)) return reasons.noSubscriptionExisted
+    this.subscriptions.delete(filter)
     this.#subscriptionBytes -= subscriptionBytes(filter)
     this.#host.trie.delete(filter, this)
     return reasons.success
   }
 
   end(): void {
-    for (const filter of this.subscriptions.keys()) this.unsubscribe(filter)
+    for (const { filter } of this.subscriptions.values()) this.unsubscribe(filter)
     this.backlog = []
     this.dropPage()
   }
@@ -146,7 +148,8 @@ export class Session {
   offer(source: SourceId, message: LogMessage, matching: readonly Subscribed[]): void {
     if (this.#owner.isNew?.(source, message.offset) === false) return
     const terms = this.#termsOf(message, matching)
-    if (terms === null || (this.backlog.length === 0 && this.#deal(message, terms, source))) return
+    if (terms === null || (this.backlog.length === 0 && this.#dispatch(message, terms, source)))
+      return
     if (terms.qos === 0 && !this.#owner.receivers.some(isOnline)) return
     append(this.backlog, source, message.offset, this.version)
     this.#owner.onBacklogChanged?.()
@@ -178,7 +181,7 @@ export class Session {
   }
 
   /** False if the message must wait. One that no receiver may read is skipped. */
-  #deal(message: LogMessage, terms: Terms, origin: Origin): boolean {
+  #dispatch(message: LogMessage, terms: Terms, origin: Origin): boolean {
     const { receivers } = this.#owner
     let isReadable = false
     for (let tried = 0; tried < receivers.length; tried++) {
@@ -222,7 +225,7 @@ export class Session {
       range.from = next.offset
       const terms = this.#termsOf(next, this.matching(next.name, range.version))
       const message = terms && unexpired(next, nowMs)
-      if (terms && message && !this.#deal(message, terms, range.source)) return false
+      if (terms && message && !this.#dispatch(message, terms, range.source)) return false
     }
     range.from = page.to
     if (range.from >= range.to) this.backlog.shift()
@@ -262,7 +265,7 @@ export class Session {
       const terms = this.#termsOf(first, [subscription])
       const message = unexpired(first, this.#host.nowMs())
       const isSkipped = terms === null || message === null
-      if (!isSkipped && !this.#deal(message, { ...terms, retain: true }, cursor.positions)) {
+      if (!isSkipped && !this.#dispatch(message, { ...terms, retain: true }, cursor.positions)) {
         return false
       }
       cursor.after = first.name
@@ -275,7 +278,8 @@ export class Session {
     this.#retained = null
     cursor.after = next ?? ''
     if (next === null) cursor.filters.shift()
-    if (cursor.filters.length === 0) this.backlog.shift()
+    // Unlike `shift`, this leaves an idle session no spare capacity.
+    if (cursor.filters.length === 0) this.backlog = this.backlog.slice(1)
     return true
   }
 

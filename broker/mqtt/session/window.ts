@@ -49,7 +49,7 @@ export class Window {
     return this.#socket.hasRoom
   }
 
-  /** For the session on this node. It may join a line, or busy shares would starve it. */
+  /** For the session on this node. It may queue one, or busy shares would starve it. */
   hasRoom(qos: Qos): boolean {
     return this.isClearFor(null) && (this.#fits(qos) || this.#waiting.length > 0)
   }

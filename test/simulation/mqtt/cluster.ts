@@ -1,5 +1,5 @@
-// Three nodes that run the real `Sessions` and the gateway's connections, on simulated time, streams,
-// metadata and logs.
+// Three nodes that run the real `Sessions` and the gateway's connections, on simulated time,
+// streams, metadata and logs.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
@@ -74,7 +74,7 @@ export class Cluster {
     const untilMs = this.events.nowMs + durationMs
     this.events.after(durationMs, () => {})
     do {
-      // One turn for a journal, and one for its senders.
+      // One turn for a write queue, and one for its senders.
       await drain()
       await drain()
       if (this.#faults.length > 0) throw this.#faults[0]
@@ -157,6 +157,7 @@ export class Cluster {
       producerIds: { next: () => call(() => ++this.#lastId, 'unsure') },
       rights: { mayPublish: () => true, mayReceive: () => true },
       clock: { nowMs: () => Math.floor(process.nowMs), monotonicMs: () => process.nowMs },
+      reachedMs: () => process.nowMs,
       timers: process,
       events: this.#logger,
       registry,

@@ -1,5 +1,5 @@
-// A client that follows the standard, with its sockets. It notes what its application gets, and what
-// the server does wrong on a connection.
+// A client that follows the standard, with its sockets. It notes what its application gets, and
+// what the server does wrong on a connection.
 
 import type { Delivery, Message, Qos, Subscription } from '@samsa/proto/mqtt/message'
 import type { MqttError } from '@samsa/proto/mqtt/reasons'

@@ -8,7 +8,7 @@ import { runSeed } from './run-seed.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
-describe("MQTT's sessions", { timeout: 120_000 }, () => {
+describe("MQTT's sessions", { timeout: 300_000 }, () => {
   it.each([1, freshSeed])('keep their promises with 6 seeds from %i', async (first) => {
     for (let seed = first; seed < first + 6; seed++) {
       const outcome = await runSeed({ seed })

@@ -117,7 +117,7 @@ it('refuses only the bad message of a batch, and frees its packet id', async () 
   expect([logged(cluster).join(''), device.refused]).toEqual(['123456', ['invalid']])
 })
 
-it('holds a shared message for a member that may read it, and ends with the last member', async () => {
+it('holds a shared message for a member that may read it; ends with the last one', async () => {
   const cluster = new Cluster(1, {
     rights: { mayPublish: () => true, mayReceive: ({ clientId }) => clientId === 'allowed' },
   })
@@ -154,4 +154,12 @@ it('refuses sessions and subscriptions without memory', async () => {
   const clean = await subscriber(cluster, 'two', 'a', { expirySeconds: 0 })
   expect(stored.socket.reason).toBe(reasons.quotaExceeded)
   expect(clean.socket.granted).toEqual([reasons.quotaExceeded])
+})
+
+it("expires no session by its own node's clock alone", async () => {
+  const cluster = new Cluster(1, { reachedMs: () => 0 })
+  const device = await subscriber(cluster, 'one', 'a', { expirySeconds: 1 })
+  device.socket.close()
+  await cluster.run(3_000)
+  expect(listed(cluster)).toEqual(['one'])
 })

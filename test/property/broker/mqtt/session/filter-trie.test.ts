@@ -11,14 +11,14 @@ const filters = fc.uniqueArray(path('a', '', '$s', '+', '#').filter((one) => !/#
 
 it('matches like single filters, also after deletions', () => {
   const property = fc.property(filters, filters, path('a', '', '$s'), (added, deleted, name) => {
-    const trie = new FilterTrie<string, null>()
-    for (const filter of added) trie.set(filter, filter, null)
+    const trie = new FilterTrie<string, { filter: string }>()
+    for (const filter of added) trie.set(filter, filter, { filter })
     for (const filter of deleted) trie.delete(filter, filter)
     const expected = added.filter((filter) => !deleted.includes(filter) && matches(filter, name))
     expect(
       trie
         .match(name)
-        .flatMap((found) => [...found.keys()])
+        .flatMap((found) => found.values().map(({ filter }) => filter))
         .sort(),
     ).toEqual(expected.sort())
   })

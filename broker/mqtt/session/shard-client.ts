@@ -1,4 +1,4 @@
-// This node's line to one shard of the coordinator: finds its leader, and opens a new round after
+// This node's client of one shard of the coordinator: finds its leader, and opens a new round after
 // every failure. Owns the attachments to that shard.
 
 import type { Message } from '@samsa/proto/mqtt/message'
@@ -14,7 +14,7 @@ import {
   type ToShard,
 } from './protocol.ts'
 
-export interface ShardLineOptions {
+export interface ShardClientOptions {
   readonly shard: number
   readonly incarnationId: string
   /** Null while the shard has no leader. */
@@ -28,8 +28,8 @@ export interface Attached {
   receive(item: ToNode, message?: Message): void
 }
 
-export class ShardLine {
-  readonly #options: ShardLineOptions
+export class ShardClient {
+  readonly #options: ShardClientOptions
   readonly #attached = new Map<number, Attached>()
   #sender: Sender<ToShard> | null = null
   #isOpen = false
@@ -37,7 +37,7 @@ export class ShardLine {
   #lastRound = 0
   #lastId = 0
 
-  constructor(options: ShardLineOptions) {
+  constructor(options: ShardClientOptions) {
     this.#options = options
   }
 

@@ -3,38 +3,38 @@
 
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { unexpired } from '../feed/records.ts'
-import type { LogMessage, Positions } from '../feed/terms.ts'
+import type { LogMessage, Positions, SourceId } from '../feed/terms.ts'
 import type { Actor } from '../rights.ts'
 import { ownPacketIdMax, sharePacketIds } from '../session/limits.ts'
 import type { Progress } from '../session/protocol.ts'
 import type { Origin, Receiver, Session, SessionHost } from '../session/session.ts'
 import { type Terms, termsOf } from '../session/subscriptions.ts'
-import { flightsMax, shareFlightsMax } from './limits.ts'
+import { inFlightMax, shareInFlightMax } from './limits.ts'
 import type { Route } from './peer.ts'
-import type { Flight, MemberState, Values } from './records.ts'
+import type { MemberState, Unacked, Values } from './records.ts'
 
-export interface FlightsOwner {
+export interface InFlightOwner {
   readonly state: MemberState
   readonly route: Route | null
   /** `later`: nobody is told of the change, so the next checkpoint is soon enough. */
-  saveFlights(when: 'now' | 'later'): void
+  saveInFlight(when: 'now' | 'later'): void
 }
 
-export class Flights implements Receiver {
+export class InFlight implements Receiver {
   /** QoS 2 from the client, until its PUBREL. */
-  received: readonly number[] = []
-  readonly #owner: FlightsOwner
+  #received: Set<number> | null = null
+  readonly #owner: InFlightOwner
   readonly #session: Session
   readonly #host: SessionHost
   /** By packet id, in the order in which they must be repeated. */
-  readonly #sent = new Map<number, Flight>()
-  #toRepeat: Flight[] = []
+  readonly #sent = new Map<number, Unacked>()
+  #toRepeat: Unacked[] = []
   #retainedAt: Positions = {}
   #lastSerial = 0
   #idCount = 0
   #isReading = false
 
-  constructor(owner: FlightsOwner, session: Session, host: SessionHost) {
+  constructor(owner: InFlightOwner, session: Session, host: SessionHost) {
     this.#owner = owner
     this.#session = session
     this.#host = host
@@ -52,36 +52,44 @@ export class Flights implements Receiver {
     return this.#sent.size
   }
 
-  load({ sent, retainedAt, received }: Values['flights']): void {
-    for (const flight of sent) this.#sent.set(flight.packetId, flight)
-    this.#retainedAt = retainedAt
-    this.received = received
+  /** Estimated. */
+  get bytes(): number {
+    return 150 * this.#sent.size + 30 * (this.#received?.size ?? 0)
   }
 
-  toStored(): Values['flights'] {
+  load({ sent, retainedAt, received }: Values['inFlight']): void {
+    for (const unacked of sent) this.#sent.set(unacked.packetId, unacked)
+    this.#retainedAt = retainedAt
+    if (received.length > 0) this.#received = new Set(received)
+  }
+
+  toStored(): Values['inFlight'] {
     const sent = [...this.#sent.values()]
     if (!sent.some(({ at }) => typeof at === 'string')) this.#retainedAt = {}
-    return { sent, retainedAt: this.#retainedAt, received: this.received }
+    return { sent, retainedAt: this.#retainedAt, received: [...(this.#received ?? [])] }
+  }
+
+  hasReceived(packetId: number): boolean {
+    return this.#received?.has(packetId) === true
   }
 
   holdReceived(packetId: number): void {
-    this.received = this.received.concat(packetId)
-    this.#owner.saveFlights('now')
+    this.#received ??= new Set()
+    this.#received.add(packetId)
+    this.#owner.saveInFlight('now')
   }
 
   /** Returns whether the id was held. */
   freeReceived(packetId: number): boolean {
-    const index = this.received.indexOf(packetId)
-    if (index === -1) return false
-    this.received = this.received.toSpliced(index, 1)
-    this.#owner.saveFlights('now')
+    if (!this.#received?.delete(packetId)) return false
+    this.#owner.saveInFlight('now')
     return true
   }
 
   hasRoom(qos: Qos): boolean {
     const { route, state } = this.#owner
     if (route === null || this.#toRepeat.length > 0) return false
-    const countMax = Math.min(route.receiveMax, state.share ? shareFlightsMax : flightsMax)
+    const countMax = Math.min(route.receiveMax, state.share ? shareInFlightMax : inFlightMax)
     return (qos === 0 || this.#sent.size < countMax) && route.hasRoomFor(this)
   }
 
@@ -95,7 +103,7 @@ export class Flights implements Receiver {
       this.#sent.set(packetId, { packetId, qos, retain, at, serial: ++this.#lastSerial })
     }
     // Also for QoS 0, which the next leader would otherwise send a second time.
-    this.#owner.saveFlights('now')
+    this.#owner.saveInFlight('now')
     route?.send({ type: 'deliver', qos, retain, dup: false, packetId, identifiers }, message)
   }
 
@@ -110,36 +118,37 @@ export class Flights implements Receiver {
   }
 
   acknowledge(type: 'received' | 'done', packetId: number): void {
-    const flight = this.#sent.get(packetId)
-    if (flight === undefined) return
-    if (type === 'received') this.#release(flight)
-    else this.#forget(flight)
+    const unacked = this.#sent.get(packetId)
+    if (unacked === undefined) return
+    if (type === 'received') this.#release(unacked)
+    else this.#forget(unacked)
     this.pump()
   }
 
-  #forget({ packetId }: Flight): void {
+  #forget({ packetId }: Unacked): void {
     this.#sent.delete(packetId)
-    this.#owner.saveFlights('later')
+    this.#owner.saveInFlight('later')
   }
 
-  #release(flight: Flight): void {
-    flight.at = null
-    this.#owner.saveFlights('now')
-    this.#owner.route?.send({ type: 'release', packetId: flight.packetId })
+  #release(unacked: Unacked): void {
+    unacked.at = null
+    this.#owner.saveInFlight('now')
+    this.#owner.route?.send({ type: 'release', packetId: unacked.packetId })
   }
 
   /** Learns what was lost between the nodes, in either direction. Repeats only what never came. */
-  onAttached({ count, unacked }: Progress): void {
-    const stages = new Map(unacked)
+  onAttached(progress: Progress): void {
+    const { count } = progress
+    const stages = new Map(progress.unacked)
     this.#lastSerial = count
     this.#toRepeat = []
-    for (const flight of this.#sent.values()) {
-      const stage = stages.get(flight.packetId)
-      if (flight.serial > count) flight.serial = 0
-      if (stage === 'received') this.#release(flight)
+    for (const unacked of this.#sent.values()) {
+      const stage = stages.get(unacked.packetId)
+      if (unacked.serial > count) unacked.serial = 0
+      if (stage === 'received') this.#release(unacked)
       if (stage !== undefined) continue
-      if (flight.serial > 0) this.#forget(flight)
-      else this.#toRepeat.push(flight)
+      if (unacked.serial > 0) this.#forget(unacked)
+      else this.#toRepeat.push(unacked)
     }
     this.pump()
   }
@@ -147,30 +156,30 @@ export class Flights implements Receiver {
   /** In a shared subscription QoS 1 goes to another member; QoS 2 must not (MQTT-4.8.2-5). */
   onDisconnected(): void {
     this.#toRepeat = []
-    for (const flight of [...this.#sent.values()].reverse()) {
-      const { qos, at } = flight
-      flight.serial = 0
+    for (const unacked of [...this.#sent.values()].reverse()) {
+      const { qos, at } = unacked
+      unacked.serial = 0
       if (!this.#owner.state.share || qos === 2 || at === null || typeof at === 'string') continue
       this.#session.takeBack(...at)
-      this.#forget(flight)
+      this.#forget(unacked)
     }
-    this.#owner.saveFlights('now')
+    this.#owner.saveInFlight('now')
   }
 
   pump(): void {
-    for (let [flight] = this.#toRepeat; flight !== undefined; [flight] = this.#toRepeat) {
+    for (let [unacked] = this.#toRepeat; unacked !== undefined; [unacked] = this.#toRepeat) {
       if (this.#isReading || !this.#owner.route?.hasRoomFor(this)) return
-      if (flight.at !== null) return this.#readAgain(flight, flight.at)
+      if (unacked.at !== null) return this.#readAgain(unacked, unacked.at)
       this.#toRepeat.shift()
-      this.#release(flight)
+      this.#release(unacked)
     }
     this.#session.pump()
   }
 
-  #readAgain(flight: Flight, at: NonNullable<Flight['at']>): void {
+  #readAgain(unacked: Unacked, at: NonNullable<Unacked['at']>): void {
     const onRead = (page?: { readonly messages: readonly LogMessage[] } | null) => {
       this.#isReading = false
-      const isDue = this.#toRepeat[0] === flight && this.#owner.route?.hasRoomFor(this)
+      const isDue = this.#toRepeat[0] === unacked && this.#owner.route?.hasRoomFor(this)
       if (page !== undefined && isDue) {
         this.#toRepeat.shift()
         const found = page?.messages.find(
@@ -178,29 +187,36 @@ export class Flights implements Receiver {
         )
         // A retained message that was replaced is no loss: its successor follows.
         if (found === undefined && typeof at !== 'string') this.#host.onLost(1)
-        this.#repeat(flight, found)
+        this.#repeat(unacked, found)
       }
       this.pump()
     }
     this.#isReading = true
-    if (typeof at !== 'string')
-      this.#host.read({ source: at[0], from: at[1], to: at[1] + 1 }, onRead)
+    if (typeof at !== 'string') this.#host.read(this.#rangeFrom(...at), onRead)
     else this.#host.readRetained({ filter: at, after: '', positions: this.#retainedAt }, onRead)
   }
 
-  #repeat(flight: Flight, found: LogMessage | undefined): void {
-    const { packetId, qos, retain } = flight
+  /** Up to the last one to repeat, so that the following reads find theirs in the feed's cache. */
+  #rangeFrom(source: SourceId, from: number) {
+    const offsets = this.#toRepeat.map(({ at }) =>
+      typeof at === 'object' && at?.[0] === source ? at[1] : from,
+    )
+    return { source, from, to: Math.max(...offsets) + 1 }
+  }
+
+  #repeat(unacked: Unacked, found: LogMessage | undefined): void {
+    const { packetId, qos, retain } = unacked
     if (found === undefined || !this.#host.mayReceive(this.actor, found)) {
       // The client may hold the id of QoS 2, and would take the next message with it for this one.
-      return qos === 2 ? this.#release(flight) : this.#forget(flight)
+      return qos === 2 ? this.#release(unacked) : this.#forget(unacked)
     }
     // A delivery that has begun does not expire (MQTT-4.3.3-7).
     const message = unexpired(found, Math.min(this.#host.nowMs(), found.expiresAtMs - 1)) ?? found
     const { route, state } = this.#owner
     const matching = state.share ? [state.share] : this.#session.matching(found.name)
     const { identifiers } = termsOf(found, matching)
-    flight.serial = ++this.#lastSerial
-    this.#owner.saveFlights('now')
+    unacked.serial = ++this.#lastSerial
+    this.#owner.saveInFlight('now')
     route?.send({ type: 'deliver', qos, retain, dup: true, packetId, identifiers }, message)
   }
 }

@@ -5,17 +5,17 @@ import { type Message, neverExpires } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
 import type { Clock } from '../../runtime/clock.ts'
 import { type Attach, type EndCall, messageBytes } from '../session/protocol.ts'
-import { Entry, type EntryHost, type Kept, type Member } from './entry.ts'
+import { Entry, type EntryHost, type Member, type Persisted } from './entry.ts'
 import { detachedMs, fencedMs, memberBytes, shareMembersMax, takeoverMs } from './limits.ts'
 import type { Route } from './peer.ts'
 import { type Connection, fromStored, type Stored, toStored } from './records.ts'
 
-export interface RosterHost extends EntryHost {
+export interface TableHost extends EntryHost {
   readonly clock: Clock
   /** Whether the metadata shows the process of the connection as a broker in service. */
   isAlive(connection: Connection): boolean
   /** Whether a will or a message of this client is still on its way to a topic. */
-  hasLetters(clientId: string): boolean
+  isInOutbox(clientId: string): boolean
   postWill(member: Member, will: Message): void
   endMembership(call: Required<EndCall>, entry: Entry): void
 }
@@ -33,13 +33,13 @@ const idOf = ({ key, clientId }: Whose) => `${key}\0${clientId}`
 const takenOver = [reasons.sessionTakenOver, 'Another connection uses this client id.'] as const
 const givenUp = [reasons.serverUnavailable, 'The cluster has given this connection up.'] as const
 
-export class Roster {
+export class SessionTable {
   readonly entries = new Map<string, Entry>()
-  readonly #host: RosterHost
+  readonly #host: TableHost
   readonly #arrivals = new Map<string, Arrival>()
   #lastEpoch: number
 
-  constructor(host: RosterHost, leaderEpoch: number) {
+  constructor(host: TableHost, leaderEpoch: number) {
     this.#host = host
     // Above those of earlier leaders, which are not all stored.
     this.#lastEpoch = leaderEpoch * 2 ** 32
@@ -53,13 +53,13 @@ export class Roster {
       if (state.share === null) this.#lastEpoch = Math.max(this.#lastEpoch, state.epoch)
       yield
     }
-    for (const [flights, key, clientId] of stored('flights')) {
-      yield this.member({ key, clientId })?.flights?.load(flights)
+    for (const [inFlight, key, clientId] of stored('inFlight')) {
+      yield this.member({ key, clientId })?.inFlight?.load(inFlight)
     }
   }
 
-  #entry(key: string, kept: Kept): Entry {
-    const entry = this.entries.get(key) ?? new Entry(this.#host, key, kept)
+  #entry(key: string, persisted: Persisted): Entry {
+    const entry = this.entries.get(key) ?? new Entry(this.#host, key, persisted)
     this.entries.set(key, entry)
     return entry
   }
@@ -105,7 +105,7 @@ export class Roster {
     if (arrival === undefined || before?.state.connection) return
     const { attach } = arrival
     if (before !== undefined && attach.mode === 'clean') this.#remove(before)
-    if (attach.share === null && this.#host.hasLetters(whose.clientId)) return
+    if (attach.share === null && this.#host.isInOutbox(whose.clientId)) return
     this.#arrivals.delete(idOf(whose))
     this.#connect(arrival)
   }
@@ -113,14 +113,14 @@ export class Roster {
   #connect({ route, attach, will }: Arrival): void {
     const { actor, share, expirySeconds, willDelaySeconds: delaySeconds } = attach
     const known = this.member(route)
-    const kept = share !== null || expirySeconds > 0 ? 'session' : will ? 'will' : 'nothing'
+    const persisted = share !== null || expirySeconds > 0 ? 'session' : will ? 'will' : 'nothing'
     if (!known && (this.entries.get(route.key)?.members.length ?? 0) >= shareMembersMax) {
       const text = `A shared subscription has at most ${shareMembersMax} members.`
       return route.end(reasons.quotaExceeded, text)
     }
     // A full node still lets a client return, unless it brings a large will.
     const bytes = (known ? -memberBytes : memberBytes) + (will ? messageBytes(will) : 0)
-    if (kept !== 'nothing' && !this.#host.router.admit(bytes)) {
+    if (persisted !== 'nothing' && !this.#host.router.admit(bytes)) {
       return route.end(reasons.quotaExceeded, 'The memory for sessions is full: end unused ones.')
     }
     const { sender, incarnationId } = route.peer
@@ -134,29 +134,29 @@ export class Roster {
       expirySeconds,
       will: will ? { ...toStored(will), delaySeconds } : null,
     }
-    const member = known ?? this.#entry(route.key, kept).add(state)
+    const member = known ?? this.#entry(route.key, persisted).add(state)
     member.update(state)
     this.#accept(member, route, attach)
   }
 
   #accept(member: Member, route: Route, { progress }: Attach): void {
-    const { entry, flights, state } = member
+    const { entry, inFlight, state } = member
     member.route = route
     member.doubtedSinceMs = null
     route.send({
       type: 'accepted',
       epoch: state.epoch,
       isPresent: state.connection?.isPresent === true,
-      isHosted: flights !== null,
+      isHosted: inFlight !== null,
       shares: entry.shares,
     })
-    flights?.onAttached(progress)
+    inFlight?.onAttached(progress)
   }
 
   /** The route's round is over. Its node may attach the connection again. */
   detach(route: Route): void {
     const member = this.memberAt(route)
-    if (member !== undefined && member.entry.kept !== 'nothing') member.route = null
+    if (member !== undefined && member.entry.persisted !== 'nothing') member.route = null
     else this.close(route, { sendsWill: false, expirySeconds: 0 })
   }
 
@@ -170,15 +170,15 @@ export class Roster {
     member: Member,
     { sendsWill = true, expirySeconds = member.state.expirySeconds },
   ): void {
-    const { entry, flights, state } = member
+    const { entry, inFlight, state } = member
     member.route = null
     member.update({
       connection: null,
-      leftAtMs: this.#host.clock.nowMs(),
-      expirySeconds: flights === null ? 0 : expirySeconds,
+      leftAtMs: this.#host.clock.latestMs?.() ?? this.#host.clock.nowMs(),
+      expirySeconds: inFlight === null ? 0 : expirySeconds,
       will: sendsWill ? state.will : null,
     })
-    flights?.onDisconnected()
+    inFlight?.onDisconnected()
     this.#expire(member, member.state.leftAtMs)
     entry.session?.pump()
     this.admit({ key: entry.key, clientId: state.actor.clientId })
@@ -202,13 +202,13 @@ export class Roster {
   }
 
   sweep(): void {
-    const [nowMs, monotonicMs] = [this.#host.clock.nowMs(), this.#host.clock.monotonicMs()]
+    const [nowMs, monotonicMs] = [this.#host.router.nowMs(), this.#host.clock.monotonicMs()]
     for (const { route, sinceMs } of this.#arrivals.values()) {
       const member = this.member(route)
       if (member?.state.connection && monotonicMs - sinceMs >= takeoverMs) this.#giveUp(member)
     }
-    for (const { kept, members } of this.entries.values()) {
-      if (kept === 'nothing') continue
+    for (const { persisted, members } of this.entries.values()) {
+      if (persisted === 'nothing') continue
       for (const member of members) {
         this.#expire(member, nowMs)
         if (this.#isLost(member, monotonicMs)) this.#giveUp(member)
@@ -224,7 +224,7 @@ export class Roster {
     return monotonicMs - (member.doubtedSinceMs ?? monotonicMs) >= (isAlive ? detachedMs : fencedMs)
   }
 
-  #expire(member: Member | undefined, nowMs = this.#host.clock.nowMs()): void {
+  #expire(member: Member | undefined, nowMs = this.#host.router.nowMs()): void {
     if (member?.state.connection !== null) return
     const { leftAtMs, expirySeconds, will } = member.state
     const awaySeconds = (nowMs - leftAtMs) / 1000
@@ -257,15 +257,14 @@ function refusalOf(
   member: Member | undefined,
   waiting: Arrival | undefined,
 ): readonly [reason: number, text: string] | null {
-  if (mode === 'continue') return member?.state.connection ? takenOver : givenUp
+  if (mode === 'reattach') return member?.state.connection ? takenOver : givenUp
   // Whatever is stored or waits has come after a connection that was accepted without a record.
-  const isStored = member !== undefined && member.entry.kept !== 'nothing'
-  if (mode === 'remind' && (isStored || waiting !== undefined)) return takenOver
+  const isStored = member !== undefined && member.entry.persisted !== 'nothing'
+  if (mode === 'reregister' && (isStored || waiting !== undefined)) return takenOver
   const rivalEpoch = member?.state.connection ? member.state.epoch : 0
   if (epoch > 0 && epoch < Math.max(rivalEpoch, waiting?.attach.epoch ?? 0)) return takenOver
   const owner = (member?.state ?? waiting?.attach)?.actor.principal ?? actor.principal
   if (share !== null || owner === actor.principal) return null
-  const text =
-    'Another user has a session with this client id: choose another, or end that session.'
+  const text = 'Another user has this client id: choose another, or use `samsa mqtt end-session`.'
   return [reasons.notAuthorized, text]
 }

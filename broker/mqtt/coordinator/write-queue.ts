@@ -12,7 +12,7 @@ export interface Write {
   takeRecords(): readonly KeyValueRecord[]
 }
 
-export class Journal {
+export class WriteQueue {
   readonly #append: (records: readonly KeyValueRecord[]) => Promise<unknown>
   readonly #signal: AbortSignal
   readonly #queue: (Write | (() => void))[] = []
