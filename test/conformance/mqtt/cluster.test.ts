@@ -46,7 +46,7 @@ describe.runIf(!targetIsMosquitto())('three nodes', () => {
     }
     cluster = await startMqttCluster({ nodes: 3, configs })
     admin = new Admin(cluster.nodes)
-    await samsaAt(cluster, 'config set --cluster samsa.mqtt.rules=sensors/#=telemetry')
+    await samsaAt(cluster, 'config set --all-brokers samsa.mqtt.rules=sensors/#=telemetry')
     await admin.createTopic('telemetry', 3)
   })
   beforeEach(async () => {

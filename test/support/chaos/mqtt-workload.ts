@@ -75,7 +75,7 @@ export class MqttWorkload {
   async #promisedArrive(): Promise<void> {
     let open = this.#promised.splice(0)
     await until('the promised messages', () => {
-      open = open.filter((payload) => this.#received.values().some((all) => !all.has(payload)))
+      open = open.filter((payload) => [...this.#received.values()].some((all) => !all.has(payload)))
       return open.length === 0
     })
   }
