@@ -53,9 +53,11 @@ export async function ownPage(views: Iterable<View>, { about, after }: Query): P
     first.sort(byClientId).splice(pageItemsMax + 1)
     ceiling = first.at(-1)?.clientId
   }
-  first.sort(byClientId)
-  const described = first.values().map((view) => view.describe())
-  return await firstPage(described, ({ clientId }) => clientId)
+  return await firstPage(described(first.sort(byClientId)), ({ clientId }) => clientId)
+}
+
+function* described(views: readonly View[]): Generator<SessionInfo> {
+  for (const view of views) yield view.describe()
 }
 
 /** Ends where the first of the brokers' pages does. */

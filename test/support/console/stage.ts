@@ -12,13 +12,14 @@ import { patienceMs, TestBrowser } from '../conformance/browser.ts'
 import { type Cluster, startCluster } from '../conformance/cluster.ts'
 import { freePort } from '../conformance/ports.ts'
 import { waitFor } from '../conformance/wait.ts'
-import { startMqttCluster } from '../mqtt-nodes.ts'
+import { mqttConfigs } from '../mqtt/start-broker.ts'
 import { MockRegistry } from '../schema-registry.ts'
 import { type Closable, fill, hasQueues, schemas } from './contents.ts'
 import { longSessions } from './members.ts'
 
 const configs = {
   ...longSessions,
+  ...(hasQueues && mqttConfigs),
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   // Nodes and tests use the listener without a log-in.
   'super.users': 'User:ANONYMOUS',
@@ -70,9 +71,8 @@ export class Stage {
   #parts: Parts | undefined
 
   async start(): Promise<void> {
-    const listeners = { PEOPLE: 'SASL_PLAINTEXT' }
-    const start = hasQueues ? startMqttCluster : startCluster
-    const cluster = await start({ nodes: 3, listeners, configs })
+    const listeners = { PEOPLE: 'SASL_PLAINTEXT', MQTT: 'PLAINTEXT' }
+    const cluster = await startCluster({ nodes: 3, listeners, configs })
     this.#opened.push(cluster, { close: () => cluster.kill9() })
     const stop = new AbortController()
     const bootstrap = parseAddresses(cluster.bootstrap)
