@@ -15,7 +15,7 @@ export const mqttTopics = [mqttTopic, mqttSessionsTopic, mqttRetainedTopic]
 export const sessionPartitions = 3
 
 const ofAll = { 'compression.type': 'producer', 'unclean.leader.election.enable': false }
-/** By these, with their unusual size, our `mqtt` is told from one that somebody else has created. */
+/** These, with their unusual size, tell our `mqtt` from one that somebody else has created. */
 const ofMessages = { ...ofAll, 'cleanup.policy': 'delete', 'segment.bytes': 255 * 1024 * 1024 }
 /** Small segments are compacted early, and so loaded quickly. They also limit a batch. */
 const ofState = { ...ofAll, 'cleanup.policy': 'compact', 'segment.bytes': 32 * 1024 * 1024 }
