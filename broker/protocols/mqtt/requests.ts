@@ -177,6 +177,8 @@ export class Requests {
     entry.answer = given
     while (this.#first?.answer !== undefined) {
       const { answer, bytes, next } = this.#first
+      // Garbage in the old generation would keep all later entries alive.
+      this.#first.next = null
       this.#first = next
       if (next === null) this.#last = null
       this.#bytes -= bytes
