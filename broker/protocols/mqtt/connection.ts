@@ -1,4 +1,4 @@
-// One connection of MQTT: its packets one after the other, its deliveries, and its end. Packets that
+// One connection of MQTT: its packets in order, its deliveries, and its end. Packets that
 // have arrived are carried out even if the client has left: at QoS 0 it has nothing to wait for.
 
 import type { Duplex } from 'node:stream'

@@ -1,4 +1,4 @@
-// The flow control of one connection: whether it is read, whether its requests start, and whether it
+// A connection's flow control: whether it is read, whether its requests start, and whether it
 // gets deliveries. Owns its share of the quotas and of the node's memory for input and output.
 
 import type { Duplex } from 'node:stream'

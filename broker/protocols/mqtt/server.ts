@@ -1,4 +1,4 @@
-// The server of MQTT, on TCP and in WebSockets. Owns the connections, their budgets and their timer.
+// The server of MQTT, on TCP and in WebSockets. Owns the connections, their budgets and timer.
 
 import type { Socket } from 'node:net'
 import type { Message } from '@samsa/proto/mqtt/message'
