@@ -141,7 +141,11 @@ export class Requests {
       this.#answer(entry, encodeSuback(this.client, packetId, codes))
     }
     if (allowed.size === 0) onAnswer([])
-    else this.session.subscribe([...allowed], onAnswer)
+    else
+      this.session.subscribe(
+        this.client.isBridge ? [...allowed].map(bridged) : [...allowed],
+        onAnswer,
+      )
   }
 
   #maySubscribe(subscription: Subscription): boolean {
@@ -173,6 +177,8 @@ export class Requests {
     entry.answer = given
     while (this.#first?.answer !== undefined) {
       const { answer, bytes, next } = this.#first
+      // Garbage in the old generation would keep all later entries alive.
+      this.#first.next = null
       this.#first = next
       if (next === null) this.#last = null
       this.#bytes -= bytes
@@ -182,4 +188,8 @@ export class Requests {
     }
     this.#host.wake()
   }
+}
+
+function bridged(subscription: Subscription): Subscription {
+  return { ...subscription, noLocal: !sharedOf(subscription.filter), retainAsPublished: true }
 }
