@@ -228,14 +228,20 @@ export class Deliveries extends WindowView {
     })
   }
 
-  /** Unlike an acknowledgement, this takes effect at once and is never undone. */
+  /**
+   * Unlike an acknowledgement, this takes effect at once and is never undone. Only retry delays
+   * need `nowMs`.
+   */
   settle(
     owner: number,
     ranges: readonly OffsetRange[],
     how: Settlement,
     settings: DeliverySettings,
+    nowMs = 0,
   ): number {
-    return this.#changed(settleLocks(this.#window, ranges, { owner, how }, settings))
+    const { retryDelaysMs } = settings
+    if (how === 'requeue' && retryDelaysMs) this.#lockUntil(nowMs + Math.min(...retryDelaysMs))
+    return this.#changed(settleLocks(this.#window, ranges, { owner, how, nowMs }, settings))
   }
 
   #renew({ first, last }: AckStep, lockEndMs: number): void {

@@ -4,6 +4,7 @@
 import { freed, type Outcome, outcomeOf } from './acknowledgements.ts'
 import { free } from './give-up.ts'
 import { deliveriesMax } from './limits.ts'
+import { retryDueMs } from './release-backoff.ts'
 import type { DeliverySettings, OffsetRange, Settlement } from './terms.ts'
 import { type Run, sizeOf, type Window, where } from './window.ts'
 
@@ -44,10 +45,16 @@ export function releaseLocks(
   return before - window.counts.acquired
 }
 
+interface Settling {
+  readonly owner: number
+  readonly how: Settlement
+  readonly nowMs: number
+}
+
 export function settleLocks(
   window: Window,
   ranges: readonly OffsetRange[],
-  { owner, how }: { readonly owner: number; readonly how: Settlement },
+  { owner, how, nowMs }: Settling,
   settings: DeliverySettings,
 ): number {
   const outcome = ({ deliveries }: Run): Outcome => {
@@ -60,7 +67,13 @@ export function settleLocks(
     count += sizeOf(run)
     // The stored count never falls, and a lower one would lose against it.
     if (how === 'unseen' && run.deliveries < deliveriesMax) run.deliveries--
-    free(run, outcome(run))
+    const next = outcome(run)
+    free(run, next)
+    if (how === 'requeue' && next.state === 'available' && settings.retryDelaysMs) {
+      run.state = 'waiting'
+      run.dueMs = retryDueMs(run, settings.retryDelaysMs, nowMs)
+      run.lockEndMs = run.dueMs
+    }
   })
   return count
 }

@@ -200,7 +200,9 @@ class Queue implements OpenQueue {
   }
 
   settle(ranges: readonly OffsetRange[], how: Settlement): void {
-    this.#partition.change((core, settings) => core.settle(dispatcher, ranges, how, settings))
+    this.#partition.change((core, settings, nowMs) =>
+      core.settle(dispatcher, ranges, how, settings, nowMs),
+    )
   }
 
   stored(): Promise<boolean> {

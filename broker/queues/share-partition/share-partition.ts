@@ -278,9 +278,12 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   }
 
   /** Makes a change and stores it. Returns null if the state is not loaded, or has ended. */
-  change<T>(act: (deliveries: Deliveries, settings: DeliverySettings) => T): T | null {
+  change<T>(
+    act: (deliveries: Deliveries, settings: DeliverySettings, nowMs: number) => T,
+  ): T | null {
     if (this.#deliveries === null || this.hasEnded) return null
-    const result = act(this.#deliveries, this.#options.settings())
+    const { settings, clock } = this.#options
+    const result = act(this.#deliveries, settings(), clock.monotonicMs())
     this.#afterChange()
     return result
   }

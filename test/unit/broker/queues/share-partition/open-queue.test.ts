@@ -1,5 +1,6 @@
 // A share partition under the dispatcher of a queue.
 
+import type { ShareGroupSettings } from '@samsa/broker/config/share-groups'
 import { openQueue } from '@samsa/broker/queues/share-partition/open-queue'
 import type {
   DeadRecord,
@@ -21,8 +22,11 @@ import {
 const place = { groupId: 'group', topic: sharedTopic as unknown as TopicImage, index: 0 }
 const range = (first: number, last = first) => [{ first, last }]
 
-async function stage(given: Partial<QueueRules> = {}) {
-  const parts = await openSharePartitions()
+async function stage(given: Partial<QueueRules> = {}, settings: Partial<ShareGroupSettings> = {}) {
+  const parts = await openSharePartitions(settings)
+  // As on a real node, the two clocks differ.
+  const startMs = parts.time.nowMs()
+  vi.spyOn(parts.time, 'monotonicMs').mockImplementation(() => parts.time.nowMs() - startMs)
   const none = { deliveryLimit: Infinity, ttlMs: Infinity, priorityMax: 0, hasDeadLetters: true }
   const rules = { ...none, ...given }
   const letters: string[] = []
@@ -63,6 +67,30 @@ it('keeps locks for good, and requeues without limit to the old place', async ()
   }
   queue.settle(range(0), 'unseen')
   expect(await take(queue)).toBe('0-0:1 2-2:1')
+})
+
+it("requeues after the group's retry delays, also at a new leader, up to the limit", async () => {
+  const staged = await stage({ deliveryLimit: 3 }, { retryDelaysMs: [1000, 60_000] })
+  const { queue, partition, time, open, letters } = staged
+  await partition.produce(2)
+  await take(queue, 1)
+  queue.settle(range(0), 'requeue')
+  expect(await take(queue)).toBe('1-1:1')
+  time.advance(1100)
+  expect(await take(queue)).toBe('0-0:2')
+  queue.settle(range(0), 'requeue')
+  queue.settle(range(1), 'accept')
+  await queue.stored()
+  partition.resign()
+  partition.elect()
+  const next = await open()
+  next.resume()
+  time.advance(59_000)
+  expect(await take(next)).toBe('')
+  time.advance(3000)
+  expect(await take(next)).toBe('0-0:3')
+  next.settle(range(0), 'requeue')
+  await expect.poll(() => letters).toEqual(['0 delivery_limit'])
 })
 
 it('a new leader waits for claims, and marks what nobody claims', async () => {
