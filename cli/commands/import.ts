@@ -9,7 +9,13 @@ import { UsageError } from '../errors.ts'
 import { importRabbitmq } from './import-rabbitmq.ts'
 
 const onlyForKafka = ['from', 'config', 'override', 'initialControllers'] as const
-const onlyForRabbitmq = ['vhost', 'bootstrapServer', 'commandConfig', 'context'] as const
+const onlyForRabbitmq = [
+  'vhost',
+  'unrestrictedUsers',
+  'bootstrapServer',
+  'commandConfig',
+  'context',
+] as const
 
 export const importCommand = defineCommand({
   positionals: '',
@@ -34,7 +40,9 @@ Examples:
   samsa import --rabbitmq definitions.json --execute`,
   async run({ options, io }) {
     const { from, rabbitmq: file } = options
-    const stray = (file ? onlyForKafka : onlyForRabbitmq).find((key) => options[key]?.length)
+    const stray = (file ? onlyForKafka : onlyForRabbitmq).find((key) =>
+      [options[key]].flat().some(Boolean),
+    )
     if (stray !== undefined) {
       throw new UsageError(`${optionName(stray)} ${file ? 'does not go with' : 'needs'} --rabbitmq`)
     }
