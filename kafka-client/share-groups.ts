@@ -2,8 +2,9 @@
 // partitions, not commits, and have their own APIs.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
-import { throwIfError } from './errors.ts'
+import { isRetriable, throwIfError } from './errors.ts'
 import { describeShareGroup, findCoordinator, type NewOffset } from './groups.ts'
 import { groupByTopic, type TopicPartition } from './offsets.ts'
 
@@ -79,8 +80,14 @@ export async function purgeSharePartition(
   return await cluster.retrying(async () => {
     const leader = await cluster.leaderOf(topicName, partition)
     const body = { groupId, topics: [{ topicName, partitions: [], samsaPurge: partition }] }
-    const { response } = await cluster.toBroker(leader, 'alterShareGroupOffsets', body)
     const about = `group ${groupId}, partition ${topicName}-${partition}`
+    const sent = cluster.toBroker(leader, 'alterShareGroupOffsets', body)
+    const { response } = await sent.catch((cause: Error) => {
+      if (!isRetriable(cause)) throw cause
+      // A repeated purge would take messages that have arrived since the first.
+      const fix = "see 'samsa group describe'"
+      throw new ClientError(`${about} may have been purged, ${fix}: ${cause.message}`, { cause })
+    })
     const purged = response.responses[0]?.partitions[0]?.samsaPurged
     // The answers of a broker that takes the request for a reset of no offsets.
     const ofReset: number[] = [
