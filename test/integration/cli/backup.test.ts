@@ -103,6 +103,16 @@ it('restores deleted topics with their last records', async () => {
   expect(await run('topic restore events --id other')).toMatchObject(failed('no deleted topic'))
   await ok(`topic restore events --id=${id} --as before --execute`)
   expect(await out('consume before -e')).toBe('first\n')
+
+  const definitions = join(makeBucket(), 'definitions.json')
+  writeFileSync(definitions, JSON.stringify({ queues: [{ vhost: '/', name: 'jobs' }] }))
+  await ok(`import --rabbitmq ${definitions} --execute`)
+  await ok(`topic alter jobs ${tiered}`)
+  await ok('produce jobs', 'last\n')
+  await ok('queue delete jobs')
+  await expect.poll(() => out('topic restore jobs'), { timeout: 60_000 }).toContain('jobs')
+  await ok('topic restore jobs --execute')
+  expect(await out('consume jobs -e')).toBe('last\n')
 })
 
 it('shows both tiers, and reads a record that only the bucket has', async () => {
