@@ -48,7 +48,9 @@ const fixes: { readonly [N in KafkaErrorName]?: string } = {
   TOPIC_ALREADY_EXISTS: '--if-not-exists accepts that',
   INVALID_REPLICATION_FACTOR: 'give a --replication-factor from 1 to the number of brokers',
   INVALID_PARTITIONS: 'partitions can only be added: give a larger number than there are',
-  NON_EMPTY_GROUP: "stop its members first; 'samsa group describe' names them",
+  NON_EMPTY_GROUP:
+    "stop its members first; 'samsa group describe' names them. A queue's group stays in use " +
+    "until 'samsa queue delete'",
   GROUP_ID_NOT_FOUND: "'samsa group list' shows the groups",
   MESSAGE_TOO_LARGE: "raise the topic's max.message.bytes by 'samsa config set'",
   NOT_ENOUGH_REPLICAS: "too few brokers are in sync for the topic's min.insync.replicas",
