@@ -39,10 +39,10 @@ export interface QueueDescription {
 /** Asks to leave out unknown counts, instead of failing. */
 const partial = '?partial=true'
 
-/** None for a cluster that has no such queues. */
-export async function listQueues(cluster: Cluster): Promise<QueueInfo[]> {
+/** Of one vhost or all. None for a cluster that has no such queues. */
+export async function listQueues(cluster: Cluster, vhost = ''): Promise<QueueInfo[]> {
   try {
-    return await askManagement(cluster, 'GET', `/api/queues${partial}`)
+    return await askManagement(cluster, 'GET', `/api/queues/${encodeURIComponent(vhost)}${partial}`)
   } catch (error) {
     if (error instanceof IncompatibleError) return []
     throw error

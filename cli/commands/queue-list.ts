@@ -31,8 +31,7 @@ export const queueList = defineClientCommand({
   notes: `A count is - while it is not known. Short-lived queues are in memory, and have no topic.
 'samsa group list' shows the share groups of Kafka's clients.`,
   async run({ options, cluster, io, json }) {
-    const all = await listQueues(cluster)
-    const queues = all.filter(({ vhost }) => vhost === (options.vhost ?? vhost))
+    const queues = await listQueues(cluster, options.vhost)
     await (json ? printJson(io, queues) : printTable(io, queueColumns('QUEUE'), queues))
   },
 })

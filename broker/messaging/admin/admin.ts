@@ -11,6 +11,7 @@ import { ApiError } from './errors.ts'
 import { exchangeRoutes } from './exchanges.ts'
 import { checkedName, parseBody } from './fields.ts'
 import { bodyBytesMax, requestsAtOnceMax } from './limits.ts'
+import { withColumns } from './lists.ts'
 import { messageRoutes } from './messages.ts'
 import { permissionRoutes } from './permissions.ts'
 import { queueRoutes } from './queues.ts'
@@ -63,7 +64,9 @@ export class Admin {
     }
     const result = await this.#requests.run(caller.principal, async () => handle(call, ...names))
     const { status, json, location } =
-      result instanceof Answer ? result : new Answer(result === undefined ? 204 : 200, result)
+      result instanceof Answer
+        ? result
+        : new Answer(result === undefined ? 204 : 200, withColumns(call, result))
     return { status, body: Buffer.from(JSON.stringify(json) ?? ''), location }
   }
 }

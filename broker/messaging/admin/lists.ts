@@ -1,7 +1,7 @@
 // The query parameters of RabbitMQ's lists: `name`, `use_regex`, `sort`, `sort_reverse`, `page`,
 // `page_size` and `columns`.
 
-import { type Call, isSet } from './call.ts'
+import { Answer, type Call, isSet } from './call.ts'
 import { ApiError } from './errors.ts'
 import { Fields } from './fields.ts'
 import { pageSizeMax } from './limits.ts'
@@ -19,20 +19,20 @@ export async function listed<T extends Named>(
   const order = query.has('sort') ? [query.name('sort')] : ['vhost', 'name']
   for (const path of order.toReversed()) rows.sort(byField(path.split('.')))
   if (isSet(call, 'sort_reverse')) rows.reverse()
-  if (!query.has('page')) return withColumns(call, rows)
+  if (!query.has('page')) return rows
   const size = query.integer('page_size', { min: 1, max: pageSizeMax, byDefault: 100 })
   const pages = Math.ceil(rows.length / size)
   const page = query.integer('page', { min: 1, max: Math.max(1, pages) })
-  const items = withColumns(call, rows.slice((page - 1) * size, page * size))
-  return {
-    items,
+  const items = rows.slice((page - 1) * size, page * size)
+  return new Answer(200, {
+    items: withColumns(call, items),
     item_count: items.length,
     filtered_count: rows.length,
     total_count: all.length,
     page,
     page_size: size,
     page_count: pages,
-  }
+  })
 }
 
 async function matching<T extends Named>(call: Call, all: readonly T[]): Promise<T[]> {
@@ -59,12 +59,12 @@ function byField(path: readonly string[]) {
   }
 }
 
-/** A column `a.b` selects all of `a`. */
-function withColumns({ query }: Call, rows: object[]): object[] {
-  const paths = query.get('columns')?.split(',')
-  if (paths === undefined) return rows
-  const columns = new Set(paths.map((path) => path.split('.')[0]))
-  return rows.map((row) =>
-    Object.fromEntries(Object.entries(row).filter(([key]) => columns.has(key))),
-  )
+/** Of one object, or of each in a list. A column `a.b` selects all of `a`. */
+export function withColumns({ query }: Call, json: unknown): unknown {
+  const paths = query.get('columns')
+  if (!paths || !json) return json
+  const columns = new Set(paths.split(',').map((path) => path.split('.')[0]))
+  const select = (row: object) =>
+    Object.fromEntries(Object.entries(row).filter(([key]) => columns.has(key)))
+  return Array.isArray(json) ? json.map(select) : select(json)
 }

@@ -196,7 +196,9 @@ function returning({ actor, messaging }: Call, queue: Queue, record: QueueMessag
   const deaths = headers.get('x-death')
   const last = deaths?.type === 'A' ? deaths.value[0] : undefined
   const routingKey = last?.type === 'F' ? textOf(last.value.get('queue')) : null
-  if (routingKey === null) throw new ApiError(400, 'the next message is not a dead letter')
+  if (routingKey === null || routingKey === queue.name) {
+    throw new ApiError(400, 'the next message is not a dead letter of another queue')
+  }
   messaging.topology.exchangeToPublish(actor, '', [routingKey])
   if (messaging.catalog.queue(queue.vhost, routingKey) === undefined) {
     throw new ApiError(404, `the next message is from queue '${routingKey}': declare it again`)

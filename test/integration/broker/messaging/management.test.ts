@@ -37,6 +37,8 @@ const payloadsIn = async (queue: string) => {
 
 it('declares, binds, publishes, gets and deletes', async () => {
   expect(await samsa('queue', 'list', '--json')).toBe('[]\n')
+  await expect(samsa('queue', 'list', '--vhost', 'shop')).rejects.toThrow("no vhost 'shop'")
+  expect(await status('PUT vhosts/shop', { default_queue_type: 'quorum' })).toBe(400)
   expect(await status('PUT vhosts/shop')).toBe(201)
   expect(await status('PUT exchanges/shop/events', { type: 'topic' })).toBe(201)
   expect(await status('PUT queues/shop/a%2Fb', { durable: true })).toBe(201)
@@ -66,6 +68,9 @@ it('declares, binds, publishes, gets and deletes', async () => {
     expect(got).toMatchObject([{ ...message, exchange: 'events', redelivered: false }])
   }
   await eventually('GET queues/shop?columns=name,messages').toEqual([{ name: 'a/b', messages: 0 }])
+  await eventually('GET queues/shop/a%2Fb?columns=messages').toEqual({ messages: 0 })
+  await eventually('GET queues/shop?page=1&columns=name').toHaveProperty('items', [{ name: 'a/b' }])
+  expect(await samsa('queue', 'list', '--vhost', '/', '--json')).toBe('[]\n')
 
   expect(await status(`DELETE bindings/shop/e/events/q/${location}`)).toBe(204)
   expect(await json('POST exchanges/shop/events/publish', message)).toEqual({ routed: false })
@@ -140,6 +145,7 @@ it('redrives dead letters in order, and keeps what it cannot send', async () => 
   await api('DELETE policies/%2F/full')
   expect(await samsa('queue', 'redrive', 'dead', '--count', '1')).toBe('1 message sent back\n')
   expect(await redrive()).toContain('not a dead letter')
+  await expect(samsa('queue', 'redrive', 'jobs')).rejects.toThrow('of another queue')
   expect([await payloadsIn('jobs'), await payloadsIn('dead')]).toEqual([['1', '2', '3'], ['stray']])
 
   await samsa('queue', 'purge', 'jobs')
