@@ -106,7 +106,7 @@ it('restores deleted topics with their last records', async () => {
 
   const definitions = join(makeBucket(), 'definitions.json')
   writeFileSync(definitions, JSON.stringify({ queues: [{ vhost: '/', name: 'jobs' }] }))
-  await ok(`import --rabbitmq ${definitions} --execute`)
+  await ok(`import --rabbitmq ${definitions} --execute --request-timeout 180s`)
   await ok(`topic alter jobs ${tiered}`)
   await ok('produce jobs', 'last\n')
   await ok('queue delete jobs')
