@@ -212,7 +212,8 @@ class Queue implements OpenQueue {
   counts(): { ready: number; locked: number; endOffset: number } {
     const { deliveries, reads } = this.#partition
     return {
-      ready: deliveries?.ready(reads.visibleEnd) ?? 0,
+      // With those that wait for a retry, or the queue would pass for empty and could be deleted.
+      ready: deliveries === null ? 0 : deliveries.ready(reads.visibleEnd) + deliveries.delayed,
       locked: deliveries?.locked ?? 0,
       endOffset: reads.visibleEnd,
     }
