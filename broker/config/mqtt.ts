@@ -15,8 +15,7 @@ export const mqttTopics = [mqttTopic, mqttSessionsTopic, mqttRetainedTopic]
 export const sessionPartitions = 3
 
 const ofAll = { 'compression.type': 'producer', 'unclean.leader.election.enable': false }
-/** These, with their unusual size, tell our `mqtt` from one that somebody else has created. */
-const ofMessages = { ...ofAll, 'cleanup.policy': 'delete', 'segment.bytes': 255 * 1024 * 1024 }
+const ofMessages = { ...ofAll, 'cleanup.policy': 'delete' }
 /** Small segments are compacted early, and so loaded quickly. They also limit a batch. */
 const ofState = { ...ofAll, 'cleanup.policy': 'compact', 'segment.bytes': 32 * 1024 * 1024 }
 
@@ -52,8 +51,9 @@ export function usesMqtt({ features, topicsByName }: MetadataImage): boolean {
 export function mqttCopies(image: MetadataImage): InternalTopicCopies[] {
   if (!usesMqtt(image)) return []
   const configs = configOverrides(image, 'topic', mqttTopic)
-  const isOurs = Object.entries(ofMessages).every(([key, value]) => configs.get(key) === `${value}`)
+  // A user may have created it, with one replica on purpose.
+  const wantsCopies = Number(configs.get('min.insync.replicas')) > 1
   return mqttTopics
-    .filter((topic) => isOurs || topic !== mqttTopic)
+    .filter((topic) => wantsCopies || topic !== mqttTopic)
     .map((topic) => ({ topic, replicationFactor: queueReplicas }))
 }

@@ -33,7 +33,7 @@ it('refuses rules that only one node would have', () => {
   expect(() => load(`${rulesConfig}=a=t`)).toThrow('the same on all nodes')
 })
 
-it("adds replicas to its own topic mqtt, and not to a user's", () => {
+it('adds replicas to the topic mqtt only if that asks for several in sync', () => {
   const own = new Map<string, string | null>([['cleanup.policy', 'delete']])
   const image = {
     features: new Map([['samsa.mqtt.version', 1]]),
