@@ -8,6 +8,7 @@ export const rooms = [
   'wiring',
   'protocols',
   'messaging',
+  'mqtt',
   'queues',
   'peer',
   'partition',
@@ -71,7 +72,8 @@ const runtime = [
 
 const config = [
   part('config/sources', ['broker/config'], ['node:path']),
-  part('config', ['controller/image.ts', 'controller/topic-names.ts'], ['node:net']),
+  part('config', ['controller/image.ts', 'controller/topic-names.ts', 'proto/mqtt/rules.ts'], ['node:net']),
+  part('config/mqtt.ts', ['broker/config', 'controller']),
 ]
 
 // Frames and sockets, with or without TLS; knows neither protocols nor users.
@@ -81,7 +83,7 @@ const network = [
     ['broker/config/memory-budgets.ts', 'proto/timers.ts', native],
     ['node:crypto', 'node:net', 'node:stream', 'node:tls'],
   ),
-  part('network/web-socket.ts', [], ['ws', 'node:buffer', 'node:http', 'node:net', 'node:stream']),
+  part('network/web-socket.ts', ['broker/network'], ['ws', 'node:buffer', 'node:http', 'node:net', 'node:stream']),
   // Uses node:fs for the descriptors of sockets, not for files.
   part('network/send-parts.ts', ['broker/network', native], ['node:fs', 'node:net']),
 ]
@@ -294,6 +296,7 @@ const queues = [
 const belowMessaging = [
   'broker/access',
   'broker/config',
+  'broker/network/arrivals.ts',
   'controller',
   'proto/amqp',
   'proto/record',
@@ -305,6 +308,11 @@ const messaging = [
     [...belowMessaging, 'broker/queues/filter', 'broker/queues/push', 'proto/kafka/management.ts'],
     ['node:buffer', 'node:crypto', 'node:util', 're2js'],
   ),
+]
+
+// Has no sockets either, and knows nothing of RabbitMQ's model.
+const mqtt = [
+  part('mqtt', ['broker/access/authorization', 'broker/config', 'broker/coordinator/key-partition.ts', 'broker/coordinator/limits.ts', 'broker/peer/gateway/limits.ts', 'broker/queues/held/targets.ts', 'broker/queues/share-partition', 'controller', 'proto/mqtt', 'proto/record'], ['node:buffer', 'node:string_decoder']),
 ]
 
 /** What every protocol may call; everything else comes with its services. */
@@ -332,6 +340,7 @@ const onMessaging = [
 const sockets = ['node:crypto', 'node:net', 'node:stream']
 const protocols = [
   part('protocols/shared', belowProtocols),
+  part('protocols/shared/page-refusal.ts', ['broker/access/security/http']),
   part('protocols/kafka/services.ts'),
   part('protocols/kafka/request', [
     ...belowProtocols,
@@ -373,7 +382,8 @@ const protocols = [
   part('protocols/kafka/telemetry', ['broker/config', 'proto/record'], ['re2js']),
   part('protocols/grpc', [...belowProtocols, 'proto/grpc'], ['@grpc/grpc-js']),
   part('protocols/amqp', onMessaging, sockets),
-  part('protocols/stomp', [...onMessaging, 'proto/stomp'], sockets),
+  part('protocols/stomp', [...onMessaging, 'broker/protocols/shared', 'proto/stomp'], sockets),
+  part('protocols/mqtt', ['broker/access/security', 'broker/network', 'broker/protocols/shared', 'proto/mqtt'], sockets),
   part(
     'protocols/management',
     [...onMessaging, 'proto/kafka/management.ts'],
@@ -427,6 +437,7 @@ export const broker: readonly Layer[] = [
   peer,
   queues,
   messaging,
+  mqtt,
   protocols,
   wiring,
 ].flat()

@@ -25,6 +25,7 @@ const wire: readonly Layer[] = [
   },
   { path: 'proto/amqp', values: ['proto/wire', 'proto/record'], packages: ['node:buffer'] },
   { path: 'proto/stomp' },
+  { path: 'proto/mqtt', values: ['proto/wire'], packages: ['node:buffer'] },
   { path: 'proto/grpc', packages: ['@grpc/grpc-js', 'node:module', 'protobufjs'] },
   {
     path: 'proto/key-stores',
@@ -58,7 +59,7 @@ const controller: readonly Layer[] = [
   // Decides and replays using only its inputs. Digests and checksums are pure.
   {
     path: 'controller',
-    values: ['proto/wire', 'proto/kafka/errors.ts'],
+    values: ['proto/wire', 'proto/kafka/errors.ts', 'proto/mqtt/acl-filters.ts'],
     packages: ['node:crypto', 'node:zlib'],
   },
   // Below the metadata log: the Raft quorum, and how a node joins one.
@@ -152,7 +153,7 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/command',
-    values: ['kafka-client', 'cli/commands', 'cli/kube', 'cli/errors.ts', 'cli/units.ts'],
+    values: ['kafka-client', 'cli/commands', 'cli/kube', 'cli/errors.ts', 'cli/units.ts', 'proto/mqtt/acl-filters.ts'],
     packages: ['node:net', 'node:readline', 'node:util', 'node:stream'],
   },
   // Runs another program for system information that Node cannot get.
@@ -218,7 +219,7 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/commands',
-    values: ['cli', 'kafka-client', 'proto/timers.ts'],
+    values: ['cli', 'kafka-client', 'proto/mqtt', 'proto/timers.ts'],
     packages: [
       'node:fs',
       'node:fs/promises',
@@ -337,6 +338,7 @@ const tools: readonly Layer[] = [
     packages: ['*'],
   },
   { path: 'scripts/setup-commands.ts', values: ['test/support'], packages: ['*'] },
+  { path: 'scripts/setup-mqtt.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/setup-rabbit.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/with-kube.ts', values: [...productFolders, 'test/support'], packages: ['*'] },
   { path: 'scripts/sim.ts', values: [...productFolders, 'test/simulation'], packages: ['*'] },
