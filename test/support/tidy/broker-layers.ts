@@ -72,7 +72,11 @@ const runtime = [
 
 const config = [
   part('config/sources', ['broker/config'], ['node:path']),
-  part('config', ['controller/image.ts', 'controller/topic-names.ts', 'proto/mqtt/rules.ts'], ['node:net']),
+  part(
+    'config',
+    ['controller/image.ts', 'controller/topic-names.ts', 'proto/mqtt/rules.ts'],
+    ['node:net'],
+  ),
   part('config/mqtt.ts', ['broker/config', 'controller']),
 ]
 
@@ -83,7 +87,11 @@ const network = [
     ['broker/config/memory-budgets.ts', 'proto/timers.ts', native],
     ['node:crypto', 'node:net', 'node:stream', 'node:tls'],
   ),
-  part('network/web-socket.ts', ['broker/network'], ['ws', 'node:buffer', 'node:http', 'node:net', 'node:stream']),
+  part(
+    'network/web-socket.ts',
+    ['broker/network'],
+    ['ws', 'node:buffer', 'node:http', 'node:net', 'node:stream'],
+  ),
   // Uses node:fs for the descriptors of sockets, not for files.
   part('network/send-parts.ts', ['broker/network', native], ['node:fs', 'node:net']),
 ]
@@ -214,6 +222,7 @@ const peer = [
   part(
     'peer/gateway',
     [
+      ...wholeLog,
       'broker/log/producer',
       'broker/log/limits.ts',
       'broker/partition/io',
@@ -312,7 +321,22 @@ const messaging = [
 
 // Has no sockets either, and knows nothing of RabbitMQ's model.
 const mqtt = [
-  part('mqtt', ['broker/access/authorization', 'broker/config', 'broker/coordinator/key-partition.ts', 'broker/coordinator/limits.ts', 'broker/peer/gateway/limits.ts', 'broker/queues/held/targets.ts', 'broker/queues/share-partition', 'controller', 'proto/mqtt', 'proto/record'], ['node:buffer', 'node:string_decoder']),
+  part(
+    'mqtt',
+    [
+      'broker/access/authorization',
+      'broker/config',
+      'broker/coordinator/key-partition.ts',
+      'broker/coordinator/limits.ts',
+      'broker/peer/gateway/limits.ts',
+      'broker/queues/held/targets.ts',
+      'broker/queues/share-partition',
+      'controller',
+      'proto/mqtt',
+      'proto/record',
+    ],
+    ['node:buffer', 'node:string_decoder'],
+  ),
 ]
 
 /** What every protocol may call; everything else comes with its services. */
@@ -383,7 +407,11 @@ const protocols = [
   part('protocols/grpc', [...belowProtocols, 'proto/grpc'], ['@grpc/grpc-js']),
   part('protocols/amqp', onMessaging, sockets),
   part('protocols/stomp', [...onMessaging, 'broker/protocols/shared', 'proto/stomp'], sockets),
-  part('protocols/mqtt', ['broker/access/security', 'broker/network', 'broker/protocols/shared', 'proto/mqtt'], sockets),
+  part(
+    'protocols/mqtt',
+    ['broker/access/security', 'broker/network', 'broker/protocols/shared', 'proto/mqtt'],
+    sockets,
+  ),
   part(
     'protocols/management',
     [...onMessaging, 'proto/kafka/management.ts'],

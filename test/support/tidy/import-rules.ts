@@ -153,7 +153,14 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/command',
-    values: ['kafka-client', 'cli/commands', 'cli/kube', 'cli/errors.ts', 'cli/units.ts', 'proto/mqtt/acl-filters.ts'],
+    values: [
+      'kafka-client',
+      'cli/commands',
+      'cli/kube',
+      'cli/errors.ts',
+      'cli/units.ts',
+      'proto/mqtt/acl-filters.ts',
+    ],
     packages: ['node:net', 'node:readline', 'node:util', 'node:stream'],
   },
   // Runs another program for system information that Node cannot get.

@@ -6,7 +6,7 @@ export const operator: readonly Layer[] = [
   { path: 'operator' },
   { path: 'operator/system-timers.ts', values: ['proto/timers.ts'], types: ['operator/timers.ts'] },
   // The single source of the resources' types, definitions and docs.
-  { path: 'operator/resources' },
+  { path: 'operator/resources', values: ['proto/mqtt'] },
   // The only layer that talks to the Kubernetes API server.
   {
     path: 'operator/kube',
@@ -70,6 +70,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/steps',
     values: [
+      'proto/mqtt/rules.ts',
       'operator/cluster',
       'operator/desired',
       'operator/kube',
@@ -105,6 +106,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/reconcile',
     values: [
+      'proto/mqtt/acl-filters.ts',
       'kafka-client/mirror',
       'operator/cluster',
       'operator/desired',

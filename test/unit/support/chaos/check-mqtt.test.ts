@@ -30,16 +30,14 @@ it.each([
   ['clean', 'p', 2, '1', ''],
   ['clean', 'p', 2, '02', 'lost'],
 ] as const)('judges a %s reader of %s at QoS %i that gets %s', (kind, from, qos, got, expected) => {
-  const received = got
-    .split('')
-    .map(
-      (number): HistoryEvent => ({
-        atMs: 1,
-        type: 'mqttReceived',
-        reader: 'r',
-        payload: `${from}:${number}`,
-      }),
-    )
+  const received = got.split('').map(
+    (number): HistoryEvent => ({
+      atMs: 1,
+      type: 'mqttReceived',
+      reader: 'r',
+      payload: `${from}:${number}`,
+    }),
+  )
   const before: HistoryEvent[] = [
     { atMs: 0, type: 'mqttSubscribed', reader: 'r', kind },
     ...promised(from, qos),
