@@ -155,7 +155,8 @@ spec:
                               - group
                               - cluster
                               - transactionalId
-                            description: "Kafka's resource type."
+                              - mqtt
+                            description: "Kafka's resource type, or mqtt for a filter such as devices/%u/#."
                           name:
                             type: string
                             maxLength: 249
@@ -173,6 +174,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: "self.type == 'cluster' || has(self.name)"
                             message: "name is required for a topic, a group and a transactionalId"
+                          - rule: "self.type != 'mqtt' || (has(self.name) && self.patternType == 'literal')"
+                            message: "mqtt needs a filter as its name, with /# in place of patternType prefix"
+                          - rule: "self.type != 'mqtt' || !has(self.name) || !self.name.matches('^$|^[$]share/|[^/]([+#]|%[uc])|([+]|%[uc])[^/]|#.')"
+                            message: "a filter has +, #, %u and %c as whole levels, # last, and no $share"
                       operations:
                         type: array
                         items:
