@@ -160,7 +160,8 @@ async function* idle(broker: Broker) {
   few.kill()
   const count = Number(connections)
   const all = await settled(count)
-  yield `${((1_024 * (all.mb - few.mb)) / count).toFixed(1)} KB resident for each of ${count}, ${Math.round(all.mb)} MB in all`
+  const eachKb = (1_024 * (all.mb - few.mb)) / count
+  yield `${eachKb.toFixed(1)} KB resident for each of ${count}, ${Math.round(all.mb)} MB in all`
   const stopped = await all.report()
   await broker.restart()
   const started = await all.report()

@@ -152,7 +152,7 @@ describe.runIf(!targetIsMosquitto())('three nodes', () => {
     },
   )
 
-  it("keep every promise under load, through a rolling restart and the leader's kill -9", async () => {
+  it('keep every promise under load, through a rolling restart and a kill -9', async () => {
     const history = new MemoryHistory()
     const workload = await MqttWorkload.start(history, cluster, 1)
     try {
