@@ -313,6 +313,7 @@ spec:
                           - kafka
                           - amqp
                           - stomp
+                          - mqtt
                           - management
                         description: "kafka when absent; management is RabbitMQ's HTTP API. With the others any broker serves any client, so there is only the bootstrap Service."
                       type:
@@ -596,8 +597,8 @@ spec:
                         message: "controller and grpc are names of listeners that nodes have for each other"
                       - rule: "!(self.port in [8080, 19092, 19093, 19094])"
                         message: "nodes use the ports 8080, 19092, 19093 and 19094 themselves"
-                      - rule: "(!has(self.protocol) || self.protocol == 'kafka') || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))"
-                        message: "other protocols than kafka need authentication scram-sha-512, scram-sha-256 or tls"
+                      - rule: "(!has(self.protocol) || self.protocol == 'kafka') || self.protocol == 'mqtt' || (has(self.authentication) && !(self.authentication.type in ['none', 'oauth']))"
+                        message: "amqp, stomp and management need authentication scram-sha-512, scram-sha-256 or tls"
                       - rule: "(!has(self.protocol) || self.protocol == 'kafka') || !(has(self.brokers) || has(self.hostTemplate) || has(self.advertisedHostTemplate))"
                         message: "brokers, hostTemplate and advertisedHostTemplate are for protocol kafka"
                       - rule: "!has(self.authentication) || self.authentication.type != 'tls' || self.tls"
@@ -637,8 +638,8 @@ spec:
                   maxProperties: 200
                   description: "Broker configs under Kafka's names."
                   x-kubernetes-validations:
-                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.listener.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine'))"
-                      message: "config may not hold settings that other fields of the spec decide: listeners, node and controller identity, log directories, ssl, sasl and authorization"
+                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.listener.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine') || key.startsWith('samsa.mqtt.anonymous.') || key.startsWith('samsa.mqtt.rules'))"
+                      message: "config may not hold settings that other fields of the spec decide: listeners, node and controller identity, log directories, MQTT rules, ssl, sasl and authorization"
                     - rule: "!('min.insync.replicas' in self) || !('default.replication.factor' in self) || int(self['min.insync.replicas']) <= int(self['default.replication.factor'])"
                       message: "min.insync.replicas cannot be above default.replication.factor"
                 topics:
@@ -697,6 +698,45 @@ spec:
                   maxItems: 100
                   x-kubernetes-list-type: set
                   description: "Other namespaces whose KafkaTopics and KafkaUsers may name this cluster; '*': all."
+                mqtt:
+                  type: object
+                  properties:
+                    rules:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          filter:
+                            type: string
+                            maxLength: 253
+                            minLength: 1
+                            description: "The names that it is for, as sensors/#."
+                          topic:
+                            type: string
+                            maxLength: 249
+                            minLength: 1
+                            pattern: "^[a-zA-Z0-9._-]+$"
+                            description: "The topic's name in Kafka."
+                            x-kubernetes-validations:
+                              - rule: "self != '.' && self != '..'"
+                                message: "a topic cannot be named '.' or '..'"
+                          levels:
+                            type: array
+                            items:
+                              type: integer
+                              format: int32
+                              minimum: 1
+                              maximum: 201
+                            maxItems: 20
+                            x-kubernetes-list-type: atomic
+                            description: "The levels of a name that choose its partition, from 1; all when absent."
+                        required:
+                          - filter
+                          - topic
+                      maxItems: 100
+                      x-kubernetes-list-type: atomic
+                      description: "The first that matches a name gives its topic; others go to the topic mqtt. If one is removed or gets another topic, sessions lose what they have queued under it."
+                  description: "Where the messages of MQTT clients are stored."
                 authorization:
                   type: object
                   properties:
@@ -2127,7 +2167,8 @@ spec:
                               - group
                               - cluster
                               - transactionalId
-                            description: "Kafka's resource type."
+                              - mqtt
+                            description: "Kafka's resource type, or mqtt for a filter such as devices/%u/#."
                           name:
                             type: string
                             maxLength: 249
@@ -2145,6 +2186,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: "self.type == 'cluster' || has(self.name)"
                             message: "name is required for a topic, a group and a transactionalId"
+                          - rule: "self.type != 'mqtt' || (has(self.name) && self.patternType == 'literal')"
+                            message: "mqtt needs a filter as its name, with /# in place of patternType prefix"
+                          - rule: "self.type != 'mqtt' || !has(self.name) || !self.name.matches('^$|^[$]share/|[^/]([+#]|%[uc])|([+]|%[uc])[^/]|#.')"
+                            message: "a filter has +, #, %u and %c as whole levels, # last, and no $share"
                       operations:
                         type: array
                         items:
