@@ -36,6 +36,8 @@ export interface NodeServices extends Services {
   readonly mqtt: MqttService
 }
 
+type CoreServices = Omit<NodeServices, 'mirrors' | 'gateway' | 'messaging' | 'mqtt'>
+
 interface OpenedParts extends Pick<NodeServices, 'held' | 'tiering'> {
   readonly replicas: ReplicaManager
   readonly isDiskFull: () => boolean
@@ -78,7 +80,7 @@ export function makeServices(
     events,
   })
   const lengths: Lengths = new Lengths({ image, replicas, shares: sharePartitions, events })
-  const services: Omit<NodeServices, 'mirrors' | 'gateway' | 'messaging' | 'mqtt'> = {
+  const services: CoreServices = {
     nodeId,
     config: () => config.broker,
     topicConfig: (topic) => config.topic(topic),
@@ -109,7 +111,7 @@ export function makeServices(
     sharePartitions,
     lengths,
     management: (caller, request) => management(caller, request),
-    mqttAdmin: (...asked) => mqtt.admin(...asked),
+    mqttAdmin: (...asked) => onGateway.mqtt.admin(...asked),
     settleShares: makeSettleShares({ nodeId, brokers, image, sharePartitions }),
     countShares: countSharesBy({
       nodeId,
@@ -126,13 +128,22 @@ export function makeServices(
     advertisedApis: advertised(handlers),
     supportedFeatures,
   }
+  const onGateway = makeGatewayUsers({ ...services, isDiskFull }, parts)
+  const management = makeManagement(services, onGateway.messaging, events)
+  return { ...services, ...onGateway, mirrors: new MirrorService(services, parts) }
+}
+
+/** Another node's first message loads the part that it is for. */
+function makeGatewayUsers(
+  services: CoreServices & Pick<OpenedParts, 'isDiskFull'>,
+  parts: BrokerParts,
+) {
   const gateway: GatewayService = new GatewayService(services, parts, async (name) => {
     await messaging.openIfUsed()
     if (name.startsWith('mqtt-')) await mqtt.open()
     else if (name !== 'appends' && name !== 'reads') await messaging.open()
   })
   const mqtt = new MqttService(services, parts, gateway)
-  const messaging = new MessagingService({ ...services, isDiskFull }, parts, gateway)
-  const management = makeManagement(services, messaging, events)
-  return { ...services, gateway, messaging, mqtt, mirrors: new MirrorService(services, parts) }
+  const messaging = new MessagingService(services, parts, gateway)
+  return { gateway, messaging, mqtt }
 }
