@@ -165,3 +165,18 @@ describe('an imported password', () => {
     expect(counts()).toEqual([0, 0])
   })
 })
+
+it("refuses MQTT's rules until all brokers support them, and then finalizes its feature", () => {
+  const cluster = new TopologyCluster()
+  const changes = [{ name: 'samsa.mqtt.rules', operation: 'set', value: 'a/#=t' } as const]
+  const request = {
+    resources: [{ type: 'broker', name: '', changes } as const],
+    validateOnly: false,
+  }
+  const set = () => incrementalAlterConfigs(cluster.image, request, cluster.context)
+  expect(withFeatures(cluster.image, set().records)[0]).toEqual(
+    featureRecord('samsa.mqtt.version', 1),
+  )
+  cluster.apply([brokerRecordOf({ id: 2, features: [] })])
+  expect(set().response[0]?.message).toContain('Upgrade all nodes')
+})

@@ -41,6 +41,11 @@ const alice = { principal: 'User:alice', host: '10.0.0.1' }
 const deny = { permissionType: permissionTypes.DENY }
 
 describe('Authorizer', () => {
+  it("keeps MQTT's copies of messages closed when topics without an ACL are open", () => {
+    const reads = (name: string) => authorizer([], true).allows(alice, 'READ', 'TOPIC', name)
+    expect(['mqtt', '__mqtt_retained', '__mqtt_sessions'].filter(reads)).toEqual(['mqtt'])
+  })
+
   it('matches an IPv6 host that the ACL writes in another notation', () => {
     const entries = [{}, { ...deny, host: '2001:DB8:0:0:0:0:0:5' }]
     const reads = (host: string) =>
