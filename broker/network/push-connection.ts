@@ -68,25 +68,23 @@ export class PushConnection {
     this.#timers = timers
     this.#closeTimer = timers.schedule(greetingMaxMs, () => this.destroy())
     Object.assign(stream, { [owner]: this })
-    stream.on('data', PushConnection.#onData)
-    stream.on('end', PushConnection.#onEnd)
-    stream.on('close', PushConnection.#onClose)
+    for (const [event, listener] of PushConnection.#listeners) stream.on(event, listener)
     if (stream.listenerCount('error') === 0) stream.on('error', () => this.destroy())
     stream.resume()
   }
 
-  static readonly #onData = function (this: OwnedStream, bytes: Buffer): void {
-    this[owner].#read(bytes)
-  }
-
-  static readonly #onEnd = function (this: OwnedStream): void {
-    this[owner].end()
-  }
-
-  static readonly #onClose = function (this: OwnedStream): void {
-    this[owner].destroy()
-    this[owner].#handler.onClosed(this[owner].#fault)
-  }
+  static readonly #listeners = Object.entries({
+    data(this: OwnedStream, bytes: Buffer): void {
+      this[owner].#read(bytes)
+    },
+    end(this: OwnedStream): void {
+      this[owner].end()
+    },
+    close(this: OwnedStream): void {
+      this[owner].destroy()
+      this[owner].#handler.onClosed(this[owner].#fault)
+    },
+  })
 
   /** Whether deliveries have to wait for `onRoom`. Stays true once the connection ends. */
   get isCongested(): boolean {

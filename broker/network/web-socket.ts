@@ -73,7 +73,7 @@ export class WebSocketAcceptor {
       return handler.onOpen(stream)
     }
     this.#handlers.set(socket.on('close', forget), { ...handler, onOpen })
-    socket.once('data', (first: Buffer) => {
+    socket.once('data', (first: Buffer): void => {
       socket.pause().unshift(first)
       if (first.toString('latin1', 0, 1) !== 'G') return void onOpen(socket)
       this.#http.emit('connection', socket)
@@ -142,7 +142,7 @@ function streamOf(webSocket: WebSocket, socket: Duplex, { isBinary }: WebSocketO
     },
   })
   stream.on('pause', read).on('resume', read)
-  webSocket.on('message', (bytes: Buffer, cameAsBinary) => {
+  webSocket.on('message', (bytes: Buffer, cameAsBinary): void => {
     if (isBinary && !cameAsBinary) return void stream.destroy()
     for (let at = 0; at < bytes.length; at += pieceBytes) {
       if (!stream.push(bytes.subarray(at, at + pieceBytes))) webSocket.pause()

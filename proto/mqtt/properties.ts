@@ -36,8 +36,15 @@ export type Properties = { readonly [N in Name]?: ValueOf<(typeof table)[N][1]> 
   readonly userProperties?: readonly UserProperty[] | undefined
 }
 
-const rows = Object.entries(table).map(([name, [id, type, ...places]]) => {
-  return { name: name as Name, id: id as number, type, places: places as Place[] }
+interface Row {
+  readonly name: Name
+  readonly id: number
+  readonly type: (typeof table)[Name][1]
+  readonly places: readonly Place[]
+}
+
+const rows = Object.entries(table).map(([name, [id, type, ...places]]): Row => {
+  return { name: name as Name, id, type, places }
 })
 const rowsById = new Map(rows.map((row) => [row.id, row]))
 const integerBytes = { flag: 1, uint16: 2, uint32: 4 }

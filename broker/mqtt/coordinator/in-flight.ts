@@ -156,7 +156,7 @@ export class InFlight implements Receiver {
   /** In a shared subscription QoS 1 goes to another member; QoS 2 must not (MQTT-4.8.2-5). */
   onDisconnected(): void {
     this.#toRepeat = []
-    for (const unacked of [...this.#sent.values()].reverse()) {
+    for (const unacked of [...this.#sent.values()].toReversed()) {
       const { qos, at } = unacked
       unacked.serial = 0
       if (!this.#owner.state.share || qos === 2 || at === null || typeof at === 'string') continue

@@ -76,10 +76,10 @@ export class LogFeed implements Feed {
       await onPage(partOf(page, { from, to: page.to }))
       from = page.to
     }
-    const onError = (error: unknown) => {
+    const onError = async (error: unknown) => {
       if (!isWanted()) return
       events.warn({ ...routes.describe(id), error }, "MQTT's subscribers wait for a partition")
-      return leaders.pause()
+      await leaders.pause()
     }
     const run = async () => {
       while (isWanted()) await step().catch(onError)

@@ -49,10 +49,15 @@ export class Reader {
   }
 
   async ends(ids: readonly SourceId[]): Promise<Positions> {
-    for (const id of ids) if (!this.#rounds.has(id)) this.#rounds.set(id, this.#end(id))
-    const ends = await Promise.all(ids.map((id) => this.#rounds.get(id)))
+    const ends = await Promise.all(ids.map((id) => this.#roundOf(id)))
     const entries = ids.map((id, index) => [id, ends[index]])
     return Object.fromEntries(entries.filter(([, end]) => end !== undefined))
+  }
+
+  #roundOf(id: SourceId): Promise<number | undefined> {
+    const round = this.#rounds.get(id) ?? this.#end(id)
+    this.#rounds.set(id, round)
+    return round
   }
 
   async #end(id: SourceId): Promise<number | undefined> {

@@ -82,7 +82,7 @@ export class Copier {
   }
 
   /** Rejects after a while, so that those who have given up are not kept. */
-  reach(position: number): Promise<void> | undefined {
+  async reach(position: number): Promise<void> {
     if (this.#position >= position) return
     // Positions are last stable offsets, and a new leader answers only when it has caught up. So if
     // a read that begins later finds nothing, the log has been truncated below the position.
@@ -96,7 +96,7 @@ export class Copier {
     }
     this.#waiters.add(check)
     this.#wake()
-    return promise.finally(() => {
+    await promise.finally(() => {
       timer.cancel()
       this.#waiters.delete(check)
     })

@@ -140,7 +140,7 @@ export class Socket implements ClientSocket {
     const { publishing, refused } = this.#device
     const published = publishing.get(packetId)
     const onAnswer = ([reason]: readonly number[]) =>
-      this.#toClient(() => {
+      this.#toClient((): void => {
         if (published && reason !== 0) refused.push(String(published.payload))
         if (!published || reason !== 0) return void publishing.delete(packetId)
         publishing.set(packetId, null)

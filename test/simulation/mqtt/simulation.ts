@@ -96,7 +96,8 @@ export class MqttSimulation {
       device.publish(message(`data/${device.id}`, `${this.#count}`, 2))
     }
     this.#tend(device)
-    if (random.chance(0.1)) socket.close()
+    const closes = random.chance(0.1)
+    if (closes) socket.close()
     else if (random.chance(0.1) && socket.isConnected) this.#connect(device)
     else if (random.chance(0.05)) socket.block(random.between(0, 1_000))
     if (random.chance(0.1)) events.after(random.between(0, 40), () => this.#fault())
@@ -149,8 +150,9 @@ export class MqttSimulation {
     const { id, sockets, complaints, published, publishing } = device
     const { all } = this.#cluster.topics
     const logged = (name: string) => all.filter((one) => one.name === name).map(textOf)
-    if (`${logged(`data/${id}`)}` !== `${published}` || publishing.size > 0) {
-      violated(1, `${id} has published ${published}; the log has ${logged(`data/${id}`)}`)
+    const stored = logged(`data/${id}`).join()
+    if (stored !== published.join() || publishing.size > 0) {
+      violated(1, `${id} has published ${published.join()}; the log has ${stored}`)
     }
     if (complaints.length > 0) violated(4, `${id}: ${complaints[0]}`)
     if (this.#lateWill !== null) violated(5, `the will ${this.#lateWill} follows a CONNACK`)
@@ -186,7 +188,7 @@ export class MqttSimulation {
     await cluster.run(2_000)
     const keys = cluster.shards.flatMap(({ records }) => [...records.keys()])
     const left = keys.filter((key) => key !== '["positions"]')
-    if (left.length > 0 || (await ended).includes(false)) violated(9, `left: ${left}`)
+    if (left.length > 0 || (await ended).includes(false)) violated(9, `left: ${left.join()}`)
   }
 }
 
@@ -198,7 +200,8 @@ function checkDeliveries(device: Subscriber, name: string, records: readonly Log
   const got = device.got.filter((one) => one.name === name)
   const copies = Map.groupBy(got, ({ text }) => text)
   const inOrder = records.map(textOf).filter((text) => copies.has(text))
-  if (`${[...copies.keys()]}` !== `${inOrder}`) violated(2, `${id} got ${[...copies.keys()]}`)
+  const firsts = [...copies.keys()].join()
+  if (firsts !== inOrder.join()) violated(2, `${id} got ${firsts}`)
   for (const record of records) {
     const text = textOf(record)
     const found = copies.get(text) ?? []

@@ -53,7 +53,7 @@ async function connect(filter?: string, options: IClientOptions = {}) {
   const client = connectClient(url, { ...options, protocolVersion: 5, reconnectPeriod: 0 })
   onTestFinished(() => client.endAsync(true))
   const got: string[] = []
-  client.on('message', (name, payload) => got.push(`${name}=${payload}`))
+  client.on('message', (name, payload) => got.push(`${name}=${String(payload)}`))
   await new Promise((resolve, reject) => client.on('connect', resolve).on('error', reject))
   if (filter !== undefined) await client.subscribeAsync(filter, { qos: 1 })
   const retain = (name: string, text: string) =>

@@ -3,11 +3,11 @@
 import { isValidFilter, matches } from '@samsa/proto/mqtt/names'
 import { Outgoing } from '@samsa/proto/mqtt/outgoing'
 import { PacketParser } from '@samsa/proto/mqtt/parser'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { generate, type Packet } from 'mqtt-packet'
 import { expect, it } from 'vitest'
 
-const text = fc.string({ unit: fc.constantFrom(...'a /é€😀\ufeff\ufffd'), minLength: 1 })
+const text = fc.string({ unit: fc.constantFrom(...Array.from('a /é€😀\ufeff\ufffd')), minLength: 1 })
 const id = fc.integer({ min: 1, max: 0xffff })
 const identifier = fc.integer({ min: 1, max: 2 ** 28 - 1 })
 const qos = fc.constantFrom(0, 1, 2)

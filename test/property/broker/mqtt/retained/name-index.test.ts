@@ -3,7 +3,7 @@
 import { NameIndex } from '@samsa/broker/mqtt/retained/name-index'
 import { matches } from '@samsa/proto/mqtt/names'
 import { overlaps } from '@samsa/proto/mqtt/rules'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
 // Around '/' in the order of characters.

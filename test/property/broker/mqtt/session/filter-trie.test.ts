@@ -1,7 +1,7 @@
 // The trie finds the same filters as matching each of them does.
 
 import { matches } from '@samsa/proto/mqtt/names'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FilterTrie } from '../../../../../broker/mqtt/session/filter-trie.ts'
 

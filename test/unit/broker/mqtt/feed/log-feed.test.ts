@@ -85,7 +85,8 @@ it('does not wait for a former leader', async () => {
   topic.partitions = [{ leader: 2, leaderEpoch: 1 }]
   leaders.onMetadata()
   await turns(1)
-  await time.advance(10)
+  time.advance(10)
+  await turns(1)
   await answer(0, 'old')
   await answer(0, 'new')
   expect(pages.map(textOf)).toEqual(['0-3 new'])

@@ -58,7 +58,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
   } as unknown as MqttOptions)
 
   async function connect({
-    protocolVersion = 5 as 4 | 5,
+    protocolVersion = 5,
     keepalive = 0,
     isAccepted = true,
     bridgeMode = false,
