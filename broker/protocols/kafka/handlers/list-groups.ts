@@ -2,6 +2,11 @@
 // v4) and type (KIP-848, v5). Filters ignore case.
 // Differs from Kafka: a group without members and stored data is deleted at once.
 
+import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Handler } from './handler.ts'
+import { untilOpened } from './shared/until-served.ts'
 
-export const listGroups: Handler<'listGroups'> = (request, { groups }) => groups.listGroups(request)
+export const listGroups: Handler<'listGroups'> = async (request, services) => {
+  await untilOpened(offsetsTopic, services)
+  return services.groups.listGroups(request)
+}

@@ -3,8 +3,10 @@
 // complete id (KIP-1152, v2).
 // Differs from Kafka: a pattern is refused if matching 500 ids takes more than 2 s.
 
+import { transactionTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler } from './handler.ts'
+import { untilOpened } from './shared/until-served.ts'
 
 const states = [
   'Empty',
@@ -21,6 +23,7 @@ export const listTransactions: Handler<'listTransactions'> = async (request, ser
   const refused = (error: 'INVALID_REGULAR_EXPRESSION' | 'COORDINATOR_LOAD_IN_PROGRESS') => {
     return { errorCode: errorCodes[error], unknownStateFilters: [], transactionStates: [] }
   }
+  await untilOpened(transactionTopic, services)
   const all = services.transactions.list()
   if (typeof all === 'string') return refused('COORDINATOR_LOAD_IN_PROGRESS')
   let matching: ReadonlySet<string> | null = null

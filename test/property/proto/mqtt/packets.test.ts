@@ -7,7 +7,10 @@ import * as fc from 'fast-check'
 import { generate, type Packet } from 'mqtt-packet'
 import { expect, it } from 'vitest'
 
-const text = fc.string({ unit: fc.constantFrom(...Array.from('a /é€😀\ufeff\ufffd')), minLength: 1 })
+const text = fc.string({
+  unit: fc.constantFrom(...Array.from('a /é€😀\ufeff\ufffd')),
+  minLength: 1,
+})
 const id = fc.integer({ min: 1, max: 0xffff })
 const identifier = fc.integer({ min: 1, max: 2 ** 28 - 1 })
 const qos = fc.constantFrom(0, 1, 2)

@@ -1,4 +1,4 @@
-// Waits, for a bounded time, for coordinator partitions that this node is about to serve.
+// Waits for coordinator partitions that this node is about to serve.
 
 import type { CoordinatorPartitions } from '../../../../coordinator/led-partitions.ts'
 import type { Services } from '../../services.ts'
@@ -30,4 +30,15 @@ export async function untilServed(
     if (leftMs <= 0) return
     await new Promise<void>((resolve) => timers.schedule(Math.min(waitMs, leftMs), resolve))
   }
+}
+
+/** A coordinator learns of a partition only when its log is open, and would list too little. */
+export async function untilOpened(name: string, services: Services): Promise<void> {
+  const topic = services.metadata().topicsByName.get(name)
+  if (topic === undefined) return
+  const led = topic.partitions.filter(({ leader }) => leader === services.nodeId)
+  // One that fails must not hide the others; its own requests report that.
+  await Promise.allSettled(
+    led.map(async ({ index }) => services.replicas.find(topic.id, index)?.lead()),
+  )
 }
