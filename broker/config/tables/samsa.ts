@@ -38,15 +38,13 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     check: mqttRules,
     dynamic: 'cluster-wide',
     effective:
-      'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; the first match wins. Only ' +
-      'as a dynamic config of the cluster.',
+      'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; only as a dynamic config.',
   }),
   long('samsa.mqtt.retained.max.bytes', 134_217_728, 'low', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
     effective:
-      'Memory for retained messages; more are stored, but not sent until it is raised. ' +
-      'Unless set, less under a memory limit.',
+      'Memory for retained messages; more are not sent. Unless set, less under a memory limit.',
   }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,

@@ -42,6 +42,8 @@ describe('BrokerConfig', () => {
     )
     brokerConfigOf(values)
     const read = new Set([...values.asked, ...Object.values(topicServerDefaults), 'broker.id'])
+    // Read from the metadata, together with the topics that it names.
+    read.add('samsa.mqtt.rules')
     const effective = brokerConfigs.definitions.filter(({ effect }) => effect === 'effective')
     expect(effective.map(({ name }) => name).filter((name) => !read.has(name))).toEqual([])
     const others = [...read].filter((name) => brokerConfigs.get(name)?.effect !== 'effective')
