@@ -96,6 +96,29 @@ it('delays a will and the expiry through a restart', async () => {
   expect([logged(cluster), listed(cluster)]).toEqual([['offline'], []])
 })
 
+it('refuses a connection whose will was sent before it heard that it is accepted', async () => {
+  const cluster = new Cluster(1)
+  for (const shard of cluster.shards) Object.assign(shard, { leader: 1, leaderEpoch: 1 })
+  cluster.announce()
+  await cluster.run(500)
+  const will = { ...message('state', 'offline'), delaySeconds: 0 }
+  const socket = new Device(cluster, 'one').connect(0, { will })
+  while (cluster.writeCount === 0) await cluster.run(1)
+  cluster.cut(0)
+  socket.node.process.pause()
+  cluster.fenced.add(0)
+  cluster.announce()
+  await cluster.run(9_000)
+  expect([socket.isPresent, logged(cluster)]).toEqual([undefined, ['offline']])
+  socket.node.process.resume()
+  cluster.fenced.clear()
+  cluster.announce()
+  await cluster.run(5_000)
+  socket.close()
+  await cluster.run(1_000)
+  expect([socket.reason, logged(cluster)]).toEqual([reasons.serverUnavailable, ['offline']])
+})
+
 it('lets no other user take a session', async () => {
   const cluster = new Cluster(1)
   const device = await subscriber(cluster, 'one', 'a')
