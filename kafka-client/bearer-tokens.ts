@@ -7,6 +7,7 @@ import { type IncomingMessage, request as requestPlain } from 'node:http'
 import { request as requestSecure } from 'node:https'
 import type { ConnectionOptions } from 'node:tls'
 import { fileURLToPath } from 'node:url'
+import { readAll } from '@samsa/proto/read-all'
 import { fileText } from '@samsa/proto/text'
 import { AuthenticationError, ConnectionError } from './errors.ts'
 import { newTokenAfter, tokenAnswerBytesMax, tokenTimeoutMs } from './limits.ts'
@@ -100,22 +101,12 @@ async function post(endpoint: TokenEndpoint): Promise<{ status: number; text: st
       request.on('error', reject)
       request.end(body)
     })
-    return { status: response.statusCode ?? 0, text: await textOf(response) }
+    const body = await readAll(response, tokenAnswerBytesMax)
+    return { status: response.statusCode ?? 0, text: body.toString() }
   } catch (error) {
     const { message } = error as Error
     throw new ConnectionError(`${url.origin} gives no token: ${message}`, { cause: error })
   }
-}
-
-async function textOf(response: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = []
-  let sizeBytes = 0
-  for await (const chunk of response) {
-    sizeBytes += (chunk as Buffer).length
-    if (sizeBytes > tokenAnswerBytesMax) throw new Error('its answer is too large')
-    chunks.push(chunk as Buffer)
-  }
-  return Buffer.concat(chunks).toString('utf8')
 }
 
 function fieldsOf(text: string): Readonly<Record<string, unknown>> {

@@ -3,6 +3,7 @@
 
 import type { IncomingMessage } from 'node:http'
 import type { ConnectionOptions } from 'node:tls'
+import { readAll } from '@samsa/proto/read-all'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError, IncompatibleError } from '../errors.ts'
 import { answerBytesMax, registryTimeoutMs } from './limits.ts'
@@ -81,21 +82,10 @@ export async function askHttp(
       request.on('error', reject)
       request.end(body)
     })
-    return { status: response.statusCode ?? 0, body: await bodyOf(response) }
+    return { status: response.statusCode ?? 0, body: await readAll(response, answerBytesMax) }
   } catch (error) {
     const isLate = options.signal.aborted
     const reason = isLate ? `no answer in ${registryTimeoutMs / 1000} s` : (error as Error).message
     throw new ConnectionError(`the schema registry at ${url.host} cannot be asked: ${reason}`)
   }
-}
-
-async function bodyOf(response: IncomingMessage): Promise<Buffer> {
-  const chunks: Buffer[] = []
-  let sizeBytes = 0
-  for await (const chunk of response) {
-    sizeBytes += (chunk as Buffer).length
-    if (sizeBytes > answerBytesMax) throw new Error('its answer is too large')
-    chunks.push(chunk as Buffer)
-  }
-  return Buffer.concat(chunks)
 }

@@ -6,6 +6,7 @@ import type { IncomingMessage } from 'node:http'
 import { request as httpRequest } from 'node:http'
 import { Agent, request as httpsRequest, type RequestOptions } from 'node:https'
 import { createInterface } from 'node:readline'
+import { readAll } from '@samsa/proto/read-all'
 import { KubeUnreachableError } from './errors.ts'
 import type { KubeRequest, KubeResponse, KubeStream, KubeTransport } from './transport.ts'
 
@@ -42,7 +43,7 @@ export class NodeTransport implements KubeTransport {
     const message = await this.#open(request, agent)
     const { statusCode: status = 0 } = message
     try {
-      const text = await readAll(message)
+      const text = (await readAll(message, bodyBytesMax)).toString()
       return { status, retryAfterMs: retryAfter(message), body: text === '' ? null : json(text) }
     } catch (error) {
       throw unreachable(request, error)
@@ -92,17 +93,6 @@ export class NodeTransport implements KubeTransport {
       sent.end(body)
     })
   }
-}
-
-async function readAll(message: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of message as AsyncIterable<Buffer>) {
-    bytes += chunk.length
-    if (bytes > bodyBytesMax) throw new Error(`an answer of more than ${bodyBytesMax} bytes`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString('utf8')
 }
 
 async function* linesOf(request: KubeRequest, message: IncomingMessage): AsyncGenerator<string> {

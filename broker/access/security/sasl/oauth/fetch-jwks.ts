@@ -5,6 +5,7 @@ import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { fileURLToPath } from 'node:url'
 import { readTrustStore } from '@samsa/proto/key-stores/read'
+import { readAll } from '@samsa/proto/read-all'
 import { fileText } from '@samsa/proto/text'
 import type { OauthConfig } from '../../../../config/listener-oauth.ts'
 import type { Disk } from '../../../../disk/disk.ts'
@@ -47,14 +48,7 @@ async function readBody(response: IncomingMessage): Promise<string> {
     if (response.statusCode !== 200) {
       throw new Error(`the server of the keys answered with status ${response.statusCode}`)
     }
-    const chunks: Buffer[] = []
-    let size = 0
-    for await (const chunk of response) {
-      size += (chunk as Buffer).length
-      if (size > documentBytesMax) throw tooLarge()
-      chunks.push(chunk as Buffer)
-    }
-    return Buffer.concat(chunks).toString('utf8')
+    return (await readAll(response, documentBytesMax)).toString()
   } finally {
     response.destroy()
   }
@@ -63,10 +57,8 @@ async function readBody(response: IncomingMessage): Promise<string> {
 async function readDocument(path: string, disk: Disk): Promise<string> {
   const status = await disk.status(path)
   if (status?.kind !== 'file') throw new Error(`${path} is not a file`)
-  if (status.sizeBytes > documentBytesMax) throw tooLarge()
+  if (status.sizeBytes > documentBytesMax) {
+    throw new Error(`the keys have more than ${documentBytesMax} bytes`)
+  }
   return fileText(await disk.readFile(path))
-}
-
-function tooLarge(): Error {
-  return new Error(`the keys have more than ${documentBytesMax} bytes`)
 }
