@@ -18,6 +18,8 @@ import {
 } from './options.ts'
 import { withSuggestion } from './suggestions.ts'
 
+export const defaultRequestTimeoutMs = 30_000
+
 /** Which cluster, and how to log in. */
 export const connectionOptions = {
   bootstrapServer: withShort(
@@ -35,7 +37,7 @@ export const connectionOptions = {
   context: text('NAME', "A cluster saved by 'samsa context add'."),
   requestTimeout: withDefault(
     duration('TIME', 'How long to wait for the cluster, retries included; as 500ms or 10s.'),
-    30_000,
+    defaultRequestTimeoutMs,
     '30s',
   ),
 } satisfies OptionTable

@@ -1,7 +1,11 @@
 // `samsa import`: builds a node's directories from those of a stopped Apache Kafka, or brings
 // RabbitMQ's definitions or a registry's schemas into a running cluster.
 
-import { connectionOptions, withCluster } from '../command/client-command.ts'
+import {
+  connectionOptions,
+  defaultRequestTimeoutMs,
+  withCluster,
+} from '../command/client-command.ts'
 import { defineCommand } from '../command/command.ts'
 import { nodeOptions } from '../command/node-options.ts'
 import { flag, optionName, repeated, text } from '../command/options.ts'
@@ -10,7 +14,7 @@ import { UsageError } from '../errors.ts'
 import { importRabbitmq } from './import-rabbitmq.ts'
 import { importRegistry } from './import-registry.ts'
 
-const ofCluster = ['bootstrapServer', 'commandConfig', 'context'] as const
+const ofCluster = ['bootstrapServer', 'commandConfig', 'context', 'requestTimeout'] as const
 /** The options of each kind of import; the first one chooses it. */
 const kinds = [
   ['rabbitmq', 'vhost', 'unrestrictedUsers', ...ofCluster],
@@ -47,7 +51,8 @@ Examples:
   samsa import --registry http://registry:8081 --execute`,
   async run({ options, io }) {
     const { from = '', rabbitmq: file, registry: schemaRegistry } = options
-    const given = kinds.flat().filter((key) => [options[key]].flat().some(Boolean))
+    const set = { ...options, requestTimeout: options.requestTimeout !== defaultRequestTimeoutMs }
+    const given = kinds.flat().filter((key) => [set[key]].flat().some(Boolean))
     const kind = kinds.find(([first]) => given.includes(first))
     if (kind === undefined) throw new UsageError('--from, --rabbitmq or --registry is missing')
     const stray = given.find((key) => !kind.some((own) => own === key))
