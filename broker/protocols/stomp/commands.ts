@@ -108,7 +108,9 @@ export class Commands {
 
   #confirm(receipt: string, isStored: boolean): void {
     if (isStored) return this.#answer(receipt)
-    const detail = 'A queue is full or unavailable: send the message again later'
+    const detail =
+      'A queue is full or unavailable: send the message again later. ' +
+      "If its topic refuses it, as for its size or schema, the node's log says why"
     this.#options.fail(new StompError('Message not stored', detail), receipt)
   }
 

@@ -1,6 +1,7 @@
 // Topics that demand schemas, on a real node.
 
 import { nameStrategies } from '@samsa/broker/config/schema-validation'
+import { connect } from '@samsa/client'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { type BatchOptions, encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'
 import { framed } from '@samsa/proto/schema/framed'
@@ -11,6 +12,7 @@ import { produceRow } from '../../../support/conformance/raw-produce.ts'
 import type { KafkaClient } from '../../../support/kafka-client.ts'
 import type { TestNode } from '../../../support/node.ts'
 import { registryAt, startRegistryNode } from '../../../support/registry-nodes.ts'
+import { StompClient } from '../../../support/stomp-client.ts'
 import { askForTopic, createTopic } from '../../../support/topics.ts'
 
 let node: TestNode
@@ -29,8 +31,10 @@ const register = (subject: string) => registry(`POST /subjects/${subject}/versio
 
 beforeAll(async () => {
   node = await startRegistryNode([
-    'listeners=PLAINTEXT://127.0.0.1:0,REGISTRY://127.0.0.1:0,MQTT://127.0.0.1:0',
-    'samsa.listener.protocol.map=REGISTRY:registry,MQTT:mqtt',
+    'listeners=PLAINTEXT://127.0.0.1:0,REGISTRY://127.0.0.1:0,MQTT://127.0.0.1:0,STOMP://127.0.0.1:0',
+    'samsa.listener.protocol.map=REGISTRY:registry,MQTT:mqtt,STOMP:stomp',
+    'samsa.guest.enable=true',
+    'samsa.grpc.listener=127.0.0.1:0',
     'samsa.mqtt.anonymous.listeners=MQTT',
   ])
   client = await node.connect()
@@ -123,6 +127,29 @@ it('refuses a message of MQTT alone, and takes the deletion of a retained one', 
     const taken = { status: 'fulfilled' }
     expect(results).toMatchObject([taken, { reason: { code } }, taken])
   }
+})
+
+it('checks a message of STOMP', async () => {
+  await create('stomp')
+  const stomp = StompClient.to(node.portOf('STOMP'))
+  await stomp.logIn({ login: 'guest', passcode: 'guest' })
+  const publish = (value: Buffer) => {
+    const headers = { destination: '/queue/stomp', 'content-length': `${value.length}` }
+    return stomp.ask('SEND', headers, value.toString())
+  }
+  await publish(good().value)
+  await expect(publish(payload)).rejects.toThrow('schema')
+  stomp.close()
+  expect(await send('stomp', [good()])).toBe(1)
+})
+
+it('checks a record of the gRPC API', async () => {
+  await create('grpc')
+  const grpc = await connect({ bootstrap: `127.0.0.1:${node.grpcPort}` })
+  const producer = grpc.producer()
+  await expect(producer.send({ topic: 'grpc', ...bare })).rejects.toThrow('schema')
+  expect(await producer.send({ topic: 'grpc', ...good() })).toMatchObject({ offset: 0 })
+  await grpc.close()
 })
 
 it("refuses clients' writes to the registry's topic", async () => {
