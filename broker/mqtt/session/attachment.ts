@@ -61,7 +61,7 @@ export class Attachment implements Attached, Remote {
     const { request, window, epoch } = this.#owner
     const { actor, expirySeconds, receiveMax } = request
     const will = this.#isNew && this.share === null ? request.will : null
-    // A connection that has ended must not take a session over. And a will must not be stored twice:
+    // A connection that has ended must not take a session over. A will must not be stored twice:
     // the shard may have stored it, given the connection up and sent it, all unheard.
     const mustBeKnown = this.#isClosing || (will !== null && this.#wasSent)
     const attach = {

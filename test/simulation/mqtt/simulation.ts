@@ -3,8 +3,7 @@
 // order, and nothing older. 3 Only QoS 1 is repeated, and never on one connection. 4 Packet ids and
 // Receive Maximum hold. 5 Each will is sent once, before the next CONNACK. 6 A shared subscription
 // loses nothing. 7 Retained messages end as the last ones. 8 Only takeovers and pauses end sockets,
-// though any fault may refuse a CONNECT with a will, and one remains for each client. 9 Ended
-// sessions leave no records.
+// and one remains for each client. 9 Ended sessions leave no records.
 
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { matches } from '@samsa/proto/mqtt/names'
@@ -166,6 +165,7 @@ export class MqttSimulation {
       const isLast = socket === device.socket
       if (socket.isOpen !== isLast) violated(8, `${id}#${index} is ${isLast ? 'closed' : 'open'}`)
       const isGivenUp = socket.reason !== undefined && socket.reason !== reasons.sessionTakenOver
+      // Any fault can refuse a CONNECT with a will.
       const mayBe = this.#pauses || (socket.request.will !== null && !wasAccepted(socket))
       if (isGivenUp && socket.wasInUse && !mayBe) violated(8, `${id}#${index} was ended`)
     }
