@@ -6,8 +6,7 @@ export async function readAll(stream: AsyncIterable<Buffer>, bytesMax: number): 
   let sizeBytes = 0
   for await (const chunk of stream) {
     sizeBytes += chunk.length
-    if (sizeBytes > bytesMax)
-      throw new Error(`the answer is too large: more than ${bytesMax} bytes`)
+    if (sizeBytes > bytesMax) throw new Error(`the answer is too large: over ${bytesMax} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)

@@ -8,6 +8,7 @@ const everywhere = [
   'proto/address.ts',
   'proto/limited-tasks.ts',
   'proto/logger.ts',
+  'proto/read-all.ts',
   'proto/text.ts',
 ]
 

@@ -11,6 +11,6 @@ it('reads a stream that just fits', async () => {
 
 it('destroys an endless stream', async () => {
   const stream: Readable = new Readable({ read: () => void stream.push('a') })
-  await expect(readAll(stream, 3)).rejects.toThrow('more than 3 bytes')
+  await expect(readAll(stream, 3)).rejects.toThrow('over 3 bytes')
   expect(stream.destroyed).toBe(true)
 })

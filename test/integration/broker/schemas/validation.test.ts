@@ -1,7 +1,7 @@
 // Topics that demand schemas, on a real node.
 
 import { nameStrategies } from '@samsa/broker/config/schema-validation'
-import { connect } from '@samsa/client'
+import { connect } from '@samsa/client/client'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { type BatchOptions, encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'
 import { framed } from '@samsa/proto/schema/framed'
