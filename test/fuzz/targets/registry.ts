@@ -41,7 +41,7 @@ export const registry: Target = {
       make(random) {
         const [route, json = {}] = random.pick(samples)
         const odd = (_: string, value: unknown) =>
-          random.integer(0, 15) === 0 ? random.pick(oddValues) : value
+          random.integer(0, 15) === 0 ? structuredClone(random.pick(oddValues)) : value
         const input = Buffer.from(`${route} ${JSON.stringify(json, odd)}`)
         return random.integer(0, 1) === 0 ? input : mutate(random, input)
       },
