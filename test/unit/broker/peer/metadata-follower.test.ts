@@ -61,6 +61,13 @@ it('follows its own controller until that falls silent, then another', () => {
   expect(followed).toEqual(['own', 'other'])
 })
 
+it('says nothing about the quorum before a controller has answered', () => {
+  const { made, speak } = follower()
+  expect(made.notCaughtUp()).toBe('no controller can be reached')
+  speak(250)
+  expect(made.notCaughtUp()).toBe('the controller quorum has not formed')
+})
+
 it('leaves another controller after a shorter silence, and returns to its own', () => {
   const { time, followed, speak } = follower()
   time.advance(1_300)
