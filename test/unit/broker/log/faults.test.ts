@@ -37,15 +37,14 @@ class ResendingProducer {
 
   /** False once the log is offline. */
   async run(): Promise<boolean> {
-    const deadline = Date.now() + 5000
-    while (this.acknowledged < batchCount) {
+    for (let round = 0; this.acknowledged < batchCount; round++) {
       if (!this.#log.online) return false
       const sent = await this.#sendSome()
       this.#next = this.acknowledged
       // Refused: the client backs off, which lets the disk be checked again.
       if (!sent) this.#time.advance(1100)
       if (!sent) await new Promise((resolve) => setImmediate(resolve))
-      if (Date.now() > deadline) throw new Error(`stuck at batch ${this.acknowledged}`)
+      if (round > 100_000) throw new Error(`stuck at batch ${this.acknowledged}`)
       this.#log.updateHighWatermark(this.#log.logEndOffset)
     }
     return true

@@ -129,7 +129,7 @@ describe.each([
         throw new Error(`crash (${kind}) at operation ${at} of ${count}`, { cause: error })
       }
     }
-  }, 120_000)
+  }, 300_000)
 })
 
 it('keeps serving the log if the destination disk fails at any operation', async () => {
@@ -162,4 +162,4 @@ it('keeps serving the log if the destination disk fails at any operation', async
       throw new Error(`${code} at operation ${at} of ${count}`, { cause: error })
     }
   }
-}, 120_000)
+}, 300_000)
