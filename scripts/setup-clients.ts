@@ -23,6 +23,8 @@ function main(): void {
   setUpPackageIndex()
   setUpPackage('kcat', ['-V'])
   setUpPackage('chromium', ['--version'])
+  // Without it, test:cluster and chaos leave out the faults of networks and disks.
+  setUpPackage('nftables', ['--version'], 'nft')
   setUpPython()
   setUpGo()
   setUpGrpcurl()
@@ -38,8 +40,8 @@ function setUpPackageIndex(): void {
   report('package index', 'updated')
 }
 
-function setUpPackage(name: string, shows: readonly string[]): void {
-  if (works(name, [...shows])) return report(name, 'there')
+function setUpPackage(name: string, shows: readonly string[], program = name): void {
+  if (works(program, [...shows])) return report(name, 'there')
   const install = [...aptGet, 'install', '--yes', '--quiet', name]
   if (!works('flock', install)) {
     // Outdated or missing package lists name packages that the mirror no longer has.
