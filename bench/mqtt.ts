@@ -167,11 +167,13 @@ async function* idle(broker: Broker) {
   const stopped = await all.report()
   await broker.restart()
   const started = await all.report()
+  const loadCpu = cpuOf([started.pid])
   const back = await all.reaches('logIns', stopped.logIns + count)
   yield [
     `restarted in ${(started.seconds - stopped.seconds).toFixed(1)} s`,
     `all back ${(back.seconds - started.seconds).toFixed(1)} s later as ${users} users`,
     `${cpuOf(broker.pids()).toFixed(1)} CPU-s`,
+    `the load ${(cpuOf([back.pid]) - loadCpu).toFixed(1)}`,
   ].join(', ')
   all.kill()
 }

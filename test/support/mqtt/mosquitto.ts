@@ -31,6 +31,7 @@ export async function startMosquitto({ hasRights = true, users = [user] } = {}):
     `password_file ${passwords}`,
     ...(hasRights ? [`acl_file ${write('rights', rights)}`] : []),
     'connection_messages false',
+    'set_tcp_nodelay true',
     // By default it drops what exceeds 1,000 messages for one client.
     'max_queued_messages 1000000',
   ])
