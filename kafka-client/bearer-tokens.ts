@@ -101,8 +101,8 @@ async function post(endpoint: TokenEndpoint): Promise<{ status: number; text: st
       request.on('error', reject)
       request.end(body)
     })
-    const body = await readAll(response, tokenAnswerBytesMax)
-    return { status: response.statusCode ?? 0, text: body.toString() }
+    const answer = await readAll(response, tokenAnswerBytesMax)
+    return { status: response.statusCode ?? 0, text: answer.toString() }
   } catch (error) {
     const { message } = error as Error
     throw new ConnectionError(`${url.origin} gives no token: ${message}`, { cause: error })
