@@ -3,10 +3,11 @@
 // Differs from Kafka: a group without members and stored data is deleted at once.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler } from './handler.ts'
 import { untilOpened } from './shared/until-served.ts'
 
 export const listGroups: Handler<'listGroups'> = async (request, services) => {
-  await untilOpened(offsetsTopic, services)
-  return services.groups.listGroups(request)
+  if (await untilOpened(offsetsTopic, services)) return services.groups.listGroups(request)
+  return { errorCode: errorCodes.COORDINATOR_LOAD_IN_PROGRESS, groups: [] }
 }

@@ -23,7 +23,8 @@ export const listTransactions: Handler<'listTransactions'> = async (request, ser
   const refused = (error: 'INVALID_REGULAR_EXPRESSION' | 'COORDINATOR_LOAD_IN_PROGRESS') => {
     return { errorCode: errorCodes[error], unknownStateFilters: [], transactionStates: [] }
   }
-  await untilOpened(transactionTopic, services)
+  const isOpen = await untilOpened(transactionTopic, services)
+  if (!isOpen) return refused('COORDINATOR_LOAD_IN_PROGRESS')
   const all = services.transactions.list()
   if (typeof all === 'string') return refused('COORDINATOR_LOAD_IN_PROGRESS')
   let matching: ReadonlySet<string> | null = null

@@ -32,13 +32,19 @@ export async function untilServed(
   }
 }
 
-/** A coordinator learns of a partition only when its log is open, and would list too little. */
-export async function untilOpened(name: string, services: Services): Promise<void> {
+/**
+ * A coordinator learns of a partition only when its log is open, and would list too little.
+ * False if one is still being opened after the wait.
+ */
+export async function untilOpened(name: string, services: Services): Promise<boolean> {
   const topic = services.metadata().topicsByName.get(name)
-  if (topic === undefined) return
+  if (topic === undefined) return true
   const led = topic.partitions.filter(({ leader }) => leader === services.nodeId)
+  const { promise, resolve } = Promise.withResolvers<boolean>()
+  const deadline = services.timers.schedule(servedWithinMs, () => resolve(false))
   // One that fails must not hide the others; its own requests report that.
-  await Promise.allSettled(
+  const settled = Promise.allSettled(
     led.map(async ({ index }) => services.replicas.find(topic.id, index)?.lead()),
   )
+  return await Promise.race([settled.then(() => true), promise]).finally(() => deadline.cancel())
 }

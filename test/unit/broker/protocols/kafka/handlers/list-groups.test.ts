@@ -3,28 +3,51 @@
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { listGroups } from '@samsa/broker/protocols/kafka/handlers/list-groups'
 import { listTransactions } from '@samsa/broker/protocols/kafka/handlers/list-transactions'
-import { expect, it, vi } from 'vitest'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import { describe, expect, it, vi } from 'vitest'
 
-it.each([
+describe.each([
   ['__consumer_offsets', listGroups],
   ['__transaction_state', listTransactions],
-])('lists what is in %s only once its leaderships have begun or failed', async (name, handler) => {
-  const [opening, failing] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
-  const leads = [opening.promise, failing.promise, new Promise(() => {})]
-  const partitions = [1, 1, 2].map((leader, index) => ({ leader, index }))
-  const list = vi.fn(() => 'COORDINATOR_LOAD_IN_PROGRESS')
-  const services = {
-    nodeId: 1,
-    metadata: () => ({ topicsByName: new Map([[name, { id: 'id', partitions }]]) }),
-    replicas: { find: (_: string, index: number) => ({ lead: () => leads[index] }) },
-    groups: { listGroups: list },
-    transactions: { list },
+])('the list of what is in %s', (name, handler) => {
+  async function ask() {
+    const [opening, failing] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const leads = [opening.promise, failing.promise, new Promise(() => {})]
+    const partitions = [1, 1, 2].map((leader, index) => ({ leader, index }))
+    const list = vi.fn(() => 'COORDINATOR_LOAD_IN_PROGRESS')
+    const deadlines = new Set<() => void>()
+    const schedule = (_: number, action: () => void) => {
+      deadlines.add(action)
+      return { cancel: () => deadlines.delete(action) }
+    }
+    const services = {
+      nodeId: 1,
+      metadata: () => ({ topicsByName: new Map([[name, { id: 'id', partitions }]]) }),
+      replicas: { find: (_: string, index: number) => ({ lead: () => leads[index] }) },
+      groups: { listGroups: list },
+      transactions: { list },
+      timers: { schedule },
+    }
+    const answer = handler({} as never, services as never, {} as never)
+    await nextIteration()
+    return { answer, opening, failing, list, deadlines }
   }
-  const answer = handler({} as never, services as never, {} as never)
-  await nextIteration()
-  expect(list).not.toHaveBeenCalled()
-  opening.resolve()
-  failing.reject(new Error('the log cannot be opened'))
-  await answer
-  expect(list).toHaveBeenCalledOnce()
+
+  it('is made only once its leaderships have begun or failed', async () => {
+    const { answer, opening, failing, list, deadlines } = await ask()
+    expect(list).not.toHaveBeenCalled()
+    opening.resolve()
+    failing.reject(new Error('the log cannot be opened'))
+    await answer
+    expect(list).toHaveBeenCalledOnce()
+    expect(deadlines.size).toBe(0)
+  })
+
+  it('is refused as loading while a log takes long to open', async () => {
+    const { answer, list, deadlines } = await ask()
+    expect(deadlines.size).toBe(1)
+    for (const pass of deadlines) pass()
+    expect(await answer).toMatchObject({ errorCode: errorCodes.COORDINATOR_LOAD_IN_PROGRESS })
+    expect(list).not.toHaveBeenCalled()
+  })
 })
