@@ -106,13 +106,24 @@ export interface ConfigChange {
   readonly value: string | null
 }
 
-const operationSet = 0
-const operationDelete = 1
+/** Changes entries of a list, and keeps those that others change at the same moment. */
+export interface ListChange {
+  readonly name: string
+  readonly operation: 'append' | 'subtract'
+  readonly value: string
+}
+
+const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const
+
+function operationOf(change: ConfigChange | ListChange): number {
+  if ('operation' in change) return operations[change.operation]
+  return change.value === null ? operations.delete : operations.set
+}
 
 export async function changeConfigs(
   cluster: Cluster,
   resource: ConfigResource,
-  changes: readonly ConfigChange[],
+  changes: readonly (ConfigChange | ListChange)[],
   validateOnly = false,
 ): Promise<void> {
   const body = {
@@ -120,10 +131,10 @@ export async function changeConfigs(
       {
         resourceType: resourceTypes[resource.type],
         resourceName: resource.name,
-        configs: changes.map(({ name, value }) => ({
-          name,
-          configOperation: value === null ? operationDelete : operationSet,
-          value,
+        configs: changes.map((change) => ({
+          name: change.name,
+          configOperation: operationOf(change),
+          value: change.value,
         })),
       },
     ],

@@ -4,7 +4,7 @@ import type { MqttItems, MqttPage } from '@samsa/proto/kafka/mqtt-admin'
 import { formatRules, parseRules, type Rule, RuleError, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { ClientError, InputError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
-import { changeConfigs, describeConfigs } from './configs.ts'
+import { type ConfigChange, changeConfigs, describeConfigs, type ListChange } from './configs.ts'
 import { IncompatibleError, throwIfError } from './errors.ts'
 
 export type { RetainedInfo, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
@@ -56,16 +56,45 @@ const allBrokers = { type: 'broker', name: '' } as const
 /** For the names that no other rule matches. */
 export const lastRule: Rule = { filter: '#', topic: 'mqtt', levels: [] }
 
-export async function listRules(cluster: Cluster): Promise<Rule[]> {
+async function storedRules(cluster: Cluster): Promise<string> {
   const configs = await describeConfigs(cluster, allBrokers, [rulesConfig])
-  return parseRules(configs.find(({ name }) => name === rulesConfig)?.value ?? '')
+  return configs.find(({ name }) => name === rulesConfig)?.value ?? ''
 }
 
-export async function setRules(cluster: Cluster, rules: readonly Rule[]): Promise<void> {
+export async function listRules(cluster: Cluster): Promise<Rule[]> {
+  return parseRules(await storedRules(cluster))
+}
+
+/** Returns the rules that `change` has made of the present ones. */
+export async function changeRules(
+  cluster: Cluster,
+  change: (before: readonly Rule[]) => Rule[],
+): Promise<Rule[]> {
+  const stored = await storedRules(cluster)
   try {
-    const value = formatRules(rules) || null
-    await changeConfigs(cluster, allBrokers, [{ name: rulesConfig, value }])
+    const rules = change(parseRules(stored))
+    const changes = changesTo(rules, stored)
+    if (changes.length > 0) await changeConfigs(cluster, allBrokers, changes)
+    return rules
   } catch (error) {
     throw error instanceof RuleError ? new InputError(error.message, { cause: error }) : error
   }
+}
+
+/** Writes the whole list only if it must, as that undoes what others have changed meanwhile. */
+function changesTo(rules: readonly Rule[], stored: string): (ConfigChange | ListChange)[] {
+  const name = rulesConfig
+  const textsOf = (some: readonly Rule[]) => some.map((rule) => formatRules([rule]))
+  const [before, after] = [textsOf(parseRules(stored)), textsOf(rules)]
+  if (before.every((text, index) => text === after[index])) {
+    const value = after.slice(before.length).join()
+    return value === '' ? [] : [{ name, operation: 'append', value }]
+  }
+  const stays = before.map((text) => after.includes(text))
+  if (before.filter((_, index) => stays[index]).join() !== after.join()) {
+    return [{ name, value: after.join() }]
+  }
+  // An entry is subtracted as it was spelled.
+  const gone = stored.split(',').filter((_, index) => !stays[index])
+  return [{ name, operation: 'subtract', value: gone.join() }]
 }

@@ -1,6 +1,6 @@
 // `samsa mqtt rules`, `add-rule` and `remove-rule`: which topics store which of MQTT's names.
 
-import { lastRule, listRules, type Rule, setRules } from '@samsa/kafka-client/mqtt'
+import { changeRules, lastRule, listRules, type Rule } from '@samsa/kafka-client/mqtt'
 import { overlaps } from '@samsa/proto/mqtt/rules'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
@@ -55,14 +55,14 @@ Example:
     if (topic !== lastRule.topic) await cluster.retrying(() => cluster.refresh([topic]))
     const isDropped = (rule: Rule) => rule.filter === filter && rule.topic !== topic
     await confirm(invocation, async () => (await listRules(cluster)).filter(isDropped).map(lossOf))
-    const before = await listRules(cluster)
-    const others = before.filter((rule) => rule.filter !== filter)
-    const former = before.findIndex((rule) => rule.filter === filter) + 1
-    const index = (options.position ?? (former || before.length + 1)) - 1
-    const rules = others.toSpliced(index, 0, { filter, topic, levels: options.levels ?? [] })
-    await setRules(cluster, rules)
+    const added = { filter, topic, levels: options.levels ?? [] }
+    const rules = await changeRules(cluster, (before) => {
+      const former = before.findIndex((rule) => rule.filter === filter) + 1
+      const position = options.position ?? (former || before.length + 1)
+      return before.filter((rule) => rule.filter !== filter).toSpliced(position - 1, 0, added)
+    })
     await printRules(io, json, rules)
-    const rival = others.slice(0, index).find((rule) => overlaps(rule.filter, filter))
+    const rival = rules.slice(0, rules.indexOf(added)).find((one) => overlaps(one.filter, filter))
     if (rival === undefined) return
     const fix = `--position ${rules.indexOf(rival) + 1} puts the new rule before it`
     await note(io, `names that also match ${rival.filter} go to ${rival.topic}; ${fix}`)
@@ -80,12 +80,10 @@ export const mqttRemoveRule = defineClientCommand({
     const [filter] = positionals
     const isDropped = (rule: Rule) => rule.filter === filter
     await confirm(invocation, async () => (await listRules(cluster)).filter(isDropped).map(lossOf))
-    const before = await listRules(cluster)
-    const rules = before.filter((rule) => rule.filter !== filter)
-    if (rules.length === before.length) {
+    const rules = await changeRules(cluster, (before) => {
+      if (before.some(isDropped)) return before.filter((rule) => !isDropped(rule))
       throw new CommandError(`no rule has the filter '${filter}'; 'samsa mqtt rules' lists them`)
-    }
-    await setRules(cluster, rules)
+    })
     await printRules(io, json, rules)
   },
 })

@@ -145,6 +145,20 @@ it('adds, moves and removes rules', async () => {
   expect(await json('mqtt rules')).toEqual([{ filter: 's/#', topic: 'fleet', levels: [2] }])
 })
 
+it('keeps the rules that other commands add or remove at the same moment', async () => {
+  const filters = async () => (await json('mqtt rules')).map(({ filter }) => filter).sort()
+  const atOnce = (lines: string[]) => Promise.all(lines.map((line) => samsa(`mqtt ${line}`)))
+  await runSamsaAt(nodes.port(1), [
+    ...['config', 'set', '--all-brokers'],
+    'samsa.mqtt.rules=a=mqtt, b/#=mqtt:02',
+  ])
+  await expect.poll(filters, patience).toEqual(['a', 'b/#'])
+  await atOnce(['add-rule c mqtt', 'add-rule d mqtt', 'remove-rule b/#', 'add-rule e mqtt'])
+  await expect.poll(filters, patience).toEqual(['a', 'c', 'd', 'e'])
+  await atOnce(['a', 'c', 'd', 'e'].map((filter) => `remove-rule ${filter}`))
+  await expect.poll(filters, patience).toEqual([])
+})
+
 it.each([
   ['mqtt add-rule a/# absent', 'samsa topic create'],
   ['mqtt add-rule a# mqtt', 'needs a filter'],
