@@ -42,7 +42,7 @@ export class MqttLog {
     const shared = { ...options, budgetBytes, routes: this.#routes, leaders: this.#leaders }
     const reader = new Reader(shared)
     const retained = new Retained({ ...shared, reader })
-    // The publisher has reported the topic, and the next client learns why it is not created.
+    // The next client learns why it is not created.
     const onMissingTopic = () => void this.ready().catch(() => {})
     this.#retained = retained
     this.feed = new LogFeed({ ...shared, reader, retained })

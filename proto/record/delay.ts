@@ -83,6 +83,16 @@ export function delayOf(headers: readonly Header[]): Delay {
   return delay
 }
 
+/** Null for invalid headers, which records from before the topic had a target may have. */
+export function knownDelay(headers: readonly Header[]): Delay | null {
+  try {
+    return delayOf(headers)
+  } catch (error) {
+    if (error instanceof RecordError) return null
+    throw error
+  }
+}
+
 function halfOf(kind: HalfMessage['kind'], key: string, value: Buffer | null): HalfMessage {
   if (value !== null && value.length > 0) return { kind, id: value }
   throw new RecordError('INVALID_RECORD', `${key} has no value`)
@@ -130,12 +140,8 @@ export function deliveredHeaders(
 }
 
 function dueMsOf(headers: readonly Header[], appendedMs: number): number {
-  try {
-    return dueMs(delayOf(headers), appendedMs)
-  } catch {
-    // Invalid headers: the record was written before the topic had a target, and was due at once.
-    return appendedMs
-  }
+  const delay = knownDelay(headers)
+  return delay === null ? appendedMs : dueMs(delay, appendedMs)
 }
 
 export function textHeader(key: string, value: Timestamp): Header {

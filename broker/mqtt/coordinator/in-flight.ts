@@ -142,6 +142,8 @@ export class InFlight implements Receiver {
     const stages = new Map(progress.unacked)
     this.#lastSerial = count
     this.#toRepeat = []
+    // Its records may have been deleted while the client was away.
+    this.#session.dropPage()
     for (const unacked of this.#sent.values()) {
       const stage = stages.get(unacked.packetId)
       if (unacked.serial > count) unacked.serial = 0

@@ -21,3 +21,5 @@ export const pageBytesMax = 4 * mebibyte
 
 /** In each cache. Their bytes follow from the node's memory (config/memory-budgets.ts). */
 export const cachedPagesMax = 256
+/** After that the leader is asked again: it may have deleted the records. */
+export const cachedMs = 5_000

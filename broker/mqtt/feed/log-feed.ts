@@ -4,6 +4,7 @@
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Leaders } from '../../peer/gateway/leaders.ts'
+import type { Clock } from '../../runtime/clock.ts'
 import * as limits from './limits.ts'
 import { PageCache, type ParsedPage, partOf } from './pages.ts'
 import type { Reader } from './reader.ts'
@@ -24,6 +25,7 @@ export interface LogFeedOptions {
   readonly reader: Reader
   readonly retained: Origins & { readonly page: Feed['retained'] }
   readonly budgetBytes: number
+  readonly clock: Clock
   readonly events: Logger
 }
 
@@ -38,8 +40,8 @@ export class LogFeed implements Feed {
 
   constructor(options: LogFeedOptions) {
     this.#options = options
-    this.#recent = new PageCache(options.budgetBytes / 4)
-    this.#ranges = new PageCache(options.budgetBytes)
+    this.#recent = new PageCache(options.budgetBytes / 4, options.clock)
+    this.#ranges = new PageCache(options.budgetBytes, options.clock)
     options.routes.onChange(() => this.#forget())
   }
 

@@ -2,13 +2,15 @@
 // readers.
 
 import { isUtf8 } from 'node:buffer'
+import { isHeldBack, knownDelay } from '@samsa/proto/record/delay'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { recordTimestamp } from '@samsa/proto/record/records'
 import type { UnpackBatch } from '../../log/partition-log.ts'
 import type { ReadAnswer } from '../../peer/gateway/leader.ts'
 import { foundRecords } from '../../queues/share-partition/found-records.ts'
 import { type BatchReader, readBatches } from '../../queues/share-partition/select/read-batches.ts'
-import { cachedPagesMax, headerBytes, messageBytes, pageBytesMax } from './limits.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import { cachedMs, cachedPagesMax, headerBytes, messageBytes, pageBytesMax } from './limits.ts'
 import { toMessage } from './records.ts'
 import type { Routes, Source } from './routes.ts'
 import type { LogMessage, Page, SourceId } from './terms.ts'
@@ -24,13 +26,15 @@ export interface ParsedPage extends Page {
 export interface ParseOptions {
   readonly routes: Pick<Routes, 'nameOf'>
   readonly unpack: UnpackBatch
+  /** With delivery.target, the leader does not hide the records that wait. */
+  readonly hasTarget: boolean
   readonly onUnreadable: (offset: number) => void
 }
 
 export async function parsePage(
   { id: source, topic }: Source,
   answer: ReadAnswer,
-  { routes, unpack, onUnreadable }: ParseOptions,
+  { routes, unpack, hasTarget, onUnreadable }: ParseOptions,
 ): Promise<ParsedPage> {
   const { offset: from, nextOffset, bytes } = answer
   const [records] = bytes
@@ -51,6 +55,8 @@ export async function parsePage(
         }
         const timestampMs = recordTimestamp(cursor, records, at)
         const record = { offset, timestampMs, value: cursor.value(), headers: cursor.headers() }
+        const delay = hasTarget ? knownDelay(record.headers) : null
+        if (delay !== null && isHeldBack(delay, Number(timestampMs))) continue
         messages.push(toMessage(record, routes.nameOf(topic, keyText(cursor)), topic))
         const { recordStart, recordEnd, headerCount } = cursor
         parsedBytes += recordEnd - recordStart + messageBytes + headerCount * headerBytes
@@ -92,30 +98,33 @@ export function firstWhere<Item>(items: readonly Item[], test: (item: Item) => b
 
 export class PageCache {
   readonly #bytesMax: number
-  #pages: ParsedPage[] = []
+  readonly #clock: Clock
+  #entries: { readonly page: ParsedPage; readonly untilMs: number }[] = []
   #sizeBytes = 0
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number, clock: Clock) {
     this.#bytesMax = bytesMax
+    this.#clock = clock
   }
 
   find(id: SourceId, offset: number): Page | undefined {
-    return this.#pages.findLast(
-      ({ source, from, to }) => offset < to && from <= offset && source === id,
+    const found = this.#entries.findLast(
+      ({ page: { source, from, to } }) => offset < to && from <= offset && source === id,
     )
+    return found && this.#clock.monotonicMs() <= found.untilMs ? found.page : undefined
   }
 
   /** The new page stays, whatever its size. */
   add(page: ParsedPage): void {
-    while (this.#sizeBytes > this.#bytesMax || this.#pages.length >= cachedPagesMax) {
-      this.#sizeBytes -= this.#pages.shift()?.sizeBytes ?? 0
+    while (this.#sizeBytes > this.#bytesMax || this.#entries.length >= cachedPagesMax) {
+      this.#sizeBytes -= this.#entries.shift()?.page.sizeBytes ?? 0
     }
-    this.#pages.push(page)
+    this.#entries.push({ page, untilMs: this.#clock.monotonicMs() + cachedMs })
     this.#sizeBytes += page.sizeBytes
   }
 
   clear(): void {
-    this.#pages = []
+    this.#entries = []
     this.#sizeBytes = 0
   }
 }

@@ -1,6 +1,7 @@
 // Turns messages into records, and hands them to the gateway's producer. Owns the first records for
 // each partition, which wait until its origin is stored: nobody would read a record before that.
 
+import { mqttTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
@@ -120,11 +121,17 @@ export class Publisher implements Publishing {
 
   #refuseMissing(topic: string): MqttError {
     const { events, onMissingTopic } = this.#options
+    if (topic === mqttTopic) {
+      onMissingTopic()
+      return new MqttError(
+        reasons.serverBusy,
+        `The Kafka topic ${topic} is being created: try again.`,
+      )
+    }
     const text = `The Kafka topic ${topic} does not exist: create it, or change samsa.mqtt.rules.`
     // Clients of 3.1.1 cannot be told.
     if (!this.#missing.has(topic)) events.warn({ topic, reason: text }, 'MQTT refuses messages')
     this.#missing.add(topic)
-    onMissingTopic()
     return new MqttError(reasons.topicNameInvalid, text)
   }
 }

@@ -2,6 +2,7 @@
 // rounds in which all who want the end of a partition share one request.
 
 import type { Logger } from '@samsa/proto/logger'
+import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { UnpackBatch } from '../../log/partition-log.ts'
 import type { ReadCall } from '../../peer/gateway/leader.ts'
 import type { Leaders } from '../../peer/gateway/leaders.ts'
@@ -15,6 +16,7 @@ export interface ReaderOptions extends Pick<AnyPartition, 'read'> {
   readonly routes: Routes
   readonly leaders: Leaders
   readonly unpackerOf: (topic: string) => UnpackBatch
+  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'deliveryTarget'>
   /** Divided among the partitions, which may all be read at once, over one stream. */
   readonly budgetBytes: number
   readonly events: Logger
@@ -35,7 +37,7 @@ export class Reader {
 
   /** Null if the source is gone. */
   async page(id: SourceId, wanted: Wanted, deadlineMs?: number): Promise<ParsedPage | null> {
-    const { routes, unpackerOf, budgetBytes, events } = this.#options
+    const { routes, unpackerOf, topicConfig, budgetBytes, events } = this.#options
     const source = routes.source(id)
     const maxBytes = Math.min(wanted.maxBytes, Math.ceil(budgetBytes / routes.sourceCount))
     const answer = source && (await this.#read(source, { ...wanted, maxBytes }, deadlineMs))
@@ -43,6 +45,7 @@ export class Reader {
     return parsePage(source, answer, {
       routes,
       unpack: (batch) => unpackerOf(source.topic)(batch),
+      hasTarget: topicConfig(source.topic).deliveryTarget !== '',
       onUnreadable: (offset) =>
         events.error({ ...routes.describe(id), offset }, 'MQTT skips a damaged batch'),
     })

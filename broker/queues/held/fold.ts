@@ -18,7 +18,7 @@ import {
 } from '@samsa/proto/record/batch'
 import { batchPositions } from '@samsa/proto/record/batches'
 import { decodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
-import { type Delay, delayOf, dueMs, isHeldBack } from '@samsa/proto/record/delay'
+import { type Delay, dueMs, isHeldBack, knownDelay } from '@samsa/proto/record/delay'
 import { murmur2 } from '@samsa/proto/record/murmur2'
 import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
@@ -83,7 +83,7 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
   // are the topic's history.
   const onlyHeld = options.isOwn || isHolding(batches, at) || !hasLogAppendTime(batches, at)
   for (const cursor of readable(batches, at)) {
-    const delay = cursor.headerCount === 0 ? null : knownDelay(cursor)
+    const delay = cursor.headerCount === 0 ? null : knownDelay(cursor.headers())
     if (onlyHeld && (delay === null || !isHeldBack(delay, appendedMs))) continue
     const offset = firstOffset + cursor.offsetDelta
     const place = { offset, appendedMs, firstMs, isKeyed, location: locate(cursor) }
@@ -102,7 +102,7 @@ function foldCarried(index: HoldIndex, batches: Buffer, at: number): void {
     if (carried === null) continue
     const offset = firstOffset + cursor.offsetDelta
     const place = { offset, appendedMs: 0, firstMs: 0, isKeyed: true, location: locate(cursor) }
-    index.carry(entryOf(cursor, knownDelay(cursor), place), carried)
+    index.carry(entryOf(cursor, knownDelay(cursor.headers()), place), carried)
     originals.add(carried.offset)
   }
   index.forgetPartsWith(originals)
@@ -155,16 +155,3 @@ function entryOf(
 
 /** Stored indexes have this prefix in the names of half messages. A delay id may have it, too. */
 const halfNames = Buffer.from('half message ')
-
-/**
- * Returns null (no delay) for invalid headers, which records from before the topic had a target may
- * have.
- */
-function knownDelay(cursor: RecordCursor): Delay | null {
-  try {
-    return delayOf(cursor.headers())
-  } catch (error) {
-    if (error instanceof RecordError) return null
-    throw error
-  }
-}

@@ -38,8 +38,9 @@ async function configure(name: string, value: string) {
 }
 
 /** Retained, and compressed. Resolves with the offset. */
-async function produce(topic: string, names: readonly string[], partition = 0) {
-  const headers = [{ key: 'mqtt.retain', value: Buffer.from('1') }]
+async function produce(topic: string, names: readonly string[], partition = 0, more = {}) {
+  const texts = Object.entries<string>({ 'mqtt.retain': '1', ...more })
+  const headers = texts.map(([key, text]) => ({ key, value: Buffer.from(text) }))
   const rest = { value: Buffer.from('k'), headers, timestampMs: Date.now() }
   const all = names.map((name) => ({ key: Buffer.from(name), ...rest }))
   const records = encodeBatch(all, { compression: 'gzip' })
@@ -60,7 +61,7 @@ async function connect(filter?: string, options: IClientOptions = {}) {
     client.publishAsync(name, text, { qos: 1, retain: true })
   const awaited = (text: string) =>
     expect.poll(() => got.includes(text), { timeout: 30_000 }).toBe(true)
-  return { got, retain, awaited }
+  return { client, got, retain, awaited }
 }
 
 /** A live message marks their end. */
@@ -98,6 +99,31 @@ it('follows a topic that is missing, created, grown and created again', async ()
   await createTopic(kafka, 'plant')
   await retain('plant/again', 'm')
   await awaited('plant/again=m')
+})
+
+it('sends nothing early from a topic in which records wait for their target', async () => {
+  await createTopic(kafka, 'due')
+  await createTopic(kafka, 'later', { configs: { 'delivery.target': 'due' } })
+  await configure('rules', 'valve/#=later')
+  const { got, awaited } = await connect('valve/#')
+  await produce('later', ['valve/tomorrow'], 0, { 'x-delay-ms': '86400000', 'x-delay-id': 'a' })
+  await produce('later', ['valve/cancel'], 0, { 'x-delay-cancel': 'yes', 'x-delay-id': 'a' })
+  await produce('later', ['valve/undecided'], 0, { 'x-half-id': 'b' })
+  await produce('later', ['valve/now'])
+  await awaited('valve/now=k')
+  expect(got).toEqual(['valve/now=k'])
+  expect(await retainedBelow('valve')).toEqual(['valve/now=k'])
+})
+
+it('has a client repeat the message for which it creates the topic mqtt again', async () => {
+  const { client } = await connect()
+  await kafka.send('deleteTopics', 5, { topicNames: ['mqtt'], timeoutMs: 30_000 })
+  const told = new Promise((resolve) => client.on('disconnect', resolve))
+  const acknowledged = new Promise((resolve) => client.publish('a', 'm', { qos: 1 }, resolve))
+  expect(await Promise.race([told, acknowledged])).toMatchObject({ reasonCode: 0x89 })
+  const { retain, awaited } = await connect('again')
+  await retain('again', '')
+  await awaited('again=')
 })
 
 it('retained messages outlive their records, a low limit, a restart and a restore', async () => {

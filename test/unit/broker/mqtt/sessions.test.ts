@@ -57,6 +57,24 @@ it('keeps a long backlog in a small record, and applies no later filter to it', 
   expect(device.texts).toEqual(texts)
 })
 
+it('sends no deleted record from the page that it was sending when its client left', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  device.socket.close()
+  await cluster.run(500)
+  for (const text of ['1', '2', '3']) publish(cluster, 'a', text)
+  await cluster.run(500)
+  device.connect(0, { receiveMax: 1 })
+  while (device.texts.length === 0) await cluster.run(1)
+  device.socket.close()
+  await cluster.run(500)
+  cluster.topics.startOffset = 3
+  publish(cluster, 'a', '4')
+  device.connect(0)
+  await cluster.run(500)
+  expect(device.texts).toEqual(['1', '4'])
+})
+
 it('counts what retention has deleted, and sends the rest', async () => {
   const cluster = new Cluster(1)
   const device = await subscriber(cluster, 'one', 'a')

@@ -1,5 +1,6 @@
 // The feed against a leader whose answers the test gives.
 
+import { cachedMs } from '@samsa/broker/mqtt/feed/limits'
 import { LogFeed } from '@samsa/broker/mqtt/feed/log-feed'
 import { Reader } from '@samsa/broker/mqtt/feed/reader'
 import { Routes } from '@samsa/broker/mqtt/feed/routes'
@@ -29,8 +30,9 @@ function start() {
   const leaders = new Leaders({ image: () => image, clock: time, timers: time })
   const reads: ((answer: ReadAnswer) => void)[] = []
   const read = () => new Promise<ReadAnswer>((resolve) => reads.push(resolve))
-  const shared = { routes, leaders, events, budgetBytes: 1e6 }
-  const reader = new Reader({ ...shared, read, unpackerOf: vi.fn() })
+  const shared = { routes, leaders, events, budgetBytes: 1e6, clock: time }
+  const topicConfig = () => ({ deliveryTarget: '' })
+  const reader = new Reader({ ...shared, read, topicConfig, unpackerOf: vi.fn() })
   const retained = { originOf: vi.fn(), page: vi.fn() }
   const feed = new LogFeed({ ...shared, reader, retained })
   routes.update(image)
@@ -76,6 +78,19 @@ it('passes over deleted and aborted records, and forgets truncated ones', async 
   await answer(6, '')
   await answer(6, 'c')
   expect(pages.map(textOf)).toEqual(['5-7 ab', '7-8 ', '6-6 ', '6-7 c'])
+})
+
+it('asks the leader again after a while, as the records may have been deleted', async () => {
+  const { feed, id, answer, time } = start()
+  const stop = feed.follow(id, 0, () => stop())
+  await answer(0, 'ab')
+  const range = feed.read(id, { from: 2, to: 4 })
+  await answer(2, 'cd')
+  expect(textOf(await range)).toBe('2-4 cd')
+  time.advance(cachedMs + 1)
+  const again = [0, 2].map((from) => feed.read(id, { from, to: 4 }))
+  for (const _ of again) await answer(4, '')
+  expect((await Promise.all(again)).map(textOf)).toEqual(['4-4 ', '4-4 '])
 })
 
 it('does not wait for a former leader', async () => {
