@@ -5,6 +5,7 @@ import { isIPv4 } from 'node:net'
 import {
   clusterMetadataTopic,
   isInternalTopic,
+  schemasTopic,
   topicNameProblem,
 } from '@samsa/controller/topic-names'
 import type { Address } from '@samsa/proto/address'
@@ -165,6 +166,7 @@ export const headerFilter: Check = accepts('a filter, or empty', (value) => {
 export const mqttRules: Check = accepts('rules, or empty', (value) => {
   try {
     for (const { topic } of parseRules(String(value))) {
+      if (topic === schemasTopic) return `${topic} is the schema registry's topic`
       const isInternal = isInternalTopic(topic) || topic === clusterMetadataTopic
       const problem = isInternal ? `${topic} is an internal topic` : topicNameProblem(topic)
       if (problem !== null) return problem

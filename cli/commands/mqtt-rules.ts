@@ -29,7 +29,17 @@ export const mqttRules = defineClientCommand({
   options: {},
   notes: `The first rule that matches a name gives its topic, and LEVELS of the name choose the
 partition. Other names go to the topic mqtt.`,
-  run: async ({ cluster, io, json }) => await printRules(io, json, await listRules(cluster)),
+  async run({ cluster, io, json }) {
+    const rules = await listRules(cluster)
+    await printRules(io, json, rules)
+    const topics = new Set(rules.map(({ topic }) => topic))
+    topics.delete(lastRule.topic)
+    for (const { name } of await cluster.listTopics([...topics])) topics.delete(name)
+    for (const topic of topics) {
+      const fix = `its names are refused until 'samsa topic create ${topic}'`
+      await note(io, `topic ${topic} is hidden from you, or missing: then ${fix}`)
+    }
+  },
 })
 
 export const mqttAddRule = defineClientCommand({

@@ -9,6 +9,7 @@ import { FairTasks } from '@samsa/proto/limited-tasks'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import { noProperties } from '@samsa/proto/mqtt/message'
 import { isValidFilter, sharedOf } from '@samsa/proto/mqtt/names'
+import { type MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Audit } from '../../access/audit/audit.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import type { Clock } from '../../runtime/clock.ts'
@@ -114,10 +115,12 @@ export class Admin {
     const denied = names.find((name) => !rights.mayPublish(actor, name, publisher.topicOf(name)))
     if (denied !== undefined) throw refusal('Write', denied)
     const publish = (name: string) =>
-      new Promise<Error | null>((done) => publisher.publish({ ...deletion, name }, '', done))
+      new Promise<MqttError | null>((done) => publisher.publish({ ...deletion, name }, '', done))
     const cause = (await Promise.all(names.map(publish))).find((error) => error !== null)
-    if (cause) throw new BrokerError('UNKNOWN_SERVER_ERROR', cause.message, { cause })
-    return { items: names, next }
+    if (cause === undefined) return { items: names, next }
+    const isMissing = cause.reason === reasons.topicNameInvalid
+    const error = isMissing ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'UNKNOWN_SERVER_ERROR'
+    throw new BrokerError(error, cause.message, { cause })
   }
 
   async #audited<T>(caller: AdminCaller, change: string, resource: string, work: Promise<T>) {

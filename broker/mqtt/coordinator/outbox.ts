@@ -136,8 +136,7 @@ export class Outbox {
       const removals = items.map(({ serial }) => record(['outbox', serial], null))
       writes.put([...removals, record(key, null)])
       // Answers follow the removal: an item that was reported as refused is never sent again.
-      const reason = refusal === null ? reasons.success : reasons.implementationSpecificError
-      for (const answer of items.flatMap(({ waiting }) => waiting)) answer([reason])
+      for (const answer of items.flatMap(({ waiting }) => waiting)) answer([reasonOf(refusal)])
     }
   }
 
@@ -168,6 +167,11 @@ export class Outbox {
     lane.bytes -= item.bytes
     this.#options.onDone(item, refusal)
   }
+}
+
+function reasonOf(refusal: string | null): number {
+  if (refusal === 'INVALID_RECORD') return reasons.payloadFormatInvalid
+  return refusal === null ? reasons.success : reasons.implementationSpecificError
 }
 
 function firstBatch(items: readonly OutboxItem[], countMax: number): OutboxItem[] {

@@ -229,20 +229,22 @@ export class Shard implements TableHost, RequestHost {
     const { rights, publisher } = this.#options
     if (!rights.mayPublish(actor, will.name, publisher.topicOf(will.name))) return
     const posted = this.outbox.post(will, { clientId: actor.clientId, packetId: 0 }, entry)
-    if (posted instanceof MqttError) this.#warnRefused(actor.clientId, posted.message)
+    if (posted instanceof MqttError) this.#warnRefused(actor.clientId, will, posted.message)
   }
 
-  #onLeftOutbox({ clientId, packetId }: OutboxItem, refusal: string | null): void {
+  #onLeftOutbox({ clientId, packetId, message }: OutboxItem, refusal: string | null): void {
     const whose = { key: clientKey(clientId), clientId }
     if (refusal !== null) {
-      if (packetId === 0) this.#warnRefused(clientId, refusal)
+      if (packetId === 0) this.#warnRefused(clientId, message, refusal)
       else this.table.member(whose)?.inFlight?.freeReceived(packetId)
     }
     this.table.admit(whose)
   }
 
-  #warnRefused(clientId: string, reason: string): void {
-    this.#options.events.warn({ clientId, reason }, "an MQTT client's will could not be stored")
+  #warnRefused(clientId: string, { name }: Pick<Message, 'name'>, reason: string): void {
+    const { events, publisher } = this.#options
+    const fields = { clientId, will: name.slice(0, 1000), topic: publisher.topicOf(name), reason }
+    events.warn(fields, "an MQTT client's will could not be stored")
   }
 
   /** Stored with the end of the session, so that the next leader does it if this one cannot. */

@@ -46,7 +46,9 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
   if (will !== null) {
     const place =
       writeRefusal(node, actor, will.name) ?? node.mqtt.publisher.placeOf(will, clientId)
-    if (place instanceof MqttError) throw place
+    if (place instanceof MqttError) {
+      throw new MqttError(place.reason, `its will is refused: ${place.message}`)
+    }
   }
   return {
     actor,

@@ -145,13 +145,27 @@ it('adds, moves and removes rules', async () => {
   expect(await json('mqtt rules')).toEqual([{ filter: 's/#', topic: 'fleet', levels: [2] }])
 })
 
+it('names a topic that a rule has lost', async () => {
+  await samsa('topic create gone')
+  await samsa('mqtt add-rule gone/# gone')
+  const client = await connect(1)
+  await client.publishAsync('gone/a', 'x', { qos: 1, retain: true })
+  expect((await run('mqtt rules')).stderr).toBe('')
+  await samsa('topic delete gone')
+  await expect
+    .poll(async () => (await run('mqtt rules')).stderr, patience)
+    .toContain('samsa topic create gone')
+  const { stderr } = await run('mqtt delete-retained gone/a')
+  expect(stderr).toContain('topic gone does not exist')
+  expect(stderr).not.toContain('UNKNOWN_SERVER_ERROR')
+})
+
 it('keeps the rules that other commands add or remove at the same moment', async () => {
-  const filters = async () => (await json('mqtt rules')).map(({ filter }) => filter).sort()
+  const filters = async () =>
+    (await json('mqtt rules')).map(({ filter }: { filter: string }) => filter).sort()
   const atOnce = (lines: string[]) => Promise.all(lines.map((line) => samsa(`mqtt ${line}`)))
-  await runSamsaAt(nodes.port(1), [
-    ...['config', 'set', '--all-brokers'],
-    'samsa.mqtt.rules=a=mqtt, b/#=mqtt:02',
-  ])
+  const spelled = 'samsa.mqtt.rules=a=mqtt, b/#=mqtt:02'
+  await samsaOutput(nodes.port(1), ['config', 'set', '--all-brokers', spelled])
   await expect.poll(filters, patience).toEqual(['a', 'b/#'])
   await atOnce(['add-rule c mqtt', 'add-rule d mqtt', 'remove-rule b/#', 'add-rule e mqtt'])
   await expect.poll(filters, patience).toEqual(['a', 'c', 'd', 'e'])

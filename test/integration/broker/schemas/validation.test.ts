@@ -113,10 +113,10 @@ it('checks delayed records for their target when they are sent, but no cancels',
 
 it('refuses a message of MQTT alone, and takes the deletion of a retained one', async () => {
   await create('mqtt')
-  for (const [qos, sessionExpiryInterval, code] of [
-    [1, 0, 0x99],
-    [2, 0, 0x99],
-    [2, 60, 0x83],
+  for (const [qos, sessionExpiryInterval] of [
+    [1, 0],
+    [2, 0],
+    [2, 60],
   ] as const) {
     const options = { protocolVersion: 5, properties: { sessionExpiryInterval } } as const
     const device = await connectAsync(`mqtt://127.0.0.1:${node.portOf('MQTT')}`, options)
@@ -125,7 +125,7 @@ it('refuses a message of MQTT alone, and takes the deletion of a retained one', 
     const results = await Promise.allSettled([good().value, payload, ''].map(publish))
     await device.endAsync(true)
     const taken = { status: 'fulfilled' }
-    expect(results).toMatchObject([taken, { reason: { code } }, taken])
+    expect(results).toMatchObject([taken, { reason: { code: 0x99 } }, taken])
   }
 })
 

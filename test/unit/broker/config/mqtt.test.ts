@@ -26,6 +26,7 @@ it.each([
   ['a/+=t:3', 'levels from 1 to 2'],
   ['a=..', 'not allowed'],
   ['a=__consumer_offsets', 'internal'],
+  ['a=_schemas', 'schema registry'],
 ])('refuses %s', (rules, why) => expect(set(rules)).toContain(why))
 
 it('refuses rules that only one node would have', () => {

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { connectAsync, type IClientOptions } from 'mqtt'
+import { connectAsync, connect as connectClient, type IClientOptions } from 'mqtt'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { startMqttNode } from '../../../../support/mqtt-nodes.ts'
@@ -73,6 +73,17 @@ it.each([
   ['a will without the right', 'mqtt', 'MQTT', { will: { topic: 'a', payload: 'gone' } }],
 ])('refuses %s', async (_, scheme, listener, options) => {
   await expect(connect(scheme, listener, options)).rejects.toMatchObject({ code: 5 })
+})
+
+it('says that it is the will for which it refuses a client', async () => {
+  const client = connectClient(`mqtt://127.0.0.1:${node.portOf('MQTT')}`, {
+    protocolVersion: 5,
+    reconnectPeriod: 0,
+    will: { topic: 'a', payload: 'gone' },
+  }).on('error', () => client.end(true))
+  const connack = await new Promise((resolve) => client.once('packetreceive', resolve))
+  const reasonString = expect.stringMatching(/^its will is refused: .* ACL to write a$/)
+  expect(connack).toMatchObject({ properties: { reasonString } })
 })
 
 it('refuses and counts a publish without the right', async () => {
