@@ -10,7 +10,11 @@ import { readyTimeoutMs } from '../conformance/server.ts'
 import { ServerProcess } from '../conformance/server-process.ts'
 import { type Broker, deniedName, host, user } from './broker.ts'
 
-export async function startMosquitto({ hasRights = true, users = [user] } = {}): Promise<Broker> {
+export async function startMosquitto({
+  hasRights = true,
+  users = [user],
+  lines: more = [] as readonly string[],
+} = {}): Promise<Broker> {
   if (!isInstalled('mosquitto')) throw new Error('Mosquitto is missing: npm run setup:mqtt')
   const port = await freePort()
   const dir = mkdtempSync(join(tmpdir(), 'mosquitto-'))
@@ -34,6 +38,7 @@ export async function startMosquitto({ hasRights = true, users = [user] } = {}):
     'set_tcp_nodelay true',
     // By default it drops what exceeds 1,000 messages for one client.
     'max_queued_messages 1000000',
+    ...more,
   ])
   const start = async () => {
     const program = installed('mosquitto', 'sbin/mosquitto')

@@ -11,16 +11,16 @@ import { startMosquitto } from './mosquitto.ts'
 export async function startBroker(configs: Record<string, string> = {}): Promise<Broker> {
   if (targetIsMosquitto()) return await startMosquitto()
   const cluster = await startMqttCluster({
-    configs: {
-      'samsa.bootstrap.scram': `SCRAM-SHA-256=[name=${user.username},password=${user.password}]`,
-      'samsa.sasl.plain.without.tls.enable': 'true',
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'allow.everyone.if.no.acl.found': 'true',
-      ...configs,
-    },
+    configs: { ...accessConfigs, 'allow.everyone.if.no.acl.found': 'true', ...configs },
   })
   await samsaAt(cluster, `acl add --deny --principal User:* --mqtt ${deniedName} --operation All`)
   return asBroker(cluster)
+}
+
+export const accessConfigs = {
+  'samsa.bootstrap.scram': `SCRAM-SHA-256=[name=${user.username},password=${user.password}]`,
+  'samsa.sasl.plain.without.tls.enable': 'true',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
 }
 
 export const mqttConfigs = {
