@@ -36,7 +36,7 @@ const parts: Recipe[] = [
   // Later packages come without their tests.
   ['amqplib', 'amqplib@0.10.9', installAmqplib],
   ['amqp091-go', 'github.com/rabbitmq/amqp091-go@v1.17.0', installGoClient],
-  ['celery', pythonPackages.join(' '), (dir) => installPython(dir, pythonPackages, pythonSuites)],
+  ['celery', pythonPackages.join(' '), installCelery],
   ['spring', readFileSync(springPom, 'utf8'), (dir) => copyDependencies(dir, springPom)],
   ['perf-test', 'com.rabbitmq:perf-test:2.22.1', installPerfTest],
 ]
@@ -57,6 +57,13 @@ function installGoClient(dir: string, wanted: string): void {
   replaceIn(http, /"http:\/\/localhost:.*?\/api/g, 'os.Getenv("MANAGEMENT_URL")+"/api')
   replaceIn(http, /^import \(/m, '$&\n"os"')
   must('go', ['mod', 'download'], dir)
+}
+
+function installCelery(dir: string): void {
+  installPython(dir, pythonPackages, pythonSuites)
+  // Two tests reset a flag after they send the task that sets it, so a quick delivery fails them.
+  const late = /^( +res = \w+\.delay\(\)\n)( +assertion_result = False\n)/gm
+  replaceIn(join(dir, 'celery/t/integration/test_tasks.py'), late, '$2$1')
 }
 
 function installPerfTest(dir: string, wanted: string): void {
