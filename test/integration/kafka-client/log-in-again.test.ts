@@ -2,15 +2,10 @@
 
 import { Connection } from '@samsa/kafka-client/connection'
 import { logIn } from '@samsa/kafka-client/log-in'
-import { afterAll, beforeAll, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 vi.mock('@samsa/kafka-client/log-in', { spy: true })
-// Often, yet long before the session ends: on a busy machine a request may come late.
-vi.mock('@samsa/kafka-client/limits', async (original) => ({
-  ...(await original<object>()),
-  logInAgainAfter: 0.005,
-}))
 
 let node: TestNode
 
@@ -29,16 +24,27 @@ it('holds other requests until SCRAM re-authentication has finished', async () =
   const user = { mechanism: 'SCRAM-SHA-256', username: 'ada', password: 'secret' } as const
   const security = { tls: null, logIn: { ...user, isToken: false } }
   const connection = await Connection.open(address, { security })
+  // The clock of node and client skips: in a short session, a busy machine makes a request late.
+  let skippedMs = 0
+  const now = performance.now.bind(performance)
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs)
+  onTestFinished(() => clock.mockRestore())
   const answers: Promise<unknown>[] = []
   // A request arrives during every step of at least two log-ins.
   const asking = setInterval(() => {
-    answers.push(connection.request('metadata', { topics: [] }, { timeoutMs: 20_000 }))
+    answers.push(connection.request('metadata', { topics: [] }, { timeoutMs: 5000 }))
   }, 1)
   try {
-    const isDone = () => vi.mocked(logIn).mock.calls.length > 3 || !connection.isOpen
-    await vi.waitUntil(isDone, { timeout: 20_000 })
+    for (const count of [2, 3, 4]) {
+      // Shortly before the session ends.
+      skippedMs += 52_000
+      const isDone = () => vi.mocked(logIn).mock.calls.length === count || !connection.isOpen
+      await vi.waitUntil(isDone, { timeout: 20_000 })
+      await connection.request('metadata', { topics: [] }, { timeoutMs: 5000 })
+    }
     clearInterval(asking)
     await Promise.all(answers)
+    expect(logIn).toHaveBeenCalledTimes(4)
   } finally {
     clearInterval(asking)
     connection.close()
