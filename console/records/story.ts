@@ -3,7 +3,7 @@
 
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import { deadLetterHeaders, headerText } from '@samsa/proto/record/dead-letter'
-import { delayOf, dueMs } from '@samsa/proto/record/delay'
+import { dueMs, knownDelay } from '@samsa/proto/record/delay'
 import type { Story } from '../model.ts'
 
 export function storyOf(record: Pick<ReadRecord, 'headers' | 'timestampMs'>): Story | null {
@@ -28,9 +28,6 @@ function wholeNumber(text: string | null): number | null {
 
 /** The due time; 0 without a delay, and for headers that a topic with delays would refuse. */
 function dueOf(headers: ReadRecord['headers'], appendedMs: number): number {
-  try {
-    return dueMs(delayOf(headers), appendedMs)
-  } catch {
-    return 0
-  }
+  const delay = knownDelay(headers)
+  return delay === null ? 0 : dueMs(delay, appendedMs)
 }
