@@ -1,7 +1,7 @@
 // This node's current configuration, with dynamic changes, and that of each topic. Owns the cache
 // of both, which metadata changes refresh.
 
-import { configKey, configOverrides, type MetadataImage } from '@samsa/controller/image'
+import { configKey, configOverrides, isMirrored, type MetadataImage } from '@samsa/controller/image'
 import { shareStateTopic } from '@samsa/controller/topic-names'
 import { type BrokerConfig, withDynamicConfigs } from './broker-config.ts'
 import type { Overrides } from './layers.ts'
@@ -47,11 +47,12 @@ export class CurrentConfig {
     // hashes a string.
     if (known?.imageCount === imageCount) return known.config
     const overrides = configOverrides(image, 'topic', name)
-    if (known?.overrides === overrides) {
+    const isMirror = isMirrored(image, name)
+    if (known?.overrides === overrides && known.config.isMirror === isMirror) {
       known.imageCount = imageCount
       return known.config
     }
-    let config = resolveTopicConfig(this.#broker, overrides)
+    let config = resolveTopicConfig(this.#broker, overrides, { isMirror })
     if (name === shareStateTopic && config.maxMessageBytes < shareStateBytesMax) {
       config = { ...config, maxMessageBytes: shareStateBytesMax }
     }

@@ -104,6 +104,8 @@ export interface TopicConfig {
    */
   readonly holdsRecords: boolean
   readonly indexIntervalBytes: number
+  /** Until it is promoted, the source alone decides where a mirrored topic starts. */
+  readonly isMirror: boolean
   readonly leaderThrottledReplicas: readonly string[]
   readonly maxCompactionLagMs: number
   readonly maxMessageBytes: number
@@ -137,7 +139,11 @@ export interface TopicConfig {
 /**
  * Throws a ConfigError for a value that cannot be parsed; values accepted by alter.ts always can.
  */
-export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): TopicConfig {
+export function resolveTopicConfig(
+  broker: BrokerConfig,
+  overrides: Overrides,
+  { isMirror = false } = {},
+): TopicConfig {
   const value = (name: string) => topicValue(broker, overrides, name)
   const number = (name: string) => toNumber(value(name)) ?? 0
   const policy = value('cleanup.policy') as readonly string[]
@@ -148,9 +154,10 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
   const tiering = topicTiering(value)
   const backlog = backlogConfig(value)
   // Compaction goes with none. validateTopicOverrides refuses the combination, but the broker's
-  // default policy can change afterwards, so an inherited `compact` is ignored.
-  const mayCompact =
-    (!holdsRecords && tiering === null && backlog === null) || overrides.has('cleanup.policy')
+  // default policy can change afterwards, so an inherited `compact` is ignored. A mirror has the
+  // override if its source compacts.
+  const isPlain = !holdsRecords && tiering === null && backlog === null && !isMirror
+  const mayCompact = isPlain || overrides.has('cleanup.policy')
   const compact = policy.includes('compact') && mayCompact
   return {
     backlog,
@@ -174,6 +181,7 @@ export function resolveTopicConfig(broker: BrokerConfig, overrides: Overrides): 
     followerThrottledReplicas: value('follower.replication.throttled.replicas') as string[],
     holdsRecords,
     indexIntervalBytes: number('index.interval.bytes'),
+    isMirror,
     leaderThrottledReplicas: value('leader.replication.throttled.replicas') as string[],
     maxCompactionLagMs: number('max.compaction.lag.ms'),
     maxMessageBytes: number('max.message.bytes'),

@@ -10,6 +10,7 @@ export class MetadataChanges {
   readonly #parts: BrokerParts
   readonly #onLogLevel: (level: string) => void
   #logs: LogManager | null = null
+  #mirrorTopics: MetadataImage['mirrorTopics'] = new Map()
 
   constructor(parts: BrokerParts, onLogLevel: (level: string) => void) {
     this.#parts = parts
@@ -21,6 +22,7 @@ export class MetadataChanges {
     const { client, image, coordinators, quotas } = this.#parts
     this.#logs = replication.replicas.logs
     this.refreshConfig()
+    this.#configureMirrors(image())
     coordinators.start(image())
     quotas.update(image().clientQuotas, systemClock.monotonicMs())
     const started = replication.replicas.start(image())
@@ -39,6 +41,7 @@ export class MetadataChanges {
       return type === 'topic' && image.topicsByName.has(name) ? [name] : []
     })
     if (changed.length > 0) this.#configureLogs(changed)
+    this.#configureMirrors(image)
     if (delta.deletedTopics.length === 0) return
     for (const { name } of delta.deletedTopics) {
       this.#parts.config.forget(name)
@@ -55,6 +58,17 @@ export class MetadataChanges {
     if (!changed) return
     this.#onLogLevel(this.#parts.config.broker.logLevel)
     this.#configureLogs([...this.#parts.image().topicsByName.keys()])
+  }
+
+  /** A promotion changes no config, but gives a log its own retention. */
+  #configureMirrors({ mirrorTopics, topicsByName }: MetadataImage): void {
+    const before = this.#mirrorTopics
+    if (mirrorTopics === before) return
+    this.#mirrorTopics = mirrorTopics
+    const changed = [...new Set([...before.keys(), ...mirrorTopics.keys()])].filter(
+      (name) => topicsByName.has(name) && before.get(name) !== mirrorTopics.get(name),
+    )
+    if (changed.length > 0) this.#configureLogs(changed)
   }
 
   #configureLogs(topics: readonly string[]): void {

@@ -1,7 +1,7 @@
 // Decides which of a log's oldest segments to delete: by retention.ms, retention.bytes or the log
 // start offset. Never a segment with an offset at or above the high watermark, or with a delayed
 // record that is not delivered yet (broker/queues/held), or one that queue.groups have not
-// finished. Of a tiered log, only what is uploaded.
+// finished. Of a tiered log, only what is uploaded; of a mirror, only what its source has deleted.
 
 import type { LogState } from '../log-state.ts'
 import { type Overdue, unfinishedFrom } from '../partition-log.ts'

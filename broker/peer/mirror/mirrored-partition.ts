@@ -113,7 +113,7 @@ export class MirroredPartition {
       await this.#compare(records)
     }
     this.#isCompared = true
-    this.#problem = null
+    this.#problem = this.#whyLacking(fetched.logStartOffset)
     records = this.#after(records)
     this.#sourceStart = Math.max(this.#sourceStart, Math.min(fetched.logStartOffset, offset))
     await this.#followStart()
@@ -122,6 +122,15 @@ export class MirroredPartition {
     else if (offset > this.#endOffset && offset === fetched.highWatermark) {
       this.#append(this.#emptyBatch(offset - 1))
     }
+  }
+
+  /** Earlier releases applied a mirror's own retention, also to messages that still waited. */
+  #whyLacking(sourceStart: number): string | null {
+    const { log } = this.leading
+    const start = wholeLog(log).logStartOffset
+    if (log.config.backlog === null || sourceStart < 0 || sourceStart >= start) return null
+    const offsets = `offsets ${sourceStart} to ${start - 1}`
+    return `it lacks the source's ${offsets}: delete the topic here to mirror it anew`
   }
 
   async #compare(theirs: Buffer): Promise<void> {

@@ -8,27 +8,18 @@ import { isInternalTopic } from '@samsa/controller/topic-names'
 import { ClientError, InputError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
 import { resourceTypes } from '@samsa/kafka-client/configs'
-import type { ResponseOf } from '@samsa/kafka-client/connection'
 import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError, throwIfError } from '@samsa/kafka-client/errors'
 import { readableHeld } from '@samsa/kafka-client/held'
 import { describeQuotas } from '@samsa/kafka-client/quotas'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { acceptedOverrides } from '../../config/alter.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
-import { topicText } from '../../config/topic-configs.ts'
 import type { MirrorContext } from './context.ts'
+import { followedConfigs } from './followed-configs.ts'
 import type { Source } from './source.ts'
 
 /** Some milliseconds of decoding. */
 const topicsAtOnce = 100
-/** The protocol's code for a config that is set on the topic. */
-const ofTopic = 1
-/** These decide which records a topic keeps and takes, so the source's defaults count, too. */
-const inherited =
-  /^(cleanup\.policy|(delete\.)?retention\.\w+|m..\.compaction\.lag\.ms|max\.message\.bytes|message\.timestamp\.type)$/
-/** With these, this cluster would write to the topic, or deliver its records once more. */
-const writing = /^(queue|delivery)\./
 
 export interface SourceTopics {
   readonly topics: SourceTopic[]
@@ -88,39 +79,17 @@ async function addTopics(
       found.problems.push(new KafkaError(result?.errorCode ?? -1, `configs of ${name}`).reason)
       continue
     }
-    const given = overridesOf(result.configs, broker)
-    const wanted = new Map([...given].filter(([key]) => !writing.test(key)))
-    const { accepted, refused } = acceptedOverrides(broker, { type: 'topic', name }, wanted)
-    const vital = [...refused].find(([key]) => inherited.test(key))
-    if (vital !== undefined) {
-      found.problems.push(`configs of ${name}: ${vital[1]}`)
-      continue
-    }
-    for (const [key, value] of given) {
-      if (!accepted.has(key)) found.leftOut.push(`${key}=${value} of topic ${name}`)
-    }
-    if (given.has('queue.enable') || given.has('delivery.target')) found.holding.push(name)
+    const { configs, leftOut, holdsRecords } = followedConfigs(name, result.configs, broker)
+    for (const config of leftOut) found.leftOut.push(`${config} of topic ${name}`)
+    if (holdsRecords) found.holding.push(name)
     found.topics.push({
       name,
       sourceTopicId: id,
       partitionCount: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? 1,
-      configs: [...accepted].map(([key, value]) => ({ name: key, value })),
+      configs: [...configs].map(([key, value]) => ({ name: key, value })),
     })
   }
-}
-
-function overridesOf(
-  configs: ResponseOf<'describeConfigs'>['results'][number]['configs'],
-  broker: BrokerConfig,
-): Map<string, string> {
-  const overrides = new Map<string, string>()
-  for (const { name, value, configSource } of configs) {
-    if (value === null || isOwnConfig(name)) continue
-    const differs = inherited.test(name) && value !== topicText(broker, new Map(), name)
-    if (configSource === ofTopic || differs) overrides.set(name, value)
-  }
-  return overrides
 }
 
 export function isUpToDate({ name, partitionCount, configs }: SourceTopic, image: MetadataImage) {

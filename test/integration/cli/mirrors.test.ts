@@ -250,6 +250,52 @@ it(
 )
 
 it(
+  'keeps what the source keeps beyond its retention, and after a promotion what is unfinished',
+  async () => {
+    await target.close()
+    target = await startTestNode([...settings, 'log.retention.check.interval.ms=20'])
+    // The source checks its retention only after minutes.
+    const expiring = '--config retention.ms=1 --config retention.bytes=1'
+    await there(`topic create plain ${expiring}`)
+    for (const name of ['jobs', 'harmed'])
+      await there(`topic create ${name} ${expiring} --config queue.groups=workers`)
+    const names = ['plain', 'jobs', 'harmed']
+    for (const name of names) await there(`produce -t ${name}`, 'a\nb\nc\n')
+    await there('consume -t jobs -g workers --share -n 1')
+    /** Resolves once retention has looked at all topics here. */
+    const retention = async (witness: string) => {
+      await here(`topic create ${witness} ${expiring}`)
+      for (const _ of [1, 2]) {
+        await here(`produce -t ${witness}`, 'x\n')
+        await expect.poll(() => records(here, witness), patience).toEqual([])
+      }
+    }
+    await create()
+    await expect.poll(status, patience).toMatchObject({ lag: 0 })
+    await retention('first')
+    for (const name of names) expect(await records(here, name)).toHaveLength(3)
+
+    await target.restart(() => {
+      const folder = join(target.dataDir, 'harmed-0')
+      for (const file of readdirSync(folder))
+        if (file !== 'partition.metadata') rmSync(join(folder, file))
+      writeFileSync(join(folder, `${'3'.padStart(20, '0')}.log`), '')
+    })
+    const check = async () => (await tryHere('mirror status --check')).stderr
+    await expect.poll(check, patience).toContain("it lacks the source's offsets 0 to 2")
+    await here('topic delete harmed')
+    await untilSame('harmed')
+
+    await here('mirror promote east --execute')
+    await retention('second')
+    expect(await records(here, 'plain')).toEqual([])
+    expect(await here('consume -t jobs -g workers --share -n 2')).toBe('b\nc\n')
+    await expect.poll(() => records(here, 'jobs'), patience).toEqual([])
+  },
+  timeoutMs,
+)
+
+it(
   'is promoted by force when the source is gone, and says what may be lost',
   async () => {
     await there('produce -t orders', 'a\n')

@@ -1,0 +1,99 @@
+// Decides which configs a mirrored topic gets, from those that its source describes. Where a value
+// cannot be taken as it is, the topic keeps more records than the source, never fewer. Pure.
+
+import { isOwnConfig } from '@samsa/controller/mirrors/state'
+import { acceptedOverrides } from '../../config/alter.ts'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import { longMax } from '../../config/definition.ts'
+import type { Overrides } from '../../config/layers.ts'
+import { topicText } from '../../config/topic-configs.ts'
+
+export interface SourceConfig {
+  readonly name: string
+  readonly value: string | null
+  readonly configSource: number
+}
+
+export interface FollowedConfigs {
+  readonly configs: Overrides
+  /** As `name=value`. */
+  readonly leftOut: readonly string[]
+  /** Whether the source may hold records back, which a consumer does not get. */
+  readonly holdsRecords: boolean
+}
+
+/** The protocol's code for a config that is set on the topic. */
+const ofTopic = 1
+const never = String(longMax)
+
+/**
+ * These decide which records a topic keeps and takes, so the source's defaults count, too. Each has
+ * the value that stands in for one that only the source understands.
+ */
+const inherited: ReadonlyMap<string, string | null> = new Map([
+  ['cleanup.policy', ''],
+  ['retention.ms', '-1'],
+  ['retention.bytes', '-1'],
+  ['delete.retention.ms', never],
+  ['max.compaction.lag.ms', never],
+  ['min.compaction.lag.ms', never],
+  ['max.message.bytes', null],
+  ['message.timestamp.type', null],
+])
+/** A compacted topic always gets these, so that no default of this cluster removes more. */
+const ofCompaction = ['cleanup.policy', 'delete.retention.ms', 'min.compaction.lag.ms']
+/**
+ * With these, this cluster would write to the topic, or deliver its records once more.
+ * queue.groups only keeps records, and must do so from the moment of the promotion.
+ */
+const writing = /^(queue\.(?!groups$)|delivery\.)/
+/** With one of these, Samsa ignores a default of compaction, though it describes it. */
+const againstCompaction = ['queue.enable', 'queue.groups', 'delivery.target']
+
+export function followedConfigs(
+  topic: string,
+  described: readonly SourceConfig[],
+  broker: BrokerConfig,
+): FollowedConfigs {
+  const given = overridesOf(described, broker)
+  const wanted = new Map([...given].filter(([name]) => !writing.test(name)))
+  const accept = () => acceptedOverrides(broker, { type: 'topic', name: topic }, wanted)
+  const first = accept()
+  for (const name of first.refused.keys()) {
+    const standIn = inherited.get(name) ?? null
+    if (standIn !== null) wanted.set(name, standIn)
+    // The lower bound must not pass the upper one.
+    if (name === 'min.compaction.lag.ms') wanted.set('max.compaction.lag.ms', never)
+  }
+  const configs = first.refused.size === 0 ? first.accepted : accept().accepted
+  const leftOut = [...given]
+    .filter(([name, value]) => configs.get(name) !== value)
+    .map(([name, value]) => `${name}=${value}`)
+  const holdsRecords = given.has('queue.enable') || given.has('delivery.target')
+  return { configs, leftOut, holdsRecords }
+}
+
+function overridesOf(described: readonly SourceConfig[], broker: BrokerConfig): Overrides {
+  const policy = policyOf(described)
+  const overrides = new Map<string, string>()
+  for (const { name, value: told, configSource } of described) {
+    const value = name === 'cleanup.policy' && told !== null ? policy.join() : told
+    if (value === null || isOwnConfig(name)) continue
+    const differs = inherited.has(name) && value !== topicText(broker, new Map(), name)
+    const isPinned = policy.includes('compact') && ofCompaction.includes(name)
+    if (configSource !== ofTopic && !differs && !isPinned) continue
+    // Redpanda's way to say that tombstones stay.
+    overrides.set(name, name === 'delete.retention.ms' && value === '-1' ? never : value)
+  }
+  return overrides
+}
+
+/** The policy that the source applies. */
+function policyOf(described: readonly SourceConfig[]): string[] {
+  const find = (name: string) => described.find((config) => config.name === name)
+  const isSet = (name: string) => find(name)?.configSource === ofTopic
+  const policy = (find('cleanup.policy')?.value ?? '').split(',').map((one) => one.trim())
+  const isTiered = find('remote.storage.enable')?.value === 'true'
+  const mayCompact = isSet('cleanup.policy') || !(isTiered || againstCompaction.some(isSet))
+  return mayCompact ? policy : policy.filter((one) => one !== 'compact')
+}
