@@ -26,6 +26,9 @@ const deletedDirectorySuffix = '-delete'
 const futureDirectorySuffix = '-future'
 /** Ends the name of a folder without a partition, which is kept for the operator to inspect. */
 const strayDirectorySuffix = '-stray'
+/** Ends the name of a folder that differs from another only in case; Kafka has no such folder. */
+const caseDirectorySuffix = '-case'
+const caseDigestChars = 12
 
 export const leaderEpochFile = 'leader-epoch-checkpoint'
 export const partitionMetadataFile = 'partition.metadata'
@@ -70,9 +73,19 @@ export function partitionDirectoryName(topic: string, partition: number): string
   return `${topic}-${partition}`
 }
 
+/** `digest` is hexadecimal, and differs for names that differ in case. */
+export function caseDirectoryName(name: string, digest: string): string {
+  return `${name}.${digest.slice(0, caseDigestChars)}${caseDirectorySuffix}`
+}
+
+/** The `partitionDirectoryName` of a log's folder, by which tables and checkpoints know the log. */
+export function logNameOf(folder: string): string {
+  return folder.endsWith(caseDirectorySuffix) ? folder.replace(/\.[0-9a-f]+-case$/, '') : folder
+}
+
 /** Null for other folders, including those to be deleted. */
 export function parsePartitionDirectory(name: string): { topic: string; partition: number } | null {
-  const match = /^([a-zA-Z0-9._-]+)-(\d{1,10})$/.exec(name)
+  const match = /^([a-zA-Z0-9._-]+)-(\d{1,10})$/.exec(logNameOf(name))
   if (match === null || match[1] === undefined) return null
   return { topic: match[1], partition: Number(match[2]) }
 }

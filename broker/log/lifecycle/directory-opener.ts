@@ -15,7 +15,9 @@ import { DiskPartitionLog } from '../disk-partition-log.ts'
 import {
   cleanShutdownFile,
   isDeletedDirectory,
+  logNameOf,
   metadataLogFolder,
+  metaPropertiesFile,
   parseFutureDirectory,
   parseOffsetFileName,
   parsePartitionDirectory,
@@ -108,6 +110,8 @@ class DirectoryOpener {
     const partitions = names.filter(
       (name) => name !== metadataLogFolder && parsePartitionDirectory(name) !== null,
     )
+    const ignoresCase = (await disk.status(join(path, metaPropertiesFile.toUpperCase()))) !== null
+    this.#directory.folders.found(partitions, { ignoresCase })
     this.#shared = await findSharedSegments(disk, path, partitions, formerMayWrite)
     this.#directory.lock.settled()
     this.futures = names.filter((name) => parseFutureDirectory(name) !== null)
@@ -115,7 +119,9 @@ class DirectoryOpener {
     await this.#removeDeleted(names)
     // Not `join` for each: its result is a dozen linked strings, which a log would keep.
     const prefix = join(path, sep)
-    await forEachLimited(partitions, openLogsAtOnce, (name) => this.#openLog(name, prefix + name))
+    await forEachLimited(partitions, openLogsAtOnce, (folder) =>
+      this.#openLog(logNameOf(folder), prefix + folder),
+    )
     await this.#directory.checkSpace()
     return this.#damaged
   }

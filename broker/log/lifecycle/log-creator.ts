@@ -60,7 +60,8 @@ export class LogCreator {
   async create(home: LogDirectory, log: NewLog): Promise<DiskPartitionLog> {
     const { topic, topicId, partition, assignedEpoch = -1 } = log
     const name = partitionDirectoryName(topic, partition)
-    const identity = { topic, topicId, partition, assignedEpoch, directory: join(home.path, name) }
+    const directory = join(home.path, home.folders.reserve(name))
+    const identity = { topic, topicId, partition, assignedEpoch, directory }
     // Counted at once, so that logs created at the same time are spread over the directories.
     const count = (this.#creating.get(home) ?? 0) + 1
     this.#creating.set(home, count)

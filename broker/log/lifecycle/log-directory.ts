@@ -19,6 +19,7 @@ import { reserveBytesMax, reserveShareMax, spaceCheckIntervalMs } from '../limit
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogManagerConfig } from '../log-manager.ts'
 import type { SegmentContext } from '../segment/segment-files.ts'
+import { LogFolders } from './log-folders.ts'
 
 export interface DirectoryOptions {
   readonly path: string
@@ -58,7 +59,8 @@ export class LogDirectory implements LogEnvironment {
   readonly random: () => number
   readonly events: Logger
   readonly admitProducer: () => boolean
-  /** By the name of the partition's folder. */
+  readonly folders = new LogFolders()
+  /** By `partitionDirectoryName`. */
   readonly logs = new Map<string, DiskPartitionLog>()
   /** Logs of other directories that are moving here: included in the checkpoints already. */
   readonly arriving = new Map<string, DiskPartitionLog>()

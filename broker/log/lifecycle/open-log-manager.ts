@@ -1,7 +1,7 @@
 // The log manager on real log directories: the table of logs, and their deletion, which only
 // `release` can ask for. A directory's failure does not affect logs in others.
 
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { LimitedTasks, SerialTasks } from '@samsa/proto/limited-tasks'
 import { DirectoryLockedError } from '../../disk/directory-lock.ts'
 import type { Disk } from '../../disk/disk.ts'
@@ -371,13 +371,14 @@ class DiskLogManager implements LogManager {
     await log.retire()
     if (!log.online) return
     await this.#discard(log.directory, log, log.config.fileDeleteDelayMs)
+    this.#homeOf(log.directory)?.folders.release(basename(log.directory))
     const { topic, partition, topicId, sizeBytes } = log
     this.#options.events.info({ topic, partition, topicId, sizeBytes }, 'a log is deleted')
   }
 
   async #releaseDamaged(name: string, log: DamagedLog, fate: ReturnType<FateOf>): Promise<void> {
     if (fate === 'keep') return
-    const home = this.#directories.find(({ path }) => join(path, name) === log.directory)
+    const home = this.#homeOf(log.directory)
     const logStartOffset = home?.unloaded.get(name)?.logStartOffset ?? 0
     this.#damaged.delete(name)
     for (const directory of this.#directories) directory.unloaded.delete(name)
@@ -395,6 +396,10 @@ class DiskLogManager implements LogManager {
     const deleted = join(dirname(path), deletedDirectoryName(topic, partition, newUnique()))
     await this.#fileWork.run(() => this.#disk.rename(path, deleted))
     this.#removeLater(deleted, delayMs)
+  }
+
+  #homeOf(folder: string): LogDirectory | undefined {
+    return this.#directories.find(({ path }) => join(path, basename(folder)) === folder)
   }
 
   #removeLater(path: string, delayMs: number): void {

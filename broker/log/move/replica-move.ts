@@ -42,6 +42,7 @@ export class ReplicaMove implements MoveTarget {
   readonly #options: MoveOptions
   readonly #copy: LogCopy
   readonly #name: string
+  readonly #oldFolder: string
 
   constructor(options: MoveOptions) {
     const { log, from, to, folder } = options
@@ -52,6 +53,7 @@ export class ReplicaMove implements MoveTarget {
     this.#options = options
     this.#copy = log.moving.copyTo(folder)
     this.#name = partitionDirectoryName(log.topic, log.partition)
+    this.#oldFolder = log.directory
   }
 
   get environment(): LogDirectory {
@@ -104,7 +106,7 @@ export class ReplicaMove implements MoveTarget {
 
   async install(): Promise<string> {
     const { to, folder } = this
-    const directory = join(to.path, this.#name)
+    const directory = join(to.path, to.folders.reserve(this.#name))
     await to.disk.rename(folder, directory)
     try {
       await to.disk.syncDirectory(to.path)
@@ -122,7 +124,7 @@ export class ReplicaMove implements MoveTarget {
     const { topic, partition } = log
     from.logs.delete(this.#name)
     to.logs.set(this.#name, log)
-    const old = join(from.path, this.#name)
+    const old = this.#oldFolder
     const deleted = join(from.path, deletedDirectoryName(topic, partition, this.#options.unique))
     try {
       await from.disk.rename(old, deleted)

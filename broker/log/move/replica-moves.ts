@@ -118,9 +118,8 @@ export class ReplicaMoves {
 
   async #requireRoom(log: DiskPartitionLog, to: LogDirectory): Promise<void> {
     const name = partitionDirectoryName(log.topic, log.partition)
-    if ((await to.disk.status(join(to.path, name))) !== null) {
-      throw storageError(`${join(to.path, name)} is in the way`)
-    }
+    const path = join(to.path, to.folders.reserve(name))
+    if ((await to.disk.status(path)) !== null) throw storageError(`${path} is in the way`)
     const promised = this.to(to).reduce((sum, { log, copiedBytes }) => {
       return sum + Math.max(0, log.sizeBytes - copiedBytes)
     }, 0)

@@ -12,7 +12,12 @@ import {
   parseCheckpoint,
   parseCheckpointNumber,
 } from '../checkpoint/checkpoint-text.ts'
-import { fileSuffix, parseOffsetFileName, parsePartitionDirectory } from '../file-names.ts'
+import {
+  fileSuffix,
+  logNameOf,
+  parseOffsetFileName,
+  parsePartitionDirectory,
+} from '../file-names.ts'
 import type { Segment } from './segment.ts'
 import { scanBatches } from './segment-scan.ts'
 
@@ -33,10 +38,11 @@ export async function findSharedSegments(
   if (content === null && !formerMayWrite) return new Map()
   const known = content === null ? new Map<string, Set<number>>() : parse(content, path)
   const found = new Map<string, ReadonlySet<number>>()
-  for (const name of partitions) {
+  for (const folder of partitions) {
+    const name = logNameOf(folder)
     const before = known.get(name)
     if (before === undefined && !formerMayWrite) continue
-    const bases = await basesIn(disk, join(directory, name))
+    const bases = await basesIn(disk, join(directory, folder))
     const last = formerMayWrite ? Math.max(...bases) : -1
     const shared = bases.filter((base) => base === last || before?.has(base) === true)
     if (shared.length > 0) found.set(name, new Set(shared))

@@ -197,7 +197,7 @@ export class StrayLogs implements Strays {
       const { home } = entry
       const { topic, partition } = wanted
       const name = partitionDirectoryName(topic, partition)
-      const folder = join(home.path, name)
+      const folder = join(home.path, home.folders.reserve(name))
       await home.forget(name)
       await writePartitionMetadata(home.disk, path, wanted)
       await home.disk.rename(path, folder)

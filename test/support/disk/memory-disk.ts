@@ -2,7 +2,7 @@
 // before a crash. After a crash the disk has the state that a process kill or a power loss would
 // leave. Only syncDirectory guarantees that directory entries are durable.
 
-import { dirname } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { DirectoryLockedError } from '@samsa/broker/disk/directory-lock'
 import type {
   DirectoryLock,
@@ -139,6 +139,13 @@ export class MemoryDisk implements Disk {
     const entry = this.#tree.get(path)
     if (entry === undefined || entry === 'directory') throw new DiskFault('ENOENT', path)
     return entry
+  }
+
+  /** The path as it is stored, as far as entries exist that differ from it only in case. */
+  pathIgnoringCase(path: string): string {
+    if (this.#tree.has(path)) return path
+    const found = [...this.#tree.keys()].find((one) => one.toLowerCase() === path.toLowerCase())
+    return found ?? join(this.pathIgnoringCase(dirname(path)), basename(path))
   }
 
   files(under = '/'): string[] {

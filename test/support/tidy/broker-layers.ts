@@ -152,6 +152,7 @@ const access = [
 
 const log = [
   part('log', ['broker/disk', 'proto/record'], ['node:path']),
+  part('log/lifecycle/log-folders.ts', ['broker/log'], ['node:crypto']),
   part('log/remote', [
     'broker/disk/bucket/bucket.ts',
     'broker/log',
