@@ -1,7 +1,7 @@
 // Locks a directory against other processes on this machine. Node has no flock, so the lock is a
 // socket in Linux's abstract namespace, named by the directory's inode: the kernel frees it when
 // the process ends for any reason. It does not exclude processes in another network namespace
-// (another pod). On systems other than Linux there is no lock.
+// (another pod). Other systems have no such sockets: there the directory's lease alone excludes.
 
 import { stat } from 'node:fs/promises'
 import { createServer } from 'node:net'

@@ -6,6 +6,7 @@ import { setTimeout } from '@samsa/proto/timers'
 import { assertNever } from '../../runtime/assert.ts'
 import { DirectoryLockedError } from '../directory-lock.ts'
 import { isDiskFull } from '../disk-errors.ts'
+import type { HolderIdentity } from './holder-identity.ts'
 import { HolderClock } from './lease-clock.ts'
 import { LeaseCore, type LeaseOutcome, type LeaseStep, type LeaseTimes } from './lease-core.ts'
 import { LeaseFiles, type LeaseOperations } from './lease-files.ts'
@@ -21,11 +22,8 @@ export class LeaseLostError extends Error {
 export const leaseTimes: LeaseTimes = { leaseMs: 10_000, renewMs: 3_000, watchMs: 12_500 }
 
 export interface LeaseOptions {
-  /**
-   * Identifies this process for this directory: two processes with the same identity cannot run at
-   * the same time. Null if unknown.
-   */
-  readonly identity: string | null
+  /** Of this process, for this directory. Null if unknown. */
+  readonly identity: HolderIdentity | null
   readonly times: LeaseTimes
   /** Called once if another process's lease has to be waited for. */
   readonly onWait: (holder: string) => void
@@ -174,7 +172,7 @@ export class DirectoryLease {
         return this.#look()
       case 'take': {
         const { formerMayWrite } = this.#core
-        const identity = this.#options.identity ?? ''
+        const identity = this.#options.identity?.text ?? ''
         const isOurs = await this.#files.take(step.generation, {
           identity,
           formerMayWrite,
@@ -196,9 +194,7 @@ export class DirectoryLease {
   async #look(): Promise<LeaseOutcome> {
     const found = await this.#files.newest()
     if (found === null) return { kind: 'seen', lease: null }
-    const { identity } = this.#options
-    const isGone = identity !== null && found.identity === identity
-    const isFree = found.isReleased || isGone
+    const isFree = found.isReleased || this.#options.identity?.hasEnded(found.identity) === true
     if (!isFree && !this.#core.wasHeld && !this.#hasWaited) {
       this.#hasWaited = true
       this.#options.onWait(found.holder)

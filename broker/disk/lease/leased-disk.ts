@@ -2,10 +2,10 @@
 // only once it is known to have happened under the lease, so it is not acknowledged earlier. Reads
 // do not depend on the lease.
 
-import { readFile, readlink, stat } from 'node:fs/promises'
 import { join, resolve, sep } from 'node:path'
 import type { CachedFile, DirectoryLock, Disk, DiskFile, OpenMode } from '../disk.ts'
 import { DirectoryLease, leaseTimes } from './directory-lease.ts'
+import { type HolderIdentity, identityFor } from './holder-identity.ts'
 import type { LeaseTimes } from './lease-core.ts'
 
 /** Log message. The other process is usually on an unresponsive machine or pod. */
@@ -16,7 +16,7 @@ export interface LeasingOptions {
   readonly onWait: (path: string, holder: string) => void
   readonly times?: LeaseTimes
   /** See `LeaseOptions.identity`. */
-  readonly identify?: (path: string) => Promise<string | null>
+  readonly identify?: (path: string) => Promise<HolderIdentity | null>
 }
 
 export class LeasedDisk implements Disk {
@@ -67,12 +67,12 @@ export class LeasedDisk implements Disk {
   }
 
   /**
-   * The underlying disk's lock excludes other processes on this machine. The lease excludes those
-   * in other containers and on other machines.
+   * The underlying disk's lock excludes other processes on this machine, if that runs Linux. The
+   * lease excludes all others.
    */
   async lock(path: string): Promise<DirectoryLock> {
     const { lock, lease } = await lockAndLease(this.#disk, path, this.#options)
-    if (lease !== null) this.#leases.set(whole(path), lease)
+    this.#leases.set(whole(path), lease)
     return lock
   }
 
@@ -98,14 +98,12 @@ function isNormal(path: string): boolean {
   return path.startsWith('/') && !path.includes('/.') && !path.includes('//')
 }
 
-/** On systems other than Linux there is no lock, and so no lease. */
 export async function lockAndLease(
   disk: Disk,
   path: string,
   { identify = identityFor, onWait, times = leaseTimes }: LeasingOptions,
-): Promise<{ readonly lock: DirectoryLock; readonly lease: DirectoryLease | null }> {
+): Promise<{ readonly lock: DirectoryLock; readonly lease: DirectoryLease }> {
   const lock = await disk.lock(path)
-  if (process.platform !== 'linux') return { lock, lease: null }
   try {
     const lease = await DirectoryLease.take(path, {
       identity: await identify(path),
@@ -121,21 +119,6 @@ export async function lockAndLease(
   } catch (error) {
     await lock.release()
     throw error
-  }
-}
-
-/**
- * An identity that two live processes cannot share: the boot id, the network namespace and the
- * directory, whose lock is a socket in that namespace. Null if any of them is unavailable.
- */
-async function identityFor(path: string): Promise<string | null> {
-  try {
-    const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
-    const network = await readlink('/proc/self/ns/net')
-    const { dev, ino } = await stat(path)
-    return `${boot} ${network} ${dev}-${ino}`
-  } catch {
-    return null
   }
 }
 

@@ -17,8 +17,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true })
 })
 
-// Leases exist only on Linux.
-it.runIf(process.platform === 'linux').each([
+it.each([
   ['whole', () => directory],
   ['relative', () => `./${relative('.', directory)}`],
   ['with a separator too many', () => `${directory}//`],
