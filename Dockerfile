@@ -2,7 +2,7 @@
 # non-root user on a read-only root file system; data goes to the volume at /data. Any user id in
 # group 0 can write there, as OpenShift expects.
 
-# The version of the package "node" in package.json, which the tests run on.
+# The version of the package "node" in cli/package.json, which the tests run on.
 ARG NODE_IMAGE=docker.io/library/node:24.21.0-bookworm-slim
 
 # Compiles with the development dependencies; only dist/ ships from this stage.

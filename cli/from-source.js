@@ -30,8 +30,8 @@ if (/[\\/]node_modules[\\/]/.test(fileURLToPath(import.meta.url))) {
 } else {
   process.stderr.write(
     `samsa: Node ${process.versions.node} is too old: ${majorMin}.${minorMin} or newer is ` +
-      'needed. ' +
-      "'npm ci' (without --ignore-scripts) brings one for 'npm start' and 'npm run samsa'.\n",
+      "needed. Install Node 24. On Linux with glibc, 'npm ci' (without --ignore-scripts) brings one " +
+      "for 'npm start' and 'npm run samsa'.\n",
   )
   process.exitCode = 1
 }

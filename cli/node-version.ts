@@ -11,6 +11,7 @@ export function checkNode(nodeVersion: string, programUrl = ''): string | undefi
     `Node ${nodeVersion} is too old: ${majorMin}.${minorMin} or newer is needed. ` +
     (programUrl.includes('/node_modules/')
       ? 'Install it from https://nodejs.org, or as your version manager does (nvm install 24).'
-      : "'npm ci' (without --ignore-scripts) brings one for 'npm start' and 'npm run samsa'.")
+      : "Install Node 24. On Linux with glibc, 'npm ci' (without --ignore-scripts) brings one " +
+        "for 'npm start' and 'npm run samsa'.")
   )
 }

@@ -13,7 +13,7 @@ it.each(['Dockerfile', 'package.json'])('%s starts a node with them', (file) => 
 })
 
 it('the image has the Node that the tests run on', () => {
-  const { node } = JSON.parse(readFileSync('package.json', 'utf8')).devDependencies
+  const { node } = JSON.parse(readFileSync('cli/package.json', 'utf8')).optionalDependencies
   expect(readFileSync('Dockerfile', 'utf8')).toContain(`library/node:${node}-`)
 })
 

@@ -14,10 +14,10 @@ import {
   type ServerProgram,
 } from './server.ts'
 import { ServerProcess } from './server-process.ts'
-import { repositoryDir, samsaMain } from './target.ts'
+import { samsaMain } from './target.ts'
 import { waitFor } from './wait.ts'
 
-export const nodePath = join(repositoryDir, 'node_modules/.bin/node')
+export const nodePath = process.execPath
 /** The same flags as `npm start` and the image. */
 const nodeFlags = ['--expose-gc', '--initial-old-space-size=64']
 
