@@ -2432,7 +2432,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -2449,7 +2449,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -2469,7 +2469,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
     samsa.io/for-people: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"

@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   podSelector:
@@ -38,7 +38,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   maxUnavailable: 1
@@ -56,7 +56,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 # Source: samsa/templates/crds/kafkaclusters.yaml
@@ -2490,7 +2490,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [samsa.io]
@@ -2535,7 +2535,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -2555,7 +2555,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [coordination.k8s.io]
@@ -2571,7 +2571,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -2591,7 +2591,7 @@ metadata:
   labels:
     app.kubernetes.io/name: samsa-operator
     app.kubernetes.io/instance: samsa
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
   annotations:
     samsa.io/definitions: "true"
@@ -2606,7 +2606,7 @@ spec:
       labels:
         app.kubernetes.io/name: samsa-operator
         app.kubernetes.io/instance: samsa
-        app.kubernetes.io/version: "0.3.0"
+        app.kubernetes.io/version: "0.4.0"
         app.kubernetes.io/managed-by: kubectl
     spec:
       serviceAccountName: samsa-operator
@@ -2629,11 +2629,11 @@ spec:
               app.kubernetes.io/instance: samsa
       containers:
         - name: operator
-          image: "samsa:0.3.0"
+          image: "samsa:0.4.0"
           imagePullPolicy: IfNotPresent
           args:
             - operator
-            - --image=samsa:0.3.0
+            - --image=samsa:0.4.0
             - --lease-name=samsa-operator
             - --lease-namespace=samsa-system
             - --log-level=info
