@@ -32,3 +32,5 @@ export const takeoverMs = 5_000
 export const fencedMs = 3_000
 /** The same, while its node is alive but has not attached it. */
 export const detachedMs = 30_000
+/** Connections that wait for one session. Beyond it the oldest is refused. */
+export const arrivalsMax = 16

@@ -62,7 +62,8 @@ export class Route {
   readonly clientId: string
   readonly receiveMax: number
   credit = creditBytes
-  isEnded = false
+  /** A publish was put off. Later ones must not overtake it: the client will repeat them all. */
+  isPutOff = false
 
   constructor(peer: Peer, to: Pick<Route, 'id' | 'key' | 'clientId' | 'receiveMax'>) {
     this.peer = peer
@@ -83,7 +84,6 @@ export class Route {
   }
 
   end(reason: number, text: string): void {
-    this.isEnded = true
     this.send({ type: 'end', reason, text })
   }
 }

@@ -98,11 +98,13 @@ function publish({ host, member, answer }: Asked, packetId: number, message: Mes
     else item.waiting.push(answer)
     return
   }
-  // Once one is put off, the later ones must not overtake it: the client will repeat them all.
-  if (route?.isEnded) return answer([])
+  if (route?.isPutOff) return answer([])
   const item = host.outbox.post(message, { clientId, packetId }, entry)
   if (item instanceof MqttError) {
-    if (item.reason === reasons.serverBusy) route?.end(item.reason, item.message)
+    if (item.reason === reasons.serverBusy && route !== null) {
+      route.isPutOff = true
+      route.end(item.reason, item.message)
+    }
     return answer([item.reason])
   }
   item.waiting.push(answer)

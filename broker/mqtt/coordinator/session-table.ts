@@ -6,7 +6,14 @@ import { reasons } from '@samsa/proto/mqtt/reasons'
 import type { Clock } from '../../runtime/clock.ts'
 import { type Attach, type EndCall, messageBytes } from '../session/protocol.ts'
 import { Entry, type EntryHost, type Member, type Persisted } from './entry.ts'
-import { detachedMs, fencedMs, memberBytes, shareMembersMax, takeoverMs } from './limits.ts'
+import {
+  arrivalsMax,
+  detachedMs,
+  fencedMs,
+  memberBytes,
+  shareMembersMax,
+  takeoverMs,
+} from './limits.ts'
 import type { Route } from './peer.ts'
 import { type Connection, fromStored, type Stored, toStored } from './records.ts'
 
@@ -36,7 +43,8 @@ const givenUp = [reasons.serverUnavailable, 'The cluster has given this connecti
 export class SessionTable {
   readonly entries = new Map<string, Entry>()
   readonly #host: TableHost
-  readonly #arrivals = new Map<string, Arrival>()
+  /** Each gets its turn: a client may send its packets without waiting for CONNACK. */
+  readonly #arrivals = new Map<string, readonly Arrival[]>()
   #lastEpoch: number
 
   constructor(host: TableHost, leaderEpoch: number) {
@@ -85,14 +93,23 @@ export class SessionTable {
       if (this.#arrivals.has(idOf(route))) route.end(...takenOver)
       return
     }
-    const waiting = this.#arrivals.get(idOf(route))
-    const refusal = refusalOf(attach, member, waiting)
+    const waiting = this.#arrivalsOf(route)
+    const refusal = refusalOf(attach, member, waiting.at(-1))
     if (refusal !== null) return route.end(...refusal)
-    waiting?.route.end(...takenOver)
     member?.route?.end(...takenOver)
-    const sinceMs = waiting?.sinceMs ?? this.#host.clock.monotonicMs()
-    this.#arrivals.set(idOf(route), { route, attach, will, sinceMs })
+    if (waiting.length === arrivalsMax) waiting[0]?.route.end(...takenOver)
+    const arrival = { route, attach, will, sinceMs: this.#host.clock.monotonicMs() }
+    this.#setArrivals(route, [...waiting, arrival].slice(-arrivalsMax))
     this.admit(route)
+  }
+
+  #arrivalsOf(whose: Whose): readonly Arrival[] {
+    return this.#arrivals.get(idOf(whose)) ?? []
+  }
+
+  #setArrivals(whose: Whose, arrivals: readonly Arrival[]): void {
+    if (arrivals.length === 0) this.#arrivals.delete(idOf(whose))
+    else this.#arrivals.set(idOf(whose), arrivals)
   }
 
   /**
@@ -100,14 +117,17 @@ export class SessionTable {
    * Otherwise a retained "offline" could replace the new connection's "online".
    */
   admit(whose: Whose): void {
-    const arrival = this.#arrivals.get(idOf(whose))
+    const [arrival, ...later] = this.#arrivalsOf(whose)
     const before = this.member(whose)
     if (arrival === undefined || before?.state.connection) return
     const { attach } = arrival
     if (before !== undefined && attach.mode === 'clean') this.#remove(before)
     if (attach.share === null && this.#host.isInOutbox(whose.clientId)) return
-    this.#arrivals.delete(idOf(whose))
+    this.#setArrivals(whose, later)
     this.#connect(arrival)
+    if (later.length === 0) return
+    this.memberAt(arrival.route)?.route?.end(...takenOver)
+    this.admit(whose)
   }
 
   #connect({ route, attach, will }: Arrival): void {
@@ -161,7 +181,8 @@ export class SessionTable {
   }
 
   close(route: Route, how: { readonly sendsWill: boolean; readonly expirySeconds: number }): void {
-    if (this.#arrivals.get(idOf(route))?.route === route) this.#arrivals.delete(idOf(route))
+    const others = this.#arrivalsOf(route).filter((arrival) => arrival.route !== route)
+    this.#setArrivals(route, others)
     const member = this.memberAt(route)
     if (member !== undefined) this.#disconnect(member, how)
   }
@@ -203,9 +224,9 @@ export class SessionTable {
 
   sweep(): void {
     const [nowMs, monotonicMs] = [this.#host.router.nowMs(), this.#host.clock.monotonicMs()]
-    for (const { route, sinceMs } of this.#arrivals.values()) {
-      const member = this.member(route)
-      if (member?.state.connection && monotonicMs - sinceMs >= takeoverMs) this.#giveUp(member)
+    for (const [first] of this.#arrivals.values()) {
+      const member = first && monotonicMs - first.sinceMs >= takeoverMs && this.member(first.route)
+      if (member && member.state.connection !== null) this.#giveUp(member)
     }
     for (const { persisted, members } of this.entries.values()) {
       if (persisted === 'nothing') continue

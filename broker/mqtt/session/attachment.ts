@@ -3,7 +3,7 @@
 // knows of its end. Pure.
 
 import type { Message } from '@samsa/proto/mqtt/message'
-import { MqttError } from '@samsa/proto/mqtt/reasons'
+import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { assert, assertNever } from '../../runtime/assert.ts'
 import { type Accepted, creditBytes, messageBytes, type Request, type ToNode } from './protocol.ts'
 import type { Attached, ShardClient } from './shard-client.ts'
@@ -18,6 +18,7 @@ export interface AttachmentOwner {
   readonly isOnline: boolean
   onAccepted(accepted: Accepted): void
   end(error: MqttError): void
+  handOver(error: MqttError): void
 }
 
 interface Pending {
@@ -116,11 +117,11 @@ export class Attachment implements Attached, Remote {
     }
   }
 
-  #answer(serial: number, reasons: readonly number[]): void {
+  #answer(serial: number, codes: readonly number[]): void {
     const pending = this.#pending?.get(serial)
     this.#pending?.delete(serial)
     if (this.#pending?.size === 0) this.#pending = null
-    pending?.onAnswer(reasons)
+    pending?.onAnswer(codes)
   }
 
   receive(item: ToNode, message?: Message): void {
@@ -141,13 +142,20 @@ export class Attachment implements Attached, Remote {
         if (isOnline) window.release(this, item.packetId)
         return
       case 'end':
-        if (this.#isClosing) return
-        this.#mode = 'reattach'
-        this.#owner.end(new MqttError(item.reason, item.text))
-        return this.#abandon()
+        return this.#onEnded(new MqttError(item.reason, item.text))
       default:
         assertNever(item)
     }
+  }
+
+  #onEnded(error: MqttError): void {
+    if (this.#isClosing) return
+    const isHandOver = error.reason === reasons.sessionTakenOver && !this.#isNew
+    this.#mode = 'reattach'
+    // The shard carries out the connection's requests until it closes, or is given up.
+    if (isHandOver && this.share === null) return this.#owner.handOver(error)
+    this.#owner.end(error)
+    this.#abandon()
   }
 
   #onAccepted(accepted: Accepted): void {

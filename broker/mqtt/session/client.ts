@@ -67,6 +67,10 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     this.#socket.end(error)
   }
 
+  handOver(error: MqttError): void {
+    if (this.isOnline) this.#socket.handOver(error)
+  }
+
   close(how: Parameters<ClientSession['close']>[0]): void {
     const { sendsWill, expirySeconds = this.request.expirySeconds } = how
     this.isOnline = false

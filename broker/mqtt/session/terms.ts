@@ -26,6 +26,8 @@ export interface ClientSocket {
   release(packetId: number): void
   /** Refuses or disconnects the client. The socket then calls `close`, as after any other end. */
   end(error: MqttError): void
+  /** The same for a takeover, once the packets that the client has sent are carried out. */
+  handOver(error: MqttError): void
 }
 
 export type AckType = 'puback' | 'pubrec' | 'pubcomp'

@@ -23,6 +23,7 @@ import { atIterationEnd } from '../../runtime/iteration-end.ts'
 import { admit } from './admit.ts'
 import type { NodeContext } from './context.ts'
 import { Flow } from './flow.ts'
+import { afterLastPackets, type Input } from './last-packets.ts'
 import { clientIdBytesMax, connectBytesMax, logInMsMax, tickMs, topicAliasMax } from './limits.ts'
 import { Requests } from './requests.ts'
 
@@ -48,6 +49,9 @@ export class MqttConnection implements PushHandler, ClientSocket {
   #arrivingBytes = 0
   #silentMs = 0
   #hasClientLeft = false
+  #isTakenOver = false
+  /** Since the last `#lookAtInput`. */
+  #hasHeard = false
   #disconnect: Disconnect | null = null
 
   constructor(stream: Duplex, peer: Peer, node: NodeContext) {
@@ -74,6 +78,7 @@ export class MqttConnection implements PushHandler, ClientSocket {
   onData(bytes: Buffer): void {
     this.#node.young?.shortLived(bytes.length)
     if (this.isConnected) this.#silentMs = 0
+    this.#hasHeard = true
     this.#parser.add(bytes)
     this.#advance(null)
   }
@@ -81,6 +86,7 @@ export class MqttConnection implements PushHandler, ClientSocket {
   /** Of a WebSocket's message that is not complete yet. */
   onArriving(bytes: number): void {
     this.#arrivingBytes = bytes
+    this.#hasHeard = true
     if (!this.isConnected && bytes > 2 * connectBytesMax) this.wire.destroy()
     else this.#countInput()
   }
@@ -112,6 +118,7 @@ export class MqttConnection implements PushHandler, ClientSocket {
         packet ??= this.#parser.next(this.#packetBytesMax)
         if (packet === null) break
         if (!this.#tryStart(packet)) this.#held = packet
+        else if (this.#hasClientLeft) this.#silentMs = 0
       }
       if (beganMs !== null) this.flow.charge('busyMs', clock.monotonicMs() - beganMs)
       this.#countInput()
@@ -194,7 +201,7 @@ export class MqttConnection implements PushHandler, ClientSocket {
   }
 
   get hasRoom(): boolean {
-    return this.#state === 'connected' && this.flow.hasRoom
+    return this.#state === 'connected' && !this.#isTakenOver && this.flow.hasRoom
   }
 
   onRoom(): void {
@@ -259,6 +266,22 @@ export class MqttConnection implements PushHandler, ClientSocket {
     if (this.#state !== 'connected') return this.end(shutdown)
     this.#state = 'draining'
     this.wake()
+  }
+
+  handOver(error: MqttError): void {
+    if (this.#state !== 'connected') return this.end(error)
+    if (this.#isTakenOver) return
+    this.#isTakenOver = true
+    const look = () => this.#lookAtInput()
+    afterLastPackets(this.#node.services.timers, look, () => this.end(error))
+  }
+
+  #lookAtInput(): Input {
+    const isBusy = this.#hasHeard || this.#held !== null || this.#isWaking || this.flow.isPaused
+    this.#hasHeard = false
+    if (this.isOver) return 'empty'
+    if (isBusy) return 'busy'
+    return this.#parser.pendingBytes + this.#arrivingBytes > 0 ? 'partial' : 'empty'
   }
 
   end(error: MqttError): void {

@@ -19,6 +19,12 @@ export const subscribingMax = 100
 /** What an unanswered request takes besides its bytes. */
 export const requestOverheadBytes = 256
 
+/** After a takeover a connection is read this long at most: less than its session waits for it. */
+export const lastPacketsMsMax = 4_000
+export const lastPacketsCheckMs = 10
+/** Of that, the longest silence within a packet. */
+export const restOfPacketMs = 500
+
 /** One timer checks all connections. Time counts in its ticks, so that a stall closes nobody. */
 export const tickMs = 500
 /** Clients that are logged as refused or disconnected for one reason; the rest only at debug. */

@@ -182,6 +182,10 @@ export class Socket implements ClientSocket {
     this.close()
   }
 
+  handOver(error: MqttError): void {
+    this.#toServer(() => this.end(error))
+  }
+
   close(sendsWill = true): void {
     if (this.isClosed) return
     this.isClosed = true

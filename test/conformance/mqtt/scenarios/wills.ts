@@ -38,6 +38,31 @@ export function wills(scenario: Scenario): void {
     await scene.receives(watcher, [])
   })
 
+  scenario(
+    'carries out all that a connection has sent before the next one takes over',
+    { 4: '', 5: '', mosquitto: 'reads a packet of each in turn, so a CONNECT can overtake a few' },
+    async (scene) => {
+      const watcher = await scene.subscriber()
+      for (const one of numbers(10)) {
+        const client = await scene.connect({ clientId: '~', will, node: 0 })
+        const subscriptions = [{ topic: `other/${scene.root}`, qos: 0 as const }]
+        // Each of them waits for the one before.
+        client.send(
+          { cmd: 'subscribe', messageId: 99, subscriptions },
+          client.message('~', `${one}a`, { qos: 0 }),
+          { cmd: 'unsubscribe', messageId: 100, unsubscriptions: ['other'] },
+          client.message('~', `${one}b`, { qos: 2 }),
+          { cmd: 'pubrel', messageId: 2 },
+          { cmd: 'disconnect' },
+        )
+      }
+      await scene.receives(
+        watcher,
+        numbers(10).flatMap((one) => [`${one}a`, `${one}b`]),
+      )
+    },
+  )
+
   scenario('sends a will if DISCONNECT asks for it', { 5: '3.1.2-8' }, async (scene) => {
     const watcher = await scene.subscriber()
     await (await scene.connect({ will })).disconnect({ reasonCode: 4 })

@@ -137,6 +137,15 @@ it('refuses a connection whose will was sent before it heard that it is accepted
   expect([socket.reason, logged(cluster)]).toEqual([reasons.serverUnavailable, ['offline']])
 })
 
+it('gives each of the connections that wait for a session its turn', async () => {
+  const cluster = new Cluster(1)
+  const device = new Device(cluster, 'one')
+  const sockets = Array.from({ length: 4 }, () => device.connect(0))
+  await cluster.run(1_000)
+  expect(sockets.map(({ isPresent }) => isPresent)).toEqual([false, true, true, true])
+  expect(sockets.map(({ isOpen }) => isOpen)).toEqual([false, false, false, true])
+})
+
 it('lets no other user take a session', async () => {
   const cluster = new Cluster(1)
   const device = await subscriber(cluster, 'one', 'a')

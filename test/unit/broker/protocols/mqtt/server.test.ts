@@ -173,6 +173,50 @@ it.each([true, false])('stores what a client has left behind; will: %s', async (
   expect(session.close.mock.calls).toEqual([[{ sendsWill }]])
 })
 
+const takenOver = new MqttError(reasons.sessionTakenOver, 'taken over')
+
+it('reads a connection that is taken over until nothing more comes', async () => {
+  const { connect, settle, session, appends, time } = setUp()
+  const { send, take, socket, stream } = await connect()
+  // The second waits for the first, and is so large that the socket is not read meanwhile.
+  await send(publish(2), publish(1, 2, 20_000))
+  const last = generate(publish(1, 3), { protocolVersion: 5 })
+  stream.push(last.subarray(0, 3))
+  socket.handOver(takenOver)
+  time.advance(3_000)
+  session.publishOnce.mock.lastCall?.[2]([0])
+  await take()
+  time.advance(300)
+  stream.push(last.subarray(3))
+  await take()
+  time.advance(100)
+  expect(await take()).toMatchObject([{ reasonCode: reasons.sessionTakenOver }])
+  expect(appends).toHaveLength(2)
+  for (const index of [0, 1]) await settle(index)
+  expect(session.close).toHaveBeenCalledOnce()
+})
+
+it('ends a connection that is taken over and never falls silent', async () => {
+  const { connect, time } = setUp()
+  const { send, socket, stream } = await connect()
+  socket.handOver(takenOver)
+  for (let count = 0; count < 500 && !stream.writableEnded; count++) {
+    await send({ cmd: 'pingreq' })
+    time.advance(10)
+  }
+  expect(stream.writableEnded).toBe(true)
+})
+
+it('goes on with the packets of a client that has left, however long quotas take', async () => {
+  const { connect, time, quotas, appends } = setUp()
+  const { send, stream } = await connect()
+  quotas.enforced = true
+  await send(...Array.from({ length: 40 }, () => publish(0)))
+  stream.destroy()
+  for (let count = 0; count < 40; count++) await turns(2).then(() => time.advance(1000))
+  expect(appends).toHaveLength(40)
+})
+
 it('holds publishers back while memory is short, and does not take them for silent', async () => {
   const { connect, settle, appends, time } = setUp()
   const [first, second] = [await connect(), await connect({ keepalive: 1 })]
