@@ -226,10 +226,10 @@ export interface MetadataImage {
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaImage>
   readonly accessControlEntries: ReadonlyMap<string, AccessControlEntry>
   /** Keyed by scramKey. */
-  readonly scramCredentials: ReadonlyMap<string, ScramCredential>
+  readonly scramCredentials: PersistentMap<string, ScramCredential>
   /** By user, for those without SCRAM credentials. */
-  readonly passwordHashes: ReadonlyMap<string, PasswordHash>
-  readonly delegationTokens: ReadonlyMap<string, DelegationToken>
+  readonly passwordHashes: PersistentMap<string, PasswordHash>
+  readonly delegationTokens: PersistentMap<string, DelegationToken>
   readonly mirrors: ReadonlyMap<string, MirrorImage>
   /** By name. A promoted topic stays even if it is deleted, so that it is not mirrored again. */
   readonly mirrorTopics: ReadonlyMap<string, MirrorTopic>

@@ -1,6 +1,7 @@
 // Decides AlterUserScramCredentials (KIP-554). Each user has one result, and its changes are made
 // all or none. Receives derived keys; passwords never reach the controller.
-// A user has either such keys or an imported hash, so that only one password is valid.
+// A user has either such keys or an imported hash, so that only one password is valid. Its
+// delegation tokens go with its last password, or it could go on logging in by them.
 
 import {
   type DecideContext,
@@ -52,7 +53,19 @@ export function alterScramCredentials(
   const users = [...new Set(changes.map(({ name }) => name))]
   const records = changes.filter(({ name }) => !errors.has(name)).map((one) => recordOf(image, one))
   const response = users.map((user) => ({ user, ...(errors.get(user) ?? noError) }))
-  return { records, response }
+  const staying = new Set([...errors.keys(), ...upsertions.map(({ name }) => name)])
+  const isLeftWithout = (name: string) =>
+    scramMechanismsOf(image, name).every((mechanism) => seen.has(scramKey({ name, mechanism })))
+  const removed = users.filter((name) => !staying.has(name) && isLeftWithout(name))
+  return { records: [...records, ...tokenRemovals(image, removed)], response }
+}
+
+function tokenRemovals({ delegationTokens }: MetadataImage, users: readonly string[]): NewRecord[] {
+  if (users.length === 0) return []
+  const owners = new Set(users.map((name) => `User:${name}`))
+  return [...delegationTokens.values()]
+    .filter(({ owner }) => owners.has(owner))
+    .map(({ tokenId }) => ({ type: 'removeDelegationToken', tokenId }))
 }
 
 function check(image: MetadataImage, change: ScramDeletion | ScramUpsertion): void {
@@ -88,6 +101,10 @@ export function scramMechanismsOf({ scramCredentials }: MetadataImage, name: str
   return mechanisms.filter((mechanism) => scramCredentials.has(scramKey({ name, mechanism })))
 }
 
+export function hasPassword(image: MetadataImage, name: string): boolean {
+  return image.passwordHashes.has(name) || scramMechanismsOf(image, name).length > 0
+}
+
 const digestBytes = new Map([
   ['sha256', 32],
   ['sha512', 64],
@@ -100,7 +117,10 @@ export function setPasswordHash(
 ): Decision<Outcome> {
   return decided(() => {
     const known = image.passwordHashes.get(name)
-    if (hash === null) return known ? [{ type: 'passwordHash', ...known, isRemoved: true }] : []
+    if (hash === null) {
+      if (known === undefined) return []
+      return [{ type: 'passwordHash', ...known, isRemoved: true }, ...tokenRemovals(image, [name])]
+    }
     if (name === '' || digestBytes.get(hash.algorithm) !== hash.digest.length) {
       const why = 'A user needs a name, and a hash by SHA-256 or SHA-512'
       throw new Refusal('UNACCEPTABLE_CREDENTIAL', why)

@@ -11,6 +11,8 @@ export interface ListenerSecurity {
   readonly tls: TlsConfig | null
   /** Null if there is no log-in. */
   readonly sasl: SaslConfig | null
+  /** `connections.max.reauth.ms` for the protocols other than Kafka's, with SASL or without. */
+  readonly sessionMs: { readonly byPassword: number; readonly byToken: number }
 }
 
 /** Throws a ConfigError for invalid settings. */
@@ -19,7 +21,10 @@ export function readListenerSecurity(
   { listener, securityProtocol }: Endpoint,
 ): ListenerSecurity {
   const ofListener = new ListenerValues(values, listener)
+  const sessionMsOf = (mechanism: string) =>
+    Math.max(0, Number(ofListener.forMechanism('connections.max.reauth.ms', mechanism) ?? 0))
   return {
+    sessionMs: { byPassword: sessionMsOf('PLAIN'), byToken: sessionMsOf('OAUTHBEARER') },
     tls: isEncrypted(securityProtocol) ? readTlsConfig(ofListener, securityProtocol) : null,
     sasl: asksForLogIn(securityProtocol) ? readSaslConfig(ofListener) : null,
   }

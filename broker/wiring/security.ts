@@ -61,11 +61,12 @@ export function makeDelegationTokens({ file, image }: SecurityOptions): Delegati
 
 export function makeLogIn(
   { file, current, image, events }: SecurityOptions,
-  delegationTokens: DelegationTokens,
+  { delegationTokens, admissions }: Pick<LogInOptions, 'delegationTokens' | 'admissions'>,
   audit: Audit,
 ): LogIn {
   return new LogIn({
     delegationTokens,
+    admissions,
     config: (listener) => current().listenerSecurity(listener).sasl,
     image,
     frameBytesMax: file.socketRequestMaxBytes,

@@ -1,6 +1,7 @@
 // Joins the parts of a broker and its replicas to the services that protocols use.
 
 import { supportedFeatures } from '@samsa/controller/features'
+import { Admissions } from '../access/security/admissions.ts'
 import { PasswordLogIn } from '../access/security/password/log-in.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
@@ -113,11 +114,20 @@ export function makeServices(
 function makeAccess(parts: BrokerParts) {
   const { audit, config, image } = parts
   const delegationTokens = makeDelegationTokens(parts.security)
+  const admissions = new Admissions({
+    config: () => config.broker,
+    metadata: image,
+    clock: systemClock,
+    timers: systemTimers,
+  })
+  // After the subscription of metadata-changes.ts, which refreshes the config.
+  parts.client.subscribe(() => admissions.onMetadata())
   return {
+    admissions,
     audit,
     authorizer: () => parts.authorizer,
     delegationTokens,
-    logIn: makeLogIn(parts.security, delegationTokens, audit),
+    logIn: makeLogIn(parts.security, { delegationTokens, admissions }, audit),
     passwordLogIn: new PasswordLogIn({
       config: () => config.broker,
       metadata: image,

@@ -3,6 +3,7 @@
 
 import { timingSafeEqual } from 'node:crypto'
 import { aclKey } from '@samsa/controller/acls'
+import { hasPassword } from '@samsa/controller/scram-credentials'
 import { Passwords } from '../../access/security/password/passwords.ts'
 import { type Call, isSet } from './call.ts'
 import { ApiError } from './errors.ts'
@@ -18,7 +19,7 @@ import {
   isInVhost,
   notEnforced,
 } from './permissions.ts'
-import { hasPassword, type Secret, secretOf, setSecret, tagRemarks, tagsOf } from './users.ts'
+import { type Secret, secretOf, setSecret, tagRemarks, tagsOf } from './users.ts'
 
 export const planUser: Planner = async ({ call, name, fields }) => {
   const { services } = call

@@ -3,8 +3,8 @@
 
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
-import type { MetadataImage, PasswordHash } from '@samsa/controller/image'
-import { scramMechanismsOf } from '@samsa/controller/scram-credentials'
+import type { PasswordHash } from '@samsa/controller/image'
+import { hasPassword, scramMechanismsOf } from '@samsa/controller/scram-credentials'
 import { scramKeysOf, scramMechanisms } from '../../access/security/sasl/scram.ts'
 import { type Call, needing, putAnswer, type Routes, userOf } from './call.ts'
 import { ApiError, found } from './errors.ts'
@@ -85,10 +85,6 @@ function scramCredentials(name: string, password: string) {
     return { name, mechanism: number, salt, iterations, ...scramKeysOf(mechanism, salted) }
   })
   return Promise.all(all)
-}
-
-export function hasPassword(image: MetadataImage, name: string): boolean {
-  return image.passwordHashes.has(name) || scramMechanismsOf(image, name).length > 0
 }
 
 /** A list, or before RabbitMQ 3.9 text with commas. */

@@ -22,6 +22,7 @@ import {
 import type { Logger } from '@samsa/proto/logger'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
+import type { Admitted, Lapse } from '../../access/security/admissions.ts'
 import { MessagingError } from '../../messaging/errors.ts'
 import type { Session } from '../../messaging/session/session.ts'
 import type { Sessions } from '../../messaging/session/sessions.ts'
@@ -30,14 +31,21 @@ import type { Peer } from '../../network/protocol-server.ts'
 import { PushConnection } from '../../network/push-connection.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import { AmqpChannel, type ChannelHost } from './channel.ts'
-import { agreedTuning, announces, logIn, proposedTuning, startMethod } from './handshake.ts'
+import {
+  accepted,
+  agreedTuning,
+  announces,
+  logIn,
+  proposedTuning,
+  startMethod,
+} from './handshake.ts'
 import { backlogBytesMax, closeMaxMs } from './limits.ts'
 import { closeFields } from './refusals.ts'
 
 export interface AmqpOptions {
   readonly services: Pick<
     BrokerServices,
-    'passwordLogIn' | 'config' | 'metadata' | 'clock' | 'timers'
+    'admissions' | 'passwordLogIn' | 'config' | 'metadata' | 'clock' | 'timers'
   >
   readonly sessions: Sessions
   readonly events: Logger
@@ -54,7 +62,7 @@ type State =
   /** `finishing`: the client has closed, and its work is completed. `failed`: the server has. */
   | { readonly kind: 'finishing' | 'failed' }
 
-export class AmqpConnection {
+export class AmqpConnection implements Admitted {
   readonly #options: AmqpOptions
   readonly #peer: Peer
   readonly #socket: PushConnection
@@ -62,6 +70,9 @@ export class AmqpConnection {
   readonly #channels = new Map<number, AmqpChannel>()
   #state: State = { kind: 'greeting', received: Buffer.alloc(0) }
   #session: Session | null = null
+  /** Set if the log-in has a time limit. */
+  #expiringUser: string | null = null
+  #isRenewing = false
   #tuning = proposedTuning
   #takesCancel = false
   #takesBlocked = false
@@ -97,6 +108,10 @@ export class AmqpConnection {
     void this.#session?.close()
     this.#adjustReading()
     this.#closeTimer = this.#options.services.timers.schedule(closeMaxMs, () => this.#socket.end())
+  }
+
+  onLapsed({ text }: Lapse): void {
+    this.fail(new MessagingError('CONNECTION_FORCED', text))
   }
 
   #refusalOf(error: unknown): MessagingError {
@@ -188,8 +203,7 @@ export class AmqpConnection {
     } else if (state.kind === 'opening' && method.name === 'connection.open') {
       this.#open(state.user, method.virtualHost)
     } else if (state.kind === 'running' && method.name === 'connection.update-secret') {
-      // As in RabbitMQ: a log-in by password does not expire, so there is nothing to renew.
-      this.#send(0, { name: 'connection.update-secret-ok' })
+      return this.#renew(state, method.newSecret)
     } else if (state.kind !== 'failed') {
       const reason = `unexpected method in connection state ${state.kind}`
       throw new MessagingError('CHANNEL_ERROR', reason)
@@ -200,18 +214,39 @@ export class AmqpConnection {
   async #logIn(method: Method<'connection.start-ok'>): Promise<void> {
     const state: State = { kind: 'logging in' }
     this.#state = state
-    const { user, principal } = await logIn(
+    const { user, principal, admission } = await logIn(
       this.#options.services.passwordLogIn,
       this.#peer,
       method,
     )
     if (this.#state !== state) return
+    this.#options.services.admissions.watch(this, admission)
+    if (admission.sessionMs) this.#expiringUser = user
     const { mechanism, clientProperties } = method
     const properties = tableToJson(clientProperties)
     this.#takesCancel = announces(method, 'consumer_cancel_notify')
     this.#takesBlocked = announces(method, 'connection.blocked')
     this.#state = { kind: 'tuning', user: { user, principal, mechanism, properties } }
     this.#send(0, { name: 'connection.tune', ...proposedTuning })
+  }
+
+  /** A session without an end has nothing to renew, so any secret will do, as in RabbitMQ. */
+  async #renew(state: State, secret: Buffer): Promise<void> {
+    const { admissions, passwordLogIn } = this.#options.services
+    const user = this.#expiringUser
+    if (this.#isRenewing) throw new MessagingError('NOT_ALLOWED', 'wait for update-secret-ok')
+    if (user !== null) {
+      this.#isRenewing = true
+      const credentials = { mechanism: 'PLAIN', user, password: secret.toString() }
+      const { admission } = accepted(
+        await passwordLogIn.byPassword(this.#peer, credentials),
+        'PLAIN',
+      )
+      this.#isRenewing = false
+      if (this.#state !== state) return
+      admissions.watch(this, admission)
+    }
+    this.#send(0, { name: 'connection.update-secret-ok' })
   }
 
   #open(user: User, vhost: string): void {
@@ -285,6 +320,7 @@ export class AmqpConnection {
     if (fault !== null) this.fail(fault)
     this.#state = { kind: 'failed' }
     this.#closeTimer?.cancel()
+    this.#options.services.admissions.forget(this)
     const timeout = Promise.withResolvers<void>()
     const timer = this.#options.services.timers.schedule(closeMaxMs, timeout.resolve)
     const backlogs = [...this.#channels.values()].flatMap(({ working }) => working ?? [])

@@ -5,7 +5,7 @@ import { tableFromJson, textOf } from '@samsa/proto/amqp/field-values'
 import { frameBytesMax, frameBytesMin } from '@samsa/proto/amqp/limits'
 import type { Method, MethodInput } from '@samsa/proto/amqp/methods'
 import { AmqpWriter } from '@samsa/proto/amqp/writer'
-import type { PasswordLogIn } from '../../access/security/password/log-in.ts'
+import type { LogInOutcome, PasswordLogIn } from '../../access/security/password/log-in.ts'
 import { MessagingError } from '../../messaging/errors.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { channelNumberMax, heartbeatSeconds } from './limits.ts'
@@ -62,6 +62,10 @@ export async function logIn(logIns: PasswordLogIn, peer: Peer, startOk: StartOk)
   const outcome = await (mechanism === 'EXTERNAL'
     ? logIns.byCertificate(peer)
     : logIns.byPassword(peer, { mechanism, ...credentialsIn(startOk) }))
+  return accepted(outcome, mechanism)
+}
+
+export function accepted(outcome: LogInOutcome, mechanism: string) {
   if (outcome.type === 'accepted') return outcome
   if (outcome.type === 'busy') {
     throw new MessagingError('CONNECTION_FORCED', 'too many log-ins are waiting: try again')

@@ -3,11 +3,13 @@
 import { ApiError } from '../../messaging/admin/errors.ts'
 import { definitionsBytesMax } from '../../messaging/admin/limits.ts'
 import { HttpError } from '../../network/http-api.ts'
-import { ApiServer, basicLogIn } from '../shared/api-server.ts'
+import { ApiServer, type ApiServices, basicLogIn, type ServedApi } from '../shared/api-server.ts'
 import type { BrokerServices } from '../shared/services.ts'
 
-export function managementServer(services: Pick<BrokerServices, 'management' | 'passwordLogIn'>) {
-  return new ApiServer({
+type Services = ApiServices & Pick<BrokerServices, 'management' | 'passwordLogIn'>
+
+export function managementServer(services: Services) {
+  const api: ServedApi = {
     bodyBytesMax: definitionsBytesMax,
     answer: services.management,
     admit({ url, headers }, peer) {
@@ -16,7 +18,8 @@ export function managementServer(services: Pick<BrokerServices, 'management' | '
     },
     refusal: ({ status, message }) => new ApiError(status, message).response,
     contentType: () => 'application/json',
-  })
+  }
+  return new ApiServer(api, services)
 }
 
 const onlyApi = "this port serves only /api/: the pages are those of 'samsa console'"

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto'
 import type { Receiver } from '@samsa/proto/mqtt/encode'
 import type { Connect } from '@samsa/proto/mqtt/packets'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import type { Admission } from '../../access/security/admissions.ts'
 import type { LogInOutcome } from '../../access/security/password/log-in.ts'
 import type { Actor } from '../../mqtt/rights.ts'
 import type { Peer } from '../../network/protocol-server.ts'
@@ -18,7 +19,7 @@ export interface Client extends Receiver {
   readonly isIdAssigned: boolean
   readonly isPersistent: boolean
   readonly keepAliveSeconds: number
-  readonly tokenExpiresAtMs: number | undefined
+  readonly admission: Admission
 }
 
 const tokenForm = /^e[\w-]+\.e[\w-]+\.[\w-]+$/
@@ -59,7 +60,7 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
     isIdAssigned: connect.clientId === '',
     isPersistent: connect.sessionExpirySeconds > 0,
     keepAliveSeconds: connect.keepAliveSeconds,
-    tokenExpiresAtMs: outcome.expiresAtMs,
+    admission: outcome.admission,
   }
 }
 

@@ -15,6 +15,7 @@ import type { Delivery, Message } from '@samsa/proto/mqtt/message'
 import type { Connect, Disconnect, Packet } from '@samsa/proto/mqtt/packets'
 import { PacketParser } from '@samsa/proto/mqtt/parser'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import type { Admitted, Lapse } from '../../access/security/admissions.ts'
 import type { ClientSocket } from '../../mqtt/session/terms.ts'
 import { greetingMaxMs } from '../../network/limits.ts'
 import type { Peer } from '../../network/protocol-server.ts'
@@ -32,7 +33,7 @@ type State = 'new' | 'connecting' | 'connected' | 'draining' | 'closing' | 'clos
 
 const shutdown = new MqttError(reasons.serverShuttingDown, 'the node is stopping')
 
-export class MqttConnection implements PushHandler, ClientSocket {
+export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   readonly wire: PushConnection
   readonly flow: Flow
   readonly #node: NodeContext
@@ -177,6 +178,7 @@ export class MqttConnection implements PushHandler, ClientSocket {
       this.#receiver = client
       this.#requests = new Requests(this.#node, client, session, this)
       this.flow.onLoggedIn(actor)
+      this.#node.services.admissions.watch(this, client.admission)
     } catch (error) {
       this.#fail(error)
     }
@@ -241,7 +243,12 @@ export class MqttConnection implements PushHandler, ClientSocket {
     return { version: this.#parser.version ?? 4, packetBytesMax: 0, wantsReasonStrings: true }
   }
 
-  tick(nowMs: number, isShort: boolean): void {
+  onLapsed({ cause, text }: Lapse): void {
+    const reason = cause === 'removed' ? reasons.notAuthorized : reasons.maximumConnectTime
+    this.end(new MqttError(this.isConnected ? reason : reasons.notAuthorized, text))
+  }
+
+  tick(isShort: boolean): void {
     const client = this.#requests?.client
     this.#silentMs += tickMs
     this.flow.tick(isShort)
@@ -251,8 +258,6 @@ export class MqttConnection implements PushHandler, ClientSocket {
       if (this.#silentMs <= (isLoggingIn ? logInMsMax : greetingMaxMs)) return
       if (this.#state !== 'connecting') return this.#close()
       this.end(new MqttError(reasons.serverUnavailable, 'connecting took too long: try again'))
-    } else if (client.tokenExpiresAtMs !== undefined && client.tokenExpiresAtMs <= nowMs) {
-      this.end(new MqttError(reasons.maximumConnectTime, 'connect again with a new token'))
     } else if (client.keepAliveSeconds === 0 || this.flow.isPaused) {
       this.#silentMs = 0
     } else if (this.#silentMs > 1_500 * client.keepAliveSeconds) {
@@ -308,6 +313,7 @@ export class MqttConnection implements PushHandler, ClientSocket {
   #close(): void {
     if (this.isOver) return
     this.#state = 'closing'
+    this.#node.services.admissions.forget(this)
     this.wire.end()
     this.flow.close()
     this.wake()

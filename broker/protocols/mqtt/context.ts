@@ -14,7 +14,7 @@ import type { Totals } from './metrics.ts'
 export interface MqttOptions {
   readonly services: Pick<
     BrokerServices,
-    'audit' | 'clock' | 'config' | 'logIn' | 'passwordLogIn' | 'quotas' | 'timers'
+    'admissions' | 'audit' | 'clock' | 'config' | 'logIn' | 'passwordLogIn' | 'quotas' | 'timers'
   >
   readonly mqtt: Pick<Mqtt, 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'>
   readonly events: Logger

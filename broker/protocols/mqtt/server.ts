@@ -104,10 +104,9 @@ export class MqttServer implements ProtocolServer {
     let unsentBytes = 0
     for (const { flow } of this.#connections) unsentBytes += flow.unsentBytes
     const isShort = unsentBytes > services.config().memory.network.ampleBytes
-    const nowMs = services.clock.nowMs()
     for (const connection of this.#connections) {
       if (connection.isOver) this.#connections.delete(connection)
-      else connection.tick(nowMs, isShort)
+      else connection.tick(isShort)
     }
   }
 }

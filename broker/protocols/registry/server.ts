@@ -5,12 +5,20 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'
 import { HttpError } from '../../network/http-api.ts'
 import type { Peer } from '../../network/protocol-server.ts'
-import { ApiServer, basicLogIn, hostNameOf, principalOf } from '../shared/api-server.ts'
+import {
+  ApiServer,
+  type ApiServices,
+  basicLogIn,
+  hostNameOf,
+  type ServedApi,
+  userOf,
+} from '../shared/api-server.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import { refusalOf } from './api.ts'
 import { bodyBytesMax } from './limits.ts'
 
-type Services = Pick<BrokerServices, 'config' | 'logIn' | 'passwordLogIn' | 'registryApi'>
+type Services = ApiServices &
+  Pick<BrokerServices, 'config' | 'logIn' | 'passwordLogIn' | 'registryApi'>
 
 const mediaTypes = [
   'application/vnd.schemaregistry.v1+json',
@@ -19,13 +27,14 @@ const mediaTypes = [
 ] as const
 
 export function registryServer(services: Services) {
-  return new ApiServer({
+  const api: ServedApi = {
     bodyBytesMax,
     answer: services.registryApi,
     admit: ({ headers }, peer) => logIn(services, headers, peer),
     refusal: refusalOf,
     contentType: (accept) => mediaTypes.find((type) => accept.includes(type)) ?? mediaTypes[0],
-  })
+  }
+  return new ApiServer(api, services)
 }
 
 async function logIn(services: Services, headers: IncomingHttpHeaders, peer: Peer) {
@@ -34,13 +43,14 @@ async function logIn(services: Services, headers: IncomingHttpHeaders, peer: Pee
   const isOpen = services.config().listenerSecurity(peer.listener).sasl === null
   if (isOpen && !peer.isEncrypted) {
     if (passwordLogIn.isLocal(peer)) refusePublicName(hostNameOf(headers))
-    return peer.certified
+    return { principal: peer.certified }
   }
-  if (isOpen && authorization === '' && !passwordLogIn.takesCertificate(peer)) return peer.certified
+  if (isOpen && authorization === '' && !passwordLogIn.takesCertificate(peer))
+    return { principal: peer.certified }
   const [, token] = /^bearer +(\S+)$/i.exec(authorization) ?? []
   if (token === undefined) return basicLogIn(passwordLogIn, headers, peer)
   const verify = services.logIn.tokenVerifierOf(peer.listener)
-  if (verify !== null) return principalOf(await passwordLogIn.byToken(peer, token, verify))
+  if (verify !== null) return userOf(await passwordLogIn.byToken(peer, token, verify))
   throw new HttpError(401, 'tokens need a SASL listener with OAUTHBEARER: log in by password')
 }
 

@@ -3,6 +3,7 @@
 
 import type { IncomingHttpHeaders, IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import type { Admission } from '../../access/security/admissions.ts'
 import {
   guest,
   type LogInOutcome,
@@ -20,12 +21,21 @@ import {
   requestTimeoutMs,
   timeoutCheckMs,
 } from './limits.ts'
+import type { BrokerServices } from './services.ts'
+
+export type ApiServices = Pick<BrokerServices, 'admissions' | 'authorizer'>
+
+export interface HttpUser {
+  readonly principal: string
+  /** Missing on a listener without log-ins. */
+  readonly admission?: Admission
+}
 
 export interface ServedApi {
   readonly bodyBytesMax: number
   readonly answer: HttpApi
-  /** Returns the principal, or throws an HttpError, before the body is read. */
-  admit(request: IncomingMessage, peer: Peer): Promise<string>
+  /** Throws an HttpError, before the body is read. */
+  admit(request: IncomingMessage, peer: Peer): Promise<HttpUser>
   refusal(error: HttpError): ApiResponse
   contentType(accept: string): string
 }
@@ -38,12 +48,14 @@ const fixedHeaders = {
 
 export class ApiServer implements ProtocolServer {
   readonly #api: ServedApi
+  readonly #services: ApiServices
   readonly #http: Server
   /** The connections that have no request under way. */
   readonly #idle = new WeakMap<Socket, Peer>()
   readonly #held = new ByteBudget(heldBytesMax)
 
-  constructor(api: ServedApi) {
+  constructor(api: ServedApi, services: ApiServices) {
+    this.#services = services
     this.#api = api
     // Not imported, for the reason in http/http-server.ts.
     this.#http = process.getBuiltinModule('node:http').createServer({
@@ -113,7 +125,7 @@ export class ApiServer implements ProtocolServer {
     if (headers.origin !== undefined || (headers['sec-fetch-site'] ?? 'none') !== 'none') {
       throw new HttpError(403, 'requests of web pages are refused')
     }
-    const principal = await this.#api.admit(request, peer)
+    const { principal, admission } = await this.#api.admit(request, peer)
     this.#checkRoom()
     const chunks: Buffer[] = []
     let sizeBytes = 0
@@ -126,6 +138,8 @@ export class ApiServer implements ProtocolServer {
       hold(chunk)
       chunks.push(chunk)
     }
+    // An upload can take a minute.
+    if (admission && !this.#services.admissions.holds(admission)) throw loginFailed()
     const isRead = method === 'GET' || method === 'HEAD'
     const answer = await this.#api.answer(
       { principal, host: peer.host, listener: peer.listener },
@@ -140,27 +154,29 @@ export class ApiServer implements ProtocolServer {
   }
 }
 
-/** Logs in by Basic authentication, or else by the certificate. Returns the principal. */
+/** Logs in by Basic authentication, or else by the certificate. */
 export async function basicLogIn(logIn: PasswordLogIn, headers: IncomingHttpHeaders, peer: Peer) {
   const [, encoded = ''] = /^basic +(\S+)$/i.exec(headers.authorization ?? '') ?? []
   const [, user, password = ''] =
     /^([^:]+):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? []
   if (user === undefined) {
-    if (logIn.takesCertificate(peer)) return principalOf(await logIn.byCertificate(peer))
+    if (logIn.takesCertificate(peer)) return userOf(await logIn.byCertificate(peer))
     throw new HttpError(401, 'log in by Basic authentication')
   }
   // A page can make its own name resolve to this machine, and knows this password.
   if (user === guest && password.startsWith(guest) && !isLoopback(hostNameOf(headers))) {
     throw new HttpError(401, 'guest can only log in at localhost')
   }
-  return principalOf(await logIn.byPassword(peer, { mechanism: 'Basic', user, password }))
+  return userOf(await logIn.byPassword(peer, { mechanism: 'Basic', user, password }))
 }
 
-export function principalOf(outcome: LogInOutcome): string {
-  if (outcome.type === 'accepted') return outcome.principal
+export function userOf(outcome: LogInOutcome): HttpUser {
+  if (outcome.type === 'accepted') return outcome
   if (outcome.type === 'busy') throw new HttpError(503, 'too many log-ins are waiting: try again')
-  throw new HttpError(401, 'Login failed')
+  throw loginFailed()
 }
+
+const loginFailed = () => new HttpError(401, 'Login failed')
 
 export function hostNameOf({ host = 'localhost' }: IncomingHttpHeaders): string {
   return host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')

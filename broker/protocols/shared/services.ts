@@ -7,6 +7,7 @@ import type { MirrorChange, MirrorReport } from '@samsa/proto/kafka/mirrors'
 import type { Audit } from '../../access/audit/audit.ts'
 import type { Authorizer } from '../../access/authorization/authorizer.ts'
 import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
+import type { Admissions } from '../../access/security/admissions.ts'
 import type { PasswordLogIn } from '../../access/security/password/log-in.ts'
 import type { DelegationTokens } from '../../access/security/sasl/delegation-tokens.ts'
 import type { LogIn } from '../../access/security/sasl/log-in.ts'
@@ -72,6 +73,8 @@ export interface BrokerServices {
   readonly logIn: LogIn
   /** The log-in of the other protocols. */
   readonly passwordLogIn: PasswordLogIn
+  /** Ends connections whose log-in no longer holds. */
+  readonly admissions: Admissions
   /** The share partitions led by this broker. */
   readonly sharePartitions: SharePartitions
   /** Delayed records that wait for delivery; null until the replicas exist. */

@@ -7,6 +7,7 @@ import type { Duplex } from 'node:stream'
 import type { Logger } from '@samsa/proto/logger'
 import { encodeFrame, type Frame, StompError } from '@samsa/proto/stomp/frame'
 import { FrameParser } from '@samsa/proto/stomp/parser'
+import type { Admitted, Lapse } from '../../access/security/admissions.ts'
 import { MessagingError } from '../../messaging/errors.ts'
 import type { Messaging } from '../../messaging/messaging.ts'
 import type { Session } from '../../messaging/session/session.ts'
@@ -19,12 +20,15 @@ import { handshake, versions } from './handshake.ts'
 import { inputBytesWithoutLogInMax } from './limits.ts'
 
 export interface StompOptions {
-  readonly services: Pick<BrokerServices, 'audit' | 'clock' | 'config' | 'passwordLogIn' | 'timers'>
+  readonly services: Pick<
+    BrokerServices,
+    'admissions' | 'audit' | 'clock' | 'config' | 'passwordLogIn' | 'timers'
+  >
   readonly messaging: Pick<Messaging, 'catalog' | 'sessions'>
   readonly events: Logger
 }
 
-export class StompConnection {
+export class StompConnection implements Admitted {
   readonly #options: StompOptions
   readonly #peer: Peer
   readonly #stream: Duplex
@@ -68,6 +72,10 @@ export class StompConnection {
     this.#fail(shutdownError())
   }
 
+  onLapsed({ text }: Lapse): void {
+    this.#fail(new MessagingError('CONNECTION_FORCED', text))
+  }
+
   #advance(): void {
     const { clock } = this.#options.services
     const beganMs = clock.monotonicMs()
@@ -109,12 +117,13 @@ export class StompConnection {
 
   async #connect(frame: Frame): Promise<void> {
     const { services, messaging } = this.#options
-    const { client, heartbeats, answer } = await handshake(
+    const { client, admission, heartbeats, answer } = await handshake(
       frame,
       this.#peer,
       services.passwordLogIn,
     )
     if (this.#isOver) return
+    services.admissions.watch(this, admission)
     const wire = this.#wire
     const session = messaging.sessions.open(client, {
       roomBytes: () => wire.roomBytes,
@@ -169,6 +178,7 @@ export class StompConnection {
   #end(): void {
     if (this.#isOver) return
     this.#isOver = true
+    this.#options.services.admissions.forget(this)
     this.#wire.end()
     // It never rejects.
     void this.#session?.close()

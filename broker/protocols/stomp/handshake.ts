@@ -1,6 +1,7 @@
 // What a CONNECT frame settles: the version, heartbeats, the user and the vhost.
 
 import { type Frame, type Headers, StompError } from '@samsa/proto/stomp/frame'
+import type { Admission } from '../../access/security/admissions.ts'
 import { guest, type PasswordLogIn } from '../../access/security/password/log-in.ts'
 import type { Client } from '../../messaging/session/terms.ts'
 import type { Peer } from '../../network/protocol-server.ts'
@@ -13,6 +14,7 @@ const lineEnd = Buffer.from('\n')
 
 export interface Handshake {
   readonly client: Client
+  readonly admission: Admission
   readonly heartbeats: Heartbeats
   /** Headers of CONNECTED. */
   readonly answer: Readonly<Record<string, string>>
@@ -32,9 +34,11 @@ export async function handshake(
     throw new StompError('Version mismatch', `Supported versions are ${versions.join(',')}`)
   }
   const [receiveMs = 0, sendMs = 0] = intervalsOf(headers)
+  const { admission, ...user } = await userOf(headers, peer, logIn)
   return {
+    admission,
     client: {
-      ...(await userOf(headers, peer, logIn)),
+      ...user,
       protocol: `STOMP ${version}`,
       peer,
       vhost: short('host', headers.get('host') ?? '/'),
@@ -63,7 +67,12 @@ async function userOf(headers: Headers, peer: Peer, logIn: PasswordLogIn) {
     ? logIn.byCertificate(peer)
     : logIn.byPassword(peer, { mechanism, user, password }))
   if (outcome.type === 'accepted') {
-    return { user: outcome.user, principal: outcome.principal, mechanism }
+    return {
+      user: outcome.user,
+      principal: outcome.principal,
+      admission: outcome.admission,
+      mechanism,
+    }
   }
   if (outcome.type === 'busy') throw new StompError('Busy', 'Too many log-ins wait: try again')
   throw new StompError('Bad CONNECT', `Access refused for user '${user}'`)

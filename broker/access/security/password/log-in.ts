@@ -8,9 +8,10 @@ import { isLoopback } from '../../../config/checks.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import type { Timers } from '../../../runtime/clock.ts'
 import type { Audit } from '../../audit/audit.ts'
+import type { Admission } from '../admissions.ts'
 import { digest } from '../digest.ts'
 import { TokenError, type TokenVerifier } from '../sasl/oauth/bearer.ts'
-import { Passwords, type Verdict } from './passwords.ts'
+import { Passwords } from './passwords.ts'
 
 export interface PasswordLogInOptions {
   readonly config: () => BrokerConfig
@@ -27,12 +28,12 @@ export interface Credentials {
 }
 
 export type LogInOutcome =
-  /** `principal` is `User:` and the name. Only a log-in by token expires. */
+  /** `principal` is `User:` and the name. */
   | {
       readonly type: 'accepted'
       readonly user: string
       readonly principal: string
-      readonly expiresAtMs?: number
+      readonly admission: Admission
     }
   /** `busy`: the client should try again, which most do not after a refusal. */
   | { readonly type: 'refused' | 'busy' }
@@ -52,16 +53,20 @@ export class PasswordLogIn {
   }
 
   async byPassword(peer: Peer, credentials: Credentials): Promise<LogInOutcome> {
+    const sessionMs = this.#securityOf(peer).sessionMs.byPassword
+    const accept = (proof: Admission['proof']) =>
+      this.#accept(peer, credentials, { proof, sessionMs })
     // HMAC pads its key with zeros, so SCRAM keys also match a password that ends with them.
     if (credentials.user === guest && credentials.password.replaceAll('\0', '') === guest) {
       // Also if it is a stored user: imported definitions often have it.
       if (!this.isLocal(peer)) {
         return this.#refuse(peer, credentials, 'guest/guest is only for listeners on loopback')
       }
-      if (this.#options.config().guestEnable) return this.#accept(peer, credentials)
+      if (this.#options.config().guestEnable) return accept('other')
     }
-    const verdict = await this.#check(peer, credentials)
-    if (verdict === 'right') return this.#accept(peer, credentials)
+    if (this.#isListed(peer, credentials)) return accept('listed')
+    const verdict = await this.#passwords.check({ ...credentials, host: peer.host })
+    if (verdict === 'right') return accept('stored')
     if (verdict === 'wrong') return this.#refuse(peer, credentials, 'Invalid username or password')
     await this.#refuse(peer, credentials, 'too many log-ins are waiting')
     return { type: 'busy' }
@@ -82,7 +87,8 @@ export class PasswordLogIn {
     const mechanism = 'OAUTHBEARER'
     try {
       const { user, expiresAtMs } = await verify(token)
-      return { ...this.#accept(peer, { mechanism, user }), expiresAtMs }
+      const sessionMs = this.#securityOf(peer).sessionMs.byToken
+      return this.#accept(peer, { mechanism, user }, { sessionMs, expiresAtMs })
     } catch (error) {
       if (!(error instanceof TokenError)) throw error
       return await this.#refuse(peer, { mechanism, user: '' }, error.message)
@@ -101,10 +107,13 @@ export class PasswordLogIn {
     )
   }
 
-  #check({ listener, host }: Peer, { user, password }: Credentials): Verdict | Promise<Verdict> {
-    const expected = this.#options.config().listenerSecurity(listener).sasl?.plainUsers.get(user)
-    const isPlainUser = timingSafeEqual(digest(password), digest(expected ?? '')) && password !== ''
-    return isPlainUser ? 'right' : this.#passwords.check({ user, password, host })
+  #isListed(peer: Peer, { user, password }: Credentials): boolean {
+    const expected = this.#securityOf(peer).sasl?.plainUsers.get(user)
+    return timingSafeEqual(digest(password), digest(expected ?? '')) && password !== ''
+  }
+
+  #securityOf({ listener }: Peer) {
+    return this.#options.config().listenerSecurity(listener)
   }
 
   /** The listener counts, too: behind a proxy on this machine, every client seems local. */
@@ -116,10 +125,11 @@ export class PasswordLogIn {
     return this.#options.config().listeners.find(({ listener }) => listener === peer.listener)
   }
 
-  #accept({ host, listener }: Peer, { mechanism, user }: Attempt) {
+  #accept({ host, listener }: Peer, { mechanism, user }: Attempt, terms: Partial<Admission> = {}) {
     const principal = `User:${user}`
     this.#options.audit.record({ event: 'log-in', principal, host, listener, mechanism })
-    return { type: 'accepted', user, principal } as const
+    const admission: Admission = { proof: 'other', name: user, listener, ...terms }
+    return { type: 'accepted', user, principal, admission } as const
   }
 
   #refuse({ host, listener }: Peer, { mechanism, user }: Attempt, reason: string) {

@@ -10,6 +10,7 @@ import type { SaslConfig, SaslMechanism } from '../../../config/listener-sasl.ts
 import type { Connection } from '../../../network/connection.ts'
 import { assert } from '../../../runtime/assert.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
+import type { Admission, Admissions, Admitted } from '../admissions.ts'
 import type { DelegationTokens } from './delegation-tokens.ts'
 import type { SaslExchange } from './mechanism.ts'
 import { BearerExchange, type TokenVerifier } from './oauth/bearer.ts'
@@ -19,7 +20,11 @@ import { SaslSession, type StepResult } from './session.ts'
 
 /** Time to log in; a client needs a few round trips. */
 const logInTimeoutMs = 30_000
+/** For the answers that a removed user still gets, such as that to its own removal. */
+const lastAnswersMs = 1_000
 const nonceBytes = 24
+
+const proofs: Record<string, Admission['proof']> = { PLAIN: 'listed', OAUTHBEARER: 'other' }
 
 export interface LogInOptions {
   /** The current SASL config of a listener; null if it requires no log-in. */
@@ -28,6 +33,7 @@ export interface LogInOptions {
   /** For listeners with OAUTHBEARER. */
   readonly tokenVerifier: (listener: string, config: OauthConfig) => TokenVerifier
   readonly delegationTokens: DelegationTokens
+  readonly admissions: Admissions
   readonly frameBytesMax: number
   /** Delay of the response to a failed log-in, to slow down guessing. */
   readonly failureDelayMs: () => number
@@ -46,6 +52,7 @@ export interface LogInResult {
 export class LogIn {
   readonly #options: LogInOptions
   readonly #sessions = new WeakMap<Connection, SaslSession>()
+  readonly #admitted = new WeakMap<Connection, Admitted>()
   readonly #secret = randomBytes(32)
 
   constructor(options: LogInOptions) {
@@ -60,7 +67,7 @@ export class LogIn {
 
   /** Call before the connection's first frame is read. */
   onOpened(connection: Connection): void {
-    const { config, timers } = this.#options
+    const { admissions, config, timers } = this.#options
     const first = config(connection.listener)
     if (first === null) return
     const session = new SaslSession({
@@ -72,7 +79,29 @@ export class LogIn {
     const timer = timers.schedule(logInTimeoutMs, () => {
       if (!session.isKnown) connection.close(null)
     })
+    const admitted = { onLapsed: () => this.#end(connection, session) }
+    this.#admitted.set(connection, admitted)
+    const onClosed = () => {
+      timer.cancel()
+      admissions.forget(admitted)
+    }
+    connection.signal.addEventListener('abort', onClosed, { once: true })
+  }
+
+  #end(connection: Connection, session: SaslSession): void {
+    const timer = this.#options.timers.schedule(lastAnswersMs, () => connection.close(null))
     connection.signal.addEventListener('abort', () => timer.cancel(), { once: true })
+    session.end()
+    connection.drain()
+  }
+
+  /** Without a deadline: an idle client may log in again after its session's end (KIP-368). */
+  #watch(connection: Connection, mechanism: string, user: string, tokenId?: string): void {
+    const admitted = this.#admitted.get(connection)
+    if (admitted === undefined || connection.signal.aborted) return
+    const proof = tokenId === undefined ? (proofs[mechanism] ?? 'stored') : 'delegation'
+    const admission = { proof, name: tokenId ?? user, listener: connection.listener }
+    this.#options.admissions.watch(admitted, admission)
   }
 
   /** Undefined on a listener without log-in. */
@@ -91,7 +120,8 @@ export class LogIn {
     const mechanism = session.mechanism ?? ''
     if (result.type === 'done') {
       connection.principal = `User:${result.user}`
-      connection.isByToken = result.isByToken
+      connection.isByToken = result.tokenId !== undefined
+      this.#watch(connection, mechanism, result.user, result.tokenId)
       connection.limitFrames(this.#options.frameBytesMax)
       this.#options.onResult(connection, { mechanism, failure: null })
     } else if (result.type === 'refused') {

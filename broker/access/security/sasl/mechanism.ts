@@ -20,8 +20,8 @@ export interface SaslSuccess {
   readonly user: string
   /** How long the credential remains valid; null: without limit. */
   readonly lifetimeMs: number | null
-  /** Whether the client used a delegation token; it may not request another. */
-  readonly isByToken?: boolean
+  /** Set if the client used a delegation token; it may not request another. */
+  readonly tokenId?: string
 }
 
 export type SaslStep =

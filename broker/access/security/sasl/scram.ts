@@ -149,9 +149,9 @@ export class ScramExchange implements SaslExchange {
     const verifier = createHmac(hash, serverKey).update(message).digest('base64')
     const reply = Buffer.from(`v=${verifier}`)
     const { user, expiresAtMs } = found
-    const isByToken = expiresAtMs !== null
-    const lifetimeMs = isByToken ? Math.max(0, expiresAtMs - this.#options.nowMs()) : null
-    return { type: 'done', reply, user, lifetimeMs, isByToken }
+    if (expiresAtMs === null) return { type: 'done', reply, user, lifetimeMs: null }
+    const lifetimeMs = Math.max(0, expiresAtMs - this.#options.nowMs())
+    return { type: 'done', reply, user, lifetimeMs, tokenId: first.name }
   }
 
   /** The same keys for the same name, like those of a real user. */

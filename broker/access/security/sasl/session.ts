@@ -24,7 +24,7 @@ export type StepResult =
       readonly reply: Buffer
       readonly user: string
       readonly lifetimeMs: number
-      readonly isByToken: boolean
+      readonly tokenId: string | undefined
     }
   /** `claimed`: the user name that the client claimed. */
   | { readonly type: 'failed'; readonly message: string; readonly claimed: string | null }
@@ -93,6 +93,12 @@ export class SaslSession {
     return { type: 'agreed' }
   }
 
+  /** Allows no further request, and no further log-in. */
+  end(): void {
+    this.#exchange = null
+    this.#state = 'failed'
+  }
+
   /** The time is read after the exchange, which may take a while. */
   async step(token: Buffer, nowMs: () => number): Promise<StepResult> {
     const exchange = this.#exchange
@@ -116,8 +122,7 @@ export class SaslSession {
     this.#exchange = null
     this.#state = 'authenticated'
     this.#expiresAtMs = lifetimeMs === null ? Number.POSITIVE_INFINITY : nowMs + lifetimeMs
-    const { isByToken = false } = success
-    return { type: 'done', reply, user, lifetimeMs: lifetimeMs ?? 0, isByToken }
+    return { type: 'done', reply, user, lifetimeMs: lifetimeMs ?? 0, tokenId: success.tokenId }
   }
 
   /** The lower of the listener's and the credential's limit; null if there is none. */
@@ -128,8 +133,7 @@ export class SaslSession {
   }
 
   #fail(message: string, claimed: string | null): StepResult {
-    this.#exchange = null
-    this.#state = 'failed'
+    this.end()
     return { type: 'failed', message, claimed }
   }
 }

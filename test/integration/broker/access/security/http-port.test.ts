@@ -58,7 +58,7 @@ async function open(...configs: string[]): Promise<number> {
   const overrides = ['listeners=PLAINTEXT://127.0.0.1:0', ...configs]
   const { config: file } = loadBrokerConfig({ text, overrides })
   if (file.http === null) throw new Error('there is no HTTP port')
-  const image = { ...emptyImage, scramCredentials: users() }
+  const image = { ...emptyImage, scramCredentials: emptyImage.scramCredentials.with(users()) }
   const server = await openHttp({
     file,
     http: file.http,

@@ -2,15 +2,18 @@
 
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
+import { Admissions } from '@samsa/broker/access/security/admissions'
 import { unlimited } from '@samsa/broker/config/memory-budgets'
 import type { ClientSession, ClientSocket } from '@samsa/broker/mqtt/session/terms'
 import type { Peer } from '@samsa/broker/network/protocol-server'
 import type { MqttOptions } from '@samsa/broker/protocols/mqtt/context'
 import { MqttServer } from '@samsa/broker/protocols/mqtt/server'
 import { Registry } from '@samsa/broker/runtime/prometheus'
+import { emptyImage } from '@samsa/controller/image/draft'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { generate, type Packet, parser } from 'mqtt-packet'
 import { expect, it, vi } from 'vitest'
+import { brokerWith } from '../../../../support/broker-config.ts'
 import { FakeTime } from '../../../../support/fake-time.ts'
 import { turns } from '../../../../support/turns.ts'
 
@@ -18,9 +21,11 @@ const budgetBytes = 50_000
 const network = { ...unlimited.network, ampleBytes: budgetBytes, largeFrameBytes: budgetBytes }
 const memory = { ...unlimited, network, queuedRequestBytes: budgetBytes }
 
+const config = brokerWith({})
+
 function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
   const time = new FakeTime()
-  const expiresAtMs = time.nowMs() + expiresAfterMs
+  const admission = { proof: 'other', expiresAtMs: time.nowMs() + expiresAfterMs }
   const appends: ((error: MqttError | null) => void)[] = []
   const sockets: ClientSocket[] = []
   const session = {
@@ -38,10 +43,16 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
       clock: time,
       timers: time,
       quotas,
+      admissions: new Admissions({
+        config: () => config,
+        metadata: () => emptyImage,
+        clock: time,
+        timers: time,
+      }),
       config: () => ({ memory, socketRequestMaxBytes: 1e6 }),
       passwordLogIn: {
         takesCertificate: () => false,
-        anonymously: () => ({ type: 'accepted', principal: 'User:a', expiresAtMs }),
+        anonymously: () => ({ type: 'accepted', principal: 'User:a', admission }),
       },
     },
     mqtt: {

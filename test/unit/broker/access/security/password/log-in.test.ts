@@ -20,8 +20,10 @@ function imageWith(name: string, password: string): MetadataImage {
   const imported = { name: 'ivy', algorithm: 'sha256', salt: Buffer.from('salt'), digest }
   return {
     ...emptyImage,
-    scramCredentials: new Map(keys.map((one) => [scramKey(one), one])),
-    passwordHashes: new Map([['ivy', imported]]),
+    scramCredentials: emptyImage.scramCredentials.with(
+      new Map(keys.map((one) => [scramKey(one), one])),
+    ),
+    passwordHashes: emptyImage.passwordHashes.with(new Map([['ivy', imported]])),
   }
 }
 
@@ -95,7 +97,7 @@ it('a certificate replaces the password only on SSL', async () => {
 it('an imported guest/guest is for loopback on the HTTP port, too', () => {
   const digest = hash('sha512', 'guest', 'buffer')
   const stored = { name: 'guest', algorithm: 'sha512', salt: Buffer.alloc(0), digest }
-  const passwordHashes = new Map([['guest', stored]])
+  const passwordHashes = emptyImage.passwordHashes.with(new Map([['guest', stored]]))
   const passwords = new Passwords(() => ({ ...emptyImage, passwordHashes }))
   const from = (at: string) => passwords.check({ user: 'guest', password: 'guest', host: at })
   expect([from(host), from('192.0.2.1')]).toEqual(['right', 'wrong'])

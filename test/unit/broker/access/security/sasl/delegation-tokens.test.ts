@@ -16,7 +16,10 @@ const token = {
 }
 
 it('gives at most two threads of the pool to a burst of log-ins, and answers them all', async () => {
-  const image = { ...emptyImage, delegationTokens: new Map([[token.tokenId, token]]) }
+  const image = {
+    ...emptyImage,
+    delegationTokens: emptyImage.delegationTokens.with(new Map([[token.tokenId, token]])),
+  }
   const tokens = new DelegationTokens({ secretKey: 'secret', image: () => image, nowMs: () => 0 })
   const deriving = new Set<number>()
   let most = 0
