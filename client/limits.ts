@@ -46,6 +46,13 @@ export const topicsAgeMaxMs = 60_000
 /** Records that each broker may send ahead of a worker. */
 export const prefetchDefault = 100
 
+/**
+ * A worker starts as many records at once as its application has lately taken in this time. Those
+ * that are still not taken after `startStaleMs` are deferred.
+ */
+export const startAheadMs = 20
+export const startStaleMs = 100
+
 /** How long a closing worker waits for brokers to store its acknowledgements. */
 export const closeTimeoutMs = 5_000
 

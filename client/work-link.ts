@@ -7,7 +7,6 @@ import {
   type AcknowledgementInit,
   type RefusedPartition,
   type SharedPartition,
-  type SharedRecord,
   Storage,
   type WorkRequestInit,
   type WorkResponse,
@@ -21,7 +20,7 @@ export interface WorkLinkOptions {
   readonly address: string
   readonly groupId: string
   readonly memberId: string
-  readonly onRecords: (records: readonly SharedRecord[], hasHandover: boolean) => void
+  readonly onRecords: (response: WorkResponse) => void
   readonly onRefused: (refused: readonly RefusedPartition[]) => void
   /** Called when the stream ends; the error is null after a normal close. */
   readonly onEnd: (error: SamsaError | null) => void
@@ -53,7 +52,7 @@ export class WorkLink {
     this.#stream.on('data', (response: WorkResponse) => this.#receive(response))
     this.#stream.on('error', (error) => this.#end(errorOfCall(error)))
     this.#stream.on('end', () => this.#end(null))
-    this.#stream.write({ groupId, memberId })
+    this.#stream.write({ groupId, memberId, reportsStarts: true })
   }
 
   get isOpen(): boolean {
@@ -105,14 +104,15 @@ export class WorkLink {
     }
   }
 
-  #receive({ records, results, refused, hasHandover }: WorkResponse): void {
+  #receive(response: WorkResponse): void {
+    const { records, results, refused } = response
     for (const { id, error } of results) {
       const waiting = this.#waiting.get(id)
       this.#waiting.delete(id)
       if (error === null) waiting?.resolve()
       else waiting?.reject(errorOfFailure(error))
     }
-    if (records.length > 0) this.#options.onRecords(records, hasHandover)
+    if (records.length > 0) this.#options.onRecords(response)
     if (refused.length === 0) return
     for (const one of refused) this.#partitions.delete(keyOf(one))
     this.#options.onRefused(refused)

@@ -8,8 +8,8 @@ import {
   type RefusedPartition,
   type ShareAssignment,
   type SharedPartition,
-  type SharedRecord,
   Storage,
+  type WorkResponse,
 } from '@samsa/proto/grpc/gen/storage'
 import type { Connections } from './connections.ts'
 import { errorOfCall, SamsaError } from './errors.ts'
@@ -20,6 +20,7 @@ import {
   hintsInARowMax,
   prefetchDefault,
 } from './limits.ts'
+import { type Arrived, Prefetched } from './prefetched.ts'
 import { backoffMs, pause } from './retry.ts'
 import type { Topics } from './topics.ts'
 import { WorkLink } from './work-link.ts'
@@ -31,7 +32,7 @@ export interface WorkerOptions {
   readonly group: string
   readonly topics: readonly string[]
   /**
-   * Records that each broker sends ahead. With 1, a record is requested only when the iteration
+   * Most records that each broker sends ahead. With 1, a record is requested only when the iteration
    * asks for the next one, so that at most one per broker waits here while other workers are idle.
    * Default: 100.
    */
@@ -46,11 +47,11 @@ export interface WorkerContext {
   readonly topics: Topics
 }
 
-interface Arrived {
+interface Received extends Arrived {
   readonly link: WorkLink
   readonly record: WorkRecord
-  /** Null unless the lock outlives a change of leader. */
-  readonly kept: Lock | null
+  /** Whether the lock outlives a change of leader. */
+  readonly hasHandover: boolean
 }
 
 export class Worker implements AsyncIterable<WorkRecord> {
@@ -63,7 +64,12 @@ export class Worker implements AsyncIterable<WorkRecord> {
   /** Names of topics by their ids. */
   readonly #names = new Map<string, string>()
   #assigned: readonly SharedPartition[] = []
-  #arrived: Arrived[] = []
+  readonly #prefetched = new Prefetched<Received>({
+    onChange: () => this.#wake(),
+    onReturned: () => (this.#prefetch = 1),
+  })
+  /** Falls when records have waited too long, and grows again while the application waits. */
+  #prefetch: number
   #wake: () => void = () => {}
   #failure: SamsaError | null = null
   #failures = 0
@@ -76,6 +82,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
   constructor(context: WorkerContext, options: WorkerOptions) {
     this.#context = context
     this.#options = options
+    this.#prefetch = options.prefetch ?? prefetchDefault
     const { signal } = this.#closing
     this.#locks = new KeptLocks({
       linkFor: async ({ topicId, partition }) => {
@@ -101,14 +108,14 @@ export class Worker implements AsyncIterable<WorkRecord> {
       for (;;) {
         if (this.#closing.signal.aborted) return
         if (this.#failure !== null) throw this.#failure
-        for (const link of this.#links.values()) link.fill(prefetch)
-        const next = this.#arrived.shift()
+        for (const link of this.#links.values()) link.fill(this.#prefetch)
+        const next = this.#prefetched.take()
         if (next === undefined) {
+          if (this.#prefetched.isEmpty) this.#prefetch = Math.min(prefetch, 2 * this.#prefetch)
           await new Promise<void>((resolve) => (this.#wake = resolve))
           continue
         }
-        next.link.taken()
-        if (next.kept !== null) this.#locks.add(next.kept, next.link)
+        if (next.hasHandover) this.#locks.add(next.lock, next.link)
         yield next.record
       }
     } finally {
@@ -125,6 +132,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
 
   async #close(): Promise<void> {
     this.#closing.abort()
+    this.#prefetched.close()
     this.#wake()
     await Promise.all(Array.from(this.#links.values(), (link) => link.close(closeTimeoutMs)))
     await this.#member
@@ -243,11 +251,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
       address,
       groupId: this.#options.group,
       memberId: this.#memberId,
-      onRecords: (records, hasHandover) => {
-        this.#failures = 0
-        for (const record of records) this.#arrive(made, record, hasHandover)
-        this.#wake()
-      },
+      onRecords: (response) => this.#onRecords(made, response),
       onRefused: (refused) => this.#onRefused(made, refused),
       onEnd: (error) => this.#onEnd(address, made, error),
     })
@@ -255,12 +259,19 @@ export class Worker implements AsyncIterable<WorkRecord> {
     return made
   }
 
-  #arrive(link: WorkLink, shared: SharedRecord, hasHandover: boolean): void {
-    const lock = lockOf(shared)
-    const record = workRecord(this.#names.get(shared.topicId) ?? '', shared, (what) =>
-      hasHandover ? this.#locks.acknowledge(lock, what) : link.acknowledge({ ...lock, ...what }),
-    )
-    this.#arrived.push({ link, record, kept: hasHandover ? lock : null })
+  #onRecords(link: WorkLink, response: WorkResponse): void {
+    const { records, hasHandover, awaitsStart, lockDurationMs } = response
+    if (this.#closing.signal.aborted) return
+    this.#failures = 0
+    const received = records.map((shared) => {
+      const lock = lockOf(shared)
+      const record = workRecord(this.#names.get(shared.topicId) ?? '', shared, (what) =>
+        hasHandover ? this.#locks.acknowledge(lock, what) : link.acknowledge({ ...lock, ...what }),
+      )
+      return { link, lock, record, hasHandover, awaitsStart, lockDurationMs }
+    })
+    this.#prefetched.add(received)
+    this.#wake()
   }
 
   #onRefused(link: WorkLink, refused: readonly RefusedPartition[]): void {
@@ -271,23 +282,16 @@ export class Worker implements AsyncIterable<WorkRecord> {
       if (leader === null || !topics.learn(topic, partition, leader)) topics.forget(topic)
       // After other errors the broker still has the locks.
       if (error?.name !== 'NOT_LEADER_OR_FOLLOWER') continue
-      const isLost = (lock: Lock | null) =>
-        lock?.topicId === topicId && lock.partition === partition
+      const isLost = (lock: Lock) => lock.topicId === topicId && lock.partition === partition
       this.#locks.move(link, isLost)
-      this.#drop(({ link: from, kept }) => from === link && isLost(kept))
+      this.#prefetched.drop((one) => one.link === link && one.hasHandover && isLost(one.lock))
     }
     void this.#spreadLater()
   }
 
-  /** Starts no work on buffered records whose locks are in doubt. They are delivered again. */
-  #drop(applies: (arrived: Arrived) => boolean): void {
-    for (const { link } of this.#arrived.filter(applies)) link.taken()
-    this.#arrived = this.#arrived.filter((one) => !applies(one))
-  }
-
   #onEnd(address: string, link: WorkLink, error: SamsaError | null): void {
     if (this.#links.get(address) === link) this.#links.delete(address)
-    this.#drop((one) => one.link === link)
+    this.#prefetched.drop((one) => one.link === link)
     if (this.#closing.signal.aborted) return
     // Temporary errors fail the worker only if it cannot join the group either.
     if (error?.retriable === false) return this.#fail(error)

@@ -16,6 +16,7 @@ import { ackTypes } from '../../queues/share-partition/acknowledgements.ts'
 import { fetchRecords } from '../../queues/share-partition/fetch-records.ts'
 import type { SharePartition, Taken } from '../../queues/share-partition/share-partition.ts'
 import type { ShareSession } from '../../queues/share-partition/share-sessions.ts'
+import type { BufferStep } from '../../queues/share-partition/unseen.ts'
 import { assert } from '../../runtime/assert.ts'
 import { acknowledge, memberOf } from '../shared/share-requests.ts'
 import { acquiredRecords } from './acquired-records.ts'
@@ -41,6 +42,8 @@ export interface WorkStreamOptions {
 const typeNumbers = (['accept', 'release', 'reject', 'renew'] as const).map((type) =>
   ackTypes.indexOf(type),
 )
+/** The values that follow in that enum. */
+const bufferSteps = ['start', 'defer', 'return'] as const
 /** How often an idle stream looks up its partitions again. */
 const idleMs = 5_000
 
@@ -50,6 +53,7 @@ export class WorkStream {
   #session: ShareSession | null = null
   #partitions: readonly SharedPartition[] = []
   #wanted = 0
+  #reportsStarts = false
   /** Ends the wait for records. */
   #waiting = new AbortController()
   #isDelivering = false
@@ -110,6 +114,7 @@ export class WorkStream {
     const member = memberOf(request, services)
     if (typeof member === 'string') throw new StorageError(member, errorByName(member).text)
     const { groupId, memberId } = member
+    this.#reportsStarts = request.reportsStarts
     const session = services.sharePartitions.openSession(groupId, memberId, left)
     if (session !== null) return session
     throw new StorageError('SHARE_SESSION_LIMIT_REACHED', 'too many work here already')
@@ -154,6 +159,8 @@ export class WorkStream {
   async #store(session: ShareSession, request: Acknowledgement): Promise<StorageError | null> {
     const { services } = this.#options
     const { topicId, partition: partitionIndex, firstOffset, lastOffset, type, delayMs } = request
+    const step = bufferSteps[type - typeNumbers.length]
+    if (step !== undefined) return this.#takeStep(session, request, step)
     const acknowledgeTypes = [typeNumbers[type] ?? -1]
     const acknowledgementBatches = [
       { firstOffset, lastOffset, acknowledgeTypes, delayMs, deliveryCount: request.deliveryCount },
@@ -163,6 +170,21 @@ export class WorkStream {
     this.#watch(services.sharePartitions.existing(session.groupId, topicId, partitionIndex))
     const error = answer?.error ?? null
     return error === null ? null : this.#refusal(request, error)
+  }
+
+  #takeStep(
+    { groupId, owner }: ShareSession,
+    request: Acknowledgement,
+    type: BufferStep['type'],
+  ): StorageError | null {
+    const { topicId, partition, firstOffset: first, lastOffset: last } = request
+    if (first < 0 || last < first) return invalid('first_offset must be 0 to last_offset')
+    const isTaken = this.#options.services.sharePartitions
+      .existing(groupId, topicId, partition)
+      ?.change((core, settings, nowMs) =>
+        core.takeStep({ type, owner, first, last }, nowMs, settings),
+      )
+    return isTaken === true ? null : this.#refusal(request, 'INVALID_RECORD_STATE')
   }
 
   #watch(partition: SharePartition | undefined): void {
@@ -226,6 +248,7 @@ export class WorkStream {
         recordsMax: this.#wanted,
         batchSize: this.#wanted,
         isRecordLimited: true,
+        isUnseen: this.#reportsStarts,
         minBytes: 1,
         maxBytes,
         waitMaxMs: idleMs,
@@ -297,6 +320,7 @@ export class WorkStream {
     })
     const settings = services.sharePartitions.settingsOf(session.groupId)
     const { recordLockDurationMs: lockDurationMs, hasHandover } = settings
+    const terms = { lockDurationMs, hasHandover, awaitsStart: this.#reportsStarts }
     let part: SharedRecordInit[] = []
     let partBytes = 0
     for (const { record, deliveryCount } of records) {
@@ -306,11 +330,11 @@ export class WorkStream {
       this.#wanted = Math.max(0, this.#wanted - 1)
       partBytes += (key?.length ?? 0) + (value?.length ?? 0)
       if (partBytes < shareBytes()) continue
-      await this.#send({ records: part, lockDurationMs, hasHandover })
+      await this.#send({ records: part, ...terms })
       part = []
       partBytes = 0
     }
-    if (part.length > 0) await this.#send({ records: part, lockDurationMs, hasHandover })
+    if (part.length > 0) await this.#send({ records: part, ...terms })
     this.#watch(from)
     // The member gets no records for gaps, so they are acknowledged here.
     if (gaps.length > 0) await from.acknowledge(session.owner, gaps)

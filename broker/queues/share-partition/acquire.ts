@@ -23,6 +23,8 @@ export interface AcquireRequest {
   readonly batchSize: number
   /** share.acquire.mode=record_limit (KIP-1206) */
   readonly isRecordLimited: boolean
+  /** The member says when its application gets each record (unseen.ts). */
+  readonly isUnseen?: boolean
 }
 
 /** A range as in the ShareFetch response. */
@@ -85,10 +87,11 @@ export function standingOf(window: Window, offset: number, settings: DeliverySet
 }
 
 export function lockEndOf(
-  { owner, nowMs }: Pick<AcquireRequest, 'owner' | 'nowMs'>,
+  { owner, nowMs, isUnseen = false }: Pick<AcquireRequest, 'owner' | 'nowMs' | 'isUnseen'>,
   { hasLastingLocks = false, recordLockDurationMs }: DeliverySettings,
 ): number {
-  return hasLastingLocks || owner === dispatcher ? Infinity : nowMs + recordLockDurationMs
+  const lasts = hasLastingLocks || isUnseen || owner === dispatcher
+  return lasts ? Infinity : nowMs + recordLockDurationMs
 }
 
 /**
@@ -236,13 +239,14 @@ class Acquisition implements Acquired {
   }
 
   #take(first: number, last: number, deliveries: number, isCut: boolean): void {
-    const { owner } = this.#request
+    const { owner, isUnseen = false } = this.#request
     const lockEndMs = lockEndOf(this.#request, this.#settings)
     this.#window.update(first, last, (run) => {
       run.state = 'acquired'
       run.deliveries = deliveries
       run.owner = owner
       run.lockEndMs = lockEndMs
+      run.isUnseen = isUnseen
     })
     this.records += last - first + 1
     const range = this.ranges.at(-1)

@@ -41,6 +41,7 @@ import type {
   OffsetRange,
   Settlement,
 } from './terms.ts'
+import { type BufferStep, takeStep } from './unseen.ts'
 import { type Run, Window } from './window.ts'
 import { WindowView } from './window-view.ts'
 
@@ -244,9 +245,17 @@ export class Deliveries extends WindowView {
     return this.#changed(settleLocks(this.#window, ranges, { owner, how, nowMs }, settings))
   }
 
+  /** Returns false if a start is refused. Needs no write: a locked delivery is not stored. */
+  takeStep(step: BufferStep, nowMs: number, settings: DeliverySettings): boolean {
+    const lockEndMs = lockEndOf({ owner: step.owner, nowMs }, settings)
+    if (step.type === 'start') this.#lockUntil(lockEndMs)
+    return takeStep(this.#window, step, lockEndMs)
+  }
+
   #renew({ first, last }: AckStep, lockEndMs: number): void {
     this.#window.update(first, last, (run) => {
       run.lockEndMs = lockEndMs
+      run.isUnseen = false
     })
     this.#lockUntil(lockEndMs)
   }

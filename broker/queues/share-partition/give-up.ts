@@ -105,6 +105,7 @@ export function free(run: Run, { state, reason }: Outcome): void {
   run.reason = reason
   run.owner = noOwner
   run.lockEndMs = 0
+  run.isUnseen = false
   run.dueMs = 0
   run.isUnwritten = true
 }

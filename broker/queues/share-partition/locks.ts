@@ -1,11 +1,12 @@
 // How locks end without a stored acknowledgement, and how they pass to a new leader. Pure; changes
 // the window of records in flight (window.ts). The functions that end locks return their number.
 
-import { freed, type Outcome, outcomeOf } from './acknowledgements.ts'
+import { freed, outcomeOf } from './acknowledgements.ts'
 import { free } from './give-up.ts'
 import { deliveriesMax } from './limits.ts'
 import { retryDueMs } from './release-backoff.ts'
 import type { DeliverySettings, OffsetRange, Settlement } from './terms.ts'
+import { undeliver } from './unseen.ts'
 import { type Run, sizeOf, type Window, where } from './window.ts'
 
 const acquired = where(({ state }) => state === 'acquired')
@@ -39,8 +40,9 @@ export function releaseLocks(
   const before = window.counts.acquired
   const own = [...window.select(acquired)].filter((run) => run.owner === owner)
   window.updateEach(own, (run) => {
-    if (run.next === null) free(run, freed(run.deliveries, settings))
-    else run.lockEndMs = lockEndMs
+    if (run.next !== null) run.lockEndMs = lockEndMs
+    else if (run.isUnseen) undeliver(run)
+    else free(run, freed(run.deliveries, settings))
   })
   return before - window.counts.acquired
 }
@@ -57,17 +59,14 @@ export function settleLocks(
   { owner, how, nowMs }: Settling,
   settings: DeliverySettings,
 ): number {
-  const outcome = ({ deliveries }: Run): Outcome => {
-    if (how === 'unseen') return { state: 'available', reason: null }
-    return how === 'requeue' ? freed(deliveries, settings) : outcomeOf(how, deliveries, settings)
-  }
   let count = 0
   window.updateEach(ranges, (run) => {
     if (run.state !== 'acquired' || run.owner !== owner || run.next !== null) return
     count += sizeOf(run)
-    // The stored count never falls, and a lower one would lose against it.
-    if (how === 'unseen' && run.deliveries < deliveriesMax) run.deliveries--
-    const next = outcome(run)
+    if (how === 'unseen') return undeliver(run)
+    const { deliveries } = run
+    const next =
+      how === 'requeue' ? freed(deliveries, settings) : outcomeOf(how, deliveries, settings)
     free(run, next)
     if (how === 'requeue' && next.state === 'available' && settings.retryDelaysMs) {
       run.state = 'waiting'

@@ -329,8 +329,9 @@ export class MemberReads implements Backlog {
     const deliveries = this.#host.deliveries
     if (deliveries === null || this.#host.hasEnded || !request.isWanted()) return nothing
     const { clock, settings, metrics } = this.#options
-    const { owner, recordsMax, batchSize, isRecordLimited } = request
-    const asked = { owner, nowMs: clock.monotonicMs(), recordsMax, batchSize, isRecordLimited }
+    const { owner, recordsMax, batchSize, isRecordLimited, isUnseen = false } = request
+    const nowMs = clock.monotonicMs()
+    const asked = { owner, nowMs, recordsMax, batchSize, isRecordLimited, isUnseen }
     const acquired = deliveries.acquire(found, asked, settings())
     this.#host.afterRead()
     if (acquired.records > 0) metrics.onAcquired(acquired)

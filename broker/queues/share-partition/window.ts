@@ -37,6 +37,8 @@ export interface Run {
   owner: number
   /** When acquired, reserved or waiting records become available again. */
   lockEndMs: number
+  /** The acquired records still wait in their member's buffer (unseen.ts). */
+  isUnseen: boolean
   /** The state of an acquired run once its acknowledgement is stored; null if none is pending. */
   next: DeliveryState | null
   /** The delay that the member requested with its release; 0: the group's backoff. */
@@ -68,6 +70,7 @@ function untouched(first: number, last: number): Run {
     deliveries: 0,
     owner: noOwner,
     lockEndMs: 0,
+    isUnseen: false,
     next: null,
     delayMs: 0,
     dueMs: 0,
@@ -241,6 +244,7 @@ function areAlike(a: Run, b: Run): boolean {
     a.deliveries === b.deliveries &&
     a.owner === b.owner &&
     a.lockEndMs === b.lockEndMs &&
+    a.isUnseen === b.isUnseen &&
     a.next === b.next &&
     a.delayMs === b.delayMs &&
     a.dueMs === b.dueMs &&

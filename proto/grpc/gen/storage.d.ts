@@ -29,6 +29,9 @@ export const AcknowledgeType: {
   readonly ACKNOWLEDGE_RELEASE: 1
   readonly ACKNOWLEDGE_REJECT: 2
   readonly ACKNOWLEDGE_RENEW: 3
+  readonly ACKNOWLEDGE_START: 4
+  readonly ACKNOWLEDGE_DEFER: 5
+  readonly ACKNOWLEDGE_RETURN: 6
 }
 
 export type Failure = {
@@ -513,6 +516,7 @@ export type WorkRequest = {
   partitions: SharedPartitions | null
   moreRecords: number
   acknowledgements: Acknowledgement[]
+  reportsStarts: boolean
 }
 export interface WorkRequestInit {
   readonly groupId?: string | null
@@ -520,6 +524,7 @@ export interface WorkRequestInit {
   readonly partitions?: SharedPartitionsInit | null
   readonly moreRecords?: number | null
   readonly acknowledgements?: readonly AcknowledgementInit[] | null
+  readonly reportsStarts?: boolean | null
 }
 export const WorkRequest: Codec<WorkRequestInit, WorkRequest>
 
@@ -559,6 +564,7 @@ export type WorkResponse = {
   results: AcknowledgementResult[]
   refused: RefusedPartition[]
   hasHandover: boolean
+  awaitsStart: boolean
 }
 export interface WorkResponseInit {
   readonly records?: readonly SharedRecordInit[] | null
@@ -566,6 +572,7 @@ export interface WorkResponseInit {
   readonly results?: readonly AcknowledgementResultInit[] | null
   readonly refused?: readonly RefusedPartitionInit[] | null
   readonly hasHandover?: boolean | null
+  readonly awaitsStart?: boolean | null
 }
 export const WorkResponse: Codec<WorkResponseInit, WorkResponse>
 

@@ -4168,6 +4168,7 @@ const samsa = $root.samsa = (() => {
                 WorkRequest.prototype.partitions = null;
                 WorkRequest.prototype.moreRecords = 0;
                 WorkRequest.prototype.acknowledgements = $util.emptyArray;
+                WorkRequest.prototype.reportsStarts = false;
 
                 WorkRequest.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -4187,6 +4188,8 @@ const samsa = $root.samsa = (() => {
                     if (message.acknowledgements != null && message.acknowledgements.length)
                         for (let i = 0; i < message.acknowledgements.length; ++i)
                             $root.samsa.storage.v1.Acknowledgement.encode(message.acknowledgements[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+                    if (message.reportsStarts != null && $Object.hasOwnProperty.call(message, "reportsStarts") && message.reportsStarts !== false)
+                        writer.uint32(48).bool(message.reportsStarts);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -4259,6 +4262,15 @@ const samsa = $root.samsa = (() => {
                                 if (!(message.acknowledgements && message.acknowledgements.length))
                                     message.acknowledgements = [];
                                 message.acknowledgements.push($root.samsa.storage.v1.Acknowledgement.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.reportsStarts = value;
+                                else
+                                    delete message.reportsStarts;
                                 continue;
                             }
                         }
@@ -4370,6 +4382,9 @@ const samsa = $root.samsa = (() => {
                 values[valuesById[1] = "ACKNOWLEDGE_RELEASE"] = 1;
                 values[valuesById[2] = "ACKNOWLEDGE_REJECT"] = 2;
                 values[valuesById[3] = "ACKNOWLEDGE_RENEW"] = 3;
+                values[valuesById[4] = "ACKNOWLEDGE_START"] = 4;
+                values[valuesById[5] = "ACKNOWLEDGE_DEFER"] = 5;
+                values[valuesById[6] = "ACKNOWLEDGE_RETURN"] = 6;
                 return values;
             })();
 
@@ -4556,6 +4571,7 @@ const samsa = $root.samsa = (() => {
                 WorkResponse.prototype.results = $util.emptyArray;
                 WorkResponse.prototype.refused = $util.emptyArray;
                 WorkResponse.prototype.hasHandover = false;
+                WorkResponse.prototype.awaitsStart = false;
 
                 WorkResponse.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -4577,6 +4593,8 @@ const samsa = $root.samsa = (() => {
                             $root.samsa.storage.v1.RefusedPartition.encode(message.refused[i], writer.uint32(34).fork(), _depth + 1).ldelim();
                     if (message.hasHandover != null && $Object.hasOwnProperty.call(message, "hasHandover") && message.hasHandover !== false)
                         writer.uint32(40).bool(message.hasHandover);
+                    if (message.awaitsStart != null && $Object.hasOwnProperty.call(message, "awaitsStart") && message.awaitsStart !== false)
+                        writer.uint32(48).bool(message.awaitsStart);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -4650,6 +4668,15 @@ const samsa = $root.samsa = (() => {
                                     message.hasHandover = value;
                                 else
                                     delete message.hasHandover;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.awaitsStart = value;
+                                else
+                                    delete message.awaitsStart;
                                 continue;
                             }
                         }

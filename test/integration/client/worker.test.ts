@@ -5,6 +5,7 @@ import { connect, type SamsaClient } from '@samsa/client/client'
 import type { RecordToCancel } from '@samsa/client/producer'
 import type { WorkerOptions, WorkRecord } from '@samsa/client/worker'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
@@ -158,6 +159,52 @@ it('keeps a record while it renews the lock, and loses it otherwise', async () =
   }
   expect(others).toEqual(['lost'])
 })
+
+const numbers = (count: number) => Array.from({ length: count }, (_, index) => String(index))
+
+it('counts no delivery of records that wait behind a long job, and leaves them to others', async () => {
+  const values = numbers(20)
+  const topic = await fill(values, 1, { 'share.record.lock.duration.ms': '2000' })
+  const others: string[] = []
+  await take(topic, 1, async (record) => {
+    // On a busy machine the lock may be lost all the same.
+    const renewing = setInterval(() => record.renew().catch(() => undefined), 250)
+    for await (const other of client.worker({ group: topic, topics: [topic] })) {
+      if (other.offset > 0) others.push(`${other.value}:${other.deliveryCount}`)
+      await other.acknowledge()
+      if (others.length === values.length - 1) break
+    }
+    clearInterval(renewing)
+  })
+  const expected = values.slice(1).map((value) => `${value}:1`)
+  expect(others.toSorted()).toEqual(expected.toSorted())
+}, 60_000)
+
+it('counts no delivery of the records that it has prefetched when it closes', async () => {
+  const topic = await fill(numbers(60))
+  const taken: string[] = []
+  // Unawaited acknowledgements make it fast enough to start records ahead.
+  for (let round = 0; round < 6; round++)
+    taken.push(...(await take(topic, 10, async (record) => void record.acknowledge())))
+  expect(taken).toEqual(numbers(60).map((value) => `${value}:1`))
+})
+
+it('gives up only the record that kills its workers, not those prefetched with it', async () => {
+  const values = numbers(30)
+  const topic = await fill(['poison', ...values], 1, { 'share.delivery.count.limit': '2' })
+  const program = `
+    import { connect } from '@samsa/client'
+    const client = await connect({ bootstrap: '127.0.0.1:${node.grpcPort}' })
+    for await (const job of client.worker({ group: '${topic}', topics: ['${topic}'] })) {
+      if (String(job.value) === 'poison') process.kill(process.pid, 'SIGKILL')
+      process.exit(1)
+    }`
+  for (const _ of [1, 2]) {
+    const worker = new SamsaProcess(process.execPath, '--input-type=module', '--eval', program)
+    expect(await worker.ended, worker.stderr).toBeNull()
+  }
+  expect(await take(topic, values.length, acknowledge)).toEqual(values.map((one) => `${one}:1`))
+}, 120_000)
 
 it('refuses an acknowledgement after close, and tolerates an unknown topic', async () => {
   const topic = await fill(['a'])
