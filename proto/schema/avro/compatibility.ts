@@ -1,7 +1,9 @@
 // Whether one Avro schema can read what another writes: the specification's schema resolution, with
-// the verdicts of Apache Avro's Java library. Logical types and namespaces do not count. Pure.
+// the verdicts of Apache Avro's Java library. Logical types and namespaces do not count, and
+// neither does a default that a reader could not use. Pure.
 
 import { below, type Problems, problem, problemUnless } from '../problems.ts'
+import { hasUsableDefault } from './defaults.ts'
 import { type EnumType, nameOf, type RecordType, shortName, type Type } from './types.ts'
 
 /** What a type can read besides itself. */
@@ -60,8 +62,9 @@ function records(reader: RecordType, writer: RecordType, known: Known): Problems
     const step = `.${field.name}`
     const [source, other] = [field.name, ...field.aliases].flatMap((one) => written.get(one) ?? [])
     if (source === undefined) {
-      const text = 'the writer lacks this field, so the reader needs a default for it'
-      return below(step, problemUnless(field.default !== undefined, text))
+      const need = field.default === undefined ? 'for it' : 'that fits its type'
+      const text = `the writer lacks this field, so the reader needs a default ${need}`
+      return below(step, problemUnless(hasUsableDefault(field), text))
     }
     if (other === undefined) return below(step, compareAvro(field.type, source.type, known))
     const text = `it matches both ${source.name} and ${other.name} of the writer: remove an alias`

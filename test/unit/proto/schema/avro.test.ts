@@ -34,6 +34,28 @@ it('names each field that breaks, also within unions and arrays', () => {
   ])
 })
 
+it.each([
+  ['"string"', 'null', '""'],
+  ['["null","int"]', '"null"', '1'],
+  ['"int"', '2147483648', '-2147483648'],
+  ['"long"', '1.0', '9223372036854775807'],
+  ['"double"', 'true', '"NaN"'],
+  ['"boolean"', '"true"', 'false'],
+  [city, '"Rome"', '"Ulm"'],
+  [`[${city},"string"]`, '"Rome"', '"Ulm"'],
+  ['{"type":"array","items":"bytes"}', '[1]', '["a"]'],
+  ['{"type":"map","values":"int"}', '[]', '{"a":1}'],
+  [record('S', field('a', '"int"'), field('b', '"int"', ',"default":1')), '{}', '{"a":1}'],
+  ['["null","R"]', '{}', '{"new":null}'],
+])('adds a field of %s with a default only if that fits', (type, bad, good) => {
+  const reader = (value: string) => avro(record('R', field('new', type, `,"default":${value}`)))
+  expect(reader(bad).incompatibilities(avro(record('R')))).toEqual([
+    'R.new: the writer lacks this field, so the reader needs a default that fits its type',
+  ])
+  expect(reader(good).incompatibilities(avro(record('R')))).toEqual([])
+  expect(reader(bad).incompatibilities(reader(good))).toEqual([])
+})
+
 it('refuses an alias that matches a second field', () => {
   const reader = avro(record('R', field('a', '"int"', ',"aliases":["b"]')))
   const writer = avro(record('R', field('a', '"int"'), field('b', '"int"')))
