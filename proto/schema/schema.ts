@@ -19,11 +19,37 @@ export interface Codec {
   readonly encode: (json: string) => Buffer
 }
 
+/**
+ * The indexes by which records name Protobuf's messages. They can be compared between schemas of
+ * the same meaning.
+ */
+export interface MessageIndexes {
+  /** As a descriptor has them: the entries of maps count. */
+  readonly counted: string
+  /** Among the `message` declarations of the text. */
+  readonly declared: string
+  /** As `declared`, of the messages that are no field's type, and so can only be records. */
+  readonly standalone: string
+}
+
+/** Whether `copy` has lost indexes of `original`, because it was printed with `map<>`. */
+export function hasLostIndexes(copy?: MessageIndexes, original?: MessageIndexes): boolean {
+  if (copy === undefined || copy.declared === copy.counted) return false
+  return copy.counted === original?.counted && original.declared === original.counted
+}
+
 export interface ParsedSchema extends Codec {
   /** The text that a registry stores. Parsing and printing it again gives the same text. */
   print(): string
   /** As `print`, without differences that mean nothing, such as the order of properties. */
   normalize(): string
+  /** Equal for two texts of one schema, where `normalize` is not. It must never be served. */
+  meaning?(): string
+  indexes?(): MessageIndexes
+  /** Protobuf as Java's serializer counts it with `normalize.schemas`: without entries of maps. */
+  folded?(): string
+  /** Protobuf as Confluent's registry prints a descriptor: it declares the entries of maps. */
+  spelled?(): string
   /** Protobuf's `format=serialized`, a base64 descriptor; Avro's `format=resolved`. */
   serialize?(): string
   /**

@@ -1,6 +1,7 @@
 // Finds what keeps one Protobuf schema from reading another's records, by the rules that Confluent
 // documents. Messages are matched by name and fields by number; enums may change freely.
 
+import { isPlaceholder } from './indexes.ts'
 import type { Field, File, Message } from './model.ts'
 import { isMapEntry, isNumeric, nameOf, oneofOf, scalarOf } from './model.ts'
 import { scalars } from './scalars.ts'
@@ -25,7 +26,7 @@ export function* incompatibilities(reader: File, writer: File): Generator<string
 
 function* pairByName(readers: Message[], writers: Message[], pairs: Pairs): Generator<string> {
   const byName = new Map(readers.map((one) => [one.name, one]))
-  for (const writer of writers.filter((one) => !isMapEntry(one))) {
+  for (const writer of writers.filter((one) => !isMapEntry(one) && !isPlaceholder(one))) {
     const reader = byName.get(writer.name)
     if (reader === undefined) yield `${nameOf(writer)}: the reader lacks this message of the writer`
     else yield* pairByName(reader.nestedType, writer.nestedType, pairs.set(writer, reader))

@@ -55,6 +55,8 @@ export interface Message extends Named {
   reservedRange: Range[]
   reservedName: string[]
   byNumber?: ReadonlyMap<number, Field>
+  /** The text has no `message` declaration for it, but a map or a group. */
+  isImplied?: boolean
 }
 
 export interface Field extends Named {
@@ -93,6 +95,11 @@ export interface Method extends Named {
   outputType: string
   clientStreaming?: boolean
   serverStreaming?: boolean
+}
+
+export function emptyMessage(name: string): Message {
+  const ranges = { extensionRange: [], reservedRange: [], reservedName: [] }
+  return { name, field: [], oneofDecl: [], nestedType: [], enumType: [], extension: [], ...ranges }
 }
 
 export function nameOf({ fullName, name }: Named): string {

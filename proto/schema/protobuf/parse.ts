@@ -3,7 +3,7 @@
 
 import { enumNumberMax, fieldNumberMax } from './limits.ts'
 import type { Element, Enum, Field, File, Message, Method, Range, Service } from './model.ts'
-import { entryName } from './model.ts'
+import { emptyMessage, entryName } from './model.ts'
 import { isScalar, scalarBytes, scalarLiteral } from './scalars.ts'
 import { identifier, Tokens } from './tokens.ts'
 
@@ -106,7 +106,7 @@ class Parser extends Tokens {
     const field: Field = { ...this.#numbered(type), ...place, label: label ?? 'optional' }
     if (label === 'optional' && syntax === 'proto3') field.proto3Optional = true
     if (type !== 'group' || syntax !== 'proto2') return this.#ended(field)
-    types.push(this.#message(field.name))
+    types.push({ ...this.#message(field.name), isImplied: true })
     return { ...field, type, typeName: field.name, name: field.name.toLowerCase() }
   }
 
@@ -123,6 +123,7 @@ class Parser extends Tokens {
       ...emptyMessage(typeName),
       field: members.map((member) => ({ ...member, options })),
       options: [{ path: ['map_entry'], value: 'true' }],
+      isImplied: true,
     })
     return { ...field, label: 'repeated', typeName }
   }
@@ -210,11 +211,6 @@ class Parser extends Tokens {
     this.expect(';')
     return statement
   }
-}
-
-function emptyMessage(name: string): Message {
-  const ranges = { extensionRange: [], reservedRange: [], reservedName: [] }
-  return { name, field: [], oneofDecl: [], nestedType: [], enumType: [], extension: [], ...ranges }
 }
 
 /** A named type counts as a message until it is linked. */

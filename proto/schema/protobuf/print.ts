@@ -1,24 +1,45 @@
-// Prints a linked file as .proto text without comments, in the layout of Confluent's registry. The
-// normal form also has full names, and sorts what has no order. Messages are never sorted: records
-// name them by position.
+// Prints a linked file as .proto text without comments, in the layout of Confluent's registry.
+// Messages are never sorted: records name them by position (indexes.ts).
 
+import {
+  entriesIn,
+  inlineTypeOf,
+  inOrderOf,
+  isPlaceholder,
+  type Statement,
+  typesIn,
+  withPlaceholders,
+} from './indexes.ts'
 import { enumNumberMax, fieldNumberMax } from './limits.ts'
 import type { Element, Enum, Field, File, Message, Named, Range, Service, Value } from './model.ts'
-import { camelCase, entryName, isMapEntry, oneofOf, sortedBy } from './model.ts'
+import { camelCase, oneofOf, sortedBy } from './model.ts'
 import { quote } from './scalars.ts'
 import { identifier } from './tokens.ts'
 
-export function printFile(file: File, form: 'written' | 'normal'): string {
-  return new Printer(file, form === 'normal').file()
+type Form =
+  | 'written'
+  /** With full names, and sorted where there is no order. */
+  | 'normal'
+  /** As 'normal', whatever the places of maps and groups. Only for comparisons. */
+  | 'meaning'
+  /** As 'written', but declared entries of maps give up their indexes. */
+  | 'folded'
+  /** As 'written', with all entries of maps declared. */
+  | 'spelled'
+
+export function printFile(file: File, form: Form): string {
+  return new Printer(file, form).file()
 }
 
 class Printer {
   readonly #file: File
+  readonly #form: Form
   readonly #isNormal: boolean
 
-  constructor(file: File, isNormal: boolean) {
+  constructor(file: File, form: Form) {
     this.#file = file
-    this.#isNormal = isNormal
+    this.#form = form
+    this.#isNormal = form === 'normal' || form === 'meaning'
   }
 
   file(): string {
@@ -33,45 +54,65 @@ class Printer {
       // `import option` must come last.
       this.#sorted([...new Set(imports)], (line) => line.replace(/^import option/, '~')),
       this.#statements(file),
-      this.#types(file, file.messageType, inlineTypes(file.extension)),
-      this.#extensions(file),
+      ...this.#body(file, [], []),
       file.service.map((service) => this.#service(service)),
     ])}\n`
   }
 
-  #types(parent: File | Message, messages: Message[], inline: ReadonlySet<unknown>): string[] {
-    return [
-      ...messages.filter((one) => !inline.has(one)).map((one) => this.#message(one)),
-      ...this.#sorted(parent.enumType, ({ name }) => name).map((one) => this.#enum(one)),
-    ]
+  /** The paragraphs with types: `members` and `ranges`, messages and enums, and extensions. */
+  #body(parent: File | Message, members: Statement[][], ranges: string[]): string[][] {
+    const extensions = this.#extensions(parent)
+    const inline = new Set([...members.flat(), ...extensions].flatMap(({ types }) => types))
+    const ordered = this.#orderedTypes(parent, inline)
+    const messages = ordered
+      .filter((one) => !inline.has(one))
+      .map((one) => ({ text: this.#message(one), types: [one] }))
+    const enums = this.#sorted(parent.enumType, ({ name }) => name).map((one) => this.#enum(one))
+    const plain = (texts: string[]) => texts.map((text) => ({ text, types: [] }))
+    const types = [...messages, ...plain(enums)]
+    return inOrderOf(ordered, [...members, plain(ranges), types, extensions])
+  }
+
+  #orderedTypes(parent: File | Message, inline: ReadonlySet<Message>): Message[] {
+    const types = typesIn(parent)
+    if (this.#form === 'spelled') return types
+    if (this.#form === 'meaning')
+      return types.filter((one) => !inline.has(one) && !isPlaceholder(one))
+    if (this.#form !== 'folded') return withPlaceholders(parent)
+    const entries = entriesIn(parent)
+    return types.filter((one) => one.isImplied || !entries.has(one))
   }
 
   #message(message: Message, head = headOf('message', message)): string {
-    const sorted = this.#sorted(message.field, ({ number }) => number)
-    const byOneof = Map.groupBy(sorted, (field) => oneofOf(message, field))
-    const inline = inlineTypes([...message.field, ...message.extension])
-    const nested = [...message.nestedType]
-    const fields = (byOneof.get(undefined) ?? []).flatMap((field) => {
-      // A map's entry has a position among the nested messages, so those before it stay there.
-      const own = this.#isNormal ? undefined : inlineTypeOf(field)
-      const before = nested.splice(0, own ? nested.indexOf(own) : 0)
-      const types = before.filter((one) => !inline.has(one)).map((one) => this.#message(one))
-      return [...types, this.#field(field)]
-    })
+    const byOneof = Map.groupBy(this.#byNumber(message.field), (field) => oneofOf(message, field))
+    const fields = (byOneof.get(undefined) ?? []).map((field) => ({
+      text: this.#field(field),
+      types: this.#inlineTypes([field]),
+    }))
     const oneofs = [...byOneof].flatMap(([oneof, members]) => {
       if (oneof === undefined) return []
       const lines = members.map((field) => this.#field(field))
-      return block(`oneof ${oneof.name}`, [this.#statements(oneof), lines])
+      const text = block(`oneof ${oneof.name}`, [this.#statements(oneof), lines])
+      return { text, types: this.#inlineTypes(members) }
     })
+    const ranges = this.#ranges('extensions', message, message.extensionRange)
     return block(head, [
       this.#reserved(message),
       this.#statements(message),
-      fields,
-      oneofs,
-      this.#ranges('extensions', message, message.extensionRange),
-      this.#types(message, nested, inline),
-      this.#extensions(message),
+      ...this.#body(message, [fields, oneofs], ranges),
     ])
+  }
+
+  /** The groups of a oneof cannot be moved one by one, so they keep their order. */
+  #byNumber(fields: Field[]): Field[] {
+    const isBound = (one: Field) => one.type === 'group' && one.oneofIndex !== undefined
+    if (this.#form !== 'meaning' && fields.some(isBound)) return fields
+    return this.#sorted(fields, ({ number }) => number)
+  }
+
+  #inlineTypes(fields: readonly Field[]): Message[] {
+    const inline = fields.filter(({ type }) => this.#form !== 'spelled' || type === 'group')
+    return inline.flatMap((field) => inlineTypeOf(field) ?? [])
   }
 
   #field(field: Field): string {
@@ -85,14 +126,17 @@ class Printer {
     const tail = `= ${field.number}${inBrackets(options)}`
     const needsLabel = this.#file.syntax === 'proto2' && field.oneofIndex === undefined
     const shown = needsLabel || field.proto3Optional || label !== 'optional' ? label : undefined
-    const own = inlineTypeOf(field)
+    const [own] = this.#inlineTypes([field])
     if (own === undefined) return `${words(shown, this.#typeOf(field), name, tail)};`
     if (field.type === 'group') return this.#message(own, words(shown, 'group', own.name, tail))
     return `map<${own.field.map((one) => this.#typeOf(one)).join(', ')}> ${name} ${tail};`
   }
 
-  #typeOf({ type, typeName, writtenType }: Field): string | undefined {
-    return writtenType && this.#isNormal ? typeName : (writtenType ?? type)
+  #typeOf(field: Field): string | undefined {
+    const { type, typeName, writtenType } = field
+    // The text has no name for the entry of a map.
+    const isFull = this.#isNormal || inlineTypeOf(field) !== undefined
+    return writtenType && isFull ? typeName : (writtenType ?? type)
   }
 
   #enum(type: Enum): string {
@@ -104,12 +148,15 @@ class Printer {
     return block(headOf('enum', type), [this.#reserved(type), this.#statements(type), values])
   }
 
-  #extensions({ extension }: File | Message): string[] {
+  /** Each group has a block of its own, which can be moved to the group's index. */
+  #extensions({ extension }: File | Message): Statement[] {
     const sorted = this.#sorted(extension, ({ number }) => number)
-    const groups = [...Map.groupBy(sorted, ({ extendee = '' }) => extendee)]
-    return this.#sorted(groups, ([extendee]) => extendee).map(([extendee, fields]) =>
-      block(`extend ${extendee}`, [fields.map((field) => this.#field(field))]),
-    )
+    const blocks = Map.groupBy(sorted, (one) => (one.type === 'group' ? one : one.extendee))
+    const extendeeOf = ([first]: Field[]) => first?.extendee ?? ''
+    return this.#sorted([...blocks.values()], extendeeOf).map((fields) => ({
+      text: block(`extend ${extendeeOf(fields)}`, [fields.map((field) => this.#field(field))]),
+      types: this.#inlineTypes(fields),
+    }))
   }
 
   #service(service: Service): string {
@@ -150,25 +197,6 @@ class Printer {
   #sorted<T>(items: T[], keyOf: (item: T) => string | number): T[] {
     return this.#isNormal ? sortedBy(items, keyOf) : items
   }
-}
-
-/** The message that a group or a map defines beside its field. */
-function inlineTypeOf({ name, fullName = '', type, label, message }: Field): Message | undefined {
-  if (!message || message.fullName !== fullName.slice(0, -name.length) + message.name) {
-    return undefined
-  }
-  if (type === 'group') return message
-  if (label !== 'repeated' || !isMapEntry(message) || message.name !== entryName(name)) {
-    return undefined
-  }
-  const shape = message.field.map((one) => `${one.label} ${one.type} ${one.name} ${one.number}`)
-  const usual = /^optional (string|bool|\w+\d) key 1,optional \w+ value 2$/
-  const isBare = message.nestedType.length + message.enumType.length === 0
-  return isBare && usual.test(shape.join()) ? message : undefined
-}
-
-function inlineTypes(fields: readonly Field[]): ReadonlySet<unknown> {
-  return new Set(fields.map(inlineTypeOf))
 }
 
 function headOf(keyword: string, { visibility, name }: Named): string {

@@ -8,10 +8,11 @@ import protojson from 'protobufjs/ext/protojson.js'
 import { withExactLongs } from '../../grpc/longs.ts'
 import { parseExactly } from '../exact-json.ts'
 import { incompatibilitiesMax } from '../limits.ts'
-import type { ParsedSchema, Schema } from '../schema.ts'
+import type { MessageIndexes, ParsedSchema, Schema } from '../schema.ts'
 import { SchemaError } from '../schema-error.ts'
 import { incompatibilities } from './compatibility.ts'
 import { isBase64, writeDescriptor } from './descriptor.ts'
+import { indexesOf } from './indexes.ts'
 import { type Linked, link } from './link.ts'
 import { type File, type Message, nameOf } from './model.ts'
 import { printFile } from './print.ts'
@@ -29,9 +30,12 @@ export class ProtobufSchema implements ParsedSchema {
 
   constructor(schema: Schema) {
     // A descriptor is stored as text, so that text must pass all checks.
-    const text = isBase64(schema.text) ? printFile(link(schema).own.file, 'written') : schema.text
-    this.#linked = link({ ...schema, text })
+    const given = isBase64(schema.text) ? link(schema).own.file : undefined
+    this.#linked = link({ ...schema, text: given ? printFile(given, 'written') : schema.text })
     this.#file = this.#linked.own.file
+    if (given && indexesOf(given).counted !== this.indexes().counted) {
+      throw new SchemaError('no .proto text has its groups in this order: let protoc make it')
+    }
   }
 
   print(): string {
@@ -40,6 +44,23 @@ export class ProtobufSchema implements ParsedSchema {
 
   normalize(): string {
     return printFile(this.#file, 'normal')
+  }
+
+  meaning(): string {
+    return printFile(this.#file, 'meaning')
+  }
+
+  indexes(): MessageIndexes {
+    return indexesOf(this.#file)
+  }
+
+  folded(): string {
+    return printFile(this.#file, 'folded')
+  }
+
+  spelled(): string {
+    // Confluent's registry also indents the empty lines of nested blocks.
+    return printFile(this.#file, 'spelled').replace(/\n\n(?= {2}( *))/g, '\n$1\n')
   }
 
   serialize(): string {

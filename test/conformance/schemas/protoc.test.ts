@@ -2,10 +2,13 @@
 
 import { builtIn } from '@samsa/proto/schema/protobuf/built-in'
 import { expect, it } from 'vitest'
+import { Random } from '../../simulation/shared/random.ts'
 import { run } from '../../support/conformance/processes.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { pythonPath } from '../../support/conformance/target.ts'
+import { freshSeed } from '../../support/fresh-seed.ts'
 import { parseProto, protoImports, protoSamples } from '../../support/protobuf-samples.ts'
+import { declaredIndexes, randomProto } from '../../support/schemas/protobuf.ts'
 
 /** Prints protoc's descriptor of the text, and all descriptors with their options decoded. */
 const script = `
@@ -39,6 +42,32 @@ print(json.dumps({"base64": base64.b64encode(theirs).decode(), "theirs": shown(t
     "ours": shown(base64.b64decode(given["serialized"])),
     "printed": shown(compiled(given["printed"])[-1])}))`
 
+/** For each text: protoc's descriptor, and the indexes of its messages by their names. */
+const indexesScript = `
+import base64, json, pathlib, sys, tempfile
+from grpc_tools import protoc
+from google.protobuf import descriptor_pb2
+
+def indexes(messages, path):
+    for at, one in enumerate(messages):
+        if not one.options.map_entry: yield one.name, path + [at]
+        yield from indexes(one.nested_type, path + [at])
+
+def compiled(text, folder):
+    pathlib.Path(folder, "default").write_text(text)
+    assert protoc.main(["", f"-I{folder}", f"-o{folder}/out", "default"]) == 0, text
+    [file] = descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(folder, "out").read_bytes()).file
+    return {"base64": base64.b64encode(file.SerializeToString()).decode(),
+        "indexes": dict(indexes(file.message_type, []))}
+
+with tempfile.TemporaryDirectory() as folder:
+    print(json.dumps([compiled(text, folder) for text in json.load(sys.stdin)]))`
+
+async function compiled(texts: string[]): Promise<{ base64: string; indexes: object }[]> {
+  const { stdout } = await run(pythonPath, ['-c', indexesScript], { input: JSON.stringify(texts) })
+  return JSON.parse(stdout.toString())
+}
+
 conformanceSuite('protoc', ['python'], () => {
   it.each(Object.entries(protoSamples))('makes the same of %s', async (_, text) => {
     const schema = parseProto(text)
@@ -53,6 +82,28 @@ conformanceSuite('protoc', ['python'], () => {
     const { base64, theirs, ours, printed } = JSON.parse(stdout.toString())
     expect(ours).toEqual(theirs)
     expect(printed).toEqual(theirs)
-    expect(parseProto(base64).normalize()).toBe(given.normalized)
+    expect(parseProto(base64).meaning()).toBe(schema.meaning())
+  })
+
+  it('finds each message of generated files at the same indexes in what is printed', async () => {
+    const random = new Random(freshSeed)
+    const texts = Array.from({ length: 200 }, () => randomProto(random))
+    const originals = await compiled(texts)
+    const cases = originals.flatMap((original, at) =>
+      [texts[at] ?? '', original.base64].flatMap((given) => {
+        const schema = parseProto(given)
+        return [schema.print(), schema.normalize()].map((text) => ({ original, given, text }))
+      }),
+    )
+    const printed = await compiled(cases.map(({ text }) => text))
+    for (const [at, { original, given, text }] of cases.entries()) {
+      const what = `seed ${freshSeed}: ${given}\n${text}`
+      expect(printed[at]?.indexes, what).toMatchObject(original.indexes)
+      if (given !== original.base64)
+        expect(declaredIndexes(text), what).toEqual(declaredIndexes(given))
+      // Java's deserializer knows no groups.
+      else if (!text.includes('group'))
+        expect(declaredIndexes(text), what).toMatchObject(original.indexes)
+    }
   })
 })

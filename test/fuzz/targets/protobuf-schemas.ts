@@ -64,6 +64,7 @@ function readSchema(text: string): void {
   const isStable =
     parseProto(schema.print()).print() === schema.print() &&
     parseProto(schema.normalize()).normalize() === schema.normalize() &&
+    parseProto(schema.normalize()).indexes().counted === schema.indexes().counted &&
     parseProto(schema.serialize()).incompatibilities(schema).length === 0
   if (!isStable) throw new BrokenPromiseError('the schema changes when it is printed and read')
 }

@@ -4,11 +4,11 @@ import { builtIn } from '@samsa/proto/schema/protobuf/built-in'
 import { expect, it } from 'vitest'
 import { parseProto, proto3, protoSamples } from '../../../../support/protobuf-samples.ts'
 
-it.each(Object.entries(protoSamples))('has one normal form for all forms of %s', (_, text) => {
+it.each(Object.entries(protoSamples))('has one meaning for all forms of %s', (_, text) => {
   const schema = parseProto(text)
   const windows = `\uFEFF${text.replaceAll('\n', '\r\n')}`
   for (const form of [windows, schema.print(), schema.normalize(), schema.serialize()]) {
-    expect(parseProto(form).normalize()).toBe(schema.normalize())
+    expect(parseProto(form).meaning()).toBe(schema.meaning())
   }
   expect(parseProto(schema.print()).print()).toBe(schema.print())
   expect(parseProto(schema.print()).serialize()).toBe(schema.serialize())
@@ -40,7 +40,7 @@ it('takes a map that is spelled out as its entry, as older Java clients send it'
   const spelled = proto3(`message A { repeated .A.MEntry m = 1;
     message MEntry { option map_entry = true; string key = 1; B value = 2; } message B {} }`)
   const usual = proto3('message A { message B {} map<string, B> m = 1 [json_name = "m"]; }')
-  expect(spelled.normalize()).toBe(usual.normalize())
+  expect(spelled.meaning()).toBe(usual.meaning())
 })
 
 it("keeps Confluent's options in a descriptor, also without their import", () => {
