@@ -34,7 +34,7 @@ type Decide = (state: State) => Promise<Decision>
 export class Leader {
   readonly #options: LeaderOptions
   readonly #ownership: Ownership
-  readonly #hashes: Basis['hashes'] = new WeakMap()
+  readonly #parsed = { identities: new WeakMap(), restoredTexts: new WeakMap() }
   readonly #writes = new FairTasks(1)
   readonly #requestCounts = new Map<string, number>()
   store: Store | null = null
@@ -52,7 +52,7 @@ export class Leader {
     const authorizer = this.#options.authorizer()
     const watched = audit.asksFor('allowed') ? 'all' : 'denied'
     const rights = authorizer && caller && new CallerRights(authorizer, caller, watched)
-    const basis = { rights, principal, threads, bytesMax, hashes: this.#hashes }
+    const basis = { rights, principal, threads, bytesMax, ...this.#parsed }
     try {
       if (this.#count(principal, 1) > requestsPerUserMax) {
         refuse('noLeader', 'The registry is busy with other requests of this user.')

@@ -34,7 +34,8 @@ export function foreignVersion(subject: string, version: number, fields: object)
 export class RegistryDriver implements Basis {
   readonly principal = ''
   readonly threads = inlineThreads()
-  readonly hashes = new WeakMap()
+  readonly identities = new WeakMap()
+  readonly restoredTexts = new WeakMap()
   readonly isMirror = false
   rights: Basis['rights'] = null
   bytesMax = 2 ** 30

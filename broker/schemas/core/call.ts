@@ -6,6 +6,7 @@ import { qualified, referencesMax, type SubjectVersion } from '@samsa/proto/sche
 import { refuse } from '../errors.ts'
 import type { AnswerOf, OperationName, RequestOf, Schema, Shown, Version } from '../terms.ts'
 import type { SchemaThreads } from '../thread/schema-threads.ts'
+import type { Identity } from '../thread/tasks.ts'
 import type { Change } from './records.ts'
 import type { SubjectRights } from './rights.ts'
 import type { State } from './state.ts'
@@ -14,9 +15,10 @@ export interface Call {
   readonly state: State
   readonly rights: SubjectRights
   readonly principal: string
-  readonly threads: Pick<SchemaThreads, 'forms' | 'serialize' | 'incompatibilities'>
-  /** The hashes of stored versions in normalized form; empty for one that cannot be parsed. */
-  readonly hashes: WeakMap<Version, string>
+  readonly threads: Pick<SchemaThreads, 'forms' | 'spell' | 'serialize' | 'incompatibilities'>
+  /** The memory of stored.ts. */
+  readonly identities: WeakMap<Version, Identity | null>
+  readonly restoredTexts: WeakMap<Version, string | null>
   readonly isMirror: boolean
   readonly changes: Change[]
 }
@@ -100,32 +102,4 @@ export function sourceOf({ state }: Call, root: Schema & { readonly subject: str
 export function refuseReference({ subject, version }: SubjectVersion): never {
   const what = `version ${version} of subject '${subject}'`
   refuse('invalidSchema', `Invalid schema: it refers to ${what}. Register that first.`)
-}
-
-/** Only the fields that clients know. */
-export function described(stored: Version): Version {
-  const { subject, version, id, guid, references, metadata, ruleSet, schema, deleted } = stored
-  return {
-    subject,
-    version,
-    id,
-    guid,
-    ...(typeOf(stored) !== 'AVRO' && { schemaType: stored.schemaType }),
-    ...(references?.length && { references }),
-    ...(metadata && { metadata }),
-    ...(ruleSet && { ruleSet }),
-    schema,
-    ...(deleted && { deleted }),
-  }
-}
-
-/** As in Confluent's registry, the formats of one type of schema mean nothing to the others. */
-export async function formatted(call: Call, stored: Version, format?: string): Promise<Version> {
-  const asked = `${typeOf(stored)} ${format}`
-  if (asked === 'PROTOBUF ignore_extensions') {
-    refuse('invalidSchema', `format=${format} is not supported: leave it out.`)
-  }
-  if (asked !== 'PROTOBUF serialized' && asked !== 'AVRO resolved') return described(stored)
-  const schema = await call.threads.serialize(call.principal, sourceOf(call, stored))
-  return { ...described(stored), schema }
 }

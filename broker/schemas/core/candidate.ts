@@ -1,19 +1,30 @@
 // A schema that a request brings, and how it compares with stored versions. Stored texts are
 // compared in their parsed forms, since another registry or release may have printed them.
 
-import { hash } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import { incompatibilitiesMax } from '@samsa/proto/schema/limits'
-import { SchemaError } from '@samsa/proto/schema/schema-error'
+import { hasLostIndexes } from '@samsa/proto/schema/schema'
 import { qualified, type Reference, referencesMax } from '@samsa/proto/schema/subjects'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
-import { RegistryError, refuse } from '../errors.ts'
+import { refuse } from '../errors.ts'
 import type { Offer, Schema, Version } from '../terms.ts'
 import type { Results } from '../thread/tasks.ts'
-import { type Call, latest, refuseReference, shown, sourceOf, typeOf } from './call.ts'
+import { type Call, latest, referrersOf, refuseReference, shown, sourceOf, typeOf } from './call.ts'
 import { type Contract, contractFor, contractText } from './contracts.ts'
+import { isOfTopic } from './rights.ts'
 import { configOf } from './settings.ts'
+import { allRestored, identityOf, isInvalid } from './stored.ts'
 
-type Placed = Schema & { readonly subject: string }
+export type Placed = Schema & { readonly subject: string }
+
+/** A version that is the candidate, but for the indexes of Protobuf's messages. */
+interface Relative {
+  readonly version: Version
+  /** Java's deserializer finds each message that can only be a record. */
+  readonly isUsable: boolean
+  /** The version was printed from the candidate, and has lost indexes by that. */
+  readonly isDamaged: boolean
+}
 
 export class Candidate {
   /** The subject's versions that are not deleted. */
@@ -24,6 +35,8 @@ export class Candidate {
   /** What a version must have to be the same; a part that is left out matches any. */
   readonly #asked: Contract
   readonly #normalizes: boolean
+  /** Java's serializer skips declared entries of maps in its indexes if it asks to normalize. */
+  readonly #folds: boolean
   #forms: Promise<Results['forms']> | null = null
 
   /** An imported schema inherits nothing from earlier versions or the config. */
@@ -35,6 +48,7 @@ export class Candidate {
     const base = given.schema || !(given.metadata ?? given.ruleSet) ? given : last
     if (!base?.schema) refuse('invalidSchema', 'Empty schema: send its text as "schema".')
     this.#normalizes = normalize === true || (!isImport && this.#config.normalize === true)
+    this.#folds = normalize === true && base.schema.includes('map_entry')
     this.#asked = isImport
       ? { metadata: given.metadata ?? {}, ruleSet: given.ruleSet ?? {} }
       : given
@@ -59,20 +73,37 @@ export class Candidate {
     return { ...this.#schema, schema: this.#normalizes ? normalized : printed }
   }
 
-  /** The last of the versions that is this schema. */
+  /** The last of the versions that is this schema, with the same indexes of messages. */
   async findIn(versions: readonly Version[]): Promise<Version | undefined> {
-    const schema = this.#schema
-    const similar = await inTimeSlices(this.#similarIn([...versions]))
-    const verbatim = similar.findLast((one) => one.schema === schema.schema)
-    if (verbatim !== undefined) return verbatim
-    const forms = await this.#parse()
-    const printed = similar.findLast((one) => one.schema === forms.printed)
-    if (printed !== undefined) return printed
+    const similar = await this.#similar(versions)
+    const verbatim = similar.findLast((one) => one.schema === this.#schema.schema)
+    if (verbatim !== undefined && !this.#folds) return verbatim
+    const { printed, meaning, indexes } = await this.#parse()
+    const reprinted = similar.findLast((one) => one.schema === printed)
+    if (reprinted !== undefined) return reprinted
     // Also without `normalize`: Karapace has sorted the keys of what it stored, and a descriptor
     // has the full names of types, which the text of the same file need not.
-    const wanted = hashOf(forms.normalized)
-    for (const one of similar.toReversed()) if ((await this.#hashOf(one)) === wanted) return one
+    for (const one of similar.toReversed()) {
+      const other = await identityOf(this.#call, one)
+      if (other?.meaning === meaning && isDeepStrictEqual(other.indexes, indexes)) return one
+    }
     return undefined
+  }
+
+  /** For when `findIn` has found none. The last comes first. */
+  async relativesIn(versions: readonly Version[]): Promise<Relative[]> {
+    const { meaning, indexes } = await this.#parse()
+    const relatives: Relative[] = []
+    for (const version of indexes ? (await this.#similar(versions)).toReversed() : []) {
+      const other = await identityOf(this.#call, version)
+      if (other?.meaning !== meaning) continue
+      // The messages of an imported file are the types of other files' fields.
+      const isUsable =
+        other.indexes?.standalone === indexes?.standalone ||
+        (!isOfTopic(version.subject) && referrersOf(this.#call, version).length > 0)
+      relatives.push({ version, isUsable, isDamaged: hasLostIndexes(other.indexes, indexes) })
+    }
+    return relatives
   }
 
   /** Without `versions`: against those that the subject's config names. */
@@ -112,6 +143,10 @@ export class Candidate {
     return compatibilityLevel.endsWith('_TRANSITIVE') ? group : group.slice(-1)
   }
 
+  async #similar(versions: readonly Version[]): Promise<Version[]> {
+    return allRestored(this.#call, await inTimeSlices(this.#similarIn([...versions])))
+  }
+
   /** Those that differ at most in their text. */
   *#similarIn(versions: readonly Version[]) {
     const outline = outlineOf(this.#schema)
@@ -131,22 +166,9 @@ export class Candidate {
 
   #parse(): Promise<Results['forms']> {
     const call = this.#call
-    this.#forms ??= call.threads.forms(call.principal, sourceOf(call, this.#schema))
+    const options = { folds: this.#folds }
+    this.#forms ??= call.threads.forms(call.principal, sourceOf(call, this.#schema), options)
     return this.#forms
-  }
-
-  async #hashOf(stored: Version): Promise<string> {
-    const { hashes, threads, principal } = this.#call
-    let known = hashes.get(stored)
-    if (known !== undefined) return known
-    try {
-      known = hashOf((await threads.forms(principal, sourceOf(this.#call, stored))).normalized)
-    } catch (error) {
-      if (!isInvalid(error)) throw error
-      known = ''
-    }
-    hashes.set(stored, known)
-    return known
   }
 }
 
@@ -166,12 +188,4 @@ function outlineOf(schema: Placed): string {
     JSON.stringify([name, qualified(subject, schema.subject), version]),
   )
   return typeOf(schema) + references.sort().join()
-}
-
-function hashOf(text: string): string {
-  return hash('sha256', text, 'base64')
-}
-
-function isInvalid(error: unknown): error is Error {
-  return error instanceof SchemaError || error instanceof RegistryError
 }

@@ -1,12 +1,18 @@
 // Metadata and rules: how a new version gets them, and their part in a schema's identity. Pure.
 
-import { createHash } from 'node:crypto'
-import { guidOf } from '@samsa/proto/schema/framed'
 import { refuse } from '../errors.ts'
 import { contractCharsMax } from '../limits.ts'
 import type { Config, Schema } from '../terms.ts'
 
 export type Contract = Pick<Schema, 'metadata' | 'ruleSet'>
+
+const onRecords = ['WRITE', 'READ', 'WRITEREAD']
+/** The lists of a rule set in Confluent's order, with the modes that their rules can have. */
+export const ruleLists = {
+  migrationRules: ['UPGRADE', 'DOWNGRADE', 'UPDOWN'],
+  domainRules: onRecords,
+  encodingRules: onRecords,
+}
 
 /** What a request leaves out is inherited. The config's defaults and overrides go around it. */
 export function contractFor(given: Contract, latest: Contract | undefined, config: Config) {
@@ -55,14 +61,4 @@ export function contractText({ metadata, ruleSet }: Contract): string {
     const fields = Object.entries(value).filter(([, one]) => one !== null && one !== false)
     return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)))
   })
-}
-
-export function guidFor(schema: Schema): string {
-  const hash = createHash('md5').update(schema.schema)
-  for (const { name, subject, version } of schema.references ?? []) {
-    const number = Buffer.alloc(4)
-    number.writeInt32BE(version)
-    hash.update(name).update(subject).update(number)
-  }
-  return guidOf(hash.update(contractText(schema)).digest())
 }

@@ -5,11 +5,10 @@ import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { refuse } from '../errors.ts'
 import { listCharsMax } from '../limits.ts'
 import type { Page, RequestOf, Version } from '../terms.ts'
+import { described, formatted } from './answers.ts'
 import {
   type Call,
-  described,
   existingVersions,
-  formatted,
   type Handlers,
   readableSubject,
   referrersOf,
@@ -19,6 +18,7 @@ import {
   versionAmong,
 } from './call.ts'
 import { anyPrefix, bareName, contextOf } from './names.ts'
+import { allRestored } from './stored.ts'
 
 type Named = Partial<RequestOf<'getById'> & RequestOf<'getByGuid'>>
 
@@ -60,7 +60,7 @@ export const reads = {
 
   async listSchemas(call, request) {
     const versions = await inTimeSlices(listed(call, request))
-    return inTimeSlices(describedAll(pageOf(versions, request)))
+    return inTimeSlices(describedAll(await allRestored(call, pageOf(versions, request))))
   },
 
   listVersions(call, request) {

@@ -4,11 +4,10 @@ import { prefixOf, qualified } from '@samsa/proto/schema/subjects'
 import { refuse } from '../errors.ts'
 import { numberMax } from '../limits.ts'
 import type { Offer, Version } from '../terms.ts'
+import { described, formatted } from './answers.ts'
 import {
   type Call,
-  described,
   existingVersions,
-  formatted,
   type Handlers,
   latest,
   readableSubject,
@@ -17,8 +16,9 @@ import {
   typeOf,
   versionAmong,
 } from './call.ts'
-import { Candidate } from './candidate.ts'
-import { guidFor } from './contracts.ts'
+import { Candidate, type Placed } from './candidate.ts'
+import { contractText } from './contracts.ts'
+import { distinctGuidFor, guidFor } from './guids.ts'
 import { bareName, checkName, contextOf } from './names.ts'
 import { contextRecord, versionRecord } from './records.ts'
 import { demandWritable, modeOf } from './settings.ts'
@@ -38,7 +38,8 @@ export const registrations = {
   async lookUp(call, request) {
     const subject = readableSubject(call, request.subject)
     const versions = existingVersions(call, subject, request)
-    const found = await new Candidate(call, { ...request, subject }).findIn(versions)
+    const candidate = new Candidate(call, { ...request, subject })
+    const found = (await candidate.findIn(versions)) ?? (await usable(candidate, versions))
     return formatted(call, found ?? refuse('schemaNotFound', 'Schema not found'), request.format)
   },
 
@@ -59,13 +60,34 @@ function fits(given: number | undefined, actual: number): boolean {
   return given === undefined || given <= 0 || given === actual
 }
 
+/**
+ * A descriptor has other indexes than the text of the same file, if a message follows a map. That
+ * does no harm to a client that cannot add a version, as long as its records are not such messages.
+ */
+async function usable(candidate: Candidate, versions: readonly Version[]) {
+  const relatives = await candidate.relativesIn(versions)
+  const found = relatives.find(({ isUsable }) => isUsable)
+  const [other] = relatives
+  if (found !== undefined || other === undefined) return found?.version
+  const why = `version ${other.version.version} gives nested messages other indexes`
+  const fix = 'Register this form too, or declare the nested messages before the map fields.'
+  refuse('schemaNotFound', `Schema not found: ${why}, so records would be misread. ${fix}`)
+}
+
 async function registered(call: Call, offer: Offer): Promise<Version> {
   const { state } = call
   const { subject, schema: given } = offer
   const candidate = new Candidate(call, offer)
-  const known = await candidate.findIn(
-    candidate.live.filter(({ id, version }) => fits(given.id, id) && fits(given.version, version)),
+  const named = candidate.live.filter(
+    (one) => fits(given.id, one.id) && fits(given.version, one.version),
   )
+  let known = await candidate.findIn(named)
+  if (
+    known === undefined &&
+    !(call.rights.mayWrite(subject) && modeOf(call, subject) === 'READWRITE')
+  ) {
+    known = (await candidate.relativesIn(named)).find(({ isUsable }) => isUsable)?.version
+  }
   if (known !== undefined) return known
   demandWritable(call, subject)
   if (modeOf(call, subject) === 'IMPORT') {
@@ -87,17 +109,22 @@ async function registered(call: Call, offer: Offer): Promise<Version> {
     const what = 'Schema being registered is incompatible with an earlier schema'
     refuse('incompatible', `${what} for subject "${subject}": ${messages.join('; ')}`)
   }
-  const [guid, prefix] = [guidFor(schema), prefixOf(subject)]
-  const isSame = (one: Version) => one.schema === schema.schema && typeOf(one) === typeOf(schema)
-  const twin = state.withGuid(guid).find((one) => prefixOf(one.subject) === prefix)
+  return add(call, { ...schema, version, ...identifiersFor(call, schema) })
+}
+
+/** Equal schemas have one guid, and within a context one id. */
+function identifiersFor({ state }: Call, schema: Placed): { id: number; guid: string } {
+  const [prefix, contract] = [prefixOf(schema.subject), contractText(schema)]
+  const [usual, distinct] = [guidFor(schema), distinctGuidFor(schema)]
+  const hasText = (one: Version) => one.schema === schema.schema && typeOf(one) === typeOf(schema)
+  const isSame = (one: Version) => hasText(one) && contractText(one) === contract
+  const twin = state
+    .withGuid(distinct)
+    .find((one) => prefixOf(one.subject) === prefix && isSame(one))
   // A faulty registry may have given that id to another schema, too.
-  const isShared = twin !== undefined && state.withId(prefix, twin.id).every(isSame)
-  return add(call, {
-    ...schema,
-    version,
-    guid,
-    id: isShared ? twin.id : state.highestId(prefix) + 1,
-  })
+  if (twin && state.withId(prefix, twin.id).every(hasText)) return { id: twin.id, guid: twin.guid }
+  const guid = state.withGuid(usual).every(isSame) ? usual : distinct
+  return { id: state.highestId(prefix) + 1, guid }
 }
 
 async function imported(call: Call, offer: Offer): Promise<Version> {
@@ -106,13 +133,22 @@ async function imported(call: Call, offer: Offer): Promise<Version> {
   const { id = 0, version: wanted = 0 } = given
   call.rights.demandCluster()
   const candidate = new Candidate(call, offer, true)
-  const holders = state.withId(prefixOf(subject), id)
-  const twin = await candidate.findIn(holders)
+  let holders = state.withId(prefixOf(subject), id)
+  let twin = await candidate.findIn(holders)
+  const [relative] = twin || holders.length === 0 ? [] : await candidate.relativesIn(holders)
+  if (relative?.isDamaged) {
+    const { schema } = await candidate.printed()
+    const damaged = relative.version.schema
+    holders = holders.map((one) =>
+      one.schema === damaged ? rewrite(call, { ...one, schema }) : one,
+    )
+    twin = { ...relative.version, schema }
+  }
   if (twin === undefined && holders.length > 0) {
     refuse('notPermitted', `Id ${id} belongs to another schema: import into another context.`)
   }
   const known = holders.findLast((one) => one.subject === subject && fits(wanted, one.version))
-  if (known !== undefined) return known.deleted ? add(call, known) : known
+  if (known !== undefined) return known.deleted && !relative ? add(call, known) : known
   const version = wanted > 0 ? wanted : nextVersion(call, subject)
   if (state.isTaken({ subject, version })) {
     const what = `Version ${version} of subject '${subject}'`
@@ -125,6 +161,12 @@ async function imported(call: Call, offer: Offer): Promise<Version> {
     refuse('invalidSchema', 'The guid must be a UUID.')
   }
   return add(call, { ...schema, version, id, guid })
+}
+
+function rewrite({ rights, changes }: Call, version: Version): Version {
+  rights.demand('WRITE', version.subject)
+  changes.push(versionRecord(version, version))
+  return version
 }
 
 function nextVersion({ state }: Call, subject: string): number {

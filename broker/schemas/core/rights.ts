@@ -10,6 +10,10 @@ import type { State } from './state.ts'
 /** Confluent's TopicNameStrategy and TopicRecordNameStrategy. */
 const ofTopic = /^([\w.-]{1,249})-(?:key|value|(?:\w+\.)*[A-Z]\w*)$/
 
+export function isOfTopic(subject: string): boolean {
+  return ofTopic.test(bareName(subject))
+}
+
 function resourceOf(subject: string): string {
   return ofTopic.exec(bareName(subject))?.[1] ?? `/subject/${subject}`
 }
@@ -26,6 +30,10 @@ export class SubjectRights {
 
   mayRead(subject: string): boolean {
     return this.#has('DESCRIBE', subject) || this.reaches('DESCRIBE', subject)
+  }
+
+  mayWrite(subject: string): boolean {
+    return this.#has('WRITE', subject)
   }
 
   /** Whether the caller has the right to some subject that needs this one, also through others. */

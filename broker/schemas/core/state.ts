@@ -4,7 +4,7 @@
 import { prefixOf, qualified, type SubjectVersion } from '@samsa/proto/schema/subjects'
 import { numberMax, recordOverheadBytes, skippedIds, valueOverheadBytes } from '../limits.ts'
 import type { Config, Version } from '../terms.ts'
-import { guidFor } from './contracts.ts'
+import { guidsOf, recordedGuid } from './guids.ts'
 import { contextOf } from './names.ts'
 import {
   type Change,
@@ -63,8 +63,11 @@ export class State {
     return this.#byId.get(prefix + id) ?? []
   }
 
-  withGuid(guid: string): readonly Version[] {
-    return this.#byGuid.get(guid.toLowerCase()) ?? []
+  /** Those that are served with this guid come before those that also answer to it. */
+  withGuid(given: string): readonly Version[] {
+    const guid = given.toLowerCase()
+    const all = this.#byGuid.get(guid) ?? []
+    return all.toSorted((a, b) => Number(b.guid === guid) - Number(a.guid === guid))
   }
 
   referrersOf(subject: string): readonly Version[] {
@@ -177,7 +180,7 @@ export class State {
     if (value === null) return true
     if (isInt32(value.id)) this.#sawId(place.subject, value.id)
     if (!isVersion(value)) return false
-    const guid = typeof value.guid === 'string' ? value.guid : guidFor(value)
+    const guid = recordedGuid(value)
     const stored = Object.assign(value, place, { guid, deleted: value.deleted === true })
     for (const [index, key] of this.#entriesOf(stored)) {
       const list = index.get(key)
@@ -202,12 +205,13 @@ export class State {
     this.versionCount--
   }
 
-  #entriesOf({ subject, id, guid, references = [] }: Version): (readonly [Index, string])[] {
+  #entriesOf(version: Version): (readonly [Index, string])[] {
+    const { subject, id, references = [] } = version
     const referenced = new Set(references.map((one) => qualified(one.subject, subject)))
     return [
       [this.#bySubject, subject],
       [this.#byId, prefixOf(subject) + id],
-      [this.#byGuid, guid],
+      ...Array.from(guidsOf(version), (guid) => [this.#byGuid, guid] as const),
       ...Array.from(referenced, (name) => [this.#byReferencedSubject, name] as const),
     ]
   }

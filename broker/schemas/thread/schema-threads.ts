@@ -35,8 +35,14 @@ export class SchemaThreads {
     this.#slow = makeThread(slowCpuMsMax)
   }
 
-  forms(client: string, schema: Schema): Promise<Results['forms']> {
-    return this.#inTurn(client, () => ({ kind: 'forms', schema: bounded(schema) }))
+  /** With `folds`, the entries of Protobuf's maps give up their indexes. */
+  forms(client: string, schema: Schema, { folds = false } = {}): Promise<Results['forms']> {
+    return this.#inTurn(client, () => ({ kind: 'forms', schema: bounded(schema), folds }))
+  }
+
+  /** Protobuf with the entries of its maps declared. */
+  spell(client: string, schema: Schema): Promise<string> {
+    return this.#inTurn(client, () => ({ kind: 'spell', schema: bounded(schema) }))
   }
 
   /** For `format=serialized`; formats without that form keep their text. */

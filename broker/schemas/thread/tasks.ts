@@ -1,13 +1,15 @@
 // The work of a schema thread, with its requests and answers. Owns the cache of parsed schemas.
 
+import { hash } from 'node:crypto'
 import { parseSchema } from '@samsa/proto/schema/parse'
-import type { ParsedSchema, Schema } from '@samsa/proto/schema/schema'
+import type { MessageIndexes, ParsedSchema, Schema } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { assertNever } from '../../runtime/assert.ts'
 import { cachedCharsMax, cachedSchemasMax, jsonRecordBytesMax } from './limits.ts'
 
 export type Task = { readonly schema: Schema } & (
-  | { readonly kind: 'forms' }
+  | { readonly kind: 'forms'; readonly folds: boolean }
+  | { readonly kind: 'spell' }
   | { readonly kind: 'serialize' }
   | { readonly kind: 'compare'; readonly writer: Schema; readonly isLenient: boolean }
   | ({ readonly kind: 'check' } & Payloads)
@@ -20,8 +22,15 @@ interface Payloads {
   readonly decodes: boolean
 }
 
+export interface Identity {
+  /** A hash, equal for all texts of one schema. */
+  readonly meaning: string
+  readonly indexes?: MessageIndexes | undefined
+}
+
 export interface Results {
-  readonly forms: { readonly printed: string; readonly normalized: string }
+  readonly forms: { readonly printed: string; readonly normalized: string } & Identity
+  readonly spell: string
   readonly serialize: string
   readonly compare: string[]
   readonly check: {
@@ -50,8 +59,12 @@ export class Tasks {
   async #run(task: Task): Promise<Results[Task['kind']]> {
     const schema = await this.#parsed(task.schema)
     switch (task.kind) {
-      case 'forms':
-        return { printed: schema.print(), normalized: schema.normalize() }
+      case 'forms': {
+        const text = task.folds ? schema.folded?.() : undefined
+        return formsOf(text ? await this.#parsed({ ...task.schema, text }) : schema)
+      }
+      case 'spell':
+        return schema.spelled?.() ?? task.schema.text
       case 'serialize':
         return schema.serialize?.() ?? task.schema.text
       case 'compare':
@@ -77,6 +90,12 @@ export class Tasks {
     this.#cache.set(key, parsed)
     return parsed
   }
+}
+
+function formsOf(schema: ParsedSchema): Results['forms'] {
+  const normalized = schema.normalize()
+  const meaning = hash('sha256', schema.meaning?.() ?? normalized, 'base64')
+  return { printed: schema.print(), normalized, meaning, indexes: schema.indexes?.() }
 }
 
 function checkAll(schema: ParsedSchema, task: Task & Payloads): Results['check'] {
