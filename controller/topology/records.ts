@@ -2,7 +2,7 @@
 // once samsa.queue.version is finalized.
 
 import { message } from '@samsa/proto/wire/message'
-import { boolean, bytes, field, int32, string, uuid } from '@samsa/proto/wire/types'
+import { boolean, bytes, field, int32, int64, string, tagged, uuid } from '@samsa/proto/wire/types'
 
 const versions = { versions: '0', flexible: '0+' } as const
 
@@ -57,7 +57,14 @@ const binding = message(
 
 const policy = message(
   { name: 'PolicyRecord', ...versions },
-  { ...common, pattern: string, applyTo: string, priority: int32 },
+  {
+    ...common,
+    pattern: string,
+    applyTo: string,
+    priority: int32,
+    /** Its message-ttl holds for later records. Nodes that do not know the tag skip it. */
+    ttlSinceMs: tagged(0, int64),
+  },
 )
 
 const passwordHash = message(

@@ -87,7 +87,12 @@ export const planPolicy: Planner = ({ call: { actor, messaging }, name, fields, 
     if (isSame) return { create: null, remarks }
     throw new ApiError(400, 'a different policy has this name')
   }
-  const policy = { ...wanted, vhost: actor.vhost, matches: matcherOf(wanted.pattern) }
+  const policy = {
+    ...wanted,
+    vhost: actor.vhost,
+    matches: matcherOf(wanted.pattern),
+    ttlSinceMs: 0,
+  }
   const others = catalog.queues(actor.vhost).filter((queue) => !accepted('queue').has(queue.name))
   const other = others.find((queue) => winnerFor(queue, [policy], queue.policy) === policy)
   if (other) remarks.push(`it also applies to queues that are not in the file, as '${other.name}'`)

@@ -18,7 +18,14 @@ import { Delays, type DelaysOptions, delayMsOf } from './delays.ts'
 import { budgetExcessMax, partialLettersMs } from './limits.ts'
 import type { Publishing, PublishWaiter } from './publishing.ts'
 import { routingKeysOf } from './routing-keys.ts'
-import { copyOf, type Routed, sizeOf, storedMessage, storedRecord } from './stored.ts'
+import {
+  copyOf,
+  headersWithTtl,
+  type Routed,
+  sizeOf,
+  storedMessage,
+  storedRecord,
+} from './stored.ts'
 import { deadLetterOf } from './x-death.ts'
 
 export interface PublisherOptions extends DelaysOptions {
@@ -188,7 +195,10 @@ export class Publisher implements Publishing {
   #put(queue: Queue, routingKey: string, given: MessageRecord, onDone: OnAppended): void {
     const { push, producer, controller, clock } = this.#options
     const key = queue.isAdopted ? bytesOfText(routingKey) : null
-    const record = { key, value: given.value, headers: given.headers, timestampMs: clock.nowMs() }
+    // A message keeps a policy's time to live if that changes. An adopted topic has other readers.
+    const { ttlMs, earlierTtl } = queue.settings
+    const headers = earlierTtl && !queue.isAdopted ? headersWithTtl(given, ttlMs) : given.headers
+    const record = { key, value: given.value, headers, timestampMs: clock.nowMs() }
     if (queue.store.kind === 'memory') return push.put(queue.id, record, onDone)
     const { topicId } = queue.store
     const topic = key && controller.image().topicsById.get(topicId)

@@ -11,6 +11,8 @@ import {
   type RecordPlace,
   recordToMessage,
 } from '@samsa/proto/amqp/records'
+import { textHeader } from '@samsa/proto/record/delay'
+import { ttlHeader } from '@samsa/proto/record/queue-headers'
 import { copyOverheadBytes } from './limits.ts'
 import { keysIn } from './routing-keys.ts'
 
@@ -40,6 +42,13 @@ export function storedMessage(record: MessageRecord, place: RecordPlace): Routed
 
 export function headerText({ headers }: MessageRecord, name: string): string {
   return headers.find(({ key }) => key === name)?.value?.toString() ?? ''
+}
+
+/** The record's headers, with a time to live of at most `ttlMs`. */
+export function headersWithTtl(record: MessageRecord, ttlMs: number): MessageRecord['headers'] {
+  const own = headerText(record, ttlHeader)
+  if (own !== '' && Number(own) <= ttlMs) return record.headers
+  return [...record.headers.filter(({ key }) => key !== ttlHeader), textHeader(ttlHeader, ttlMs)]
 }
 
 /** Null removes it. */

@@ -21,7 +21,7 @@ import {
 } from './effective.ts'
 import { clusterBytesMax, perVhostMax, vhostBytesMax, vhostsMax } from './limits.ts'
 import type { Binding, Exchange, Policy, Queue } from './model.ts'
-import { winnerFor } from './policies.ts'
+import { winnerFor, winnersAfter } from './policies.ts'
 
 export interface QueueFollower {
   /** It is new, or has another policy. */
@@ -225,14 +225,11 @@ export class Catalog {
     for (const follower of this.#followers) follower.set(queue)
   }
 
-  /** Only those that had the changed policy are matched against all. */
   #reconsider(scope: Scope, name: string): void {
-    const all = [...scope.policy.values()]
-    const changed = all.filter((policy) => policy.name === name)
+    const winnerOf = winnersAfter(name, [...scope.policy.values()])
     for (const target of [...scope.exchange.values(), ...scope.queue.values()]) {
-      const { policy: had } = target
-      const policy = had?.name === name ? winnerFor(target, all) : winnerFor(target, changed, had)
-      if (policy !== had) this.#put(scope, target, policy)
+      const policy = winnerOf(target)
+      if (policy !== target.policy) this.#put(scope, target, policy)
     }
   }
 }

@@ -106,13 +106,17 @@ export function queueUnder(
   const returnsMax = queue.type === 'quorum' ? quorumDeliveryLimit : Infinity
   const takesRefused = overflow === 'reject-publish-dlx'
   const routingKey = text('dead-letter-routing-key')
+  const ttlMs = limit('message-ttl') ?? Infinity
+  const ownTtlMs = integerOf(queue.arguments.get('x-message-ttl')) ?? Infinity
+  const earlier = { untilMs: policy?.ttlSinceMs ?? 0, ttlMs: ownTtlMs }
   return {
     ...queue,
     policy,
     deadLetters: exchange === null ? null : { exchange, routingKey, takesRefused },
     consumerTimeoutMs: limit('consumer-timeout'),
     settings: {
-      ttlMs: limit('message-ttl') ?? Infinity,
+      ttlMs,
+      earlierTtl: ttlMs < ownTtlMs ? earlier : undefined,
       expiresMs: limit('expires') ?? Infinity,
       isAutoDelete: queue.isAutoDelete,
       isSingleActive: given('single-active-consumer')[0]?.value === true,
@@ -134,7 +138,8 @@ export function bindingOf(record: RecordOf<'binding'>): Binding {
 }
 
 export function policyOf(record: RecordOf<'policy'>): Policy {
-  const { vhost, name, pattern, applyTo, priority } = record
+  const { vhost, name, pattern, applyTo, priority, ttlSinceMs } = record
   const definition = decodeTable(record.arguments)
-  return { vhost, name, pattern, applyTo, priority, definition, matches: matcherOf(pattern) }
+  const matches = matcherOf(pattern)
+  return { vhost, name, pattern, applyTo, priority, definition, matches, ttlSinceMs }
 }

@@ -90,4 +90,6 @@ export interface PolicyDeclaration {
 export interface Policy extends PolicyDeclaration {
   readonly vhost: string
   readonly matches: (name: string) => boolean
+  /** When its message-ttl last became new to a queue; 0 if that is not known. */
+  readonly ttlSinceMs: number
 }

@@ -10,6 +10,17 @@ import type { Exchange, Policy, PolicyDeclaration, Queue } from './model.ts'
 
 const scopes = ['all', 'exchanges', 'queues', 'classic_queues', 'quorum_queues']
 
+/** As in RabbitMQ, a type of queue passes over a whole policy that has one of these keys. */
+const foreignKeys: Record<Queue['type'], readonly string[]> = {
+  classic: [
+    'delivery-limit',
+    'dead-letter-strategy',
+    'max-in-memory-length',
+    'max-in-memory-bytes',
+  ],
+  quorum: ['queue-mode', 'queue-master-locator'],
+}
+
 export function checkPolicy({ name, pattern, applyTo, priority, definition }: PolicyDeclaration) {
   const refusal = (why: string) => preconditionFailed(`invalid policy '${name}': ${why}`)
   checkText('name', name)
@@ -44,19 +55,37 @@ export function matcherOf(pattern: string): Policy['matches'] {
 
 /** Between equal priorities the name decides, so that all brokers agree. */
 export function winnerFor(
-  { kind, name, type }: Queue | Exchange,
+  target: Queue | Exchange,
   policies: Iterable<Policy>,
   holder: Policy | null = null,
 ): Policy | null {
-  if (name === '') return null
-  const own = ['all', `${kind}s`, `${type}_${kind}s`]
+  if (target.name === '') return null
   let best = holder
   for (const policy of policies) {
     const isBetter =
       best === null ||
       policy.priority > best.priority ||
       (policy.priority === best.priority && policy.name < best.name)
-    if (isBetter && own.includes(policy.applyTo) && policy.matches(name)) best = policy
+    if (isBetter && applies(policy, target)) best = policy
   }
   return best
+}
+
+function applies({ applyTo, definition, matches }: Policy, target: Queue | Exchange): boolean {
+  const { kind, name, type } = target
+  if (!['all', `${kind}s`, `${type}_${kind}s`].includes(applyTo)) return false
+  const isForeign = kind === 'queue' && foreignKeys[type].some((key) => definition.has(key))
+  return !isForeign && matches(name)
+}
+
+/**
+ * Returns the search for winners once the policy `name` is changed; `all` are the policies then.
+ * Only a target that had that policy is matched against all.
+ */
+export function winnersAfter(name: string, all: readonly Policy[]) {
+  const changed = all.filter((policy) => policy.name === name)
+  return (target: Queue | Exchange): Policy | null =>
+    target.policy?.name === name
+      ? winnerFor(target, all)
+      : winnerFor(target, changed, target.policy)
 }

@@ -6,7 +6,7 @@ import type { FieldTable } from '@samsa/proto/amqp/field-table'
 import { textOf } from '@samsa/proto/amqp/field-values'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Queues } from '../../queues/push/terms.ts'
-import type { Timers } from '../../runtime/clock.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { randomUuid } from '../../runtime/uuid.ts'
 import { described, MessagingError, notFound, preconditionFailed } from '../errors.ts'
@@ -26,6 +26,7 @@ export interface TopologyOptions {
   readonly store: DefinitionStore
   readonly rights: Rights
   readonly queues: Pick<Queues, 'stats'>
+  readonly clock: Clock
   readonly timers: Timers
   readonly image: () => MetadataImage
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy' | 'deliveryTarget'>

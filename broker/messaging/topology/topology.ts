@@ -23,6 +23,7 @@ import type {
 } from './model.ts'
 import { bindingRecord, commonFields } from './new-records.ts'
 import { checkPolicy } from './policies.ts'
+import { policyRecords } from './policy-changes.ts'
 import { QueueChanges, type TopologyOptions } from './queue-changes.ts'
 import type { Asker } from './store.ts'
 
@@ -170,15 +171,20 @@ export class Topology {
   async putPolicy(actor: Actor, wanted: PolicyDeclaration): Promise<void> {
     const asker = this.#administrator(actor, 'policy.put')
     checkPolicy(wanted)
-    const { name, pattern, applyTo, priority, definition } = wanted
-    const common = commonFields(actor.vhost, name, definition)
-    await this.#options.store.put({ type: 'policy', ...common, pattern, applyTo, priority }, asker)
+    await this.#putPolicies(asker, wanted.name, wanted)
   }
 
   async deletePolicy(actor: Actor, name: string): Promise<void> {
     const { catalog, store } = this.#options
     const asker = this.#administrator(actor, 'policy.delete')
+    await this.#putPolicies(asker, name, null)
     await store.remove(catalog.definition('policy', actor.vhost, name), asker)
+  }
+
+  async #putPolicies(asker: Asker, name: string, wanted: PolicyDeclaration | null): Promise<void> {
+    const { catalog, store, clock } = this.#options
+    const change = { vhost: asker.actor.vhost, name, wanted, nowMs: clock.nowMs() }
+    for (const record of policyRecords(catalog, change)) await store.put(record, asker)
   }
 
   /** A policy can divert the messages of any queue, so it needs the right to change ACLs. */

@@ -3,6 +3,7 @@
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { DecodedRecord } from '@samsa/proto/record/records'
+import type { EarlierTtl } from '../share-partition/select/expiry.ts'
 
 export interface QueueSpec {
   /** The same on all nodes. A queue that is deleted and declared again has a new one. */
@@ -20,6 +21,8 @@ export interface QueueSpec {
 /** Times and limits are infinite unless they are set. */
 export interface QueueSettings {
   readonly ttlMs: number
+  /** Set if `ttlMs` comes from a policy, which leaves the backlog alone. */
+  readonly earlierTtl?: EarlierTtl | undefined
   /** The queue is reported as unused after this time without a consumer, `get` or `touch`. */
   readonly expiresMs: number
   /** The queue is reported as unused when its last consumer has gone. */

@@ -27,11 +27,15 @@ export function withQueueRules(
     isQueue: () => true,
     letterWriter: (given) => new QueueLetters(given, user),
     settings: overlay(options.settings, groupSettings),
-    queue: overlay(options.queue, (queue, { ttlMs }) => ({
-      ...queue,
-      isEnabled: true,
-      ttlMs: Math.min(ttlMs, queue.isEnabled ? queue.ttlMs : Infinity),
-    })),
+    queue: overlay(options.queue, (queue, { ttlMs, earlierTtl }) => {
+      const topicTtlMs = queue.isEnabled ? queue.ttlMs : Infinity
+      return {
+        ...queue,
+        isEnabled: true,
+        ttlMs: Math.min(ttlMs, topicTtlMs),
+        earlierTtl: earlierTtl && { ...earlierTtl, ttlMs: Math.min(earlierTtl.ttlMs, topicTtlMs) },
+      }
+    }),
   }
 }
 

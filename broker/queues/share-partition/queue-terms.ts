@@ -3,6 +3,7 @@
 import type { UnpackBatch } from '../../log/partition-log.ts'
 import type { AcquiredRange } from './acquire.ts'
 import type { GivenUp, Original } from './dead-letters/dead-letter.ts'
+import type { EarlierTtl } from './select/expiry.ts'
 import type { OffsetRange, Settlement } from './terms.ts'
 
 /** They replace the group's configs, also for its members. Limits are infinite if there is none. */
@@ -10,6 +11,7 @@ export interface QueueRules {
   /** Deliveries of a record, with the first. */
   readonly deliveryLimit: number
   readonly ttlMs: number
+  readonly earlierTtl?: EarlierTtl | undefined
   /** 0: no priorities. */
   readonly priorityMax: number
   readonly hasDeadLetters: boolean

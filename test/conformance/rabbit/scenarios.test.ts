@@ -14,6 +14,7 @@ import { differences } from './scenarios/differences.ts'
 import { frameworks } from './scenarios/frameworks.ts'
 import { management } from './scenarios/management.ts'
 import { messages } from './scenarios/messages.ts'
+import { policies } from './scenarios/policies.ts'
 import { refusals } from './scenarios/refusals.ts'
 import { routing } from './scenarios/routing.ts'
 
@@ -36,6 +37,7 @@ describe.each(queueKinds)('%s', (_, kind) => {
   deadLetters(scenario, kind)
 })
 describe('limits on deliveries', () => deliveryLimits(scenario))
+describe('policies', () => policies(scenario))
 describe('refusals', () => refusals(scenario))
 describe('the patterns of frameworks', () => frameworks(scenario))
 describe('the management API', () => management(scenario))

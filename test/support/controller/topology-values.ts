@@ -36,7 +36,13 @@ export const definitions = [
     isToQueue: flag,
     routingKey: text,
   }),
-  fc.record({ ...common('policy'), pattern: text, applyTo: text, priority: fc.integer() }),
+  fc.record({
+    ...common('policy'),
+    pattern: text,
+    applyTo: text,
+    priority: fc.integer(),
+    ttlSinceMs: fc.nat(),
+  }),
 ]
 
 export const hashFields = { algorithm: text, salt: bytes, digest: bytes }

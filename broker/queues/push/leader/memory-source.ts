@@ -123,7 +123,7 @@ export class MemorySource implements Source {
       lane,
       position: lane.end++,
       valueBytes: Math.max(0, cursor.valueSize),
-      ttlMs: ttlOf(headers.text(0)),
+      ttlMs: Math.min(ttlOf(headers.text(0)), this.#host.settings().ttlMs),
     }
     lane.messages.set(kept.position, kept)
     this.#charge(costOf(kept))
@@ -151,7 +151,7 @@ export class MemorySource implements Source {
   }
 
   #expiryOf({ timestampMs, ttlMs }: Kept): number {
-    return timestampMs + Math.min(ttlMs, this.#host.settings().ttlMs)
+    return timestampMs + ttlMs
   }
 
   #lock(kept: Kept): Kept {

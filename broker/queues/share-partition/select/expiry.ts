@@ -4,6 +4,12 @@ import type { Timestamp } from '@samsa/proto/record/timestamp'
 
 const digitsMax = 15
 
+/** Records with a timestamp up to `untilMs` have this time to live in place of their queue's. */
+export interface EarlierTtl {
+  readonly untilMs: number
+  readonly ttlMs: number
+}
+
 /** A stored x-ttl-ms; infinite if it is missing or not in plain form (queue-headers.ts). */
 export function ttlOf(text: string | null): number {
   if (text === null || text.length === 0 || text.length > digitsMax) return Number.POSITIVE_INFINITY

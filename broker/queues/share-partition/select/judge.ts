@@ -11,7 +11,7 @@ import type { Filter } from '../../filter/compile.ts'
 import { hasGaps } from '../found-records.ts'
 import { filteredBytesMax } from '../limits.ts'
 import type { FoundBatch, FoundRange, GiveUpReason } from '../terms.ts'
-import { expiryMs, isExpired, ttlOf } from './expiry.ts'
+import { type EarlierTtl, expiryMs, isExpired, ttlOf } from './expiry.ts'
 import type { BatchReader } from './read-batches.ts'
 import { RecordHeaders, stepHeaderBytes, stepRecords } from './record-headers.ts'
 
@@ -20,6 +20,7 @@ export interface SelectionRules {
   readonly nowMs: number
   /** message.ttl.ms; infinite if there is none. */
   readonly ttlMs: number
+  readonly earlierTtl?: EarlierTtl | undefined
   /** The group's share.filter. */
   readonly filter: Filter | null
   /** If set, a time to live of 0 is over for the records before this offset, and only for those. */
@@ -54,7 +55,8 @@ export class Judge implements BatchReader {
    * has no offset gaps, and the group has no filter.
    */
   isKnown(batch: FoundBatch): boolean {
-    const { ttlMs, nowMs, filter } = this.#rules
+    const { nowMs, filter, earlierTtl } = this.#rules
+    const ttlMs = earlierTtl?.ttlMs ?? this.#rules.ttlMs
     const { at } = batch
     this.#countBefore = this.ranges.length
     if (ttlMs === 0 || hasGaps(batch, this.#records)) return false
@@ -107,17 +109,19 @@ export class Judge implements BatchReader {
   }
 
   #fateOf(cursor: RecordCursor, at: number): GiveUpReason | undefined {
-    const { nowMs, ttlMs, filter, freshFrom } = this.#rules
+    const { nowMs, ttlMs, earlierTtl, filter, freshFrom } = this.#rules
     const headers = this.#headers
     headers.read(cursor)
     if (filter?.accepts(this.#filterText) === false) return 'unfiltered'
-    const lifeMs = Math.min(ttlMs, ttlOf(headers.text(0)))
+    const timestamp = recordTimestamp(cursor, this.#records, at)
+    const isEarlier = earlierTtl !== undefined && timestamp <= earlierTtl.untilMs
+    const lifeMs = Math.min(isEarlier ? earlierTtl.ttlMs : ttlMs, ttlOf(headers.text(0)))
     if (lifeMs === 0 && freshFrom !== undefined) {
       if (baseOffset(this.#records, at) + cursor.offsetDelta < freshFrom) return 'expired'
       this.nextExpiryMs = 0
       return undefined
     }
-    const endMs = expiryMs(recordTimestamp(cursor, this.#records, at), lifeMs)
+    const endMs = expiryMs(timestamp, lifeMs)
     if (endMs < nowMs) return 'expired'
     this.nextExpiryMs = Math.min(this.nextExpiryMs, endMs)
     return undefined

@@ -29,7 +29,7 @@ import {
 } from '../limits.ts'
 import type { FoundRange, FoundRecords } from '../terms.ts'
 import { reusing } from './backlog-scans.ts'
-import { noRules } from './judge.ts'
+import { noRules, type SelectionRules } from './judge.ts'
 import { KeyReader } from './keys.ts'
 import { PriorityReader } from './priorities.ts'
 import { readBatches } from './read-batches.ts'
@@ -38,7 +38,7 @@ import { StrictPriorities } from './strict-priorities.ts'
 import { type Standing, type Urgent, UrgentRecords } from './urgent-records.ts'
 
 export interface QueueReadsOptions {
-  readonly queue: () => QueueConfig
+  readonly queue: () => QueueConfig & Pick<SelectionRules, 'earlierTtl'>
   readonly settings: () => ShareGroupSettings
   readonly lookUps: Pick<LookUps, 'unpackerOf'>
   readonly clock: Clock
@@ -93,7 +93,7 @@ export class QueueReads {
   async read(log: PartitionLog, read: QueueRead): Promise<ReadRecords<Selected>> {
     const { clock, queue, lookUps } = this.#options
     const { offset, freshFrom, keysFrom } = read
-    const [{ isEnabled, ttlMs }, filter] = [queue(), this.#filter()]
+    const [{ isEnabled, ttlMs, earlierTtl }, filter] = [queue(), this.#filter()]
     const isKept = freshFrom !== undefined && keysFrom === undefined
     if (isKept && this.#kept?.ttlMs === ttlMs && this.#kept.filter === filter) {
       const { found, records } = this.#kept
@@ -107,7 +107,9 @@ export class QueueReads {
       stored,
       lookUps.unpackerOf(log),
     ]
-    const rules = isEnabled ? { nowMs: clock.nowMs(), ttlMs, filter, freshFrom } : noRules
+    const rules = isEnabled
+      ? { nowMs: clock.nowMs(), ttlMs, earlierTtl, filter, freshFrom }
+      : noRules
     const found = await select(all, records, rules, unpack)
     if (isKept) this.#keep({ found, records, ttlMs, filter })
     if (keysFrom === undefined) return { found, records }

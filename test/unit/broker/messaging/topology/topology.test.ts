@@ -138,6 +138,21 @@ describe('policies', () => {
     expect(settings()).toMatchObject({ lengthMax: Infinity })
   })
 
+  it('keep the time from which their message-ttl holds until it is new to a queue', async () => {
+    const cluster = new TopologyCluster()
+    const { topology, catalog } = cluster.at(1)
+    const put = async (pattern: string, table: object) => {
+      cluster.time.advance(5)
+      await topology.putPolicy(admin, policy('p', pattern, table))
+      return cluster.time.nowMs() - (catalog.queue('/', 'a')?.settings.earlierTtl?.untilMs ?? 0)
+    }
+    for (const name of 'ab') await topology.declareQueue(admin, durable(name))
+    expect(await put('a', { 'message-ttl': 9 })).toBe(0)
+    expect(await put('a|c', { 'message-ttl': 9, 'max-length': 7 })).toBe(5)
+    expect(await put('a|b', { 'message-ttl': 9 })).toBe(0)
+    expect(await put('a|b', { 'message-ttl': 8 })).toBe(0)
+  })
+
   it('match without backtracking, and can exclude a prefix', () => {
     expect(matcherOf('^(a+)+$')(`${'a'.repeat(254)}b`)).toBe(false)
     expect(['amq.x', 'xamq.'].map(matcherOf('^(?!amq\\.).*'))).toEqual([false, true])

@@ -144,6 +144,14 @@ it('expires only the head, says when, and is quiet otherwise', async () => {
   await expect.poll(() => letters).toEqual(['0 expired', '1 expired'])
 })
 
+it('leaves earlier records their time to live', async () => {
+  const earlierTtl = { untilMs: 2_000, ttlMs: Infinity }
+  const { queue, partition, letters } = await stage({ ttlMs: 10, earlierTtl })
+  await partition.produce(0, queueBatch([{ timestampMs: 2_001 }, { timestampMs: 2_000 }]))
+  expect(await take(queue)).toBe('1-1:1')
+  await expect.poll(() => letters).toEqual(['0 expired'])
+})
+
 it('gives a record with a time to live of 0 only to a consumer that waits', async () => {
   const { queue, send, time, letters } = await stage({ ttlMs: 0 })
   await send({}, {})
