@@ -1,12 +1,12 @@
 // Finds the queues for a message: through bindings, further exchanges and alternate ones. Pure.
 
 import type { FieldTable } from '@samsa/proto/amqp/field-table'
-import { sameValue, textOf } from '@samsa/proto/amqp/field-values'
 import { shortStringBytesMax } from '@samsa/proto/amqp/limits'
 import { preconditionFailed } from '../errors.ts'
 import type { Catalog } from '../topology/catalog.ts'
 import { routingStepsMax } from '../topology/limits.ts'
 import type { Binding, Exchange, Queue } from '../topology/model.ts'
+import { HeaderIndex } from './header-index.ts'
 import { TopicTrie } from './topic-trie.ts'
 
 type Target = Queue | Exchange
@@ -65,11 +65,8 @@ function targetsOf(exchange: Exchange, search: Search): Target[] {
 function matching(exchange: Exchange, search: Search): Iterable<Binding> {
   const { catalog, keys, headers } = search
   if (exchange.routing === 'fanout') return catalog.bindingsFrom(exchange.id)
-  if (exchange.routing === 'headers') {
-    const all = [...catalog.bindingsFrom(exchange.id)]
-    return all.filter((binding) => matchesHeaders(binding.arguments, headers))
-  }
   const index = catalog.keyIndex(exchange)
+  if (index instanceof HeaderIndex) return index.match(headers)
   const found: Binding[] = []
   for (const key of keys) {
     // Publishers are refused such a key, but the dead letter of a Kafka record can have one.
@@ -82,15 +79,4 @@ function matching(exchange: Exchange, search: Search): Iterable<Binding> {
   }
   search.steps += found.length
   return found
-}
-
-function matchesHeaders(wanted: FieldTable, headers: FieldTable): boolean {
-  const mode = textOf(wanted.get('x-match')) ?? 'all'
-  const isAny = mode.startsWith('any')
-  for (const [name, field] of wanted) {
-    if (name.startsWith('x-') && (name === 'x-match' || !mode.endsWith('-with-x'))) continue
-    const fits = field.type === 'V' ? headers.has(name) : sameValue(field, headers.get(name))
-    if (fits === isAny) return fits
-  }
-  return !isAny
 }

@@ -8,6 +8,7 @@ import {
   definitionKey,
 } from '@samsa/controller/topology/definitions'
 import { preconditionFailed } from '../errors.ts'
+import { HeaderIndex } from '../routing/header-index.ts'
 import { SetMap } from '../routing/set-map.ts'
 import { TopicTrie } from '../routing/topic-trie.ts'
 import {
@@ -38,7 +39,7 @@ class Scope {
   bytes = 0
 }
 
-type KeyIndex = SetMap<Binding> | TopicTrie<Binding>
+type KeyIndex = SetMap<Binding> | TopicTrie<Binding> | HeaderIndex<Binding>
 
 /** An estimate: decoded fields are objects, and each word of a pattern is a node of a trie. */
 function bytesOf(definition: Definition): number {
@@ -125,7 +126,8 @@ export class Catalog {
   keyIndex({ id, routing }: Exchange): KeyIndex {
     let index = this.#keyIndexes.get(id)
     if (index !== undefined) return index
-    index = routing === 'topic' ? new TopicTrie<Binding>() : new SetMap<Binding>()
+    if (routing === 'headers') index = new HeaderIndex<Binding>()
+    else index = routing === 'topic' ? new TopicTrie<Binding>() : new SetMap<Binding>()
     for (const binding of this.bindingsFrom(id)) index.add(binding.routingKey, binding)
     if (this.#exchanges.has(id)) this.#keyIndexes.set(id, index)
     return index
