@@ -3,6 +3,7 @@
 
 import { decodeMessage, encodeMessage } from '@samsa/proto/amqp/message'
 import type { Outcome } from '../../queues/push/terms.ts'
+import { isTurnOver, nextTurn } from '../../runtime/turns.ts'
 import { preconditionFailed } from '../errors.ts'
 import type { SessionContext } from './context.ts'
 import { messageOverheadBytes } from './limits.ts'
@@ -51,6 +52,7 @@ export class Transaction {
     try {
       for (const { bytes, ...options } of this.#messages) {
         if (session.flow.isPaused) await session.flow.resumed()
+        else if (isTurnOver()) await nextTurn()
         const onOutcome = (isStored: boolean) => {
           if (!isStored) refusedCount++
           options.onOutcome?.(isStored)

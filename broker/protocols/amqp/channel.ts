@@ -13,6 +13,7 @@ import { Reader } from '@samsa/proto/wire/reader'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { MessagingError, replyCodes } from '../../messaging/errors.ts'
 import type { Session } from '../../messaging/session/session.ts'
+import { isTurnOver, nextTurn } from '../../runtime/turns.ts'
 import { Content } from './content.ts'
 import { frameOverheadBytes } from './limits.ts'
 import { closeFields } from './refusals.ts'
@@ -49,7 +50,9 @@ export class AmqpChannel {
     this.#number = number
   }
 
-  onFrame(frame: Frame): void {
+  /** `isLate`: the connection has had its turn. */
+  onFrame(frame: Frame, isLate: boolean): void {
+    if (isLate) this.working ??= this.#workAfter(nextTurn())
     if (this.working === null) {
       const request = this.#attempt(frame)
       if (request !== null) this.working = this.#workAfter(request)
@@ -70,6 +73,7 @@ export class AmqpChannel {
     await first
     while (this.#backlog.length > 0) {
       for (const frame of this.#backlog.splice(0)) {
+        if (isTurnOver()) await nextTurn()
         this.#host.addBacklog(-frame.payload.length - frameOverheadBytes)
         const request = this.#attempt(frame)
         if (request !== null) await request

@@ -29,6 +29,7 @@ import type { Sessions } from '../../messaging/session/sessions.ts'
 import type { Client } from '../../messaging/session/terms.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { PushConnection } from '../../network/push-connection.ts'
+import { isTurnOver } from '../../runtime/turns.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import { AmqpChannel, type ChannelHost } from './channel.ts'
 import {
@@ -39,7 +40,7 @@ import {
   proposedTuning,
   startMethod,
 } from './handshake.ts'
-import { backlogBytesMax, closeMaxMs } from './limits.ts'
+import { backlogBytesMax, closeMaxMs, framesOfMessage } from './limits.ts'
 import { closeFields } from './refusals.ts'
 
 export interface AmqpOptions {
@@ -129,10 +130,11 @@ export class AmqpConnection implements Admitted {
       state.kind === 'greeting' ? this.#greet(Buffer.concat([state.received, bytes])) : bytes
     if (rest === null) return
     this.#frames.push(rest)
+    let count = 0
     try {
       for (let frame = this.#frames.next(); frame !== null; frame = this.#frames.next()) {
         if (frame.channel === 0) this.#onOwnFrame(frame)
-        else this.#channelOf(frame)?.onFrame(frame)
+        else this.#channelOf(frame)?.onFrame(frame, ++count > framesOfMessage && isTurnOver())
       }
     } catch (error) {
       this.fail(error)

@@ -5,6 +5,9 @@
 export const channelNumberMax = 2047
 export const heartbeatSeconds = 60
 
+/** The method, header and body of a small message: so many of a read never wait for a turn. */
+export const framesOfMessage = 3
+
 /** A connection is not read while this much waits behind the requests of its channels. */
 export const backlogBytesMax = 256 * 1024
 /** What a frame that waits takes besides its bytes. */

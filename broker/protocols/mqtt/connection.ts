@@ -21,6 +21,7 @@ import { greetingMaxMs } from '../../network/limits.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { PushConnection, type PushHandler } from '../../network/push-connection.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
+import { isTurnOver, nextTurn } from '../../runtime/turns.ts'
 import { admit } from './admit.ts'
 import type { NodeContext } from './context.ts'
 import { Flow } from './flow.ts'
@@ -103,22 +104,33 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   wake(): void {
     if (this.#isWaking || (this.#takesPackets && this.#parser.pendingBytes === 0)) return
     this.#isWaking = true
-    atIterationEnd(() => {
-      const held = this.#held
-      this.#isWaking = false
-      this.#held = null
-      this.#advance(held)
-    })
+    atIterationEnd(() => this.#awake())
+  }
+
+  #holdForTurn(packet: Packet): void {
+    this.#held = packet
+    if (this.#isWaking) return
+    this.#isWaking = true
+    // Neither rejects.
+    void nextTurn().then(() => this.#awake())
+  }
+
+  #awake(): void {
+    const held = this.#held
+    this.#isWaking = false
+    this.#held = null
+    this.#advance(held)
   }
 
   #advance(held: Packet | null): void {
     const { clock, quotas } = this.#node.services
     const beganMs = quotas.enforced ? clock.monotonicMs() : null
     try {
-      for (let packet = held; this.#takesPackets; packet = null) {
+      for (let packet = held, count = 0; this.#takesPackets; packet = null) {
         packet ??= this.#parser.next(this.#packetBytesMax)
         if (packet === null) break
-        if (!this.#tryStart(packet)) this.#held = packet
+        if (count++ > 0 && isTurnOver()) this.#holdForTurn(packet)
+        else if (!this.#tryStart(packet)) this.#held = packet
         else if (this.#hasClientLeft) this.#silentMs = 0
       }
       if (beganMs !== null) this.flow.charge('busyMs', clock.monotonicMs() - beganMs)

@@ -14,6 +14,7 @@ import type { Session } from '../../messaging/session/session.ts'
 import { shutdownError } from '../../messaging/session/sessions.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { PushConnection } from '../../network/push-connection.ts'
+import { isTurnOver, nextTurn } from '../../runtime/turns.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import { Commands } from './commands.ts'
 import { handshake, versions } from './handshake.ts'
@@ -109,6 +110,7 @@ export class StompConnection implements Admitted {
     try {
       const pending = this.#commands === null ? this.#connect(frame) : this.#commands.run(frame)
       if (pending instanceof Promise) pending.then(proceed, fail)
+      else if (isTurnOver()) nextTurn().then(proceed, fail)
       else this.#isBusy = false
     } catch (error) {
       fail(error)

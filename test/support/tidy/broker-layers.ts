@@ -40,6 +40,7 @@ const common = [
   'thread-entry',
   'time-slices',
   'token-bucket',
+  'turns',
   'uuid',
   'young-memory',
 ].map((name) => `broker/runtime/${name}.ts`)
@@ -134,7 +135,13 @@ const access = [
   // Authentication. The mechanisms are pure.
   part(
     'access/security',
-    ['broker/config', 'broker/network', 'controller/security.ts', 'proto/key-stores/read.ts'],
+    [
+      'broker/config',
+      'broker/network',
+      'controller/scram-credentials.ts',
+      'controller/security.ts',
+      'proto/key-stores/read.ts',
+    ],
     ['node:crypto', 'node:http', 'node:net', 'node:tls', 'node:util'],
   ),
   // Externally issued tokens: their signatures, and the keys that verify them.

@@ -12,7 +12,7 @@ import { Registry } from '@samsa/broker/runtime/prometheus'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { generate, type Packet, parser } from 'mqtt-packet'
-import { expect, it, vi } from 'vitest'
+import { beforeEach, expect, it, vi } from 'vitest'
 import { brokerWith } from '../../../../support/broker-config.ts'
 import { FakeTime } from '../../../../support/fake-time.ts'
 import { turns } from '../../../../support/turns.ts'
@@ -22,6 +22,8 @@ const network = { ...unlimited.network, ampleBytes: budgetBytes, largeFrameBytes
 const memory = { ...unlimited, network, queuedRequestBytes: budgetBytes }
 
 const config = brokerWith({})
+// No connection's turn ends because the machine is slow.
+beforeEach(() => void vi.spyOn(performance, 'now').mockReturnValue(0))
 
 function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
   const time = new FakeTime()
