@@ -16,8 +16,8 @@ export const laneBatchBytes = mebibyte / 2
 /** Deliveries to one node that wait for a commit. */
 export const uncommittedBytesMax = 8 * mebibyte
 
-/** A larger change of one entry is split: a batch that the topic refuses would stop the shard. */
-export const atomicBytesMax = 8 * mebibyte
+/** What a message in the outbox leaves of a batch, for the records that are committed with it. */
+export const batchReserveBytes = mebibyte
 /** A shard whose write takes longer serves nobody until it ends, or its queue would grow. */
 export const stalledMs = 5_000
 

@@ -2,6 +2,7 @@
 // in the outbox, together with the change of its session. A batch of them is recorded before it is
 // sent, so the next leader sends the same one, and the partition recognizes it (append-once.ts).
 
+import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -13,12 +14,14 @@ import { toRecord } from '../feed/records.ts'
 import type { Publishing } from '../feed/terms.ts'
 import { messageBytes } from '../session/protocol.ts'
 import type { OnAnswer } from '../session/terms.ts'
-import { laneBatchBytes, laneBytesMax } from './limits.ts'
+import { batchReserveBytes, laneBatchBytes, laneBytesMax } from './limits.ts'
 import { fromStored, record, type Stored, toStored, type Values } from './records.ts'
-import type { WriteQueue } from './write-queue.ts'
+import { storedBytes, type WriteQueue } from './write-queue.ts'
 
 export interface OutboxOptions {
   readonly writes: WriteQueue
+  /** Of the sessions' topic. */
+  readonly batchBytesMax: () => number
   readonly publisher: Pick<Publishing, 'placeOf'>
   readonly targets: Pick<Targets, 'deliver'>
   /** Undefined once the signal has aborted. */
@@ -41,6 +44,12 @@ interface Lane {
   /** The one under way, or the last. Its producer id is -1 if the next needs a new one. */
   batch: Values['batch']
 }
+
+const tooLarge = new MqttError(
+  reasons.quotaExceeded,
+  'The message is too large for QoS 2 in a persistent session: use QoS 1, or raise segment.bytes ' +
+    `of the Kafka topic ${mqttSessionsTopic}.`,
+)
 
 export class Outbox {
   readonly #options: OutboxOptions
@@ -83,9 +92,15 @@ export class Outbox {
     if (from.packetId !== 0 && this.#laneOf(place).bytes > laneBytesMax) {
       return new MqttError(reasons.serverBusy, 'Too many messages wait for the partition.')
     }
+    // A write that the topic refuses would hold up all sessions of the shard.
+    const batchBytesMax = this.#options.batchBytesMax()
+    const bytesMax = Math.max(batchBytesMax - batchReserveBytes, batchBytesMax / 2)
+    if (message.payload.length > bytesMax) return tooLarge
     const [serial, timestampMs] = [++this.#lastSerial, this.#options.clock.nowMs()]
     const stored = { ...from, serial, place, timestampMs, message: toStored(message) }
-    session.save(record(['outbox', serial], stored))
+    const made = record(['outbox', serial], stored)
+    if (storedBytes(made) > bytesMax) return tooLarge
+    session.save(made)
     return this.#queue({ ...stored, bytes: messageBytes(message), waiting: [] })
   }
 

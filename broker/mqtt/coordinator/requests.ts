@@ -105,7 +105,7 @@ function publish({ host, member, answer }: Asked, packetId: number, message: Mes
       route.isPutOff = true
       route.end(item.reason, item.message)
     }
-    return answer([item.reason])
+    return answer([item.reason], item.message)
   }
   item.waiting.push(answer)
   inFlight.holdReceived(packetId)

@@ -2,8 +2,10 @@
 // parts, takes what the nodes send, and writes checkpoints. A new election makes a new one.
 
 import type { MetadataImage } from '@samsa/controller/image'
+import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { MqttError } from '@samsa/proto/mqtt/reasons'
+import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { KeyValueRecord, PartitionWriter } from '../../coordinator/partition-writer.ts'
 import type { ProducerIds } from '../../coordinator/producer-ids.ts'
 import { Targets } from '../../queues/held/targets.ts'
@@ -30,11 +32,12 @@ import { Peer, Route } from './peer.ts'
 import { type Connection, readStored, record } from './records.ts'
 import { carryOut, type RequestHost } from './requests.ts'
 import { SessionTable, type TableHost } from './session-table.ts'
-import { WriteQueue } from './write-queue.ts'
+import { fitting, WriteQueue } from './write-queue.ts'
 
 export interface ShardOptions extends RouterOptions {
   readonly image: () => MetadataImage
   readonly writer: PartitionWriter
+  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'segmentBytes'>
   readonly publisher: Publishing
   readonly producerIds: Pick<ProducerIds, 'next'>
   readonly endElsewhere: (call: EndCall) => Promise<unknown>
@@ -76,6 +79,7 @@ export class Shard implements TableHost, RequestHost {
     this.writes = new WriteQueue((records) => this.#append(records), signal)
     this.outbox = new Outbox({
       writes: this.writes,
+      batchBytesMax: () => this.#batchBytesMax,
       publisher,
       targets: new Targets({
         append: (request) => publisher.appendOnce(request),
@@ -89,10 +93,21 @@ export class Shard implements TableHost, RequestHost {
     })
   }
 
+  get #batchBytesMax(): number {
+    return this.#options.topicConfig(mqttSessionsTopic).segmentBytes
+  }
+
   async #append(records: readonly KeyValueRecord[]): Promise<void> {
     const as = { timestampMs: this.clock.nowMs(), leaderEpoch: this.leaderEpoch }
+    let rest = records
     this.#writingSinceMs = this.clock.monotonicMs()
-    await this.#retry('write', () => this.#options.writer.append(this.#partition, records, as))
+    await this.#retry('write', async () => {
+      while (rest.length > 0 && !this.#abort.signal.aborted) {
+        const batch = fitting(rest, this.#batchBytesMax)
+        await this.#options.writer.append(this.#partition, batch, as)
+        rest = rest.slice(batch.length)
+      }
+    })
     this.#writingSinceMs = Number.POSITIVE_INFINITY
   }
 
@@ -104,7 +119,8 @@ export class Shard implements TableHost, RequestHost {
         return await attempt()
       } catch (error) {
         const level = count % warnEvery === 0 ? 'warn' : 'debug'
-        events[level]({ partition: this.#partition, step, error }, 'MQTT sessions are waiting')
+        const fields = { topic: mqttSessionsTopic, partition: this.#partition, step, error }
+        events[level](fields, 'MQTT sessions are waiting')
         await new Promise<void>((resolve) => timers.schedule(retryMs, resolve))
       }
     }
@@ -207,7 +223,8 @@ export class Shard implements TableHost, RequestHost {
     }
     if (item.type !== 'request') return member?.inFlight?.acknowledge(item.type, item.packetId)
     const { serial, request } = item
-    const answer: OnAnswer = (reasons) => route.send({ type: 'answer', serial, reasons })
+    const answer: OnAnswer = (reasons, text) =>
+      route.send({ type: 'answer', serial, reasons, text })
     if (request.type === 'close') {
       peer.routes.delete(id)
       this.table.close(route, request)

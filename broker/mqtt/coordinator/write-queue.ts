@@ -2,13 +2,13 @@
 // before the state behind it is committed. A write is repeated until it succeeds or the leadership
 // ends: the state in memory is never undone.
 
+import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { appendBytesMax } from '../../coordinator/limits.ts'
 import type { KeyValueRecord } from '../../coordinator/partition-writer.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
-import { atomicBytesMax } from './limits.ts'
 
 export interface Write {
-  /** Called when its turn has come, so many changes share it. They go into one batch. */
+  /** Called when its turn has come, so many changes share it. They share a batch if they fit. */
   takeRecords(): readonly KeyValueRecord[]
 }
 
@@ -53,8 +53,8 @@ export class WriteQueue {
     this.#isRunning = true
     while (this.#queue.length > 0) {
       await nextIteration()
-      const { batches, steps } = this.#take()
-      for (const records of batches) if (records.length > 0) await this.#append(records)
+      const { records, steps } = this.#take()
+      if (records.length > 0) await this.#append(records)
       if (this.#signal.aborted) return
       for (const step of steps) if (typeof step === 'function') step()
     }
@@ -62,20 +62,33 @@ export class WriteQueue {
   }
 
   #take() {
-    const batches: KeyValueRecord[][] = [[]]
+    const records: KeyValueRecord[] = []
     let [count, bytes] = [0, 0]
     for (const step of this.#queue) {
       if (typeof step !== 'function') {
         if (bytes >= appendBytesMax) break
         this.#queued.delete(step)
         for (const one of step.takeRecords()) {
-          if (bytes > batches.length * atomicBytesMax) batches.push([])
-          batches.at(-1)?.push(one)
-          bytes += one.key.length + (one.value?.length ?? 0)
+          records.push(one)
+          bytes += storedBytes(one)
         }
       }
       count++
     }
-    return { batches, steps: this.#queue.splice(0, count) }
+    return { records, steps: this.#queue.splice(0, count) }
   }
+}
+
+/** At least what the record takes in a batch. */
+export function storedBytes({ key, value }: KeyValueRecord): number {
+  return 32 + key.length + (value?.length ?? 0)
+}
+
+/** Those that one batch takes, and at least one. */
+export function fitting(records: readonly KeyValueRecord[], batchBytesMax: number) {
+  let bytes = batchHeaderBytes
+  return records.filter((one, index) => {
+    bytes += storedBytes(one)
+    return index === 0 || bytes <= batchBytesMax
+  })
 }

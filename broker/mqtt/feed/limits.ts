@@ -1,4 +1,4 @@
-// The limits of MQTT's reads of the log.
+// The limits of MQTT's way into the log and out of it.
 
 const kibibyte = 1024
 const mebibyte = 1024 * kibibyte
@@ -23,3 +23,6 @@ export const pageBytesMax = 4 * mebibyte
 export const cachedPagesMax = 256
 /** After that the leader is asked again: it may have deleted the records. */
 export const cachedMs = 5_000
+
+/** Whatever its topic takes: a message of 64 MiB would end the stream between two nodes. */
+export const packetBytesMax = 60 * mebibyte

@@ -12,6 +12,7 @@ import type { Place } from '../../peer/gateway/leader.ts'
 import type { AppendResult, OnAppended } from '../../peer/gateway/pending-batch.ts'
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { Clock } from '../../runtime/clock.ts'
+import { packetBytesMax } from './limits.ts'
 import { type MessageRecord, recordBytes, toRecord } from './records.ts'
 import type { Routes, Source } from './routes.ts'
 import type { Origins, Publishing, SourceId } from './terms.ts'
@@ -55,7 +56,8 @@ export class Publisher implements Publishing {
 
   get packetBytesMax(): number {
     const { routes, topicConfig } = this.#options
-    return Math.max(...routes.topics().map((topic) => topicConfig(topic).maxMessageBytes))
+    const ofTopics = routes.topics().map((topic) => topicConfig(topic).maxMessageBytes)
+    return Math.min(Math.max(...ofTopics), packetBytesMax)
   }
 
   topicOf(name: string): string {

@@ -117,11 +117,11 @@ export class Attachment implements Attached, Remote {
     }
   }
 
-  #answer(serial: number, codes: readonly number[]): void {
+  #answer(serial: number, ...answer: Parameters<OnAnswer>): void {
     const pending = this.#pending?.get(serial)
     this.#pending?.delete(serial)
     if (this.#pending?.size === 0) this.#pending = null
-    pending?.onAnswer(codes)
+    pending?.onAnswer(...answer)
   }
 
   receive(item: ToNode, message?: Message): void {
@@ -130,7 +130,7 @@ export class Attachment implements Attached, Remote {
       case 'accepted':
         return this.#onAccepted(item)
       case 'answer':
-        return this.#answer(item.serial, item.reasons)
+        return this.#answer(item.serial, item.reasons, item.text)
       case 'deliver':
         assert(message !== undefined, 'a delivery has a message')
         if (!isOnline) return

@@ -62,7 +62,11 @@ export function backlogBytes(backlog: Backlog): number {
   for (const item of backlog) {
     if (item.kind === 'range') continue
     bytes += 50 * Object.keys(item.positions).length
-    for (const filter of item.filters) bytes += 30 + 3 * filter.length
+    for (const filter of item.filters) bytes += filterBytes(filter)
   }
   return bytes
+}
+
+export function filterBytes(filter: string): number {
+  return 30 + 3 * filter.length
 }

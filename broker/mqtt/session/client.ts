@@ -181,7 +181,7 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     this.#host.publisher.publish(message, this.actor.clientId, (error) => {
       if (error !== null) this.#forget(packetId)
       else if (this.#received?.get(packetId) === waiting) this.#received.set(packetId, 'stored')
-      for (const each of waiting) each([error?.reason ?? reasons.success])
+      for (const each of waiting) each([error?.reason ?? reasons.success], error?.message)
     })
   }
 

@@ -66,9 +66,16 @@ export interface Accepted {
   readonly shares: readonly Requested[]
 }
 
+export interface Answer {
+  readonly type: 'answer'
+  readonly serial: number
+  readonly reasons: readonly number[]
+  readonly text?: string | undefined
+}
+
 export type ToNode =
   | Accepted
-  | { readonly type: 'answer'; readonly serial: number; readonly reasons: readonly number[] }
+  | Answer
   | ({ readonly type: 'deliver' } & Delivery)
   | { readonly type: 'release'; readonly packetId: number }
   | { readonly type: 'end'; readonly reason: number; readonly text: string }

@@ -19,6 +19,7 @@ import {
   append,
   type Backlog,
   backlogBytes,
+  filterBytes,
   lastRange,
   prepend,
   type Range,
@@ -95,7 +96,7 @@ export class Session {
 
   /** Takes effect at the host's `positions`. Returns reason codes; `pump` after sending them. */
   subscribe(requested: readonly Requested[], positions: Positions): number[] {
-    const bytesMax = sessionBytesMax - backlogBytes(this.backlog)
+    let bytesMax = sessionBytesMax - backlogBytes(this.backlog)
     if (this.#subscriptionBytes > bytesMax) return requested.map(() => reasons.quotaExceeded)
     this.version++
     const filters: string[] = []
@@ -106,7 +107,10 @@ export class Session {
       if (!fits) return reasons.quotaExceeded
       this.add({ ...one, since: known?.since ?? this.version })
       const wantsRetained = one.retainHandling === 0 || (one.retainHandling === 1 && !known)
-      if (wantsRetained && one.block === undefined) filters.push(one.filter)
+      if (wantsRetained && one.block === undefined) {
+        filters.push(one.filter)
+        if (known) bytesMax -= filterBytes(one.filter)
+      }
       return one.qos
     })
     if (filters.length > 0) this.backlog.push({ kind: 'retained', filters, after: '', positions })

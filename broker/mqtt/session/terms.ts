@@ -32,8 +32,11 @@ export interface ClientSocket {
 
 export type AckType = 'puback' | 'pubrec' | 'pubcomp'
 
-/** Gets a reason code for each filter, or one; none after `end`. May be called at once. */
-export type OnAnswer = (reasons: readonly number[]) => void
+/**
+ * Gets a reason code for each filter, or one; none after `end`. `text` may explain a refusal. May
+ * be called at once.
+ */
+export type OnAnswer = (reasons: readonly number[], text?: string) => void
 
 /** Before `accept`, only `close` may be called. */
 export interface ClientSession {

@@ -120,8 +120,8 @@ export class Requests {
     const refusal = writeRefusal(this.#node, actor, publish.name)
     if (refusal !== null) return onDone(refusal)
     if (qos < 2) return mqtt.publisher.publish(publish, actor.clientId, onDone)
-    this.session.publishOnce(packetId, publish, ([reason = reasons.unspecifiedError]) => {
-      onDone(isFailure(reason) ? new MqttError(reason, 'the message was not stored') : null)
+    this.session.publishOnce(packetId, publish, ([reason = reasons.unspecifiedError], text) => {
+      onDone(isFailure(reason) ? new MqttError(reason, text ?? 'the message was not stored') : null)
     })
   }
 

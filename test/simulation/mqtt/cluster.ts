@@ -3,6 +3,7 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { sessionPartitions } from '../../../broker/config/mqtt.ts'
 import type {
   KeyValueRecord,
@@ -48,6 +49,8 @@ export class Cluster {
   }))
   failureChance = 0
   takesWrites = true
+  /** Of the sessions' topic. */
+  segmentBytes = 32 * 2 ** 20
   writeCount = 0
   readonly #options: Partial<SessionsOptions>
   readonly #faults: unknown[] = []
@@ -152,6 +155,7 @@ export class Cluster {
       image: () => image,
       gateway: { serve } as Gateway,
       writer: this.#writer(call),
+      topicConfig: () => ({ segmentBytes: this.segmentBytes }),
       feed: this.topics.feed(call),
       publisher: this.topics.publisher(call),
       producerIds: { next: () => call(() => ++this.#lastId, 'unsure') },
@@ -196,6 +200,9 @@ export class Cluster {
           const shard = this.shards[partition]
           if (!shard || shard.leaderEpoch !== leaderEpoch || !this.takesWrites) {
             throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'the write is refused')
+          }
+          if (encodeBatch(records).length > this.segmentBytes) {
+            throw new BrokerError('RECORD_LIST_TOO_LARGE', 'the batch exceeds segment.bytes')
           }
           for (const record of records) {
             shard.records.delete(String(record.key))

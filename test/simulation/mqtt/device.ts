@@ -152,11 +152,12 @@ export class Socket implements ClientSocket {
     })
   }
 
-  subscribe(filter: string, options: Partial<Subscription> = {}, onGranted?: () => void): void {
+  subscribe(filters: string | string[], options: Partial<Subscription> = {}, onGranted?: () => void): void {
     const plain = { noLocal: false, retainAsPublished: false, identifier: 0 }
-    const subscription = { ...plain, filter, qos: 2, retainHandling: 0, ...options } as const
+    const terms = { ...plain, qos: 2, retainHandling: 0, ...options } as const
+    const subscriptions = [filters].flat().map((filter) => ({ ...terms, filter }))
     this.#toServer(() =>
-      this.#session.subscribe([subscription], (granted) => {
+      this.#session.subscribe(subscriptions, (granted) => {
         this.granted = granted
         if (this.isOpen) onGranted?.()
       }),

@@ -31,6 +31,8 @@ const publish = ({ topics }: Cluster, name: string, text: string) =>
 const logged = ({ topics }: Cluster) => topics.all.map(({ payload }) => String(payload))
 const listed = ({ nodes }: Cluster) =>
   nodes.flatMap(({ sessions }) => [...sessions.views()].map(({ clientId }) => clientId))
+const metricsOf = async ({ nodes }: Cluster) =>
+  (await Promise.all(nodes.map(({ registry }) => registry.metrics()))).join('')
 
 it('writes nothing for a clean session without a will', async () => {
   const cluster = new Cluster(1)
@@ -85,8 +87,7 @@ it('counts what retention has deleted, and sends the rest', async () => {
   device.connect(1)
   await cluster.run(500)
   expect(device.texts).toEqual(['2'])
-  const metrics = await Promise.all(cluster.nodes.map(({ registry }) => registry.metrics()))
-  expect(metrics.join('')).toContain('samsa_mqtt_records_missed_total 2')
+  expect(await metricsOf(cluster)).toContain('samsa_mqtt_records_missed_total 2')
 })
 
 it('stops relaying to a socket without room, and goes on afterwards', async () => {
@@ -167,6 +168,26 @@ it('refuses only the bad message of a batch, and frees its packet id', async () 
   expect([logged(cluster).join(''), device.refused]).toEqual(['123456', ['invalid']])
 })
 
+it('refuses QoS 2 that its topic of sessions could never take, and goes on', async () => {
+  const cluster = new Cluster(1)
+  cluster.segmentBytes = 2 ** 20
+  const device = await subscriber(cluster, 'one', 'b')
+  const texts = ['x'.repeat(900_000), ...['1', '2', '3', '4'].map((one) => one.repeat(300_000))]
+  for (const text of texts) device.publish(message('a', text, 2))
+  await cluster.run(2_000)
+  const initials = (all: string[]) => all.map(([first]) => first).join('')
+  expect([initials(device.refused), initials(logged(cluster))]).toEqual(['x', '1234'])
+  expect(listed(cluster)).toEqual(['one'])
+})
+
+it('refuses the repetitions of a filter that would make its record too large', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  device.socket.subscribe(Array(600).fill('x'.repeat(60_000)), { qos: 1 })
+  await cluster.run(100)
+  expect([...new Set(device.socket.granted)]).toEqual([1, reasons.quotaExceeded])
+})
+
 it('holds a shared message for a member that may read it; ends with the last one', async () => {
   const cluster = new Cluster(1, {
     rights: { mayPublish: () => true, mayReceive: ({ clientId }) => clientId === 'allowed' },
@@ -193,6 +214,7 @@ it('keeps its clients, and says that it is unavailable, while it cannot write', 
   await cluster.run(40_000)
   expect(device.texts).toEqual([])
   expect(() => listed(cluster)).toThrow('unavailable')
+  expect(await metricsOf(cluster)).toContain('samsa_mqtt_session_partitions_waiting 1')
   cluster.takesWrites = true
   await cluster.run(2_000)
   expect([device.texts, device.socket.isOpen]).toEqual([['late'], true])
