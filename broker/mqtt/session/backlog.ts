@@ -13,6 +13,10 @@ export interface Range {
   to: number
   /** The session's, when the records arrived: later subscriptions do not apply to them. */
   readonly version: number
+  /** QoS 0 was passed over after `to`, because the client was away. */
+  isPassed?: boolean
+  /** The range has grown over such records, so QoS 0 before this offset is not sent. */
+  qos0From?: number
 }
 
 /** The retained messages for one SUBSCRIBE. */
@@ -33,8 +37,20 @@ export function lastRange(backlog: Backlog, source: SourceId): Range | undefined
 export function append(backlog: Backlog, source: SourceId, offset: number, version: number): void {
   const last = lastRange(backlog, source)
   const grows = last?.to === offset || backlog.length >= exactRangesMax
-  if (grows && last?.version === version) last.to = offset + 1
-  else backlog.push({ kind: 'range', source, from: offset, to: offset + 1, version })
+  if (!grows || last?.version !== version) {
+    backlog.push({ kind: 'range', source, from: offset, to: offset + 1, version })
+    return
+  }
+  if (last.isPassed) Object.assign(last, { isPassed: false, qos0From: offset })
+  last.to = offset + 1
+}
+
+/** For a record of QoS 0 that the session does not get. Returns whether the backlog has changed. */
+export function passOver(backlog: Backlog, source: SourceId): boolean {
+  const last = lastRange(backlog, source)
+  if (last === undefined || last.isPassed) return false
+  last.isPassed = true
+  return true
 }
 
 export function prepend(backlog: Backlog, source: SourceId, offset: number): void {

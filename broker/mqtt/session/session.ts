@@ -21,6 +21,7 @@ import {
   backlogBytes,
   filterBytes,
   lastRange,
+  passOver,
   prepend,
   type Range,
   type RetainedCursor,
@@ -64,7 +65,7 @@ export interface SessionHost {
   /** Whether the node has the memory. */
   admit(bytes: number): boolean
   /** Both call back later, with undefined after a failure. */
-  read(range: Omit<Range, 'kind' | 'version'>, onRead: (page?: Page | null) => void): void
+  read(range: Pick<Range, 'source' | 'from' | 'to'>, onRead: (page?: Page | null) => void): void
   readRetained(query: RetainedQuery, onRead: (page?: RetainedPage) => void): void
   /** The host limits the pages that are kept, by `dropPage`. */
   onPageKept(session: Session): void
@@ -154,7 +155,10 @@ export class Session {
     const terms = this.#termsOf(message, matching)
     if (terms === null || (this.backlog.length === 0 && this.#dispatch(message, terms, source)))
       return
-    if (terms.qos === 0 && !this.#owner.receivers.some(isOnline)) return
+    if (terms.qos === 0 && !this.#owner.receivers.some(isOnline)) {
+      if (passOver(this.backlog, source)) this.#owner.onBacklogChanged?.()
+      return
+    }
     append(this.backlog, source, message.offset, this.version)
     this.#owner.onBacklogChanged?.()
     this.pump()
@@ -228,6 +232,7 @@ export class Session {
       if (next === undefined || next.offset >= range.to) break
       range.from = next.offset
       const terms = this.#termsOf(next, this.matching(next.name, range.version))
+      if (terms?.qos === 0 && next.offset < (range.qos0From ?? 0)) continue
       const message = terms && unexpired(next, nowMs)
       if (terms && message && !this.#dispatch(message, terms, range.source)) return false
     }

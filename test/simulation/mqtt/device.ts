@@ -152,7 +152,11 @@ export class Socket implements ClientSocket {
     })
   }
 
-  subscribe(filters: string | string[], options: Partial<Subscription> = {}, onGranted?: () => void): void {
+  subscribe(
+    filters: string | string[],
+    options: Partial<Subscription> = {},
+    onGranted?: () => void,
+  ): void {
     const plain = { noLocal: false, retainAsPublished: false, identifier: 0 }
     const terms = { ...plain, qos: 2, retainHandling: 0, ...options } as const
     const subscriptions = [filters].flat().map((filter) => ({ ...terms, filter }))

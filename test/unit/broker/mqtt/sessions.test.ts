@@ -59,6 +59,30 @@ it('keeps a long backlog in a small record, and applies no later filter to it', 
   expect(device.texts).toEqual(texts)
 })
 
+it('keeps no QoS 0 from while its client was away, however long the backlog', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  const send = (text: string, qos: 0 | 1) => cluster.topics.append(message('a', text, qos), '', 0)
+  const texts = Array.from({ length: 100 }, (_, index) => String(index))
+  device.socket.close()
+  await cluster.run(500)
+  for (const text of texts) {
+    send(text, 1)
+    send('stale', 0)
+  }
+  await cluster.run(3_000)
+  await restartAll(cluster)
+  // These join the last range, while the client is too slow for them.
+  device.connect(1, { receiveMax: 1 })
+  await cluster.run(100)
+  for (const text of ['slow', 'slower']) {
+    send(text, 0)
+    publish(cluster, 'c', 'other')
+  }
+  await cluster.run(10_000)
+  expect(device.texts).toEqual([...texts, 'slow', 'slower'])
+})
+
 it('sends no deleted record from the page that it was sending when its client left', async () => {
   const cluster = new Cluster(1)
   const device = await subscriber(cluster, 'one', 'a')
