@@ -1244,7 +1244,7 @@ spec:
                 paused:
                   type: boolean
                   default: false
-                  description: "Nothing is changed while this is true."
+                  description: "Nothing is changed while this is true, also not for its topics, users and mirrors."
               required:
                 - nodePools
                 - listeners
@@ -2031,6 +2031,12 @@ spec:
                     - Delete
                   default: Retain
                   description: "Whether the topic and its records are kept when this resource is deleted."
+                deletionDelaySeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: "With Delete: how long the deleted resource waits for another one to take the topic over; 20 when absent."
               required:
                 - clusterRef
               x-kubernetes-validations:

@@ -6,6 +6,7 @@
 import { claimConfig, claimedConfigs } from '@samsa/controller/schemas-topic'
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import { AdminError, type ClusterAdmin, type TopicFacts } from './admin.ts'
+import { awaitedRestore, recreated, replaced, type TopicLoss } from './lost-topic.ts'
 import { recordLoss } from './record-loss.ts'
 
 type Configs = Readonly<Record<string, string>>
@@ -29,6 +30,8 @@ export interface TopicKeeper {
   readonly admin: ClusterAdmin
   /** The cluster's spec.config, which has the defaults of topics. */
   readonly brokerConfig: GivenConfigs
+  /** Of the resource that names the topic. */
+  readonly annotations?: Configs | undefined
   /** Called before a change that deletes records. */
   readonly announce: (note: string) => Promise<void>
   readonly signal: AbortSignal
@@ -41,6 +44,8 @@ export interface KeptTopic {
   readonly reassigning: number
   /** Why the topic cannot match without a change by the user; null if there is no such reason. */
   readonly problem: string | null
+  /** What became of the topic that was known; null if it is still there. */
+  readonly loss: TopicLoss | null
 }
 
 export function asText(config: GivenConfigs = {}): Configs {
@@ -62,7 +67,7 @@ export async function keepTopic(
     ...(topicId !== undefined && { topicId }),
     ...(adoptedConfigs !== undefined && { adoptedConfigs }),
   }
-  const refused = (problem: string) => ({ facts: null, known, reassigning: 0, problem })
+  const refused = (problem: string) => ({ facts: null, known, reassigning: 0, problem, loss: null })
   const refusal = internalRefusal(wanted.name)
   if (refusal !== null) return refused(refusal)
   try {
@@ -82,18 +87,14 @@ async function keep(
   const { name, partitions = -1, replicas = -1 } = wanted
   const config = asText(wanted.config)
   const present = await admin.topic(name, signal)
-  if (present === null) {
-    await admin.createTopic({ name, partitions, replicas, config }, signal)
-    // Someone else may have created it first.
-    const facts = await admin.topic(name, signal)
-    const known = facts === null ? {} : knownOf(facts, wanted, before)
-    return { facts, known, reassigning: 0, problem: null }
-  }
+  if (present === null) return create(keeper, wanted, before)
+  const { topicId = present.topicId } = before
+  const loss = topicId === present.topicId ? null : replaced({ name, topicId }, present.topicId)
   const known = knownOf(present, wanted, before)
   const count = present.partitions.length
   if (partitions >= 0 && partitions < count) {
     const problem = `it has ${count} partitions, and ${partitions} would be fewer: that cannot be`
-    return { facts: present, known, reassigning: 0, problem }
+    return { facts: present, known, reassigning: 0, problem, loss }
   }
   if (partitions > count) await admin.createPartitions(name, partitions, signal)
   const kept = { ...claimedOf(present.config), ...known.adoptedConfigs }
@@ -102,7 +103,27 @@ async function keep(
   const other = (changed ?? present).partitions.filter(
     (partition) => replicas >= 0 && partition.replicas.length !== replicas,
   )
-  return { facts: changed, known, reassigning: other.length, problem: null }
+  return { facts: changed, known, reassigning: other.length, problem: null, loss }
+}
+
+async function create(
+  { admin, annotations, signal }: TopicKeeper,
+  wanted: WantedTopic,
+  before: KnownTopic,
+): Promise<KeptTopic> {
+  const { name, partitions = -1, replicas = -1, pruneAdopted = false } = wanted
+  const lost = before.topicId === undefined ? null : { name, topicId: before.topicId }
+  const awaited = lost && (await awaitedRestore(admin, lost, annotations, signal))
+  if (awaited !== null) {
+    return { facts: null, known: before, reassigning: 0, problem: awaited.note, loss: awaited }
+  }
+  const config = { ...(!pruneAdopted && before.adoptedConfigs), ...asText(wanted.config) }
+  await admin.createTopic({ name, partitions, replicas, config }, signal)
+  // Someone else may have created it first, or the broker that missed it was behind.
+  const facts = await admin.topic(name, signal)
+  const known = facts === null ? {} : knownOf(facts, wanted, before)
+  const loss = lost === null || lost.topicId === facts?.topicId ? null : recreated(lost)
+  return { facts, known, reassigning: 0, problem: null, loss }
 }
 
 /** What the schema registry has set when it claimed its topic. */

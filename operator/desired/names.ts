@@ -59,6 +59,8 @@ export const annotationKeys = {
   approved: 'samsa.io/approved-generation',
   /** Set by users on a cluster to allow evictions in any state. */
   allowDrain: 'samsa.io/allow-drain',
+  /** Set by users on any resource: fields of a newer release to do without (reconcile/hold.ts). */
+  ignoreFields: 'samsa.io/ignore-fields',
 } as const
 
 /** Listener for the operator, independent of the authentication of client listeners. */

@@ -29,6 +29,11 @@ export function deletingRecords(note: string): KubeEvent {
   return { type: 'Warning', reason: 'RecordsWillBeDeleted', action: 'Configure', note }
 }
 
+/** Tells that a topic was deleted behind the back of its resource. */
+export function topicLost(loss: Pick<KubeEvent, 'reason' | 'note'>): KubeEvent {
+  return { type: 'Warning', action: 'KeepTopic', ...loss }
+}
+
 const windowMs = 10 * 60_000
 const seriesMax = 1_000
 const noteMax = 1_024

@@ -22,7 +22,7 @@ import {
   type VolumeClaim,
   zoneOf,
 } from '../observe/volumes.ts'
-import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import { type KafkaCluster, kafkaCluster } from '../resources/kafka-cluster.ts'
 import { bad, conditionsOf, type Finding, good, unknown } from '../status/conditions.ts'
 import { access } from '../steps/access.ts'
 import { backupFinding, bucketFields } from '../steps/backup.ts'
@@ -41,6 +41,7 @@ import { rebalance } from '../steps/rebalance.ts'
 import type { Pass, Step, StepResult } from '../steps/step.ts'
 import { storage } from '../steps/storage.ts'
 import { topics } from '../steps/topics.ts'
+import { newerFields } from './hold.ts'
 import { takeScaleRequest } from './scale-request.ts'
 import { withPools } from './surplus-nodes.ts'
 import { isSame } from './write-status.ts'
@@ -86,6 +87,14 @@ export async function reconcileCluster(
   // Kubernetes deletes the cluster's objects by their owner references; volume claims are owned
   // only with deletionPolicy Delete.
   if (read === null || read.metadata.deletionTimestamp !== undefined) return null
+  const newer = newerFields(kafkaCluster, read)
+  if (newer !== null) {
+    const { reason, message: note } = newer
+    await options.events.record(read, { type: 'Warning', reason, action: 'Reconcile', note })
+    await writeStatus(options, read, new Map([['Ready', newer]]), {}, signal)
+    await openIfForced({ cluster: read, client, signal })
+    return null
+  }
   // Also while paused: it is the user's edit of the spec.
   const found = await takeScaleRequest(options, read, signal)
   if (found.spec.paused) {
@@ -357,7 +366,7 @@ async function writeStatus(
   }
   if (isSame(status, before)) return true
   const object = { apiVersion, kind, metadata: { name, namespace }, status }
-  for (const field of newerFields.filter((one) => fields[one] !== undefined)) {
+  for (const field of laterFields.filter((one) => fields[one] !== undefined)) {
     try {
       await client.applyStatus(kinds.kafkaCluster, object, signal)
       return true
@@ -372,4 +381,4 @@ async function writeStatus(
 }
 
 /** Fields of the status that released CRDs lack, the newest first. */
-const newerFields = ['topics', 'prefix'] as const
+const laterFields = ['topics', 'prefix'] as const

@@ -1,6 +1,8 @@
 // Finds the cluster of a topic or user, checks whether it accepts the resource, and decides between
 // two resources for the same topic or user.
 
+import type { EventRecorder, KubeEvent } from '../kube/event-recorder.ts'
+import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import { bad, type Finding } from '../status/conditions.ts'
@@ -8,7 +10,9 @@ import { bad, type Finding } from '../status/conditions.ts'
 export interface Referring {
   readonly metadata: KafkaTopic['metadata']
   readonly spec: Pick<KafkaTopic['spec'], 'clusterRef'>
-  readonly status?: Pick<NonNullable<KafkaTopic['status']>, 'conditions'>
+  readonly status?: Pick<NonNullable<KafkaTopic['status']>, 'conditions' | 'topicId'> & {
+    readonly username?: string
+  }
 }
 
 export function homeOf({ spec, metadata }: Referring): { namespace: string; name: string } {
@@ -20,6 +24,18 @@ export function homeOf({ spec, metadata }: Referring): { namespace: string; name
 export function clusterKeyOf(resource: Referring): string {
   const { namespace, name } = homeOf(resource)
   return `${namespace}/${name}`
+}
+
+/** The event is on the cluster, which outlives the resource, and in the resource's namespace. */
+export async function recordWithCluster(
+  events: EventRecorder,
+  resource: KubeObject,
+  cluster: KafkaCluster,
+  event: KubeEvent,
+): Promise<void> {
+  await events.record(cluster, event)
+  if (resource.metadata.namespace !== cluster.metadata.namespace)
+    await events.record(resource, event)
 }
 
 /** Null if the cluster accepts resources of that namespace. */
@@ -49,11 +65,13 @@ export function olderRival<T extends Referring>(one: T, rivals: Iterable<T>): T 
 function isOlder(a: Referring, b: Referring): boolean {
   const [x, y] = [a.metadata, b.metadata]
   if (x.creationTimestamp !== y.creationTimestamp) return x.creationTimestamp < y.creationTimestamp
-  // Creation times have whole seconds; within one, the resource that is ready already wins.
-  const [aHasIt, bHasIt] = [isReady(a), isReady(b)]
-  return aHasIt === bHasIt ? x.uid < y.uid : aHasIt
+  // Creation times have whole seconds; within one, the resource that applies already wins.
+  const lead = standingOf(a) - standingOf(b)
+  return lead === 0 ? x.uid < y.uid : lead > 0
 }
 
-function isReady({ status }: Referring): boolean {
-  return status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false
+/** Readiness alone would not do: none is ready while the cluster is paused. */
+function standingOf({ status }: Referring): number {
+  if (status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True')) return 2
+  return (status?.topicId ?? status?.username) === undefined ? 0 : 1
 }

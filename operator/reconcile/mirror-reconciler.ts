@@ -11,8 +11,10 @@ import { type MirrorStatus, problemsOf } from '@samsa/kafka-client/mirror/status
 import { AdminError, type ClusterAdmin } from '../cluster/admin.ts'
 import { isNotFound } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
-import type { KafkaMirror } from '../resources/kafka-mirror.ts'
+import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import { type KafkaMirror, kafkaMirror } from '../resources/kafka-mirror.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
+import { holdOf } from './hold.ts'
 import { SecretMissingError, settingsOf } from './mirror-settings.ts'
 import type { TopicReconcilerOptions } from './topic-reconciler.ts'
 import { writeStatus } from './write-status.ts'
@@ -43,8 +45,16 @@ export async function reconcileMirror(
   const { metadata, spec, status } = mirror
   const cluster = options.clusterOf(metadata.namespace, spec.clusterRef.name)
   const isThere = cluster !== undefined && cluster.metadata.deletionTimestamp === undefined
+  const isDeleted = metadata.deletionTimestamp !== undefined
+  if (isDeleted && !isThere) return finalize(options, mirror, null, signal)
+  const hold = holdOf(kafkaMirror, mirror, cluster)
+  if (hold !== null) {
+    const said = { findings: new Map([['Ready', hold]]), fields: undefined }
+    await writeStatus(options, kinds.kafkaMirror, mirror, said, signal)
+    return lagCheckMs
+  }
+  if (isDeleted && isThere) return finalize(options, mirror, cluster, signal)
   const admin = isThere ? options.adminOf(cluster) : null
-  if (metadata.deletionTimestamp !== undefined) return finalize(options, mirror, admin, signal)
   const fields = status?.settingsHash === undefined ? {} : { settingsHash: status.settingsHash }
   const finding =
     admin === null
@@ -134,15 +144,24 @@ async function promote(
 }
 
 async function finalize(
-  { client, events, patience, wallMs }: MirrorReconcilerOptions,
+  { client, adminOf, events, patience, wallMs }: MirrorReconcilerOptions,
   mirror: KafkaMirror,
-  admin: ClusterAdmin | null,
+  cluster: KafkaCluster | null,
   signal: AbortSignal,
 ): Promise<number | null> {
   const { name, uid, finalizers = [] } = mirror.metadata
   if (!finalizers.includes(mirrorFinalizer)) return null
   try {
-    await admin?.deleteMirror(name, signal)
+    if (cluster !== null) {
+      const note = `deleting mirror ${name} with its KafkaMirror; its topics stay`
+      await events.record(cluster, {
+        type: 'Normal',
+        reason: 'DeletingMirror',
+        action: 'Delete',
+        note,
+      })
+      await adminOf(cluster).deleteMirror(name, signal)
+    }
   } catch (error) {
     if (!(error instanceof AdminError)) throw error
     // After a while the mirror is left in the cluster, so that the namespace is not blocked.

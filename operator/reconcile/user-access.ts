@@ -1,22 +1,32 @@
 // Applies a KafkaUser to the brokers: SCRAM credentials from the password in its Secret, ACLs and
 // quotas. The user name is recorded in the status before the brokers are changed, and stays there
 // until the user is removed from them. What the user had before is adopted, and stays. Deleting the
-// KafkaUser removes everything. A finalizer waits for that, unless the cluster is gone, or is in
-// another namespace and keeps failing.
+// KafkaUser removes everything, unless another takes the user over (user-handover.ts). A finalizer
+// waits for that, unless the cluster is gone, or is in another namespace and keeps failing.
 
 import type { ClusterAdmin } from '../cluster/admin.ts'
 import { listenersOf } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { isNotFound, isUnavailable, isUndeclared, KubeError } from '../kube/errors.ts'
-import type { EventRecorder } from '../kube/event-recorder.ts'
-import { kinds, type Secret } from '../kube/objects.ts'
+import type { EventRecorder, KubeEvent } from '../kube/event-recorder.ts'
+import { keyOf, kinds, type Secret } from '../kube/objects.ts'
 import { decoded } from '../pki/authority.ts'
 import { digestOf, type ScramMechanism, scramCredential } from '../pki/password.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import type { KafkaUser } from '../resources/kafka-user.ts'
+import { type KafkaUser, kafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, unknown } from '../status/conditions.ts'
-import { homeOf } from './cluster-ref.ts'
+import { homeOf, recordWithCluster } from './cluster-ref.ts'
+import { isDeletionDue } from './deletion-delay.ts'
+import { holdOf } from './hold.ts'
 import type { Patience } from './patience.ts'
+import {
+  hasFinalizer,
+  isManaged,
+  predecessorOf,
+  successorsOf,
+  type UserIndex,
+  userFinalizer,
+} from './user-handover.ts'
 import {
   applyRights,
   asksForAny,
@@ -27,18 +37,15 @@ import {
 } from './user-rights.ts'
 import { isSame } from './write-status.ts'
 
-export interface UserReconcilerOptions {
+export interface UserReconcilerOptions extends UserIndex {
   readonly client: KubeClient
   readonly adminOf: (cluster: KafkaCluster) => ClusterAdmin
   readonly events: EventRecorder
   readonly patience: Patience
   readonly clusterOf: (namespace: string, name: string) => KafkaCluster | undefined
-  /** All KafkaUsers that claim that name, in all namespaces. */
-  readonly usersNamed: (name: string) => Iterable<KafkaUser>
   readonly wallMs: () => number
 }
 
-export const userFinalizer = 'samsa.io/user'
 /** Annotation of its Secret: a digest of the credentials last sent to the brokers. */
 const appliedAnnotation = 'samsa.io/applied'
 
@@ -101,12 +108,12 @@ const outdatedDefinitions = bad(
 
 /** What the user had before this resource first changed it, and the spec does not name. */
 async function adoptedOf(
-  { adminOf, events }: UserReconcilerOptions,
+  options: UserReconcilerOptions,
   { user, cluster, signal }: Facts,
 ): Promise<readonly string[]> {
   const { spec, status, metadata } = user
-  const isManaged = hasFinalizer(user) && status?.username === usernameOf(user)
-  if (isManaged) return spec.pruneAdopted === true ? [] : (status?.adopted ?? [])
+  const { adminOf, events } = options
+  if (isManaged(user)) return spec.pruneAdopted === true ? [] : (status?.adopted ?? [])
   const admin = adminOf(cluster)
   const mechanism = mechanismOf(user)
   const passwords = mechanism === null ? [] : await admin.scramOf(metadata.name, signal)
@@ -120,6 +127,9 @@ async function adoptedOf(
     })
   }
   if (spec.pruneAdopted === true) return []
+  // What only the spec of a predecessor has granted ends with it.
+  const predecessor = predecessorOf(options, user)
+  if (predecessor !== undefined) return predecessor.status?.adopted ?? []
   const others = passwords.filter((one) => one !== mechanism).map(passwordText)
   return [...others, ...(await unnamedRights({ admin, cluster, signal }, user))]
 }
@@ -142,13 +152,16 @@ export function isKnownOtherwise(user: KafkaUser): boolean {
  * finalizer to a resource, but cannot write its status. Returns the problem; null: none.
  */
 export async function dropAccess(
-  { adminOf }: UserReconcilerOptions,
+  { adminOf, events }: UserReconcilerOptions,
   user: KafkaUser,
   cluster: KafkaCluster,
   signal: AbortSignal,
 ): Promise<Finding | null> {
   const { username, secretName } = user.status ?? {}
   if (username === undefined || !hasFinalizer(user)) return null
+  const note = `deleting credentials, rights and quotas of ${username} (KafkaUser ${keyOf(user)})`
+  const event = { type: 'Normal', reason: 'DeletingUser', action: 'Delete', note } as const
+  await recordWithCluster(events, user, cluster, event)
   try {
     const admin = adminOf(cluster)
     if (secretName !== undefined && username === user.metadata.name) {
@@ -165,10 +178,6 @@ export async function dropAccess(
 
 function unreachable(error: unknown): Finding {
   return unknown('ClusterUnreachable', error instanceof Error ? error.message : String(error))
-}
-
-function hasFinalizer({ metadata }: KafkaUser): boolean {
-  return metadata.finalizers?.includes(userFinalizer) === true
 }
 
 function mechanismOf({ spec }: KafkaUser): ScramMechanism | null {
@@ -249,23 +258,16 @@ export async function letGo(
   user: KafkaUser,
   signal: AbortSignal,
 ): Promise<Finding | null> {
-  const { client, clusterOf, wallMs, events, patience } = options
-  const { name, namespace, uid, finalizers = [], resourceVersion } = user.metadata
+  const { client, clusterOf, patience } = options
+  const { uid, finalizers = [], resourceVersion } = user.metadata
   if (!hasFinalizer(user)) return null
   const home = homeOf(user)
   const cluster = clusterOf(home.namespace, home.name)
   // Without the cluster there is nothing to remove, and waiting would block the namespace.
   if (cluster !== undefined && cluster.metadata.deletionTimestamp === undefined) {
-    const problem = await dropAccess(options, user, cluster, signal)
-    if (problem !== null) {
-      // A cluster in the same namespace is waited for, as deleting the namespace deletes it too. A
-      // cluster elsewhere must not block the namespace's deletion forever.
-      if (home.namespace === namespace || !patience.isOver(uid, wallMs())) return problem
-      const why = problem.message
-      const note = `credentials, rights and quotas of ${name} stay in the cluster: ${why}`
-      const event = { type: 'Warning', reason: 'UserLeftBehind', action: 'Delete', note } as const
-      await events.record(user, event)
-    }
+    const waitsFor =
+      holdOf(kafkaUser, user, cluster) ?? (await giveUpUser(options, user, cluster, signal))
+    if (waitsFor !== null) return waitsFor
   }
   patience.forget(uid)
   const left = finalizers.filter((one) => one !== userFinalizer)
@@ -276,5 +278,39 @@ export async function letGo(
   } catch (error) {
     if (!isNotFound(error)) throw error
   }
+  return null
+}
+
+async function giveUpUser(
+  options: UserReconcilerOptions,
+  user: KafkaUser,
+  cluster: KafkaCluster,
+  signal: AbortSignal,
+): Promise<Finding | null> {
+  const { wallMs, events, patience } = options
+  const { metadata, status } = user
+  const name = usernameOf(user)
+  const tell = (type: KubeEvent['type'], reason: string, note: string) =>
+    recordWithCluster(events, user, cluster, { type, reason, action: 'Delete', note })
+  const successors = successorsOf(options, user, cluster)
+  const owner = successors.find(isManaged)
+  if (owner !== undefined) {
+    const note = `user ${name} passes from KafkaUser ${keyOf(user)} to ${keyOf(owner)}`
+    await tell('Normal', 'UserHandedOver', note)
+    return null
+  }
+  // Access ends at once, unless a successor is in sight or no spec could bring back what is lost.
+  const isWorthWaiting = successors.length > 0 || status?.adopted !== undefined
+  if (isWorthWaiting && !isDeletionDue(metadata, wallMs())) {
+    return bad('DeletionDelayed', `user ${name} is removed unless another KafkaUser takes it over`)
+  }
+  const problem = await dropAccess(options, user, cluster, signal)
+  if (problem === null) return null
+  // A cluster in the same namespace is waited for, as deleting the namespace deletes it too. A
+  // cluster elsewhere must not block the namespace's deletion forever.
+  const isBeside = cluster.metadata.namespace === metadata.namespace
+  if (isBeside || !patience.isOver(metadata.uid, wallMs())) return problem
+  const note = `credentials, rights and quotas of ${name} stay in the cluster: ${problem.message}`
+  await tell('Warning', 'UserLeftBehind', note)
   return null
 }

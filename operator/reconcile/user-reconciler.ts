@@ -20,10 +20,11 @@ import { passwordOf, randomSecret } from '../pki/password.ts'
 import { keyStoreFiles, trustStoreFiles } from '../pki/pkcs12.ts'
 import { isPair, readCertificate } from '../pki/read.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import type { KafkaUser } from '../resources/kafka-user.ts'
+import { type KafkaUser, kafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { followTemplate, templateRefused } from '../steps/given-metadata.ts'
 import { clusterKeyOf, homeOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
+import { holdOf } from './hold.ts'
 import {
   type Access,
   dropAccess,
@@ -32,6 +33,7 @@ import {
   letGo,
   type UserReconcilerOptions,
 } from './user-access.ts'
+import { passesTo } from './user-handover.ts'
 import { claimedName } from './user-rights.ts'
 import { writeStatus } from './write-status.ts'
 
@@ -93,6 +95,8 @@ async function keep(
 ): Promise<Outcome> {
   const home = homeOf(user)
   const cluster = options.clusterOf(home.namespace, home.name)
+  const hold = holdOf(kafkaUser, user, cluster)
+  if (hold !== null) return { credentials: hold, againMs: checkMs }
   if (cluster === undefined) {
     const credentials = bad('ClusterNotFound', `there is no KafkaCluster ${home.name}`)
     return { credentials, againMs: checkMs }
@@ -124,7 +128,8 @@ async function keep(
     present === null || isOwnedBy(user, present) || isRestored(userLabels(user), present)
   if (!isOurs) {
     const text = `Secret ${secretName} is there and not of this KafkaUser: it is left alone`
-    return { credentials: bad('SecretConflict', text), againMs: checkMs, status: known }
+    // Soon: it may be that of a KafkaUser that is about to be pruned.
+    return { credentials: bad('SecretConflict', text), againMs, status: known }
   }
   const make = authentication.type === 'tls' ? certificateOf : passwordSecret
   const made = await make(options, { user, cluster, present, signal })
@@ -161,7 +166,7 @@ function conflictOf(
   const name = claimedName(user)
   const key = clusterKeyOf(user)
   const rivals = [...usersNamed(name)].filter(
-    (one) => clusterKeyOf(one) === key && one.metadata.uid !== uid,
+    (one) => clusterKeyOf(one) === key && one.metadata.uid !== uid && !passesTo(one, user),
   )
   const allowed = rivals.filter(
     ({ metadata }) => namespaceRefusal(cluster, metadata.namespace) === null,

@@ -154,7 +154,11 @@ const spec = object(
       maximum: 86_400,
       default: 300,
     }),
-    paused: flag({ description: 'Nothing is changed while this is true.', default: false }),
+    paused: flag({
+      description:
+        'Nothing is changed while this is true, also not for its topics, users and mirrors.',
+      default: false,
+    }),
   },
   {
     rules: [

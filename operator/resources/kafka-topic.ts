@@ -6,6 +6,7 @@ import { integer, list, object, oneOf, required, text } from './schema.ts'
 import {
   adoptedConfigs,
   conditions,
+  deletionDelaySeconds,
   groupConfig,
   observedGeneration,
   partitionCount,
@@ -55,6 +56,13 @@ const spec = object(
     deletionPolicy: oneOf(['Retain', 'Delete'], {
       description: 'Whether the topic and its records are kept when this resource is deleted.',
       default: 'Retain',
+    }),
+    deletionDelaySeconds: integer({
+      description:
+        'With Delete: how long the deleted resource waits for another one to take the topic over; ' +
+        `${deletionDelaySeconds} when absent.`,
+      minimum: 0,
+      maximum: 86_400,
     }),
   },
   {

@@ -65,6 +65,9 @@ export const adoptedConfigs = map(text({}), {
 })
 export const topicId = text({ description: "The topic's id in Kafka.", maxLength: 22 })
 
+/** Several times what a tool needs between pruning and applying, and short enough to wait for. */
+export const deletionDelaySeconds = 20
+
 export const partitionCount = integer({
   description: "Number of partitions. It can grow, not shrink. The cluster's default when absent.",
   minimum: 1,

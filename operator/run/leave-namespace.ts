@@ -7,12 +7,10 @@ import { isNotFound, KubeError } from '../kube/errors.ts'
 import { type Kind, kinds } from '../kube/objects.ts'
 import { homeOf } from '../reconcile/cluster-ref.ts'
 import { mirrorFinalizer, reconcileMirror } from '../reconcile/mirror-reconciler.ts'
-import {
-  reconcileTopic,
-  type TopicReconcilerOptions,
-  topicFinalizer,
-} from '../reconcile/topic-reconciler.ts'
-import { type UserReconcilerOptions, userFinalizer } from '../reconcile/user-access.ts'
+import { topicFinalizer } from '../reconcile/topic-deletion.ts'
+import { reconcileTopic, type TopicReconcilerOptions } from '../reconcile/topic-reconciler.ts'
+import type { UserReconcilerOptions } from '../reconcile/user-access.ts'
+import { userFinalizer } from '../reconcile/user-handover.ts'
 import { reconcileUser } from '../reconcile/user-reconciler.ts'
 import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
@@ -73,7 +71,9 @@ async function release<T extends KafkaTopic | KafkaUser | KafkaMirror>(
     const { metadata } = one
     // A cluster in another namespace stays, so the topic or user must leave it.
     if (homeOf(one).namespace !== namespace) {
-      const deleted = { ...one, metadata: { deletionTimestamp: 'now', ...metadata } }
+      // Long ago, because no operator will be left to wait for a successor.
+      const deletionTimestamp = new Date(0).toISOString()
+      const deleted = { ...one, metadata: { ...metadata, deletionTimestamp } }
       const isDone = (await cleanUp(deleted).catch(() => 0)) === null
       if (isDone) return
       log.warn({ kind: kind.kind, name: metadata.name }, 'it is left behind in its cluster')

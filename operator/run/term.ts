@@ -12,7 +12,8 @@ import { reconcileCluster } from '../reconcile/cluster-reconciler.ts'
 import { clusterKeyOf } from '../reconcile/cluster-ref.ts'
 import { reconcileMirror } from '../reconcile/mirror-reconciler.ts'
 import { Patience } from '../reconcile/patience.ts'
-import { nameInKafka, reconcileTopic } from '../reconcile/topic-reconciler.ts'
+import { nameInKafka } from '../reconcile/topic-claims.ts'
+import { reconcileTopic } from '../reconcile/topic-reconciler.ts'
 import { reconcileUser } from '../reconcile/user-reconciler.ts'
 import { claimedName } from '../reconcile/user-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
@@ -128,6 +129,9 @@ export class Term {
     for (const user of watches.users()) {
       if (clusterKeyOf(user) === key) this.#users.add(keyOf(user))
     }
+    for (const mirror of watches.mirrors()) {
+      if (clusterKeyOf(mirror) === key) this.#mirrors.add(keyOf(mirror))
+    }
   }
 
   owned(clusterKey: string): void {
@@ -145,11 +149,14 @@ export class Term {
   }
 
   user(key: string, now: KafkaUser | null, before: KafkaUser | null): void {
-    if (now !== null) return this.#users.add(key, { preempt: true })
-    this.#users.forget(key)
-    if (before === null) return
-    const name = claimedName(before)
-    for (const other of this.#options.watches.usersNamed(name)) this.#users.add(keyOf(other))
+    if (now === null) this.#users.forget(key)
+    else this.#users.add(key, { preempt: true })
+    const isStaying = now !== null && now.metadata.deletionTimestamp === undefined
+    if (before === null || isStaying) return
+    // Another resource may take the user over.
+    for (const other of this.#options.watches.usersNamed(claimedName(before))) {
+      if (keyOf(other) !== key) this.#users.add(keyOf(other))
+    }
   }
 
   ownedByUser(userKey: string): void {

@@ -3,7 +3,7 @@
 // replicas is only reported.
 
 import { keepTopic } from '../cluster/keep-topic.ts'
-import { deletingRecords } from '../kube/event-recorder.ts'
+import { deletingRecords, topicLost } from '../kube/event-recorder.ts'
 import { bad, good } from '../status/conditions.ts'
 import type { Step } from './step.ts'
 
@@ -18,12 +18,14 @@ export const topics: Step = {
     const problems: string[] = []
     const differences: string[] = []
     const announce = (note: string) => events.record(cluster, deletingRecords(note))
-    const keeper = { admin, brokerConfig: cluster.spec.config ?? {}, announce, signal }
+    const { annotations } = cluster.metadata
+    const keeper = { admin, brokerConfig: cluster.spec.config ?? {}, annotations, announce, signal }
     const known = []
     for (const topic of wanted) {
       const before = cluster.status?.topics?.find(({ name }) => name === topic.name)
       const outcome = await keepTopic(keeper, topic, before ?? {})
       known.push({ name: topic.name, ...outcome.known })
+      if (outcome.loss !== null) await events.record(cluster, topicLost(outcome.loss))
       if (outcome.problem !== null) problems.push(`${topic.name}: ${outcome.problem}`)
       // Partitions have extra replicas while they move.
       if (outcome.reassigning > 0 && live.reassigning === 0) {

@@ -73,7 +73,11 @@ it('deleting a KafkaTopic deletes its topic with deletionPolicy Delete, not Reta
   await makeNamespace('policies')
   const cluster = await TestCluster.start('policies')
   try {
-    await cluster.topic('dropped', { partitions: 1, deletionPolicy: 'Delete' })
+    await cluster.topic('dropped', {
+      partitions: 1,
+      deletionPolicy: 'Delete',
+      deletionDelaySeconds: 0,
+    })
     await cluster.topic('kept', { partitions: 1 })
     for (const name of ['dropped', 'kept']) {
       const metadata = { name, namespace: 'policies' }

@@ -2,7 +2,7 @@
 // nonsense. CEL rules are not applied, as on an API server with an older CRD. A reconcile pass must
 // report the problem in the cluster's status rather than fail with a bug.
 
-import { nameInKafka } from '../../../operator/reconcile/topic-reconciler.ts'
+import { nameInKafka } from '../../../operator/reconcile/topic-claims.ts'
 import { usernameOf, wantedAcls, wantedQuotas } from '../../../operator/reconcile/user-rights.ts'
 import { kafkaCluster } from '../../../operator/resources/kafka-cluster.ts'
 import { kafkaTopic } from '../../../operator/resources/kafka-topic.ts'

@@ -14,6 +14,8 @@ import { AdminError } from '../../../operator/cluster/admin.ts'
 import type { ObjectStore } from '../kube-api/store.ts'
 
 interface FakeTopic {
+  /** The topic's name when absent. */
+  id?: string
   replicas: number[][]
   config: Record<string, string>
   isr: (replicas: readonly number[], alive: ReadonlySet<number>) => number[]
@@ -46,6 +48,8 @@ export class FakeCluster implements ClusterAdmin {
   bucketStatus: BucketStatus | 'silent' | null = null
   acls: Acl[] = []
   readonly quotas = new Map<string, Record<string, number>>()
+  /** By topic name: one that is created again has another id. */
+  readonly #deletions = new Map<string, number>()
   readonly #store: ObjectStore
 
   constructor(store: ObjectStore) {
@@ -103,18 +107,27 @@ export class FakeCluster implements ClusterAdmin {
     return this.bucketStatus
   }
 
+  /** Deletes a topic of which the bucket keeps a backup. */
+  async deleteBackedUp(name: string): Promise<void> {
+    await this.deleteTopic(name)
+    const status = { topics: [], problems: [], localTopics: [], restoredFrom: null }
+    this.bucketStatus = { ...status, deletedTopics: [{ name }] } as unknown as BucketStatus
+  }
+
   async topic(name: string): Promise<TopicFacts | null> {
     const topic = this.topics.get(name)
     if (topic === undefined) return null
     const partitions = topic.replicas.map((replicas) => ({ replicas }))
-    return { topicId: name, partitions, config: topic.config }
+    return { topicId: topic.id ?? name, partitions, config: topic.config }
   }
 
   async createTopic(topic: Parameters<ClusterAdmin['createTopic']>[0]): Promise<void> {
     const brokers = [...this.registered].slice(0, Math.max(1, topic.replicas))
     const replicas = Array.from({ length: Math.max(1, topic.partitions) }, () => brokers)
     const isr: FakeTopic['isr'] = (ids, alive) => ids.filter((id) => alive.has(id))
-    this.topics.set(topic.name, { replicas, config: topic.config, isr })
+    const deletions = this.#deletions.get(topic.name)
+    const id = deletions === undefined ? topic.name : `${topic.name}-${deletions + 1}`
+    this.topics.set(topic.name, { id, replicas, config: topic.config, isr })
   }
 
   async createPartitions(name: string, count: number): Promise<void> {
@@ -137,6 +150,7 @@ export class FakeCluster implements ClusterAdmin {
 
   async deleteTopic(name: string): Promise<void> {
     this.topics.delete(name)
+    this.#deletions.set(name, (this.#deletions.get(name) ?? 0) + 1)
   }
 
   async brokerDefaults(): Promise<Record<string, string>> {

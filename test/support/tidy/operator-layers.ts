@@ -121,9 +121,10 @@ export const operator: readonly Layer[] = [
       'operator/pki',
       'operator/rollout',
       'operator/status',
+      'operator/resources',
       'operator/steps',
     ],
-    types: ['kafka-client/acls.ts', 'operator/resources'],
+    types: ['kafka-client/acls.ts'],
     packages: ['node:crypto'],
   },
 ]

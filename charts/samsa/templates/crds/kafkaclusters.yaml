@@ -1188,7 +1188,7 @@ spec:
                 paused:
                   type: boolean
                   default: false
-                  description: "Nothing is changed while this is true."
+                  description: "Nothing is changed while this is true, also not for its topics, users and mirrors."
               required:
                 - nodePools
                 - listeners

@@ -151,6 +151,12 @@ spec:
                     - Delete
                   default: Retain
                   description: "Whether the topic and its records are kept when this resource is deleted."
+                deletionDelaySeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: "With Delete: how long the deleted resource waits for another one to take the topic over; 20 when absent."
               required:
                 - clusterRef
               x-kubernetes-validations:

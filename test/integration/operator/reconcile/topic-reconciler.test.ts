@@ -4,8 +4,8 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { AdminError } from '../../../../operator/cluster/admin.ts'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
 import { Patience } from '../../../../operator/reconcile/patience.ts'
+import { nameInKafka } from '../../../../operator/reconcile/topic-claims.ts'
 import {
-  nameInKafka,
   reconcileTopic,
   type TopicReconcilerOptions,
 } from '../../../../operator/reconcile/topic-reconciler.ts'
@@ -41,6 +41,17 @@ async function pass(name: string, namespace?: string): Promise<string | undefine
     : topic(name, namespace).status?.conditions?.[0]?.reason
 }
 
+/** As `KIND: NOTE`. */
+const events = (reason: string) =>
+  server.store.list('events.k8s.io/v1/events').flatMap((event) => {
+    const { kind } = event['regarding'] as { kind: string }
+    return event['reason'] === reason ? [`${kind}: ${String(event['note'])}`] : []
+  })
+
+function changeCluster(spec: object): void {
+  owner = { ...owner, spec } as unknown as KafkaCluster
+}
+
 beforeEach(async () => {
   server = await KubeApiServer.start()
   nowMs = Date.now()
@@ -55,7 +66,8 @@ beforeEach(async () => {
       },
     )
   }
-  owner = { metadata: { name: 'c', namespace: 'ns' }, spec: {} } as unknown as KafkaCluster
+  const metadata = { name: 'c', namespace: 'ns', uid: 'c' }
+  owner = { kind: 'KafkaCluster', metadata, spec: {} } as unknown as KafkaCluster
   const client = connect(server)
   options = {
     client,
@@ -192,8 +204,13 @@ describe('a KafkaTopic', () => {
     create('d', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Delete' })
     await pass('d')
     server.store.delete(place('d'))
+    expect(await pass('d')).toBe('DeletionDelayed')
+    nowMs = Date.now() + 20_000
     expect(await pass('d')).toBe('gone')
     expect(cluster.topics.has('d')).toBe(false)
+    expect(events('DeletingTopic')).toEqual([
+      'KafkaCluster: deleting topic d (d): KafkaTopic ns/d was deleted with deletionPolicy Delete',
+    ])
   })
 
   it('can be deleted when its cluster is gone', async () => {
@@ -216,7 +233,7 @@ describe('a KafkaTopic', () => {
     }
     // The operator may have been down during this time.
     nowMs += 60_000
-    expect(await pass('d')).toBe('Ready')
+    expect(await pass('d')).toBe('ClusterUnreachable')
     nowMs += 31_000
     expect(await pass('d')).toBe('gone')
     const [event] = server.store.list('events.k8s.io/v1/events')
@@ -238,10 +255,7 @@ describe('a KafkaTopic', () => {
 describe('a KafkaTopic for a topic that exists', () => {
   const config = { 'retention.ms': '-1', 'segment.ms': '1000' }
   const change = (spec: Json) => server.store.mergePatch(place('t'), { spec })
-  const warnings = () =>
-    server.store
-      .list('events.k8s.io/v1/events')
-      .flatMap((event) => (event['reason'] === 'RecordsWillBeDeleted' ? [event['note']] : []))
+  const warnings = () => events('RecordsWillBeDeleted')
 
   beforeEach(() => cluster.createTopic({ name: 't', partitions: 2, replicas: 1, config }))
 
@@ -257,7 +271,9 @@ describe('a KafkaTopic for a topic that exists', () => {
     change({ config: null })
     await pass('t')
     expect(cluster.topics.get('t')?.config).toEqual({})
-    expect(warnings()).toEqual(['topic t: retention.ms falls from no limit to 604800000'])
+    expect(warnings()).toEqual([
+      'KafkaTopic: topic t: retention.ms falls from no limit to 604800000',
+    ])
   })
 
   it('removes them with pruneAdopted', async () => {
@@ -314,5 +330,172 @@ describe('a KafkaTopic for a topic that exists', () => {
     server.store.delete(place('t'))
     expect(await pass('t')).toBe('gone')
     expect(cluster.topics.get(name)?.config).toEqual(compact)
+  })
+})
+
+describe('a deleted KafkaTopic with deletionPolicy Delete', () => {
+  const config = { 'retention.ms': '-1' }
+  const renamed = () => create('new', { clusterRef, topicName: 't' })
+  const pruned = () => server.store.delete(place('old'))
+
+  beforeEach(async () => {
+    create('old', { clusterRef, topicName: 't', config, deletionPolicy: 'Delete' })
+    await pass('old')
+  })
+
+  it.each([
+    ['applied first', [renamed, pruned]],
+    ['pruned first', [pruned, renamed]],
+  ])('hands its topic over in a rename that is %s', async (_order, steps) => {
+    for (const step of steps) {
+      step()
+      for (const { metadata } of server.store.list(collection)) await pass(metadata.name)
+    }
+    expect(server.store.find(place('old'))).toBeUndefined()
+    expect(await pass('new')).toBe('Ready')
+    expect(topic('new').status).toMatchObject({ topicId: 't', adoptedConfigs: config })
+    expect(events('TopicHandedOver')).toEqual([
+      'KafkaCluster: topic t passes from KafkaTopic ns/old to KafkaTopic ns/new',
+    ])
+  })
+
+  it('hands its topic over to spec.topics', async () => {
+    changeCluster({ topics: [{ name: 't', config }] })
+    pruned()
+    nowMs += 60_000
+    expect(await pass('old')).toBe('gone')
+    expect(cluster.topics.has('t')).toBe(true)
+  })
+
+  it('has no successor in another cluster, a namespace that is not allowed, or a deleted one', async () => {
+    create('elsewhere', { clusterRef: { name: 'other' }, topicName: 't' })
+    create('t', { clusterRef: { name: 'c', namespace: 'ns' } }, 'apps')
+    renamed()
+    server.store.mergePatch(place('new'), { metadata: { finalizers: ['example.org/other'] } })
+    server.store.delete(place('new'))
+    pruned()
+    nowMs += 60_000
+    expect(await pass('old')).toBe('gone')
+    expect(cluster.topics.has('t')).toBe(false)
+  })
+
+  it('waits for deletionDelaySeconds, in which Retain saves the topic', async () => {
+    server.store.mergePatch(place('old'), { spec: { deletionDelaySeconds: 600 } })
+    pruned()
+    nowMs += 500_000
+    expect(await pass('old')).toBe('DeletionDelayed')
+    server.store.mergePatch(place('old'), { spec: { deletionPolicy: 'Retain' } })
+    expect(await pass('old')).toBe('gone')
+    expect(cluster.topics.has('t')).toBe(true)
+  })
+
+  it('tells of the deletion in its own namespace, too', async () => {
+    changeCluster({ topicNamespaces: ['apps'] })
+    const atOnce = { deletionPolicy: 'Delete', deletionDelaySeconds: 0 }
+    create('u', { clusterRef: { name: 'c', namespace: 'ns' }, ...atOnce }, 'apps')
+    await pass('u', 'apps')
+    server.store.delete(place('u', 'apps'))
+    expect(await pass('u', 'apps')).toBe('gone')
+    const kinds = events('DeletingTopic').map((text) => text.split(':')[0])
+    expect(kinds).toEqual(['KafkaCluster', 'KafkaTopic'])
+  })
+})
+
+describe('a KafkaTopic whose topic was deleted by someone else', () => {
+  const config = { 'retention.ms': '-1' }
+  const replaced = () => topic('t').status?.conditions?.find(({ type }) => type === 'Replaced')
+  const createAgain = () => cluster.createTopic({ name: 't', partitions: 1, replicas: 1, config })
+
+  beforeEach(async () => {
+    await createAgain()
+    create('t', { clusterRef })
+    await pass('t')
+  })
+
+  it('creates it again with its adopted configs, warns, and keeps saying so', async () => {
+    await cluster.deleteTopic('t')
+    for (const _ of [1, 2]) expect(await pass('t')).toBe('Ready')
+    expect(cluster.topics.get('t')?.config).toEqual(config)
+    expect(events('TopicRecreated')).toEqual([expect.stringContaining('without its records')])
+    expect(replaced()).toMatchObject({ status: 'True', reason: 'TopicRecreated' })
+  })
+
+  it('leaves the name free for a restore from the bucket', async () => {
+    await cluster.deleteBackedUp('t')
+    for (const _ of [1, 2]) expect(await pass('t')).toBe('TopicVanished')
+    expect(cluster.topics.has('t')).toBe(false)
+    expect(events('TopicVanished')).toEqual([expect.stringContaining('samsa topic restore t')])
+    await createAgain()
+    expect(await pass('t')).toBe('Ready')
+    expect(topic('t').status).toMatchObject({ topicId: 't-2', adoptedConfigs: config })
+    expect(replaced()?.reason).toBe('TopicReplaced')
+  })
+
+  it('starts empty only by an annotation for the very topic that has vanished', async () => {
+    const annotations = { 'samsa.io/recreate-topic': 't' }
+    server.store.mergePatch(place('t'), { metadata: { annotations } })
+    await cluster.deleteBackedUp('t')
+    expect(await pass('t')).toBe('Ready')
+    await cluster.deleteBackedUp('t')
+    expect(await pass('t')).toBe('TopicVanished')
+  })
+
+  it('waits while no broker tells what the bucket has', async () => {
+    await cluster.deleteTopic('t')
+    cluster.bucketStatus = 'silent'
+    expect(await pass('t')).toBe('ClusterUnreachable')
+    expect(cluster.topics.has('t')).toBe(false)
+  })
+
+  it('does not take a broker that is behind for a loss', async () => {
+    vi.spyOn(cluster, 'topic').mockResolvedValueOnce(null)
+    expect(await pass('t')).toBe('Ready')
+    expect(replaced()).toBeUndefined()
+  })
+})
+
+describe('a KafkaTopic that is held', () => {
+  const newer = (subresource?: 'status') => () =>
+    server.store.mergePatch(place('t'), { [subresource ?? 'spec']: { later: 1 } }, subresource)
+  const ignore = (paths: string) => () =>
+    server.store.mergePatch(place('t'), {
+      metadata: { annotations: { 'samsa.io/ignore-fields': paths } },
+    })
+  const resume = () => changeCluster({})
+
+  it.each([
+    ['a pause', 'Paused', () => changeCluster({ paused: true }), resume],
+    ['a newer cluster', 'NewerFields', () => changeCluster({ later: 1 }), resume],
+    ['a newer spec', 'NewerFields', newer(), ignore('spec.later')],
+    ['a newer status', 'NewerFields', newer('status'), ignore('spec.other,status.later')],
+  ])('by %s neither changes nor deletes its topic', async (_by, reason, hold, release) => {
+    create('t', { clusterRef, partitions: 1, deletionPolicy: 'Delete', deletionDelaySeconds: 0 })
+    await pass('t')
+    hold()
+    server.store.mergePatch(place('t'), { spec: { partitions: 5, config: { 'retention.ms': 1 } } })
+    expect(await pass('t')).toBe(reason)
+    server.store.delete(place('t'))
+    expect(await pass('t')).toBe(reason)
+    expect(cluster.topics.get('t')).toMatchObject({ replicas: [[0]] })
+    expect(cluster.topics.get('t')?.config).toEqual({})
+    release()
+    expect(await pass('t')).toBe('gone')
+    expect(cluster.topics.has('t')).toBe(false)
+  })
+
+  it('still owns its topic after a pause, against a rival of the same second', async () => {
+    for (const name of ['t', 'u']) create(name, { clusterRef, topicName: 't' })
+    const [first, second] = ['t', 'u'].toSorted((a, b) =>
+      topic(a).metadata.uid < topic(b).metadata.uid ? 1 : -1,
+    ) as [string, string]
+    options = { ...options, topicsNamed: () => [] }
+    await pass(first)
+    changeCluster({ paused: true })
+    await pass(first)
+    resume()
+    const { creationTimestamp } = topic(second).metadata
+    const rival = { ...topic(first), metadata: { ...topic(first).metadata, creationTimestamp } }
+    options = { ...options, topicsNamed: () => [rival] }
+    expect(await pass(second)).toBe('ResourceConflict')
   })
 })

@@ -39,6 +39,11 @@ async function pass(name: string, namespace?: string) {
   return { ready: reasonOf('Ready'), credentials: reasonOf('CredentialsReady') }
 }
 
+async function isGoneAfterPass(name: string): Promise<boolean> {
+  await reconcileUser(options, user(name), new AbortController().signal)
+  return stage.server.store.find(place(name)) === undefined
+}
+
 const secret = (name: string) => decoded(stage.server.store.get(secretPlace(name))['data'] as never)
 
 function rotate(name: string, value: string): void {
@@ -401,10 +406,10 @@ describe('a KafkaUser for the tokens of an issuer', () => {
     }
     expect(stage.cluster.acls.map(({ principal }) => principal)).toEqual(['User:alice@example.org'])
     stage.server.store.delete(place('alice'))
-    await pass('twin')
-    await reconcileUser(options, user('alice'), new AbortController().signal)
-    expect(stage.cluster.acls).toEqual([])
+    expect(await pass('alice')).toMatchObject({ ready: 'DeletionDelayed' })
     expect(await pass('twin')).toMatchObject({ ready: 'Ready' })
+    expect(await isGoneAfterPass('alice')).toBe(true)
+    expect(stage.cluster.calls.filter((call) => call.startsWith('acls'))).toEqual(['acls +1 -0'])
   })
 })
 
@@ -653,10 +658,63 @@ describe('a KafkaUser for a user that exists', () => {
     expect(has()).toEqual(everything)
   })
 
-  it('removes all of it when it is deleted', async () => {
+  const nothing = { acls: [], quotas: {}, passwords: [] }
+  const pruned = () => stage.server.store.delete(place('alice'))
+  const moved = (over: object = {}) => {
+    stage.change(specOf({ listeners, authorization: {}, topicNamespaces: ['apps'] }))
+    create('alice', over, 'apps')
+  }
+
+  it('removes all of it when it is deleted and no successor comes', async () => {
     await pass('alice')
-    stage.server.store.delete(place('alice'))
-    await reconcileUser(options, user('alice'), new AbortController().signal)
-    expect(has()).toEqual({ acls: [], quotas: {}, passwords: [] })
+    pruned()
+    expect((await pass('alice')).ready).toBe('DeletionDelayed')
+    stage.nowMs = Date.now() + 20_000
+    expect(await isGoneAfterPass('alice')).toBe(true)
+    expect(has()).toEqual(nothing)
+    expect(stage.events('DeletingUser')).toEqual([expect.stringContaining('KafkaUser ns/alice')])
+  })
+
+  it.each([
+    ['applied first', [moved, pruned]],
+    ['pruned first', [pruned, moved]],
+  ])('hands it over in a move that is %s, but not what its spec granted', async (_order, steps) => {
+    change({ superUser: true })
+    await pass('alice')
+    for (const step of steps) {
+      step()
+      await pass('alice')
+    }
+    expect((await pass('alice', 'apps')).ready).toBe('Ready')
+    expect(await isGoneAfterPass('alice')).toBe(true)
+    expect(has()).toEqual(everything)
+    expect(user('alice', 'apps').status?.adopted).toHaveLength(3)
+    expect(stage.events('UserHandedOver')).toHaveLength(1)
+  })
+
+  it.each([
+    ['cannot start', { authentication: { ...scram, password: { valueFrom: { name: 'no' } } } }],
+    ['has no credentials', { authentication: undefined, quotas: { producerByteRate: 1 } }],
+  ])('leaves no password to a successor that %s', async (_why, over) => {
+    await pass('alice')
+    moved(over)
+    pruned()
+    await pass('alice', 'apps')
+    stage.nowMs = Date.now() + 20_000
+    expect(await isGoneAfterPass('alice')).toBe(true)
+    expect(has()).toEqual(nothing)
+  })
+
+  it('changes and removes nothing while its cluster is paused', async () => {
+    await pass('alice')
+    stage.change(specOf({ listeners, authorization: {}, paused: true }))
+    change({ pruneAdopted: true })
+    expect((await pass('alice')).ready).toBe('Paused')
+    pruned()
+    stage.nowMs = Date.now() + 20_000
+    expect((await pass('alice')).ready).toBe('Paused')
+    expect(has()).toEqual(everything)
+    stage.change(specOf({ listeners, authorization: {} }))
+    expect(await isGoneAfterPass('alice')).toBe(true)
   })
 })

@@ -58,6 +58,16 @@ it('a topic that exists keeps the configs that the spec does not name', async ()
   expect(stage.events('RecordsWillBeDeleted')).toEqual([expect.stringContaining('topic old')])
 })
 
+it('a topic that has vanished waits for its restore, or for the word to start empty', async () => {
+  await stage.cluster.deleteBackedUp('t')
+  await stage.passes(2)
+  expect(stage.cluster.topics.has('t')).toBe(false)
+  expect(stage.condition('Ready')?.message).toContain('samsa topic restore t')
+  stage.annotate({ 'samsa.io/recreate-topic': 'other,t' })
+  await stage.settle()
+  expect(stage.events('TopicRecreated')).toHaveLength(1)
+})
+
 it('an internal topic is refused', async () => {
   stage.change(specOf({ topics: [{ name: '__transaction_state' }] }))
   await stage.pass()
