@@ -49,6 +49,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa 0.4.0
           type: object
           description: "A Samsa cluster: brokers and controllers, their listeners, volumes and settings."
           required:
@@ -1568,6 +1569,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa 0.4.0
           type: object
           description: "A mirror of another cluster's topics in a Samsa cluster."
           required:
@@ -1873,6 +1875,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa 0.4.0
           type: object
           description: "A topic of a Samsa cluster."
           required:
@@ -2105,6 +2108,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa 0.4.0
           type: object
           description: "A user of a Samsa cluster."
           required:
@@ -2511,3 +2515,79 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
+---
+# Source: samsa/templates/rollback-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: samsa-definitions-stay
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apiextensions.k8s.io]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [customresourcedefinitions]
+  matchConditions:
+    - name: of-samsa
+      expression: object.spec.group == 'samsa.io'
+  variables:
+    - name: schemas
+      expression: '[oldObject, object].map(one, one.spec.versions[0].schema.openAPIV3Schema)'
+    - name: releases
+      expression: >-
+        variables.schemas
+        .map(one, (has(one.title) ? string(one.title) : '0.0.0').findAll('[0-9]+').map(part, int(part)))
+        .map(parts, (parts[0] * 1000 + parts[1]) * 1000 + parts[2])
+  validations:
+    - expression: >-
+        variables.releases[1] >= variables.releases[0] ||
+        variables.schemas[1].properties == variables.schemas[0].properties
+      message: >-
+        Samsa's definitions stay, because older ones would cut fields out of the stored resources.
+        An older operator works with them: install its chart with crds.install=false
+        (docs/UPGRADES.md)
+---
+# Source: samsa/templates/rollback-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: samsa-operator-stays
+spec:
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/name: samsa-operator
+    resourceRules:
+      - apiGroups: [apps, rbac.authorization.k8s.io]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [deployments, roles, clusterroles]
+  variables:
+    - name: areEarly
+      expression: >-
+        [oldObject, object].map(one,
+        one.metadata.?labels[?'app.kubernetes.io/version'].orValue('').matches('^0[.][12][.]'))
+  validations:
+    - expression: variables.areEarly[0] || !variables.areEarly[1]
+      message: >-
+        Samsa's operators before 0.3.0 remove adopted retention and rights, and take every listener
+        for Kafka's. To go back all the same, follow docs/UPGRADES.md
+---
+# Source: samsa/templates/rollback-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: samsa-definitions-stay
+spec:
+  policyName: samsa-definitions-stay
+  validationActions: [Deny]
+---
+# Source: samsa/templates/rollback-guard.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: samsa-operator-stays
+spec:
+  policyName: samsa-operator-stays
+  validationActions: [Deny]

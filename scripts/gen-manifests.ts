@@ -41,7 +41,7 @@ export function helm(args: readonly string[]): { status: number; stdout: string;
 
 export function manifests(): { readonly path: string; readonly text: string }[] {
   const definitions = ['--set', 'createAggregateRoles=true,clusterWide=false']
-  for (const template of ['crds/*', 'people']) {
+  for (const template of ['crds/*', 'people', 'rollback-guard']) {
     definitions.push('--show-only', `templates/${template}.yaml`)
   }
   return [
@@ -54,10 +54,10 @@ function rendered(more: readonly string[] = []): string {
   const args = ['template', 'samsa', 'charts/samsa', '--namespace', namespace, ...kubeVersion]
   const { status, stdout, stderr } = helm([...args, ...more])
   if (status !== 0) throw new Error(`helm template failed: ${stderr}`)
-  // There is no Helm release here, so remove Helm's label and its uninstall annotations.
+  // There is no Helm release here, so remove Helm's label and its annotations.
   const text = stdout
     .replaceAll('app.kubernetes.io/managed-by: Helm', 'app.kubernetes.io/managed-by: kubectl')
-    .replaceAll(/^ +annotations:\n +helm\.sh\/resource-policy: keep\n/gm, '')
+    .replaceAll(/^ +annotations:\n +helm\.sh\/(?:resource-policy|hook): .*\n/gm, '')
     .replaceAll(/^ +helm\.sh\/chart: .*\n/gm, '')
   return `${text.trimEnd()}\n`
 }

@@ -42,9 +42,14 @@ function template(resource: ResourceDefinition): string {
     helm.sh/resource-policy: keep
   {{- end }}
 `
+  // By the title, rollback-guard.yaml tells older definitions from newer ones.
+  const titled = text.replace(
+    /^( +)openAPIV3Schema:\n/m,
+    '$&$1  title: Samsa {{ .Chart.AppVersion }}\n',
+  )
   return `{{- /* Made by npm run gen from operator/resources: change it there. */}}
 {{- if eq (include "samsa.definitions" . | trim) "true" }}
-${text.replace('metadata:\n', kept)}{{- end }}
+${titled.replace('metadata:\n', kept)}{{- end }}
 `
 }
 

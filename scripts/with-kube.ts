@@ -40,6 +40,7 @@ const ownSuites = [
   'frozen-node',
   'full-volume',
   'restore',
+  'gitops',
   'drains',
   'api-server',
   'blocked',

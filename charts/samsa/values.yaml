@@ -28,6 +28,9 @@ crds:
   install:
   # Keeps the CRDs on uninstall. Deleting them would delete all KafkaClusters.
   keep: true
+  # Installs admission policies with the CRDs, which refuse older CRDs and operators before 0.3.0
+  # (docs/UPGRADES.md). They stay on uninstall.
+  guard: true
 
 logLevel: info
 

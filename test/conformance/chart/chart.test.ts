@@ -130,6 +130,19 @@ describe('the chart', () => {
     expect(renderAgain('namespaces={a,b}').status).toBe(0)
   })
 
+  it('guards its definitions by policies that no rollback removes', () => {
+    const policies = (...set: string[]) =>
+      kindsOf(render(...set).stdout, 'ValidatingAdmissionPolicy(Binding)?')
+    expect(policies()).toHaveLength(4)
+    for (const one of policies()) expect(one).toContain('helm.sh/hook: post-install,post-upgrade')
+    for (const one of kindsOf(render().stdout, 'CustomResourceDefinition')) {
+      expect(one).toMatch(/openAPIV3Schema:\n +title: Samsa \d+\.\d+\.\d+\n/)
+    }
+    // As after --reuse-values from a release without the value.
+    expect(policies('crds.guard=null')).toHaveLength(4)
+    expect([...policies('crds.guard=false'), ...policies('crds.install=false')]).toEqual([])
+  })
+
   it('omits the keep policy of the CRDs with crds.keep=false', () => {
     expect(render('crds.keep=false').stdout).not.toContain('resource-policy')
   })

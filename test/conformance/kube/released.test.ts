@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { kubectl } from '../../support/kube/kube.ts'
 import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { PodWatch } from '../../support/kube/pod-watch.ts'
-import { helmInstall } from '../../support/kube/release.ts'
+import { helmInstall, removeSamsa } from '../../support/kube/release.ts'
 import { conditionOf, TestCluster } from '../../support/kube/test-cluster.ts'
 import { releasedCommit, releasedCommits } from '../../support/month/program.ts'
 
@@ -12,6 +12,7 @@ it.each(releasedCommits)(
   'an upgrade from %s keeps all records, in one ordered roll',
   async (from) => {
     const chart = `${process.env['SAMSA_KUBE_RELEASED_CHARTS']}/${from}/samsa`
+    await removeSamsa()
     await helmInstall({ from: chart, values: [`image.tag=${from}`] })
     const cluster = await TestCluster.start(`released-${from}`)
     onTestFinished(() => cluster.close(), 300_000)

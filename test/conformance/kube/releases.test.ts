@@ -58,7 +58,8 @@ function makeOlderChart(): void {
   }
   change('values.yaml', '\n  install:\n', '\n  install: true\n')
   change('templates/deployment.yaml', 'samsa.io/definitions: ', 'example.org/other: ')
-  for (const name of ['refusals', 'people']) rmSync(join(older, `templates/${name}.yaml`))
+  for (const name of ['refusals', 'people', 'rollback-guard'])
+    rmSync(join(older, `templates/${name}.yaml`))
 }
 
 async function helm(...args: readonly string[]): Promise<string> {

@@ -4,7 +4,7 @@
 import { type KubeObject, kinds } from '../../../operator/kube/objects.ts'
 import { run } from '../conformance/processes.ts'
 import { waitFor } from '../conformance/wait.ts'
-import { kubeClient } from './kube.ts'
+import { kubeClient, kubectl } from './kube.ts'
 
 export const releaseNamespace = 'samsa-system'
 export const chart = new URL('../../../charts/samsa', import.meta.url).pathname
@@ -38,6 +38,13 @@ export async function helmInstall({
 export async function helmUninstall(): Promise<void> {
   const where = ['--namespace', releaseNamespace, '--wait', '--ignore-not-found']
   await helm('uninstall', 'samsa', ...where)
+}
+
+/** Leaves a Kubernetes that has never had Samsa, which an earlier release can be installed in. */
+export async function removeSamsa(): Promise<void> {
+  await helmUninstall()
+  const plurals = ['kafkaclusters', 'kafkatopics', 'kafkausers', 'kafkamirrors']
+  await kubectl('delete', 'crd', '--ignore-not-found', ...plurals.map((one) => `${one}.samsa.io`))
 }
 
 export async function helm(...args: readonly string[]): Promise<void> {

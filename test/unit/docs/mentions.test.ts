@@ -28,8 +28,10 @@ function mentionsOf(page: string): string[] {
   return [...lines, ...spans].flatMap((code) => {
     const plain = code.replace(/\s+/g, ' ').replaceAll('\\|', '|')
     const parts = plain.replace('kubectl samsa', 'samsa kube').split(/ \| | # |; | "\$@"/)
-    // `helm install samsa` is about the chart.
-    return parts.flatMap((part) => /(?:^|(?<!install)[ (])samsa ([a-z].*)/.exec(part)?.[1] ?? [])
+    // `helm install samsa` and `helm upgrade samsa` are about the chart.
+    return parts.flatMap(
+      (part) => /(?:^|(?<!install|upgrade)[ (])samsa ([a-z].*)/.exec(part)?.[1] ?? [],
+    )
   })
 }
 

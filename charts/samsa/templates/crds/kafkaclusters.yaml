@@ -51,6 +51,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa {{ .Chart.AppVersion }}
           type: object
           description: "A Samsa cluster: brokers and controllers, their listeners, volumes and settings."
           required:

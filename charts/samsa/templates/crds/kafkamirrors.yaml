@@ -47,6 +47,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa {{ .Chart.AppVersion }}
           type: object
           description: "A mirror of another cluster's topics in a Samsa cluster."
           required:

@@ -51,6 +51,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa {{ .Chart.AppVersion }}
           type: object
           description: "A topic of a Samsa cluster."
           required:

@@ -41,6 +41,7 @@ spec:
           jsonPath: ".metadata.creationTimestamp"
       schema:
         openAPIV3Schema:
+          title: Samsa {{ .Chart.AppVersion }}
           type: object
           description: "A user of a Samsa cluster."
           required:
