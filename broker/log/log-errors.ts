@@ -66,6 +66,17 @@ export function storageError(message: string, cause?: unknown): BrokerError {
   return new BrokerError('KAFKA_STORAGE_ERROR', message, { cause })
 }
 
+const noRoom = 'no room on the disk'
+
+export function noRoomError(detail: string, cause?: unknown): BrokerError {
+  return storageError(`${noRoom}: ${detail}`, cause)
+}
+
+/** Also for an error from another node, of which only the name and the text arrive. */
+export function isNoRoom({ kafkaError, message }: BrokerError): boolean {
+  return kafkaError === 'KAFKA_STORAGE_ERROR' && message.startsWith(noRoom)
+}
+
 /** Rethrows an error of the record layer as a BrokerError with the same Kafka error. */
 export function throwAsBrokerError(error: unknown): never {
   if (error instanceof RecordError) {

@@ -69,7 +69,8 @@ export class Messaging {
       shares: options.sharePartitions,
       events: {
         onUnused: (queue) => this.#deleteUnused(queue, events),
-        writeDeadLetters: (queue, messages) => this.#publisher.writeDeadLetters(queue, messages),
+        writeDeadLetters: (queue, messages, blocked) =>
+          this.#publisher.deadLetters.write(queue, messages, blocked),
       },
       onError: (error, { vhost, name: queue }) =>
         events.warn({ vhost, queue, error }, 'an operation on a queue failed'),

@@ -10,6 +10,8 @@ export interface Sender {
   update(): void
   /** Must end the connection, and set its bytes to 0. */
   evict(reason: string): void
+  /** Whether it waits for the node, and is not slow itself. */
+  isHeldUp?(): boolean
 }
 
 export interface ArrivalLimits {
@@ -57,6 +59,7 @@ export class Arrivals {
     this.#deadline?.cancel()
     if (first !== undefined) {
       this.#deadline = this.#timers.schedule(arrivalMaxMs, () => {
+        if (first.isHeldUp?.() === true) return this.#prefer(first)
         first.evict('a large message arrives too slowly while the node is short of memory')
       })
     }

@@ -71,6 +71,12 @@ export const queueDescribe = defineClientCommand({
     await section(bindingColumns, bindings)
     await section(consumerColumns, consumers ?? [])
     await section(queueColumns('DEAD-LETTER-QUEUE'), deadLetterQueues)
+    if (queue.messages_dlx) {
+      await note(
+        io,
+        `dead letters that wait for a queue that has refused them: ${queue.messages_dlx}`,
+      )
+    }
     if (consumers === null) await note(io, 'the consumers are not known: a broker does not answer')
   },
 })

@@ -32,6 +32,8 @@ export interface QueueInfo {
   readonly messages?: number
   readonly messages_ready?: number
   readonly messages_unacknowledged?: number
+  /** Dead letters that wait for a target that has refused them. */
+  readonly messages_dlx?: number
   readonly consumers?: number
   readonly message_stats?: MessageStats
   /** Null for a queue in memory. */

@@ -28,6 +28,8 @@ export interface TestNode {
 export interface TestNodeOptions {
   /** For tests of log messages; without it nothing is logged. */
   readonly events?: Partial<NodeOptions['events']>
+  /** Only sizes the node's budgets. */
+  readonly memoryLimitBytes?: number
 }
 
 export async function startTestNode(
@@ -47,7 +49,11 @@ export async function startTestNode(
     'group.initial.rebalance.delay.ms=0',
     ...suiteSettings(dataDir),
   ].join('\n')
-  const { config } = loadBrokerConfig({ text, overrides })
+  const { config } = loadBrokerConfig({
+    text,
+    overrides,
+    memoryLimitBytes: options.memoryLimitBytes ?? null,
+  })
   let node: RunningNode = await startNode({ config, events })
   const clients: KafkaClient[] = []
   const port = () => node.ports.get('PLAINTEXT') ?? 0

@@ -141,6 +141,7 @@ export class PushCluster {
           this.dead.push(
             ...messages.map(({ record, reason }) => `${String(record.value)}:${reason}`),
           )
+          return []
         },
       },
     })

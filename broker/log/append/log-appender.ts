@@ -25,7 +25,7 @@ import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { relativeOffsetMax, unpackedHereMax } from '../limits.ts'
 import type { LogEnvironment } from '../log-environment.ts'
-import { storageError, throwAsBrokerError } from '../log-errors.ts'
+import { noRoomError, storageError, throwAsBrokerError } from '../log-errors.ts'
 import type { LogState } from '../log-state.ts'
 import type { Append, AppendOptions, WrittenBatches } from '../partition-log.ts'
 import type { ProducerBatch } from '../producer/producer-entry.ts'
@@ -196,7 +196,7 @@ export class LogAppender implements WriteHost {
       throw storageError(`the log directory of ${identity.directory} is offline`)
     if (blocked !== null) throw storageError(`${identity.directory}: ${blocked}`)
     const { fullReason } = this.#environment
-    if (fullReason !== null) throw storageError(fullReason)
+    if (fullReason !== null) throw noRoomError(fullReason)
   }
 
   /**
@@ -271,7 +271,7 @@ export class LogAppender implements WriteHost {
     if (isDiskFull(cause) && this.#environment.online && !this.#isSentAhead) {
       this.#environment.noteFull(cause)
       await this.#upkeep.rollBack()
-      throw storageError(`no room on the disk for ${identity.directory}`, cause)
+      throw noRoomError(identity.directory, cause)
     }
     this.#environment.fail(cause)
     throw storageError(`writing to ${identity.directory} failed`, cause)

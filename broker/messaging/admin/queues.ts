@@ -94,9 +94,10 @@ export function sumOf(all: readonly Counted[]) {
     if (!Number.isNaN(rate)) message_stats[`${name}_details`] = { rate }
   }
   return {
-    messages: sum(({ stats }) => stats.ready + stats.unacked),
+    messages: sum(({ stats }) => stats.ready + stats.unacked + stats.refused),
     messages_ready: sum(({ stats }) => stats.ready),
     messages_unacknowledged: sum(({ stats }) => stats.unacked),
+    messages_dlx: sum(({ stats }) => stats.refused),
     consumers: sum(({ stats }) => stats.consumers),
     message_stats,
   }

@@ -5,16 +5,24 @@ import type { Controller } from '@samsa/controller/controller'
 import { delayedTopic } from '@samsa/controller/topic-names'
 import { longField, textOf } from '@samsa/proto/amqp/field-values'
 import type { Message } from '@samsa/proto/amqp/message'
+import type { MessageRecord } from '@samsa/proto/amqp/records'
 import type { Logger } from '@samsa/proto/logger'
 import { delayHeaders, textHeader } from '@samsa/proto/record/delay'
 import { ttlHeader } from '@samsa/proto/record/queue-headers'
-import type { OnAppended } from '../../peer/gateway/pending-batch.ts'
+import type { AppendResult, OnAppended } from '../../peer/gateway/pending-batch.ts'
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { Push } from '../../queues/push/push.ts'
 import type { Lock, QueueMessage, QueueSettings, Receiver } from '../../queues/push/terms.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { createDelayedTopic, delayedGroup } from './delayed-topic.ts'
-import { delayMsMax, dueBytesMax, offerAgainMsMax, offerAgainMsMin } from './limits.ts'
+import {
+  delayMsMax,
+  dueBytesMax,
+  offerAgainMsMax,
+  offerAgainMsMin,
+  slowTargetMs,
+} from './limits.ts'
+import type { Miss } from './offers.ts'
 import {
   copyOf,
   headerText,
@@ -30,14 +38,13 @@ export interface DelaysOptions {
   /** Of the internal topic, if the cluster has that many brokers. */
   readonly replicationFactor: number
   readonly producer: Pick<Producer, 'append'>
-  readonly push: Pick<Push, 'put' | 'set' | 'remove' | 'receiver'>
+  readonly push: Pick<Push, 'set' | 'remove' | 'receiver'>
   readonly clock: Clock
   readonly timers: Timers
   readonly events: Logger
 }
 
-/** Resolves with the ids of the queues that have not taken the message. */
-type PassOn = (targetId: string, message: Routed) => Promise<string[]>
+type PassOn = (targetId: string, message: Routed) => Promise<readonly Miss[]>
 
 interface Wait {
   /** An exchange, or a queue that has not taken the message when it was due. */
@@ -48,6 +55,7 @@ interface Wait {
 
 const targetHeader = 'amqp.target'
 const attemptHeader = 'amqp.attempt'
+const warnEveryMs = 60_000
 const none = Number.POSITIVE_INFINITY
 const settings: QueueSettings = {
   ttlMs: none,
@@ -79,6 +87,7 @@ export class Delays {
   #topicId: string | undefined
   #creating: Promise<void> | null = null
   #dueBytes = 0
+  #warnedMs = Number.NEGATIVE_INFINITY
   #retry: { cancel(): void } | null = null
   #isClosed = false
 
@@ -90,7 +99,8 @@ export class Delays {
     this.#followTopic()
   }
 
-  add(exchangeId: string, message: Routed, onDone: OnAppended): void {
+  add(exchangeId: string, record: MessageRecord, onDone: OnAppended): void {
+    const message = storedMessage(record, { queue: delayedTopic, partition: 0, offset: -1 })
     const delayMs = delayMsOf(message)
     // As in RabbitMQ's plugin, consumers see the delay negated, and so it does not apply again.
     const marked = withHeader(message, 'x-delay', longField(-delayMs))
@@ -148,23 +158,53 @@ export class Delays {
 
   /** Never rejects. A queue that does not take the message holds up no other. */
   async #route(due: QueueMessage, lock: Lock): Promise<void> {
-    const message = storedMessage(due, { ...due, queue: delayedTopic })
-    const attempt = Number(headerText(due, attemptHeader))
-    const delayMs = Math.min(offerAgainMsMin * 2 ** attempt, offerAgainMsMax)
-    const holdFor = (targetId: string) =>
-      new Promise((resolve) =>
-        this.#hold(message, { targetId, delayMs, attempt: attempt + 1 }, resolve),
-      )
-    const firstId = headerText(due, targetHeader)
-    this.#dueBytes += sizeOf(due)
-    const missed = await this.#passOn(firstId, message).catch((error: unknown) => {
+    const { timers } = this.#options
+    let bytes = sizeOf(due)
+    const makeRoom = () => {
+      this.#dueBytes -= bytes
+      bytes = 0
+      this.#receiver.onRoom()
+    }
+    this.#dueBytes += bytes
+    // A slow target gets no further message, so what waits for it is bounded.
+    const timer = timers.schedule(slowTargetMs, makeRoom)
+    const results = await this.#offer(due).catch((error: unknown) => {
       this.#warn(error)
-      return [firstId]
+      return ['failed']
     })
-    const results = await Promise.all(missed.map(holdFor))
-    lock.settle(results.every((result) => result === 'stored') ? 'accept' : 'requeue')
-    this.#dueBytes -= sizeOf(due)
-    this.#receiver.onRoom()
+    if (results.every((result) => result === 'stored')) lock.settle('accept')
+    else if (results.includes('invalid')) {
+      this.#warn(new Error(`${delayedTopic} refuses a message, which stays until its next leader`))
+    } else timers.schedule(offerAgainMsMin, () => lock.settle('requeue'))
+    timer.cancel()
+    makeRoom()
+  }
+
+  /** Holds the message again for each target that has not taken it, and returns those results. */
+  async #offer(due: QueueMessage): Promise<AppendResult[]> {
+    const stored = storedMessage(due, { ...due, queue: delayedTopic })
+    // A node that failed may have passed it on.
+    const message = due.deliveryCount > 1 ? { ...stored, isRepeat: true } : stored
+    const attempt = Number(headerText(due, attemptHeader))
+    const holdFor = ({ target, fate }: Miss) => {
+      // It is never dropped, but offered ever more rarely to a queue that must be changed for it.
+      const delayMsMost = fate === 'invalid' ? delayMsMax : offerAgainMsMax
+      const delayMs = Math.min(offerAgainMsMin * 2 ** attempt, delayMsMost)
+      const wait = { targetId: target.id, delayMs, attempt: attempt + 1 }
+      const again = fate === 'failed' ? { ...message, isRepeat: true } : message
+      if (fate === 'invalid') this.#warnOfRefusal(target.name)
+      return new Promise<AppendResult>((resolve) => this.#hold(again, wait, resolve))
+    }
+    const misses = await this.#passOn(headerText(due, targetHeader), message)
+    return await Promise.all(misses.map(holdFor))
+  }
+
+  #warnOfRefusal(queue: string): void {
+    const { clock, events } = this.#options
+    if (clock.monotonicMs() - this.#warnedMs < warnEveryMs) return
+    this.#warnedMs = clock.monotonicMs()
+    const fix = 'raise its limit on size, or give it a dead-letter exchange'
+    events.warn({ queue, fix }, 'a queue refuses a delayed message for its size or content')
   }
 
   #warn(error: unknown): void {

@@ -15,8 +15,10 @@ export interface Publishing {
    * route, and then never calls the waiter. Throws a MessagingError for too many keys.
    */
   publish(vhost: string, message: Message, waiter: PublishWaiter): boolean
-  /** False while the copies that wait for their queues fill the budget: read no publisher then. */
+  /** False while the copies that wait for their queues fill the budget: publish nothing then. */
   readonly hasRoom: boolean
+  /** Not even the last messages of clients that have left can be taken. */
+  readonly isOverfull: boolean
   /** Calls once, when there is room again. */
   whenRoom(action: () => void): void
 }

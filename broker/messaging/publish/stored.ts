@@ -1,5 +1,5 @@
-// What the broker stores with a message for routing it again, as JSON in one header of its record.
-// Consumers do not get that header, and publishers cannot set it. This is a stored format. Pure.
+// What the broker stores with a message for routing it again, in headers of its record. Consumers
+// do not get those headers, and publishers cannot set them. This is a stored format. Pure.
 
 import type { FieldValue } from '@samsa/proto/amqp/field-table'
 import { textField } from '@samsa/proto/amqp/field-values'
@@ -19,13 +19,26 @@ import { keysIn } from './routing-keys.ts'
 export interface Routed extends Message {
   /** The queues that have given the message up since a client last published or rejected it. */
   readonly path?: readonly string[]
+  /** Its queues may have it already, so consumers get it as redelivered. */
+  readonly isRepeat?: boolean
 }
 
 const notesHeader = 'amqp.routing'
+const repeatHeader = 'amqp.repeat'
 /** Above what a frame of keys takes as JSON, so that they cannot push out the path. */
 const notesCharsMax = 8 * frameBytesMax
 
 export function storedRecord(message: Routed): MessageRecord {
+  const record = withNotes(message)
+  if (message.isRepeat !== true) return record
+  return { ...record, headers: [...record.headers, textHeader(repeatHeader, 1)] }
+}
+
+export function isRepeat({ headers }: MessageRecord): boolean {
+  return headers.some(({ key }) => key === repeatHeader)
+}
+
+function withNotes(message: Routed): MessageRecord {
   const { path = [], properties } = message
   if (path.length === 0 && properties.headers?.has('BCC') !== true) return messageToRecord(message)
   const record = messageToRecord(withHeader(message, 'BCC', null))
@@ -35,7 +48,8 @@ export function storedRecord(message: Routed): MessageRecord {
 
 export function storedMessage(record: MessageRecord, place: RecordPlace): Routed {
   const notes = headerText(record, notesHeader)
-  const message = { ...recordToMessage(record, place), path: listIn(notes, 'path') }
+  const path = listIn(notes, 'path')
+  const message = { ...recordToMessage(record, place), path, isRepeat: isRepeat(record) }
   const bcc = listIn(notes, 'bcc').map(textField)
   return bcc.length === 0 ? message : withHeader(message, 'BCC', { type: 'A', value: bcc })
 }

@@ -32,6 +32,8 @@ export function deadLetterOf(
     properties: { ...message.properties, headers, expiration: undefined },
     body: message.body,
     path: reason === 'rejected' ? [] : [...(message.path ?? []), queue],
+    // No consumer has seen the mark yet.
+    isRepeat: message.isRepeat === true && (reason === 'expired' || reason === 'maxlen'),
   }
 }
 

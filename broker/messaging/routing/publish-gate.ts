@@ -3,6 +3,7 @@
 
 import { decodeMessage, encodeMessage, type Message } from '@samsa/proto/amqp/message'
 import { MessagingError } from '../errors.ts'
+import { budgetExcessMax } from '../publish/limits.ts'
 import type { Publishing, PublishWaiter } from '../publish/publishing.ts'
 import { heldBytesMax, heldMessagesMax } from '../topology/limits.ts'
 import type { DefinitionStore } from '../topology/store.ts'
@@ -27,6 +28,10 @@ export class PublishGate implements Publishing {
   get hasRoom(): boolean {
     const isFull = this.#heldBytes >= heldBytesMax || this.#held.length >= heldMessagesMax
     return !isFull && this.#publisher.hasRoom
+  }
+
+  get isOverfull(): boolean {
+    return this.#heldBytes > budgetExcessMax * heldBytesMax || this.#publisher.isOverfull
   }
 
   whenRoom(action: () => void): void {

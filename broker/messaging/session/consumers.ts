@@ -6,7 +6,7 @@ import type { Message } from '@samsa/proto/amqp/message'
 import { recordToMessage } from '@samsa/proto/amqp/records'
 import type { Consumer, Lock, QueueMessage, Receiver } from '../../queues/push/terms.ts'
 import { described, MessagingError, preconditionFailed } from '../errors.ts'
-import { contentBytes } from '../publish/stored.ts'
+import { contentBytes, isRepeat } from '../publish/stored.ts'
 import type { Queue } from '../topology/model.ts'
 import type { SessionContext } from './context.ts'
 import { replyQueue } from './direct-replies.ts'
@@ -196,7 +196,8 @@ export class Consumers {
     const timeoutMs =
       node.catalog.queueById(queue.id)?.consumerTimeoutMs ?? node.config().consumerTimeoutMs
     const tag = lock === null ? this.#unacked.nextTag() : this.#unacked.add(lock, timeoutMs)
-    return { tag, isRedelivered: record.deliveryCount > 1, message: messageOf(queue, record) }
+    const isRedelivered = record.deliveryCount > 1 || isRepeat(record)
+    return { tag, isRedelivered, message: messageOf(queue, record) }
   }
 }
 

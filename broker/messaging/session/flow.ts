@@ -41,6 +41,7 @@ export class Flow {
   #unstoredBytes = 0
   #resumed: PromiseWithResolvers<void> | null = null
   #room: PromiseWithResolvers<void> | null = null
+  #hasLeft = false
   #isClosed = false
 
   constructor(
@@ -52,7 +53,11 @@ export class Flow {
     this.#services = services
     this.#events = events
     this.#client = { connection: this, principal, clientId: typeof name === 'string' ? name : null }
-    this.#sender = { update: () => this.#update(), evict: (reason) => events.evict(reason) }
+    this.#sender = {
+      update: () => this.#update(),
+      evict: (reason) => events.evict(reason),
+      isHeldUp: () => this.#waits.has('shortage'),
+    }
   }
 
   /** Without regard to the quota. */
@@ -93,15 +98,33 @@ export class Flow {
     if (!this.#isClosed) this.#services.arrivals.set(this.#sender, bytes)
   }
 
-  onPublished(bytes: number): void {
-    const { publishing, young } = this.#services
-    young?.shortLived(bytes)
-    this.#unstoredBytes += bytes + messageOverheadBytes
-    this.#charge('reading', { produceBytes: bytes })
-    if (!this.#waits.has('shortage') && this.#shortage() !== null) {
+  /** Null if a message may be published now. Otherwise ask again when the promise resolves. */
+  untilRoom(): Promise<void> | null {
+    const { publishing } = this.#services
+    if (this.#isClosed || (!this.#waits.has('shortage') && this.#shortage() === null)) return null
+    if (this.#hasLeft) {
+      if (!publishing.isOverfull) return null
+      this.#events.evict('the node has no room for the last messages of a client that has left')
+      return Promise.resolve()
+    }
+    if (!this.#waits.has('shortage')) {
       this.#wait('shortage', blockCheckMs, () => this.#checkShortage())
       if (!publishing.hasRoom) publishing.whenRoom(() => this.#endShortage())
+      this.#update()
     }
+    return this.resumed()
+  }
+
+  /** The client has gone, and cannot be slowed down: what has arrived is published at once. */
+  onLeft(): void {
+    this.#hasLeft = true
+    this.#update()
+  }
+
+  onPublished(bytes: number): void {
+    this.#services.young?.shortLived(bytes)
+    this.#unstoredBytes += bytes + messageOverheadBytes
+    this.#charge('reading', { produceBytes: bytes })
     this.#update()
   }
 
@@ -180,11 +203,11 @@ export class Flow {
   }
 
   #update(blockedBy = this.blockedBy): void {
-    const isPaused =
+    const lacksRoom =
       this.#unstoredBytes > unstoredBytesMax ||
-      this.#waits.has('reading') ||
       this.#waits.has('shortage') ||
       this.#services.arrivals.mustWait(this.#sender)
+    const isPaused = this.#waits.has('reading') || (lacksRoom && !this.#hasLeft)
     if (this.#isClosed || (isPaused === this.isPaused && blockedBy === this.blockedBy)) return
     this.isPaused = isPaused
     this.blockedBy = blockedBy

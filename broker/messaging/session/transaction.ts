@@ -53,6 +53,7 @@ export class Transaction {
       for (const { bytes, ...options } of this.#messages) {
         if (session.flow.isPaused) await session.flow.resumed()
         else if (isTurnOver()) await nextTurn()
+        for (let room = session.flow.untilRoom(); room; room = session.flow.untilRoom()) await room
         const onOutcome = (isStored: boolean) => {
           if (!isStored) refusedCount++
           options.onOutcome?.(isStored)

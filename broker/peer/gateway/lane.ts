@@ -5,6 +5,7 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import { producerBatchesMax } from '../../log/limits.ts'
+import { isNoRoom } from '../../log/log-errors.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
@@ -48,6 +49,8 @@ export class Lane {
   #leader = -1
   #pause: { cancel(): void } | null = null
   #retryMs = retryMsMin
+  /** Records wait for room on a disk however long it takes: their time runs from then. */
+  #noRoomMs = Number.NEGATIVE_INFINITY
   #lastBatchBytes = 0
   #nextSerial: number
 
@@ -136,8 +139,10 @@ export class Lane {
     } else if (recordErrors.has(refusal.kafkaError)) {
       if (count > 1) splitAt(count >> 1)
       else this.#failFirst(refusal.message, 'invalid')
-    } else if (isRetriable(refusal)) this.#retryLater(refusal.message)
-    else this.#failFirst(refusal.message)
+    } else if (isRetriable(refusal)) {
+      if (isNoRoom(refusal)) this.#noRoomMs = this.#host.clock.monotonicMs()
+      this.#retryLater(refusal.message)
+    } else this.#failFirst(refusal.message)
   }
 
   #retryLater(reason: string): void {
@@ -149,6 +154,7 @@ export class Lane {
     const last = this.#batches.at(-1)
     if (last !== undefined) last.isOpen = false
     this.#lastBatchBytes = 0
+    if (nowMs - this.#noRoomMs < deliveryTimeoutMs) return
     while ((this.#batches[0]?.terms.deadlineMs ?? nowMs) < nowMs) this.#failFirst(reason)
   }
 

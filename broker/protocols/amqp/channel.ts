@@ -118,14 +118,21 @@ export class AmqpChannel {
   }
 
   #addContent(content: Content, frame: Frame): Promise<void> | null {
-    const { flow } = this.#host.session
     const message = content.add(frame, this.#host.config())
     const sizeBytes = this.#contentBytes + frame.payload.length
-    if (message === null) {
-      this.#contentBytes = sizeBytes
-      this.#host.addArriving(frame.payload.length)
-      return null
-    }
+    if (message !== null) return this.#publish(content, message, sizeBytes)
+    this.#contentBytes = sizeBytes
+    this.#host.addArriving(frame.payload.length)
+    return null
+  }
+
+  /** A message that waits for room still counts as arriving, which bounds all of them. */
+  #publish(content: Content, message: Message, sizeBytes: number): Promise<void> | null {
+    const { flow, isOpen } = this.#host.session
+    if (!isOpen || this.#content !== content) return null
+    const room = flow.untilRoom()
+    if (room !== null)
+      return room.then(() => this.#publish(content, message, sizeBytes) ?? undefined)
     this.#dropContent()
     this.#requests?.publish(content.method, message, sizeBytes)
     // The rest of a read can be a thousand messages, each for many queues.

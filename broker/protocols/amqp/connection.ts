@@ -323,10 +323,13 @@ export class AmqpConnection implements Admitted {
     this.#state = { kind: 'failed' }
     this.#closeTimer?.cancel()
     this.#options.services.admissions.forget(this)
+    // A message that waits for room is in no backlog.
+    const hasWork = this.#backlogBytes > 0 || this.#session?.flow.isPaused === true
+    this.#session?.flow.onLeft()
     const timeout = Promise.withResolvers<void>()
     const timer = this.#options.services.timers.schedule(closeMaxMs, timeout.resolve)
     const backlogs = [...this.#channels.values()].flatMap(({ working }) => working ?? [])
-    if (this.#backlogBytes > 0) await Promise.race([Promise.all(backlogs), timeout.promise])
+    if (hasWork) await Promise.race([Promise.all(backlogs), timeout.promise])
     timer.cancel()
     await this.#session?.close()
   }

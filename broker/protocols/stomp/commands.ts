@@ -87,10 +87,15 @@ export class Commands {
     await this.#channel.declareQueue(sharedQueue(destination.routingKey, frame.headers))
     const queue = this.#options.queueNamed(destination.routingKey)
     if (queue !== undefined) this.#declared.add(queue)
-    this.#publish(frame, destination)
+    await this.#publish(frame, destination)
   }
 
-  #publish(frame: Frame, { exchange, routingKey }: Destination): void {
+  #publish(frame: Frame, destination: Destination): Promise<void> | void {
+    const { flow, isOpen } = this.#options.session
+    if (!isOpen) return
+    const room = flow.untilRoom()
+    if (room !== null) return room.then(() => this.#publish(frame, destination))
+    const { exchange, routingKey } = destination
     const properties = propertiesOf(frame.headers)
     if (properties.replyTo?.startsWith(tempQueuePrefix)) {
       properties.replyTo = this.#subscriptions.queueOf(properties.replyTo)

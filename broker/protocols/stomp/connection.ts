@@ -42,6 +42,8 @@ export class StompConnection implements Admitted {
   #hasClientLeft = false
   #isOver = false
   #arrivingBytes = 0
+  /** Of the frame that is being carried out, which may wait for room. */
+  #busyBytes = 0
 
   constructor(stream: Duplex, peer: Peer, options: StompOptions) {
     this.#options = options
@@ -55,6 +57,7 @@ export class StompConnection implements Admitted {
       onRoom: () => this.#session?.flow.onRoom(),
       onClosed: (fault: Error | null) => {
         this.#hasClientLeft = true
+        this.#session?.flow.onLeft()
         if (fault === null) this.#advance()
         else this.#fail(fault)
       },
@@ -107,6 +110,7 @@ export class StompConnection implements Admitted {
       this.#advance()
     }
     this.#isBusy = true
+    this.#busyBytes = frame.body.length
     try {
       const pending = this.#commands === null ? this.#connect(frame) : this.#commands.run(frame)
       if (pending instanceof Promise) pending.then(proceed, fail)
@@ -134,6 +138,7 @@ export class StompConnection implements Admitted {
     })
     const id = `session-${randomBytes(12).toString('base64url')}`
     this.#session = session
+    if (this.#hasClientLeft) session.flow.onLeft()
     this.#commands = new Commands({
       id,
       session,
@@ -147,7 +152,8 @@ export class StompConnection implements Admitted {
   }
 
   #limitInput(): void {
-    const heldBytes = this.#arrivingBytes + this.#stream.readableLength + this.#parser.pendingBytes
+    const unread = this.#arrivingBytes + this.#stream.readableLength + this.#parser.pendingBytes
+    const heldBytes = unread + (this.#isBusy ? this.#busyBytes : 0)
     if (this.#session !== null) this.#session.flow.setArriving(heldBytes)
     else if (heldBytes > inputBytesWithoutLogInMax) {
       this.#fail(new StompError('Frame too large', 'Wait for CONNECTED first'))

@@ -20,7 +20,8 @@ export class MessageBudget {
 
   /** A queue may have as much as stays free, so that a few long ones do not stop the others. */
   admits(sizeBytes: number, { queueBytes }: { readonly queueBytes: number }): boolean {
-    return queueBytes + sizeBytes <= this.bytesMax - this.usedBytes
+    // A message that is larger than the whole budget would wait for ever.
+    return this.usedBytes === 0 || queueBytes + sizeBytes <= this.bytesMax - this.usedBytes
   }
 }
 

@@ -48,3 +48,10 @@ export const messageOverheadBytes = 400
 
 /** A batch for a queue in memory is sent when it has this size. */
 export const putBatchBytes = 256 * 1024
+
+/** The pause before a record that has found no room in memory is sent again. It doubles. */
+export const putAgainMsMin = 10
+export const putAgainMsMax = 1_000
+
+/** Least time between two warnings that a queue in memory has no room. */
+export const crowdedWarnEveryMs = 60_000

@@ -93,7 +93,13 @@ export type FromLeader = { readonly session: number } & (
 export type Message = Address & (ToLeader | FromLeader)
 
 export type Call =
-  | { readonly type: 'put'; readonly queueId: string; readonly bytes: readonly Buffer[] }
+  | {
+      readonly type: 'put'
+      readonly queueId: string
+      /** The sender awaits no earlier answer. Absent if it does not know the result `crowded`. */
+      readonly isFirst?: boolean
+      readonly bytes: readonly Buffer[]
+    }
   | ({ readonly type: 'leaderEpoch' } & Address)
 
 export interface Answer {

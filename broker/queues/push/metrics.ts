@@ -7,6 +7,7 @@ import type { Push } from './push.ts'
 const metrics = [
   ['ready', 'samsa_queue_messages_ready', 'Messages that wait for a consumer.'],
   ['unacked', 'samsa_queue_messages_unacked', 'Messages that are delivered and not acknowledged.'],
+  ['refused', 'samsa_queue_dead_letters_waiting', 'Dead letters that a target has refused.'],
   ['consumers', 'samsa_queue_consumers', 'Consumers of the queue.'],
 ] as const
 

@@ -58,7 +58,7 @@ export class Push implements Queues {
     this.#locks = new LockBudget(limitBytes)
     this.#links = options.gateway.serve<Message, Call, Answer>('push', {
       onMessage: (link, message) => this.#onMessage(link, message),
-      onCall: (_, call) => this.#onCall(call),
+      onCall: (link, call) => this.#onCall(link, call),
       onRoom: (link) => this.#onRoom(link),
       onLost: (link) => this.#onLost(link),
     })
@@ -151,12 +151,19 @@ export class Push implements Queues {
     return this.#client(queueId).peek(count)
   }
 
-  put(queueId: string, record: RecordInput, onDone: (result: PutResult) => void): void {
+  put(
+    queueId: string,
+    record: RecordInput,
+    onDone: (result: PutResult) => void,
+    isPatient = true,
+  ): void {
     const store = this.#known.get(queueId)?.queue.store
     if (store?.kind !== 'memory') return onDone(this.#isClosed ? 'failed' : 'deleted')
     const { nodeId } = store
-    if (!this.#puts.has(nodeId)) this.#puts.set(nodeId, new Puts(() => this.#links.linkTo(nodeId)))
-    this.#puts.get(nodeId)?.add(queueId, record, onDone)
+    const puts =
+      this.#puts.get(nodeId) ?? new Puts(() => this.#links.linkTo(nodeId), this.#options.timers)
+    this.#puts.set(nodeId, puts)
+    puts.add(queueId, record, { onDone, isPatient })
   }
 
   #client(queueId: string): QueueClient {
@@ -199,14 +206,17 @@ export class Push implements Queues {
     else toLeader.send({ type: 'leave', queueId, partition, session: message.session })
   }
 
-  #onCall(call: Call): Answer {
+  #onCall({ nodeId }: PushLink, call: Call): Answer {
     if (call.type === 'leaderEpoch') return { leaderEpoch: this.#leadershipOf(call).leaderEpoch }
     const dispatcher = this.leaders.find({ queueId: call.queueId, partition: 0 })
     if (!(dispatcher?.source instanceof MemorySource)) return {}
     const { source } = dispatcher
     // It is not asynchronous for this source.
     const offer = () => void dispatcher.deliver()
-    return { results: call.bytes.flatMap((batch) => source.put(batch, offer)) }
+    const sender = { nodeId, isFirst: call.isFirst ?? true }
+    const results = call.bytes.flatMap((batch) => source.put(batch, sender, offer))
+    if (call.isFirst !== undefined) return { results }
+    return { results: results.map((result) => (result === 'crowded' ? 'failed' : result)) }
   }
 
   #onRoom(link: PushLink): void {
@@ -233,6 +243,7 @@ export class Push implements Queues {
     await untilStored(this.#clients.values(), this.#options.timers)
     this.#isClosed = true
     this.#timer.cancel()
+    for (const puts of this.#puts.values()) puts.close()
     for (const queueId of this.#known.keys()) this.remove(queueId)
   }
 }

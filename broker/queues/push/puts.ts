@@ -1,58 +1,154 @@
 // Carries records to the queues in the memory of one node, in a batch for each queue and iteration
-// of the event loop. Never sends a batch twice: one whose link is lost has failed. The caller
-// limits the records that wait for their results.
+// of the event loop. What finds no room there is sent again, in order; a batch whose link is lost has
+// failed. The caller limits the records that wait for their results.
 
 import { BatchBuilder, type RecordInput } from '@samsa/proto/record/batch-builder'
+import { batchRecords } from '@samsa/proto/record/records'
+import type { Timers } from '../../runtime/clock.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
-import { putBatchBytes } from './limits.ts'
+import { putAgainMsMax, putAgainMsMin, putBatchBytes } from './limits.ts'
 import type { PushLink } from './messages.ts'
 import type { PutResult } from './terms.ts'
 
-type OnDone = (result: PutResult) => void
+export interface PutWaiter {
+  readonly onDone: (result: PutResult) => void
+  /** Whether the record waits for room. */
+  readonly isPatient: boolean
+}
 
 interface Batch {
+  /** Built once it takes no more records. */
+  records: BatchBuilder | Buffer
+  readonly waiters: PutWaiter[]
+}
+
+/** The batches of one queue. */
+interface Lane {
   readonly queueId: string
-  readonly builder: BatchBuilder
-  readonly callbacks: OnDone[]
+  unsent: Batch[]
+  /** They go before `unsent`, once all answers have come. */
+  refused: Batch[]
+  inFlight: number
+  /** 0 unless the queue has lacked room; then one batch is sent at a time. */
+  retryMs: number
+  pause: { cancel(): void } | null
 }
 
 export class Puts {
   readonly #link: () => PushLink
-  readonly #waiting = new Set<Batch>()
-  /** The last waiting batch of each queue. */
-  readonly #open = new Map<string, Batch>()
+  readonly #timers: Timers
+  readonly #lanes = new Map<string, Lane>()
+  /** Those that may have a batch to send, in the order of their turns. */
+  readonly #due = new Set<Lane>()
 
-  constructor(link: () => PushLink) {
+  constructor(link: () => PushLink, timers: Timers) {
     this.#link = link
+    this.#timers = timers
   }
 
-  add(queueId: string, record: RecordInput, onDone: OnDone): void {
-    if (this.#waiting.size === 0) atIterationEnd(() => this.flush())
-    let batch = this.#open.get(queueId)
-    if (batch === undefined || batch.builder.sizeBytes >= putBatchBytes) {
-      batch = { queueId, builder: new BatchBuilder(), callbacks: [] }
-      this.#open.set(queueId, batch)
-      this.#waiting.add(batch)
+  add(queueId: string, record: RecordInput, waiter: PutWaiter): void {
+    let lane = this.#lanes.get(queueId)
+    if (lane === undefined) {
+      lane = { queueId, unsent: [], refused: [], inFlight: 0, retryMs: 0, pause: null }
+      this.#lanes.set(queueId, lane)
     }
-    batch.builder.append(record)
-    batch.callbacks.push(onDone)
+    if (lane.retryMs > 0 && !waiter.isPatient) return waiter.onDone('crowded')
+    append(lane.unsent, record, waiter)
+    this.#sendSoon(lane)
+  }
+
+  #sendSoon(lane: Lane): void {
+    if (this.#due.size === 0) atIterationEnd(() => this.flush())
+    this.#due.add(lane)
   }
 
   /** Call also when the link has room again, or is lost. */
   flush(): void {
-    for (const batch of this.#waiting) {
+    // The loop also visits the lanes that it adds again.
+    for (const lane of this.#due) {
       const link = this.#link()
       if (!link.hasRoom && !link.isLost) return
-      const { queueId, builder, callbacks } = batch
-      this.#waiting.delete(batch)
-      if (this.#open.get(queueId) === batch) this.#open.delete(queueId)
-      const tell = (results: readonly PutResult[], otherwise: PutResult) => {
-        for (const [index, onDone] of callbacks.entries()) onDone(results[index] ?? otherwise)
-      }
-      link.call({ type: 'put', queueId, bytes: [builder.build()] }).then(
-        ({ results = [] }) => tell(results, 'deleted'),
-        () => tell([], 'failed'),
-      )
+      this.#due.delete(lane)
+      if (lane.pause !== null || (lane.retryMs > 0 && lane.inFlight > 0)) continue
+      const batch = lane.unsent.shift()
+      if (batch !== undefined) this.#send(link, lane, batch)
+      if (lane.unsent.length > 0) this.#due.add(lane)
     }
   }
+
+  #send(link: PushLink, lane: Lane, batch: Batch): void {
+    const isFirst = lane.inFlight++ === 0
+    link.call({ type: 'put', queueId: lane.queueId, isFirst, bytes: [bytesOf(batch)] }).then(
+      ({ results = [] }) => this.#onAnswer(lane, batch, (index) => results[index] ?? 'deleted'),
+      () => this.#onAnswer(lane, batch, () => 'failed'),
+    )
+  }
+
+  #onAnswer(lane: Lane, batch: Batch, resultOf: (index: number) => PutResult): void {
+    const { waiters } = batch
+    const refusedAt = waiters.findIndex((_, index) => resultOf(index) === 'crowded')
+    const answered = refusedAt < 0 ? waiters : waiters.slice(0, refusedAt)
+    const impatient: PutWaiter[] = []
+    lane.inFlight--
+    if (refusedAt >= 0) {
+      lane.refused.push(...patientPart(batch, refusedAt, impatient))
+      if (lane.retryMs === 0)
+        lane.unsent = lane.unsent.flatMap((one) => patientPart(one, 0, impatient))
+      const longerMs = refusedAt > 0 ? 0 : 2 * lane.retryMs
+      lane.retryMs = Math.min(Math.max(longerMs, putAgainMsMin), putAgainMsMax)
+    } else if (lane.refused.length === 0) lane.retryMs = 0
+    if (lane.inFlight === 0) this.#goOn(lane)
+    for (const [index, { onDone }] of answered.entries()) onDone(resultOf(index))
+    for (const { onDone } of impatient) onDone('crowded')
+  }
+
+  #goOn(lane: Lane): void {
+    if (lane.refused.length > 0) lane.unsent = [...lane.refused.splice(0), ...lane.unsent]
+    if (lane.unsent.length === 0) this.#lanes.delete(lane.queueId)
+    else if (lane.retryMs === 0) this.#sendSoon(lane)
+    else {
+      lane.pause = this.#timers.schedule(lane.retryMs, () => {
+        lane.pause = null
+        this.#sendSoon(lane)
+      })
+    }
+  }
+
+  close(): void {
+    for (const { pause, refused, unsent } of this.#lanes.values()) {
+      pause?.cancel()
+      const batches = [...refused.splice(0), ...unsent.splice(0)]
+      for (const { onDone } of batches.flatMap(({ waiters }) => waiters)) onDone('failed')
+    }
+  }
+}
+
+function append(batches: Batch[], record: RecordInput, waiter: PutWaiter): void {
+  const last = batches.at(-1)
+  if (last?.records instanceof BatchBuilder && last.records.sizeBytes < putBatchBytes) {
+    last.records.append(record)
+    last.waiters.push(waiter)
+    return
+  }
+  const records = new BatchBuilder()
+  records.append(record)
+  batches.push({ records, waiters: [waiter] })
+}
+
+function bytesOf(batch: Batch): Buffer {
+  if (batch.records instanceof BatchBuilder) batch.records = batch.records.build()
+  return batch.records
+}
+
+/** The records from `start` on that wait for room. The waiters of the others join `impatient`. */
+function patientPart(batch: Batch, start: number, impatient: PutWaiter[]): Batch[] {
+  if (start === 0 && batch.waiters.every(({ isPatient }) => isPatient)) return [batch]
+  const parts: Batch[] = []
+  for (const [index, { key, value, headers }] of [...batchRecords(bytesOf(batch))].entries()) {
+    const waiter = batch.waiters[index]
+    if (waiter === undefined || index < start) continue
+    if (waiter.isPatient) append(parts, { key, value, headers }, waiter)
+    else impatient.push(waiter)
+  }
+  return parts
 }

@@ -3,6 +3,7 @@
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import type { DecodedRecord } from '@samsa/proto/record/records'
+import type { LetterProgress, LetterRefusal } from '../share-partition/queue-terms.ts'
 import type { EarlierTtl } from '../share-partition/select/expiry.ts'
 
 export interface QueueSpec {
@@ -46,7 +47,8 @@ export interface QueueMessage extends DecodedRecord {
   readonly deliveryCount: number
 }
 
-export interface DeadMessage {
+/** One from a queue in memory has no `copies`. */
+export interface DeadMessage extends Partial<LetterProgress> {
   readonly partition: number
   readonly record: Pick<DecodedRecord, 'offset' | 'key' | 'value'> & {
     readonly headers: readonly RecordHeader[]
@@ -108,6 +110,8 @@ export interface Receiver {
 export interface QueueStats {
   readonly ready: number
   readonly unacked: number
+  /** Messages that stay because a target has refused their dead letters. */
+  readonly refused: number
   readonly consumers: number
   /** This and the following are totals for rates. They may start again at a new leader. */
   readonly published: number
@@ -132,17 +136,29 @@ export interface Queues {
   purge(queueId: string): Promise<number>
   /** The first ready messages, which stay as they are. */
   peek(queueId: string, count: number): Promise<QueueMessage[]>
-  /** Appends to a queue in memory, in the order of the calls. Copies the record at once. */
-  put(queueId: string, record: RecordInput, onDone: (result: PutResult) => void): void
+  /**
+   * Appends to a queue in memory, in the order of the calls. Copies the record at once. Unless it
+   * `isPatient`, it does not wait for room.
+   */
+  put(
+    queueId: string,
+    record: RecordInput,
+    onDone: (result: PutResult) => void,
+    isPatient?: boolean,
+  ): void
 }
 
-/** `full`: by its own limits. `failed`: its node has no memory left, or does not answer. */
-export type PutResult = 'stored' | 'deleted' | 'full' | 'failed'
+/** `full`: by its own limits. `crowded`: its node has no memory left. `failed`: no answer. */
+export type PutResult = 'stored' | 'deleted' | 'full' | 'crowded' | 'failed'
 
 /** Called on the node that leads the queue. */
 export interface QueueEvents {
   /** Should delete the queue. Repeated while it exists and stays unused. */
   onUnused(queue: QueueSpec): Promise<void>
-  /** If it rejects, a queue on a topic calls it again later. */
-  writeDeadLetters(queue: QueueSpec, messages: readonly DeadMessage[]): Promise<void>
+  /** See `QueueUser.writeDeadLetters`. A queue in memory makes only one attempt. */
+  writeDeadLetters(
+    queue: QueueSpec,
+    messages: readonly DeadMessage[],
+    blocked: ReadonlySet<string>,
+  ): Promise<readonly LetterRefusal[]>
 }

@@ -209,12 +209,13 @@ class Queue implements OpenQueue {
     return this.#partition.stored()
   }
 
-  counts(): { ready: number; locked: number; endOffset: number } {
+  counts(): ReturnType<OpenQueue['counts']> {
     const { deliveries, reads } = this.#partition
     return {
       // With those that wait for a retry, or the queue would pass for empty and could be deleted.
       ready: deliveries === null ? 0 : deliveries.ready(reads.visibleEnd) + deliveries.delayed,
       locked: deliveries?.locked ?? 0,
+      refused: this.#partition.refusedCount,
       endOffset: reads.visibleEnd,
     }
   }

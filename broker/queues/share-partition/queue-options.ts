@@ -25,7 +25,7 @@ export function withQueueRules(
   return {
     ...options,
     isQueue: () => true,
-    letterWriter: (given) => new QueueLetters(given, user),
+    letterWriter: (given, deliveries) => new QueueLetters(given, deliveries, user),
     settings: overlay(options.settings, groupSettings),
     queue: overlay(options.queue, (queue, { ttlMs, earlierTtl }) => {
       const topicTtlMs = queue.isEnabled ? queue.ttlMs : Infinity

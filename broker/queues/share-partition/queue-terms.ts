@@ -17,13 +17,39 @@ export interface QueueRules {
   readonly hasDeadLetters: boolean
 }
 
-export type DeadRecord = GivenUp & Original
+/** By the ids of a letter's targets. `doubtful`: the write has failed, but may be stored. */
+export type LetterCopies = Map<string, 'writing' | 'stored' | 'doubtful'>
+
+export interface LetterProgress {
+  /** Kept from one attempt to the next, for the user, which alone reads and changes it. */
+  readonly copies: LetterCopies
+  /** An earlier leader may have written the letter. */
+  readonly isRepeat: boolean
+}
+
+export type DeadRecord = GivenUp & Original & LetterProgress
+
+export interface LetterRefusal {
+  readonly offset: number
+  /** Letters with the same obstacle wait behind each other. */
+  readonly obstacle: string
+  readonly why: string
+  /** Set if another attempt is useless until this returns true. */
+  readonly hasChanged?: () => boolean
+}
 
 export interface QueueUser {
   /** Must return the same object while nothing changes. */
   settings(): QueueRules
-  /** Called again if it rejects, and by the next leader if that was not stored. */
-  writeDeadLetters(records: readonly DeadRecord[]): Promise<void>
+  /**
+   * Resolves with the letters that some target lacks, in their order. It refuses those that would
+   * pass an obstacle in `blocked`, behind which earlier ones wait. It is called again for what it
+   * refuses or rejects, and by the next leader for what was not stored as done.
+   */
+  writeDeadLetters(
+    records: readonly DeadRecord[],
+    blocked: ReadonlySet<string>,
+  ): Promise<readonly LetterRefusal[]>
   /** The queue is loaded, has ended, or may have records to take or trim. Never re-entrant. */
   onChange(): void
 }
@@ -59,7 +85,8 @@ export interface OpenQueue {
    * one that has comes first, even with a time to live of 0.
    */
   trim(): Promise<void>
-  counts(): { readonly ready: number; readonly locked: number; readonly endOffset: number }
+  /** `refused`: records that stay because of their dead letters. */
+  counts(): Readonly<Record<'ready' | 'locked' | 'refused' | 'endOffset', number>>
   /** Finishes all that is not locked, without dead letters, and returns the number. */
   purge(): number
   /** Releases no locks: consumers can claim them again. */

@@ -45,7 +45,7 @@ export interface SharePartitionOptions extends MemberReadsOptions {
   readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
   readonly deadLetters: DeadLetterTopics
   /** Replaces the writer to the group's dead-letter topic. */
-  readonly letterWriter?: (options: DeadLetterWriterOptions) => LetterWriter
+  readonly letterWriter?: (options: DeadLetterWriterOptions, deliveries: Deliveries) => LetterWriter
   /** A queue's share partition rests until its dispatcher resumes it (open-queue.ts). */
   readonly isQueue: (key: SharePartitionKey) => boolean
   readonly isKept: () => boolean
@@ -147,6 +147,11 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   get mayHaveLetters(): boolean {
     if (this.#deliveries === null) return this.#options.settings().deadLetters !== null
     return this.#deliveries.archiving > 0 || this.#lettersWrite > 0
+  }
+
+  /** Records that stay because a target has refused their dead letters. */
+  get refusedCount(): number {
+    return this.#letters?.refusedCount ?? 0
   }
 
   /** Whether records go out in the order of their offsets. */
@@ -297,7 +302,12 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   /** Finishes all that no consumer has, and returns the number; null while it is paused. */
   purge(): number | null {
-    return this.isPaused ? null : this.change((core) => core.purge(this.reads.visibleEnd))
+    if (this.isPaused) return null
+    const refused = this.#letters?.dropRefused?.() ?? []
+    return this.change((core) => {
+      if (refused.length > 0) core.endLetters(refused)
+      return refused.length + core.purge(this.reads.visibleEnd)
+    })
   }
 
   /** Releases the records that a session has acquired. */
@@ -328,16 +338,17 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     })
   }
 
-  #letterWriter({ log }: Leading, { stateEpoch }: LoadedDeliveries): LetterWriter {
+  #letterWriter({ log }: Leading, { stateEpoch, deliveries }: LoadedDeliveries): LetterWriter {
     const { deadLetters: topics, lookUps } = this.#options
     const unpack = lookUps.unpackerOf(log)
     const { topic } = this
     const options = { ...this.#options, stateEpoch, topic, log, unpack, topics }
-    return options.letterWriter?.(options) ?? new DeadLetterWriter(options)
+    return options.letterWriter?.(options, deliveries) ?? new DeadLetterWriter(options)
   }
 
   /** Writes one batch at a time, once the previous batch's records are stored as archived. */
   #writeDeadLetters(): void {
+    this.#letters?.onChange?.()
     if (this.isPaused || this.#writingLetters !== null || this.#lettersWrite > 0) return
     const due = this.#deliveries?.dueLetters() ?? []
     if (due.length > 0) this.#writingLetters = this.#writeLetters(due)

@@ -106,10 +106,13 @@ export class QueueClient {
 
 /** Each partition has all the consumers. */
 function totalOf(replies: readonly Reply[]): QueueStats {
-  const sum = (name: keyof QueueStats) => replies.reduce((all, { stats }) => all + stats[name], 0)
+  // The leader of an earlier release may lack a count.
+  const sum = (name: keyof QueueStats) =>
+    replies.reduce((all, { stats }) => all + (stats[name] ?? 0), 0)
   return {
     ready: sum('ready'),
     unacked: sum('unacked'),
+    refused: sum('refused'),
     consumers: replies[0]?.stats.consumers ?? 0,
     published: sum('published'),
     delivered: sum('delivered'),

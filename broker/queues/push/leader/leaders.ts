@@ -103,10 +103,11 @@ export class Leaders {
       settings,
       onError,
       onChange: () => led.dispatcher?.wake(),
-      writeDeadLetters: async (messages) => {
+      writeDeadLetters: async (messages, blocked) => {
         const dead = messages.map((message) => ({ ...message, partition }))
-        await events.writeDeadLetters(led.queue, dead)
-        if (led.dispatcher !== null) led.dispatcher.totals.deadLettered += messages.length
+        const refusals = await events.writeDeadLetters(led.queue, dead, blocked)
+        if (led.dispatcher) led.dispatcher.totals.deadLettered += dead.length - refusals.length
+        return refusals
       },
     })
     if (source === null) return this.#openLater(led)

@@ -7,11 +7,12 @@ import type { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { Deliveries } from '../../share-partition/deliveries.ts'
+import type { LetterRefusal } from '../../share-partition/queue-terms.ts'
 import { ttlOf } from '../../share-partition/select/expiry.ts'
 import { RecordHeaders } from '../../share-partition/select/record-headers.ts'
 import { priorityOf } from '../../share-partition/select/urgent-records.ts'
 import type { MessageBudget } from '../budgets.ts'
-import { messageOverheadBytes } from '../limits.ts'
+import { crowdedWarnEveryMs, messageOverheadBytes } from '../limits.ts'
 import type { Settlement } from '../messages.ts'
 import { type Item, messagesOf, parcelOf } from '../parcel.ts'
 import type { DeadMessage, PutResult } from '../terms.ts'
@@ -21,6 +22,12 @@ export interface MemoryOptions {
   readonly memory: MessageBudget
   readonly clock: Clock
   readonly timers: Timers
+}
+
+interface Sender {
+  readonly nodeId: number
+  /** It has the answers to all its earlier batches. */
+  readonly isFirst: boolean
 }
 
 /** The messages of one priority, by their positions in it. */
@@ -46,6 +53,7 @@ const rules = {
   recordLocksMax: unlimited,
   mayRenew: false,
 }
+const noTargets: ReadonlySet<string> = new Set()
 const one = { owner: 1, nowMs: 0, recordsMax: 1, batchSize: 1, isRecordLimited: true }
 
 export class MemorySource implements Source {
@@ -57,6 +65,9 @@ export class MemorySource implements Source {
   readonly #lanes: (Lane | undefined)[] = []
   /** By offset. */
   readonly #locked = new Map<number, Kept>()
+  /** Nodes with a record that has found no room: their later ones must not overtake it. */
+  readonly #heldUp = new Set<number>()
+  #warnedMs = Number.NEGATIVE_INFINITY
   #ready = 0
   #readyBytes = 0
   #usedBytes = 0
@@ -79,19 +90,35 @@ export class MemorySource implements Source {
   }
 
   /** `offer` lets waiting consumers take messages before those count against the limits. */
-  put(batch: Buffer, offer: () => void): PutResult[] {
+  put(batch: Buffer, { nodeId, isFirst }: Sender, offer: () => void): PutResult[] {
+    if (isFirst) this.#heldUp.delete(nodeId)
     const headers = new RecordHeaders([ttlHeader, priorityHeader, 'amqp.priority'])
     const results: PutResult[] = []
     this.#putMs = this.#options.clock.nowMs()
     for (const cursor = recordCursor(batch); cursor.next(); ) {
+      if (this.#heldUp.has(nodeId)) {
+        results.push('crowded')
+        continue
+      }
       if (this.#refuses(cursor)) offer()
-      results.push(this.#refuses(cursor) ? 'full' : this.#add(cursor, headers, this.#putMs))
+      const result = this.#refuses(cursor) ? 'full' : this.#add(cursor, headers, this.#putMs)
+      if (result === 'crowded') this.#holdUp(nodeId)
+      results.push(result)
     }
     for (let before = -1; before !== this.#ready; offer()) before = this.#ready
     this.#putMs = null
     this.trim()
     this.#host.onChange()
     return results
+  }
+
+  #holdUp(nodeId: number): void {
+    this.#heldUp.add(nodeId)
+    const nowMs = this.#options.clock.monotonicMs()
+    if (nowMs - this.#warnedMs < crowdedWarnEveryMs) return
+    this.#warnedMs = nowMs
+    const fix = 'consume or purge the longest, limit it by max-length-bytes, or make it durable'
+    this.#host.onError(new Error(`queues in memory are full, and their publishers wait: ${fix}`))
   }
 
   #refuses({ valueSize }: RecordCursor): boolean {
@@ -103,7 +130,7 @@ export class MemorySource implements Source {
   #add(cursor: RecordCursor, headers: RecordHeaders, timestampMs: number): PutResult {
     const end = cursor.recordEnd - cursor.recordStart
     const { memory } = this.#options
-    if (!memory.admits(costOf({ end }), { queueBytes: this.#usedBytes })) return 'failed'
+    if (!memory.admits(costOf({ end }), { queueBytes: this.#usedBytes })) return 'crowded'
     // A buffer from Node's pool would keep its whole slab.
     const payload = Buffer.allocUnsafeSlow(end)
     cursor.payload.copy(payload, 0, cursor.recordStart)
@@ -174,8 +201,15 @@ export class MemorySource implements Source {
     const free = () => this.#charge(-costOf(kept))
     if (reason === null || !this.#host.settings().hasDeadLetters) return free()
     const dead = messagesOf(parcelOf([kept]), 0).map((record) => ({ record, reason }))
+    const report = ([refusal]: readonly LetterRefusal[]) => {
+      if (refusal !== undefined) throw new Error(`a dead letter is dropped: ${refusal.why}`)
+    }
     // Its error is handled. As with RabbitMQ's classic queues, there is one attempt.
-    void this.#host.writeDeadLetters(dead).catch(this.#host.onError).finally(free)
+    void this.#host
+      .writeDeadLetters(dead, noTargets)
+      .then(report)
+      .catch(this.#host.onError)
+      .finally(free)
   }
 
   take({ count, sizeBytes }: Wanted): Item[] {
@@ -232,7 +266,12 @@ export class MemorySource implements Source {
   }
 
   counts() {
-    return { ready: this.#ready, unacked: this.#locked.size, published: this.#published }
+    return {
+      ready: this.#ready,
+      unacked: this.#locked.size,
+      refused: 0,
+      published: this.#published,
+    }
   }
 
   purge(): number {

@@ -1,6 +1,7 @@
 // Where a dispatcher gets its messages: a share partition, or a queue in memory. Types only; the
 // methods mean the same as those of an open queue (share-partition/queue-terms.ts).
 
+import type { LetterRefusal } from '../../share-partition/queue-terms.ts'
 import type { Settlement } from '../messages.ts'
 import type { Item } from '../parcel.ts'
 import type { DeadMessage, QueueSettings, QueueStats } from '../terms.ts'
@@ -18,7 +19,7 @@ export interface Source {
   settle(offsets: readonly number[], settlement: Settlement): void
   stored(): Promise<boolean>
   trim(): void | Promise<void>
-  counts(): Pick<QueueStats, 'ready' | 'unacked' | 'published'>
+  counts(): Pick<QueueStats, 'ready' | 'unacked' | 'refused' | 'published'>
   purge(): number
   close(): void
 }
@@ -30,7 +31,10 @@ export interface Wanted {
 
 export interface SourceHost {
   settings(): QueueSettings
-  writeDeadLetters(messages: readonly Omit<DeadMessage, 'partition'>[]): Promise<void>
+  writeDeadLetters(
+    messages: readonly Omit<DeadMessage, 'partition'>[],
+    blocked: ReadonlySet<string>,
+  ): Promise<readonly LetterRefusal[]>
   onChange(): void
   readonly onError: (error: unknown) => void
 }

@@ -25,8 +25,13 @@ export function queueUserOf(host: SourceHost): QueueUser {
       }
       return known.rules
     },
-    writeDeadLetters: (records) =>
-      host.writeDeadLetters(records.map((record) => ({ record, reason: record.reason }))),
+    writeDeadLetters: (records, blocked) => {
+      const messages = records.map((record) => {
+        const { reason, copies, isRepeat } = record
+        return { record, reason, copies, isRepeat }
+      })
+      return host.writeDeadLetters(messages, blocked)
+    },
     onChange: () => host.onChange(),
   }
 }
@@ -100,8 +105,8 @@ export class TopicSource implements Source {
   }
 
   counts() {
-    const { ready, locked, endOffset } = this.#queue.counts()
-    return { ready, unacked: locked, published: endOffset }
+    const { ready, locked, refused, endOffset } = this.#queue.counts()
+    return { ready, unacked: locked, refused, published: endOffset }
   }
 
   purge(): number {

@@ -80,7 +80,14 @@ interface Letters {
   readonly ranges: OffsetRange[]
 }
 
-export type LetterWriter = Pick<DeadLetterWriter, 'write' | 'close'>
+/** The optional members are those of a queue's writer, which goes on around refused letters. */
+export interface LetterWriter extends Pick<DeadLetterWriter, 'write' | 'close'> {
+  readonly refusedCount?: number
+  /** Returns the records whose letters it no longer tries to write. */
+  dropRefused?(): readonly OffsetRange[]
+  /** More letters may have become due during `write`. */
+  onChange?(): void
+}
 
 export class DeadLetterWriter {
   readonly #options: DeadLetterWriterOptions

@@ -116,6 +116,20 @@ export function deadLetters(scenario: Scenario, kind: Options.AssertQueue): void
     expect(letters(dead.messages)).toBe('abc')
   })
 
+  scenario('goes on with other targets if one is full', async (scene) => {
+    const full = await scene.queue({ maxLength: 1, overflow: 'reject-publish' }, 'x')
+    const [free, exchange] = [await scene.queue(), await scene.exchange('fanout')]
+    const wait = await scene.queue({ ...kind, messageTtl: 1, deadLetterExchange: '' })
+    await scene.publisher.bindQueue(wait, exchange, '')
+    const inbox = await consume(scene.consumer, free)
+    for (const [index, letter] of ['a', 'b', 'c'].entries()) {
+      await scene.send([exchange, full], 'y')
+      await scene.send([exchange, free], letter)
+      await inbox.at(index)
+    }
+    expect(letters(inbox.messages)).toBe('abc')
+  })
+
   scenario('goes on if its exchange for dead letters is missing', async (scene) => {
     const queue = await scene.queue({ ...kind, deadLetterExchange: unique('missing') }, 'ab')
     scene.consumer.reject(await scene.get(queue), false)

@@ -1,5 +1,7 @@
 // What publishing promises beyond RabbitMQ's classic queues, and delayed exchanges.
 
+import { storedRecord } from '@samsa/broker/messaging/publish/stored'
+import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import {
   type ChannelModel,
   type ConfirmChannel,
@@ -8,6 +10,7 @@ import {
   type Options,
 } from 'amqplib'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { samsaOutput } from '../../../support/cli/run-cli.ts'
 import { produceRaw } from '../../../support/conformance/raw-produce.ts'
 import { batchOf } from '../../../support/disk/log-fixture.ts'
 import { amqpUrl, startMessagingNode } from '../../../support/messaging-nodes.ts'
@@ -112,6 +115,31 @@ it('keeps a dead letter until a full target takes it, and others get it once', a
   expect(await countOf('dead-open')).toBe(0)
 })
 
+it('keeps a dead letter that is too large for its target until that takes it', async () => {
+  await createTopicAt(node.port, 'narrow', { configs: { 'max.message.bytes': '2000' } })
+  await channel.assertQueue('narrow')
+  const toNarrow = { deadLetterExchange: '', deadLetterRoutingKey: 'narrow' }
+  await channel.assertQueue('wide', { messageTtl: 0, ...toNarrow })
+  const large = 'x'.repeat(2000)
+  await publish('', 'wide', [large, 'small'])
+  expect(await bodiesOf('narrow', 1)).toEqual(['small'])
+  const shown = async () => await samsaOutput(node.port, ['queue', 'list', '--json'])
+  await expect.poll(shown, patience).toMatch(/"messages_dlx": ?1/)
+  await samsaOutput(node.port, ['topic', 'alter', 'narrow', '-c', 'max.message.bytes=9000'])
+  expect(await bodiesOf('narrow', 1)).toEqual([large])
+})
+
+it('delivers a record that is marked as a repeat as redelivered', async () => {
+  await channel.assertQueue('repeats')
+  await publish('', 'repeats', ['forged'], { headers: { 'amqp.repeat': '1' } })
+  const message = { exchange: '', routingKey: '', properties: {}, body: Buffer.from('again') }
+  const records = encodeBatch([
+    { ...storedRecord({ ...message, isRepeat: true }), timestampMs: Date.now() },
+  ])
+  await produceRaw(await node.connect(), { topic: 'repeats', records })
+  expect((await take('repeats', 2)).map(({ fields }) => fields.redelivered)).toEqual([false, true])
+})
+
 it('counts on the x-death of a publisher, without taking it for a cycle', async () => {
   await channel.assertQueue('work')
   await channel.assertQueue('wait', {
@@ -141,6 +169,16 @@ it('routes delayed messages when they are due, also by their hidden keys', async
   const got = await take('due', 2)
   expect(got.map(({ properties }) => properties.headers)).toEqual([{}, { 'x-delay': -20 }])
   expect(got[1]?.fields).toMatchObject({ exchange: 'later', routingKey: 'other' })
+})
+
+it('makes a dead letter of a due message that its queue can never take', async () => {
+  await declareDelayed('large')
+  await channel.assertQueue('unfit')
+  const toUnfit = { deadLetterExchange: '', deadLetterRoutingKey: 'unfit' }
+  await channel.assertQueue('tiny', { ...rejecting({ 'x-max-length-bytes': 1 }), ...toUnfit })
+  await channel.bindQueue('tiny', 'large', '')
+  await publish('large', '', ['ab'], { headers: { 'x-delay': 1 } })
+  expect(await bodiesOf('unfit', 1)).toEqual(['ab'])
 })
 
 it('keeps a due message for a full queue through a restart, and holds up no other', async () => {

@@ -11,6 +11,7 @@ function fenced() {
   const seen: string[] = []
   const publisher: Publishing = {
     hasRoom: true,
+    isOverfull: false,
     whenRoom: (action) => action(),
     publish(_vhost, { routingKey }, waiter) {
       if (routingKey === 'unbound') return false

@@ -26,6 +26,7 @@ function nodeWith(quota: Record<string, number> = {}) {
   const publishing = {
     publish: () => true,
     hasRoom: true,
+    isOverfull: false,
     whenRoom: vi.fn<(action: () => void) => void>(),
   }
   const isDiskFull = vi.fn(() => false)
@@ -66,7 +67,7 @@ describe('the flow of a connection', () => {
     const { flow, time, isDiskFull, connect } = nodeWith()
     isDiskFull.mockReturnValue(true)
     const consumer = connect().flow
-    flow.onPublished(1)
+    expect(flow.untilRoom()).not.toBeNull()
     time.advance(3 * blockCheckMs)
     expect(flow).toMatchObject({ isPaused: true, blockedBy: 'low on disk' })
     expect([consumer.isPaused, flow.roomBytes()]).toEqual([false, 100])
@@ -78,7 +79,7 @@ describe('the flow of a connection', () => {
   it('announces a lack of memory only if it lasts, and resumes at once', () => {
     const { flow, time, publishing } = nodeWith()
     publishing.hasRoom = false
-    flow.onPublished(1)
+    expect(flow.untilRoom()).not.toBeNull()
     expect(flow).toMatchObject({ isPaused: true, blockedBy: null })
     time.advance(blockCheckMs)
     expect(flow.blockedBy).toBe('low on memory')
@@ -86,6 +87,27 @@ describe('the flow of a connection', () => {
     publishing.whenRoom.mock.lastCall?.[0]()
     expect(flow).toMatchObject({ isPaused: false, blockedBy: null })
     expect(time.pending).toBe(0)
+  })
+
+  it('lets the last messages of a client that has left pass, up to a limit', async () => {
+    const { flow, publishing, evict } = nodeWith()
+    publishing.hasRoom = false
+    const room = flow.untilRoom()
+    flow.onLeft()
+    await room
+    expect(flow.untilRoom()).toBeNull()
+    publishing.isOverfull = true
+    await flow.untilRoom()
+    expect(evict).toHaveBeenCalledOnce()
+  })
+
+  it('does not blame a large message for the time that it waits for room', () => {
+    const { flow, publishing, time, evict } = nodeWith()
+    publishing.hasRoom = false
+    flow.setArriving(12 * MiB)
+    expect(flow.untilRoom()).not.toBeNull()
+    time.advance(3 * arrivalMaxMs)
+    expect(evict).not.toHaveBeenCalled()
   })
 
   it('holds publishes and deliveries each to their quota', () => {

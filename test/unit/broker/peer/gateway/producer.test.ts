@@ -1,5 +1,6 @@
 // The node's producer against the rules of real producer states, with leaders that fail.
 
+import { noRoomError } from '@samsa/broker/log/log-errors'
 import { ProducerState } from '@samsa/broker/log/producer/producer-state'
 import { serialFields } from '@samsa/broker/log/producer/serials'
 import type { AppendAnswer, AppendCall } from '@samsa/broker/peer/gateway/leader'
@@ -31,6 +32,7 @@ class Stage {
   readonly producer: Producer
   room = Number.POSITIVE_INFINITY
   failures = 0
+  isDiskFull = false
   #committed = 0
   #waits: PromiseWithResolvers<AppendAnswer>[] = []
 
@@ -62,6 +64,7 @@ class Stage {
     if (nodeId !== this.partition.leader || this.failures-- > 0) {
       throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'not now')
     }
+    if (this.isDiskFull) throw noRoomError('/data is full')
     if (values.includes('bad')) throw new BrokerError('INVALID_RECORD', 'a bad record')
     if (this.producers.check(batch, 'client', 0, { afterSerial }) === undefined) {
       if (values.length > this.room) return { alikeCount: this.room || values.length }
@@ -158,6 +161,18 @@ describe("a node's producer", () => {
     stage.topicsById.clear()
     expect(await stage.until(2)).toEqual(['failed', 'deleted'])
     expect([stage.events.messages('warn').length, stage.time.pending]).toEqual([1, 0])
+  })
+
+  it('waits for room on a disk beyond that limit', async () => {
+    const stage = new Stage()
+    stage.isDiskFull = true
+    stage.send('a')
+    for (let step = 0; step < 200; step++) {
+      await turns(3)
+      stage.time.advance(deliveryTimeoutMs / 60)
+    }
+    stage.isDiskFull = false
+    expect(await stage.until(1)).toEqual(['stored'])
   })
 
   it('is recognized where its serial numbers pass into the next epoch', () => {

@@ -5,6 +5,7 @@ import {
   creditBytesMax,
   limitBytesPerLock,
   overrunBytesMax,
+  putBatchBytes,
 } from '@samsa/broker/queues/push/limits'
 import { ParcelBuilder } from '@samsa/broker/queues/push/parcel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -198,11 +199,26 @@ describe('a queue in memory', () => {
     expect(count).toBe(3)
   })
 
-  it('refuses messages while the budget is used up', async () => {
-    const cluster = await PushCluster.open({ kind: 'memory', limitBytes: 8000 })
-    expect(await cluster.publish('ab')).toEqual(['stored', 'failed'])
-    await cluster.consume(2, { isAutoAck: true })
-    expect(await cluster.publish('c')).toEqual(['stored'])
+  it('lets messages wait while the budget is used up, and keeps their order', async () => {
+    const cluster = await PushCluster.open({ kind: 'memory', limitBytes: 16 * putBatchBytes })
+    const results: string[] = []
+    // Small ones would fit, also in the batches that are on their way behind a refused one.
+    for (const name of 'AbCdEfg') {
+      const value = Buffer.from(name < 'a' ? name.padEnd(putBatchBytes) : name)
+      const onDone = (result: string) => results.push(`${name} ${result}`)
+      cluster.node(3).put(queueId, { key: null, value }, onDone, name !== 'f')
+    }
+    for (let step = 0; step < 8; step++) await cluster.pass(10_000)
+    expect(results).toEqual(['A stored', 'f crowded'])
+    expect(String(cluster.errors[0])).toContain('their publishers wait')
+    const { seen } = await cluster.consume(2, { isAutoAck: true })
+    for (let step = 0; step < 10 && seen.length < 6; step++) await cluster.pass(10_000)
+    expect(seen.map(([name]) => name).join('')).toBe('AbCdEg')
+  })
+
+  it('takes a message that is larger than the whole budget', async () => {
+    const cluster = await PushCluster.open({ kind: 'memory', limitBytes: 8 })
+    expect(await cluster.publish('a')).toEqual(['stored'])
   })
 })
 

@@ -3,13 +3,13 @@
 import type { ShareGroupSettings } from '@samsa/broker/config/share-groups'
 import { openQueue } from '@samsa/broker/queues/share-partition/open-queue'
 import type {
-  DeadRecord,
   OpenQueue,
   QueueRules,
+  QueueUser,
 } from '@samsa/broker/queues/share-partition/queue-terms'
 import { StrictPriorities } from '@samsa/broker/queues/share-partition/select/strict-priorities'
 import type { TopicImage } from '@samsa/controller/image'
-import { expect, it, vi } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { queueBatch } from '../../../../support/queue-records.ts'
 import {
   loaded,
@@ -33,8 +33,9 @@ async function stage(given: Partial<QueueRules> = {}, settings: Partial<ShareGro
   const user = {
     settings: () => rules,
     onChange: vi.fn(),
-    writeDeadLetters: vi.fn(async (records: readonly DeadRecord[]) => {
+    writeDeadLetters: vi.fn<QueueUser['writeDeadLetters']>(async (records) => {
       letters.push(...records.map(({ offset, reason }) => `${offset} ${reason}`))
+      return []
     }),
   }
   const open = async () => {
@@ -174,6 +175,79 @@ it('drops and purges around locks, and keeps a record until its letter is writte
   await expect.poll(() => deadLetters.problems).toBe(1)
   time.advance(1_000)
   await expect.poll(() => letters).toEqual(['1 maxlen', '2 maxlen'])
+})
+
+describe('a dead letter that is refused', () => {
+  /** Each letter of `targets` is a record that goes to that target. */
+  async function refusing(targets: string, hasChanged?: () => boolean) {
+    const staged = await stage()
+    const full = new Set<string>('a')
+    const written: string[] = []
+    staged.user.writeDeadLetters.mockImplementation(async (records, blocked) =>
+      records.flatMap(({ offset, isRepeat }) => {
+        const obstacle = targets[offset] ?? ''
+        if (full.has(obstacle) || blocked.has(obstacle)) {
+          return [{ offset, obstacle, why: 'full', ...(hasChanged && { hasChanged }) }]
+        }
+        written.push(`${obstacle}${offset}${isRepeat ? '*' : ''}`)
+        return []
+      }),
+    )
+    await staged.partition.produce(targets.length)
+    await take(staged.queue)
+    const passing = (count: number) => async () => {
+      staged.time.advance(60_000)
+      await settled()
+      expect(written).toHaveLength(count)
+    }
+    const until = (count: number) => vi.waitFor(passing(count), { timeout: 20_000, interval: 1 })
+    return { ...staged, full, written, until }
+  }
+
+  it('holds up only later ones for its target, and is counted', async () => {
+    const { queue, full, written, until } = await refusing('ababab')
+    queue.settle(range(0, 2), 'reject')
+    await expect.poll(() => written).toEqual(['b1'])
+    full.clear()
+    queue.settle(range(3, 5), 'reject')
+    await expect.poll(() => written).toEqual(['b1', 'b3', 'b5'])
+    expect(queue.counts()).toMatchObject({ ready: 0, locked: 0, refused: 3 })
+    await until(6)
+    expect(written.slice(3)).toEqual(['a0', 'a2', 'a4'])
+    expect(queue.counts().refused).toBe(0)
+  })
+
+  it('for its content is not tried again until something has changed', async () => {
+    let hasChanged = false
+    const { queue, full, user, time, until } = await refusing('aa', () => hasChanged)
+    queue.settle(range(0, 1), 'reject')
+    await expect.poll(() => queue.counts().refused).toBe(2)
+    for (let step = 0; step < 5; step++) await settled().then(() => time.advance(60_000))
+    expect(user.writeDeadLetters).toHaveBeenCalledOnce()
+    full.clear()
+    hasChanged = true
+    await until(2)
+  })
+
+  it('goes with a purge', async () => {
+    const { queue, persister } = await refusing('aa')
+    queue.settle(range(0, 1), 'reject')
+    await expect.poll(() => queue.counts().refused).toBe(2)
+    expect([queue.purge(), await queue.stored()]).toEqual([2, true])
+    expect([queue.counts().refused, persister.store.startOffset]).toEqual([0, 2])
+  })
+
+  it('is written by the next leader, as a possible repeat', async () => {
+    const { queue, partition, open, full, written } = await refusing('a')
+    queue.settle(range(0), 'reject')
+    await expect.poll(() => queue.counts().refused).toBe(1)
+    partition.resign()
+    full.clear()
+    partition.elect()
+    const next = await open()
+    next.resume()
+    await expect.poll(() => written).toEqual(['a0*'])
+  })
 })
 
 it('reads a batch once for consumers that take one record at a time', async () => {

@@ -1,0 +1,129 @@
+// Routes the messages that queues give up. A stored queue keeps those that a target has not taken,
+// and offers them again; the others get one attempt.
+
+import type { Controller } from '@samsa/controller/controller'
+import type { MessageRecord } from '@samsa/proto/amqp/records'
+import type { DeadMessage, QueueSpec } from '../../queues/push/terms.ts'
+import type { LetterCopies, LetterRefusal } from '../../queues/share-partition/queue-terms.ts'
+import type { Clock, Timers } from '../../runtime/clock.ts'
+import type { Catalog } from '../topology/catalog.ts'
+import type { Queue } from '../topology/model.ts'
+import type { Copies, OnFate, Target } from './copies.ts'
+import { slowTargetMs } from './limits.ts'
+import { type Miss, missesOf, type Offers } from './offers.ts'
+import { type Routed, storedMessage } from './stored.ts'
+import { targetsOfStored } from './targets.ts'
+import { deadLetterOf } from './x-death.ts'
+
+export interface DeadLettersOptions {
+  readonly catalog: Catalog
+  readonly controller: Pick<Controller, 'image'>
+  /** Resolves when the catalog has the queues of all nodes. */
+  readonly ready: () => Promise<unknown>
+  readonly offers: Pick<Offers, 'offer'>
+  /** For letters that no queue keeps. */
+  readonly copies: Pick<Copies, 'add'>
+  readonly clock: Clock
+  readonly timers: Timers
+}
+
+interface Letter {
+  readonly message: Routed
+  readonly targets: readonly Target[]
+}
+
+export class DeadLetters {
+  readonly #options: DeadLettersOptions
+
+  constructor(options: DeadLettersOptions) {
+    this.#options = options
+  }
+
+  /** See `QueueUser.writeDeadLetters`. */
+  async write(
+    { id }: QueueSpec,
+    messages: readonly DeadMessage[],
+    blocked: ReadonlySet<string>,
+  ): Promise<LetterRefusal[]> {
+    const { catalog, ready, timers } = this.#options
+    await ready()
+    const queue = catalog.queueById(id)
+    if (queue === undefined) return []
+    const late = Promise.withResolvers<null>()
+    const timer = timers.schedule(slowTargetMs, () => late.resolve(null))
+    const writes = messages.map(async (dead) => {
+      const letter = this.#letterOf(queue, dead)
+      const [miss] =
+        dead.copies === undefined
+          ? await missesOf(this.#options.copies, letter.message, letter.targets)
+          : await this.#offer(letter, dead.copies, { blocked, late: late.promise })
+      return miss === undefined ? [] : [this.#refusalOf(dead.record.offset, miss)]
+    })
+    return (await Promise.all(writes).finally(() => timer.cancel())).flat()
+  }
+
+  /** For a record that the queue has not taken. Resolves with whether its letter is stored. */
+  async divert(queue: Queue, refused: MessageRecord, reason: DeadMessage['reason']) {
+    const record = { ...refused, offset: -1 }
+    const { message, targets } = this.#letterOf(queue, { record, partition: 0, reason })
+    return (await missesOf(this.#options.copies, message, targets)).length === 0
+  }
+
+  /** As in RabbitMQ, a dead letter without a route is dropped. */
+  #letterOf({ name, vhost, deadLetters }: Queue, dead: DeadMessage): Letter {
+    const { catalog, clock } = this.#options
+    const { record, reason, partition } = dead
+    const given = storedMessage(record, { queue: name, partition, offset: record.offset })
+    if (deadLetters === null) return { message: given, targets: [] }
+    const letter = deadLetterOf(given, { queue: name, reason, nowMs: clock.nowMs() }, deadLetters)
+    const message = dead.isRepeat === true ? { ...letter, isRepeat: true } : letter
+    const exchange = catalog.exchange(vhost, letter.exchange)
+    return { message, targets: targetsOfStored(catalog, exchange, message) }
+  }
+
+  /** Writes only what is missing. A write that is `late` goes on, and its target counts as full. */
+  async #offer(
+    { message, targets }: Letter,
+    copies: LetterCopies,
+    { blocked, late }: { readonly blocked: ReadonlySet<string>; readonly late: Promise<null> },
+  ): Promise<Miss[]> {
+    const missing = () => targets.filter(({ id }) => copies.get(id) !== 'stored')
+    const asked = missing().filter(({ id }) => !blocked.has(id) && copies.get(id) !== 'writing')
+    const isRepeat = asked.some(({ id }) => copies.get(id) === 'doubtful')
+    for (const { id } of asked) copies.set(id, 'writing')
+    const invalid = new Set<Target>()
+    const onFate: OnFate = (fate, target) => {
+      if (fate === 'invalid') invalid.add(target)
+      if (fate === 'stored' || fate === 'diverted') copies.set(target.id, 'stored')
+      else if (fate === 'failed' || isRepeat) copies.set(target.id, 'doubtful')
+      else copies.delete(target.id)
+    }
+    const marked = isRepeat ? { ...message, isRepeat } : message
+    await Promise.race([this.#options.offers.offer(marked, asked, onFate), late])
+    const all = missing().map(
+      (target): Miss => ({ target, fate: invalid.has(target) ? 'invalid' : 'full' }),
+    )
+    // The letter first waits for the targets that may yet take it.
+    return all.sort((a, b) => Number(a.fate === 'invalid') - Number(b.fate === 'invalid'))
+  }
+
+  #refusalOf(offset: number, { target, fate }: Miss): LetterRefusal {
+    const named = `${target.kind} '${target.name}'`
+    if (fate !== 'invalid') {
+      return { offset, obstacle: target.id, why: `${named} is full or unavailable` }
+    }
+    const { controller } = this.#options
+    const { definitions, configs } = controller.image()
+    return {
+      offset,
+      obstacle: `${target.id} as it is`,
+      why:
+        `${named} refuses a dead letter for its size or content: raise that limit, ` +
+        'give the dead letters another route, or purge their queue',
+      hasChanged: () => {
+        const now = controller.image()
+        return now.definitions !== definitions || now.configs !== configs
+      },
+    }
+  }
+}
