@@ -11,13 +11,14 @@ import { Leaders } from '../peer/gateway/leaders.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
 import { LogFeed } from './feed/log-feed.ts'
+import { Namings } from './feed/namings.ts'
 import { Publisher, type PublisherOptions } from './feed/publisher.ts'
 import { Reader, type ReaderOptions } from './feed/reader.ts'
 import { Routes } from './feed/routes.ts'
 import type { Feed, Publishing } from './feed/terms.ts'
 import { Retained, type RetainedOptions } from './retained/retained.ts'
 
-type Own = 'routes' | 'leaders' | 'reader' | 'retained' | 'onMissingTopic' | 'budgetBytes'
+type Own = 'routes' | 'leaders' | 'reader' | 'namings' | 'onMissingTopic' | 'budgetBytes'
 
 export interface MqttLogOptions
   extends Omit<PublisherOptions & ReaderOptions & RetainedOptions, Own> {
@@ -39,14 +40,16 @@ export class MqttLog {
     this.#options = options
     this.#leaders = new Leaders(options)
     const budgetBytes = options.config().memory.mqttReadBytes
-    const shared = { ...options, budgetBytes, routes: this.#routes, leaders: this.#leaders }
+    const [routes, leaders] = [this.#routes, this.#leaders]
+    const namings = new Namings({ ...options, routes, ask: (id) => this.#retained.namingOf(id) })
+    const shared = { ...options, budgetBytes, routes, leaders, namings }
     const reader = new Reader(shared)
     const retained = new Retained({ ...shared, reader })
     // The next client learns why it is not created.
     const onMissingTopic = () => void this.ready().catch(() => {})
     this.#retained = retained
     this.feed = new LogFeed({ ...shared, reader, retained })
-    this.publisher = new Publisher({ ...shared, retained, onMissingTopic })
+    this.publisher = new Publisher({ ...shared, onMissingTopic })
     this.#registerMetrics()
     this.onMetadata()
   }

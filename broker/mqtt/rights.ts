@@ -79,9 +79,15 @@ export class Rights {
     return topics.every((topic) => this.#verdict(actor, 'READ', filter, topic) === verdicts.denied)
   }
 
-  /** Not audited: a wildcard that covers a denied name is no attempt to read it. */
-  mayReceive(actor: Actor, name: string, topic: string): boolean {
-    return this.#allows(actor, 'READ', name, topic)
+  /**
+   * Not audited: a wildcard that covers a denied name is no attempt to read it. A denial of `key`
+   * counts, too: the record may have been meant for a rule that is gone.
+   */
+  mayReceive(actor: Actor, name: string, topic: string, key?: string): boolean {
+    if (!this.#allows(actor, 'READ', name, topic)) return false
+    if (key === undefined || !this.isDenied(actor, key, [topic])) return true
+    // For super users, and without an authorizer.
+    return this.#allows(actor, 'READ', key, topic)
   }
 
   /** `asked` is a name or a filter. */

@@ -21,8 +21,13 @@ async function printRules(io: Io, json: boolean, rules: readonly Rule[]): Promis
   await (json ? printJson(io, rules) : printTable(io, columns, [...rules, lastRule]))
 }
 
-const lossOf = ({ filter, topic }: Rule) =>
-  `Sessions will lose the messages under ${filter} that they have queued in topic ${topic}.`
+/** Sessions keep what they have queued in a topic as long as some rule leads to it. */
+function lossesOf(rules: readonly Rule[], isDropped: (rule: Rule) => boolean): string[] {
+  const kept = [...rules.filter((rule) => !isDropped(rule)), lastRule].map(({ topic }) => topic)
+  return rules
+    .filter(({ topic }) => !kept.includes(topic))
+    .map(({ topic }) => `Sessions will lose the messages that they have queued in topic ${topic}.`)
+}
 
 export const mqttRules = defineClientCommand({
   positionals: '',
@@ -51,9 +56,9 @@ export const mqttAddRule = defineClientCommand({
     position: integer('N', 'Its place among the rules; by default the last.', { min: 1 }),
     yes: yesOption,
   },
-  notes: `The topic must exist. A rule with the same filter is replaced; if it had another topic,
-sessions lose what they have queued under it. Messages from before and after the change may reach
-a subscriber out of order. On Kubernetes, set spec.mqtt.rules instead.
+  notes: `The topic must exist. A rule with the same filter is replaced; if it was the last of
+another topic, sessions lose what they have queued there. Messages from before and after the change
+may reach a subscriber out of order. On Kubernetes, set spec.mqtt.rules instead.
 
 Example:
   samsa mqtt add-rule 'sensors/#' telemetry --levels 2`,
@@ -64,7 +69,7 @@ Example:
     // The first client creates the default topic.
     if (topic !== lastRule.topic) await cluster.retrying(() => cluster.refresh([topic]))
     const isDropped = (rule: Rule) => rule.filter === filter && rule.topic !== topic
-    await confirm(invocation, async () => (await listRules(cluster)).filter(isDropped).map(lossOf))
+    await confirm(invocation, async () => lossesOf(await listRules(cluster), isDropped))
     const added = { filter, topic, levels: options.levels ?? [] }
     const rules = await changeRules(cluster, (before) => {
       const former = before.findIndex((rule) => rule.filter === filter) + 1
@@ -84,12 +89,13 @@ export const mqttRemoveRule = defineClientCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: { yes: yesOption },
-  notes: 'Sessions lose what they have queued under the rule. The topic keeps its records.',
+  notes: `With a topic's last rule, sessions lose what they have queued there. The topic keeps its
+records.`,
   async run(invocation) {
     const { positionals, cluster, io, json } = invocation
     const [filter] = positionals
     const isDropped = (rule: Rule) => rule.filter === filter
-    await confirm(invocation, async () => (await listRules(cluster)).filter(isDropped).map(lossOf))
+    await confirm(invocation, async () => lossesOf(await listRules(cluster), isDropped))
     const rules = await changeRules(cluster, (before) => {
       if (before.some(isDropped)) return before.filter((rule) => !isDropped(rule))
       throw new CommandError(`no rule has the filter '${filter}'; 'samsa mqtt rules' lists them`)

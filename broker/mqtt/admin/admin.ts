@@ -99,8 +99,8 @@ export class Admin {
     for (let after: string | null = query.after; after !== null; ) {
       const page: RetainedPage = await feed.retained({ filter, after, positions, withLater: true })
       for (const message of page.messages) {
-        const { name, topic, expiresAtMs } = message
-        if (expiresAtMs > clock.nowMs() && rights.mayReceive(actor, name, topic))
+        const { name, topic, key, expiresAtMs } = message
+        if (expiresAtMs > clock.nowMs() && rights.mayReceive(actor, name, topic, key))
           yield infoOf(message)
       }
       after = page.next

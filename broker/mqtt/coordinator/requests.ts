@@ -63,7 +63,7 @@ function change(
   host.router.catchUp(filters, (reached) => {
     if (member.route !== route) return
     if (reached instanceof MqttError) return route?.end(reached.reason, reached.message)
-    // Without a stored position, the next leader would read the source from its origin.
+    // Without a stored position, the next leader would read the source from where its rule began.
     if (Object.keys(reached).some((source) => !(source in host.positions))) host.checkpoint()
     answer(apply(reached))
     member.inFlight?.pump()

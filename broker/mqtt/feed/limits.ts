@@ -26,3 +26,10 @@ export const cachedMs = 5_000
 
 /** Whatever its topic takes: a message of 64 MiB would end the stream between two nodes. */
 export const packetBytesMax = 60 * mebibyte
+
+/** A removed rule still names the records that arrive this long: a publish may wait for 60 s. */
+export const removedRuleMs = 70_000
+/** Meanwhile a node asks this often where the rule has ended. */
+export const leavingCachedMs = 1_000
+/** Removed rules that a partition remembers. */
+export const closedSpansMax = 100

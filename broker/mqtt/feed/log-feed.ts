@@ -6,12 +6,13 @@ import type { Logger } from '@samsa/proto/logger'
 import type { Leaders } from '../../peer/gateway/leaders.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import * as limits from './limits.ts'
+import { startOf } from './naming.ts'
+import type { Namings } from './namings.ts'
 import { PageCache, type ParsedPage, partOf } from './pages.ts'
 import type { Reader } from './reader.ts'
 import type { Routes } from './routes.ts'
 import type {
   Feed,
-  Origins,
   Page,
   Positions,
   RetainedPage,
@@ -23,7 +24,8 @@ export interface LogFeedOptions {
   readonly routes: Routes
   readonly leaders: Leaders
   readonly reader: Reader
-  readonly retained: Origins & { readonly page: Feed['retained'] }
+  readonly namings: Pick<Namings, 'of'>
+  readonly retained: { readonly page: Feed['retained'] }
   readonly budgetBytes: number
   readonly clock: Clock
   readonly events: Logger
@@ -63,13 +65,13 @@ export class LogFeed implements Feed {
   }
 
   follow(...[id, start, onPage]: Parameters<Feed['follow']>): () => void {
-    const { routes, leaders, retained, events } = this.#options
+    const { routes, leaders, namings, events } = this.#options
     let from = start
     let isStopped = false
     const isWanted = () => !isStopped && !leaders.isClosed && routes.source(id) !== undefined
     const step = async () => {
-      if (from === 'origin') {
-        from = await retained.originOf(id)
+      if (typeof from !== 'number') {
+        from = startOf(await namings.of(id), routes.source(id)?.topic ?? '', from)
         if (isWanted()) await onPage({ from, to: from, messages: [] })
       }
       const page = this.#cached(id, from) ?? (await this.#poll(id, from))

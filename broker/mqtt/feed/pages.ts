@@ -2,6 +2,7 @@
 // readers.
 
 import { isUtf8 } from 'node:buffer'
+import { isValidName } from '@samsa/proto/mqtt/names'
 import { isHeldBack, knownDelay } from '@samsa/proto/record/delay'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { recordTimestamp } from '@samsa/proto/record/records'
@@ -11,8 +12,9 @@ import { foundRecords } from '../../queues/share-partition/found-records.ts'
 import { type BatchReader, readBatches } from '../../queues/share-partition/select/read-batches.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { cachedMs, cachedPagesMax, headerBytes, messageBytes, pageBytesMax } from './limits.ts'
+import { isName, type Naming } from './naming.ts'
 import { toMessage } from './records.ts'
-import type { Routes, Source } from './routes.ts'
+import type { Source } from './routes.ts'
 import type { LogMessage, Page, SourceId } from './terms.ts'
 
 export interface ParsedPage extends Page {
@@ -24,7 +26,7 @@ export interface ParsedPage extends Page {
 }
 
 export interface ParseOptions {
-  readonly routes: Pick<Routes, 'nameOf'>
+  readonly naming: Naming
   readonly unpack: UnpackBatch
   /** With delivery.target, the leader does not hide the records that wait. */
   readonly hasTarget: boolean
@@ -34,7 +36,7 @@ export interface ParseOptions {
 export async function parsePage(
   { id: source, topic }: Source,
   answer: ReadAnswer,
-  { routes, unpack, hasTarget, onUnreadable }: ParseOptions,
+  { naming, unpack, hasTarget, onUnreadable }: ParseOptions,
 ): Promise<ParsedPage> {
   const { offset: from, nextOffset, bytes } = answer
   const [records] = bytes
@@ -57,7 +59,12 @@ export async function parsePage(
         const record = { offset, timestampMs, value: cursor.value(), headers: cursor.headers() }
         const delay = hasTarget ? knownDelay(record.headers) : null
         if (delay !== null && isHeldBack(delay, Number(timestampMs))) continue
-        messages.push(toMessage(record, routes.nameOf(topic, keyText(cursor)), topic))
+        const key = keyText(cursor)
+        if (isName(naming, topic, key, offset)) messages.push(toMessage(record, key, topic))
+        else if (offset >= naming.origin) {
+          const message = toMessage(record, topic, topic)
+          messages.push(isValidName(key) ? { ...message, key } : message)
+        }
         const { recordStart, recordEnd, headerCount } = cursor
         parsedBytes += recordEnd - recordStart + messageBytes + headerCount * headerBytes
       }

@@ -1,5 +1,5 @@
 // Turns messages into records, and hands them to the gateway's producer. Owns the first records for
-// each partition, which wait until its origin is stored: nobody would read a record before that.
+// each partition, which wait until its naming is stored: nobody would read a record before that.
 
 import { mqttTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -13,13 +13,14 @@ import type { AppendResult, OnAppended } from '../../peer/gateway/pending-batch.
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { packetBytesMax } from './limits.ts'
+import type { Namings } from './namings.ts'
 import { type MessageRecord, recordBytes, toRecord } from './records.ts'
 import type { Routes, Source } from './routes.ts'
-import type { Origins, Publishing, SourceId } from './terms.ts'
+import type { Publishing, SourceId } from './terms.ts'
 
 export interface PublisherOptions extends Pick<Publishing, 'appendOnce'> {
   readonly routes: Routes
-  readonly retained: Origins
+  readonly namings: Pick<Namings, 'of'>
   readonly producer: Pick<Producer, 'append'>
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'maxMessageBytes'>
   readonly onMissingTopic: () => void
@@ -39,7 +40,7 @@ const outcomes: Record<AppendResult, MqttError | null> = {
 
 export class Publisher implements Publishing {
   readonly #options: PublisherOptions
-  /** Null once the origin is stored. */
+  /** Null once the naming is stored. */
   readonly #waiting = new Map<SourceId, Waiting | null>()
   readonly #missing = new Set<string>()
 
@@ -49,7 +50,7 @@ export class Publisher implements Publishing {
     routes.onChange(() => {
       this.#missing.clear()
       for (const [id, waiting] of this.#waiting) {
-        if (waiting === null && routes.source(id) === undefined) this.#waiting.delete(id)
+        if (waiting === null && routes.source(id)?.topic !== mqttTopic) this.#waiting.delete(id)
       }
     })
   }
@@ -77,13 +78,13 @@ export class Publisher implements Publishing {
     const waiting = this.#waiting.get(source.id)
     if (waiting === null) producer.append(source.place, record, onAppended)
     else if (waiting !== undefined) waiting.push([record, onAppended])
-    else this.#awaitOrigin(source, [[record, onAppended]])
+    else this.#awaitNaming(source, [[record, onAppended]])
   }
 
-  #awaitOrigin({ id, topic, place }: Source, waiting: Waiting): void {
-    const { retained, producer, events } = this.#options
+  #awaitNaming({ id, topic, place }: Source, waiting: Waiting): void {
+    const { namings, producer, events } = this.#options
     this.#waiting.set(id, waiting)
-    retained.originOf(id).then(
+    namings.of(id).then(
       () => {
         for (const [record, onAppended] of waiting) producer.append(place, record, onAppended)
         this.#waiting.set(id, null)
@@ -102,10 +103,10 @@ export class Publisher implements Publishing {
   }
 
   async appendOnce(request: AppendOnceRequest): Promise<AppendedOnce> {
-    const { routes, retained, appendOnce } = this.#options
+    const { routes, namings, appendOnce } = this.#options
     const id = routes.idOf(request)
     if (this.#waiting.get(id) !== null && routes.source(id) !== undefined) {
-      await retained.originOf(id)
+      await namings.of(id)
       if (!this.#waiting.has(id)) this.#waiting.set(id, null)
     }
     return appendOnce(request)

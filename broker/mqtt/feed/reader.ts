@@ -1,6 +1,7 @@
 // Asks the leaders of the rules' partitions for committed records, and for their ends. Owns the
 // rounds in which all who want the end of a partition share one request.
 
+import { mqttTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { UnpackBatch } from '../../log/partition-log.ts'
@@ -8,12 +9,15 @@ import type { ReadCall } from '../../peer/gateway/leader.ts'
 import type { Leaders } from '../../peer/gateway/leaders.ts'
 import type { AnyPartition } from '../../peer/gateway/partitions.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
+import type { Naming } from './naming.ts'
+import type { Namings } from './namings.ts'
 import { type ParsedPage, parsePage } from './pages.ts'
 import type { Routes, Source } from './routes.ts'
 import type { Positions, SourceId } from './terms.ts'
 
 export interface ReaderOptions extends Pick<AnyPartition, 'read'> {
   readonly routes: Routes
+  readonly namings: Pick<Namings, 'of' | 'fresh'>
   readonly leaders: Leaders
   readonly unpackerOf: (topic: string) => UnpackBatch
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'deliveryTarget'>
@@ -25,6 +29,7 @@ export interface ReaderOptions extends Pick<AnyPartition, 'read'> {
 export type Wanted = Pick<ReadCall, 'offset' | 'maxBytes' | 'waitMs' | 'containing'>
 
 const beyondEnd: Wanted = { offset: Number.MAX_SAFE_INTEGER, maxBytes: 0, waitMs: 0 }
+const allNames: Naming = { origin: 0, spans: [] }
 
 export class Reader {
   readonly #options: ReaderOptions
@@ -37,18 +42,28 @@ export class Reader {
 
   /** Null if the source is gone. */
   async page(id: SourceId, wanted: Wanted, deadlineMs?: number): Promise<ParsedPage | null> {
-    const { routes, unpackerOf, topicConfig, budgetBytes, events } = this.#options
+    const { routes, namings, unpackerOf, topicConfig, budgetBytes, events } = this.#options
     const source = routes.source(id)
     const maxBytes = Math.min(wanted.maxBytes, Math.ceil(budgetBytes / routes.sourceCount))
     const answer = source && (await this.#read(source, { ...wanted, maxBytes }, deadlineMs))
     if (!source || !answer || routes.source(id) === undefined) return null
-    return parsePage(source, answer, {
-      routes,
-      unpack: (batch) => unpackerOf(source.topic)(batch),
-      hasTarget: topicConfig(source.topic).deliveryTarget !== '',
-      onUnreadable: (offset) =>
-        events.error({ ...routes.describe(id), offset }, 'MQTT skips a damaged batch'),
-    })
+    const parse = (naming: Naming) =>
+      parsePage(source, answer, {
+        naming,
+        unpack: (batch) => unpackerOf(source.topic)(batch),
+        hasTarget: topicConfig(source.topic).deliveryTarget !== '',
+        onUnreadable: (offset) =>
+          events.error({ ...routes.describe(id), offset }, 'MQTT skips a damaged batch'),
+      })
+    if (source.topic === mqttTopic || answer.bytes[0].length === 0) return parse(allNames)
+    const known = await namings.of(id)
+    const page = await parse(known)
+    // A client may have published under a rule that its node has learnt of before this one.
+    if (!page.messages.some(({ key, publisher }) => key !== undefined && publisher !== '')) {
+      return page
+    }
+    const fresh = await namings.fresh(id)
+    return JSON.stringify(fresh) === JSON.stringify(known) ? page : parse(fresh)
   }
 
   async ends(ids: readonly SourceId[]): Promise<Positions> {

@@ -3,7 +3,7 @@
 
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { mqttTopic } from '@samsa/controller/topic-names'
-import { isValidName, matches } from '@samsa/proto/mqtt/names'
+import { matches } from '@samsa/proto/mqtt/names'
 import { overlaps, parseRules, type Rule, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { partitionOfKey } from '@samsa/proto/record/murmur2'
 import { brokerConfigs } from '../../config/broker-configs.ts'
@@ -20,6 +20,8 @@ export interface Source {
 const defaultRule: Rule = { filter: '#', topic: mqttTopic, levels: [] }
 
 export class Routes {
+  /** Of the metadata in which the last change was seen. */
+  changedAtOffset = -1
   readonly #listeners = new Set<() => void>()
   #text = ''
   #rules: readonly Rule[] = []
@@ -43,6 +45,7 @@ export class Routes {
     const version = JSON.stringify([text, topics])
     if (version === this.#version) return
     this.#version = version
+    this.changedAtOffset = image.offset
     this.#restores = image.backup.formerClusters.length
     this.#byTopic = new Map()
     for (const { topic, topicId, length } of topics) {
@@ -108,14 +111,9 @@ export class Routes {
     return sources[partitionOfKey(Buffer.from(key), sources.length)]
   }
 
-  /**
-   * The name of a record. A producer gets only the names of its topic's rules. All of these count,
-   * not only the first match, or a new rule would rename the messages that sessions have queued.
-   */
-  nameOf(topic: string, key: string): string {
-    const isOwn =
-      topic === mqttTopic ||
-      this.#rules.some((rule) => rule.topic === topic && matches(rule.filter, key))
-    return isOwn && isValidName(key) ? key : topic
+  /** Of the rules that lead to the topic. The default topic needs none: it has all names. */
+  filtersOf(topic: string): string[] {
+    const rules = topic === mqttTopic ? [] : this.#rules.filter((rule) => rule.topic === topic)
+    return [...new Set(rules.map(({ filter }) => filter))]
   }
 }

@@ -22,6 +22,8 @@ export interface LogMessage extends Message {
   readonly publisher: string
   /** Infinity for never; see `unexpired` in records.ts. */
   readonly expiresAtMs: number
+  /** The record's key, if that could be a name but the record has the name of its topic. */
+  readonly key?: string
 }
 
 /** All messages with `from <= offset < to`, which may be none. */
@@ -52,6 +54,9 @@ export interface RetainedPage {
   readonly next: string | null
 }
 
+/** Whether a subscription overlaps the filter. A source is read from where such a rule began. */
+export type IsWanted = (filter: string) => boolean
+
 /** Promises outlast changes of leaders, and reject with a BrokerError after 30 s of failures. */
 export interface Feed {
   /** Those that can have messages for a filter (without `$share`); by default all. */
@@ -62,12 +67,11 @@ export interface Feed {
   ends(sources: readonly SourceId[]): Promise<Positions>
   /**
    * Passes on page after page, until the returned function is called or the source is gone, and
-   * never fails. `origin` is where the source began to count for MQTT; an empty first page tells
-   * that offset. Awaits `onPage`.
+   * never fails. Unless `from` is an offset, an empty first page tells it. Awaits `onPage`.
    */
   follow(
     source: SourceId,
-    from: number | 'origin',
+    from: number | IsWanted,
     onPage: (page: Page) => void | Promise<void>,
   ): () => void
   /** The first page of a range that `follow` has passed; null if the source is gone. */
@@ -89,9 +93,4 @@ export interface Publishing {
   placeOf(message: Message, clientId: string): Place | MqttError
   /** One attempt, for a batch of `toRecord` (records.ts). */
   appendOnce(request: AppendOnceRequest): Promise<AppendedOnce>
-}
-
-export interface Origins {
-  /** The offset from which a source counts for MQTT, once that is stored. */
-  originOf(source: SourceId): Promise<number>
 }

@@ -1,5 +1,5 @@
 // Copies the retained messages of one partition, each batch together with the position after it.
-// Owns that position, and the queries that wait for it.
+// Owns that position, and the queries that wait for it. The partition's rules share its record.
 
 import type { Logger } from '@samsa/proto/logger'
 import type { KeyValueRecord } from '../../coordinator/partition-writer.ts'
@@ -13,8 +13,9 @@ import type { Page, SourceId } from '../feed/terms.ts'
 import { progressMs, restMs } from './limits.ts'
 import type { RetainedMessages } from './messages.ts'
 import { type Progress, progressRecord } from './records.ts'
+import { RuleHistory, type RuleHistoryOptions } from './rule-history.ts'
 
-export interface CopierOptions {
+export interface CopierOptions extends Pick<RuleHistoryOptions, 'insist'> {
   readonly routes: Routes
   readonly reader: Pick<Reader, 'page' | 'ends'>
   readonly messages: RetainedMessages
@@ -28,6 +29,7 @@ const wanted = { maxBytes: readBytesMax, waitMs: pollMs, containing: headerNames
 
 export class Copier {
   readonly origin: number
+  readonly rules: RuleHistory
   readonly #id: SourceId
   readonly #options: CopierOptions
   #position: number
@@ -39,12 +41,24 @@ export class Copier {
   #wake = () => {}
   #isStopped = false
 
-  constructor(id: SourceId, { origin, position }: Progress, options: CopierOptions) {
+  constructor(id: SourceId, { origin, position, spans }: Progress, options: CopierOptions) {
+    const { routes, reader, write } = options
     this.origin = origin
     this.#id = id
     this.#options = options
     this.#position = position
     this.#stored = { position, atMs: options.clock.monotonicMs() }
+    this.rules = new RuleHistory(spans, {
+      ...options,
+      filters: () => routes.filtersOf(routes.source(id)?.topic ?? ''),
+      end: async () => (await reader.ends([id]))[id],
+      save: () => write([this.#progressRecord()]),
+    })
+  }
+
+  #progressRecord(): KeyValueRecord {
+    const { origin, rules } = this
+    return progressRecord(this.#id, { origin, position: this.#stored.position, spans: rules.spans })
   }
 
   /** One read; the caller repeats it. */
@@ -78,7 +92,7 @@ export class Copier {
     const isDue = to !== this.#stored.position && atMs - this.#stored.atMs >= progressMs
     if (records.length === 0 && !isDue && from === position) return
     this.#stored = { position: to, atMs }
-    await write([...records, progressRecord(id, { origin: this.origin, position: to })])
+    await write([...records, this.#progressRecord()])
   }
 
   /** Rejects after a while, so that those who have given up are not kept. */
@@ -108,6 +122,7 @@ export class Copier {
 
   stop(): void {
     this.#isStopped = true
+    this.rules.stop()
     this.#wake()
     for (const check of this.#waiters) check()
   }

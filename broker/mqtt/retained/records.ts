@@ -5,6 +5,7 @@ import { noTimestamp } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { batchRecords, type DecodedRecord } from '@samsa/proto/record/records'
 import type { KeyValueRecord } from '../../coordinator/partition-writer.ts'
+import type { Span } from '../feed/naming.ts'
 import { toMessage, toRecord } from '../feed/records.ts'
 import type { LogMessage, SourceId } from '../feed/terms.ts'
 
@@ -13,6 +14,8 @@ export interface Progress {
   readonly origin: number
   /** The retained messages before it are copied. */
   readonly position: number
+  /** Without them, the present rules count from the start. */
+  readonly spans?: readonly Span[]
 }
 
 export type StoredRecord =
@@ -38,16 +41,22 @@ export function readRecord({ key, value }: KeyValueRecord): StoredRecord {
   return { kind: 'progress', source: name, progress: value && JSON.parse(value.toString()) }
 }
 
+/** Begins the name of a header without a value, which no reader takes for a property. */
+const keyPrefix = 'key:'
+
 export function encodeRetained(message: LogMessage): Buffer {
   const sinceMs = message.expiresAtMs - 1000 * (message.properties.expirySeconds ?? 0)
   const timestampMs = Number.isSafeInteger(sinceMs) ? sinceMs : noTimestamp
   const record = toRecord(message, message.publisher, timestampMs)
-  const headers = [...record.headers, { key: 'topic', value: Buffer.from(message.topic) }]
+  const noted = message.key === undefined ? [] : [{ key: keyPrefix + message.key, value: null }]
+  const headers = [...record.headers, ...noted, { key: 'topic', value: Buffer.from(message.topic) }]
   return encodeBatch([{ ...record, headers }])
 }
 
 export function decodeRetained(value: Buffer): LogMessage {
   const record = batchRecords(value).next().value as DecodedRecord
   const topic = String(record.headers.pop()?.value)
-  return toMessage(record, String(record.key), topic)
+  const message = toMessage(record, String(record.key), topic)
+  const last = record.headers.at(-1)
+  return last?.value === null ? { ...message, key: last.key.slice(keyPrefix.length) } : message
 }

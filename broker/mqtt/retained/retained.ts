@@ -1,4 +1,4 @@
-// Retained messages and origins for any node: asks the leader of __mqtt_retained over the gateway.
+// Retained messages and namings for any node: asks the leader of __mqtt_retained over the gateway.
 // Owns the store while this node is that leader.
 
 import type { MetadataImage } from '@samsa/controller/image'
@@ -8,7 +8,8 @@ import type { Leaders } from '../../peer/gateway/leaders.ts'
 import type { Gateway, Links } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
-import type { Origins, RetainedPage, RetainedQuery, SourceId } from '../feed/terms.ts'
+import { firstSpans, type Naming } from '../feed/naming.ts'
+import type { RetainedPage, RetainedQuery, SourceId } from '../feed/terms.ts'
 import { queriesMax } from './limits.ts'
 import type { EncodedPage, RetainedMessages } from './messages.ts'
 import { decodeRetained } from './records.ts'
@@ -22,10 +23,17 @@ export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'byt
   readonly leaders: Leaders
 }
 
-export class Retained implements Origins {
+interface NamingCall {
+  readonly source: SourceId
+  /** Of the metadata that the answer must know. Older nodes send none, and answer no spans. */
+  readonly metadataOffset?: number
+}
+type NamingAnswer = Pick<Naming, 'origin'> & Partial<Naming>
+
+export class Retained {
   readonly #options: RetainedOptions
   readonly #pages: Links<never, RetainedQuery, EncodedPage>
-  readonly #origins: Links<never, { source: SourceId }, { origin: number }>
+  readonly #namings: Links<never, NamingCall, NamingAnswer>
   readonly #queries = new LimitedTasks(queriesMax)
   #store: RetainedStore | null = null
 
@@ -35,8 +43,11 @@ export class Retained implements Origins {
     this.#pages = gateway.serve('mqtt-retained', {
       onCall: (_, query: RetainedQuery) => this.#loaded().page(query),
     })
-    this.#origins = gateway.serve('mqtt-origins', {
-      onCall: (_, call: { source: SourceId }) => ({ origin: this.#loaded().originOf(call.source) }),
+    this.#namings = gateway.serve('mqtt-origins', {
+      onCall: (_, { source, metadataOffset = -1 }: NamingCall): NamingAnswer => {
+        if (options.image().offset >= metadataOffset) return this.#loaded().namingOf(source)
+        throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'the leader lacks the latest rules')
+      },
     })
     routes.onChange(() => this.#store?.onRoutes())
   }
@@ -63,8 +74,16 @@ export class Retained implements Origins {
     this.#store = new RetainedStore({ ...this.#options, leaderEpoch, bytesMax })
   }
 
-  async originOf(source: SourceId): Promise<number> {
-    return (await this.#ask((leader) => this.#origins.linkTo(leader).call({ source }))).origin
+  async namingOf(source: SourceId): Promise<Naming> {
+    const { routes } = this.#options
+    const call = { source, metadataOffset: routes.changedAtOffset }
+    const { origin, spans } = await this.#ask(async (leader) => {
+      // The leader has forgotten such a source.
+      if (routes.source(source) === undefined) return { origin: 0, spans: [] }
+      return await this.#namings.linkTo(leader).call(call)
+    })
+    const topic = routes.source(source)?.topic ?? ''
+    return { origin, spans: spans ?? firstSpans(routes.filtersOf(topic)) }
   }
 
   async page({

@@ -1,18 +1,19 @@
 // The leader of __mqtt_retained, for one leader epoch: loads the topic, gives each partition of the
-// rules an origin and a copier, and answers queries. The only writer of that topic.
+// rules a naming and a copier, and answers queries. The only writer of that topic.
 
-import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { KeyValueRecord, PartitionWriter } from '../../coordinator/partition-writer.ts'
 import type { Leaders } from '../../peer/gateway/leaders.ts'
 import { patienceMs } from '../../peer/gateway/limits.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { WriteQueue } from '../coordinator/write-queue.ts'
+import type { Naming } from '../feed/naming.ts'
 import type { RetainedQuery, SourceId } from '../feed/terms.ts'
 import { Copier, type CopierOptions } from './copier.ts'
 import { sweepMs } from './limits.ts'
 import { type EncodedPage, RetainedMessages } from './messages.ts'
 import { type Progress, progressRecord, readRecord } from './records.ts'
 
-export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write'> {
+export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write' | 'insist'> {
   readonly writer: PartitionWriter
   readonly leaders: Pick<Leaders, 'pause'>
   readonly leaderEpoch: number
@@ -28,8 +29,9 @@ export class RetainedStore {
   readonly #copiers = new Map<SourceId, Copier>()
   /** Topics whose new partitions are getting their origins. */
   readonly #joining = new Set<string>()
-  readonly #writes = new SerialTasks()
   readonly #closing = new AbortController()
+  /** A change of rules is a write for each partition, so writes must share their commits. */
+  readonly #writes = new WriteQueue((records) => this.#append(records), this.#closing.signal)
   #sweep: { cancel(): void } | null = null
   #isLoaded = false
   #hasWarned = false
@@ -72,6 +74,7 @@ export class RetainedStore {
       this.#copiers.delete(id)
     }
     void this.#write(gone.map(([id]) => progressRecord(id, null)))
+    for (const { rules } of this.#copiers.values()) rules.onRules()
     for (const topic of routes.topics()) {
       if (this.#joining.has(topic)) continue
       if (routes.sourcesOf(topic).every(({ id }) => this.#copiers.has(id))) continue
@@ -98,8 +101,8 @@ export class RetainedStore {
   }
 
   async #copy(id: SourceId, progress: Progress): Promise<void> {
-    const options = { ...this.#options, messages: this.messages, write: this.#write }
-    const copier = new Copier(id, progress, options)
+    const own = { messages: this.messages, write: this.#write, insist: this.#insist }
+    const copier = new Copier(id, progress, { ...this.#options, ...own })
     this.#copiers.set(id, copier)
     while (!copier.isStopped) await this.#insist(() => copier.step())
   }
@@ -112,20 +115,27 @@ export class RetainedStore {
     if (this.#isLoaded) this.#sweep = timers.schedule(pauseMs, () => void this.#expire())
   }
 
-  /** In the order of the calls, which is that of the changes in memory. */
+  /** In the order of the calls, and of the changes in memory. Never ends once closed. */
   readonly #write = async (records: readonly KeyValueRecord[]): Promise<void> => {
-    const { writer, leaderEpoch, clock, events } = this.#options
+    const { events } = this.#options
     if (this.messages.omittedCount > 0 && !this.#hasWarned) {
       this.#hasWarned = true
       const fix = 'raise samsa.mqtt.retained.max.bytes; a message may have at most 16 MiB'
       events.error({ fix }, 'some retained messages are not sent to new subscribers')
     }
-    const append = () => writer.append(0, records, { leaderEpoch, timestampMs: clock.nowMs() })
-    if (records.length > 0) await this.#writes.run(() => this.#insist(append))
+    if (records.length === 0) return
+    this.#writes.put(records)
+    await new Promise<void>((resolve) => this.#writes.afterCommit(resolve))
+  }
+
+  #append(records: readonly KeyValueRecord[]): Promise<void> {
+    const { writer, leaderEpoch, clock } = this.#options
+    const as = { leaderEpoch, timestampMs: clock.nowMs() }
+    return this.#insist(() => writer.append(0, records, as))
   }
 
   /** Repeats the work until it succeeds or the store is closed. */
-  async #insist(work: () => Promise<unknown>): Promise<void> {
+  readonly #insist = async (work: () => Promise<unknown>): Promise<void> => {
     const { leaders, clock, events } = this.#options
     let quietSinceMs = clock.monotonicMs()
     while (!this.#closing.signal.aborted) {
@@ -142,8 +152,10 @@ export class RetainedStore {
     }
   }
 
-  originOf(id: SourceId): number {
-    return this.#copierOf(id).origin
+  namingOf(id: SourceId): Naming {
+    const { origin, rules } = this.#copierOf(id)
+    if (rules.current !== null) return { origin, spans: rules.current }
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'the changed rules are being stored')
   }
 
   async page(query: RetainedQuery): Promise<EncodedPage> {

@@ -4,10 +4,11 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import { overlaps } from '@samsa/proto/mqtt/rules'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import { unexpired } from '../feed/records.ts'
-import type { Feed, LogMessage, Page, Positions, SourceId } from '../feed/terms.ts'
+import type { Feed, IsWanted, LogMessage, Page, Positions, SourceId } from '../feed/terms.ts'
 import type { Actor, Rights } from '../rights.ts'
 import { FilterTrie } from './filter-trie.ts'
 import { keptPagesMax, retryMs, sliceSteps, unfollowMs } from './limits.ts'
@@ -27,7 +28,7 @@ export interface RouterOptions {
 }
 
 interface Followed {
-  /** All before it has been offered; -1 while the origin is unknown. */
+  /** All before it has been offered; -1 while the start is unknown. */
   position: number
   readonly stop: () => void
 }
@@ -54,12 +55,32 @@ export class Router implements SessionHost {
 
   /** Call when the stored sessions are in the trie. */
   start(positions: Positions): void {
-    for (const source of this.#wanted()) this.#follow(source, positions[source] ?? 'origin')
+    this.#followWanted(positions)
     this.#stopListening = this.#options.feed.onChange(() => {
       this.#keepOnly(new Set(this.#options.feed.sources()))
-      for (const source of this.#wanted()) this.#follow(source, 'origin')
+      this.#followWanted({})
+      // Messages under a removed rule may be on their way.
+      this.#unfollowLater()
       for (const check of this.#waiting) check()
     })
+  }
+
+  /** Without a position, the source has got its rule after the subscriptions began. */
+  #followWanted(positions: Positions): void {
+    const known = new Map<string, boolean>()
+    const isWanted: IsWanted = (filter) => {
+      const found = known.get(filter) ?? [...this.#filters()].some((own) => overlaps(own, filter))
+      known.set(filter, found)
+      return found
+    }
+    for (const source of this.#wanted()) this.#follow(source, positions[source] ?? isWanted)
+  }
+
+  *#filters(): Generator<string> {
+    for (const subscribers of this.trie.all()) {
+      const [first] = subscribers.entries()
+      if (first !== undefined) yield first[1].filter
+    }
   }
 
   close(): void {
@@ -73,8 +94,8 @@ export class Router implements SessionHost {
     return this.#options.reachedMs()
   }
 
-  mayReceive(actor: Actor, { name, topic }: LogMessage): boolean {
-    return this.#options.rights.mayReceive(actor, name, topic)
+  mayReceive(actor: Actor, { name, topic, key }: LogMessage): boolean {
+    return this.#options.rights.mayReceive(actor, name, topic, key)
   }
 
   positions(sources: Iterable<SourceId> = this.#followed.keys()): Positions {
@@ -127,18 +148,17 @@ export class Router implements SessionHost {
     const { feed } = this.#options
     const wanted = new Set<SourceId>()
     const { length } = feed.sources()
-    for (const subscribers of this.trie.all()) {
-      const [first] = subscribers.entries()
-      for (const source of feed.sources(first?.[1].filter)) wanted.add(source)
+    for (const filter of this.#filters()) {
+      for (const source of feed.sources(filter)) wanted.add(source)
       if (wanted.size === length) break
     }
     return wanted
   }
 
-  #follow(source: SourceId, from: number | 'origin'): void {
+  #follow(source: SourceId, from: number | IsWanted): void {
     if (this.#followed.has(source)) return
     const followed: Followed = {
-      position: from === 'origin' ? -1 : from,
+      position: typeof from === 'number' ? from : -1,
       stop: this.#options.feed.follow(source, from, (page) => this.#onPage(source, followed, page)),
     }
     this.#followed.set(source, followed)
@@ -146,6 +166,7 @@ export class Router implements SessionHost {
   }
 
   #unfollowLater(): void {
+    this.#unfollowTimer?.cancel()
     this.#unfollowTimer = this.#options.timers.schedule(unfollowMs, () => {
       if (this.#waiting.size === 0) this.#keepOnly(this.#wanted())
       this.#unfollowTimer = null

@@ -86,7 +86,7 @@ export class Topics {
           if (page.to === this.log(source).length) this.#waiting.push(next)
           else next()
         }
-        void follow(start === 'origin' ? 0 : start)
+        void follow(typeof start === 'number' ? start : 0)
         return () => {
           isStopped = true
         }

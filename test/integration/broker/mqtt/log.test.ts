@@ -84,6 +84,47 @@ it('a new rule replays nothing of an old topic, and loses no first message', asy
   expect(await retainedBelow('old')).toEqual(['old=k', 'old/first=1', 'old/second=k'])
 })
 
+/** Subscribes and leaves. The returned function brings the client back. */
+async function absent(clientId: string, filter: string) {
+  const session = { clientId, clean: false, properties: { sessionExpiryInterval: 3600 } }
+  const { client } = await connect(undefined, session)
+  await client.subscribeAsync(filter, { qos: 1, rh: 2 })
+  await client.endAsync()
+  return () => connect(undefined, session)
+}
+
+it('a rule that returns to its topic replays nothing', async () => {
+  await createTopic(kafka, 'site')
+  await configure('rules', 'meter/#=site,door/#=site')
+  const { client } = await connect()
+  await client.publishAsync('door/a', 'old', { qos: 1 })
+  await configure('rules', 'meter/#=site')
+  const [live, comeBack] = [await connect('door/#'), await absent('door', 'door/#')]
+  await configure('rules', 'meter/#=site,door/#=site')
+  await client.publishAsync('door/a', 'new', { qos: 1 })
+  for (const { got, awaited } of [live, await comeBack()]) {
+    await awaited('door/a=new')
+    expect(got).toEqual(['door/a=new'])
+  }
+})
+
+it('a queued record keeps its name when rules come and go, also through a restart', async () => {
+  await createTopic(kafka, 'shop')
+  await configure('rules', 'open/#=shop,gone/#=shop')
+  const comeBack = await absent('viewer', '#')
+  const { client } = await connect()
+  await client.publishAsync('gone/a', 'm', { qos: 1 })
+  await produce('shop', ['gone/b', 'late/a'], 0, { 'mqtt.retain': '0' })
+  await configure('rules', 'open/#=shop,late/#=shop')
+  await client.publishAsync('late/b', 'm', { qos: 1 })
+  await node.restart()
+  kafka = await node.connect()
+  const { got, awaited, client: viewer } = await comeBack()
+  await awaited('late/b=m')
+  expect(got).toEqual(['gone/a=m', 'gone/b=k', 'shop=k', 'late/b=m'])
+  await viewer.unsubscribeAsync('#')
+})
+
 it('follows a topic that is missing, created, grown and created again', async () => {
   await configure('rules', 'plant/#=plant:2')
   const { retain, awaited } = await connect('plant/#')

@@ -2,12 +2,14 @@
 
 import { cachedMs } from '@samsa/broker/mqtt/feed/limits'
 import { LogFeed } from '@samsa/broker/mqtt/feed/log-feed'
+import type { Namings } from '@samsa/broker/mqtt/feed/namings'
 import { Reader } from '@samsa/broker/mqtt/feed/reader'
 import { Routes } from '@samsa/broker/mqtt/feed/routes'
 import type { Page } from '@samsa/broker/mqtt/feed/terms'
 import type { ReadAnswer } from '@samsa/broker/peer/gateway/leader'
 import { Leaders } from '@samsa/broker/peer/gateway/leaders'
-import type { MetadataImage } from '@samsa/controller/image'
+import { configKey, type MetadataImage } from '@samsa/controller/image'
+import { rulesConfig } from '@samsa/proto/mqtt/rules'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
@@ -16,11 +18,13 @@ import { turns } from '../../../../support/turns.ts'
 const textOf = (page: Page | null) =>
   page && `${page.from}-${page.to} ${page.messages.map(({ name }) => name).join('')}`
 
-function start() {
+const headers = [{ key: 'mqtt.client-id', value: Buffer.from('device') }]
+
+function start(rules = '') {
   const topic = { id: 'id', partitions: [{ leader: 1, leaderEpoch: 0 }] }
   const image = {
-    configs: new Map(),
-    topicsByName: new Map([['mqtt', topic]]),
+    configs: new Map([[configKey('broker', ''), new Map([[rulesConfig, rules]])]]),
+    topicsByName: new Map([[rules === '' ? 'mqtt' : 'site', topic]]),
     topicsById: new Map([['id', topic]]),
     backup: { formerClusters: [] },
   } as unknown as MetadataImage
@@ -30,10 +34,11 @@ function start() {
   const leaders = new Leaders({ image: () => image, clock: time, timers: time })
   const reads: ((answer: ReadAnswer) => void)[] = []
   const read = () => new Promise<ReadAnswer>((resolve) => reads.push(resolve))
-  const shared = { routes, leaders, events, budgetBytes: 1e6, clock: time }
+  const namings = { of: vi.fn<Namings['of']>(), fresh: vi.fn<Namings['fresh']>() }
+  const shared = { routes, leaders, events, namings, budgetBytes: 1e6, clock: time }
   const topicConfig = () => ({ deliveryTarget: '' })
   const reader = new Reader({ ...shared, read, topicConfig, unpackerOf: vi.fn() })
-  const retained = { originOf: vi.fn(), page: vi.fn() }
+  const retained = { page: vi.fn() }
   const feed = new LogFeed({ ...shared, reader, retained })
   routes.update(image)
   onTestFinished(() => leaders.close())
@@ -41,7 +46,7 @@ function start() {
   /** Answers the oldest read with a record for each letter. Producer 7 has aborted. */
   const answer = async (offset: number, names: string, options: BatchOptions = {}) => {
     await turns(2)
-    const records = Array.from(names, (name) => ({ key: Buffer.from(name), value: null }))
+    const records = Array.from(names, (name) => ({ key: Buffer.from(name), value: null, headers }))
     const bytes = [encodeBatch(records, { baseOffset: offset, ...options })] as const
     const [nextOffset, abortedTransactions] = [
       offset + names.length,
@@ -55,7 +60,7 @@ function start() {
     feed.follow(id, from, (page) => void pages.push(page))
     return pages
   }
-  return { feed, id, reads, answer, follow, topic, leaders, time }
+  return { feed, id, reads, answer, follow, topic, leaders, time, namings }
 }
 
 it('reads once for followers and ranges, also for one that joins from behind', async () => {
@@ -133,4 +138,14 @@ it('ends a page within a batch that would take too much memory', async () => {
   const page = await reading
   expect(page?.to).toBeLessThan(25_000)
   expect(page?.messages.length).toBe(page?.to)
+})
+
+it('asks for rules that it does not know yet before it renames what a client has sent', async () => {
+  const { answer, follow, namings } = start('a=site')
+  const spans = ['a', 'b'].map((filter) => ({ filter, from: 0 }))
+  namings.of.mockResolvedValue({ origin: 1, spans: spans.slice(0, 1) })
+  namings.fresh.mockResolvedValue({ origin: 1, spans })
+  const pages = follow(0)
+  await answer(0, 'xabc')
+  expect(pages[0]?.messages).toMatchObject([{ name: 'a' }, { name: 'b' }, { name: 'site', key: 'c' }])
 })

@@ -32,7 +32,9 @@ it('keeps all of a message, also as a retained one', () => {
     publisher: 'lamp',
     expiresAtMs: 11_000,
   })
-  expect(decodeRetained(encodeRetained(read))).toEqual(read)
+  for (const one of [read, { ...read, key: 'other/name' }]) {
+    expect(decodeRetained(encodeRetained(one))).toEqual(one)
+  }
   expect(encodeBatch([record]).length).toBeLessThanOrEqual(batchHeaderBytes + recordBytes(record))
 })
 
