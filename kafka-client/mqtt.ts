@@ -1,11 +1,18 @@
 // Sessions, retained messages and rules of MQTT (docs/MQTT.md). Only Samsa has them.
 
 import type { MqttItems, MqttPage } from '@samsa/proto/kafka/mqtt-admin'
-import { formatRules, parseRules, type Rule, RuleError, rulesConfig } from '@samsa/proto/mqtt/rules'
+import {
+  formatRules,
+  lossOfQueued,
+  parseRules,
+  type Rule,
+  RuleError,
+  rulesConfig,
+} from '@samsa/proto/mqtt/rules'
 import { ClientError, InputError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { type ConfigChange, changeConfigs, describeConfigs, type ListChange } from './configs.ts'
-import { IncompatibleError, throwIfError } from './errors.ts'
+import { IncompatibleError, KafkaError, throwIfError } from './errors.ts'
 
 export type { RetainedInfo, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
 export type { MqttPage, Rule }
@@ -63,6 +70,21 @@ async function storedRules(cluster: Cluster): Promise<string> {
 
 export async function listRules(cluster: Cluster): Promise<Rule[]> {
   return parseRules(await storedRules(cluster))
+}
+
+/** Why sessions can lose what they have queued in the topic; null if nothing is known of that. */
+export async function lossIn(cluster: Cluster, topic: string): Promise<string | null> {
+  const names = ['cleanup.policy', 'retention.ms']
+  try {
+    const configs = await describeConfigs(cluster, { type: 'topic', name: topic }, names)
+    const [policy, retention] = names.map((name) => configs.find((one) => one.name === name)?.value)
+    const isCompacted = policy?.includes('compact') === true
+    return lossOfQueued(topic, { isCompacted, retentionMs: Number(retention ?? -1) })
+  } catch (error) {
+    // The topic is missing, or its configs are hidden. The nodes warn in their logs, too.
+    if (error instanceof KafkaError) return null
+    throw error
+  }
 }
 
 /** Returns the rules that `change` has made of the present ones. */

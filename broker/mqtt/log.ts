@@ -11,6 +11,7 @@ import { Leaders } from '../peer/gateway/leaders.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
 import { LogFeed } from './feed/log-feed.ts'
+import { LossWarnings, type LossWarningsOptions } from './feed/loss-warnings.ts'
 import { Namings } from './feed/namings.ts'
 import { Publisher, type PublisherOptions } from './feed/publisher.ts'
 import { Reader, type ReaderOptions } from './feed/reader.ts'
@@ -21,7 +22,7 @@ import { Retained, type RetainedOptions } from './retained/retained.ts'
 type Own = 'routes' | 'leaders' | 'reader' | 'namings' | 'onMissingTopic' | 'budgetBytes'
 
 export interface MqttLogOptions
-  extends Omit<PublisherOptions & ReaderOptions & RetainedOptions, Own> {
+  extends Omit<PublisherOptions & ReaderOptions & RetainedOptions & LossWarningsOptions, Own> {
   readonly config: () => BrokerConfig
   readonly controller: Pick<Controller, 'createTopics' | 'updateFeatures'>
   readonly registry: MetricsRegistry
@@ -34,6 +35,7 @@ export class MqttLog {
   readonly #routes = new Routes()
   readonly #leaders: Leaders
   readonly #retained: Retained
+  readonly #lossWarnings: LossWarnings
   #creating: Promise<void> | null = null
 
   constructor(options: MqttLogOptions) {
@@ -48,6 +50,7 @@ export class MqttLog {
     // The next client learns why it is not created.
     const onMissingTopic = () => void this.ready().catch(() => {})
     this.#retained = retained
+    this.#lossWarnings = new LossWarnings(shared)
     this.feed = new LogFeed({ ...shared, reader, retained })
     this.publisher = new Publisher({ ...shared, onMissingTopic })
     this.#registerMetrics()
@@ -95,6 +98,7 @@ export class MqttLog {
     this.#retained.onMetadata()
     this.#routes.update(this.#options.image())
     this.#leaders.onMetadata()
+    this.#lossWarnings.onMetadata()
   }
 
   close(): void {

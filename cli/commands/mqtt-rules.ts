@@ -1,6 +1,7 @@
 // `samsa mqtt rules`, `add-rule` and `remove-rule`: which topics store which of MQTT's names.
 
-import { changeRules, lastRule, listRules, type Rule } from '@samsa/kafka-client/mqtt'
+import type { Cluster } from '@samsa/kafka-client/cluster'
+import { changeRules, lastRule, listRules, lossIn, type Rule } from '@samsa/kafka-client/mqtt'
 import { overlaps } from '@samsa/proto/mqtt/rules'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
@@ -29,6 +30,11 @@ function lossesOf(rules: readonly Rule[], isDropped: (rule: Rule) => boolean): s
     .map(({ topic }) => `Sessions will lose the messages that they have queued in topic ${topic}.`)
 }
 
+async function warnOfLoss(io: Io, cluster: Cluster, topic: string): Promise<void> {
+  const loss = await lossIn(cluster, topic)
+  if (loss !== null) await note(io, loss)
+}
+
 export const mqttRules = defineClientCommand({
   positionals: '',
   options: {},
@@ -39,7 +45,9 @@ partition. Other names go to the topic mqtt.`,
     await printRules(io, json, rules)
     const topics = new Set(rules.map(({ topic }) => topic))
     topics.delete(lastRule.topic)
-    for (const { name } of await cluster.listTopics([...topics])) topics.delete(name)
+    for (const { name } of await cluster.listTopics([...topics])) {
+      if (topics.delete(name)) await warnOfLoss(io, cluster, name)
+    }
     for (const topic of topics) {
       const fix = `its names are refused until 'samsa topic create ${topic}'`
       await note(io, `topic ${topic} is hidden from you, or missing: then ${fix}`)
@@ -77,6 +85,7 @@ Example:
       return before.filter((rule) => rule.filter !== filter).toSpliced(position - 1, 0, added)
     })
     await printRules(io, json, rules)
+    if (topic !== lastRule.topic) await warnOfLoss(io, cluster, topic)
     const rival = rules.slice(0, rules.indexOf(added)).find((one) => overlaps(one.filter, filter))
     if (rival === undefined) return
     const fix = `--position ${rules.indexOf(rival) + 1} puts the new rule before it`

@@ -11,14 +11,7 @@ import type { Namings } from './namings.ts'
 import { PageCache, type ParsedPage, partOf } from './pages.ts'
 import type { Reader } from './reader.ts'
 import type { Routes } from './routes.ts'
-import type {
-  Feed,
-  Page,
-  Positions,
-  RetainedPage,
-  RetainedQuery,
-  SourceId,
-} from './terms.ts'
+import type { Feed, Page, Positions, RetainedPage, RetainedQuery, SourceId } from './terms.ts'
 
 export interface LogFeedOptions {
   readonly routes: Routes

@@ -94,5 +94,9 @@ it("hides a record that has its topic's name from those who are denied its key",
   const rights = rightsOf(['* ALLOW READ /mqtt/plant', '* DENY READ /mqtt/secret/#'])
   const may = (key: string, principal = ann.principal) =>
     rights.mayReceive({ ...ann, principal }, 'plant', 'plant', key)
-  expect([may('other'), may('secret/pin'), may('secret/pin', 'User:root')]).toEqual([true, false, true])
+  expect([may('other'), may('secret/pin'), may('secret/pin', 'User:root')]).toEqual([
+    true,
+    false,
+    true,
+  ])
 })

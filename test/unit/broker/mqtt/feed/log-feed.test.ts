@@ -147,5 +147,9 @@ it('asks for rules that it does not know yet before it renames what a client has
   namings.fresh.mockResolvedValue({ origin: 1, spans })
   const pages = follow(0)
   await answer(0, 'xabc')
-  expect(pages[0]?.messages).toMatchObject([{ name: 'a' }, { name: 'b' }, { name: 'site', key: 'c' }])
+  expect(pages[0]?.messages).toMatchObject([
+    { name: 'a' },
+    { name: 'b' },
+    { name: 'site', key: 'c' },
+  ])
 })
