@@ -5,10 +5,11 @@ import { encodeFrame, type Frame, StompError } from '@samsa/proto/stomp/frame'
 import type { Channel } from '../../messaging/session/channel.ts'
 import type { Transaction } from '../../messaging/session/transaction.ts'
 import type { Queue } from '../../messaging/topology/model.ts'
-import { type Destination, parseDestination, sharedQueue, tempQueuePrefix } from './destinations.ts'
+import { type Destination, parseDestination, tempQueuePrefix } from './destinations.ts'
 import { flagIn, required, short } from './headers.ts'
 import { transactionsMax } from './limits.ts'
 import { propertiesOf } from './messages.ts'
+import { SharedQueues } from './shared-queues.ts'
 import { type Connected, openChannel, Subscriptions, sendChannel } from './subscriptions.ts'
 
 export interface CommandOptions extends Connected {
@@ -22,15 +23,15 @@ type Parts = Map<Channel, Transaction>
 export class Commands {
   readonly #options: CommandOptions
   readonly #channel: Channel
+  readonly #queues: SharedQueues
   readonly #subscriptions: Subscriptions
   readonly #transactions = new Map<string, Parts>()
-  /** Not by name: a queue that was deleted is declared again. */
-  readonly #declared = new WeakSet<Queue>()
 
   constructor(options: CommandOptions) {
     this.#options = options
     this.#channel = openChannel(options, sendChannel)
-    this.#subscriptions = new Subscriptions(options)
+    this.#queues = new SharedQueues(options.queueNamed)
+    this.#subscriptions = new Subscriptions(options, this.#queues)
   }
 
   /** The next frame must wait for the promise, if there is one. */
@@ -74,20 +75,10 @@ export class Commands {
     if (replyTo?.startsWith(tempQueuePrefix) && !this.#subscriptions.queueOf(replyTo)) {
       return this.#subscriptions.subscribeToReplies(replyTo).then(() => this.#send(frame))
     }
-    if (destination.kind === 'queue') {
-      const queue = this.#options.queueNamed(destination.routingKey)
-      if (queue === undefined || !this.#declared.has(queue)) {
-        return this.#declareAndPublish(frame, destination)
-      }
-    }
-    return this.#publish(frame, destination)
-  }
-
-  async #declareAndPublish(frame: Frame, destination: Destination): Promise<void> {
-    await this.#channel.declareQueue(sharedQueue(destination.routingKey, frame.headers))
-    const queue = this.#options.queueNamed(destination.routingKey)
-    if (queue !== undefined) this.#declared.add(queue)
-    await this.#publish(frame, destination)
+    const { kind, routingKey: name } = destination
+    if (kind !== 'queue' || this.#queues.isDeclared(name)) return this.#publish(frame, destination)
+    const declared = this.#queues.declare(this.#channel, name, frame.headers)
+    return declared.then(() => this.#publish(frame, destination))
   }
 
   #publish(frame: Frame, destination: Destination): Promise<void> | void {

@@ -8,10 +8,11 @@ import type { Channel } from '../../messaging/session/channel.ts'
 import type { Session } from '../../messaging/session/session.ts'
 import type { Delivery } from '../../messaging/session/terms.ts'
 import type { PushConnection } from '../../network/push-connection.ts'
-import { isDurable, ownQueue, parseDestination, sharedQueue } from './destinations.ts'
+import { isDurable, ownQueue, parseDestination } from './destinations.ts'
 import { integerIn, invalidHeader, required, short } from './headers.ts'
 import { subscriptionsMax } from './limits.ts'
 import { headersOf } from './messages.ts'
+import type { SharedQueues } from './shared-queues.ts'
 
 /** A connection that has logged in. */
 export interface Connected {
@@ -43,11 +44,13 @@ export function openChannel({ session, fail }: Connected, number: number): Chann
 
 export class Subscriptions {
   readonly #connected: Connected
+  readonly #queues: SharedQueues
   readonly #byId = new Map<string, Subscription>()
   readonly #byNumber = new Map<number, Subscription>()
   #lastNumber = sendChannel
 
-  constructor(connected: Connected) {
+  constructor(connected: Connected, queues: SharedQueues) {
+    this.#queues = queues
     this.#connected = connected
   }
 
@@ -55,7 +58,7 @@ export class Subscriptions {
     const { headers } = frame
     const { kind, exchange, routingKey } = parseDestination(required(frame, 'destination'))
     await this.#add(idOf(frame), headers, kind === 'exchange', async (channel) => {
-      if (kind === 'queue') await channel.declareQueue(sharedQueue(routingKey, headers))
+      if (kind === 'queue') await this.#queues.declare(channel, routingKey, headers)
       if (kind !== 'exchange') return routingKey
       const { queue } = await channel.declareQueue(ownQueue(headers))
       await channel.bind({ queue, exchange, routingKey, arguments: emptyTable })

@@ -17,6 +17,7 @@ import { messages } from './scenarios/messages.ts'
 import { policies } from './scenarios/policies.ts'
 import { refusals } from './scenarios/refusals.ts'
 import { routing } from './scenarios/routing.ts'
+import { stomp } from './scenarios/stomp.ts'
 
 let broker: Broker
 beforeAll(async () => {
@@ -40,5 +41,6 @@ describe('limits on deliveries', () => deliveryLimits(scenario))
 describe('policies', () => policies(scenario))
 describe('refusals', () => refusals(scenario))
 describe('the patterns of frameworks', () => frameworks(scenario))
+describe('STOMP', () => stomp(scenario))
 describe('the management API', () => management(scenario))
 if (!targetIsRabbitMq()) describe('unlike RabbitMQ 4.2, Samsa', () => differences(scenario))
