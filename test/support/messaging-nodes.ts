@@ -17,6 +17,12 @@ const lines = [
   'share.coordinator.state.topic.num.partitions=3',
 ]
 
+/** For a single node. */
+export const messagingSettings = [
+  `listeners=PLAINTEXT://127.0.0.1:0,${listeners.join(',')}`,
+  ...lines,
+]
+
 export function amqpUrl(port: number, logIn = 'guest:guest'): string {
   return `amqp://${logIn}@127.0.0.1:${port}`
 }
@@ -26,8 +32,7 @@ export function startMessagingNode(
   overrides: readonly string[] = [],
   options: TestNodeOptions = {},
 ): Promise<TestNode> {
-  const all = `listeners=PLAINTEXT://127.0.0.1:0,${listeners.join(',')}`
-  return startTestNode([all, ...lines, ...overrides], options)
+  return startTestNode([...messagingSettings, ...overrides], options)
 }
 
 /** Ports by `portOf(id, 'AMQP')`. */

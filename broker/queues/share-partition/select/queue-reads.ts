@@ -6,7 +6,7 @@
 import type { FilterSyntax } from '../../../config/filter/syntax.ts'
 import type { ShareGroupSettings } from '../../../config/share-groups.ts'
 import type { QueueConfig } from '../../../config/topic-configs.ts'
-import type { PartitionLog } from '../../../log/partition-log.ts'
+import { type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
 import type { LookUps } from '../../../partition/io/look-up.ts'
 import {
   type ConsumerRead,
@@ -204,7 +204,9 @@ export class QueueReads {
     { startOffset, committed, allocate }: ScanRead,
     urgent: Urgent,
   ): Promise<boolean> {
-    const offset = Math.max(urgent.end, startOffset, log.logStartOffset)
+    // Only strict priorities are worth a download of the backlog that is in the bucket.
+    const { logStartOffset } = urgent === this.#strict ? wholeLog(log) : log
+    const offset = Math.max(urgent.end, startOffset, logStartOffset)
     if (offset >= visibleEnd(log, committed) || !urgent.hasRoom) return false
     const part = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed, allocate }
     const { records, ...rest } = await readForConsumer(log, part)

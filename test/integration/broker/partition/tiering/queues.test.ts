@@ -1,8 +1,10 @@
 // Share groups, dead letters and delayed records on tiered topics, and through a restore.
 
+import { connect } from 'amqplib'
 import { describe, expect, it } from 'vitest'
 import { samsaOutput } from '../../../../support/cli/run-cli.ts'
 import { produceRaw } from '../../../../support/conformance/raw-produce.ts'
+import { amqpUrl, messagingSettings } from '../../../../support/messaging-nodes.ts'
 import { queueBatch } from '../../../../support/queue-records.ts'
 import { type Acquired, ShareWorker, shareNodeSettings } from '../../../../support/share-worker.ts'
 import {
@@ -42,6 +44,19 @@ describe('a tiered queue', { timeout: 180_000 }, () => {
     const { client } = await startTieredNode(bucket, restoring)
     const next = await eventually(() => new ShareWorker(client, 'g', 'jobs').join())
     expect(valuesOf(await next.work(1, 'accept'))).toEqual(['c'])
+  })
+
+  it('delivers by strict priorities from the bucket', async () => {
+    const tiered = await startTieredNode(makeBucket(), [...shareNodeSettings, ...messagingSettings])
+    await createTopic(tiered.client, 'jobs', { configs: remoteOnly })
+    const connection = await connect(amqpUrl(tiered.node.portOf('AMQP')))
+    const channel = await connection.createConfirmChannel()
+    await channel.assertQueue('jobs', { maxPriority: 5 })
+    for (const priority of [0, 1, 5]) channel.sendToQueue('jobs', Buffer.from('a'), { priority })
+    await channel.waitForConfirms()
+    await tiered.offDisk('jobs')
+    expect(await channel.get('jobs')).toMatchObject({ properties: { priority: 5 } })
+    await connection.close()
   })
 
   it('keeps a waiting record on the disk and hidden, and has it after a restore', async () => {
