@@ -193,12 +193,19 @@ export class Consumers {
     node.totals.delivered++
     flow.onDelivered(contentBytes(record))
     // A policy may have changed since the consumer began.
-    const timeoutMs =
-      node.catalog.queueById(queue.id)?.consumerTimeoutMs ?? node.config().consumerTimeoutMs
-    const tag = lock === null ? this.#unacked.nextTag() : this.#unacked.add(lock, timeoutMs)
+    const current = node.catalog.queueById(queue.id) ?? queue
+    const timeoutMs = current.consumerTimeoutMs ?? node.config().consumerTimeoutMs
+    const tag =
+      lock === null ? this.#unacked.nextTag() : this.#unacked.add(lockIn(current, lock), timeoutMs)
     const isRedelivered = record.deliveryCount > 1 || isRepeat(record)
     return { tag, isRedelivered, message: messageOf(queue, record) }
   }
+}
+
+/** As in RabbitMQ, a quorum queue without a delivery limit puts what a client requeues at its end. */
+function lockIn({ type, settings }: Queue, lock: Lock): Lock {
+  if (type !== 'quorum' || Number.isFinite(settings.deliveriesMax)) return lock
+  return { settle: (outcome) => lock.settle(outcome === 'requeue' ? 'defer' : outcome) }
 }
 
 function messageOf(queue: Queue, record: QueueMessage): Message {

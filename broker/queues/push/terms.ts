@@ -56,7 +56,8 @@ export interface DeadMessage extends Partial<LetterProgress> {
   readonly reason: 'rejected' | 'expired' | 'maxlen' | 'delivery_limit'
 }
 
-export type Outcome = 'accept' | 'requeue' | 'reject'
+/** `defer` requeues behind the messages that are ready, and `requeue` at the old place. */
+export type Outcome = 'accept' | 'requeue' | 'defer' | 'reject'
 
 /** Keeps a delivered message from other consumers, also through changes of its leader. */
 export interface Lock {

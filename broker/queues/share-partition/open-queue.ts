@@ -94,6 +94,10 @@ class Queue implements OpenQueue {
     return this.#partition.isFifo
   }
 
+  get hasRetryDelays(): boolean {
+    return this.#shares.settingsOf(this.#place.groupId).retryDelaysMs !== null
+  }
+
   get #nextOffset(): number | null {
     return this.#isClosed ? null : this.#partition.reads.nextOffset
   }

@@ -68,6 +68,7 @@ export interface OpenQueue {
   /** Whether `take` may find records. */
   readonly isReady: boolean
   readonly isFifo: boolean
+  readonly hasRetryDelays: boolean
   /** Decompresses a large batch in another thread. */
   readonly unpack: UnpackBatch
   /** Locks records that consumers have from an earlier leader. Returns those that were free. */

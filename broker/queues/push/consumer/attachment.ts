@@ -50,7 +50,7 @@ interface Pending {
 type Held = { readonly offset: number }
 
 function noChanges(): Changes {
-  const settled = { accept: [], reject: [], requeue: [], unseen: [] }
+  const settled = { accept: [], reject: [], defer: [], requeue: [], unseen: [] }
   return { added: [], cancelled: [], settled, grants: [], requests: [] }
 }
 
@@ -113,6 +113,8 @@ export class Attachment {
   settle(lock: Held, settlement: Settlement): void {
     this.#locks.delete(lock)
     this.#changes.settled[settlement].push(lock.offset)
+    // For the leader of an earlier release, which ignores that list.
+    if (settlement === 'defer') this.#changes.settled.requeue.push(lock.offset)
     this.#hasOutcomes = true
     this.#change()
   }
@@ -189,7 +191,7 @@ export class Attachment {
     this.#changes = {
       ...noChanges(),
       added: Array.from(this.#consumers.values(), ({ info }) => info),
-      settled: { accept, reject, requeue: [], unseen: [] },
+      settled: { accept, reject, defer: [], requeue: [], unseen: [] },
       requests: Array.from(this.#requests, ([id, { request }]) => ({ ...request, id })),
     }
     this.#session = { id: session, link }

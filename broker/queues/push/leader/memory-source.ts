@@ -190,7 +190,7 @@ export class MemorySource implements Source {
     return kept
   }
 
-  #unlock({ lane, position, offset }: Kept, settlement: Settlement): void {
+  #unlock({ lane, position, offset }: Kept, settlement: Exclude<Settlement, 'defer'>): void {
     lane.deliveries.settle(one.owner, [{ first: position, last: position }], settlement, rules)
     this.#locked.delete(offset)
   }
@@ -228,7 +228,8 @@ export class MemorySource implements Source {
     return items
   }
 
-  settle(offsets: readonly number[], settlement: Settlement): void {
+  settle(offsets: readonly number[], given: Settlement): void {
+    const settlement = given === 'defer' ? 'requeue' : given
     const { deliveriesMax } = this.#host.settings()
     for (const offset of offsets) {
       const kept = this.#locked.get(offset)

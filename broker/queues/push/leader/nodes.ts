@@ -54,7 +54,8 @@ export class Node {
   }
 }
 
-const settlements = ['accept', 'reject', 'requeue', 'unseen'] as const
+/** What is deferred is also listed as requeued, so it comes first. */
+const settlements = ['accept', 'reject', 'defer', 'requeue', 'unseen'] as const
 
 export class Nodes {
   hadConsumer = false
@@ -185,7 +186,10 @@ export class Nodes {
       this.#consumers.remove([consumer])
       this.#settle(node, this.#consumers.confirm(consumer, progress), 'unseen')
     }
-    for (const settlement of settlements) this.#settle(node, update.settled[settlement], settlement)
+    for (const settlement of settlements) {
+      // The node of an earlier release sends no `defer`.
+      this.#settle(node, update.settled[settlement] ?? [], settlement)
+    }
     for (const grant of update.grants) {
       const consumer = node.consumers.get(grant.id)
       if (consumer !== undefined) this.#consumers.grant(consumer, grant)

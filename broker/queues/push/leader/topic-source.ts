@@ -13,6 +13,7 @@ import { takenMax } from '../limits.ts'
 import type { Settlement } from '../messages.ts'
 import type { Item } from '../parcel.ts'
 import type { QueueSettings } from '../terms.ts'
+import { Deferred } from './deferred.ts'
 import type { Source, SourceHost, Wanted } from './source.ts'
 
 export function queueUserOf(host: SourceHost): QueueUser {
@@ -40,6 +41,7 @@ export class TopicSource implements Source {
   readonly #queue: OpenQueue
   readonly #host: SourceHost
   readonly #unreadable: number[] = []
+  readonly #deferred = new Deferred()
 
   constructor(queue: OpenQueue, host: SourceHost) {
     this.#queue = queue
@@ -55,7 +57,7 @@ export class TopicSource implements Source {
   }
 
   get isReady(): boolean {
-    return this.#queue.isReady
+    return this.#queue.isReady || this.#deferred.count > 0
   }
 
   get isFifo(): boolean {
@@ -71,7 +73,14 @@ export class TopicSource implements Source {
   }
 
   async take(wanted: Wanted): Promise<Item[]> {
-    const { batches, ranges, records } = await this.#queue.take(wanted.count, wanted.sizeBytes)
+    const deferred = this.#deferred
+    if (deferred.lead <= 0 || !this.#queue.isReady) this.#requeueDeferred()
+    const count = Math.min(wanted.count, Math.max(1, deferred.lead))
+    const { batches, ranges, records } = await this.#queue.take(count, wanted.sizeBytes)
+    deferred.onTaken(records)
+    // Those before them have expired.
+    if (records === 0 && deferred.count > 0 && !this.#queue.isReady && !this.hasEnded)
+      return this.take(wanted)
     if (records === 0) return []
     const reader = new ItemReader(batches, ranges, wanted.sizeBytes)
     await readBatches(batchesOf(batches), batches, reader, (batch) => this.#queue.unpack(batch))
@@ -93,7 +102,15 @@ export class TopicSource implements Source {
   }
 
   settle(offsets: readonly number[], settlement: Settlement): void {
-    this.#queue.settle(rangesOf(offsets), settlement)
+    const queue = this.#queue
+    if (settlement === 'unseen') this.#deferred.onTaken(-offsets.length)
+    if (settlement !== 'defer') queue.settle(rangesOf(offsets), settlement)
+    else if (queue.hasRetryDelays || !this.isReady) queue.settle(rangesOf(offsets), 'requeue')
+    else this.#deferred.add(offsets, queue.counts().ready)
+  }
+
+  #requeueDeferred(): void {
+    if (this.#deferred.count > 0) this.#queue.settle(rangesOf(this.#deferred.shift()), 'requeue')
   }
 
   stored(): Promise<boolean> {
@@ -101,15 +118,19 @@ export class TopicSource implements Source {
   }
 
   trim(): Promise<void> {
+    // A locked message cannot expire.
+    if (this.#deferred.count > 0 && !this.#queue.isReady) this.#requeueDeferred()
     return this.#queue.trim()
   }
 
   counts() {
     const { ready, locked, refused, endOffset } = this.#queue.counts()
-    return { ready, unacked: locked, refused, published: endOffset }
+    const { count } = this.#deferred
+    return { ready: ready + count, unacked: locked - count, refused, published: endOffset }
   }
 
   purge(): number {
+    while (this.#deferred.count > 0) this.#requeueDeferred()
     this.settle(this.#unreadable.splice(0), 'unseen')
     return this.#queue.purge()
   }

@@ -138,6 +138,29 @@ export function deadLetters(scenario: Scenario, kind: Options.AssertQueue): void
 }
 
 export function deliveryLimits(scenario: Scenario): void {
+  const unlimited = { arguments: { ...quorum, 'x-delivery-limit': -1 } }
+
+  scenario('a quorum queue without a limit requeues at its end', async (scene) => {
+    const queue = await scene.queue(unlimited, 'abcd')
+    await scene.consumer.prefetch(1)
+    const inbox = await consume(scene.consumer, queue)
+    for (let index = 0; index < 8; index++) {
+      const message = await inbox.at(index)
+      if ('ac'.includes(letters([message]))) scene.consumer.reject(message)
+      else scene.consumer.ack(message)
+    }
+    expect(letters(await inbox.has(9))).toBe('abcdacaca')
+    await scene.untilReady(queue, 1)
+  })
+
+  scenario('and what a closed channel held at its start', async (scene) => {
+    const [queue, channel] = [await scene.queue(unlimited, 'ab'), await scene.channel()]
+    await channel.get(queue)
+    await channel.close()
+    await scene.untilReady(queue, 2)
+    expect(await scene.drain(queue)).toBe('ab')
+  })
+
   for (const [limit, deliveries] of [
     [undefined, 21],
     [2, 3],

@@ -178,6 +178,29 @@ describe.each(['topic', 'memory'] as const)('a queue of the kind %s', (kind) => 
   })
 })
 
+describe('a deferred message', () => {
+  it('counts as ready, and goes with a purge', async () => {
+    const cluster = await PushCluster.open()
+    await cluster.publish('abc')
+    const { seen, locks } = await cluster.consume(2, { prefetch: 1 })
+    locks[0]?.settle('defer')
+    await cluster.pass()
+    expect([seen, await cluster.stats()]).toMatchObject([['a', 'b'], { ready: 2, unacked: 1 }])
+    expect(await cluster.until(cluster.node(3).purge(queueId))).toBe(2)
+    expect(await cluster.stats()).toMatchObject({ ready: 0, unacked: 1 })
+  })
+
+  it('expires after those before it', async () => {
+    const cluster = await PushCluster.open({ ttlMs: 5000 })
+    await cluster.publish('ab')
+    const { locks, consumer } = await cluster.consume(2, { prefetch: 1 })
+    consumer.cancel()
+    locks[0]?.settle('defer')
+    await cluster.pass(10_000)
+    expect(cluster.dead).toEqual(['b:expired', 'a:expired'])
+  })
+})
+
 describe('a queue in memory', () => {
   it.each([
     [{ lengthMax: 2, overflow: 'reject' }, 'full', []],
