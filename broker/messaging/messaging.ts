@@ -37,6 +37,7 @@ export interface MessagingOptions extends RightsOptions {
   readonly producer: Producer
   readonly sharePartitions: SharePartitions
   readonly lengths: Pick<Push, 'set' | 'remove'>
+  readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
   readonly isDiskFull: () => boolean
   readonly quotas: ClientQuotas
   readonly registry: MetricsRegistry

@@ -6,8 +6,12 @@ import type { Messaging, MessagingOptions } from '../messaging/messaging.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import type { GatewayService } from './gateway.ts'
 import type { BrokerParts } from './parts.ts'
+import { isGroupIdTaken } from './share-groups.ts'
 
-type Services = Omit<MessagingOptions, 'gateway' | 'producer' | 'registry' | 'events'>
+type Services = Omit<
+  MessagingOptions,
+  'gateway' | 'producer' | 'registry' | 'events' | 'isGroupIdTaken'
+>
 
 export class MessagingService {
   readonly #services: Services
@@ -87,7 +91,13 @@ export class MessagingService {
     ])
     if (this.#isClosed) throw new BrokerError('BROKER_NOT_AVAILABLE', 'The node is stopping.')
     const { registry, events } = this.#parts
-    this.#messaging = new Messaging({ ...this.#services, ...gateway, registry, events })
+    this.#messaging = new Messaging({
+      ...this.#services,
+      ...gateway,
+      registry,
+      events,
+      isGroupIdTaken: (groupId) => isGroupIdTaken(this.#parts, groupId),
+    })
     return this.#messaging
   }
 }

@@ -31,28 +31,55 @@ export function serveShareGroups(parts: BrokerParts): LoadOptions['createState']
         () => done(null, { errorCode: errorCodes[unavailable] }),
       )
     },
+    checkGroupId: ({ request: { groupId } }, done) => {
+      parts.coordinators.groups.checkShareGroupId(groupId, caller()).then(
+        (errorCode) => done(null, { errorCode }),
+        () => done(null, { errorCode: errorCodes[unavailable] }),
+      )
+    },
   }
   parts.grpc.add(ShareGroups, handlers)
   deleteWithQueues(parts)
-  return async (key) => {
-    for (let retryMs = 10; ; retryMs *= 2) {
-      const error = await create(parts, key).catch((): KafkaErrorName => unavailable)
-      if (error === 'NONE') return null
-      if (!isPassing(error) || retryMs > retryMsMax) return error
-      await new Promise<void>((resolve) => timers.schedule(retryMs, resolve))
-    }
+  return (key) => patiently(() => create(parts, key).catch((): KafkaErrorName => unavailable))
+}
+
+/** Whether a group of another kind has the id. False, too, if no coordinator can tell. */
+export async function isGroupIdTaken(parts: BrokerParts, groupId: string): Promise<boolean> {
+  const { nodeId, image, brokers, coordinators } = parts
+  if (!image().topicsByName.has(offsetsTopic)) return false
+  const check = async () => {
+    const leader = coordinatorOf(parts, groupId)
+    if (leader === nodeId) return coordinators.groups.checkShareGroupId(groupId, caller())
+    const { checkGroupId } = ShareGroups
+    return (await callUnary(brokers.of(leader), checkGroupId, { groupId }, { timeoutMs })).errorCode
+  }
+  // The node of an earlier release does not know the call.
+  const error = await patiently(async () => errorByCode(await check()).name).catch(() => null)
+  return error === 'INCONSISTENT_GROUP_PROTOCOL'
+}
+
+async function patiently(ask: () => Promise<KafkaErrorName>): Promise<KafkaErrorName | null> {
+  for (let retryMs = 10; ; retryMs *= 2) {
+    const error = await ask()
+    if (error === 'NONE') return null
+    if (!isPassing(error) || retryMs > retryMsMax) return error
+    await new Promise<void>((resolve) => timers.schedule(retryMs, resolve))
   }
 }
 
+function coordinatorOf({ image, coordinators }: BrokerParts, groupId: string): number {
+  const index = coordinators.groups.led.partitionFor(groupId)
+  return image().topicsByName.get(offsetsTopic)?.partitions[index]?.leader ?? -1
+}
+
 async function create(parts: BrokerParts, key: SharePartitionKey): Promise<KafkaErrorName> {
-  const { nodeId, image, config, client, brokers, coordinators } = parts
+  const { nodeId, image, config, client, brokers } = parts
   if (!image().topicsById.has(key.topicId)) return 'UNKNOWN_TOPIC_OR_PARTITION'
   if (!image().topicsByName.has(offsetsTopic)) {
     const services = { config: () => config.broker, metadata: image, controller: client, timers }
     await autoCreateTopics(services, [offsetsTopic])
   }
-  const index = coordinators.groups.led.partitionFor(key.groupId)
-  const leader = image().topicsByName.get(offsetsTopic)?.partitions[index]?.leader ?? -1
+  const leader = coordinatorOf(parts, key.groupId)
   if (leader === nodeId) return errorByCode(await createHere(parts, key)).name
   const answer = await callUnary(brokers.of(leader), ShareGroups.createState, key, { timeoutMs })
   return errorByCode(answer.errorCode).name
@@ -77,15 +104,20 @@ async function createHere({ image, coordinators }: BrokerParts, key: SharePartit
 
 /**
  * Every node asks its own coordinator. A group that has members, or no coordinator at that moment,
- * stays as an ordinary share group.
+ * stays as an ordinary share group. One of another kind was never the queue's.
  */
 function deleteWithQueues({ client, image, coordinators }: BrokerParts): void {
+  const { groups } = coordinators
+  const deleteOwn = async (groupId: string) => {
+    const errorCode = await groups.checkShareGroupId(groupId, caller())
+    if (errorCode === errorCodes.NONE) await groups.deleteGroups([groupId], caller())
+  }
   let known = image().queuesByGroup
   client.subscribe(({ queuesByGroup }) => {
     if (queuesByGroup === known) return
     const gone = [...queuesByGroup.keysChangedSince(known)].filter((id) => !queuesByGroup.has(id))
     known = queuesByGroup
     // After the other subscribers, which give the coordinator this image. It never rejects.
-    queueMicrotask(() => void coordinators.groups.deleteGroups(gone, caller()))
+    queueMicrotask(() => void Promise.all(gone.map(deleteOwn)))
   })
 }

@@ -57,6 +57,7 @@ import type {
 } from './messages.ts'
 import { answerAll } from './offsets/commit.ts'
 import { answerAllTransactional } from './offsets/transactional.ts'
+import { notAShareGroup } from './share/leave.ts'
 import { shareHeartbeatError, shareHeartbeatProblem } from './share/request-check.ts'
 import {
   alterOffsetsError,
@@ -488,18 +489,30 @@ export class GroupCoordinator {
     }))
   }
 
+  /** NONE if the id is free or a share group's; INCONSISTENT_GROUP_PROTOCOL if another's. */
+  async checkShareGroupId(groupId: string, caller: GroupCaller): Promise<number> {
+    const { errorCode, errorMessage } = await this.#describe('share', groupId, caller)
+    if (errorCode !== errorCodes.GROUP_ID_NOT_FOUND) return errorCode ?? errorCodes.NONE
+    const isOther = errorMessage === notAShareGroup(groupId, true).message
+    return isOther ? errorCodes.INCONSISTENT_GROUP_PROTOCOL : errorCodes.NONE
+  }
+
   deleteGroups(groupIds: readonly string[], caller: GroupCaller): Promise<DeletedGroup[]> {
-    return Promise.all(
-      Array.from(new Set(groupIds), (groupId) =>
-        this.#options.isOfQueue?.(groupId)
-          ? Promise.resolve({ groupId, errorCode: ofQueue.errorCode })
-          : this.#route(
-              groupId,
-              caller,
-              (error): DeletedGroup => ({ groupId, errorCode: errorCodes[error] }),
-              (token) => ({ type: 'deleteGroup', groupId, token }),
-            ),
-      ),
+    return Promise.all(Array.from(new Set(groupIds), (id) => this.#deleteGroup(id, caller)))
+  }
+
+  async #deleteGroup(groupId: string, caller: GroupCaller): Promise<DeletedGroup> {
+    if (this.#options.isOfQueue?.(groupId)) {
+      // A group of another kind is not the queue's, but in its way.
+      const isOther =
+        (await this.checkShareGroupId(groupId, caller)) === errorCodes.INCONSISTENT_GROUP_PROTOCOL
+      if (!isOther) return { groupId, errorCode: ofQueue.errorCode }
+    }
+    return await this.#route(
+      groupId,
+      caller,
+      (error): DeletedGroup => ({ groupId, errorCode: errorCodes[error] }),
+      (token) => ({ type: 'deleteGroup', groupId, token }),
     )
   }
 

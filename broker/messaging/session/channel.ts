@@ -10,6 +10,7 @@ import { resourceName } from '../topology/names.ts'
 import { Consumers, type GotDelivery } from './consumers.ts'
 import type { SessionContext } from './context.ts'
 import { isReplyAddress, replyQueue } from './direct-replies.ts'
+import { groupCheckMs } from './limits.ts'
 import { Publishes } from './publishes.ts'
 import { answerOf, isNotFound } from './queue-errors.ts'
 import type { ChannelEvents, ChannelView, Publish, Subscription } from './terms.ts'
@@ -203,7 +204,11 @@ export class Channel {
   }
 
   async #count(queue: Queue): Promise<Declared> {
-    const { ready, consumers } = await answerOf(queue, this.#session.node.queues.touch(queue.id))
+    const { queues, topology, timers } = this.#session.node
+    const { promise: refusal, reject } = Promise.withResolvers<never>()
+    const timer = timers.schedule(groupCheckMs, () => void topology.checkGroup(queue).catch(reject))
+    const answer = Promise.race([answerOf(queue, queues.touch(queue.id)), refusal])
+    const { ready, consumers } = await answer.finally(() => timer.cancel())
     return { queue: queue.name, messageCount: ready, consumerCount: consumers }
   }
 

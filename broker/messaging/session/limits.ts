@@ -32,3 +32,5 @@ export const overdueCheckMs = 1000
 
 /** How long a cancel waits for an auto-delete queue to go, and a node that stops for sessions. */
 export const closeMaxMs = 5000
+/** A declaration that has waited this long for its queue looks for a group that is in the way. */
+export const groupCheckMs = 2000

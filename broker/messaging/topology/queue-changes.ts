@@ -9,7 +9,7 @@ import type { Queues } from '../../queues/push/terms.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { randomUuid } from '../../runtime/uuid.ts'
-import { described, MessagingError, notFound, preconditionFailed } from '../errors.ts'
+import { described, MessagingError, type Named, notFound, preconditionFailed } from '../errors.ts'
 import type { Access, Rights } from '../rights.ts'
 import { invalidArgument } from './arguments.ts'
 import type { Catalog } from './catalog.ts'
@@ -31,6 +31,8 @@ export interface TopologyOptions {
   readonly image: () => MetadataImage
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy' | 'deliveryTarget'>
   readonly config: () => TopicDefaults
+  /** Whether a group that is no share group has the id. */
+  readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
 }
 
 const declareApi = 'queue.declare'
@@ -104,6 +106,15 @@ export class QueueChanges {
     return ready
   }
 
+  /** Without its share group, a queue would confirm messages that nobody can get. */
+  async checkGroup(queue: Named, groupId: string): Promise<void> {
+    if (!(await this.#options.isGroupIdTaken(groupId))) return
+    throw preconditionFailed(
+      `a Kafka group has the name '${groupId}', which ${described(queue)} needs for its own: ` +
+        'delete that group, or give the queue another name',
+    )
+  }
+
   async release(connectionId: string): Promise<void> {
     const { catalog, store, nodeId } = this.#options
     if (!this.#owners.delete(connectionId)) return
@@ -126,6 +137,7 @@ export class QueueChanges {
     }
     if (record.isAdopted) this.#checkAdoption(actor, record, wanted.arguments)
     this.#checkDeadLetters(actor, wanted)
+    if (record.groupId !== '') await this.checkGroup({ ...record, kind: 'queue' }, record.groupId)
     const needsTopic = record.topic !== '' && !record.isAdopted
     const topic = needsTopic ? ownTopic(record, wanted.arguments, image(), config()) : null
     await store.put(record, { actor, api: declareApi }, topic).catch((error: unknown) => {

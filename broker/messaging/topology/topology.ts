@@ -47,6 +47,11 @@ export class Topology {
     return this.#queues.declare(actor, wanted)
   }
 
+  /** Rejects if the queue cannot be served, because another group has taken its group's name. */
+  async checkGroup(queue: Queue): Promise<void> {
+    if (queue.store.kind === 'topic') await this.#queues.checkGroup(queue, queue.store.groupId)
+  }
+
   /** Returns the number of messages that were ready. */
   deleteQueue(actor: Actor, name: string, only: { ifUnused: boolean; ifEmpty: boolean }) {
     return this.#queues.delete(actor, name, only)

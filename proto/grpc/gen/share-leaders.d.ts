@@ -2,6 +2,14 @@
 import type * as grpc from '@grpc/grpc-js'
 import type { Codec, Method } from '../service.ts'
 
+export type GroupId = {
+  groupId: string
+}
+export interface GroupIdInit {
+  readonly groupId?: string | null
+}
+export const GroupId: Codec<GroupIdInit, GroupId>
+
 export type SharePartition = {
   groupId: string
   topicId: string
@@ -106,7 +114,9 @@ export type ShareCountsHandlers = {
 
 export const ShareGroups: {
   readonly createState: Method<SharePartitionInit, SharePartition, CreatedInit, Created>
+  readonly checkGroupId: Method<GroupIdInit, GroupId, CreatedInit, Created>
 }
 export type ShareGroupsHandlers = {
   createState: grpc.handleUnaryCall<SharePartition, CreatedInit>
+  checkGroupId: grpc.handleUnaryCall<GroupId, CreatedInit>
 }

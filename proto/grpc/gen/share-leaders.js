@@ -15,6 +15,88 @@ const samsa = $root.samsa = (() => {
 
         const shareleaders = {};
 
+        shareleaders.GroupId = (function() {
+
+            const GroupId = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            GroupId.prototype.groupId = "";
+
+            GroupId.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
+                    writer.uint32(10).string(message.groupId);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            GroupId.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.shareleaders.GroupId();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.groupId = value;
+                            else
+                                delete message.groupId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GroupId;
+        })();
+
         shareleaders.SharePartition = (function() {
 
             const SharePartition = function (properties) {
@@ -826,6 +908,7 @@ const samsa = $root.samsa = (() => {
 })();
 
 
+export const GroupId = $root.samsa.shareleaders.GroupId
 export const SharePartition = $root.samsa.shareleaders.SharePartition
 export const Created = $root.samsa.shareleaders.Created
 export const Shares = $root.samsa.shareleaders.Shares
@@ -842,4 +925,5 @@ export const ShareCounts = {
 }
 export const ShareGroups = {
   createState: defineMethod({ path: '/samsa.shareleaders.ShareGroups/CreateState', request: SharePartition, response: Created, requestStream: false, responseStream: false }),
+  checkGroupId: defineMethod({ path: '/samsa.shareleaders.ShareGroups/CheckGroupId', request: GroupId, response: Created, requestStream: false, responseStream: false }),
 }

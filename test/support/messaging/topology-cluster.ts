@@ -185,6 +185,7 @@ export class TopologyCluster {
         cleanupPolicy: { compact: topic === 'compacted', delete: true },
         deliveryTarget: '',
       }),
+      isGroupIdTaken: async () => false,
       config: () => ({ defaultReplicationFactor: 1, minInsyncReplicas: 1 }),
     })
     this.#brokers.set(nodeId, { catalog, store, topology })

@@ -38,6 +38,19 @@ describe('the topology of a cluster', { timeout }, () => {
     expect(await staying.get('mine')).toMatchObject({ content: Buffer.from('hello') })
   })
 
+  it("refuses a queue at every node while a consumer group has its group's name", async () => {
+    const samsa = (words: string) => samsaOutput(nodes.port(1), words.split(' '))
+    await samsa('topic create other')
+    await samsa('group reset bills.queue --topic other --to start --yes')
+    for (const id of [1, 2, 3]) {
+      const channel = (await channelAt(id)).on('error', () => {})
+      await expect(channel.assertQueue('bills')).rejects.toThrow(/406.*Kafka group.*bills.queue/)
+    }
+    expect(await samsa('queue list')).not.toContain('bills')
+    await samsa('group delete bills.queue --yes')
+    expect(await (await channelAt(1)).assertQueue('bills')).toMatchObject({ messageCount: 0 })
+  })
+
   it('cancels the consumers of a queue whose topic a Kafka client deletes', async () => {
     const channel = await channelAt(2)
     const delivery = Promise.withResolvers()
