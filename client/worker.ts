@@ -32,9 +32,9 @@ export interface WorkerOptions {
   readonly group: string
   readonly topics: readonly string[]
   /**
-   * Most records that each broker sends ahead. With 1, a record is requested only when the iteration
-   * asks for the next one, so that at most one per broker waits here while other workers are idle.
-   * Default: 100.
+   * Most records that each broker sends ahead. With 1, a record is requested only when the
+   * iteration asks for the next one, so that at most one per broker waits here while other workers
+   * are idle. Default: 100.
    */
   readonly prefetch?: number
   /** How long to retry after temporary errors. Default: two minutes. */

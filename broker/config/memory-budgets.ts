@@ -45,6 +45,8 @@ export interface MemoryBudgets {
   readonly mqttRetainedBytes: number
   /** MQTT's reads of all partitions together; also its cache of them. */
   readonly mqttReadBytes: number
+  /** Indexes of held records that are open at once. Each takes 250 KB, and up to 2 MB of cache. */
+  readonly heldIndexes: number
 }
 
 /** The first three are for chunks larger than a connection's first, over all connections. */
@@ -92,6 +94,7 @@ export const unlimited: MemoryBudgets = {
   cleanerMapBytes: 32 * MiB,
   mqttRetainedBytes: 128 * MiB,
   mqttReadBytes: 16 * MiB,
+  heldIndexes: 2_048,
 }
 
 /**
@@ -132,6 +135,7 @@ export function memoryBudgets(limitBytes: number | null): MemoryBudgets {
     cleanerMapBytes: share(unlimited.cleanerMapBytes),
     mqttRetainedBytes: share(unlimited.mqttRetainedBytes),
     mqttReadBytes: share(unlimited.mqttReadBytes),
+    heldIndexes: Math.min(unlimited.heldIndexes, Math.floor(limitBytes / (4 * MiB))),
   }
 }
 

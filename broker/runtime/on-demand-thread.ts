@@ -35,6 +35,7 @@ export interface ThreadOptions<Request> {
   readonly timers: Timers
   /** Options of Node for the thread. */
   readonly execArgv?: string[]
+  readonly workerData?: unknown
   /** Idle time after which the thread ends; if infinite, it ends with the broker. */
   readonly idleMsMax?: number
   /** Processor time of one request, after which the thread is ended. */
@@ -112,8 +113,9 @@ export class OnDemandThread<Request, Answer> {
   }
 
   #start(): Worker {
-    const { entry, name, execArgv } = this.#options
-    const worker = new Worker(entry, { name, resourceLimits, ...(execArgv && { execArgv }) })
+    const { entry, name, execArgv, workerData } = this.#options
+    const options = { name, resourceLimits, workerData, ...(execArgv && { execArgv }) }
+    const worker = new Worker(entry, options)
     worker.on('message', (answer: Answer) => {
       if (this.#worker !== worker) return
       this.#jobs.shift()?.resolve(answer)

@@ -41,7 +41,7 @@ export function holdRecords(
       return image().topicsById.get(topicId)?.partitions[partition] !== undefined
     },
   })
-  const thread = new HeldThread(timers)
+  const thread = new HeldThread(timers, services.config().memory.heldIndexes)
   const here = (topicId: string, partitions: readonly number[]): Promise<number> =>
     held.countNamed(topicId, partitions)
   const held = new HeldTopics({

@@ -12,12 +12,14 @@ const entry = threadEntry(import.meta.url, 'held-thread')
 export class HeldThread {
   readonly #thread: OnDemandThread<IndexRequest, FromHeldThread>
 
-  constructor(timers: Timers) {
+  /** `connectedMax`: see held/open-indexes.ts. */
+  constructor(timers: Timers, connectedMax: number) {
     // node:sqlite is experimental, and Node would print a warning about that.
     const execArgv = ['--disable-warning=ExperimentalWarning']
     const idleMsMax = Number.POSITIVE_INFINITY
     const moved = (request: IndexRequest) => movable(bytesOf(request))
-    this.#thread = new OnDemandThread({ entry, name: 'held', timers, execArgv, idleMsMax, moved })
+    const terms = { execArgv, idleMsMax, moved, workerData: connectedMax }
+    this.#thread = new OnDemandThread({ entry, name: 'held', timers, ...terms })
   }
 
   /** Rejects if the request fails or the thread has ended; the index must then be reopened. */

@@ -1,11 +1,11 @@
 // Entry point of the thread that keeps the indexes of undelivered records (held/hold-indexes.ts).
 // Handles one request at a time.
 
-import { parentPort } from 'node:worker_threads'
+import { parentPort, workerData } from 'node:worker_threads'
 import { HoldIndexes, type IndexRequest } from '../held/hold-indexes.ts'
 import { bytesOf, type FromHeldThread, movable, outOfPool } from './messages.ts'
 
-const indexes = new HoldIndexes()
+const indexes = new HoldIndexes(workerData as number)
 
 function answered(request: IndexRequest): FromHeldThread {
   try {

@@ -93,8 +93,12 @@ export class HeldTopics {
       const topic = image.topicsById.get(id)
       if (topic !== undefined) this.#apply(image, topic)
     }
-    // A missing target topic may have been created.
-    if (changed.size > 0) for (const replica of this.all()) replica.wake()
+    if (changed.size === 0) return
+    for (const replica of this.all()) {
+      // A missing target topic may have been created.
+      const mayWait = replica.feed.status?.pending !== 0
+      if (mayWait || changed.has(replica.partition.topicId)) replica.wake()
+    }
   }
 
   #apply(image: MetadataImage, topic: TopicImage): void {

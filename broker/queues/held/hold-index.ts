@@ -43,12 +43,13 @@ export class HoldIndex {
   readonly overtaken: Overtaken
   readonly #file: IndexFile
   #pending: number
-  #cancelled = 0
+  #cancelled: number
   readonly #records = new DueSearch('asked is null', (sql) => this.#file.statement(sql))
   readonly #questions = new DueSearch('asked is not null', (sql) => this.#file.statement(sql))
 
   /** Throws if the file cannot be read; the caller must then delete it. */
-  constructor(path: string) {
+  constructor(path: string, cancelled = 0) {
+    this.#cancelled = cancelled
     this.#file = new IndexFile(path)
     this.stored = new StoredOffsets(this.#file)
     this.overtaken = new Overtaken(this.#file)
@@ -64,7 +65,7 @@ export class HoldIndex {
     return this.#pending
   }
 
-  /** Records that were cancelled, replaced or rolled back since the file was opened. */
+  /** Records that were cancelled, replaced or rolled back since the log's replica opened the index. */
   get cancelled(): number {
     return this.#cancelled
   }

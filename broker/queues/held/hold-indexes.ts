@@ -2,23 +2,25 @@
 // log (held-topics.ts), and builds the batches that deliver them. Runs in a worker thread, because
 // SQLite, decompression and checksums would block the event loop. Owns the open indexes.
 
-import { rmSync } from 'node:fs'
 import { assertNever } from '../../runtime/assert.ts'
 import type { TraceEvent } from '../trace/event.ts'
 import type { DueQuery } from './due-search.ts'
 import { type FoldOptions, fold } from './fold.ts'
 import { giveWay, setGivingWay } from './give-way.ts'
-import { HoldIndex } from './hold-index.ts'
+import type { HoldIndex } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
 import { type Location, planReads, type Read } from './locations.ts'
 import { nameDigest } from './names.ts'
+import { OpenIndexes } from './open-indexes.ts'
 import { Outgoing } from './outgoing.ts'
 import { isFull, type PlannedPart, planParts, type Room } from './plan-parts.ts'
 import type { CarryQuery, StoredRecord } from './stored-offsets.ts'
 
 export interface IndexStatus {
   readonly position: HoldPosition
+  /** It has no file yet, and nothing to forget. */
+  readonly isBlank: boolean
   readonly pending: number
   readonly cancelled: number
   /** Earliest due time of the delayed records not known to be delivered; null if there are none. */
@@ -108,11 +110,15 @@ const plannedMax = 2_000
 const shortFoldBytesMax = 32 * 1024
 
 export class HoldIndexes {
-  readonly #open = new Map<string, HoldIndex>()
+  readonly #open: OpenIndexes
   /** Batches under construction, by index path and target partition. */
   readonly #outgoing = new Map<string, Map<string, Outgoing>>()
   /** Paths of the indexes whose last plan could not take all due records. */
   readonly #bursting = new Set<string>()
+
+  constructor(connectedMax = Number.POSITIVE_INFINITY) {
+    this.#open = new OpenIndexes(connectedMax)
+  }
 
   answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
     const isBulk = request.type === 'fold' && (request.batches?.length ?? 0) > shortFoldBytesMax
@@ -130,9 +136,9 @@ export class HoldIndexes {
   #answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
     switch (request.type) {
       case 'open':
-        return statusOf(this.#reopen(request))
+        return this.#reopen(request)
       case 'fold': {
-        const index = this.#of(request.path)
+        const index = this.#open.forChanging(request.path)
         const { batches, passed, traced = null } = request
         const trace = traced === null ? null : new HoldTrace(traced)
         index.watcher = trace
@@ -173,7 +179,8 @@ export class HoldIndexes {
         return index.stored.toCarry(request, inFlight)
       }
       case 'close':
-        this.#close(request.path)
+        this.#forget(request.path)
+        this.#open.close(request.path)
         return null
       default:
         return assertNever(request)
@@ -196,7 +203,7 @@ export class HoldIndexes {
 
   #begin(request: IndexRequest & { type: 'begin' }): Answers['begin'] {
     const { path, part, mayBeCarried = false } = request
-    const index = mayBeCarried ? this.#of(path) : this.#open.get(path)
+    const index = mayBeCarried || this.#open.has(path) ? this.#of(path) : undefined
     const located = index?.locate(part.offsets) ?? new Map<number, Location>()
     const offsets = index?.stored.of(part.offsets) ?? part.offsets
     const outgoing = new Outgoing({ ...part, offsets }, request, located)
@@ -221,55 +228,25 @@ export class HoldIndexes {
   }
 
   #of(path: string): HoldIndex {
-    const index = this.#open.get(path)
-    if (index === undefined) throw new Error(`the index ${path} is not open`)
-    return index
+    return this.#open.forReading(path)
   }
 
-  #close(path: string): void {
-    const index = this.#open.get(path)
-    this.#open.delete(path)
+  #forget(path: string): void {
     this.#outgoing.delete(path)
     this.#bursting.delete(path)
-    index?.close()
   }
 
-  /** Closes and deletes a damaged index; the next `open` creates a new one. */
+  /** The next `open` begins with an empty index. */
   #discard(path: string): void {
-    try {
-      this.#close(path)
-    } catch {
-      // The file is deleted anyway.
-    }
-    removeIndex(path)
+    this.#forget(path)
+    this.#open.discard(path)
   }
 
-  #reopen({ path, isNew }: IndexRequest & { type: 'open' }): HoldIndex {
-    const known = this.#open.get(path)
-    if (known !== undefined && !isNew) return known
-    this.#close(path)
-    const opened = isNew ? newIndex(path) : openedIndex(path)
-    this.#open.set(path, opened)
-    return opened
+  #reopen({ path, isNew }: IndexRequest & { type: 'open' }): IndexStatus {
+    if (isNew) this.#discard(path)
+    this.#open.open(path)
+    return { ...statusOf(this.#of(path)), isBlank: this.#open.isBlank(path) }
   }
-}
-
-/** An unreadable index is replaced with an empty one, and rebuilt from the log. */
-function openedIndex(path: string): HoldIndex {
-  try {
-    return new HoldIndex(path)
-  } catch {
-    return newIndex(path)
-  }
-}
-
-function newIndex(path: string): HoldIndex {
-  removeIndex(path)
-  return new HoldIndex(path)
-}
-
-function removeIndex(path: string): void {
-  for (const end of ['', '-wal', '-shm', '-journal']) rmSync(path + end, { force: true })
 }
 
 /** SQLITE_CORRUPT and SQLITE_NOTADB. Extended result codes add detail in the upper bits. */
@@ -288,6 +265,7 @@ function statusOf(index: HoldIndex): IndexStatus {
   const { position, pending, cancelled, firstDueMs, firstOffset } = index
   return {
     position,
+    isBlank: false,
     pending,
     cancelled,
     firstDueMs,

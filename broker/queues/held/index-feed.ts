@@ -138,7 +138,9 @@ export class IndexFeed implements Indexes {
       while (Math.max(status.position.offset, log.logStartOffset) < end) {
         status = await this.#fold(log, status)
       }
-      if (log.logStartOffset > this.#startOffset) status = await this.#tell(log, null)
+      if (log.logStartOffset > this.#startOffset && !status.isBlank) {
+        status = await this.#tell(log, null)
+      }
       log.keepFrom = status.firstOffset ?? status.position.offset
     } catch (error) {
       this.#status = null
