@@ -105,7 +105,14 @@ export function onTransactionEnded(
   // Return the log's error: the transaction coordinator handles each one.
   step.respond(token, error ?? 'NONE')
   if (error !== null) return []
-  return settleTransaction(step.state, marker.producerId, marker.isCommit)
+  const { state } = step
+  const groupIds = settleTransaction(state, marker.producerId, marker.isCommit)
+  // Not while loading: tombstones of the offsets may follow, and would leave an empty group.
+  for (const groupId of groupIds) {
+    const lacksGroup = state.offsets.has(groupId) && !state.groups.has(groupId)
+    if (lacksGroup) makeSimpleGroup(state, groupId, null)
+  }
+  return groupIds
 }
 
 /** Also used while loading. Returns the groups with offsets in the transaction. */
@@ -118,7 +125,6 @@ export function settleTransaction(
   for (const [groupId, changes] of taken) {
     if (!isCommit || changes.length === 0) continue
     for (const change of changes) state.offsetsOf(groupId).put(change, change.value)
-    if (!state.groups.has(groupId)) makeSimpleGroup(state, groupId, null)
   }
   return taken.map(([groupId]) => groupId)
 }

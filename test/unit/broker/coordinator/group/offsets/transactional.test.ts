@@ -195,6 +195,15 @@ describe('an offset of a transaction', () => {
     expect(stable(driver)).toBe(9)
   })
 
+  it('leaves no group behind that was deleted before the partition is reloaded', () => {
+    const driver = new GroupDriver()
+    commit(driver, 9)
+    end(driver, true)
+    driver.deleteGroup()
+    driver.restart()
+    expect(driver.shard.list()).toEqual([])
+  })
+
   it('survives an expiration run while it is being written', () => {
     const driver = new GroupDriver()
     driver.holdWrites = true
