@@ -16,6 +16,7 @@ import {
   minInsyncReplicasUnset,
   mirrorVersion,
   mqttVersion,
+  placementVersion,
   queueVersion,
   schemaVersion,
   supportedFeatures,
@@ -26,6 +27,7 @@ import type { NewRecord } from './records/record.ts'
 import { changesWithoutEligibleLeaders } from './replication/config-effects.ts'
 import { hasEligibleLeaders, minInsyncReplicasConfig } from './replication/topic-rules.ts'
 import type { Outcome, UpdateFeature, UpdateFeatureResult, UpdateFeatures } from './requests.ts'
+import { offsetsTopic, transactionTopic } from './topic-names.ts'
 
 /** Levels of metadata.version that introduced records unknown to earlier levels, as in Kafka. */
 const metadataVersionsThatChanged = [8, 11, 13, 14, 15, 17, 23, 30]
@@ -120,6 +122,10 @@ function checkUpdate(
   }
   if (level > present && upgradeType !== 'upgrade') refuse("Can't downgrade to a newer version.")
   if (name === kafkaMetadataVersion.name) checkMetadataVersion(level, present, upgradeType, refuse)
+  const hasPlaced = [offsetsTopic, transactionTopic].some((one) => image.topicsByName.has(one))
+  if (name === placementVersion.name && level !== present && hasPlaced) {
+    refuse('Stored groups and transactional ids would not be found any more. Leave it as it is.')
+  }
   const holder = level === 0 && present > 0 ? holderOfFeature(image, name) : null
   if (holder !== null) refuse(`Remove the config that needs it first: ${holder}.`)
   const mayLoseRecords = name === heldVersion.name && level < present

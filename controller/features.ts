@@ -55,6 +55,16 @@ export const mqttVersion = { name: 'samsa.mqtt.version', min: 0, max: 1 } as con
 /** The schema registry's claim of its topic, and topics that demand a schema. As with MQTT. */
 export const schemaVersion = { name: 'samsa.schema.version', min: 0, max: 1 } as const
 
+/**
+ * Groups and transactional ids are in the partitions that Apache Kafka's formula gives them. An
+ * import finalizes it. Nodes without this feature would not find half of them.
+ */
+export const placementVersion = { name: 'samsa.placement.version', min: 0, max: 1 } as const
+
+export function isPlacedAsKafka({ features }: MetadataImage): boolean {
+  return features.has(placementVersion.name)
+}
+
 export function hasHeldVersion({ features }: MetadataImage): boolean {
   return (features.get(heldVersion.name) ?? 0) >= 1
 }
@@ -86,6 +96,11 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: queueVersion.name, minVersion: queueVersion.min, maxVersion: queueVersion.max },
   { name: mqttVersion.name, minVersion: mqttVersion.min, maxVersion: mqttVersion.max },
   { name: schemaVersion.name, minVersion: schemaVersion.min, maxVersion: schemaVersion.max },
+  {
+    name: placementVersion.name,
+    minVersion: placementVersion.min,
+    maxVersion: placementVersion.max,
+  },
 ]
 
 /** Kafka's resource type code for brokers; the name '' is the cluster-wide default. */

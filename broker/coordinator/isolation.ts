@@ -2,7 +2,16 @@
 // can be served: those with unreadable records, and those whose requests repeatedly cause errors in
 // the coordinator's state machine.
 
-import type { KeyValueRecord } from './partition-writer.ts'
+import type { KeyValueRecord, RecordVisitor } from './partition-writer.ts'
+
+/** The part of a core that loads it. */
+export interface Replayer {
+  /** The group or transactional id of a record; null if it has none or its key is unreadable. */
+  subjectOf(record: KeyValueRecord): string | null
+  /** Only called while loading, before the `loaded` event. */
+  replay(record: KeyValueRecord, transactionOf: number | null, offset: number): void
+  replayMarker?(producerId: number, isCommit: boolean): void
+}
 
 /**
  * Each fault makes the partition reload. One may be a coincidence; a client that retries its
@@ -26,12 +35,19 @@ export class Isolation {
   #ofUnreadable: ReadonlySet<string | null> = new Set()
   readonly #faults = new Map<string, { readonly count: number; readonly untilMs: number }>()
 
-  onRead({ key }: KeyValueRecord): void {
-    if (this.#unreadable.size > 0) this.#unreadable.delete(key.toString('latin1'))
-  }
-
-  onUnreadable({ key }: KeyValueRecord, unreadable: Unreadable): void {
-    this.#unreadable.set(key.toString('latin1'), unreadable)
+  /** Loads the core. An unreadable record only affects its own group or transactional id. */
+  visitorOf(core: Replayer): RecordVisitor {
+    return {
+      onRecord: (record, { transactionOf, offset }) => {
+        try {
+          core.replay(record, transactionOf, offset)
+          if (this.#unreadable.size > 0) this.#unreadable.delete(record.key.toString('latin1'))
+        } catch (error) {
+          this.#unreadable.set(record.key.toString('latin1'), { id: core.subjectOf(record), error })
+        }
+      },
+      onMarker: (producerId, isCommit) => core.replayMarker?.(producerId, isCommit),
+    }
   }
 
   /**

@@ -7,10 +7,10 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { AppendQueue, type QueuedWrite } from './append-queue.ts'
-import { Isolation } from './isolation.ts'
+import { Isolation, type Replayer } from './isolation.ts'
 import type { Asked } from './led-partitions.ts'
 import { waitingWritesMax } from './limits.ts'
-import type { KeyValueRecord, PartitionWriter, RecordPlace } from './partition-writer.ts'
+import type { KeyValueRecord, PartitionWriter, RecordVisitor } from './partition-writer.ts'
 
 /** Errors after which the record is in the log, but may or may not become committed. */
 const mayBeWritten: ReadonlySet<KafkaErrorName> = new Set([
@@ -56,12 +56,7 @@ export interface WriteEffect extends QueuedWrite {
 }
 
 /** Pure: no clock, I/O, timers or randomness, so the same events have the same effects. */
-export interface Core {
-  /** The group or transactional id of a record; null if it has none or its key is unreadable. */
-  subjectOf(record: KeyValueRecord): string | null
-  /** Only called while loading, before the `loaded` event. */
-  replay(record: KeyValueRecord, transactionOf: number | null, offset: number): void
-  replayMarker?(producerId: number, isCommit: boolean): void
+export interface Core extends Replayer {
   /**
    * Only called while loading: drops the state of a group or transactional id with unreadable
    * records, as it may be outdated.
@@ -121,7 +116,11 @@ export abstract class LedShard<
   /** The event for the core when the connection of a waiting request closes; null for none. */
   protected abstract abandoned(request: Request, token: number): Event | null
 
-  protected get isClosed(): boolean {
+  get partition(): number {
+    return this.options.partition
+  }
+
+  get isClosed(): boolean {
     return this.#abort.signal.aborted
   }
 
@@ -166,26 +165,31 @@ export abstract class LedShard<
 
   async #read(): Promise<C> {
     const core = this.newCore()
-    const { writer, partition } = this.options
-    const visitor = {
-      onRecord: (record: KeyValueRecord, place: RecordPlace) => this.#replay(core, record, place),
-      onMarker: (producerId: number, isCommit: boolean) =>
-        core.replayMarker?.(producerId, isCommit),
-    }
-    await writer.readAll(partition, visitor, this.#abort.signal)
+    await this.readAll(this.#isolation.visitorOf(core))
     const unreadable = this.#isolation.endReading()
-    if (unreadable !== null) this.options.onFault(partition, unreadable)
+    if (unreadable !== null) this.options.onFault(this.partition, unreadable)
     for (const subject of this.#isolation.unreadable()) core.forget(subject)
     return core
   }
 
-  /** An unreadable record only affects its own group or transactional id. */
-  #replay(core: C, record: KeyValueRecord, { transactionOf, offset }: RecordPlace): void {
+  readAll(visitor: RecordVisitor): Promise<void> {
+    return this.options.writer.readAll(this.partition, visitor, this.#abort.signal)
+  }
+
+  /**
+   * Appends batches that do not come from the core, and loads the partition again. Nothing else is
+   * written from the call of `batchesOf` on. Rejects if the partition is not being served.
+   */
+  async amend(batchesOf: () => Promise<readonly (readonly KeyValueRecord[])[]>): Promise<void> {
+    if (!this.isServed) throw new BrokerError('NOT_COORDINATOR', 'the partition is not loaded')
+    const { writer, partition, leaderEpoch, clock } = this.options
+    await this.#unload('COORDINATOR_NOT_AVAILABLE')
     try {
-      core.replay(record, transactionOf, offset)
-      this.#isolation.onRead(record)
-    } catch (error) {
-      this.#isolation.onUnreadable(record, { id: core.subjectOf(record), error })
+      for (const records of await batchesOf()) {
+        await writer.append(partition, records, { timestampMs: clock.nowMs(), leaderEpoch })
+      }
+    } finally {
+      await this.load()
     }
   }
 
@@ -302,11 +306,15 @@ export abstract class LedShard<
   /** Rebuilds the core from its records, which are still correct. */
   #reload(error: unknown, refusal: KafkaErrorName): void {
     this.options.onFault(this.options.partition, error)
+    void this.#unload(refusal).then(() => this.load())
+  }
+
+  /** Resolves after the append in progress, so that the next load reads its records, too. */
+  #unload(refusal: KafkaErrorName): Promise<void> {
     const queue = this.#queue
     this.#drop(refusal)
     this.#queue = this.#newQueue()
-    // Wait for the append in progress, so that its records are read, too.
-    void queue.close().then(() => this.load())
+    return queue.close()
   }
 
   #drop(why: KafkaErrorName): void {

@@ -26,6 +26,7 @@ import type { NodeIdentity } from './identity.ts'
 import { openNodeLogs } from './logs.ts'
 import { MetadataChanges } from './metadata-changes.ts'
 import { registerBrokerMetrics } from './metrics.ts'
+import { untilHandedOver } from './misplaced-groups.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { makeProtocolServers } from './protocol-servers.ts'
@@ -164,6 +165,7 @@ export class BrokerRole {
     })
     this.#phase = null
     bucket.start(this.#options.onFault)
+    await untilHandedOver(parts, coordinators)
     await services.messaging.start(this.#options.onFault)
     services.mqtt.start(this.#options.onFault)
     services.schemaService.start()

@@ -7,16 +7,19 @@ import type { Logger } from '@samsa/proto/logger'
 import type { Authorizer } from '../access/authorization/authorizer.ts'
 import type { CurrentConfig } from '../config/current-config.ts'
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
+import type { Handover } from '../coordinator/group/misplaced/handover.ts'
 import type { CoordinatorPartitions } from '../coordinator/led-partitions.ts'
 import type { ProducerIds } from '../coordinator/producer-ids.ts'
 import { OrderedPersister } from '../coordinator/share/ordered-persister.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
+import { serveMisplacedGroups } from '../peer/misplaced-groups.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import type { Patterns } from '../runtime/pattern-thread/patterns.ts'
 import { GroupTopics } from './group-topics.ts'
 import { makeGroups } from './groups.ts'
+import { makeHandover } from './misplaced-groups.ts'
 import { NodeShareState } from './share-state.ts'
 import { NodeTransactions } from './transactions.ts'
 
@@ -40,6 +43,7 @@ interface LedPlace {
 
 export class Coordinators {
   readonly groups: GroupCoordinator
+  readonly handover: Handover
   readonly transactions: NodeTransactions
   readonly shareState: NodeShareState
   readonly #byTopic: ReadonlyMap<string, CoordinatorPartitions>
@@ -52,7 +56,9 @@ export class Coordinators {
       ...options,
       topics: () => this.#groupTopics,
       persister: new OrderedPersister(this.shareState.persister),
+      onLoaded: (led) => this.handover.onLoaded(led),
     })
+    this.handover = makeHandover(options, this.groups)
     this.transactions = new NodeTransactions(options)
     this.#byTopic = new Map<string, CoordinatorPartitions>([
       [offsetsTopic, this.groups.led],
@@ -89,11 +95,13 @@ export class Coordinators {
   serve(services: Services, server: GrpcServer): void {
     this.transactions.serve(services, server)
     this.shareState.serve(services, server)
+    serveMisplacedGroups(server, this.handover)
   }
 
   close(): void {
     this.shareState.close()
     this.transactions.close()
     this.groups.close()
+    this.handover.close()
   }
 }

@@ -1,6 +1,7 @@
 // Connects the group coordinator to its partitions, configs and the authorizer.
 
 import { randomUUID } from 'node:crypto'
+import { isPlacedAsKafka } from '@samsa/controller/features'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -10,6 +11,7 @@ import { consumerGroupSettings, streamsGroupSettings } from '../config/group-con
 import { shareGroupSettings } from '../config/share-groups.ts'
 import { groupConfig } from '../coordinator/group/group-config.ts'
 import { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
+import type { LedGroups } from '../coordinator/group/led-groups.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
@@ -24,6 +26,7 @@ export interface GroupsOptions {
   readonly authorizer: Authorizer | null
   readonly patterns: Patterns
   readonly persister: Persister
+  readonly onLoaded: (led: LedGroups) => void
   readonly replicas: () => ReplicaManager
   readonly heapBytesMax: number
   readonly events: Logger
@@ -66,8 +69,10 @@ export function makeGroups(options: GroupsOptions): GroupCoordinator {
     },
     matchPattern: options.patterns.match,
     persister: options.persister,
+    onLoaded: options.onLoaded,
     isOfQueue: (groupId) => image().queuesByGroup.has(groupId),
     partitionCount: () => topic()?.partitions.length ?? config.broker.offsetsTopicNumPartitions,
+    isPlacedAsKafka: () => isPlacedAsKafka(image()),
     writer: new InternalTopic(topic, options.replicas),
     clock: systemClock,
     timers: systemTimers,

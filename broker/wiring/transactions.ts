@@ -1,6 +1,7 @@
 // Connects the transaction coordinator to its partitions and to other brokers: markers are sent to
 // leaders, and AddPartitionsToTxn to coordinators; this broker calls itself directly.
 
+import { isPlacedAsKafka } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { transactionTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
@@ -71,6 +72,7 @@ export class NodeTransactions {
       ...time,
       config: () => transactionConfig(config.broker),
       partitionCount,
+      isPlacedAsKafka: () => isPlacedAsKafka(image()),
       writer: new InternalTopic(topic, replicas, commitTimeoutMs),
       markers: this.#makeMarkers(),
       newProducerId: () => producerIds.next(),

@@ -5,7 +5,7 @@
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
-import { keyPartition } from '../key-partition.ts'
+import { type KeyPlacement, placedPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import type { MarkerBatch, PartitionWriter } from '../partition-writer.ts'
 import type { Persister } from '../share/persister.ts'
@@ -77,7 +77,7 @@ export interface GroupCaller {
   readonly signal: AbortSignal
 }
 
-export interface GroupCoordinatorOptions extends CoordinatorMemoryOptions {
+export interface GroupCoordinatorOptions extends CoordinatorMemoryOptions, KeyPlacement {
   readonly config: () => GroupConfig
   /** The current topics of the cluster. */
   readonly topics: () => TopicsView
@@ -88,8 +88,7 @@ export interface GroupCoordinatorOptions extends CoordinatorMemoryOptions {
   readonly persister: Persister
   /** The group of a queue counts as in use, so that its state is neither reset nor deleted. */
   readonly isOfQueue?: (groupId: string) => boolean
-  /** Number of partitions of `__consumer_offsets`, also before the topic exists. */
-  readonly partitionCount: () => number
+  readonly onLoaded?: (led: LedGroups) => void
   readonly writer: PartitionWriter
   readonly clock: Clock
   readonly timers: Timers
@@ -132,7 +131,7 @@ export class GroupCoordinator {
     const shards = () => [...this.led.all()].flatMap((led) => led.state ?? [])
     this.memory = coordinatorMemory(shards, options)
     this.led = new LedPartitions({
-      partitionFor: (groupId) => keyPartition(groupId, options.partitionCount()),
+      partitionFor: (groupId) => placedPartition(groupId, options),
       make: (place) => new LedGroups({ ...options, ...place, memory: this.memory }),
       upkeep: [
         {

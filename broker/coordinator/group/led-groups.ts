@@ -30,6 +30,7 @@ export interface LedGroupsOptions extends LedShardOptions<GroupConfig> {
   readonly matchPattern: MatchPattern
   readonly persister: Persister
   readonly memory: CoordinatorMemory
+  readonly onLoaded?: (led: LedGroups) => void
 }
 
 export interface CommittedTopic {
@@ -47,6 +48,7 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
   readonly #matchPattern: MatchPattern
   readonly #persister: Persister
   readonly #memory: CoordinatorMemory
+  readonly #onLoaded: LedGroupsOptions['onLoaded']
 
   constructor({
     topics,
@@ -54,6 +56,7 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
     matchPattern,
     persister,
     memory,
+    onLoaded,
     ...options
   }: LedGroupsOptions) {
     super(options)
@@ -62,6 +65,7 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
     this.#matchPattern = matchPattern
     this.#persister = persister
     this.#memory = memory
+    this.#onLoaded = onLoaded
   }
 
   protected override newCore(): GroupShard {
@@ -73,6 +77,7 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
     const topics = this.#deletedTopics
     this.#deletedTopics = []
     if (topics.length > 0) this.feed({ type: 'topicsDeleted', topics })
+    this.#onLoaded?.(this)
   }
 
   removeTopics(topics: readonly DeletedTopic[]): void {

@@ -96,3 +96,6 @@ export const partitionsPerCommitMax = 50_000
  * its records repeats it. By default a batch holds 1 MiB.
  */
 export const groupIdBytesPerCommitMax = 16 * 1024 * 1024
+
+/** The records of misplaced groups in one request: well below the limit of a gRPC message. */
+export const handoverBytesMax = 8 * 1024 * 1024

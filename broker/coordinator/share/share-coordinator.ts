@@ -2,7 +2,7 @@
 // that this node leads. Routes each request to the one that stores its share partition.
 
 import type { Clock, Timers } from '../../runtime/clock.ts'
-import { javaHash } from '../key-partition.ts'
+import { kafkaPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import {
   refusedState,
@@ -27,21 +27,14 @@ export interface ShareCoordinatorOptions {
   readonly onFault: (partition: number, error: unknown) => void
 }
 
-const smallestHash = -(2 ** 31)
-
-/** Kafka's formula, unlike keyPartition, so that Kafka's tools find the state. */
-export function statePartition(key: string, partitionCount: number): number {
-  const hash = javaHash(key)
-  return hash === smallestHash ? 0 : Math.abs(hash) % partitionCount
-}
-
 export class ShareCoordinator {
   readonly led: LedPartitions<StateRequest, LedShareState>
 
   constructor(options: ShareCoordinatorOptions) {
     const { partitionCount, config, pruneIntervalMs, timers } = options
     this.led = new LedPartitions({
-      partitionFor: (key) => statePartition(key, partitionCount()),
+      // In every cluster, so that Kafka's tools find the state.
+      partitionFor: (key) => kafkaPartition(key, partitionCount()),
       make: (place) => new LedShareState({ ...options, ...place }),
       upkeep: [
         {

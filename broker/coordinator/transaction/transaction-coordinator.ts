@@ -5,7 +5,7 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { MemoryBudget, type Shortage } from '../../runtime/memory-budget.ts'
-import { keyPartition } from '../key-partition.ts'
+import { type KeyPlacement, placedPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import type { PartitionWriter } from '../partition-writer.ts'
 import type {
@@ -21,13 +21,11 @@ import { LedTransactions } from './led-transactions.ts'
 import { transactionalIdsHeapShare } from './limits.ts'
 import type { MarkerSender } from './marker-sender.ts'
 import { refusedProducer } from './step.ts'
-import type { Transaction } from './transaction.ts'
+import { isPrepared, type Transaction } from './transaction.ts'
 import type { TransactionConfig } from './transaction-config.ts'
 
-export interface TransactionCoordinatorOptions {
+export interface TransactionCoordinatorOptions extends KeyPlacement {
   readonly config: () => TransactionConfig
-  /** Number of partitions of `__transaction_state`, also before the topic exists. */
-  readonly partitionCount: () => number
   readonly writer: PartitionWriter
   readonly markers: MarkerSender
   readonly newProducerId: () => Promise<number>
@@ -59,7 +57,7 @@ export class TransactionCoordinator {
 
   constructor(options: TransactionCoordinatorOptions) {
     this.#options = options
-    const { partitionCount, config, timers } = options
+    const { config, timers } = options
     this.memory = new MemoryBudget({
       count: () => [...this.led.all()].reduce((bytes, led) => bytes + led.countBytes(), 0),
       bytesMax: Math.floor(options.heapBytesMax * transactionalIdsHeapShare),
@@ -73,7 +71,7 @@ export class TransactionCoordinator {
       },
     })
     this.led = new LedPartitions({
-      partitionFor: (transactionalId) => keyPartition(transactionalId, partitionCount()),
+      partitionFor: (transactionalId) => placedPartition(transactionalId, options),
       make: (place) => new LedTransactions({ ...options, ...place, memory: this.memory }),
       upkeep: [
         {
@@ -139,7 +137,11 @@ export class TransactionCoordinator {
     const all: Transaction[] = []
     for (const transactions of this.led.all()) {
       if (transactions.refusal === 'COORDINATOR_LOAD_IN_PROGRESS') return transactions.refusal
-      all.push(...transactions.transactions())
+      for (const one of transactions.transactions()) {
+        // An id that an import has misplaced matters only until its transaction has ended.
+        const isFound = this.led.partitionFor(one.transactionalId) === transactions.partition
+        if (isFound || one.state === 'Ongoing' || isPrepared(one)) all.push(one)
+      }
     }
     return all
   }

@@ -5,7 +5,12 @@ import type { RestorePart } from '@samsa/controller/bucket/fields'
 import { restoredEndOf } from '@samsa/controller/bucket/restore'
 import { remoteLogsOf, storedTopic } from '@samsa/controller/bucket/state'
 import { resourceTypeOf } from '@samsa/controller/configs'
-import { mqttVersion, queueVersion, schemaVersion } from '@samsa/controller/features'
+import {
+  mqttVersion,
+  placementVersion,
+  queueVersion,
+  schemaVersion,
+} from '@samsa/controller/features'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
 import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
@@ -106,7 +111,12 @@ const takenTypes: ReadonlySet<NewRecord['type']> = new Set([
   'passwordHash',
 ])
 
-const takenFeatures: readonly string[] = [queueVersion.name, mqttVersion.name, schemaVersion.name]
+const takenFeatures: readonly string[] = [
+  queueVersion.name,
+  mqttVersion.name,
+  schemaVersion.name,
+  placementVersion.name,
+]
 
 function isTaken(record: NewRecord, backup: MetadataImage): boolean {
   if (record.type === 'featureLevel') return takenFeatures.includes(record.name)

@@ -8,7 +8,6 @@ import { ClientError } from '@samsa/kafka-client/client-error'
 import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
 import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
 import type { MirrorReport } from '@samsa/proto/kafka/mirrors'
-import { keyPartition } from '../../coordinator/key-partition.ts'
 import type { MirrorContext } from './context.ts'
 import { LocalGroup, type Position } from './local-group.ts'
 import { reasonOf, type Source } from './source.ts'
@@ -46,7 +45,7 @@ export class GroupOffsets {
     const lack = await whyGroupsMayLack(cluster)
     if (lack !== null) throw new ClientError(lack)
     const groups = (await listGroups(cluster)).filter(({ groupId }) =>
-      groupPartitions.includes(keyPartition(groupId, partitions.length)),
+      groupPartitions.includes(this.#context.groups.led.partitionFor(groupId)),
     )
     const found = await offsetsOfGroups(cluster, groups, { requireStable })
     const ends = this.#endsIn(image)

@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { isTiered } from '@samsa/controller/bucket/state'
-import { bootstrapRecords } from '@samsa/controller/features'
+import { bootstrapRecords, featureRecord, placementVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import { imageAfter } from '@samsa/controller/image/advance'
 import { MetadataDraft } from '@samsa/controller/image/draft'
@@ -97,7 +97,8 @@ export function adapted(
   const plain = new MetadataDraft(kafka)
   for (const name of kafka.features.keys()) plain.features.delete(name)
   for (const key of kafka.configs.keys()) plain.setConfigs(resourceOf(key), new Map())
-  const first = bootstrapRecords(clusterId, config)
+  // The coordinators' logs are copied as they are, so their keys must be looked up as Kafka does.
+  const first = [...bootstrapRecords(clusterId, config), featureRecord(placementVersion.name, 1)]
   const draft = new MetadataDraft(imageAfter(plain.finish(0, -1).image, first))
 
   const leftOut: string[] = []

@@ -245,14 +245,7 @@ const peer = [
   // Follows another cluster as its client; loaded only if there is a mirror.
   part(
     'peer/mirror',
-    [
-      ...wholeLog,
-      'broker/config',
-      'broker/coordinator/key-partition.ts',
-      'controller',
-      'kafka-client',
-      'proto',
-    ],
+    [...wholeLog, 'broker/config', 'controller', 'kafka-client', 'proto'],
     ['node:events'],
   ),
   // The replication stream without grpc-js: HTTP/2 on a socket.

@@ -1,7 +1,7 @@
-// Groups map to the same partitions as on the JVM.
+// Both formulas for the partition of a group; stored data depends on each.
 
 import { describe, expect, it } from 'vitest'
-import { keyPartition } from '../../../../broker/coordinator/key-partition.ts'
+import { kafkaPartition, keyPartition } from '../../../../broker/coordinator/key-partition.ts'
 
 const intMax = 0x7fff_ffff
 
@@ -19,5 +19,13 @@ describe('the partition of a group', () => {
   ])('of %s comes from Java’s hash of its id', (groupId, hash) => {
     expect(keyPartition(groupId, intMax)).toBe(hash % intMax)
     expect(keyPartition(groupId, 50)).toBe(hash % 50)
+  })
+
+  it.each([
+    ['billing', 9, 39],
+    ['g', 3, 3],
+    ['polygenelubricants', 0, 0],
+  ])('%s is %i in Kafka and %i in Samsa', (groupId, ...partitions) => {
+    expect([kafkaPartition(groupId, 50), keyPartition(groupId, 50)]).toEqual(partitions)
   })
 })

@@ -1,6 +1,6 @@
 // The partition that stores a share partition's state, as Apache Kafka 4.3.1 computes it.
 
-import { statePartition } from '@samsa/broker/coordinator/share/share-coordinator'
+import { kafkaPartition } from '@samsa/broker/coordinator/key-partition'
 import { expect, it } from 'vitest'
 
 it.each([
@@ -10,5 +10,5 @@ it.each([
   // This key hashes to the smallest 32-bit integer.
   ['polygenelubricants', 0],
 ])('%s is in partition %i of 50', (key, partition) => {
-  expect(statePartition(key, 50)).toBe(partition)
+  expect(kafkaPartition(key, 50)).toBe(partition)
 })
