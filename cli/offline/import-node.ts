@@ -1,5 +1,6 @@
-// Shows the plan of an import, and its progress.
+// Shows the plan of an import, its progress, and its comparison with the source.
 
+import type { Comparison } from '@samsa/broker/wiring/import/compare'
 import { executeImport } from '@samsa/broker/wiring/import/execute'
 import { type DirectoryImport, type ImportPlan, planImport } from '@samsa/broker/wiring/import/plan'
 import { readUsersIn } from '@samsa/broker/wiring/import/users'
@@ -24,7 +25,7 @@ export function importNode(options: ImportArguments, io: Io): Promise<void> {
     const plan = await planImport(from.filter(Boolean), config)
     await printPlan(plan, io)
     if (!options.execute) return note(io, "--execute imports this; Kafka's files are not changed")
-    await execute(plan, events, io)
+    await printComparison(await execute(plan, events, io), io)
     await note(io, `node ${config.nodeId} is imported; when all are, start them by samsa node`)
   })
 }
@@ -53,13 +54,26 @@ async function printPlan(plan: ImportPlan, io: Io): Promise<void> {
   for (const warning of plan.warnings) await note(io, `warning: ${warning}`)
 }
 
-async function execute(plan: ImportPlan, events: Logger, io: Io): Promise<void> {
+async function printComparison(found: Comparison, io: Io): Promise<void> {
+  const replicas = counted(found.replicaCount, 'replica')
+  await write(io.stdout, `compared with Kafka: the metadata and ${replicas} are the same\n`)
+  if (found.replicaCount === 0) return
+  const contents = [
+    `${counted(found.groupCount, 'group')} with ${counted(found.offsetCount, 'offset')}`,
+    `${counted(found.transactionalIdCount, 'transactional id')} (${found.openCount} open)`,
+    counted(found.sharePartitionCount, 'share partition'),
+  ]
+  await write(io.stdout, `found in these replicas: ${contents.join(', ')}\n`)
+  for (const what of found.notFound) await note(io, `warning: ${what}`)
+}
+
+async function execute(plan: ImportPlan, events: Logger, io: Io): Promise<Comparison> {
   const totalBytes = plan.logDirectories.reduce((sum, { bytes }) => sum + bytes, 0)
   const logCount = plan.logDirectories.reduce((sum, { from }) => sum + from.logs.length, 0)
   const status = new StatusLine(io)
-  let [copiedBytes, checked] = [0, 0]
+  let [copiedBytes, checked, compared] = [0, 0, 0]
   try {
-    await executeImport(plan, {
+    return await executeImport(plan, {
       events,
       signal: io.signal,
       onCopied(bytes) {
@@ -67,6 +81,7 @@ async function execute(plan: ImportPlan, events: Logger, io: Io): Promise<void> 
         status.show(`copied ${formatSize(copiedBytes)} of ${formatSize(totalBytes)}`)
       },
       onChecking: () => status.show(`checking replica ${++checked} of ${logCount}`),
+      onComparing: () => status.show(`comparing replica ${++compared} of ${logCount}`),
     })
   } catch (error) {
     if (!io.signal.aborted) throw error

@@ -108,6 +108,11 @@ export class ShareStateShard implements Core {
     return effects
   }
 
+  /** By the text of their keys: whether the stored state can be read. */
+  *stored(): Generator<[key: string, isReadable: boolean]> {
+    for (const [key, { isUnreadable }] of this.#entries) yield [key, !isUnreadable]
+  }
+
   /** The first offset that the log must keep; null if that is unknown. */
   neededFrom(): number | null {
     if (this.#lastOffset < 0) return null

@@ -128,10 +128,14 @@ function transactional({ producerId: id, producerEpoch }: TransactionalBatch) {
 function* visitBatches(visitor: RecordVisitor, records: Buffer, signal: AbortSignal) {
   for (const position of batchPositions(records)) {
     signal.throwIfAborted()
-    if (isControl(records, position)) visitMarker(visitor, records, position)
-    else visitRecords(visitor, records, position)
+    visitBatch(visitor, records, position)
     yield
   }
+}
+
+export function visitBatch(visitor: RecordVisitor, records: Buffer, position: number): void {
+  if (isControl(records, position)) visitMarker(visitor, records, position)
+  else visitRecords(visitor, records, position)
 }
 
 function visitMarker(visitor: RecordVisitor, records: Buffer, position: number): void {

@@ -1,8 +1,8 @@
 // Carries out an import: copies the segments, has the node's recovery check them and build their
-// indexes, and leaves the metadata from which the controllers found their quorum. Writes only into
-// the plan's targets, and can be interrupted and repeated at any point.
+// indexes, leaves the metadata from which the controllers found their quorum, and compares it all.
+// Writes only into the plan's targets, and can be interrupted and repeated at any point.
 
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { copyOf } from '@samsa/controller/recovery/copy'
@@ -19,7 +19,6 @@ import {
   cleanShutdownFile,
   highWatermarkFile,
   logStartOffsetFile,
-  metadataLogFolder,
   parsePartitionDirectory,
   recoveryPointFile,
 } from '../../log/file-names.ts'
@@ -30,33 +29,38 @@ import { randomUuid } from '../../runtime/uuid.ts'
 import { heapBytesMax } from '../heap-limit.ts'
 import { cleanStopEpoch } from '../identity.ts'
 import { openNodeLogs } from '../logs.ts'
-import { brokerCopyFile, importedFile, writeCopyFile } from '../recovery/copy-file.ts'
-import { isSegment, type KafkaLog, readKafkaDirectory } from './kafka-directory.ts'
+import { writeCopyFile } from '../recovery/copy-file.ts'
+import { type CompareOptions, type Comparison, compareImport } from './compare.ts'
+import { checkpointOf, isSegment, type KafkaLog, readKafkaDirectory } from './kafka-directory.ts'
 import { doneMark, ImportError, unfinishedMark } from './marks.ts'
-import { checkTarget, type DirectoryImport, type ImportPlan } from './plan.ts'
+import { checkTarget, type DirectoryImport, type ImportPlan, metadataFilesOf } from './plan.ts'
 
 const copiesAtOnce = 4
 
-export interface ImportOptions {
-  readonly events: Logger
-  readonly signal: AbortSignal
+export interface ImportOptions extends CompareOptions {
   readonly onCopied: (bytes: number) => void
   /** The check of one more log has begun. */
   readonly onChecking: () => void
 }
 
-export async function executeImport(plan: ImportPlan, options: ImportOptions): Promise<void> {
+export async function executeImport(plan: ImportPlan, options: ImportOptions): Promise<Comparison> {
   for (const target of plan.targets) await claim(target, plan)
   for (const directory of plan.logDirectories) await copyDirectory(directory, plan, options)
   if (plan.config.isBroker) await checkLogs(plan, options)
   await writeMetadata(plan)
-  for (const source of plan.sources) {
-    if (isDeepStrictEqual(await readKafkaDirectory(source.path), source)) continue
-    throw new ImportError(`${source.path} has changed meanwhile: stop Kafka, and import again`)
-  }
+  // A running Kafka also explains a difference.
+  const comparison = await compareImport(plan, options).finally(() => requireUnchanged(plan))
   for (const target of plan.targets) {
     await disk.rename(join(target, unfinishedMark), join(target, doneMark))
     await disk.syncDirectory(target)
+  }
+  return comparison
+}
+
+async function requireUnchanged({ sources }: ImportPlan): Promise<void> {
+  for (const source of sources) {
+    if (isDeepStrictEqual(await readKafkaDirectory(source.path), source)) continue
+    throw new ImportError(`${source.path} has changed meanwhile: stop Kafka, and import again`)
   }
 }
 
@@ -112,13 +116,6 @@ function lastBaseOffset({ files }: KafkaLog): number {
   return Number.parseInt(files.findLast(({ name }) => isSegment(name))?.name ?? '0', 10)
 }
 
-async function checkpointOf(directory: string, name: string, events: Logger) {
-  // Kafka creates these files empty, and the cleaner's stays so until it has compacted a log.
-  if ((await disk.status(join(directory, name)))?.sizeBytes === 0) return new Map<string, number>()
-  const warn = (error: Error) => events.warn({ error }, 'a checkpoint is damaged and not used')
-  return new OffsetCheckpoint(disk, directory, name).read(warn)
-}
-
 async function checkLogs(plan: ImportPlan, options: ImportOptions): Promise<void> {
   const { config: file, image, logDirectories } = plan
   const current = new CurrentConfig(file, () => image)
@@ -161,11 +158,8 @@ async function requireWhole({ from }: DirectoryImport, logs: LogManager, events:
 async function writeMetadata({ config, image, epoch }: ImportPlan): Promise<void> {
   const savedAtMs = systemClock.nowMs()
   const copy = copyOf(image, { nodeId: config.nodeId, epoch, savedAtMs, isImported: true })
-  for (const directory of config.isBroker ? config.logDirs : []) {
-    await writeCopyFile(disk, join(directory, brokerCopyFile), copy)
+  for (const file of metadataFilesOf(config)) {
+    await disk.makeDirectory(dirname(file))
+    await writeCopyFile(disk, file, copy)
   }
-  if (!config.isController) return
-  const folder = join(config.metadataLogDir, metadataLogFolder)
-  await disk.makeDirectory(folder)
-  await writeCopyFile(disk, join(folder, importedFile), copy)
 }

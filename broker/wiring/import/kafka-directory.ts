@@ -1,10 +1,12 @@
 // Lists what a data directory of Apache Kafka holds. Only reads.
 
 import { join } from 'node:path'
+import type { Logger } from '@samsa/proto/logger'
 import { batchField, batchMagic } from '@samsa/proto/record/batch'
 import { isLockedByOther } from '../../disk/foreign-files.ts'
 import { nodeDisk as disk } from '../../disk/node-disk.ts'
 import { type MetaProperties, readMetaProperties } from '../../log/checkpoint/meta-properties.ts'
+import { OffsetCheckpoint } from '../../log/checkpoint/offset-checkpoint.ts'
 import { readPartitionMetadata } from '../../log/checkpoint/partition-metadata.ts'
 import {
   cleanedSuffix,
@@ -82,6 +84,13 @@ export async function readMetadataFolder(path: string): Promise<MetadataFolder> 
   const names = await disk.list(path)
   if (names.includes(metadataLogFolder)) return readMetadataFolder(join(path, metadataLogFolder))
   return { folder: path, files: await filesOf(path, names.filter(isOfMetadata)) }
+}
+
+export async function checkpointOf(directory: string, name: string, events: Logger) {
+  // Kafka creates these files empty, and the cleaner's stays so until it has compacted a log.
+  if ((await disk.status(join(directory, name)))?.sizeBytes === 0) return new Map<string, number>()
+  const warn = (error: Error) => events.warn({ error }, 'a checkpoint is damaged and not used')
+  return new OffsetCheckpoint(disk, directory, name).read(warn)
 }
 
 async function identityOf(path: string): Promise<MetaProperties> {

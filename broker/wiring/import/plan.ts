@@ -1,12 +1,13 @@
 // Plans the import of one stopped node of Apache Kafka, and refuses what would lose data on either
 // side. Only reads.
 
-import { sep } from 'node:path'
+import { join, sep } from 'node:path'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { resolvedPath } from '../../disk/foreign-files.ts'
 import { nodeDisk as disk } from '../../disk/node-disk.ts'
 import { metadataLogFolder } from '../../log/file-names.ts'
+import { brokerCopyFile, importedFile } from '../recovery/copy-file.ts'
 import { type KafkaDirectory, readKafkaDirectory } from './kafka-directory.ts'
 import { adapted, type KafkaMetadata, readKafkaMetadata } from './kafka-metadata.ts'
 import { doneMark, ImportError, unfinishedMark } from './marks.ts'
@@ -50,6 +51,13 @@ export async function planImport(
     leftOut: [...leftOut, ...sources.flatMap(({ others }) => others)],
     warnings: warningsOf(image, config),
   }
+}
+
+/** Where the import leaves its copies of the metadata. */
+export function metadataFilesOf(config: BrokerConfig): string[] {
+  const ofBroker = config.logDirs.map((directory) => join(directory, brokerCopyFile))
+  const ofController = join(config.metadataLogDir, metadataLogFolder, importedFile)
+  return [...(config.isBroker ? ofBroker : []), ...(config.isController ? [ofController] : [])]
 }
 
 function metadataHome(sources: readonly KafkaDirectory[], config: BrokerConfig) {

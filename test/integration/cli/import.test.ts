@@ -10,10 +10,11 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { type CliOptions, runSamsa, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
 import { treeDigest } from '../../support/disk/tree-digest.ts'
@@ -148,6 +149,36 @@ it(
     expect.soft(succeeded(await imported(['--execute'])).stderr).not.toContain('damaged')
     const from = relative(kafka, join(ours, 'a'))
     expect((await imported([], { from })).stderr).toContain('is a directory of Samsa')
+  },
+  timeoutMs,
+)
+
+it(
+  'notices a copy that differs from its source, and makes it again',
+  async () => {
+    succeeded(await imported(['--execute']))
+    // No checksum covers the leader epoch, and the size and time are those of a finished copy.
+    const segment = join(folderOf(ours, 'orders-1'), firstSegment)
+    const { atimeMs, mtimeMs } = statSync(segment)
+    change(segment, 15, 7)
+    utimesSync(segment, atimeMs / 1000, mtimeMs / 1000)
+    const { code, stderr } = await imported(['--execute'])
+    expect([code, stderr]).toEqual([1, expect.stringContaining('did not have the records of')])
+    await expect(startTestNode(settings())).rejects.toThrow('run samsa import again')
+    expect(succeeded(await imported(['--execute'])).stdout).toContain('1 group with 2 offsets')
+  },
+  timeoutMs,
+)
+
+it(
+  "takes the output of Kafka's cleaner in place of the segments that it replaces",
+  async () => {
+    const folder = folderOf(kafka, 'prices-0')
+    const segments = readdirSync(folder).filter((name) => name.endsWith('.log'))
+    const [first = '', second = ''] = segments.toSorted().map((name) => join(folder, name))
+    writeFileSync(`${first}.swap`, Buffer.concat([readFileSync(first), readFileSync(second)]))
+    succeeded(await imported(['--execute']))
+    expect(existsSync(join(folderOf(ours, 'prices-0'), basename(second)))).toBe(false)
   },
   timeoutMs,
 )

@@ -338,6 +338,11 @@ const tools: readonly Layer[] = [
     values: [...productFolders, 'test/support'],
     packages: ['*'],
   },
+  {
+    path: 'scripts/gen-kafka-positions.ts',
+    values: [...productFolders, 'test/support'],
+    packages: ['*'],
+  },
   { path: 'scripts/gen-rights.ts', values: [...productFolders, 'test/support'], packages: ['*'] },
   {
     path: 'scripts/gen-released-data.ts',
