@@ -138,7 +138,7 @@ it('keeps the places through a restore, and finds them for a mirror', async () =
 
 it('returns the offsets that an import without the feature has misplaced', async () => {
   const { from, text, settings, answers } = unpackKafka()
-  // Commit 9b81077 writes the same files, but for the feature.
+  // Release 0.3.0 writes the same files, but for the feature.
   const plan = await planImport([from], loadBrokerConfig({ text, overrides: [] }).config)
   const image = imageAfter(plan.image, [featureRecord(placementVersion.name, 0)])
   const events = { debug() {}, info() {}, warn() {}, error() {} }
