@@ -1,8 +1,7 @@
 // Plans the import of vhosts, exchanges, queues, bindings and policies. What exists stays as it is.
 
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
-import { sameTable, textField } from '@samsa/proto/amqp/field-values'
-import { policyRules } from '../topology/arguments.ts'
+import { sameTable } from '@samsa/proto/amqp/field-values'
 import { checkBinding, checkExchange, checkQueue, checkVhost } from '../topology/declarations.ts'
 import type { BindingDeclaration } from '../topology/model.ts'
 import { topicName } from '../topology/names.ts'
@@ -11,6 +10,7 @@ import { api, type Call } from './call.ts'
 import { ApiError } from './errors.ts'
 import { keyOf } from './exchanges.ts'
 import type { Planner } from './import-plan.ts'
+import { supportedPart } from './import-policy.ts'
 import { bindingOf, exchangeOf, policyOf, queueOf } from './json.ts'
 import { vhostRemarks } from './vhosts.ts'
 
@@ -72,13 +72,9 @@ export function bindingPlanner({ messaging: { catalog, topology } }: Call): Plan
 export const planPolicy: Planner = ({ call: { actor, messaging }, name, fields, accepted }) => {
   const { catalog, topology } = messaging
   const given = policyOf(name, fields)
-  const dropped = [...given.definition.keys()].filter((key) => !policyRules.has(key))
-  const definition = new Map([...given.definition].filter(([key]) => policyRules.has(key)))
-  // Without this policy another could win, whose limits would drop messages.
-  if (definition.size === 0) definition.set('queue-mode', textField('default'))
+  const { definition, remarks } = supportedPart(given.definition)
   const wanted = { ...given, definition }
   checkPolicy(wanted)
-  const remarks = dropped.length === 0 ? [] : [`without ${dropped.join(', ')}: not supported`]
   const known = catalog.policies(actor.vhost).find((policy) => policy.name === name)
   if (known !== undefined) {
     const keys = ['pattern', 'applyTo', 'priority'] as const

@@ -123,8 +123,14 @@ it('imports one vhost under another name, and a policy without what is not suppo
     original_vhost_name: 'x',
     policies,
   })
-  expect(json).toMatchObject([{ name: 'copy' }, { remark: 'without ha-mode: not supported' }])
-  expect((await admin('GET policies/copy/ha')).json.definition).toEqual({ expires: 9_000 })
+  expect(json).toMatchObject([
+    { name: 'copy' },
+    { remark: expect.stringContaining('without ha-mode: not supported') },
+  ])
+  expect((await admin('GET policies/copy/ha')).json.definition).toEqual({
+    expires: 9_000,
+    'queue-mode': 'default',
+  })
 })
 
 it('asks before it imports users whom no authorizer would limit', async () => {
