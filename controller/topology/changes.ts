@@ -19,15 +19,21 @@ import {
 import type { Define, Undefine } from './methods.ts'
 import { ownedTopics, removalOf, removalRecords } from './state.ts'
 
+/** AMQP's tables begin with their length. */
+const emptyTableBytes = 4
+
 export function define(
   image: MetadataImage,
   { definition: wanted, topic }: Define,
   context: DecideContext,
 ): Decision<Outcome> {
   return decided(() => {
-    const isKnown = image.definitions.has(definitionKey(wanted))
-    if (isKnown && wanted.type !== 'policy') return []
-    if (!isKnown && image.definitions.size >= definitionsMax) {
+    const known = image.definitions.get(definitionKey(wanted))
+    // With another id, brokers would take the vhost for deleted.
+    if (known?.type === 'vhost' && wanted.arguments.length > emptyTableBytes)
+      return [{ ...wanted, id: known.id }]
+    if (known !== undefined && wanted.type !== 'policy') return []
+    if (known === undefined && image.definitions.size >= definitionsMax) {
       const why = `The cluster has ${definitionsMax} queues, exchanges and bindings: delete some.`
       throw new Refusal('POLICY_VIOLATION', why)
     }

@@ -4,6 +4,7 @@
 import { reservedPrefix } from '@samsa/controller/topology/definitions'
 import type { ImportedItem } from '@samsa/proto/kafka/management'
 import { permissionTypes } from '../../access/authorization/acl.ts'
+import { defaultTypeOf, withType } from '../topology/default-type.ts'
 import { type Call, isSet, needing, type Routes, userOf, vhostsOf } from './call.ts'
 import { product } from './cluster.ts'
 import { ApiError } from './errors.ts'
@@ -50,13 +51,20 @@ function exported(call: Call) {
     queues: vhosts
       .flatMap((vhost) => catalog.queues(vhost))
       .filter(({ id }) => isStored(id))
+      // Or an import would give a classic queue its vhost's default type.
+      .map((queue) => (defaultTypeOf(catalog, queue.vhost) ? withType(queue, queue.type) : queue))
       .map(declarationJson),
     bindings: vhosts
       .flatMap((vhost) => catalog.bindings(vhost))
       .filter(({ destinationId }) => isStored(destinationId))
       .map(bindingJson),
   }
-  if (call.actor.vhost !== '') return { ...topology, original_vhost_name: call.actor.vhost }
+  const metadataOf = (vhost: string) => {
+    const type = defaultTypeOf(catalog, vhost)
+    return type && { metadata: { default_queue_type: type } }
+  }
+  const { vhost: only } = call.actor
+  if (only !== '') return { ...topology, ...metadataOf(only), original_vhost_name: only }
   const { passwordHashes, accessControlEntries } = call.services.metadata()
   const denials = [...accessControlEntries.values()].filter(
     (acl) => acl.permissionType === permissionTypes.DENY,
@@ -65,7 +73,7 @@ function exported(call: Call) {
   const denied = new Set(denials.map(userOf))
   return {
     ...topology,
-    vhosts: vhosts.map((name) => ({ name })),
+    vhosts: vhosts.map((name) => ({ name, ...metadataOf(name) })),
     users: userViews(call).map((user) => {
       const hash = passwordHashes.get(user.name)
       return { ...user, ...(hash ? hashJson(hash) : { password_hash: '' }) }

@@ -3,6 +3,7 @@
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
 import { sameTable } from '@samsa/proto/amqp/field-values'
 import { checkBinding, checkExchange, checkQueue, checkVhost } from '../topology/declarations.ts'
+import { defaultTypeOf, withDefaultType } from '../topology/default-type.ts'
 import type { BindingDeclaration } from '../topology/model.ts'
 import { topicName } from '../topology/names.ts'
 import { checkPolicy, matcherOf, winnerFor } from '../topology/policies.ts'
@@ -12,12 +13,20 @@ import { keyOf } from './exchanges.ts'
 import type { Planner } from './import-plan.ts'
 import { supportedPart } from './import-policy.ts'
 import { bindingOf, exchangeOf, policyOf, queueOf } from './json.ts'
-import { vhostRemarks } from './vhosts.ts'
+import { vhostSettings } from './vhosts.ts'
 
 export const planVhost: Planner = ({ call: { actor, messaging }, name, fields }) => {
   checkVhost(name)
-  const create = () => messaging.topology.putVhost({ ...actor, vhost: name })
-  return { create: messaging.catalog.hasVhost(name) ? null : create, remarks: vhostRemarks(fields) }
+  const { catalog, topology } = messaging
+  const { queueType, remarks } = vhostSettings(fields)
+  const known = defaultTypeOf(catalog, name)
+  if (known !== null && known !== (queueType ?? known))
+    remarks.push(`its default queue type stays ${known}`)
+  const isNew = !catalog.hasVhost(name) || (known === null && queueType === 'quorum')
+  return {
+    create: isNew ? () => topology.putVhost({ ...actor, vhost: name }, queueType) : null,
+    remarks,
+  }
 }
 
 export const planExchange: Planner = ({ call: { actor, messaging }, name, fields }) => {
@@ -32,7 +41,7 @@ export const planQueue: Planner = ({ call: { actor, messaging, services }, name,
   const { vhost } = actor
   const [wanted, known] = [queueOf(name, fields), messaging.catalog.queue(vhost, name)]
   messaging.rights.check(actor, 'create', { kind: 'queue', vhost, name }, api)
-  checkQueue(vhost, wanted, known)
+  checkQueue(vhost, withDefaultType(messaging.catalog, vhost, wanted), known)
   if (known) return { create: null }
   // Its bindings would let RabbitMQ's users write to that topic.
   if (services.metadata().topicsByName.has(topicName({ vhost, name }))) {

@@ -1,5 +1,6 @@
 // The routes of virtual hosts and policies.
 
+import { defaultTypeOf } from '../topology/default-type.ts'
 import { type Call, inVhost, needing, putAnswer, type Routes, vhostsOf } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
@@ -13,10 +14,10 @@ export const vhostRoutes: Routes = {
   'GET vhosts': (call) => listed(call, vhostViews(call)),
   'GET vhosts/:vhost': (call) => found(vhostViews(call)[0], `vhost '${call.actor.vhost}'`),
   'PUT vhosts/:name': async (call, vhost) => {
-    const [remark] = vhostRemarks(call.body())
-    if (remark !== undefined) throw new ApiError(400, remark)
+    const { queueType, remarks } = vhostSettings(call.body())
+    if (remarks.length > 0) throw new ApiError(400, remarks.join('; '))
     const hasExisted = call.messaging.catalog.hasVhost(vhost)
-    await call.messaging.topology.putVhost({ ...call.actor, vhost })
+    await call.messaging.topology.putVhost({ ...call.actor, vhost }, queueType)
     return putAnswer(hasExisted)
   },
   'DELETE vhosts/:vhost': needing('ALTER', async (call) => {
@@ -45,24 +46,26 @@ function vhostViews(call: Call) {
       name,
       description: '',
       tags: [],
-      default_queue_type: 'classic',
+      default_queue_type: defaultTypeOf(call.messaging.catalog, name) ?? 'classic',
       tracing: false,
     }))
 }
 
-/** The settings of a vhost that would change its behaviour, and do not exist here. */
-export function vhostRemarks(fields: Fields): string[] {
-  const { default_queue_type: type, ...more } = {
+/** `remarks` name the settings that would change its behaviour, and do not exist here. */
+export function vhostSettings(fields: Fields) {
+  const { default_queue_type: given, ...more } = {
     ...fields.object('metadata').json,
     ...fields.json,
   }
-  const isClassic = !type || type === 'classic' || type === 'undefined'
-  return [
-    ...(isClassic ? [] : ['default_queue_type is not supported: clients must send x-queue-type']),
+  const queueType = (['classic', 'quorum'] as const).find((type) => type === given) ?? null
+  const isKnown = queueType !== null || !given || given === 'undefined'
+  const remarks = [
+    ...(isKnown ? [] : ['default_queue_type must be classic or quorum']),
     ...['tracing', 'protected_from_deletion']
       .filter((key) => more[key] === true)
       .map((key) => `${key} is not supported`),
   ]
+  return { queueType, remarks }
 }
 
 export function policyViews(call: Call) {

@@ -44,7 +44,9 @@ type KeyIndex = SetMap<Binding> | TopicTrie<Binding> | HeaderIndex<Binding>
 /** An estimate: decoded fields are objects, and each word of a pattern is a node of a trie. */
 function bytesOf(definition: Definition): number {
   const words = definition.type === 'binding' ? definition.routingKey.split('.').length : 2
-  return 256 * (1 + words) + 16 * definition.arguments.length
+  // The few arguments of a vhost change in place.
+  const argumentsBytes = definition.type === 'vhost' ? 0 : definition.arguments.length
+  return 256 * (1 + words) + 16 * argumentsBytes
 }
 
 export class Catalog {
@@ -151,6 +153,7 @@ export class Catalog {
   set(key: string, after: Definition | undefined, nodeId: number | null): Definition | undefined {
     const before = this.#definitions.get(key)
     const either = after ?? before
+    if (before?.type === 'vhost' && after?.id === before.id) this.#definitions.set(key, after)
     if (either === undefined || before?.id === after?.id) return undefined
     if (after === undefined) this.#definitions.delete(key)
     else this.#definitions.set(key, after)

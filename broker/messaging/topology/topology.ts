@@ -12,6 +12,7 @@ import {
   checkText,
   checkVhost,
 } from './declarations.ts'
+import { defaultTypeOf, vhostArguments, withDefaultType } from './default-type.ts'
 import type {
   Actor,
   BindingDeclaration,
@@ -44,7 +45,7 @@ export class Topology {
 
   /** An empty name is replaced by a generated one. */
   declareQueue(actor: Actor, wanted: QueueDeclaration): Promise<Queue> {
-    return this.#queues.declare(actor, wanted)
+    return this.#queues.declare(actor, withDefaultType(this.#options.catalog, actor.vhost, wanted))
   }
 
   /** Rejects if the queue cannot be served, because another group has taken its group's name. */
@@ -155,12 +156,20 @@ export class Topology {
     await store.remove(catalog.definition('binding', actor.vhost, name), { actor, api })
   }
 
-  async putVhost(actor: Actor): Promise<void> {
+  /** Without a default type of queue, an existing vhost keeps its own. */
+  async putVhost(actor: Actor, type: Queue['type'] | null = null): Promise<void> {
     const { catalog, store } = this.#options
     const asker = this.#administrator(actor, 'vhost.put')
     checkVhost(actor.vhost)
-    if (catalog.hasVhost(actor.vhost)) await store.confirm()
-    else await store.put({ type: 'vhost', ...commonFields(actor.vhost, '') }, asker)
+    const { vhost } = actor
+    const differs = () => type !== null && type !== (defaultTypeOf(catalog, vhost) ?? 'classic')
+    if (catalog.hasVhost(vhost) && !differs()) return await store.confirm()
+    const table = vhostArguments(differs() ? type : null)
+    await store.put({ type: 'vhost', ...commonFields(vhost, '', table) }, asker)
+    if (!differs()) return
+    throw preconditionFailed(
+      `the default queue type of vhost '${vhost}' can be changed once all controllers are upgraded`,
+    )
   }
 
   /** With all that it contains, except for adopted topics. */

@@ -70,6 +70,22 @@ export function management(scenario: Scenario): void {
     expect(await scene.drain(queue)).toBe('a')
   })
 
+  scenario("queues that can be quorum queues get their vhost's default type", async (scene) => {
+    const vhost = unique('vhost')
+    await ask(scene, `PUT vhosts/${vhost}`, {})
+    const channel = await scene.channel({ path: `/${vhost}` })
+    await channel.assertQueue('old')
+    await ask(scene, `PUT vhosts/${vhost}`, { default_queue_type: 'quorum' })
+    await shows(scene, `vhosts/${vhost}`, { default_queue_type: 'quorum' })
+    await channel.assertQueue('named', { arguments: { 'x-queue-type': 'quorum' } })
+    for (const name of ['named', 'plain']) await channel.assertQueue(name)
+    await channel.assertQueue('brief', { exclusive: true })
+    const types = { brief: 'classic', named: 'quorum', old: 'classic', plain: 'quorum' }
+    for (const [name, type] of Object.entries(types)) {
+      await shows(scene, `queues/${vhost}/${name}?disable_stats=true`, { type })
+    }
+  })
+
   scenario('a script declares, binds, publishes and gets', async (scene) => {
     const name = unique('script')
     await ask(scene, `PUT queues/%2F/${name}`, { durable: true })

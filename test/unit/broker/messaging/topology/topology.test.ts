@@ -123,6 +123,18 @@ describe('a binding', () => {
   })
 })
 
+it('the default queue type of / can be changed, and leaves existing queues alone', async () => {
+  const cluster = new TopologyCluster()
+  const { topology } = cluster.at(1)
+  const typeOf = async (name: string) => (await topology.declareQueue(admin, durable(name))).type
+  await typeOf('old')
+  await topology.putVhost(admin, 'quorum')
+  await topology.putVhost(admin)
+  expect([await typeOf('old'), await typeOf('new')]).toEqual(['classic', 'quorum'])
+  await topology.putVhost(admin, 'classic')
+  expect([await typeOf('last'), cluster.disconnected]).toEqual(['classic', []])
+})
+
 describe('policies', () => {
   it('have one winner, whose limits count where they are below the arguments', async () => {
     const { topology, catalog } = new TopologyCluster().at(1)
