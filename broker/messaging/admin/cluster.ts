@@ -1,13 +1,12 @@
 // The routes about the whole cluster: overview, nodes, feature flags and health checks.
 
+import { rabbitMqVersion as version } from '../version.ts'
 import { Answer, type Call, type Handler, needing, nodeName, type Routes } from './call.ts'
 import { findConnections } from './connections.ts'
 import { apiErrorOf, found } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
 import { sumOf, visibleQueues } from './queues.ts'
 
-/** The release whose behaviour Samsa follows. Tools refuse to start with a low one. */
-const version = '4.2.5'
 export const product = {
   product_name: 'Samsa',
   product_version: version,
@@ -16,13 +15,26 @@ export const product = {
 }
 
 /** NServiceBus takes `stream_queue` as the sign that dead letters are written at least once. */
-const featureFlags = ['implicit_default_bindings', 'quorum_queue', 'stream_queue']
+const featureFlags = {
+  implicit_default_bindings: 'Every queue is bound to the default exchange',
+  quorum_queue: 'Queues of the type quorum',
+  stream_queue: 'Dead letters are written at least once; streams are not supported',
+}
 
 export const clusterRoutes: Routes = {
   'GET overview': overview,
   'GET cluster-name': ({ services }) => ({ name: services.metadata().clusterId }),
   'GET feature-flags': () =>
-    featureFlags.map((name) => ({ name, state: 'enabled', stability: 'required' })),
+    Object.entries(featureFlags).map(([name, desc]) => {
+      return {
+        name,
+        desc,
+        doc_url: '',
+        provided_by: 'samsa',
+        state: 'enabled',
+        stability: 'required',
+      }
+    }),
   'GET nodes': needing('DESCRIBE', nodes),
   'GET nodes/:name': needing('DESCRIBE', (call, name) =>
     found(
@@ -62,8 +74,13 @@ function check(
 }
 
 function nodes({ services }: Call) {
-  return [...services.metadata().brokers.values()].map(({ id, fenced }) => {
-    return { name: nodeName(id), type: 'disc', running: !fenced }
+  return [...services.metadata().brokers.values()].map(({ id, fenced, inControlledShutdown }) => {
+    return {
+      name: nodeName(id),
+      type: 'disc',
+      running: !fenced,
+      being_drained: inControlledShutdown,
+    }
   })
 }
 

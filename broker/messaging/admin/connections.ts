@@ -29,11 +29,8 @@ export const connectionRoutes: Routes = {
       `channel '${name}'`,
     )
   },
-  'GET consumers/:vhost?': async (call) => (await findConnections(call)).flatMap(consumersOf),
-  'GET queues/:vhost/:name/consumers': async (call, queue) => {
-    const all = (await findConnections(call, { queue })).flatMap(consumersOf)
-    return all.filter((consumer) => consumer.queue.name === queue)
-  },
+  'GET consumers/:vhost?': (call) => consumers(call),
+  'GET queues/:vhost/:name/consumers': (call, queue) => consumers(call, { queue }),
 }
 
 export function findConnections({ actor, messaging }: Call, query: ConnectionQuery = {}) {
@@ -90,17 +87,44 @@ function channelsOf(connection: NodeConnection) {
   }))
 }
 
-function consumersOf(connection: NodeConnection): ConsumerInfo[] {
-  const { name, vhost } = connection
-  const details = { ...detailsOf(connection), connection_name: name }
-  return connection.channels.flatMap(({ number, consumers }) =>
-    consumers.map(({ queue, tag, noAck, exclusive, prefetch }) => ({
+async function consumers(call: Call, query: ConnectionQuery = {}): Promise<ConsumerInfo[]> {
+  const { messaging } = call
+  const shown = (await findConnections(call, query))
+    .flatMap(consumersOf)
+    .filter(({ queue }) => queue === (query.queue ?? queue))
+  const queueOf = ({ connection, queue }: Found) => messaging.catalog.queue(connection.vhost, queue)
+  const isSingle = (one: Found) => queueOf(one)?.settings.isSingleActive === true
+  // The active one may be another user's.
+  const all = shown.some(isSingle)
+    ? (await messaging.connections.find(query)).flatMap(consumersOf)
+    : []
+  const activeRanks = new Map<unknown, number>()
+  for (const one of all.filter(isSingle)) {
+    const id = queueOf(one)?.id
+    activeRanks.set(id, Math.min(one.rank ?? Infinity, activeRanks.get(id) ?? Infinity))
+  }
+  return shown.map((one) => {
+    const { connection, number, queue, tag, noAck, exclusive, prefetch, priority } = one
+    const { name, vhost } = connection
+    const details = { ...detailsOf(connection), connection_name: name }
+    return {
       consumer_tag: tag,
       queue: { vhost, name: queue },
+      active: !isSingle(one) || one.rank === activeRanks.get(queueOf(one)?.id),
+      arguments: priority ? { 'x-priority': priority } : {},
+      consumer_timeout: queueOf(one)?.consumerTimeoutMs ?? call.services.config().consumerTimeoutMs,
       ack_required: !noAck,
       exclusive,
       prefetch_count: prefetch,
       channel_details: { ...details, number, name: `${name} (${number})` },
-    })),
+    }
+  })
+}
+
+type Found = ReturnType<typeof consumersOf>[number]
+
+function consumersOf(connection: NodeConnection) {
+  return connection.channels.flatMap((channel) =>
+    channel.consumers.map((consumer) => ({ ...consumer, connection, number: channel.number })),
   )
 }

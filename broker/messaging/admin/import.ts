@@ -44,13 +44,16 @@ function stepsOf(call: Call): Step[] {
 }
 
 const globalKinds = ['vhost', 'user', 'global-parameter']
-/** They only describe the old cluster. */
-const passedOver = [
-  'cluster_name',
-  'cluster_tags',
-  'internal_cluster_id',
-  'imported_definition_hash',
-]
+/** By kind, the names of what only describes the old cluster, or what that has made for itself. */
+const passedOver: Record<string, readonly string[]> = {
+  'global-parameter': [
+    'cluster_name',
+    'cluster_tags',
+    'internal_cluster_id',
+    'imported_definition_hash',
+  ],
+  exchange: ['amq.rabbitmq.log', 'amq.rabbitmq.trace', 'amq.rabbitmq.event'],
+}
 
 /** Throws for a malformed file, before anything is changed. Ends after the first failure. */
 export async function importDefinitions(call: Call, file: Fields, execute: boolean) {
@@ -129,9 +132,7 @@ function stagesOf(call: Call, file: Fields) {
     const distinct = [...new Map(keyed).values()]
     return {
       plan,
-      items: distinct.filter(
-        ({ name }) => kind !== 'global-parameter' || !passedOver.includes(name),
-      ),
+      items: distinct.filter(({ name }) => passedOver[kind]?.includes(name) !== true),
     }
   })
 }

@@ -21,6 +21,7 @@ interface Entry {
   readonly queue: Queue | null
   consumer: Consumer | null
   prefetch: number
+  priority?: number
 }
 
 export type GotDelivery = Delivery & { readonly messageCount: number }
@@ -43,9 +44,9 @@ export class Consumers {
   }
 
   views(): ConsumerView[] {
-    return [...this.#byTag.values()].map(({ subscription, prefetch }) => {
+    return [...this.#byTag.values()].map(({ subscription, prefetch, priority, consumer }) => {
       const { queue, tag, noAck, exclusive } = subscription
-      return { queue, tag, noAck, exclusive, prefetch }
+      return { queue, tag, noAck, exclusive, prefetch, priority, rank: consumer?.rank }
     })
   }
 
@@ -87,6 +88,7 @@ export class Consumers {
         throw new MessagingError('ACCESS_REFUSED', `${described(queue)} in exclusive use`)
       }
       entry.consumer = consumer
+      entry.priority = priority
     } catch (error) {
       this.#remove(entry)
       throw error

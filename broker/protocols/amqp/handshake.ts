@@ -7,6 +7,7 @@ import type { Method, MethodInput } from '@samsa/proto/amqp/methods'
 import { AmqpWriter } from '@samsa/proto/amqp/writer'
 import type { LogInOutcome, PasswordLogIn } from '../../access/security/password/log-in.ts'
 import { MessagingError } from '../../messaging/errors.ts'
+import { rabbitMqVersion } from '../../messaging/version.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { channelNumberMax, heartbeatSeconds } from './limits.ts'
 
@@ -45,7 +46,8 @@ export function startMethod(server: {
       cluster_name: server.clusterId,
       platform: 'Node.js',
       product: 'Samsa',
-      version: server.version,
+      version: rabbitMqVersion,
+      samsa_version: server.version,
     }),
     mechanisms: Buffer.from(`PLAIN AMQPLAIN${server.takesCertificate ? ' EXTERNAL' : ''}`),
     locales: Buffer.from('en_US'),

@@ -78,6 +78,8 @@ export interface ConsumerOptions {
 }
 
 export interface Consumer {
+  /** Among the consumers of its queue, the oldest has the lowest. */
+  readonly rank: number
   /** Nothing is delivered before this call. */
   start(): void
   setPrefetch(prefetch: number): void

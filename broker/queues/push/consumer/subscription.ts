@@ -36,10 +36,10 @@ export interface SubscriptionHost {
 }
 
 export class Subscription implements Consumer, FeedOwner, QueueWatcher {
+  readonly rank: number
   readonly #host: SubscriptionHost
   readonly #queue: QueueClient
   readonly #options: ConsumerOptions
-  readonly #rank: number
   readonly #own = new Prefetch()
   readonly #shared: Prefetch
   readonly #feeds = new Set<Feed>()
@@ -49,7 +49,7 @@ export class Subscription implements Consumer, FeedOwner, QueueWatcher {
     this.#host = host
     this.#queue = queue
     this.#options = options
-    this.#rank = rank
+    this.rank = rank
     this.#shared = options.isAutoAck ? new Prefetch() : host.prefetch
     if (!options.isAutoAck) this.#own.set(options.prefetch)
     queue.watchers.add(this)
@@ -60,7 +60,7 @@ export class Subscription implements Consumer, FeedOwner, QueueWatcher {
     const { priority, isExclusive } = this.#options
     const sharesCredit =
       this.#shared.isLimited || (this.#own.isLimited && this.#queue.partitionCount > 1)
-    return { rank: this.#rank, priority, isExclusive, sharesCredit }
+    return { rank: this.rank, priority, isExclusive, sharesCredit }
   }
 
   get isOverrun(): boolean {

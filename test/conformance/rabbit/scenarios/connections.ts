@@ -26,7 +26,7 @@ export function connections(scenario: Scenario): void {
     expect([channelMax, frameMax, heartbeat]).toEqual([2047, 131_072, 60])
     expect(model.connection.serverProperties).toMatchObject({
       product: expect.any(String),
-      version: expect.stringMatching(/^\d+\.\d+\.\d+/),
+      version: expect.stringMatching(/^4\.\d+\.\d+/),
       cluster_name: expect.any(String),
       capabilities: {
         publisher_confirms: true,

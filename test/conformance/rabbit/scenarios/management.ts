@@ -100,6 +100,21 @@ export function management(scenario: Scenario): void {
     expect(await scene.get(name)).toMatchObject({ properties })
   })
 
+  scenario('rabbitmqadmin lists nodes, flags and consumers', async (scene) => {
+    await shows(scene, 'nodes', listWith({ being_drained: false }))
+    const text = expect.any(String)
+    await shows(scene, 'feature-flags', listWith({ desc: text, doc_url: text, provided_by: text }))
+    const queue = await scene.queue({ arguments: { 'x-single-active-consumer': true } })
+    const first = await consume(scene.consumer, queue, { priority: 3 })
+    const second = await consume(scene.publisher, queue)
+    for (const [{ consumerTag }, fields] of [
+      [first, { active: true, arguments: { 'x-priority': 3 } }],
+      [second, { active: false, arguments: {}, consumer_timeout: 1_800_000 }],
+    ] as const) {
+      await shows(scene, 'consumers/%2F', listWith({ consumer_tag: consumerTag, ...fields }))
+    }
+  })
+
   scenario('an operator closes a connection', async (scene) => {
     const mine = unique('connection')
     const connection = await scene.connect({ clientProperties: { connection_name: mine } })

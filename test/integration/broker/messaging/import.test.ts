@@ -139,3 +139,9 @@ it('asks before it imports users whom no authorizer would limit', async () => {
   expect(await samsaOutput(open.port, importing)).toContain("left out: user 'alice'")
   expect(await samsaOutput(open.port, [...importing, '--unrestricted-users'])).toMatch(/^user +3 /m)
 })
+
+it("passes over RabbitMQ's own exchanges", async () => {
+  const exchanges = ['amq.rabbitmq.log', 'own'].map((name) => ({ name, vhost: '/', type: 'topic' }))
+  expect((await admin('POST definitions', { exchanges })).status).toBe(204)
+  expect((await admin('GET exchanges/%2F/own')).status).toBe(200)
+})
