@@ -1,6 +1,7 @@
 // The packets that clients send, decoded. Older versions appear as 5.0 would express them.
 
 import type { Message, Subscription, Version, Will } from './message.ts'
+import type { MqttError } from './reasons.ts'
 
 /** The high four bits of a packet's first byte. */
 export const packetTypes = {
@@ -47,6 +48,8 @@ export interface Publish extends Message {
   readonly alias: number
   /** Of the packet after its fixed header. */
   readonly bytes: number
+  /** Set if the payload was not read, because the packet is too large. */
+  readonly refusal?: MqttError
 }
 
 export interface Ack {

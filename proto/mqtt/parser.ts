@@ -4,7 +4,7 @@
 import { readConnect, readPacket, readProtocol } from './decode.ts'
 import { FieldReader, malformed, noBytes, protocolError, variableBytes } from './fields.ts'
 import type { Version } from './message.ts'
-import { type Packet, packetTypes } from './packets.ts'
+import { type Packet, type Publish, packetTypes } from './packets.ts'
 import { MqttError, reasons } from './reasons.ts'
 
 export class PacketParser {
@@ -16,6 +16,8 @@ export class PacketParser {
   #store = noBytes
   #start = 0
   #end = 0
+  /** The rest of a PUBLISH that is too large. */
+  #skippedBytes = 0
 
   /** Bytes that have been added, and not yet returned as packets. */
   get pendingBytes(): number {
@@ -23,7 +25,10 @@ export class PacketParser {
   }
 
   /** The bytes must not change afterwards. */
-  add(bytes: Buffer): void {
+  add(given: Buffer): void {
+    const bytes = this.#skippedBytes === 0 ? given : given.subarray(this.#skippedBytes)
+    this.#skippedBytes -= given.length - bytes.length
+    if (bytes.length === 0) return
     if (this.pendingBytes === 0) return this.#use(bytes, bytes.length)
     if (this.#end + bytes.length > this.#store.length) {
       this.#move(2 * this.pendingBytes + bytes.length)
@@ -38,14 +43,9 @@ export class PacketParser {
     if (this.version === null && first !== packetTypes.connect << 4) {
       throw protocolError('the first packet must be CONNECT')
     }
-    const reader = this.#takeBody(packetBytesMax)
-    if (reader === null) {
-      // The start of a packet must not keep a large one before it in memory.
-      if (this.#start > 0) this.#move(this.pendingBytes)
-      return null
-    }
-    const packet = this.#decode(reader, first)
-    if (reader.remaining > 0) throw malformed(`${packet.type} is longer than its fields`)
+    const packet = this.#take(first, packetBytesMax)
+    // The start of a packet must not keep a large one before it in memory.
+    if (packet === null && this.#start > 0) this.#move(this.pendingBytes)
     return packet
   }
 
@@ -56,7 +56,7 @@ export class PacketParser {
     return readConnect(reader, protocol)
   }
 
-  #takeBody(packetBytesMax: number): FieldReader | null {
+  #take(first: number, packetBytesMax: number): Packet | null {
     const store = this.#store
     let at = this.#start + 1
     let length = 0
@@ -72,13 +72,36 @@ export class PacketParser {
     const end = at + length
     if (end - this.#start > packetBytesMax) {
       const fix = this.version === null ? '' : ": raise the Kafka topic's max.message.bytes"
-      throw new MqttError(reasons.packetTooLarge, `a packet may have ${packetBytesMax} bytes${fix}`)
+      const text = `a packet may have ${packetBytesMax} bytes${fix}`
+      const refusal = new MqttError(reasons.packetTooLarge, text)
+      // Only clients of 5.0 are told the limit.
+      if (this.version === 5 || first >> 4 !== packetTypes.publish) throw refusal
+      return this.#skipPublish(first, { at, end }, refusal)
     }
     if (end > this.#end) return null
+    this.#passTo(end)
+    const reader = new FieldReader(store, at, end)
+    const packet = this.#decode(reader, first)
+    if (reader.remaining > 0) throw malformed(`${packet.type} is longer than its fields`)
+    return packet
+  }
+
+  /** Reads only the name and the packet id. */
+  #skipPublish(first: number, { at, end }: { at: number; end: number }, refusal: MqttError) {
+    const store = this.#store
+    if (at + 2 > this.#end) return null
+    const headEnd = Math.min(end, at + 2 + store.readUInt16BE(at) + (first & 0x06 ? 2 : 0))
+    if (headEnd > this.#end) return null
+    this.#skippedBytes = Math.max(0, end - this.#end)
+    this.#passTo(Math.min(end, this.#end))
+    const head = this.#decode(new FieldReader(store, at, headEnd), first) as Publish
+    return { ...head, bytes: end - at, refusal }
+  }
+
+  #passTo(end: number): void {
     this.lastBytes = end - this.#start
     if (end === this.#end) this.#use(noBytes, 0)
     else this.#start = end
-    return new FieldReader(store, at, end)
   }
 
   #move(storeBytes: number): void {

@@ -46,7 +46,7 @@ interface Lane {
 }
 
 const tooLarge = new MqttError(
-  reasons.quotaExceeded,
+  reasons.packetTooLarge,
   'The message is too large for QoS 2 in a persistent session: use QoS 1, or raise segment.bytes ' +
     `of the Kafka topic ${mqttSessionsTopic}.`,
 )

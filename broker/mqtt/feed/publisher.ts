@@ -119,7 +119,7 @@ export class Publisher implements Publishing {
     const { maxMessageBytes } = topicConfig(source.topic)
     if (batchHeaderBytes + recordBytes(record) <= maxMessageBytes) return source
     const fix = `raise max.message.bytes (${maxMessageBytes}) of the Kafka topic ${source.topic}`
-    return new MqttError(reasons.quotaExceeded, `The message is too large: ${fix}.`)
+    return new MqttError(reasons.packetTooLarge, `The message is too large: ${fix}.`)
   }
 
   #refuseMissing(topic: string): MqttError {

@@ -30,5 +30,7 @@ export interface NodeContext extends MqttOptions {
   readonly totals: Totals
   /** Counts and logs it: before 5.0 a client is told nothing. */
   onEnded(error: MqttError, client: object): void
+  /** The same for a refused message whose client stays connected. */
+  onDropped(error: MqttError, message: object): void
   outgoing(message: Message): Outgoing
 }

@@ -4,7 +4,7 @@ import { reasons } from '@samsa/proto/mqtt/reasons'
 import { Counter, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 
 export interface Totals {
-  readonly messages: Record<'published' | 'refused' | 'delivered' | 'too_large', number>
+  readonly messages: Record<'published' | 'refused' | 'dropped' | 'delivered' | 'too_large', number>
   /** By `reasonName`. */
   readonly closes: Record<string, number>
 }
@@ -15,7 +15,7 @@ export function reasonName(reason: number): string {
 }
 
 export function registerMqttMetrics(registry: MetricsRegistry, connections: () => number): Totals {
-  const totals = { messages: { published: 0, refused: 0, delivered: 0, too_large: 0 }, closes: {} }
+  const totals = { messages: { published: 0, refused: 0, dropped: 0, delivered: 0, too_large: 0 }, closes: {} }
   const counter = (name: string, help: string, label: string, counts: Record<string, number>) => {
     const made: InstanceType<typeof Counter> = new Counter({
       name,
@@ -31,7 +31,8 @@ export function registerMqttMetrics(registry: MetricsRegistry, connections: () =
   gaugesIn(registry)('samsa_mqtt_connections', 'Connected clients of MQTT.', connections)
   counter(
     'samsa_mqtt_messages_total',
-    'Messages that were published (of those: refused), delivered, or too large for a subscriber.',
+    'Messages that were published (of those: refused; of those: dropped without telling the ' +
+      'client), delivered, or too large for a subscriber.',
     'event',
     totals.messages,
   )

@@ -109,15 +109,13 @@ export class Requests {
     const { actor } = this.client
     const { qos, packetId } = publish
     const bytes = publish.bytes + actor.clientId.length
-    const entry = this.#enqueue(bytes)
+    const entry = this.#enqueue(publish.refusal ? 0 : bytes)
     const onDone = (error: MqttError | null) => {
-      if (error !== null) totals.messages.refused++
-      const type = qos === 1 ? 'puback' : 'pubrec'
-      this.#answer(entry, qos === 0 ? error : this.#ackOf(type, packetId, error))
+      this.#answer(entry, error === null ? this.#ackOf(publish) : this.#refuse(publish, error))
     }
     totals.messages.published++
     this.#host.flow.charge('produceBytes', bytes)
-    const refusal = writeRefusal(this.#node, actor, publish.name)
+    const refusal = writeRefusal(this.#node, actor, publish.name) ?? publish.refusal ?? null
     if (refusal !== null) return onDone(refusal)
     if (qos < 2) return mqtt.publisher.publish(publish, actor.clientId, onDone)
     this.session.publishOnce(packetId, publish, ([reason = reasons.unspecifiedError], text) => {
@@ -125,15 +123,27 @@ export class Requests {
     })
   }
 
+  #ackOf({ qos, packetId }: Publish, reason: number = reasons.success, text?: string): Answer {
+    if (qos === 0) return null
+    return encodeAck(this.client, { type: qos === 1 ? 'puback' : 'pubrec', packetId, reason }, text)
+  }
+
   /**
-   * A refusal that the acknowledgement cannot express ends the connection. So does an unknown
-   * outcome: only then does the client send the message again.
+   * An unknown outcome ends the connection: only then does the client send the message again.
+   * Before 5.0 an acknowledgement cannot refuse. As in Mosquitto, a denied or oversized message is
+   * then acknowledged and dropped, or its client would repeat it and never get further.
    */
-  #ackOf(type: Ack['type'], packetId: number, error: MqttError | null): Answer {
-    const reason = error?.reason ?? reasons.success
-    const isFinal = reason !== reasons.unspecifiedError && publishReasons.includes(reason)
-    if (error !== null && (this.client.version < 5 || !isFinal)) return error
-    return encodeAck(this.client, { type, packetId, reason }, error?.message)
+  #refuse(publish: Publish, error: MqttError): Answer {
+    const { actor, version } = this.client
+    const isTooLarge = error.reason === reasons.packetTooLarge
+    const reason = isTooLarge ? reasons.quotaExceeded : error.reason
+    this.#node.totals.messages.refused++
+    if (reason === reasons.unspecifiedError || !publishReasons.includes(reason)) return error
+    if (version === 5 && publish.qos > 0) return this.#ackOf(publish, reason, error.message)
+    if (publish.qos > 0 && !isTooLarge && reason !== reasons.notAuthorized) return error
+    const name = publish.name.slice(0, 1000)
+    this.#node.onDropped(error, { remoteHost: actor.host, clientId: actor.clientId, name })
+    return this.#ackOf(publish)
   }
 
   #release({ packetId }: Ack): void {

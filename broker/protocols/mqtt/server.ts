@@ -28,8 +28,8 @@ export class MqttServer implements ProtocolServer {
   readonly #connections = new Set<MqttConnection>()
   /** Its subscribers get a message one after the other, so the last one is cache enough. */
   #outgoing: Outgoing | null = null
-  /** By reason. */
-  readonly #logged = new Map<number, { minute: number; count: number }>()
+  /** By event and reason. */
+  readonly #logged = new Map<string, { minute: number; count: number }>()
   #timer: { cancel(): void } | null = null
 
   constructor(options: MqttOptions) {
@@ -46,6 +46,7 @@ export class MqttServer implements ProtocolServer {
       young: memory.limitBytes === null ? null : new YoungMemory(),
       totals: registerMqttMetrics(options.mqtt.registry, connected),
       onEnded: (error, client) => this.#onEnded(error, client),
+      onDropped: (error, message) => this.#onDropped(error, message),
       outgoing: (message) => this.#outgoingOf(message),
     }
     const protocols = ['mqtt', 'mqttv3.1']
@@ -80,16 +81,28 @@ export class MqttServer implements ProtocolServer {
   }
 
   #onEnded({ reason, message }: MqttError, client: object): void {
-    const { events, services, totals } = this.#node
+    const { events, totals } = this.#node
     const name = reasonName(reason)
     totals.closes[name] = (totals.closes[name] ?? 0) + 1
-    const minute = Math.floor(services.clock.monotonicMs() / 60_000)
-    const before = this.#logged.get(reason)
-    const count = before?.minute === minute ? before.count + 1 : 1
-    this.#logged.set(reason, { minute, count })
-    const isNews = count <= loggedPerMinuteMax && reason !== reasons.serverShuttingDown
+    const isNews = this.#isNews(`ended ${reason}`) && reason !== reasons.serverShuttingDown
     const fields = { ...client, reason: message.slice(0, 1000) }
     events[isNews ? 'info' : 'debug'](fields, 'an MQTT client was refused or disconnected')
+  }
+
+  #onDropped({ reason, message }: MqttError, dropped: object): void {
+    const { events, totals } = this.#node
+    totals.messages.dropped++
+    const level = this.#isNews(`dropped ${reason}`) ? 'warn' : 'debug'
+    const fields = { ...dropped, reason: message.slice(0, 1000) }
+    events[level](fields, 'an MQTT message was dropped, and its client cannot be told')
+  }
+
+  #isNews(kind: string): boolean {
+    const minute = Math.floor(this.#node.services.clock.monotonicMs() / 60_000)
+    const before = this.#logged.get(kind)
+    const count = before?.minute === minute ? before.count + 1 : 1
+    this.#logged.set(kind, { minute, count })
+    return count <= loggedPerMinuteMax
   }
 
   #outgoingOf(message: Message): Outgoing {

@@ -73,12 +73,15 @@ export function refusals(scenario: Scenario): void {
   )
 
   scenario(
-    'closes after a denied PUBLISH',
-    { 4: '3.3.5-2', mosquitto: 'acknowledges and drops it' },
+    'drops a denied PUBLISH of which it cannot tell, and keeps the connection',
+    { 3: '', 4: '3.3.5-2', 5: '' },
     async (scene) => {
-      const client = await scene.connect()
-      client.send(client.message(deniedName, 'a'))
-      expect(await client.closed()).toEqual([])
+      const client = await scene.subscriber()
+      for (const qos of scene.version === 5 ? ([0] as const) : ([0, 1, 2] as const)) {
+        await client.publish(deniedName, 'a', { qos })
+      }
+      await client.publish('~', 'b')
+      await scene.receives(client, ['b'])
     },
   )
 
@@ -116,6 +119,20 @@ export function refusals(scenario: Scenario): void {
       const payload = Buffer.alloc(Number(client.connack.properties?.maximumPacketSize))
       client.send(client.encode(client.message('~', payload)).subarray(0, 100))
       await scene.isDisconnected(client, 0x95)
+    },
+  )
+
+  scenario(
+    'drops a message beyond the size that it cannot announce, and keeps the connection',
+    { 4: '', mosquitto: 'has no limit by default' },
+    async (scene) => {
+      const { connack } = await scene.connect({ protocolVersion: 5 })
+      const bytesMax = Number(connack.properties?.maximumPacketSize)
+      const client = await scene.subscriber()
+      // The first is too large only as a record.
+      for (const bytes of [bytesMax - 50, bytesMax]) await client.publish('~', Buffer.alloc(bytes))
+      await client.publish('~', 'b')
+      await scene.receives(client, ['b'])
     },
   )
 

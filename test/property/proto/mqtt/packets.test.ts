@@ -129,6 +129,22 @@ it.each([
   expect(() => parse(input)).toThrow(expect.objectContaining({ reason }))
 })
 
+it('skips the payload of an oversized PUBLISH before 5.0, however it is split', () => {
+  const property = fc.property(qos, fc.integer({ min: 1, max: 17 }), (level, power) => {
+    const head = { cmd: 'publish', qos: level, messageId: 7, dup: false, retain: false } as const
+    const input = Buffer.concat([
+      generate({ cmd: 'connect', clientId: 'c' }),
+      generate({ ...head, topic: 'large', payload: Buffer.alloc(1e5) }),
+      generate({ ...head, topic: 'small', payload: 'a' }),
+    ])
+    expect(parse(input, 2 ** power + 1).slice(1)).toMatchObject([
+      { name: 'large', packetId: level === 0 ? 0 : 7, refusal: { reason: 0x95 } },
+      { name: 'small', payload: Buffer.from('a') },
+    ])
+  })
+  fc.assert(property, { numRuns: 30 })
+})
+
 it('checks and matches filters level by level', () => {
   const of = (...levels: string[]) =>
     fc.array(fc.constantFrom('', 'a', 'ab', '$a', ...levels), { minLength: 1, maxLength: 3 })

@@ -36,11 +36,11 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     onRoom: vi.fn(),
     close: vi.fn(),
   }
-  const info = vi.fn()
+  const [info, warn] = [vi.fn(), vi.fn()]
   const ready = vi.fn(() => Promise.resolve())
   const quotas = { enforced: false, spend: () => 1000, leave() {} }
   const server = new MqttServer({
-    events: { info, debug() {}, error: ({ error }: { error: Error }) => expect.fail(error.stack) },
+    events: { info, warn, debug() {}, error: ({ error }: { error: Error }) => expect.fail(error.stack) },
     services: {
       clock: time,
       timers: time,
@@ -106,7 +106,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     appends[index]?.(error)
     return turns(2)
   }
-  return { ready, info, time, server, session, quotas, appends, settle, connect }
+  return { ready, info, warn, time, server, session, quotas, appends, settle, connect }
 }
 
 function publish(qos: 0 | 1 | 2, messageId = 1, bytes = 1): Packet {
@@ -132,7 +132,10 @@ it('acknowledges in the order of the publishes, and only what is stored', async 
 it.each([
   [5, reasons.quotaExceeded, ['puback', 'puback']],
   [5, reasons.unspecifiedError, ['disconnect']],
+  [5, reasons.packetTooLarge, ['puback', 'puback']],
   [4, reasons.quotaExceeded, []],
+  [4, reasons.topicNameInvalid, []],
+  [4, reasons.packetTooLarge, ['puback', 'puback']],
 ] as const)('version %i answers the failure %i by %j', async (protocolVersion, reason, answers) => {
   const { connect, settle } = setUp()
   const { send, take, stream } = await connect({ protocolVersion })
@@ -315,7 +318,7 @@ it('acknowledges what is under way before the node stops, and starts nothing mor
 })
 
 it("sends Mosquitto's bridges no echo, and lets them write only their state to $SYS", async () => {
-  const { connect, session, appends, settle } = setUp()
+  const { connect, session, appends, settle, warn } = setUp()
   const { send, stream } = await connect({ protocolVersion: 4, bridgeMode: true })
   await send({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: '#', qos: 0 }] })
   const [asked, onAnswer] = session.subscribe.mock.lastCall ?? []
@@ -324,7 +327,8 @@ it("sends Mosquitto's bridges no echo, and lets them write only their state to $
   const names = ['$SYS/broker/connection/c/state', '$SYS/broker/uptime']
   await send(...names.map((topic) => ({ ...publish(0), topic })))
   await settle(0)
-  expect([appends.length, stream.writableEnded]).toEqual([1, true])
+  expect([appends.length, stream.writableEnded]).toEqual([1, false])
+  expect(warn.mock.calls).toMatchObject([[{ clientId: 'c', name: names[1] }, expect.any(String)]])
 })
 
 it('logs why it closes clients, ten times a minute', async () => {
