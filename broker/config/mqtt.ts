@@ -19,6 +19,10 @@ const ofMessages = { ...ofAll, 'cleanup.policy': 'delete' }
 /** Small segments are compacted early, and so loaded quickly. They also limit a batch. */
 const ofState = { ...ofAll, 'cleanup.policy': 'compact', 'segment.bytes': 32 * 1024 * 1024 }
 
+const kafkasMessageBytesMax = 1_048_588
+/** Gateways send lists of their devices, and pictures. Mosquitto takes any size. */
+const messageBytesMax = 16 * 1024 * 1024
+
 /** A consumer may ask for `mqtt` before the first device connects. */
 export function isOfMqtt(name: string, config: BrokerConfig): boolean {
   if (name !== mqttTopic) return mqttTopics.includes(name)
@@ -28,8 +32,10 @@ export function isOfMqtt(name: string, config: BrokerConfig): boolean {
 export function newMqttTopic(name: string, config: BrokerConfig, image: MetadataImage): NewTopic {
   const wanted = Math.max(queueReplicas, config.defaultReplicationFactor)
   const replicationFactor = firstCopies(wanted, image)
+  const hasKafkasLimit = config.messageMaxBytes === kafkasMessageBytesMax
   const configs = {
     ...(name === mqttTopic ? ofMessages : ofState),
+    ...(name === mqttTopic && hasKafkasLimit && { 'max.message.bytes': messageBytesMax }),
     // As for queues, an acknowledgement means two replicas, or with only one its disk.
     'min.insync.replicas': Math.max(2, config.minInsyncReplicas),
     ...(replicationFactor === 1 && { 'flush.messages': 1 }),

@@ -40,6 +40,12 @@ export function retained(scenario: Scenario): void {
     },
   )
 
+  scenario('retains a message of several megabytes', { 4: '' }, async (scene) => {
+    await scene.publish('~', Buffer.alloc(3_000_000), { retain })
+    expect((await (await scene.subscriber()).hold()).payload).toHaveLength(3_000_000)
+    await scene.publish('~', '', { retain })
+  })
+
   scenario('keeps the flag with Retain As Published', { 5: '3.3.1-13' }, async (scene) => {
     const client = await scene.subscriber('~', { rap: true })
     const flags = [{ retain }, { retain: false }]

@@ -47,3 +47,11 @@ it('adds replicas to the topic mqtt only if that asks for several in sync', () =
   for (const { name, value } of newMqttTopic('mqtt', config, image).configs) own.set(name, value)
   expect(grown()).toContain('mqtt')
 })
+
+it('lets the topic mqtt take large messages, unless the brokers have a limit of their own', () => {
+  const limitOf = (...overrides: string[]) =>
+    newMqttTopic('mqtt', load(...overrides), { brokers: new Map() } as unknown as MetadataImage)
+      .configs.filter(({ name }) => name === 'max.message.bytes')
+      .map(({ value }) => value)
+  expect([limitOf(), limitOf('message.max.bytes=5000')]).toEqual([['16777216'], []])
+})
