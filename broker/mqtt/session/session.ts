@@ -271,12 +271,10 @@ export class Session {
     }
     const { messages, next } = this.#retained
     for (let first = messages[0]; first !== undefined; first = messages[0]) {
-      const terms = this.#termsOf(first, [subscription])
+      // As in Mosquitto, No Local does not apply: a restarted bridge needs its own state back.
+      const terms = { ...termsOf(first, [subscription]), retain: true }
       const message = unexpired(first, this.#host.nowMs())
-      const isSkipped = terms === null || message === null
-      if (!isSkipped && !this.#dispatch(message, { ...terms, retain: true }, cursor.positions)) {
-        return false
-      }
+      if (message !== null && !this.#dispatch(message, terms, cursor.positions)) return false
       cursor.after = first.name
       messages.shift()
     }
