@@ -1,5 +1,6 @@
 // The server of MQTT, on TCP and in WebSockets. Owns the connections, their budgets and timer.
 
+import type { IncomingHttpHeaders } from 'node:http'
 import type { Socket } from 'node:net'
 import type { Message } from '@samsa/proto/mqtt/message'
 import { Outgoing } from '@samsa/proto/mqtt/outgoing'
@@ -59,7 +60,7 @@ export class MqttServer implements ProtocolServer {
     this.#acceptor.accept(socket, {
       refusal: (headers) => {
         const isLocal = isLocalOrigin(headers.origin) && services.passwordLogIn.isLocal(peer)
-        return isLocal ? null : pageRefusal(services, headers, peer)
+        return isLocal || isLibrary(headers) ? null : pageRefusal(services, headers, peer)
       },
       onOpen: (stream) => {
         const connection = new MqttConnection(stream, peer, this.#node)
@@ -122,4 +123,10 @@ export class MqttServer implements ProtocolServer {
       else connection.tick(isShort)
     }
   }
+}
+
+/** Paho names the server as its origin. So can a page, but it cannot leave out User-Agent. */
+function isLibrary({ origin = '', host, 'user-agent': agent }: IncomingHttpHeaders): boolean {
+  const named = URL.parse(origin)?.hostname
+  return agent === undefined && named !== undefined && named === URL.parse(`ws://${host}`)?.hostname
 }

@@ -103,3 +103,15 @@ it('admits pages from localhost only, and no text frames', async () => {
   page.send('\x10\x0c\0\x04MQTT\x04\x02\0\0\0\0')
   await once(page, 'close')
 })
+
+it('admits a client that names the server as its origin, unless it is a browser', async () => {
+  const visit = (more = {}) =>
+    new WebSocket(`ws://127.0.0.1:${node.portOf('MQTT')}`, 'mqtt', {
+      origin: 'http://broker.example:1883',
+      headers: { host: 'broker.example:1883', ...more },
+    })
+  await expect(once(visit({ 'user-agent': 'Mozilla/5.0' }), 'open')).rejects.toThrow('403')
+  const library = visit()
+  await once(library, 'open')
+  library.terminate()
+})
