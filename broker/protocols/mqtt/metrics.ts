@@ -15,7 +15,10 @@ export function reasonName(reason: number): string {
 }
 
 export function registerMqttMetrics(registry: MetricsRegistry, connections: () => number): Totals {
-  const totals = { messages: { published: 0, refused: 0, dropped: 0, delivered: 0, too_large: 0 }, closes: {} }
+  const totals = {
+    messages: { published: 0, refused: 0, dropped: 0, delivered: 0, too_large: 0 },
+    closes: {},
+  }
   const counter = (name: string, help: string, label: string, counts: Record<string, number>) => {
     const made: InstanceType<typeof Counter> = new Counter({
       name,

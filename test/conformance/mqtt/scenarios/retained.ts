@@ -46,12 +46,16 @@ export function retained(scenario: Scenario): void {
     await scene.publish('~', '', { retain })
   })
 
-  scenario('sends a client its own retained message in spite of No Local', { 5: '' }, async (scene) => {
-    const client = await scene.connect()
-    await client.publish('~', 'a', { retain })
-    await client.subscribe('~', { nl: true })
-    await scene.receives(client, [{ payload: 'a', retain }])
-  })
+  scenario(
+    'sends a client its own retained message in spite of No Local',
+    { 5: '' },
+    async (scene) => {
+      const client = await scene.connect()
+      await client.publish('~', 'a', { retain })
+      await client.subscribe('~', { nl: true })
+      await scene.receives(client, [{ payload: 'a', retain }])
+    },
+  )
 
   scenario('keeps the flag with Retain As Published', { 5: '3.3.1-13' }, async (scene) => {
     const client = await scene.subscriber('~', { rap: true })

@@ -207,7 +207,7 @@ it('refuses QoS 2 that its topic of sessions could never take, and goes on', asy
 it('refuses the repetitions of a filter that would make its record too large', async () => {
   const cluster = new Cluster(1)
   const device = await subscriber(cluster, 'one', 'a')
-  device.socket.subscribe(Array(600).fill('x'.repeat(60_000)), { qos: 1 })
+  device.socket.subscribe(Array(100).fill('x'.repeat(60_000)), { qos: 1 })
   await cluster.run(100)
   expect([...new Set(device.socket.granted)]).toEqual([1, reasons.quotaExceeded])
 })

@@ -40,7 +40,12 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
   const ready = vi.fn(() => Promise.resolve())
   const quotas = { enforced: false, spend: () => 1000, leave() {} }
   const server = new MqttServer({
-    events: { info, warn, debug() {}, error: ({ error }: { error: Error }) => expect.fail(error.stack) },
+    events: {
+      info,
+      warn,
+      debug() {},
+      error: ({ error }: { error: Error }) => expect.fail(error.stack),
+    },
     services: {
       clock: time,
       timers: time,
