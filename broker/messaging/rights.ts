@@ -23,6 +23,9 @@ export type Guarded = Named & Partial<Pick<Queue, 'topic' | 'isAdopted'>>
 type Need = readonly [Operation, ResourceType, name: string]
 type Audited = Omit<Actor, 'vhost'>
 
+/** Has only what allow.everyone.if.no.acl.found gives. */
+const nobody: Caller = { principal: '', host: '' }
+
 const operations = {
   describe: 'DESCRIBE',
   create: 'CREATE',
@@ -60,8 +63,19 @@ export class Rights {
     return needsOf(access, what).every((need) => authorizer.allows(caller, ...need))
   }
 
+  /** Whether the actor may do anything at all in its vhost. */
+  hasAny(actor: Actor): boolean {
+    return this.#options.authorizer()?.allowsSomething(actor, vhostPrefix(actor.vhost)) ?? true
+  }
+
   mayOnCluster(caller: Caller, operation: Operation): boolean {
     return this.#options.authorizer()?.allows(caller, operation, 'CLUSTER', clusterResource) ?? true
+  }
+
+  /** Whether an ACL or `super.users` lets it change ACLs, or there are none. */
+  isAdministrator(caller: Caller): boolean {
+    if (this.#options.authorizer() === null) return true
+    return this.mayOnCluster(caller, 'ALTER') && !this.mayOnCluster(nobody, 'ALTER')
   }
 
   /** `api` names the request for the audit log. */
@@ -92,8 +106,7 @@ export class Rights {
     const all: Need = ['WRITE', 'TOPIC', vhostPrefix(vhost) + wildcard]
     if (!this.#decide(actor, all, api)) throw refusal(actor, 'forwarding to any queue', all)
     // So much must not follow from allow.everyone.if.no.acl.found, nor override a denial.
-    if (authorizer.allows({ principal: '', host: '' }, ...all))
-      this.checkOnCluster(actor, 'ALTER', api)
+    if (authorizer.allows(nobody, ...all)) this.checkOnCluster(actor, 'ALTER', api)
     const denied = catalog
       .queues(vhost)
       .find((queue) => !queue.isReadOnly && !this.may(actor, 'write', queue))
@@ -120,6 +133,13 @@ export class Rights {
     }
     return isAllowed
   }
+}
+
+/** Closes the connection. */
+export function withoutRights({ principal, vhost }: Actor, what: string): MessagingError {
+  const user = principal.replace(/^User:/, '')
+  const why = `${what} refused for user '${user}': it needs an ACL in vhost '${vhost}'`
+  return new MessagingError('NOT_ALLOWED', why)
 }
 
 function refusal({ principal }: Caller, access: string, [operation, type, name]: Need) {

@@ -6,19 +6,21 @@ import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { Admin, type AdminOptions } from './admin/admin.ts'
 import type { Publishing } from './feed/terms.ts'
 import { MqttLog, type MqttLogOptions } from './log.ts'
+import { Owners, type OwnersServices } from './owners.ts'
 import { Rights, type RightsServices } from './rights.ts'
 import { Sessions, type SessionsOptions } from './sessions.ts'
 
-type OfParts = MqttLogOptions & RightsServices & SessionsOptions & AdminOptions
+type OfParts = MqttLogOptions & RightsServices & OwnersServices & SessionsOptions & AdminOptions
 
 export interface MqttOptions
-  extends Omit<OfParts, 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
+  extends Omit<OfParts, 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
   readonly sessionsWriter: PartitionWriter
   readonly retainedWriter: PartitionWriter
 }
 
 export class Mqtt {
   readonly rights: Rights
+  readonly owners: Owners
   readonly publisher: Publishing
   readonly sessions: Sessions
   readonly admin: Admin
@@ -28,11 +30,12 @@ export class Mqtt {
   constructor(options: MqttOptions) {
     this.registry = options.registry
     this.rights = new Rights(options)
+    this.owners = new Owners(options)
     this.#log = new MqttLog({ ...options, writer: options.retainedWriter })
     const { feed, publisher } = this.#log
     const shared = { ...options, rights: this.rights, feed, publisher }
     this.publisher = publisher
-    this.sessions = new Sessions({ ...shared, writer: options.sessionsWriter })
+    this.sessions = new Sessions({ ...shared, owners: this.owners, writer: options.sessionsWriter })
     this.admin = new Admin({ ...shared, sessions: this.sessions })
     this.sessions.onMetadata()
   }

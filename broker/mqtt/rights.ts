@@ -26,6 +26,8 @@ import { plainAddress } from '../runtime/address.ts'
 export interface Actor extends Caller {
   readonly listener: string
   readonly clientId: string
+  /** Its password is in the metadata, so its removal can be seen. Sessions of 0.3.0 lack this. */
+  readonly isStoredUser?: boolean
 }
 
 export interface RightsServices {

@@ -7,8 +7,8 @@ import { sessionPartitions } from '../config/mqtt.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
 import { assert } from '../runtime/assert.ts'
 import { BrokerError } from '../runtime/errors.ts'
-import { MemoryBudget } from '../runtime/memory-budget.ts'
 import { Counter, gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
+import { MemoryShares } from '../runtime/user-shares.ts'
 import type { Entry } from './coordinator/entry.ts'
 import { Shard, type ShardOptions } from './coordinator/shard.ts'
 import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
@@ -42,14 +42,14 @@ export class Sessions {
   readonly #links: { linkTo(nodeId: number): SessionLink }
   readonly #shardClients: readonly ShardClient[]
   readonly #shards = new Map<number, Shard>()
-  readonly #memory: MemoryBudget
+  readonly #memory: MemoryShares
   #isClosed = false
 
   constructor(options: SessionsOptions) {
     const { gateway, publisher, incarnationId, bytesMax, clock, timers, events } = options
-    this.#memory = new MemoryBudget({
+    this.#memory = new MemoryShares({
       bytesMax,
-      count: () => this.#bytes(),
+      count: (add) => this.#count(add),
       onFull: (shortage) =>
         events.warn(
           shortage,
@@ -59,7 +59,7 @@ export class Sessions {
     const lost = this.#registerMetrics(options.registry)
     this.#options = {
       ...options,
-      admit: (bytes) => this.#memory.admit(bytes, { monotonicMs: clock.monotonicMs() }),
+      admit: (user, bytes) => this.#memory.admit(user, bytes, { monotonicMs: clock.monotonicMs() }),
       onLost: (count) => lost.inc(count),
       endElsewhere: (call) => this.#end(call),
     }
@@ -113,7 +113,7 @@ export class Sessions {
     const shard = new Shard(this.#options, led)
     this.#shards.set(led.partition, shard)
     shard.load().then(
-      () => this.#memory.onLoaded(),
+      () => this.#memory.budget.onLoaded(),
       (error: unknown) =>
         this.#options.events.error({ ...led, error }, 'stored MQTT sessions cannot be read'),
     )
@@ -176,12 +176,17 @@ export class Sessions {
     return [...this.#shards.values()].filter(({ isServing }) => !isServing).length
   }
 
+  #count(add: (user: string, bytes: number) => void): void {
+    for (const { actor, session } of this.#host.local) add(actor.principal, session?.bytes ?? 0)
+    for (const { members, bytes } of this.#entries())
+      add(members[0]?.state.actor.principal ?? '', bytes)
+    for (const { outbox } of this.#shards.values()) add('', outbox.bytes)
+  }
+
   #bytes(): number {
-    let bytes = 0
-    for (const { session } of this.#host.local) bytes += session?.bytes ?? 0
-    for (const entry of this.#entries()) bytes += entry.bytes
-    for (const { outbox } of this.#shards.values()) bytes += outbox.bytes
-    return bytes
+    let total = 0
+    this.#count((_, bytes) => (total += bytes))
+    return total
   }
 
   /** Returns the counter of lost records. */
@@ -201,7 +206,7 @@ export class Sessions {
     gauge(
       'samsa_mqtt_session_memory_limit_bytes',
       'Memory above which new sessions and subscriptions are refused.',
-      () => this.#memory.bytesMax,
+      () => this.#memory.budget.bytesMax,
     )
     return new Counter({
       name: 'samsa_mqtt_records_missed_total',

@@ -1,11 +1,14 @@
 // Bounds the memory of large messages that have arrived in part. When the budget is spent, only the
-// connection that began first is read. So some message always completes, and an announced size
-// reserves nothing.
+// connection that began first is read, and those of users who are within their share. So some
+// message always completes, and an announced size reserves nothing.
 
 import type { Timers } from '../runtime/clock.ts'
+import { UserShares } from '../runtime/user-shares.ts'
 import { arrivalMaxMs } from './limits.ts'
 
 export interface Sender {
+  /** Must not change while it holds bytes. */
+  readonly principal: string
   /** `mustWait` may have changed. */
   update(): void
   /** Must end the connection, and set its bytes to 0. */
@@ -25,18 +28,20 @@ export class Arrivals {
   readonly #limits: ArrivalLimits
   readonly #timers: Timers
   readonly #held = new Map<Sender, number>()
-  #bytes = 0
-  /** The only one that is read, while the budget is spent. */
+  readonly #shares: UserShares
+  /** The one that is read in any case, while the budget is spent. */
   #first: Sender | undefined
   #deadline: { cancel(): void } | undefined
 
   constructor(limits: ArrivalLimits, timers: Timers) {
     this.#limits = limits
     this.#timers = timers
+    this.#shares = new UserShares(limits.bytesMax)
   }
 
   mustWait(sender: Sender): boolean {
-    return this.#first !== undefined && this.#first !== sender && this.#held.has(sender)
+    if (this.#first === undefined || this.#first === sender) return false
+    return this.#held.has(sender) && !this.#shares.admits(sender.principal, 0)
   }
 
   set(sender: Sender, heldBytes: number): void {
@@ -46,10 +51,10 @@ export class Arrivals {
     if (bytes > Math.max(bytesMax, messageBytesMax)) {
       return sender.evict('too many large messages arrive at once: publish them one by one')
     }
-    this.#bytes += bytes - (this.#held.get(sender) ?? 0)
+    this.#shares.take(sender.principal, bytes - (this.#held.get(sender) ?? 0))
     if (bytes === 0) this.#held.delete(sender)
     else this.#held.set(sender, bytes)
-    const first = this.#bytes > bytesMax ? this.#held.keys().next().value : undefined
+    const first = this.#shares.total > bytesMax ? this.#held.keys().next().value : undefined
     if (first !== this.#first) this.#prefer(first)
     sender.update()
   }

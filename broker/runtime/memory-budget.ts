@@ -58,18 +58,23 @@ export class MemoryBudget {
   }
 
   /** Whether there is room for `bytes` more; if so, they count from now on. */
-  admit(bytes: number, { monotonicMs }: Moment, bytesMax = this.bytesMax): boolean {
+  admit(bytes: number, now: Moment, bytesMax = this.bytesMax): boolean {
+    return this.admitUpTo(bytes, now, () => bytesMax)
+  }
+
+  /** For a limit that a recount may change. */
+  admitUpTo(bytes: number, { monotonicMs }: Moment, bytesMax: () => number): boolean {
     if (bytes <= 0) return true
     const isDue =
       this.#countedAtMs === null ||
       this.#admittedBytes > this.bytesMax * recountShare ||
-      (this.#bytes + bytes > bytesMax && monotonicMs - this.#countedAtMs >= recountMs)
+      (this.#bytes + bytes > bytesMax() && monotonicMs - this.#countedAtMs >= recountMs)
     if (isDue) {
       this.#countedBytes = this.count()
       this.#countedAtMs = monotonicMs
       this.#admittedBytes = 0
     }
-    if (this.#bytes + bytes > bytesMax) {
+    if (this.#bytes + bytes > bytesMax()) {
       this.#noteRefusal(monotonicMs)
       return false
     }

@@ -21,6 +21,8 @@ const none: Entries = []
 
 export class AclIndex {
   readonly #byType = new Map<number, OfType>()
+  /** Made at its first use. */
+  #byPrincipal: ReadonlyMap<string, Entries> | null = null
 
   constructor(entries: Iterable<AccessControlEntry>) {
     for (const made of entries) this.#add({ ...made, host: plainAddress(made.host) })
@@ -54,6 +56,14 @@ export class AclIndex {
       if (length <= name.length) found = joined(found, prefixed.get(name.slice(0, length)))
     }
     return found
+  }
+
+  ofPrincipal(principal: string): Entries {
+    this.#byPrincipal ??= Map.groupBy(
+      [...this.#byType.values()].flatMap(({ all }) => all),
+      (entry) => entry.principal,
+    )
+    return this.#byPrincipal.get(principal) ?? none
   }
 
   ofType(resourceType: number): Entries {

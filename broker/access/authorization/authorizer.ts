@@ -3,7 +3,12 @@
 // last image.
 
 import type { AccessControlEntry } from '@samsa/controller/image'
-import { auditTopic, mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
+import {
+  auditTopic,
+  delayedTopic,
+  mqttRetainedTopic,
+  mqttSessionsTopic,
+} from '@samsa/controller/topic-names'
 import {
   clusterResource,
   type Operation,
@@ -17,8 +22,10 @@ import {
 } from './acl.ts'
 import { AclIndex } from './acl-index.ts'
 
-/** Only open to principals with explicit rights. MQTT's have copies of other topics' records. */
-const closedTopics = [auditTopic, mqttRetainedTopic, mqttSessionsTopic]
+/** They hold the messages of any queue, exchange or MQTT name. */
+const topicsOfCopies = [delayedTopic, mqttRetainedTopic, mqttSessionsTopic]
+/** Only open to principals with explicit rights. */
+const closedTopics = [auditTopic, ...topicsOfCopies]
 
 export interface Caller {
   /** In Kafka's form, `User:alice`. */
@@ -28,6 +35,8 @@ export interface Caller {
 
 export interface AuthorizerOptions {
   readonly entries: () => ReadonlyMap<string, AccessControlEntry>
+  /** The resource of the queue whose messages a topic holds under another name. */
+  readonly queueOf?: (topic: string) => string | undefined
   readonly superUsers: ReadonlySet<string>
   /** `allow.everyone.if.no.acl.found`. */
   readonly allowIfNoneFound: boolean
@@ -59,8 +68,27 @@ export class Authorizer {
         if (isOf(entry, operation)) return false
       } else if (permits(entry, operation)) allowed = true
     }
-    if (allowed || found || !this.#options.allowIfNoneFound) return allowed
-    return type !== 'TOPIC' || !closedTopics.includes(name)
+    if (!allowed && (found || !this.#options.allowIfNoneFound)) return false
+    if (type !== 'TOPIC' || name[0] !== '_') return true
+    if (!allowed && closedTopics.includes(name)) return false
+    if (operation === 'READ' && topicsOfCopies.includes(name))
+      return this.#readsCopies(caller, name)
+    const hasMessages = operation === 'READ' || operation === 'WRITE'
+    const queue = hasMessages ? this.#options.queueOf?.(name) : undefined
+    if (queue === undefined) return true
+    if (!allowed) return this.allows(caller, operation, type, queue)
+    return !this.#entries()
+      .about(resourceTypes.TOPIC, queue)
+      .some((entry) => denies(entry, caller, operation))
+  }
+
+  /** A wildcard or prefix must not open copies of what a denial protects. */
+  #readsCopies(caller: Caller, topic: string): boolean {
+    const entries = [caller.principal, wildcardPrincipal]
+      .flatMap((principal) => this.#entries().ofPrincipal(principal))
+      .filter((entry) => entry.resourceType === resourceTypes.TOPIC && concerns(entry, caller))
+    const isNamed = entries.some((entry) => entry.resourceName === topic && isOf(entry, 'READ'))
+    return isNamed || !entries.some((entry) => denies(entry, caller, 'READ'))
   }
 
   /** Whether there may be a resource of this type for which the operation is allowed. */
@@ -77,6 +105,28 @@ export class Authorizer {
         entry.permissionType === permissionTypes.ALLOW &&
         !denied.some((denial) => covers(denial, entry)),
     )
+  }
+
+  /**
+   * Whether the caller has a right on the cluster, or on a topic whose name begins with `prefix`.
+   * For deciding what to keep for a client before its request is known, so it errs towards yes.
+   */
+  allowsSomething(caller: Caller, prefix = ''): boolean {
+    if (this.#options.superUsers.has(caller.principal)) return true
+    const entries = this.#entries()
+    let isAllowed = this.#options.allowIfNoneFound
+    let isShutOut = false
+    for (const principal of [caller.principal, wildcardPrincipal]) {
+      for (const entry of entries.ofPrincipal(principal)) {
+        if (!concerns(entry, caller)) continue
+        const isAllowing = entry.permissionType === permissionTypes.ALLOW
+        if (entry.resourceType === resourceTypes.CLUSTER && isAllowing) return true
+        if (entry.resourceType !== resourceTypes.TOPIC) continue
+        if (isAllowing) isAllowed ||= reaches(entry, prefix)
+        else isShutOut ||= isOfAll(entry) && entry.operation === operations.ALL
+      }
+    }
+    return isAllowed && !isShutOut
   }
 
   /**
@@ -115,12 +165,23 @@ function isOf(entry: AccessControlEntry, operation: Operation): boolean {
   return entry.operation === operations.ALL || entry.operation === operations[operation]
 }
 
+function denies(entry: AccessControlEntry, caller: Caller, operation: Operation): boolean {
+  const isDenial = entry.permissionType === permissionTypes.DENY
+  return isDenial && concerns(entry, caller) && isOf(entry, operation)
+}
+
 function permits(entry: AccessControlEntry, operation: Operation): boolean {
   return (implied[operation] ?? [operation]).some((one) => isOf(entry, one))
 }
 
 function isOfAll({ patternType, resourceName }: AccessControlEntry): boolean {
   return patternType === patternTypes.LITERAL && resourceName === wildcard
+}
+
+/** Whether the entry matches a name that begins with `prefix`. */
+function reaches(entry: AccessControlEntry, prefix: string): boolean {
+  if (isOfAll(entry) || entry.resourceName.startsWith(prefix)) return true
+  return entry.patternType === patternTypes.PREFIXED && prefix.startsWith(entry.resourceName)
 }
 
 /** Whether `denial` matches all resources that `entry` matches. */

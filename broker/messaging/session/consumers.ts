@@ -154,7 +154,7 @@ export class Consumers {
     if (this.#byTag.has(subscription.tag)) {
       throw new MessagingError('NOT_ALLOWED', `attempt to reuse consumer tag '${subscription.tag}'`)
     }
-    node.consumers.add(actor.vhost)
+    node.consumers.add(actor)
     // A table takes many times its bytes.
     const kept = { ...subscription, arguments: emptyTable }
     const entry = { subscription: kept, queue, consumer: null, prefetch: this.prefetch }
@@ -166,7 +166,7 @@ export class Consumers {
     const { node, actor } = this.#session
     if (this.#byTag.get(entry.subscription.tag) !== entry) return
     this.#byTag.delete(entry.subscription.tag)
-    node.consumers.remove(actor.vhost)
+    node.consumers.remove(actor)
     entry.consumer?.cancel()
     if (entry.queue !== null || this.replyAddress === null) return
     node.replies.forget(this.replyAddress)

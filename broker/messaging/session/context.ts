@@ -3,7 +3,7 @@
 import type { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { Queues } from '../../queues/push/terms.ts'
-import type { ByteBudget } from '../../runtime/byte-budget.ts'
+import type { UserShares } from '../../runtime/user-shares.ts'
 import type { Rights } from '../rights.ts'
 import type { Catalog } from '../topology/catalog.ts'
 import type { Actor } from '../topology/model.ts'
@@ -27,7 +27,7 @@ export interface NodeContext extends SessionServices, FlowServices {
   readonly channels: VhostCounts
   readonly consumers: VhostCounts
   /** The messages of all open transactions. */
-  readonly uncommitted: ByteBudget
+  readonly uncommitted: UserShares
   readonly totals: MessageTotals
 }
 

@@ -6,7 +6,13 @@ import type { Arrivals, Sender } from '../../network/arrivals.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { YoungMemory } from '../../runtime/young-memory.ts'
 import type { Publishing } from '../publish/publishing.ts'
-import { blockCheckMs, messageOverheadBytes, overdraftMaxMs, unstoredBytesMax } from './limits.ts'
+import {
+  arrivingFreeBytes,
+  blockCheckMs,
+  messageOverheadBytes,
+  overdraftMaxMs,
+  unstoredBytesMax,
+} from './limits.ts'
 import type { Client, Wire } from './terms.ts'
 
 export interface FlowServices {
@@ -22,6 +28,8 @@ export interface FlowServices {
 
 interface FlowEvents extends Pick<Wire, 'roomBytes' | 'onFlow'>, Pick<Sender, 'evict'> {
   onRoom(): void
+  /** It is about to use the node's memory for large messages. May close the flow. */
+  onLargeMessage(): void
 }
 
 /** A quota that delays reading or deliveries, or the node's lack of memory or disk. */
@@ -54,6 +62,7 @@ export class Flow {
     this.#events = events
     this.#client = { connection: this, principal, clientId: typeof name === 'string' ? name : null }
     this.#sender = {
+      principal,
       update: () => this.#update(),
       evict: (reason) => events.evict(reason),
       isHeldUp: () => this.#waits.has('shortage'),
@@ -95,6 +104,7 @@ export class Flow {
 
   /** The bytes of all messages of which a part has arrived. */
   setArriving(bytes: number): void {
+    if (bytes > arrivingFreeBytes) this.#events.onLargeMessage()
     if (!this.#isClosed) this.#services.arrivals.set(this.#sender, bytes)
   }
 

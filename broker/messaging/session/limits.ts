@@ -10,6 +10,8 @@ export const expirationMaxMs = 315_360_000_000
 
 /** Of a vhost on one node, and as many consumers. Fewer under a memory limit. */
 export const channelsMax = 100_000
+/** Of a user without any right in the vhost: enough for health checks, and to learn what it lacks. */
+export const channelsWithoutRightsMax = 64
 
 /** What a message that waits takes besides its bytes. */
 export const messageOverheadBytes = 256

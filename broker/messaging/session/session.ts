@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { MessagingError } from '../errors.ts'
+import { withoutRights } from '../rights.ts'
 import type { Actor } from '../topology/model.ts'
 import { Channel } from './channel.ts'
 import type { NodeContext, SessionContext } from './context.ts'
@@ -31,6 +32,10 @@ export class Session {
       roomBytes: () => wire.roomBytes(),
       onFlow: () => wire.onFlow(),
       onRoom: () => this.#offerRoom(),
+      onLargeMessage: () => {
+        if (!node.rights.hasAny(this.actor))
+          this.force(withoutRights(this.actor, 'a large message'))
+      },
       evict: (reason) => this.force(new MessagingError('RESOURCE_ERROR', reason)),
     })
     const gets = new LimitedTasks(getsAtOnceMax)
@@ -58,10 +63,10 @@ export class Session {
   channel(number: number, events: ChannelEvents): Channel {
     if (!this.isOpen) throw new MessagingError('CHANNEL_ERROR', 'the connection has closed')
     const { channels } = this.#context.node
-    channels.add(this.actor.vhost)
+    channels.add(this.actor)
     const channel = new Channel(this.#context, number, events, () => {
       this.#channels.delete(channel)
-      channels.remove(this.actor.vhost)
+      channels.remove(this.actor)
     })
     this.#channels.add(channel)
     return channel

@@ -1,8 +1,8 @@
 // The sessions of this node, and the budgets that they share.
 
 import { Arrivals } from '../../network/arrivals.ts'
-import { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
+import { UserShares } from '../../runtime/user-shares.ts'
 import { YoungMemory } from '../../runtime/young-memory.ts'
 import { MessagingError } from '../errors.ts'
 import type { Actor } from '../topology/model.ts'
@@ -40,9 +40,9 @@ export class Sessions {
         options.timers,
       ),
       young: memory.limitBytes === null ? null : new YoungMemory(),
-      uncommitted: new ByteBudget(memory.queuedRequestBytes),
-      channels: new VhostCounts('channels', countMax),
-      consumers: new VhostCounts('consumers', countMax),
+      uncommitted: new UserShares(memory.queuedRequestBytes),
+      channels: new VhostCounts('channels', countMax, options.rights),
+      consumers: new VhostCounts('consumers', countMax, options.rights),
       totals: { published: 0, unroutable: 0, refused: 0, delivered: 0 },
     }
     registerSessionMetrics(options.registry, this.#node.totals, {

@@ -32,7 +32,12 @@ export class Transaction {
   publish({ message, ...options }: Publish): void {
     const { session, publishes, open } = this.#channel
     const bytes = encodeMessage(publishes.checked(message))
-    if (!session.node.uncommitted.tryTake(bytes.length + messageOverheadBytes)) {
+    if (
+      !session.node.uncommitted.tryTake(
+        session.actor.principal,
+        bytes.length + messageOverheadBytes,
+      )
+    ) {
       throw preconditionFailed("open transactions fill this node's memory for them: commit sooner")
     }
     this.#messages.push({ ...options, bytes })
@@ -75,7 +80,7 @@ export class Transaction {
   rollback(): void {
     const { session, unacked, open } = this.#channel
     for (const { bytes } of this.#messages.splice(0)) {
-      session.node.uncommitted.give(bytes.length + messageOverheadBytes)
+      session.node.uncommitted.give(session.actor.principal, bytes.length + messageOverheadBytes)
     }
     unacked.restore(this.#settles.splice(0).flatMap(({ taken }) => taken))
     open.delete(this)

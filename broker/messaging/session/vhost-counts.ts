@@ -1,35 +1,45 @@
-// Counts and limits the channels or consumers that each vhost has on this node.
+// Counts and limits the channels or consumers of each vhost on this node, and of each user there.
 
+import { UserShares } from '../../runtime/user-shares.ts'
 import { MessagingError } from '../errors.ts'
+import { type Rights, withoutRights } from '../rights.ts'
+import type { Actor } from '../topology/model.ts'
+import { channelsWithoutRightsMax } from './limits.ts'
 
 export class VhostCounts {
   total = 0
   readonly #what: string
   readonly #countMax: number
-  readonly #counts = new Map<string, number>()
+  readonly #rights: Pick<Rights, 'hasAny'>
+  readonly #byVhost = new Map<string, UserShares>()
 
-  constructor(what: 'channels' | 'consumers', countMax: number) {
+  constructor(what: 'channels' | 'consumers', countMax: number, rights: Pick<Rights, 'hasAny'>) {
     this.#what = what
     this.#countMax = countMax
+    this.#rights = rights
   }
 
-  add(vhost: string): void {
-    const count = this.#counts.get(vhost) ?? 0
-    if (count >= this.#countMax) {
+  add(actor: Actor): void {
+    const { vhost, principal } = actor
+    const shares = this.#byVhost.get(vhost) ?? new UserShares(this.#countMax)
+    if (shares.heldBy(principal) >= channelsWithoutRightsMax && !this.#rights.hasAny(actor)) {
+      throw withoutRights(actor, `more than ${channelsWithoutRightsMax} ${this.#what}`)
+    }
+    if (!shares.tryTake(principal, 1)) {
       throw new MessagingError(
         'NOT_ALLOWED',
         `number of ${this.#what} in vhost '${vhost}' on this node has reached the maximum ` +
           `allowed limit of (${this.#countMax}): close some, or connect to another node`,
       )
     }
-    this.#counts.set(vhost, count + 1)
+    this.#byVhost.set(vhost, shares)
     this.total++
   }
 
-  remove(vhost: string): void {
-    const count = this.#counts.get(vhost) ?? 0
-    if (count > 1) this.#counts.set(vhost, count - 1)
-    else this.#counts.delete(vhost)
+  remove({ vhost, principal }: Actor): void {
+    const shares = this.#byVhost.get(vhost)
+    shares?.give(principal, 1)
+    if (shares?.total === 0) this.#byVhost.delete(vhost)
     this.total--
   }
 }

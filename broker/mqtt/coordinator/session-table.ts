@@ -4,6 +4,7 @@
 import { type Message, neverExpires } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
 import type { Clock } from '../../runtime/clock.ts'
+import { mayResume, type Owners } from '../owners.ts'
 import { type Attach, type EndCall, messageBytes } from '../session/protocol.ts'
 import { Entry, type EntryHost, type Member, type Persisted } from './entry.ts'
 import {
@@ -19,6 +20,7 @@ import { type Connection, fromStored, type Stored, toStored } from './records.ts
 
 export interface TableHost extends EntryHost {
   readonly clock: Clock
+  readonly owners: Pick<Owners, 'hasRights' | 'mayTakeOver'>
   /** Whether the metadata shows the process of the connection as a broker in service. */
   isAlive(connection: Connection): boolean
   /** Whether a will or a message of this client is still on its way to a topic. */
@@ -94,7 +96,7 @@ export class SessionTable {
       return
     }
     const waiting = this.#arrivalsOf(route)
-    const refusal = refusalOf(attach, member, waiting.at(-1))
+    const refusal = refusalOf(attach, member, waiting.at(-1), this.#host)
     if (refusal !== null) return route.end(...refusal)
     member?.route?.end(...takenOver)
     if (waiting.length === arrivalsMax) waiting[0]?.route.end(...takenOver)
@@ -121,7 +123,9 @@ export class SessionTable {
     const before = this.member(whose)
     if (arrival === undefined || before?.state.connection) return
     const { attach } = arrival
-    if (before !== undefined && attach.mode === 'clean') this.#remove(before)
+    const isForeign =
+      before && attach.share === null && !mayResume(attach.actor, before.state.actor)
+    if (before !== undefined && (attach.mode === 'clean' || isForeign)) this.#remove(before)
     if (attach.share === null && this.#host.isInOutbox(whose.clientId)) return
     this.#setArrivals(whose, later)
     this.#connect(arrival)
@@ -140,7 +144,7 @@ export class SessionTable {
     }
     // A full node still lets a client return, unless it brings a large will.
     const bytes = (known ? -memberBytes : memberBytes) + (will ? messageBytes(will) : 0)
-    if (persisted !== 'nothing' && !this.#host.router.admit(bytes)) {
+    if (persisted !== 'nothing' && !this.#host.router.admit(actor.principal, bytes)) {
       return route.end(reasons.quotaExceeded, 'The memory for sessions is full: end unused ones.')
     }
     const { sender, incarnationId } = route.peer
@@ -192,11 +196,13 @@ export class SessionTable {
     { sendsWill = true, expirySeconds = member.state.expirySeconds },
   ): void {
     const { entry, inFlight, state } = member
+    // Subscriptions stay, because rights that are taken away may come back.
+    const isUseless = entry.session?.bytes === 0 && !this.#host.owners.hasRights(state.actor)
     member.route = null
     member.update({
       connection: null,
       leftAtMs: this.#host.clock.latestMs?.() ?? this.#host.clock.nowMs(),
-      expirySeconds: inFlight === null ? 0 : expirySeconds,
+      expirySeconds: inFlight === null || isUseless ? 0 : expirySeconds,
       will: sendsWill ? state.will : null,
     })
     inFlight?.onDisconnected()
@@ -277,6 +283,7 @@ function refusalOf(
   { mode, epoch, actor, share }: Attach,
   member: Member | undefined,
   waiting: Arrival | undefined,
+  { owners }: TableHost,
 ): readonly [reason: number, text: string] | null {
   if (mode === 'reattach') return member?.state.connection ? takenOver : givenUp
   // Whatever is stored or waits has come after a connection that was accepted without a record.
@@ -284,8 +291,8 @@ function refusalOf(
   if (mode === 'reregister' && (isStored || waiting !== undefined)) return takenOver
   const rivalEpoch = member?.state.connection ? member.state.epoch : 0
   if (epoch > 0 && epoch < Math.max(rivalEpoch, waiting?.attach.epoch ?? 0)) return takenOver
-  const owner = (member?.state ?? waiting?.attach)?.actor.principal ?? actor.principal
-  if (share !== null || owner === actor.principal) return null
+  const holders = [member?.state.actor, waiting?.attach.actor]
+  if (share !== null || holders.every((one) => !one || owners.mayTakeOver(actor, one))) return null
   const text = 'Another user has this client id: choose another, or use `samsa mqtt end-session`.'
   return [reasons.notAuthorized, text]
 }

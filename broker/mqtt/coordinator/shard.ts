@@ -36,6 +36,7 @@ import { fitting, WriteQueue } from './write-queue.ts'
 
 export interface ShardOptions extends RouterOptions {
   readonly image: () => MetadataImage
+  readonly owners: TableHost['owners']
   readonly writer: PartitionWriter
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'segmentBytes'>
   readonly publisher: Publishing
@@ -50,6 +51,7 @@ const warnEvery = 50
 export class Shard implements TableHost, RequestHost {
   readonly leaderEpoch: number
   readonly clock: Clock
+  readonly owners: TableHost['owners']
   readonly router: Router
   readonly writes: WriteQueue
   readonly outbox: Outbox
@@ -74,6 +76,7 @@ export class Shard implements TableHost, RequestHost {
     this.#partition = partition
     this.leaderEpoch = leaderEpoch
     this.clock = clock
+    this.owners = options.owners
     this.router = new Router(options)
     this.table = new SessionTable(this, leaderEpoch)
     this.writes = new WriteQueue((records) => this.#append(records), signal)

@@ -62,8 +62,8 @@ export interface SessionHost {
   readonly trie: FilterTrie<Session, Subscribed>
   nowMs(): number
   mayReceive(actor: Actor, message: LogMessage): boolean
-  /** Whether the node has the memory. */
-  admit(bytes: number): boolean
+  /** Whether the node has the memory for that user. */
+  admit(principal: string, bytes: number): boolean
   /** Both call back later, with undefined after a failure. */
   read(range: Pick<Range, 'source' | 'from' | 'to'>, onRead: (page?: Page | null) => void): void
   readRetained(query: RetainedQuery, onRead: (page?: RetainedPage) => void): void
@@ -91,6 +91,11 @@ export class Session {
     this.#owner = owner
   }
 
+  /** To whose share of the memory it counts: for a shared subscription, its oldest member. */
+  get principal(): string {
+    return this.#owner.receivers[0]?.actor.principal ?? ''
+  }
+
   get bytes(): number {
     return this.#subscriptionBytes + backlogBytes(this.backlog)
   }
@@ -104,7 +109,8 @@ export class Session {
     const granted = requested.map((one) => {
       const known = this.subscriptions.get(one.filter)
       const bytes = known ? 0 : subscriptionBytes(one.filter)
-      const fits = this.#subscriptionBytes + bytes <= bytesMax && this.#host.admit(bytes)
+      const fits =
+        this.#subscriptionBytes + bytes <= bytesMax && this.#host.admit(this.principal, bytes)
       if (!fits) return reasons.quotaExceeded
       this.add({ ...one, since: known?.since ?? this.version })
       const wantsRetained = one.retainHandling === 0 || (one.retainHandling === 1 && !known)

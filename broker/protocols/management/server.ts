@@ -1,7 +1,8 @@
 // RabbitMQ's management API over HTTP: passes the requests of users to messaging/admin.
 
+import { clusterResource } from '../../access/authorization/acl.ts'
 import { ApiError } from '../../messaging/admin/errors.ts'
-import { definitionsBytesMax } from '../../messaging/admin/limits.ts'
+import { bodyBytesMax, definitionsBytesMax } from '../../messaging/admin/limits.ts'
 import { HttpError } from '../../network/http-api.ts'
 import { ApiServer, type ApiServices, basicLogIn, type ServedApi } from '../shared/api-server.ts'
 import type { BrokerServices } from '../shared/services.ts'
@@ -10,7 +11,10 @@ type Services = ApiServices & Pick<BrokerServices, 'management' | 'passwordLogIn
 
 export function managementServer(services: Services) {
   const api: ServedApi = {
-    bodyBytesMax: definitionsBytesMax,
+    bodyBytesMax(caller) {
+      const mayImport = services.authorizer()?.allows(caller, 'ALTER', 'CLUSTER', clusterResource)
+      return mayImport === false ? bodyBytesMax : definitionsBytesMax
+    },
     answer: services.management,
     admit({ url, headers }, peer) {
       if (url?.startsWith('/api/')) return basicLogIn(services.passwordLogIn, headers, peer)

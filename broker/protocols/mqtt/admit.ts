@@ -42,7 +42,13 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
     throw new MqttError(reasons.serverUnavailable, message)
   })
   const clientId = connect.clientId || `auto${randomBytes(9).toString('hex')}`
-  const actor = { principal: outcome.principal, host: peer.host, listener: peer.listener, clientId }
+  const actor = {
+    principal: outcome.principal,
+    host: peer.host,
+    listener: peer.listener,
+    clientId,
+    isStoredUser: outcome.admission.proof === 'stored',
+  }
   const { will } = connect
   if (will !== null) {
     const place =

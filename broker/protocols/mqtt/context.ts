@@ -16,7 +16,7 @@ export interface MqttOptions {
     BrokerServices,
     'admissions' | 'audit' | 'clock' | 'config' | 'logIn' | 'passwordLogIn' | 'quotas' | 'timers'
   >
-  readonly mqtt: Pick<Mqtt, 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'>
+  readonly mqtt: Pick<Mqtt, 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'>
   readonly events: Logger
 }
 

@@ -38,6 +38,10 @@ export class Flow implements Sender {
     this.#host = host
   }
 
+  get principal(): string {
+    return this.#actor?.principal ?? ''
+  }
+
   get unsentBytes(): number {
     return this.#stream.writableLength
   }
@@ -65,6 +69,10 @@ export class Flow implements Sender {
 
   /** A connection that waits is still read a little, to notice when its client leaves. */
   setInput(bytes: number, isWaiting: boolean): void {
+    if (bytes > inputFreeBytes && this.#actor && !this.#node.mqtt.owners.hasRights(this.#actor)) {
+      const text = `${this.principal} needs an ACL to send large packets`
+      return this.#host.end(new MqttError(reasons.notAuthorized, text))
+    }
     const wasBackedUp = this.#isBackedUp
     this.#isBackedUp = isWaiting && bytes > inputFreeBytes
     // It has completed a packet, so it is not slow, and others have their turn.

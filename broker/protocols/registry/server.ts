@@ -28,7 +28,7 @@ const mediaTypes = [
 
 export function registryServer(services: Services) {
   const api: ServedApi = {
-    bodyBytesMax,
+    bodyBytesMax: () => bodyBytesMax,
     answer: services.registryApi,
     admit: ({ headers }, peer) => logIn(services, headers, peer),
     refusal: refusalOf,

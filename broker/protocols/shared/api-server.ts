@@ -10,10 +10,16 @@ import {
   type PasswordLogIn,
 } from '../../access/security/password/log-in.ts'
 import { isLoopback } from '../../config/checks.ts'
-import { type ApiResponse, type HttpApi, HttpError } from '../../network/http-api.ts'
-import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
-import { ByteBudget } from '../../runtime/byte-budget.ts'
 import {
+  type ApiCaller,
+  type ApiResponse,
+  type HttpApi,
+  HttpError,
+} from '../../network/http-api.ts'
+import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
+import { UserShares } from '../../runtime/user-shares.ts'
+import {
+  bodyBytesWithoutRightsMax,
   headersTimeoutMs,
   heldBytesMax,
   idleMsMax,
@@ -32,12 +38,19 @@ export interface HttpUser {
 }
 
 export interface ServedApi {
-  readonly bodyBytesMax: number
+  bodyBytesMax(caller: ApiCaller): number
   readonly answer: HttpApi
   /** Throws an HttpError, before the body is read. */
   admit(request: IncomingMessage, peer: Peer): Promise<HttpUser>
   refusal(error: HttpError): ApiResponse
   contentType(accept: string): string
+}
+
+/** The memory of one request. */
+interface Held {
+  /** Empty before the log-in. */
+  principal: string
+  bytes: number
 }
 
 const fixedHeaders = {
@@ -52,7 +65,7 @@ export class ApiServer implements ProtocolServer {
   readonly #http: Server
   /** The connections that have no request under way. */
   readonly #idle = new WeakMap<Socket, Peer>()
-  readonly #held = new ByteBudget(heldBytesMax)
+  readonly #held = new UserShares(heldBytesMax)
 
   constructor(api: ServedApi, services: ApiServices) {
     this.#services = services
@@ -90,18 +103,14 @@ export class ApiServer implements ProtocolServer {
     if (peer === undefined) return void socket.destroy()
     this.#idle.delete(socket)
     const closed = new Promise((resolve) => response.once('close', resolve))
-    let heldBytes = 0
-    const hold = ({ length }: Buffer) => {
-      heldBytes += length
-      this.#held.take(length)
-    }
+    const held: Held = { principal: '', bytes: 0 }
     const refusalOf = (error: unknown) => {
       if (error instanceof HttpError) return this.#api.refusal(error)
       throw error
     }
     try {
-      const { status, body, location } = await this.#answer(request, peer, hold).catch(refusalOf)
-      hold(body)
+      const { status, body, location } = await this.#answer(request, peer, held).catch(refusalOf)
+      this.#hold(held, body)
       response.writeHead(status, {
         ...fixedHeaders,
         'Content-Type': this.#api.contentType(request.headers.accept ?? ''),
@@ -114,43 +123,56 @@ export class ApiServer implements ProtocolServer {
       await closed
       this.#idle.set(socket, peer)
     } finally {
-      this.#held.give(heldBytes)
+      this.#held.give(held.principal, held.bytes)
     }
   }
 
-  async #answer(request: IncomingMessage, peer: Peer, hold: (bytes: Buffer) => void) {
+  async #answer(request: IncomingMessage, peer: Peer, held: Held) {
     const { method = '', url = '', headers } = request
-    const { bodyBytesMax } = this.#api
     // Browsers add a password that they remember to the requests of any page.
     if (headers.origin !== undefined || (headers['sec-fetch-site'] ?? 'none') !== 'none') {
       throw new HttpError(403, 'requests of web pages are refused')
     }
     const { principal, admission } = await this.#api.admit(request, peer)
-    this.#checkRoom()
-    const chunks: Buffer[] = []
-    let sizeBytes = 0
-    for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-      sizeBytes += chunk.length
-      if (sizeBytes > bodyBytesMax) {
-        throw new HttpError(413, `the body has more than ${bodyBytesMax} bytes`)
-      }
-      this.#checkRoom()
-      hold(chunk)
-      chunks.push(chunk)
-    }
+    const caller = { principal, host: peer.host, listener: peer.listener }
+    held.principal = principal
+    const body = await this.#read(request, caller, held)
     // An upload can take a minute.
     if (admission && !this.#services.admissions.holds(admission)) throw loginFailed()
     const isRead = method === 'GET' || method === 'HEAD'
-    const answer = await this.#api.answer(
-      { principal, host: peer.host, listener: peer.listener },
-      { method: isRead ? 'GET' : method, url, body: Buffer.concat(chunks) },
-    )
-    if (isRead) this.#checkRoom()
+    const answer = await this.#api.answer(caller, { method: isRead ? 'GET' : method, url, body })
+    if (isRead) this.#checkRoom(held)
     return answer
   }
 
-  #checkRoom(): void {
-    if (this.#held.isSpent) throw new HttpError(503, 'too many requests are under way: try again')
+  async #read(request: IncomingMessage, caller: ApiCaller, held: Held): Promise<Buffer> {
+    const bytesMax = this.#api.bodyBytesMax(caller)
+    const checkSize = (bytes: number) => {
+      const mayKeep =
+        bytes <= bodyBytesWithoutRightsMax ||
+        this.#services.authorizer()?.allowsSomething(caller) !== false
+      if (!mayKeep) throw new HttpError(403, `${caller.principal} has no rights: it needs an ACL`)
+      if (bytes > bytesMax) throw new HttpError(413, `the body has more than ${bytesMax} bytes`)
+      this.#checkRoom(held)
+    }
+    checkSize(Number(request.headers['content-length'] ?? 0))
+    const chunks: Buffer[] = []
+    for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+      checkSize(held.bytes + chunk.length)
+      this.#hold(held, chunk)
+      chunks.push(chunk)
+    }
+    return Buffer.concat(chunks)
+  }
+
+  #hold(held: Held, { length }: Buffer): void {
+    held.bytes += length
+    this.#held.take(held.principal, length)
+  }
+
+  #checkRoom({ principal }: Held): void {
+    if (this.#held.admits(principal, 1)) return
+    throw new HttpError(503, 'too many requests are under way: try again')
   }
 }
 

@@ -9,6 +9,7 @@ import type {
   KeyValueRecord,
   PartitionWriter,
 } from '../../../broker/coordinator/partition-writer.ts'
+import { Owners } from '../../../broker/mqtt/owners.ts'
 import { Sessions, type SessionsOptions } from '../../../broker/mqtt/sessions.ts'
 import {
   type AnyService,
@@ -159,6 +160,7 @@ export class Cluster {
       feed: this.topics.feed(call),
       publisher: this.topics.publisher(call),
       producerIds: { next: () => call(() => ++this.#lastId, 'unsure') },
+      owners: new Owners({ authorizer: () => null, metadata: () => image }),
       rights: { mayPublish: () => true, mayReceive: () => true },
       clock: { nowMs: () => Math.floor(process.nowMs), monotonicMs: () => process.nowMs },
       reachedMs: () => process.nowMs,

@@ -41,6 +41,7 @@ const common = [
   'time-slices',
   'token-bucket',
   'turns',
+  'user-shares',
   'uuid',
   'young-memory',
 ].map((name) => `broker/runtime/${name}.ts`)
@@ -445,7 +446,12 @@ const protocols = [
   ),
   part(
     'protocols/management',
-    [...onMessaging, 'broker/protocols/shared', 'proto/kafka/management.ts'],
+    [
+      ...onMessaging,
+      'broker/access/authorization/acl.ts',
+      'broker/protocols/shared',
+      'proto/kafka/management.ts',
+    ],
     ['node:http', 'node:net'],
   ),
   part(

@@ -171,6 +171,21 @@ it('gives each of the connections that wait for a session its turn', async () =>
   expect(sockets.map(({ isOpen }) => isOpen)).toEqual([false, false, false, true])
 })
 
+it("has room for a user's session when another's fill the memory", async () => {
+  const cluster = new Cluster(1, { bytesMax: 30_000 })
+  const connect = async (id: string, principal: string) => {
+    const socket = new Device(cluster, id).connect(0, {}, principal)
+    await cluster.run(500)
+    return socket.isConnected
+  }
+  // Each node has its own memory.
+  const ids = Array.from({ length: 100 }, (_, index) => `device ${index}`)
+  const refused: string[] = []
+  for (const id of ids) if (!(await connect(id, 'User:a'))) refused.push(id)
+  expect(await connect(refused.at(-1) ?? '', 'User:a')).toBe(false)
+  expect(await connect(refused.at(-1) ?? '', 'User:b')).toBe(true)
+})
+
 it('lets no other user take a session', async () => {
   const cluster = new Cluster(1)
   const device = await subscriber(cluster, 'one', 'a')

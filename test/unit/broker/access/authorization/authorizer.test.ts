@@ -40,10 +40,36 @@ function authorizer(entries: readonly Part[], allowIfNoneFound = false) {
 const alice = { principal: 'User:alice', host: '10.0.0.1' }
 const deny = { permissionType: permissionTypes.DENY }
 
+const copies = ['__delayed_messages', '__mqtt_retained', '__mqtt_sessions']
+
 describe('Authorizer', () => {
-  it("keeps MQTT's copies of messages closed when topics without an ACL are open", () => {
+  it('keeps copies of messages closed when topics without an ACL are open', () => {
     const reads = (name: string) => authorizer([], true).allows(alice, 'READ', 'TOPIC', name)
-    expect(['mqtt', '__mqtt_retained', '__mqtt_sessions'].filter(reads)).toEqual(['mqtt'])
+    expect(['mqtt', ...copies].filter(reads)).toEqual(['mqtt'])
+  })
+
+  it.each(copies)('opens %s to a user with a denial only by its own name', (name) => {
+    const reads = (...parts: Part[]) => authorizer(parts).allows(alice, 'READ', 'TOPIC', name)
+    const all = { resourceName: '*' }
+    expect(reads(all, { ...deny, operation: operations.WRITE })).toBe(true)
+    expect(reads(all, { ...deny, principal: 'User:bob' })).toBe(true)
+    expect(reads(all, deny)).toBe(false)
+    expect(reads(all, { ...deny, principal: 'User:*', resourceName: '/mqtt/a/#' })).toBe(false)
+    expect(reads({ resourceName: name }, deny)).toBe(true)
+  })
+
+  it.each<[string, Part[], string, boolean]>([
+    ['no ACL', [], '', false],
+    ["another user's", [{ principal: 'User:bob' }], '', false],
+    ["another address's", [{ host: '10.0.0.2' }], '', false],
+    ['a denial', [deny], '', false],
+    ['a right of all users', [{ principal: 'User:*' }], '', true],
+    ['a right outside the prefix', [{}], 'v.', false],
+    ['a shorter prefix', [{ resourceName: 'v', patternType: patternTypes.PREFIXED }], 'v.', true],
+    ['a right on the cluster', [{ resourceType: resourceTypes.CLUSTER }], 'v.', true],
+    ['a denial of all', [{}, { ...deny, resourceName: '*', operation: operations.ALL }], '', false],
+  ])('finds whether %s allows something', (_, parts, prefix, isAllowed) => {
+    expect(authorizer(parts).allowsSomething(alice, prefix)).toBe(isAllowed)
   })
 
   it('matches an IPv6 host that the ACL writes in another notation', () => {

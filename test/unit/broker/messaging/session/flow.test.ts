@@ -43,16 +43,29 @@ function nodeWith(quota: Record<string, number> = {}) {
     timers: time,
     isDiskFull,
   }
-  const connect = () => {
+  const connect = (principal = 'User:ada') => {
     const evict = vi.fn(() => flow.close())
-    const events = { roomBytes: () => 100, onFlow: vi.fn(), onRoom: vi.fn(), evict }
-    const flow: Flow = new Flow(services, { principal: 'User:ada', properties: {} }, events)
+    const events = {
+      roomBytes: () => 100,
+      onFlow: vi.fn(),
+      onRoom: vi.fn(),
+      onLargeMessage() {},
+      evict,
+    }
+    const flow: Flow = new Flow(services, { principal, properties: {} }, events)
     return { flow, ...events }
   }
   return { time, publishing, isDiskFull, connect, ...connect() }
 }
 
 describe('the flow of a connection', () => {
+  it("reads a user's large message while another's fill the node's memory", () => {
+    const { connect } = nodeWith()
+    const flows = [connect(), connect(), connect('User:bob')].map(({ flow }) => flow)
+    for (const [at, size] of [6, 5, 1].entries()) flows[at]?.setArriving(size * MiB)
+    expect(flows.map(({ isPaused }) => isPaused)).toEqual([false, true, false])
+  })
+
   it('pauses a publisher until its queues have caught up', async () => {
     const { flow, onFlow } = nodeWith()
     flow.onPublished(unstoredBytesMax)

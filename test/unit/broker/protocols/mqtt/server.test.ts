@@ -65,6 +65,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     mqtt: {
       registry: new Registry(),
       ready,
+      owners: { hasRights: () => true },
       rights: {
         mayPublish: () => true,
         isDenied: () => false,
