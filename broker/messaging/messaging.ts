@@ -22,6 +22,7 @@ import { Rights, type RightsOptions } from './rights.ts'
 import { PublishGate } from './routing/publish-gate.ts'
 import { Sessions } from './session/sessions.ts'
 import { Catalog } from './topology/catalog.ts'
+import { Declarers } from './topology/declarers.ts'
 import { drainTimeoutMs } from './topology/limits.ts'
 import type { Actor } from './topology/model.ts'
 import { DefinitionStore } from './topology/store.ts'
@@ -95,6 +96,7 @@ export class Messaging {
     this.#publisher = new Publisher({
       ...shared,
       push,
+      declarers: new Declarers(shared),
       ready: () => this.ready(),
       replicationFactor: Math.max(queueReplicas, config().defaultReplicationFactor),
       budgetBytes: config().memory.grpcAppendBytes,

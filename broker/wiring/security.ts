@@ -15,6 +15,7 @@ import type { TlsConfig } from '../config/listener-tls.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { openNamed, tlsFiles } from './named-files.ts'
+import { queueResources } from './queue-resources.ts'
 
 export interface SecurityOptions {
   readonly file: BrokerConfig
@@ -120,6 +121,7 @@ export function makeAuthorizer({
   if (!file.isAuthorized) return null
   return new Authorizer({
     entries: () => image().accessControlEntries,
+    queueOf: queueResources(image),
     superUsers: file.superUsers,
     allowIfNoneFound: file.allowEveryoneIfNoAclFound,
   })

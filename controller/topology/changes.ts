@@ -32,6 +32,9 @@ export function define(
     // With another id, brokers would take the vhost for deleted.
     if (known?.type === 'vhost' && wanted.arguments.length > emptyTableBytes)
       return [{ ...wanted, id: known.id }]
+    if (known?.type === 'queue' && wanted.type === 'queue' && known.id === wanted.id) {
+      return [{ ...known, declarer: wanted.declarer, declarerHost: wanted.declarerHost }]
+    }
     if (known !== undefined && wanted.type !== 'policy') return []
     if (known === undefined && image.definitions.size >= definitionsMax) {
       const why = `The cluster has ${definitionsMax} queues, exchanges and bindings: delete some.`

@@ -39,6 +39,9 @@ const queue = message(
     isAdopted: boolean,
     /** The connection of an exclusive queue, or empty. */
     exclusiveTo: string,
+    /** On whose rights its dead letters depend, or empty. Nodes that do not know the tags skip them. */
+    declarer: tagged(10, string),
+    declarerHost: tagged(11, string),
   },
 )
 

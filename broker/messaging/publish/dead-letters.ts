@@ -7,6 +7,7 @@ import type { DeadMessage, QueueSpec } from '../../queues/push/terms.ts'
 import type { LetterCopies, LetterRefusal } from '../../queues/share-partition/queue-terms.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { Catalog } from '../topology/catalog.ts'
+import type { Declarers } from '../topology/declarers.ts'
 import type { Queue } from '../topology/model.ts'
 import type { Copies, OnFate, Target } from './copies.ts'
 import { slowTargetMs } from './limits.ts'
@@ -17,6 +18,7 @@ import { deadLetterOf } from './x-death.ts'
 
 export interface DeadLettersOptions {
   readonly catalog: Catalog
+  readonly declarers: Pick<Declarers, 'whyLettersWait'>
   readonly controller: Pick<Controller, 'image'>
   /** Resolves when the catalog has the queues of all nodes. */
   readonly ready: () => Promise<unknown>
@@ -49,6 +51,13 @@ export class DeadLetters {
     await ready()
     const queue = catalog.queueById(id)
     if (queue === undefined) return []
+    const why = this.#options.declarers.whyLettersWait(queue)
+    if (why !== null)
+      return messages.map(({ record: { offset } }) => ({
+        offset,
+        obstacle: `declarer of ${id}`,
+        why,
+      }))
     const late = Promise.withResolvers<null>()
     const timer = timers.schedule(slowTargetMs, () => late.resolve(null))
     const writes = messages.map(async (dead) => {
@@ -64,6 +73,7 @@ export class DeadLetters {
 
   /** For a record that the queue has not taken. Resolves with whether its letter is stored. */
   async divert(queue: Queue, refused: MessageRecord, reason: DeadMessage['reason']) {
+    if (this.#options.declarers.whyLettersWait(queue) !== null) return false
     const record = { ...refused, offset: -1 }
     const { message, targets } = this.#letterOf(queue, { record, partition: 0, reason })
     return (await missesOf(this.#options.copies, message, targets)).length === 0

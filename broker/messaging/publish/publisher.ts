@@ -6,7 +6,7 @@ import type { Message } from '@samsa/proto/amqp/message'
 import type { Push } from '../../queues/push/push.ts'
 import type { Catalog } from '../topology/catalog.ts'
 import { Copies } from './copies.ts'
-import { DeadLetters } from './dead-letters.ts'
+import { DeadLetters, type DeadLettersOptions } from './dead-letters.ts'
 import { Delays, type DelaysOptions } from './delays.ts'
 import { ownBudgetShare } from './limits.ts'
 import { type Miss, Offers } from './offers.ts'
@@ -14,7 +14,7 @@ import type { Publishing, PublishWaiter } from './publishing.ts'
 import { type Routed, storedRecord } from './stored.ts'
 import { targetsOf, targetsOfStored } from './targets.ts'
 
-export interface PublisherOptions extends DelaysOptions {
+export interface PublisherOptions extends DelaysOptions, Pick<DeadLettersOptions, 'declarers'> {
   readonly catalog: Catalog
   readonly push: DelaysOptions['push'] & Pick<Push, 'put'>
   /** Resolves when the catalog has the queues of all nodes. */

@@ -48,6 +48,8 @@ export function queueRecord(
     groupId: topic === '' ? '' : groupName({ vhost, name }),
     isAdopted: given !== null || adopted !== undefined,
     exclusiveTo: isExclusive ? connectionId : '',
+    declarer: '',
+    declarerHost: '',
   }
 }
 

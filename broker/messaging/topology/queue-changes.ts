@@ -3,7 +3,6 @@
 import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import type { RecordOf } from '@samsa/controller/records/record'
 import type { FieldTable } from '@samsa/proto/amqp/field-table'
-import { textOf } from '@samsa/proto/amqp/field-values'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Queues } from '../../queues/push/terms.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
@@ -14,6 +13,7 @@ import type { Access, Rights } from '../rights.ts'
 import { invalidArgument } from './arguments.ts'
 import type { Catalog } from './catalog.ts'
 import { checkQueue } from './declarations.ts'
+import { Declarers } from './declarers.ts'
 import { countTimeoutMs, declareAttemptsMax } from './limits.ts'
 import type { Actor, Queue, QueueDeclaration } from './model.ts'
 import { ownTopic, queueRecord, type TopicDefaults } from './new-records.ts'
@@ -40,11 +40,13 @@ const declareApi = 'queue.declare'
 export class QueueChanges {
   readonly memoryUsers = new WeakSet<Actor>()
   readonly #options: TopologyOptions
+  readonly #declarers: Declarers
   /** The connections that have asked for an exclusive queue, and are still open. */
   readonly #owners = new Set<string>()
 
   constructor(options: TopologyOptions) {
     this.#options = options
+    this.#declarers = new Declarers(options)
   }
 
   /** Refuses an actor without the right, also if there is no such queue. */
@@ -71,7 +73,9 @@ export class QueueChanges {
     for (let attempt = 0; attempt < declareAttemptsMax; attempt++) {
       const known = this.find(actor, name, 'create', declareApi)
       checkEquivalent(vhost, wanted, known)
+      const takenOver = known && this.#declarers.takenOver(actor, known, declareApi)
       if (known === undefined) await this.#create(actor, { ...wanted, name })
+      else if (takenOver) await store.put(takenOver, { actor, api: declareApi })
       else await confirm()
       // Meanwhile another client may have taken the name, or deleted the queue.
       const queue = this.find(actor, name, 'create', declareApi)
@@ -136,11 +140,11 @@ export class QueueChanges {
       throw preconditionFailed('an exclusive queue needs an open connection')
     }
     if (record.isAdopted) this.#checkAdoption(actor, record, wanted.arguments)
-    this.#checkDeadLetters(actor, wanted)
+    const signed = this.#declarers.signed(actor, record, declareApi)
     if (record.groupId !== '') await this.checkGroup({ ...record, kind: 'queue' }, record.groupId)
     const needsTopic = record.topic !== '' && !record.isAdopted
     const topic = needsTopic ? ownTopic(record, wanted.arguments, image(), config()) : null
-    await store.put(record, { actor, api: declareApi }, topic).catch((error: unknown) => {
+    await store.put(signed, { actor, api: declareApi }, topic).catch((error: unknown) => {
       // A topic of that name has come or gone meanwhile: the next attempt goes by that.
       const now = queueRecord(actor, wanted, image())
       const isOutdated = now.topic !== record.topic || now.topicId !== record.topicId
@@ -168,24 +172,6 @@ export class QueueChanges {
     if (limit === undefined) return
     const why = `it would adopt the topic ${record.topic}: set queue.length.max on that instead`
     throw invalidArgument(limit, described(queue), why)
-  }
-
-  #checkDeadLetters(actor: Actor, { name, arguments: table }: QueueDeclaration): void {
-    const { catalog, rights } = this.#options
-    const exchange = textOf(table.get('x-dead-letter-exchange'))
-    const key = textOf(table.get('x-dead-letter-routing-key'))
-    if (exchange === null) return
-    const queue = { kind: 'queue', vhost: actor.vhost, name } as const
-    rights.check(actor, 'read', queue, declareApi)
-    if (exchange !== '' || key === null)
-      rights.checkForwarding(actor, exchange, catalog, declareApi)
-    else
-      rights.check(
-        actor,
-        'write',
-        catalog.queue(actor.vhost, key) ?? { ...queue, name: key },
-        declareApi,
-      )
   }
 }
 

@@ -26,6 +26,8 @@ export const definitions = [
     groupId: text,
     isAdopted: flag,
     exclusiveTo: text,
+    declarer: text,
+    declarerHost: text,
   }),
   fc.record({
     ...common('binding'),

@@ -46,6 +46,7 @@ async function stage(names: string, budgetBytes = 1 << 20) {
     open.push(onDone)
   }
   const publisher = new Publisher({
+    declarers: { whyLettersWait: () => null },
     catalog,
     budgetBytes,
     ready: async () => {},
