@@ -31,6 +31,7 @@ import { Topology } from './topology/topology.ts'
 export interface MessagingOptions extends RightsOptions {
   readonly nodeId: number
   readonly config: () => BrokerConfig
+  readonly heapBytesMax: number
   readonly topicConfig: (topic: string) => TopicConfig
   readonly replicas: { readonly inContact: boolean }
   readonly controller: Controller

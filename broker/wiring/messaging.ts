@@ -10,7 +10,7 @@ import { isGroupIdTaken } from './share-groups.ts'
 
 type Services = Omit<
   MessagingOptions,
-  'gateway' | 'producer' | 'registry' | 'events' | 'isGroupIdTaken'
+  'gateway' | 'producer' | 'registry' | 'events' | 'isGroupIdTaken' | 'heapBytesMax'
 >
 
 export class MessagingService {
@@ -90,12 +90,13 @@ export class MessagingService {
       this.#started.promise,
     ])
     if (this.#isClosed) throw new BrokerError('BROKER_NOT_AVAILABLE', 'The node is stopping.')
-    const { registry, events } = this.#parts
+    const { registry, events, heapBytesMax } = this.#parts
     this.#messaging = new Messaging({
       ...this.#services,
       ...gateway,
       registry,
       events,
+      heapBytesMax,
       isGroupIdTaken: (groupId) => isGroupIdTaken(this.#parts, groupId),
     })
     return this.#messaging

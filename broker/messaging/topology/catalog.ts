@@ -71,6 +71,10 @@ export class Catalog {
     return this.#definitions.get(definitionKey({ type, vhost, name }))
   }
 
+  get queueCount(): number {
+    return this.#queues.size
+  }
+
   hasVhost(vhost: string): boolean {
     return vhost === defaultVhost || this.definition('vhost', vhost) !== undefined
   }

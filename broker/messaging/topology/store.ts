@@ -19,6 +19,7 @@ import { auditFields } from './audit.ts'
 import type { Catalog } from './catalog.ts'
 import { changesAtOnceMax, spreadTimeoutMs } from './limits.ts'
 import type { Actor } from './model.ts'
+import { checkQueueRoom } from './queue-room.ts'
 import { SoftState } from './soft-state.ts'
 
 /** For the audit log. */
@@ -30,6 +31,7 @@ export interface Asker {
 export interface StoreOptions {
   readonly nodeId: number
   readonly catalog: Catalog
+  readonly heapBytesMax: number
   readonly controller: Pick<Controller, 'image' | 'define' | 'undefine'>
   readonly rights: Pick<Rights, 'changed'>
   readonly gateway: Gateway
@@ -49,6 +51,8 @@ export class DefinitionStore {
   /** Ids of exchanges that have lost a binding. */
   readonly #unbound = new Set<string>()
   readonly #deletions = new Set<Promise<void>>()
+  /** New queues that wait for the controller. */
+  #newQueues = 0
   readonly #requests = new FairTasks(changesAtOnceMax)
 
   constructor(options: StoreOptions) {
@@ -93,10 +97,15 @@ export class DefinitionStore {
   async put(definition: Definition, asker: Asker, topic: Define['topic'] = null): Promise<void> {
     const { catalog, controller, nodeId } = this.#options
     catalog.checkRoom(definition)
+    const isQueue = definition.type === 'queue'
+    if (isQueue) this.#checkQueueRoom({ isStored: definition.topic !== '' })
     const isNewInMemory = definition.type === 'queue' && definition.topic === ''
     const owner = isNewInMemory ? nodeId : this.#ownerOf(definition)
     if (owner === null) {
-      await this.#audited(asker, definition, () => controller.define({ definition, topic }))
+      this.#newQueues += Number(isQueue)
+      await this.#audited(asker, definition, () =>
+        controller.define({ definition, topic }),
+      ).finally(() => (this.#newQueues -= Number(isQueue)))
     }
     await this.#finish(owner, [definition])
   }
@@ -123,6 +132,13 @@ export class DefinitionStore {
 
   close(): void {
     this.#soft.close()
+  }
+
+  #checkQueueRoom({ isStored }: { readonly isStored: boolean }): void {
+    const { catalog, controller, heapBytesMax } = this.#options
+    const queues = catalog.queueCount + this.#newQueues + 1
+    const newTopics = this.#newQueues + Number(isStored)
+    checkQueueRoom(controller.image(), { queues, newTopics }, heapBytesMax)
   }
 
   /** Null: the controller. */

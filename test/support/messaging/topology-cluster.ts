@@ -91,8 +91,10 @@ export class TopologyCluster {
   image: MetadataImage
   readonly #images = new Map<number, MetadataImage>()
   readonly #brokers = new Map<number, TestBroker>()
+  readonly #heapBytesMax: number
 
-  constructor(ids = [1]) {
+  constructor(ids = [1], { heapBytesMax = Number.POSITIVE_INFINITY } = {}) {
+    this.#heapBytesMax = heapBytesMax
     this.image = applied(imageWith(ids.map((id) => ({ id }))), [
       featureRecord(shareVersion.name, 1),
     ])
@@ -166,6 +168,7 @@ export class TopologyCluster {
     const shared = { nodeId, catalog, rights, image, clock: this.time, timers: this.time }
     const store = new DefinitionStore({
       ...shared,
+      heapBytesMax: this.#heapBytesMax,
       gateway: this.gateways.of(nodeId),
       controller: {
         image,
