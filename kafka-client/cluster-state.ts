@@ -31,7 +31,6 @@ export async function describeCluster(cluster: Cluster): Promise<ClusterState> {
       ...(version >= fencedSince ? { includeFencedBrokers: true } : {}),
     }))
     throwIfError(response.errorCode, 'the cluster', response.errorMessage)
-    const { response: versions } = await cluster.toAny('apiVersions', software)
     return {
       clusterId: response.clusterId,
       brokers: response.brokers
@@ -43,12 +42,14 @@ export async function describeCluster(cluster: Cluster): Promise<ClusterState> {
           fenced: isFenced,
         }))
         .sort((a, b) => a.id - b.id),
-      features: versions.finalizedFeatures.map(({ name, maxVersionLevel }) => ({
-        name,
-        level: maxVersionLevel,
-      })),
+      features: await finalizedFeatures(cluster),
     }
   })
+}
+
+export async function finalizedFeatures(cluster: Cluster): Promise<ClusterState['features']> {
+  const { response } = await cluster.toAny('apiVersions', software)
+  return response.finalizedFeatures.map(({ name, maxVersionLevel: level }) => ({ name, level }))
 }
 
 export interface SupportedFeature {

@@ -41,16 +41,28 @@ export function changeMirror(cluster: Cluster, change: MirrorChangeInit): Promis
   })
 }
 
+const describing = { includeClusterAuthorizedOperations: false, samsaMirrors: true }
+
+/** Of the broker with the lowest id, which follows rights. None if it does not know mirrors. */
+export async function reportsOfFirst(cluster: Cluster): Promise<MirrorsAnswer['mirrors']> {
+  if (!(await cluster.serves('describeCluster'))) return []
+  const { response } = await cluster.retrying(async () => {
+    await cluster.refresh([])
+    const first = Math.min(...cluster.brokers.map(({ id }) => id))
+    return cluster.toBroker(first, 'describeCluster', describing)
+  })
+  return response.samsaMirrors === null ? [] : checked(response.samsaMirrors, 'mirrors').mirrors
+}
+
 /** None for a cluster that does not know mirrors. */
 export async function describeMirrors(cluster: Cluster): Promise<MirrorStatus[]> {
   if (!(await cluster.serves('describeCluster'))) return []
-  const body = { includeClusterAuthorizedOperations: false, samsaMirrors: true }
   const { samsaMirrors: any } = (
-    await cluster.retrying(() => cluster.toAny('describeCluster', body))
+    await cluster.retrying(() => cluster.toAny('describeCluster', describing))
   ).response
   if (any === null || checked(any, 'mirrors').mirrors.length === 0) return []
   return askAll(cluster, async (broker) => {
-    const { response } = await cluster.toBroker(broker, 'describeCluster', body)
+    const { response } = await cluster.toBroker(broker, 'describeCluster', describing)
     return checked(response.samsaMirrors, 'mirrors')
   })
 }

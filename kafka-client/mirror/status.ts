@@ -15,7 +15,7 @@ export interface MirrorTopicStatus {
 }
 
 export interface MirrorStatus
-  extends Omit<MirrorReport, 'topics' | 'isFinished' | 'groupPartitions'> {
+  extends Omit<MirrorReport, 'topics' | 'isFinished' | 'groupPartitions' | 'rightsFrom'> {
   readonly state: 'mirroring' | 'promoted' | 'deleted'
   readonly lag: number | null
   /** Whether the offsets of all groups were looked at. */

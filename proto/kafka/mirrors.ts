@@ -17,6 +17,7 @@ import {
   nullable,
   string,
   struct,
+  tagged,
 } from '../wire/types.ts'
 
 export const mirrorsTag = 10_100
@@ -119,6 +120,8 @@ const mirrorReport = {
     /** Those that this broker leads. */
     partitions: array(partitionReport),
   }),
+  /** Ids of the source, and of the clusters whose rights that follows, also through others. */
+  rightsFrom: tagged(0, array(string)),
 }
 export type MirrorReport = Infer<typeof mirrorReport>
 

@@ -9,7 +9,8 @@ import type { MirrorContext } from './context.ts'
 import { emptyRound } from './link.ts'
 import { type Mirrors, reportOf } from './mirrors.ts'
 import { reasonOf, Source } from './source.ts'
-import { readRights, readTopics, withoutPassword } from './source-metadata.ts'
+import { readTopics } from './source-metadata.ts'
+import { readRights, readUpstream, withoutPassword } from './source-rights.ts'
 
 /** Room for all public authorities as trusted ones. */
 const accessBytesMax = 512 * 1024
@@ -82,8 +83,11 @@ async function tryOut(change: MirrorChange, context: MirrorContext) {
       brokers.get(id)?.endpoints.some((own) => own.host === host && own.port === port),
     )
     if (isOwn && sourceClusterId === clusterId) throw new Error('it is this cluster')
-    const { users } = change.followsRights ? await readRights(source) : { users: [] }
-    return { ...found, sourceClusterId, users }
+    const upstream = change.followsRights ? await readUpstream(source, context.metadata()) : null
+    if (upstream?.circle) throw new Error(upstream.circle)
+    const rights = change.followsRights ? await readRights(source) : null
+    const leftOut = [...(rights?.leftOut ?? []), ...found.leftOut]
+    return { ...found, leftOut, sourceClusterId, users: rights?.users ?? [] }
   } catch (error) {
     const message = `The source cannot be used: ${reasonOf(error)}`
     throw new BrokerError('INVALID_CONFIG', message, { cause: error })

@@ -13,9 +13,11 @@ import { GroupOffsets, type OffsetsRound } from './group-offsets.ts'
 import { roundMs } from './limits.ts'
 import type { MirroredPartition } from './mirrored-partition.ts'
 import { reasonOf, Source } from './source.ts'
-import { isUpToDate, readRights, readTopics, whyHeld, withoutPassword } from './source-metadata.ts'
+import { isUpToDate, readTopics, whyHeld } from './source-metadata.ts'
+import { readRights, readUpstream, withoutPassword } from './source-rights.ts'
 
-export type Round = OffsetsRound & Pick<MirrorReport, 'leftOut' | 'usersWithoutPassword'>
+export type Round = OffsetsRound &
+  Pick<MirrorReport, 'leftOut' | 'usersWithoutPassword' | 'rightsFrom'>
 
 export function emptyRound(): Round {
   return {
@@ -24,6 +26,7 @@ export function emptyRound(): Round {
     usersWithoutPassword: [],
     groupPartitions: [],
     unsettled: [],
+    rightsFrom: [],
   }
 }
 
@@ -167,10 +170,17 @@ export class Link {
   }
 
   async #followRights(round: Round): Promise<void> {
-    const { users, ...rights } = await readRights(this.#source)
-    round.usersWithoutPassword = withoutPassword(users, this.#context.metadata())
-    const request = { mirror: this.#mirror.name, ...rights }
-    round.leftOut = round.leftOut.concat(await this.#context.controller.followRights(request))
+    const image = this.#context.metadata()
+    const { clusterIds, circle } = await readUpstream(this.#source, image)
+    round.rightsFrom = clusterIds
+    if (circle !== null) throw new Error(circle)
+    const { users, leftOut, ...rights } = await readRights(this.#source)
+    round.usersWithoutPassword = withoutPassword(users, image)
+    const refused = await this.#context.controller.followRights({
+      mirror: this.#mirror.name,
+      ...rights,
+    })
+    round.leftOut = [...leftOut, ...round.leftOut, ...refused]
   }
 
   async #findEnds(): Promise<void> {

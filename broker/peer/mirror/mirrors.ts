@@ -92,7 +92,8 @@ export class Mirrors {
       partitionCount: image.topicsByName.get(name)?.partitions.length ?? 0,
       partitions: state === 'promoted' ? [] : this.#led(name).map((one) => one.report()),
     }))
-    return reportOf(mirror, round, topics)
+    const rightsFrom = [...new Set([mirror.sourceClusterId, ...round.rightsFrom])]
+    return reportOf(mirror, { ...round, rightsFrom }, topics)
   }
 }
 

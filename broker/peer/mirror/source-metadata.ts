@@ -1,17 +1,18 @@
-// Reads what a mirror follows besides records and offsets: topics with their configs, ACLs, quotas
-// and the names of users. Changes nothing.
+// Reads what a mirror follows besides records, offsets and rights: topics with their configs. Also
+// finds what the source has, and no mirror brings. Changes nothing.
 
+import { mqttVersion, queueVersion } from '@samsa/controller/features'
 import { configOverrides, type MetadataImage, type MirrorImage } from '@samsa/controller/image'
 import { isOwnConfig } from '@samsa/controller/mirrors/state'
-import type { FollowRights, SourceTopic } from '@samsa/controller/requests'
+import type { SourceTopic } from '@samsa/controller/requests'
 import { isInternalTopic } from '@samsa/controller/topic-names'
-import { ClientError, InputError } from '@samsa/kafka-client/client-error'
+import { InputError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
+import { finalizedFeatures } from '@samsa/kafka-client/cluster-state'
 import { resourceTypes } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
-import { KafkaError, throwIfError } from '@samsa/kafka-client/errors'
+import { KafkaError } from '@samsa/kafka-client/errors'
 import { readableHeld } from '@samsa/kafka-client/held'
-import { describeQuotas } from '@samsa/kafka-client/quotas'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { MirrorContext } from './context.ts'
@@ -43,7 +44,12 @@ export async function readTopics(
   if (problem !== null) throw new InputError(`the pattern of topics is invalid: ${problem}`)
   const matching = new Set(texts)
   const { mirrorTopics, topicsByName } = context.metadata()
-  const found: SourceTopics = { topics: [], holding: [], leftOut: [], problems: [] }
+  const found: SourceTopics = {
+    topics: [],
+    holding: [],
+    leftOut: await unmirrored(source),
+    problems: [],
+  }
   const chosen = all.filter(({ name }) => {
     const known = mirrorTopics.get(name)
     if (known?.mirror === mirror) return known.state === 'mirroring' || known.state === 'paused'
@@ -57,6 +63,22 @@ export async function readTopics(
     await addTopics(source, chosen.slice(from, from + topicsAtOnce), context.config(), found)
   }
   return found
+}
+
+/** By features, which the first use finalizes: the mirror's user may see no internal topic. */
+async function unmirrored({ cluster }: Source): Promise<string[]> {
+  const features = await finalizedFeatures(cluster)
+  const kinds = [
+    [
+      queueVersion,
+      'any exchanges, bindings, policies, arguments of queues and delayed messages of AMQP',
+    ],
+    [mqttVersion, 'the retained messages and sessions of MQTT'],
+  ] as const
+  const used = kinds.filter(([{ name }]) =>
+    features.some((one) => one.name === name && one.level > 0),
+  )
+  return used.map(([, what]) => what)
 }
 
 async function addTopics(
@@ -110,65 +132,4 @@ export async function whyHeld({ cluster }: Source, topic: string): Promise<strin
   if (held.count === 0) return null
   const records = counted(held.count, 'undelivered record')
   return `topic ${topic} has ${records} at the source: wait, or cancel by samsa topic held`
-}
-
-export interface SourceRights extends Omit<FollowRights, 'mirror'> {
-  readonly users: readonly string[]
-}
-
-export function readRights(source: Source): Promise<SourceRights> {
-  return rightsOf(source).catch((cause: unknown) => {
-    if (!(cause instanceof KafkaError) || cause.kafkaError !== 'CLUSTER_AUTHORIZATION_FAILED') {
-      throw cause
-    }
-    throw new ClientError(
-      "for ACLs and quotas, the mirror's user needs Describe and DescribeConfigs on that " +
-        'cluster: grant them, or mirror without rights',
-      { cause },
-    )
-  })
-}
-
-async function rightsOf(source: Source): Promise<SourceRights> {
-  const { cluster } = source
-  const hasQuotas = await cluster.serves('describeClientQuotas')
-  const quotas = hasQuotas ? await describeQuotas(cluster, [], { strict: false }) : []
-  return {
-    acls: await readAcls(source),
-    quotas: quotas.map(({ entity, values }) => ({
-      entity,
-      values: Object.entries(values).map(([key, value]) => ({ key, value })),
-    })),
-    users: await readUsers(source),
-  }
-}
-
-async function readAcls({ cluster }: Source): Promise<FollowRights['acls']> {
-  const any = 1
-  const { response } = await cluster.toAny('describeAcls', {
-    resourceTypeFilter: any,
-    resourceNameFilter: null,
-    patternTypeFilter: any,
-    principalFilter: null,
-    hostFilter: null,
-    operation: any,
-    permissionType: any,
-  })
-  if (response.errorCode === errorCodes.SECURITY_DISABLED) return []
-  throwIfError(response.errorCode, 'ACLs')
-  return response.resources.flatMap(({ acls, ...resource }) =>
-    acls.map((acl) => ({ ...resource, ...acl })),
-  )
-}
-
-async function readUsers({ cluster }: Source): Promise<string[]> {
-  if (!(await cluster.serves('describeUserScramCredentials'))) return []
-  const { response } = await cluster.toAny('describeUserScramCredentials', { users: null })
-  throwIfError(response.errorCode, 'SCRAM users')
-  return response.results.map(({ user }) => user)
-}
-
-export function withoutPassword(users: readonly string[], image: MetadataImage): string[] {
-  const known = new Set([...image.scramCredentials.values()].map(({ name }) => name))
-  return users.filter((name) => !known.has(name)).toSorted()
 }

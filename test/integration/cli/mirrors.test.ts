@@ -169,6 +169,26 @@ it(
 )
 
 it(
+  'takes no rights from a cluster that has them from this one, also through another',
+  async () => {
+    const third = await startTestNode(settings)
+    try {
+      // By another name than the brokers' own, as through a load balancer.
+      const from = (node: TestNode) => `mirror create m --source localhost:${node.port} --execute`
+      const back = async (node: TestNode) =>
+        (await runSamsaAt(source.port, from(node).split(' '))).stderr
+      await here(from(source))
+      await on(() => third)(from(target))
+      for (const node of [target, third]) expect(await back(node)).toContain('--without-rights')
+      await there(`${from(third)} --without-rights`)
+    } finally {
+      await third.close()
+    }
+  },
+  timeoutMs,
+)
+
+it(
   'stops topics whose source has lost records or made them again',
   async () => {
     const names = ['cut', 'fine', 'remade', 'rewritten']
@@ -271,7 +291,8 @@ it(
       }
     }
     await create()
-    await expect.poll(status, patience).toMatchObject({ lag: 0 })
+    const leftOut = [expect.stringContaining('exchanges, bindings')]
+    await expect.poll(status, patience).toMatchObject({ lag: 0, leftOut })
     await retention('first')
     for (const name of names) expect(await records(here, name)).toHaveLength(3)
 

@@ -18,6 +18,7 @@ function report(index: number, { partition = {}, topic = {}, mirror = {} } = {})
     leftOut: [],
     usersWithoutPassword: [],
     unsettled: [],
+    rightsFrom: [],
     groupPartitions: [index],
     topics: [
       { name: 'orders', state: 'mirroring', reason: '', partitionCount: 2, partitions, ...topic },

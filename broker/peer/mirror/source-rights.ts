@@ -1,0 +1,105 @@
+// Reads the ACLs, quotas and names of users of a mirror's source. Changes nothing. Rights must not
+// follow in a circle: each cluster would bring back what another has just removed.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import type { FollowRights } from '@samsa/controller/requests'
+import { ClientError } from '@samsa/kafka-client/client-error'
+import { KafkaError, throwIfError } from '@samsa/kafka-client/errors'
+import { reportsOfFirst } from '@samsa/kafka-client/mirror/requests'
+import { describeQuotas } from '@samsa/kafka-client/quotas'
+import { addressText } from '@samsa/proto/address'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import type { Source } from './source.ts'
+
+export interface SourceRights extends Omit<FollowRights, 'mirror'> {
+  readonly users: readonly string[]
+  readonly leftOut: readonly string[]
+}
+
+export interface Upstream {
+  /** Of the clusters whose rights the source follows, also through others. */
+  readonly clusterIds: string[]
+  /** Why this cluster must not take the source's rights; null if it may. */
+  readonly circle: string | null
+}
+
+export async function readUpstream({ cluster }: Source, image: MetadataImage): Promise<Upstream> {
+  const following = (await reportsOfFirst(cluster).catch(withAdvice)).filter(
+    ({ followsRights, source, isFinished }) => followsRights && source !== '' && !isFinished,
+  )
+  const own = [...image.brokers.values()].flatMap(({ endpoints }) => endpoints.map(addressText))
+  // The images of containers give every cluster the same id, and earlier releases tell none.
+  const idsTell = cluster.clusterId !== image.clusterId
+  const back = following.find(
+    ({ source, rightsFrom }) =>
+      (idsTell && rightsFrom.includes(image.clusterId)) ||
+      source.split(',').some((address) => own.includes(address.trim())),
+  )
+  const circle =
+    back &&
+    `the source's mirror ${back.name} follows this cluster's ACLs and quotas, so removed ones ` +
+      'would come back: create one of the mirrors with --without-rights'
+  return { clusterIds: following.flatMap(({ rightsFrom }) => rightsFrom), circle: circle ?? null }
+}
+
+export function readRights(source: Source): Promise<SourceRights> {
+  return rightsOf(source).catch(withAdvice)
+}
+
+function withAdvice(cause: unknown): never {
+  if (!(cause instanceof KafkaError) || cause.kafkaError !== 'CLUSTER_AUTHORIZATION_FAILED') {
+    throw cause
+  }
+  throw new ClientError(
+    "for ACLs and quotas, the mirror's user needs Describe and DescribeConfigs on that " +
+      'cluster: grant them, or mirror without rights',
+    { cause },
+  )
+}
+
+async function rightsOf(source: Source): Promise<SourceRights> {
+  const { cluster } = source
+  const hasAcls = await cluster.serves('describeAcls')
+  const hasQuotas = await cluster.serves('describeClientQuotas')
+  const quotas = hasQuotas ? await describeQuotas(cluster, [], { strict: false }) : []
+  const untold = [...(hasAcls ? [] : ['ACLs']), ...(hasQuotas ? [] : ['quotas'])]
+  return {
+    leftOut: untold.map((what) => `${what}, for which the source has no API`),
+    acls: hasAcls ? await readAcls(source) : [],
+    quotas: quotas.map(({ entity, values }) => ({
+      entity,
+      values: Object.entries(values).map(([key, value]) => ({ key, value })),
+    })),
+    users: await readUsers(source),
+  }
+}
+
+async function readAcls({ cluster }: Source): Promise<FollowRights['acls']> {
+  const any = 1
+  const { response } = await cluster.toAny('describeAcls', {
+    resourceTypeFilter: any,
+    resourceNameFilter: null,
+    patternTypeFilter: any,
+    principalFilter: null,
+    hostFilter: null,
+    operation: any,
+    permissionType: any,
+  })
+  if (response.errorCode === errorCodes.SECURITY_DISABLED) return []
+  throwIfError(response.errorCode, 'ACLs')
+  return response.resources.flatMap(({ acls, ...resource }) =>
+    acls.map((acl) => ({ ...resource, ...acl })),
+  )
+}
+
+async function readUsers({ cluster }: Source): Promise<string[]> {
+  if (!(await cluster.serves('describeUserScramCredentials'))) return []
+  const { response } = await cluster.toAny('describeUserScramCredentials', { users: null })
+  throwIfError(response.errorCode, 'SCRAM users')
+  return response.results.map(({ user }) => user)
+}
+
+export function withoutPassword(users: readonly string[], image: MetadataImage): string[] {
+  const known = new Set([...image.scramCredentials.values()].map(({ name }) => name))
+  return users.filter((name) => !known.has(name)).toSorted()
+}
