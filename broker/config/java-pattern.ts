@@ -129,12 +129,21 @@ function character(text: string): string {
   if (text.startsWith('[')) {
     const [, negation = '', content = ''] = /^\[(\^?)(.*)\]$/su.exec(text) ?? []
     if (content === '') refuse('an empty class')
-    return `[${negation}${content.replace(inClass, classPart)}]`
+    return `[${negation}${classContent(content)}]`
   }
   const negated = /^\\[SP]/.test(text) ? text.charAt(1).toLowerCase() + text.slice(2) : ''
   const excluded = asciiClasses.get(negated)
   if (excluded !== undefined) return `[^${excluded}]`
   return text.startsWith('\\') ? `[${classPart(text)}]` : literal(text)
+}
+
+/** After a set such as \w, which cannot begin a range, Java takes a hyphen as itself. */
+function classContent(content: string): string {
+  const parts = content.match(inClass) ?? []
+  const followsSet = (index: number) => /^\\[dDwWspP]/.test(parts[index - 1] ?? '')
+  return parts
+    .map((part, index) => (part === '-' && followsSet(index) ? literal(part) : classPart(part)))
+    .join('')
 }
 
 function classPart(text: string): string {

@@ -8,6 +8,7 @@ import { checkKeys } from './key-checks.ts'
 import { BrokerValues, fileLayer } from './layers.ts'
 import { readListenerSecurity } from './listener-security.ts'
 import { readListeners } from './listeners.ts'
+import { PrincipalRules } from './principal-rules.ts'
 import { addRemarks, listenersWithoutPlainUsers } from './remarks.ts'
 import { addDefaults } from './sources/defaults.ts'
 import { readEnvironment } from './sources/environment.ts'
@@ -78,6 +79,7 @@ function read(source: ConfigSource, findings: Findings) {
     config = resolveBrokerConfig(layers())
   }
   for (const problem of brokerConfigProblems(config)) findings.add(null, 'refused', problem)
+  checkPrincipalRules(config, findings)
   addRemarks(config, findings)
   return { config, clusterId: image?.clusterId }
 }
@@ -107,5 +109,13 @@ function completeIdentity(settings: Settings): void {
 function checkEachListener(values: BrokerValues, findings: Findings): void {
   for (const endpoint of readListeners(values).broker) {
     findings.attempt(null, () => readListenerSecurity(values, endpoint))
+  }
+}
+
+/** Only for the file: a stored dynamic rule must not prevent the start. */
+function checkPrincipalRules(config: BrokerConfig, findings: Findings): void {
+  const ofListeners = config.listeners.map(({ listener }) => config.listenerSecurity(listener).tls)
+  for (const tls of [...ofListeners, config.http?.tls]) {
+    if (tls) findings.attempt(null, () => new PrincipalRules(tls.principalMappingRules))
   }
 }

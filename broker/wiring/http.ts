@@ -9,6 +9,7 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import type { HttpConfig } from '../config/http.ts'
 import type { TlsConfig } from '../config/listener-tls.ts'
 import { httpName } from '../config/listeners.ts'
+import { PrincipalRules } from '../config/principal-rules.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import {
   type HttpOptions,
@@ -103,9 +104,8 @@ interface OpenedKeys {
 }
 
 async function openKeys(tls: TlsConfig, { events, tell }: NodeHttpOptions): Promise<OpenedKeys> {
-  const [{ principalOf }, { PrincipalRules }, { WatchedKeys }] = await Promise.all([
+  const [{ principalOf }, { WatchedKeys }] = await Promise.all([
     import('../access/security/tls/listener-tls.ts'),
-    import('../access/security/tls/principal-rules.ts'),
     import('../access/security/tls/watched-keys.ts'),
   ])
   const rules = new PrincipalRules(tls.principalMappingRules)

@@ -3,9 +3,9 @@
 
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
+import { PrincipalRules } from '../../../config/principal-rules.ts'
 import { TlsAcceptor } from '../../../network/tls-acceptor.ts'
 import { distinguishedName } from './distinguished-name.ts'
-import { PrincipalRules } from './principal-rules.ts'
 import { WatchedKeys, type WatchedKeysOptions } from './watched-keys.ts'
 
 const handshakeTimeoutMs = 10_000

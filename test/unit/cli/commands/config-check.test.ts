@@ -48,6 +48,24 @@ it('checks the environment if no file is given', async () => {
   expect(stdout).toMatch(/^KAFKA_NUM_PARTITIONS +works/m)
 })
 
+it.each([
+  ['RULE:^CN=([a-z]+).*$/$1/', 0],
+  ['RULE:^CN=([a-z]++).*$/$1/', 2],
+  ['RULE:^CN=.*$/$name/', 2],
+  ['CN=alice', 2],
+])('judges the principal rule %s as a start would', async (rule, expected) => {
+  const text = `node.id=1
+    process.roles=broker,controller
+    listeners=SSL://127.0.0.1:9093
+    ssl.keystore.location=/keys.p12
+    ssl.principal.mapping.rules=${rule}`
+  const { code, stdout } = await runSamsa(['config', 'check', file(text)])
+  expect(code).toBe(expected)
+  expect(stdout).toMatch(
+    new RegExp(`^ssl.principal.mapping.rules +${code ? 'refused' : 'works'}`, 'm'),
+  )
+})
+
 it('refuses a file that is too large', async () => {
   const { stderr } = await runSamsa(['config', 'check', file('#'.repeat(configFileBytesMax + 1))])
   expect(stderr).toContain(`more than ${configFileBytesMax} bytes`)

@@ -3,7 +3,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { distinguishedName } from '@samsa/broker/access/security/tls/distinguished-name'
-import { PrincipalRules } from '@samsa/broker/access/security/tls/principal-rules'
+import { PrincipalRules } from '@samsa/broker/config/principal-rules'
 import { describe, expect, it } from 'vitest'
 import { certificatePath } from '../../../../../support/tls/certificates.ts'
 
@@ -97,6 +97,24 @@ describe('PrincipalRules', () => {
     [String.raw`RULE:\A\QCN=\E(\p{Lower}+)\p{Digit},.*\z/$1/`, 'kafka'],
   ])('%s', (rules, user) => {
     expect(new PrincipalRules(rules).userOf(name)).toBe(user)
+  })
+
+  // What Java matches of these characters.
+  it.each([
+    [String.raw`[\w-.]`, '-.az5A_'],
+    [String.raw`[^\w-.]`, '/'],
+    [String.raw`[\d-z]`, '-z5'],
+    [String.raw`[\w-\d]`, '-az5A_'],
+    [String.raw`[\p{L}-z]`, '-azA'],
+    [String.raw`[\p{Lower}-9]`, '-az'],
+    [String.raw`[\t-z]`, '-./az5A_'],
+  ])('reads the hyphen of %s as Java does', (pattern, matched) => {
+    const rules = new PrincipalRules(`RULE:${pattern}/yes/,DEFAULT`)
+    expect(
+      Array.from('-./az5A_')
+        .filter((one) => rules.userOf(one) === 'yes')
+        .join(''),
+    ).toBe(matched)
   })
 
   it.each([String.raw`\p{Alpha}`, String.raw`\s`, '(?i)k'])('takes %s for ASCII', (pattern) => {

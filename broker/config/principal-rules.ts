@@ -1,8 +1,8 @@
 // `ssl.principal.mapping.rules` (KIP-371): maps the name in a client's certificate to a user. Pure.
 // The first rule whose pattern matches the whole name applies; DEFAULT keeps the name.
 
-import { fromJava } from '../../../config/java-pattern.ts'
-import { ConfigError } from '../../../config/value.ts'
+import { fromJava } from './java-pattern.ts'
+import { ConfigError } from './value.ts'
 
 type Rule = (name: string) => string | null
 
