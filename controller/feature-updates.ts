@@ -76,8 +76,10 @@ export function finalized(
   image: MetadataImage,
   name: string,
   context: Pick<DecideContext, 'topicDefaults'>,
+  level = 1,
 ): readonly NewRecord[] {
-  const updates = [{ name, maxVersionLevel: 1, upgradeType: 'upgrade' } as const]
+  const maxVersionLevel = Math.max(level, levelOf(image, name))
+  const updates = [{ name, maxVersionLevel, upgradeType: 'upgrade' } as const]
   const { records, response } = updateFeatures(image, { updates, validateOnly: false }, context)
   const refusal = response.find(({ error }) => error !== 'NONE')
   if (refusal) throw new Refusal(refusal.error, `Upgrade all nodes first. ${refusal.message}`)

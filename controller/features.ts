@@ -43,8 +43,8 @@ export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as con
 /** Mirrors (docs/MIRRORS.md). The first one finalizes it: earlier nodes cannot read its records. */
 export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 1 } as const
 
-/** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors. */
-export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 1 } as const
+/** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors; 2: bucket/name.ts. */
+export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as const
 
 /** RabbitMQ's model, and the configs of queues that came with it. The first use finalizes it. */
 export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 1 } as const

@@ -8,6 +8,7 @@ import { adoptTopic } from './adoption.ts'
 import { assert } from './assert.ts'
 import { commitBackup, commitUploads, expireTopic } from './bucket/commits.ts'
 import type * as bucket from './bucket/fields.ts'
+import { nameCluster } from './bucket/name.ts'
 import { restorePart, restoreTopic } from './bucket/restore.ts'
 import { alterClientQuotas } from './client-quota-changes.ts'
 import {
@@ -387,6 +388,10 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   restoreTopic(request: bucket.RestoreTopic): Promise<Outcome> {
     return this.#decide((image) => restoreTopic(image, request, this.#context))
+  }
+
+  nameCluster(request: bucket.NameCluster): Promise<Outcome> {
+    return this.#decide((image) => nameCluster(image, request, this.#context))
   }
 
   restorePart(request: bucket.RestorePart): Promise<Outcome> {

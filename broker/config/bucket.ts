@@ -68,6 +68,8 @@ export function bucketFields(values: BrokerValues) {
     backupLagMs: values.number('samsa.backup.max.lag.ms'),
     restoreFrom: values.string('samsa.restore.from') || null,
     restoreBrokers: values.numberOrNull('samsa.restore.brokers'),
+    isNewIfEmpty: values.flag('samsa.restore.new.if.empty'),
+    ignoredClusters: values.list('samsa.restore.ignored.clusters'),
     retiredClusters: values.list('samsa.restore.retired.clusters'),
   }
   return { bucket, tiering }
@@ -80,6 +82,7 @@ export function checkBucket(
   if (bucket === null) {
     const fix = 'needs a store: set samsa.bucket to s3://NAME/PREFIX or a shared folder.'
     demand(!values.flag(tieringSwitch), `${tieringSwitch} ${fix}`)
+    demand(!tiering.isNewIfEmpty, `samsa.restore.new.if.empty ${fix}`)
     return demand(tiering.restoreFrom === null, `samsa.restore.from ${fix}`)
   }
   demand(

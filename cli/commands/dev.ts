@@ -42,6 +42,7 @@ export const dev = defineCommand({
     bucket: text('DIR|URL', 'For tiered topics and backups: a folder, or s3://NAME/PREFIX.'),
     restore: flag("Restore the bucket's latest backup into a new data directory."),
     restoreFrom: text('ID', 'The same for one of several clusters (samsa.restore.from).'),
+    restoreIgnore: text('ID,...', 'Pass over their backups (samsa.restore.ignored.clusters).'),
   },
   notes: `Node n keeps its data, its server.properties and its pid in DIR/node-n. With P as the
 first Kafka port, its ports are P + n - 1 for Kafka; ${grpcPortOffset} above that for gRPC;

@@ -13,6 +13,7 @@ export interface DevBucketOptions {
   readonly bucket: string | undefined
   readonly restore: boolean
   readonly restoreFrom?: string | undefined
+  readonly restoreIgnore?: string | undefined
   readonly nodes: number
   readonly dataDir: string
   /** The first node's server.properties; empty if there is none. */
@@ -59,6 +60,7 @@ function prepare(options: DevBucketOptions): DevBucket | null {
     settings.set(restoreFrom, options.restoreFrom || shared.get(restoreFrom) || 'latest')
     settings.set('samsa.restore.brokers', String(nodes))
   }
+  if (options.restoreIgnore) settings.set('samsa.restore.ignored.clusters', options.restoreIgnore)
   const defaults = new Map([
     // Kafka's defaults would show no effect for minutes.
     ['remote.log.manager.task.interval.ms', '1000'],

@@ -12,6 +12,7 @@ import {
   nullable,
   string,
   struct,
+  tagged,
   uuid,
 } from '@samsa/proto/wire/types'
 
@@ -108,6 +109,10 @@ export const backupFields = {
   ...restoreOutcomeFields,
   /** Only in the bucket's copy: the defaults that decide what topics keep, from a broker's file. */
   topicDefaults: array({ name: string, value: string }),
+  /** Random, so that it tells apart clusters with one id; empty for those of 0.3.0. */
+  token: tagged(0, string),
+  /** See name.ts. */
+  name: tagged(1, string),
 }
 
 export const restoreFields = {
@@ -134,6 +139,12 @@ export interface ExpireTopic {
   readonly isEmptied: boolean
 }
 
+export interface NameCluster {
+  readonly token: string
+  /** Empty to set only the token. */
+  readonly name: string
+}
+
 export interface RestoreTopic {
   readonly topicId: string
   readonly name: string
@@ -146,6 +157,8 @@ export const noBackup: Backup = {
   formerClusters: [],
   topicDefaults: [],
   restoreReport: [],
+  token: '',
+  name: '',
 }
 
 export function emptyUpload(sequence: number, endOffset = 0): Upload {

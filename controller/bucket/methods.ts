@@ -10,6 +10,7 @@ import {
   commitFields,
   type ExpireTopic,
   metadataBackupFields,
+  type NameCluster,
   type RestorePart,
   type RestoreTopic,
   restoreFields,
@@ -22,6 +23,10 @@ export const bucketMethods = {
   ),
   commitBackup: repeatable<[CommitBackup], Outcome>(
     singleArgument(struct({ afterSequence: int64, ...metadataBackupFields })),
+    struct(outcome),
+  ),
+  nameCluster: repeatable<[NameCluster], Outcome>(
+    singleArgument(struct({ token: string, name: string })),
     struct(outcome),
   ),
   expireTopic: repeatable<[ExpireTopic], Outcome>(

@@ -47,6 +47,8 @@ export interface BucketStatus
   readonly problems: string[]
   readonly topics: readonly BucketTopic[]
   readonly restoredFrom: string | null
+  /** What the other clusters in the bucket mean for this one. */
+  readonly notes?: readonly string[]
 }
 
 export const lagNotKnown = 'the age of the backup is not known yet'
@@ -59,7 +61,7 @@ export function statusOf({ answers, silent }: BucketReports): BucketStatus | nul
   const [reports = []] = byBucket.toSorted((a, b) => b.length - a.length)
   const [newest] = reports.toSorted((a, b) => b.metadataAtMs - a.metadataAtMs)
   if (newest === undefined) return null
-  const { bucket, maxLagMs, restoreReport, keptClusters } = newest
+  const { bucket, maxLagMs, restoreReport, keptClusters, notes } = newest
   const rows = reports.flatMap(({ topics, nowMs }) => topics.map((one) => ({ ...one, nowMs })))
   const topics = [...Map.groupBy(rows, ({ name }) => name)]
     .map(([name, own]) => topicStatus(name, own, maxLagMs))
@@ -85,6 +87,7 @@ export function statusOf({ answers, silent }: BucketReports): BucketStatus | nul
     restoredFrom: newest.restoredFrom || null,
     restoreReport,
     keptClusters,
+    notes,
   }
 }
 
@@ -150,9 +153,9 @@ export function omissionsOf({ localTopics, topics }: BucketStatus): string[] {
   ]
 }
 
-/** Empty for a cluster that was not restored. */
+/** Empty for a cluster that was not restored, and has no relative or namesake in its bucket. */
 export function restoreNotesOf(status: BucketStatus): string[] {
-  const { restoredFrom, restoreReport, keptClusters } = status
+  const { restoredFrom, restoreReport, keptClusters, notes = [] } = status
   const isRunning = restoredFrom !== null && restoreReport.length === 0
   return [
     ...(isRunning ? [`the restore of cluster ${restoredFrom} has not ended`] : restoreReport),
@@ -161,6 +164,7 @@ export function restoreNotesOf(status: BucketStatus): string[] {
         `the objects of cluster ${id} never expire; once it is gone for good, add its id to ` +
         'samsa.restore.retired.clusters',
     ),
+    ...notes,
   ]
 }
 

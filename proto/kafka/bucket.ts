@@ -13,6 +13,7 @@ import {
   int64,
   nullable,
   string,
+  tagged,
   uuid,
 } from '../wire/types.ts'
 
@@ -105,6 +106,8 @@ export const bucketAnswer = {
   restoreReport: field(array(errorText)),
   /** Restored clusters whose objects are kept until samsa.restore.retired.clusters has them. */
   keptClusters: field(array(string)),
+  /** What the other clusters in the bucket mean for this one, in sentences. */
+  notes: tagged(0, array(errorText)),
 }
 
 export type BucketAnswer = Infer<typeof bucketAnswer>

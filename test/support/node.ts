@@ -30,6 +30,8 @@ export interface TestNodeOptions {
   readonly events?: Partial<NodeOptions['events']>
   /** Only sizes the node's budgets. */
   readonly memoryLimitBytes?: number
+  /** As CLUSTER_ID gives it. */
+  readonly clusterId?: string
 }
 
 export async function startTestNode(
@@ -54,7 +56,7 @@ export async function startTestNode(
     overrides,
     memoryLimitBytes: options.memoryLimitBytes ?? null,
   })
-  let node: RunningNode = await startNode({ config, events })
+  let node: RunningNode = await startNode({ config, events, clusterId: options.clusterId })
   const clients: KafkaClient[] = []
   const port = () => node.ports.get('PLAINTEXT') ?? 0
   return {
@@ -77,7 +79,7 @@ export async function startTestNode(
     async restart(whileDown) {
       await node.close()
       whileDown?.()
-      node = await startNode({ config, events })
+      node = await startNode({ config, events, clusterId: options.clusterId })
     },
     async close() {
       for (const client of clients.splice(0)) await client.close()

@@ -55,6 +55,13 @@ export const bucketConfigs: readonly ConfigDefinition[] = [
   string('samsa.restore.from', null, 'medium', {
     effective: 'Makes a new cluster restore a backup in its bucket: `latest`, or a cluster id.',
   }),
+  flag('samsa.restore.new.if.empty', false, 'medium', {
+    effective: 'A new cluster begins empty if its bucket has no backup, and only then.',
+  }),
+  list('samsa.restore.ignored.clusters', [], 'low', {
+    check: listOf({ empty: 'allowed' }),
+    effective: 'Ids of clusters whose backups a new cluster passes over. They stay in the bucket.',
+  }),
   int('samsa.restore.brokers', null, 'low', {
     check: atLeast(1),
     effective: 'Brokers that a restore waits for; by default as many as the backup had.',
@@ -62,6 +69,6 @@ export const bucketConfigs: readonly ConfigDefinition[] = [
   list('samsa.restore.retired.clusters', [], 'low', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'cluster-wide',
-    effective: 'Ids of restored clusters that are gone for good, so that their objects may expire.',
+    effective: 'Ids of former clusters and trials that are gone for good, so that objects expire.',
   }),
 ]

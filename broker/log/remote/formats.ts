@@ -108,13 +108,19 @@ export function spanOf(spans: readonly Span[]): Span {
 /** So that keys sort by their numbers. */
 export const padded = (number: number) => String(number).padStart(16, '0')
 
-export function folderOf(clusterId: string, { folder }: Pick<RemoteLog, 'folder'>): string {
-  return `${clusterId}/${folder}/`
+/** `cluster` is a name in the bucket (controller/bucket/name.ts). */
+export function folderOf(cluster: string, { folder }: Pick<RemoteLog, 'folder'>): string {
+  return `${cluster}/${folder}/`
+}
+
+/** The cluster that has written the object. */
+export function ownerOf(key: string): string {
+  return key.slice(0, key.indexOf('/'))
 }
 
 /** Whether its manifest is still that of the cluster that it was restored from. */
-export function isInherited(clusterId: string, { manifest: key }: RemoteLog): boolean {
-  return key !== '' && !key.startsWith(`${clusterId}/`)
+export function isInherited(cluster: string, { manifest: key }: RemoteLog): boolean {
+  return key !== '' && !key.startsWith(`${cluster}/`)
 }
 
 /** Null for a key that is not ours. `offset` is null for manifests and pages. */

@@ -86,6 +86,13 @@ export class Manifests {
     return found
   }
 
+  /** Whether the key is that of one of its pages or data objects. */
+  async has(contents: Contents, key: string): Promise<boolean> {
+    const offset = parseKey(key)?.offset ?? null
+    const entries = offset === null ? contents.pages : await this.from(contents, offset)
+    return entries.some((entry) => entry.key === key)
+  }
+
   async #get(key: string, decode: (content: Buffer) => Contents): Promise<Contents> {
     const contents = this.#cached.get(key) ?? (await this.#load(key, decode))
     this.#forget(key)

@@ -3,6 +3,7 @@
 // backup, and held records, are downloaded. Each step can be repeated after a crash.
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { isMirrored } from '@samsa/controller/image'
 import { baseOffset, lastOffset, leaderEpoch, recordCount } from '@samsa/proto/record/batch'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
@@ -36,7 +37,7 @@ function lacksMarkers({ log, image, isUnclean }: Elected, state: RemoteLog): boo
   const { startOffset, endOffset, restoredEnd } = state
   const first = log.firstOpenTransaction
   if (first === null || startOffset >= endOffset || isMirrored(image(), log.topic)) return false
-  const isRestored = isInherited(image().clusterId, state)
+  const isRestored = isInherited(nameInBucket(image()), state)
   // It may still be running: a leader that never had its deleted records has uploaded past it.
   if (first < startOffset) return isUnclean || isRestored || first < restoredEnd
   // A restored log may have begun at the end of a later manifest.
@@ -100,7 +101,7 @@ async function download(elected: Elected, state: RemoteLog, manifest: Manifest):
   )
   if (agreed !== undefined) await change(() => log.truncateTo(agreed))
   const from = agreed ?? needed
-  const isRestored = isInherited(elected.image().clusterId, state)
+  const isRestored = isInherited(nameInBucket(elected.image()), state)
   let hasBegun = agreed !== undefined
   for await (const entry of store.manifests.objects(manifest, (one) => one.endOffset > from)) {
     await store.withObject(entry, async (object) => {

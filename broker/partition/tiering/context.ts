@@ -8,6 +8,7 @@ import {
   type Upload,
 } from '@samsa/controller/bucket/fields'
 import type { bucketMethods } from '@samsa/controller/bucket/methods'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import type { ControllerMethods } from '@samsa/controller/methods'
 import type { Outcome } from '@samsa/controller/requests'
@@ -29,6 +30,8 @@ export interface TieringContext {
   /** Random, so that no key is used twice. */
   readonly newId: () => string
   readonly events: Logger
+  /** Replaces `retiredSilenceMs`, for simulations. */
+  readonly silenceMs?: number
 }
 
 export type Change = Omit<RemoteChange, 'topicId' | 'partition' | 'leaderEpoch'>
@@ -76,7 +79,7 @@ export function isForgotten({ forgotten }: RemoteLog, sequence: number): boolean
 }
 
 export function keysFor(led: LedLog, state: RemoteLog, sequence: number) {
-  const folder = folderOf(led.image().clusterId, state)
+  const folder = folderOf(nameInBucket(led.image()), state)
   return (name: string) => `${folder}${name}-${padded(sequence)}-${led.newId()}`
 }
 
@@ -91,13 +94,6 @@ export function changeOf(state: RemoteLog, upload: Partial<Upload> | null): Chan
     completeAtMs,
     upload: upload && { ...span, ...next, forgotten, ...upload },
   }
-}
-
-/** The clusters whose objects this one may delete: itself, and former ones that are gone. */
-export function ownClusters({ image, store }: TieringContext): string[] {
-  const { clusterId, backup } = image()
-  const { retiredClusters } = store.config()
-  return [clusterId, ...backup.formerClusters.filter((id) => retiredClusters.includes(id))]
 }
 
 /** The live broker with the lowest id does the work that belongs to no partition. */

@@ -2,11 +2,13 @@
 // of the deletion, which is forgotten after a second pass, for writes that have arrived late.
 
 import type { DeletedTopic } from '@samsa/controller/bucket/fields'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { remoteLogsOf } from '@samsa/controller/bucket/state'
 import { pagesOf } from '../../disk/bucket/bucket.ts'
 import { folderOf, isInherited, parseKey } from '../../log/remote/formats.ts'
-import { orThrow, ownClusters, type TieringContext } from './context.ts'
+import { orThrow, type TieringContext } from './context.ts'
 import { lateWriteMs } from './limits.ts'
+import type { Relatives } from './relatives.ts'
 
 interface Progress {
   /** An offset of the metadata at which the topic had expired. */
@@ -16,10 +18,12 @@ interface Progress {
 
 export class DeletedTopics {
   readonly #context: TieringContext
+  readonly #relatives: Relatives
   readonly #progress = new WeakMap<DeletedTopic, Progress>()
 
-  constructor(context: TieringContext) {
+  constructor(context: TieringContext, relatives: Relatives) {
     this.#context = context
+    this.#relatives = relatives
   }
 
   async round(): Promise<void> {
@@ -45,27 +49,32 @@ export class DeletedTopics {
       progress.emptiedMs = store.monotonicMs()
       events.info({ topic: name, topicId }, 'a deleted topic is removed from the bucket')
     } else if (store.monotonicMs() - progress.emptiedMs >= lateWriteMs && !this.#isKept(topic)) {
-      await this.#empty(topic)
-      orThrow(await controller.expireTopic({ topicId, isEmptied: true }))
+      progress.emptiedMs = store.monotonicMs()
+      if (await this.#empty(topic))
+        orThrow(await controller.expireTopic({ topicId, isEmptied: true }))
     }
   }
 
   /** Whether it may have objects of a former cluster that is not retired yet. */
   #isKept(topic: DeletedTopic): boolean {
     const image = this.#context.image()
-    if (ownClusters(this.#context).length > image.backup.formerClusters.length) return false
+    if (this.#relatives.owned.length > image.backup.formerClusters.length) return false
     const logs = remoteLogsOf(image, topic)
-    return logs.some((log) => log.restoredEnd > 0 || isInherited(image.clusterId, log))
+    return logs.some((log) => log.restoredEnd > 0 || isInherited(nameInBucket(image), log))
   }
 
-  async #empty(topic: DeletedTopic): Promise<void> {
+  /** Resolves with false if a relative needs some of its objects. */
+  async #empty(topic: DeletedTopic): Promise<boolean> {
+    let isEmpty = true
     const { bucket } = this.#context.store
     for (const log of remoteLogsOf(this.#context.image(), topic)) {
-      for (const cluster of ownClusters(this.#context)) {
+      for (const cluster of this.#relatives.owned) {
         for await (const keys of pagesOf(bucket, folderOf(cluster, log))) {
-          await bucket.remove(keys.filter((key) => parseKey(key) !== null))
+          const known = keys.filter((key) => parseKey(key) !== null)
+          if (!(await this.#relatives.release(log, known))) isEmpty = false
         }
       }
     }
+    return isEmpty
   }
 }

@@ -7,12 +7,12 @@ import { BucketError } from '../../disk/bucket/bucket.ts'
 import { wholeLog } from '../../log/partition-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
-import { type LedLog, type Mode, stateOf } from './context.ts'
+import { type Mode, stateOf } from './context.ts'
 import { retainedStart } from './expiry.ts'
-import { Sweeper } from './sweeper.ts'
+import { Sweeper, type SweptLog } from './sweeper.ts'
 import { Uploader } from './uploader.ts'
 
-export interface LedPartitionOptions extends LedLog {
+export interface LedPartitionOptions extends SweptLog {
   readonly leading: Pick<Leading, 'isCaughtUp' | 'logStartMoved'>
   readonly isLed: () => boolean
   /** Otherwise another leader may have records that this log lacks. */

@@ -32,6 +32,18 @@ export const metadataAttemptsMax = 3
 /** Changed metadata is uploaded as often as this average rate allows: 10 kB a second. */
 export const metadataBytesPerMs = 10
 
+/** A cluster that runs writes its metadata at least this often, whatever its configs. */
+export const metadataPauseMsMax = hourMs
+
+/** A retired cluster counts as gone once it has written no backup for this long. */
+export const retiredSilenceMs = 24 * hourMs
+/** Deletions go by a list of the bucket's backups that is no older than this. */
+export const relativesAgeMsMax = 1_000
+/** In characters of base64: 48 random bits. */
+export const tokenLength = 8
+/** How long the store may delay the first start of a cluster that restores nothing. */
+export const foundingLookMsMax = 10_000
+
 /** Of one request to the controller during a restore: some 30 ms of its time. */
 export const restoredRecordsMax = 1_000
 /** Topics that the report of a restore names. */

@@ -3,6 +3,7 @@
 // back in; the others are kept, and never swept.
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { emptyManifest, folderOf, isInherited, type Manifest } from '../../log/remote/formats.ts'
 import { cutManifest, writeManifest } from '../../log/remote/manifest-writer.ts'
 import { missing } from '../../log/remote/manifests.ts'
@@ -23,10 +24,10 @@ export async function reconcile(
   manifest: Manifest | null,
 ): Promise<boolean> {
   const { store, log, events } = led
-  const { clusterId, recoveredAtMs } = led.image()
+  const [cluster, { recoveredAtMs }] = [nameInBucket(led.image()), led.image()]
   const isLost = state.manifest !== '' && manifest === null
   const needsRepair = state.isTiered && (isLost || hasGap(state, log))
-  const listed = await store.manifests.listed(folderOf(clusterId, state))
+  const listed = await store.manifests.listed(folderOf(cluster, state))
   const newest = listed.at(-1)
   // A manifest for the next sequence is usually one whose commit has failed. The offsets of a
   // recovered quorum begin at the time of its recovery.
@@ -44,7 +45,7 @@ export async function reconcile(
     // An earlier leader, whose disk had more, may have left them alone.
     const lacked = isAhead ? listed : listed.filter((one) => isForgotten(state, one.sequence))
     const later =
-      isInherited(clusterId, state) && !isAhead
+      isInherited(cluster, state) && !isAhead
         ? await newestManifest(led, state)
         : await store.manifests.newestOf(lacked)
     const isOfUse = later !== null && later.endOffset >= state.endOffset

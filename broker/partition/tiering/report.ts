@@ -4,7 +4,7 @@ import { remoteLogsOf } from '@samsa/controller/bucket/state'
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import type { BucketAnswer, BucketPartition, BucketReport } from '@samsa/proto/kafka/bucket'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
-import { modeOf, ownClusters, type TieringContext } from './context.ts'
+import { modeOf, type TieringContext } from './context.ts'
 import type { LedPartition } from './led-partition.ts'
 
 export interface Reported extends TieringContext {
@@ -14,7 +14,7 @@ export interface Reported extends TieringContext {
 export async function reportOf(source: Reported, asked: readonly string[]): Promise<BucketReport> {
   const image = source.image()
   const { backup, restorableTopics } = image
-  const { backupLagMs, deletedTopicMs } = source.store.config()
+  const { backupLagMs, deletedTopicMs, retiredClusters } = source.store.config()
   const byTopic = Map.groupBy(source.partitions, ({ led }) => led.log.topic)
   const detailed = new Set(asked)
   const topics: BucketAnswer['topics'] = []
@@ -54,7 +54,7 @@ export async function reportOf(source: Reported, asked: readonly string[]): Prom
     deletedTopics,
     restoredFrom: backup.formerClusters[0] ?? '',
     restoreReport: backup.restoreReport,
-    keptClusters: backup.formerClusters.filter((id) => !ownClusters(source).includes(id)),
+    keptClusters: backup.formerClusters.filter((id) => !retiredClusters.includes(id)),
   }
 }
 

@@ -1,7 +1,8 @@
 // What a restore takes from the metadata's backup, as requests to the controller, and its report.
 // Brokers, their own configs and the placement of replicas stay behind. Pure.
 
-import type { RestorePart } from '@samsa/controller/bucket/fields'
+import type { Backup, RestorePart } from '@samsa/controller/bucket/fields'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { restoredEndOf } from '@samsa/controller/bucket/restore'
 import { remoteLogsOf, storedTopic } from '@samsa/controller/bucket/state'
 import { resourceTypeOf } from '@samsa/controller/configs'
@@ -27,13 +28,14 @@ export function* restoreParts(
   brokerCount: number,
   defaults: Topic['configs'],
 ): Generator<RestorePart> {
-  const formerClusters = [backup.clusterId, ...backup.backup.formerClusters]
+  const formerClusters = [nameInBucket(backup), ...backup.backup.formerClusters]
   const empty = {
     formerClusters,
     restoreReport: [],
     topics: [],
     records: [],
   }
+  yield empty
   // Rights come before topics, and positions after the logs whose ends they are lowered to.
   const records = [...snapshotRecords(backup)].filter((record) => isTaken(record, backup))
   while (records.length > 0) {
@@ -91,7 +93,7 @@ function hasInheritedPositions(backup: MetadataImage): boolean {
   return [offsetsTopic, shareStateTopic]
     .flatMap((name) => backup.topicsByName.get(name) ?? [])
     .flatMap((topic) => remoteLogsOf(backup, storedTopic(backup, topic)))
-    .some((log) => isInherited(backup.clusterId, log))
+    .some((log) => isInherited(nameInBucket(backup), log))
 }
 
 const takenTypes: ReadonlySet<NewRecord['type']> = new Set([
@@ -131,6 +133,11 @@ function isTaken(record: NewRecord, backup: MetadataImage): boolean {
 export const timeText = (ms: number) => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z')
 export const counted = (count: number, what: string) => `${count} ${what}${count === 1 ? '' : 's'}`
 
+/** The time of the backup that a cluster was restored from, which only its report has recorded. */
+export function restoredAsOfMs({ restoreReport: [first = ''] }: Backup): number {
+  return Date.parse(/, as of (\S+)\. /.exec(first)?.[1] ?? '')
+}
+
 function report(
   backup: MetadataImage,
   topics: readonly Topic[],
@@ -151,7 +158,7 @@ function report(
   })
   return [
     `Restored ${counted(topics.length, 'topic')}, ${counted(users.size, 'user')} and ` +
-      `${counted(backup.accessControlEntries.size, 'ACL')} of cluster ${backup.clusterId}, ` +
+      `${counted(backup.accessControlEntries.size, 'ACL')} of cluster ${nameInBucket(backup)}, ` +
       `as of ${timeText(backup.backup.atMs)}. Later changes are lost.`,
     ...listed(
       'If records came after the last upload, they are lost, and their offsets are used again',

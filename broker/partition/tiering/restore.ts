@@ -1,75 +1,110 @@
-// Restores a new cluster from a backup in its bucket. Every broker runs this before it serves
-// clients; one of them does the work. It only reads from the bucket.
+// Begins a new cluster that has a bucket: from a backup, or empty. Every broker runs this before it
+// serves clients; one of them does the work. It only reads from the bucket.
 
+import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import { isNewCluster } from '@samsa/controller/bucket/restore'
 import type { MetadataImage } from '@samsa/controller/image'
-import { decodeCopyFile, imageOfCopy } from '@samsa/controller/recovery/copy'
+import { imageOfCopy } from '@samsa/controller/recovery/copy'
 import { BucketError } from '../../disk/bucket/bucket.ts'
-import { missing } from '../../log/remote/manifests.ts'
+import { examineAll, type Found, latestBackups, listBackups, readCopy } from './backups.ts'
+import { takeName } from './claim.ts'
 import { isKeeper, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
-import { hurriedRoundMs } from './limits.ts'
-import { listBackups } from './metadata-backup.ts'
-import { counted, restoreParts, timeText } from './restore-plan.ts'
+import { foundingLookMsMax, hurriedRoundMs } from './limits.ts'
+import { isUsed, originOf } from './lineage.ts'
+import { restoreParts } from './restore-plan.ts'
 
 export async function restoreCluster(
   context: TieringContext,
   onPhase: (phase: string) => void,
 ): Promise<void> {
-  const { image, store, controller, events } = context
-  const { restoreFrom, restoreBrokers } = store.config()
-  const [begun] = image().backup.formerClusters
-  if (begun === undefined && !isNewCluster(image())) {
-    throw new BucketError(
-      'only a new cluster can be restored, and this one has topics: start with empty disks, ' +
-        'or without samsa.restore.from (--restore)',
-    )
-  }
-  onPhase('the backup is being read')
-  const backup = await chosenBackup(context, begun ?? restoreFrom ?? 'latest')
-  const wanted = restoreBrokers ?? backup.brokers.size
+  const { image, store, events } = context
+  onPhase('the bucket is being read')
+  const origin = await chosenCluster(context)
+  if (origin === null) return
+  let backup: MetadataImage | null = await latestOf(context, origin)
+  const wanted = store.config().restoreBrokers ?? backup.brokers.size
   for (let told = ''; image().backup.restoreReport.length === 0; ) {
     if (store.aborted) throw new Error('the node was closed during the restore')
     const count = [...image().brokers.values()].filter(({ fenced }) => !fenced).length
     const phase =
       count < wanted
         ? `the restore waits for ${wanted} brokers (samsa.restore.brokers), and has ${count}`
-        : `cluster ${backup.clusterId} is being restored`
+        : `cluster ${origin} is being restored`
     if (phase !== told) events.info({}, phase)
     told = phase
     onPhase(phase)
     if (count < wanted || !isKeeper(context)) await store.pause(hurriedRoundMs)
-    else {
-      const parts = restoreParts(backup, count, topicDefaultsOf(context))
-      for (const part of parts) orThrow(await controller.restorePart(part))
-    }
+    else await sendParts(context, backup ?? (await latestOf(context, origin)), count)
+    // A cluster that runs goes on meanwhile, and deletes what only its earlier backups name.
+    backup = null
   }
   events.info({ report: image().backup.restoreReport }, 'the cluster is restored')
 }
 
-/** Never guesses: a trial, or a cluster started by mistake, has a later backup than the lost one. */
-async function chosenBackup(context: TieringContext, from: string): Promise<MetadataImage> {
-  const latest = new Map((await listBackups(context)).map(({ cluster, key }) => [cluster, key]))
-  latest.delete(context.image().clusterId)
-  const found: MetadataImage[] = []
-  for (const [cluster, key] of latest) {
-    if (from !== 'latest' && from !== cluster) continue
-    const content = await context.store.bucket.get(key)
-    if (content === null) throw missing(key)
-    found.push(imageOfCopy(decodeCopyFile(content)))
-  }
-  const used = found.filter((image) => !isNewCluster(image))
-  const candidates = used.length > 0 ? used : found
-  const [only] = candidates
-  if (only !== undefined && candidates.length === 1) return only
-  if (latest.size === 0) {
-    throw new BucketError('the bucket has no backup of another cluster: check its name and prefix')
-  }
-  const choices = only === undefined ? [...latest.keys()] : candidates.map(described)
-  throw new BucketError(`set samsa.restore.from to one of these clusters: ${choices.join(', ')}`)
+async function latestOf(context: TieringContext, name: string): Promise<MetadataImage> {
+  const latest = (await listBackups(context, name)).at(-1)
+  if (latest === undefined) throw new BucketError(`the bucket has no backup of cluster ${name}`)
+  return imageOfCopy(await readCopy(context, latest))
 }
 
-function described({ clusterId, topicsById, backup }: MetadataImage): string {
-  const origin = backup.formerClusters.slice(0, 1).map((id) => `restored from ${id}`)
-  const facts = [counted(topicsById.size, 'topic'), timeText(backup.atMs), ...origin]
-  return `${clusterId} (${facts.join(', ')})`
+async function sendParts(context: TieringContext, backup: MetadataImage, brokerCount: number) {
+  const { image, controller } = context
+  for (const part of restoreParts(backup, brokerCount, topicDefaultsOf(context))) {
+    orThrow(await controller.restorePart(part))
+    // Before the topics, whose leaders tell inherited objects by the name in their keys.
+    if (!part.formerClusters.includes(image().clusterId)) continue
+    while (!isNamed(image())) await takeName(context)
+  }
+}
+
+/** Whether a broker that starts has to restore, or to decide whether it must. */
+export function needsOrigin({ image, store }: TieringContext): boolean {
+  const { formerClusters, restoreReport } = image().backup
+  if (formerClusters.length > 0) return restoreReport.length === 0
+  const { restoreFrom, isNewIfEmpty } = store.config()
+  return (restoreFrom !== null && !isNewIfEmpty) || (isNewCluster(image()) && !isNamed(image()))
+}
+
+/** Null if there is nothing to restore. */
+async function chosenCluster(context: TieringContext): Promise<string | null> {
+  const { image, store, events } = context
+  const found = image().backup.formerClusters.length > 0 ? [] : await backupsFor(context)
+  // Another broker may have decided meanwhile.
+  const [begun] = image().backup.formerClusters
+  if (begun !== undefined) return begun
+  if (!needsOrigin(context)) return null
+  if (!isNewCluster(image())) {
+    throw new BucketError(
+      'only a new cluster can be restored, and this one has topics: start with empty disks, ' +
+        'or without samsa.restore.from (--restore)',
+    )
+  }
+  const others = found.filter(({ name }) => !isNamed(image()) || name !== nameInBucket(image()))
+  const origin = originOf(others, image().clusterId, store.config())
+  // As after a first start with another samsa.bucket.
+  if (isNamed(image()) && origin?.summary?.formerClusters.includes(nameInBucket(image()))) {
+    throw new BucketError(
+      'this cluster has used the id of one in the backup: start with empty disks',
+    )
+  }
+  if (origin !== null) return origin.name
+  const clusters = others.filter(isUsed).map(({ name }) => name)
+  if (clusters.length > 0) {
+    events.warn({ clusters }, 'this cluster begins empty; samsa.restore.from would restore one')
+  }
+  return null
+}
+
+async function backupsFor(context: TieringContext): Promise<Found[]> {
+  const { store, events } = context
+  const { restoreFrom, isNewIfEmpty } = store.config()
+  const reading = latestBackups(context).then((listed) => examineAll(context, listed))
+  if (restoreFrom !== null || isNewIfEmpty) return reading
+  // Nodes start while the store is down. Such a cluster later takes a name of its own.
+  const patient = reading.catch((error: unknown) => {
+    if (!(error instanceof BucketError)) throw error
+    events.warn({ reason: error.message }, 'this cluster begins without a look at its bucket')
+    return []
+  })
+  return Promise.race([patient, store.pause(foundingLookMsMax).then(() => [])])
 }

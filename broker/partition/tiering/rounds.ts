@@ -11,12 +11,14 @@ import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import type { Leading } from '../replica/leading.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
+import { Claim } from './claim.ts'
 import type { Commits } from './commits.ts'
 import { isKeeper, modeOf, stateOf, type TieringContext } from './context.ts'
 import { DeletedTopics } from './deleted-topics.ts'
 import { LedPartition } from './led-partition.ts'
 import { hurriedRoundMs, partitionsAtOnce, retryMs, sweepsAtOnce } from './limits.ts'
-import { checkBucket, claimBucket, MetadataBackup } from './metadata-backup.ts'
+import { MetadataBackup } from './metadata-backup.ts'
+import { Relatives } from './relatives.ts'
 
 export interface RoundsOptions extends TieringContext {
   readonly replicas: () => Pick<ReplicaManager, 'all' | 'onDamage' | 'inContact'>
@@ -24,10 +26,12 @@ export interface RoundsOptions extends TieringContext {
   readonly unpackerOf: (log: LocalLog) => UnpackBatch
 }
 
-type Duty = 'bucket' | 'metadata' | 'deleted topics'
+type Duty = 'bucket' | 'metadata' | 'deleted topics' | 'retired clusters'
 
 export class Rounds {
+  readonly relatives: Relatives
   readonly #options: RoundsOptions
+  readonly #claim: Claim
   readonly #metadata: MetadataBackup
   readonly #deletedTopics: DeletedTopics
   readonly #uploads = new LimitedTasks(partitionsAtOnce)
@@ -40,8 +44,10 @@ export class Rounds {
 
   constructor(options: RoundsOptions) {
     this.#options = options
+    this.relatives = new Relatives(options)
+    this.#claim = new Claim(options)
     this.#metadata = new MetadataBackup(options)
-    this.#deletedTopics = new DeletedTopics(options)
+    this.#deletedTopics = new DeletedTopics(options, this.relatives)
   }
 
   get problem(): string | null {
@@ -57,6 +63,8 @@ export class Rounds {
         await mapInTimeSlices(this.partitions(), (one) => one.expire(this.#hasStore))
       }),
       this.#repeat(async () => {
+        await this.#lookAround()
+        await this.#asKeeper('retired clusters', () => this.relatives.removeRetired())
         await forEachLimited(this.partitions(), sweepsAtOnce, async (one) => {
           if (this.#hasStore) await one.sweep()
         })
@@ -89,7 +97,16 @@ export class Rounds {
   }
 
   async #check(): Promise<void> {
-    this.#hasStore = await this.#attempt('bucket', () => checkBucket(this.#options))
+    this.#hasStore = await this.#attempt('bucket', () => this.#claim.check())
+  }
+
+  async #lookAround(): Promise<void> {
+    if (!this.#hasStore) return
+    const { store, events } = this.#options
+    // Only for the status: a deletion looks again, and reports its failure.
+    await this.relatives.look(store.config().backupLagMs / 4).catch((error: unknown) => {
+      events.debug({ error }, 'the backups of other clusters cannot be listed')
+    })
   }
 
   async #asKeeper(duty: Duty, work: () => Promise<void>): Promise<void> {
@@ -162,6 +179,7 @@ export class Rounds {
     const before = this.#seen.findLast(({ topics }) => !topics.get(topicId)?.partitions[index])
     return new LedPartition({
       ...this.#options,
+      relatives: this.relatives,
       log,
       leading,
       isLed,
@@ -213,7 +231,7 @@ export class Rounds {
   }
 
   async claim(): Promise<void> {
-    if (isKeeper(this.#options)) await claimBucket(this.#options)
+    if (isKeeper(this.#options)) await this.#claim.accept()
     for (const { uploader } of this.partitions()) uploader.noteLoss()
   }
 

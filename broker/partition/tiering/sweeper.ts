@@ -3,12 +3,16 @@
 // what may go, and a stale leader's sweep is as safe as any.
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { pagesOf } from '../../disk/bucket/bucket.ts'
 import { type Contents, folderOf, isInherited, parseKey } from '../../log/remote/formats.ts'
 import { MissingObjectError } from '../../log/remote/manifests.ts'
 import { assert } from '../../runtime/assert.ts'
-import { isForgotten, type LedLog, ownClusters, stateOf } from './context.ts'
+import { isForgotten, type LedLog, stateOf } from './context.ts'
 import { sweepEveryMs, sweepPause } from './limits.ts'
+import type { Relatives } from './relatives.ts'
+
+export type SweptLog = LedLog & { readonly relatives: Relatives }
 
 export interface Swept {
   /** Objects that the log needs and the bucket lacks; null if it lacks the manifest, or a page. */
@@ -20,17 +24,18 @@ export interface Swept {
 const unlisted: Swept = { missing: null, sequence: 0 }
 
 export class Sweeper {
-  readonly #led: LedLog
+  readonly #led: SweptLog
   /** The state that the next sweep goes by, once nobody reads by an earlier one. */
   #next: {
     readonly state: RemoteLog
-    readonly sinceMs: number
+    sinceMs: number
     readonly dropped: LedLog['dropped']
   } | null = null
-  #last: { readonly state: RemoteLog; readonly atMs: number; readonly owned: number } | null = null
+  #last: { readonly state: RemoteLog; readonly atMs: number; readonly version: string } | null =
+    null
   #deleted = { bytes: 0, objects: 0 }
 
-  constructor(led: LedLog) {
+  constructor(led: SweptLog) {
     this.#led = led
   }
 
@@ -47,8 +52,12 @@ export class Sweeper {
     if (state && this.#hasWork(state, nowMs))
       this.#next ??= { state, sinceMs: nowMs, dropped: { ...this.#led.dropped } }
     if (this.#next === null) return false
-    // A restore goes by the manifest that the last backup of the metadata names.
-    if (image().backup.offset < this.#next.state.committedOffset) return false
+    // A restore goes by the manifest that the last backup of the metadata names. The delay is its
+    // time to write a backup of its own, which keeps what it needs.
+    if (image().backup.offset < this.#next.state.committedOffset) {
+      this.#next.sinceMs = nowMs
+      return false
+    }
     return nowMs - this.#next.sinceMs >= log.config.fileDeleteDelayMs
   }
 
@@ -56,29 +65,29 @@ export class Sweeper {
     assert(this.#next !== null, 'a sweep is due')
     const { state, dropped } = this.#next
     this.#next = null
-    const owned = ownClusters(this.#led).length
+    const { version } = this.#led.relatives
     const swept = await sweep(this.#led, state).catch((error: unknown) => {
       if (error instanceof MissingObjectError) return unlisted
       throw error
     })
-    this.#last = { state, atMs: this.#led.store.monotonicMs(), owned }
+    this.#last = { state, atMs: this.#led.store.monotonicMs(), version }
     this.#deleted = dropped
     return swept
   }
 
   #hasWork(state: RemoteLog, nowMs: number): boolean {
     const last = this.#last
-    if (isInherited(this.#led.image().clusterId, state)) return false
-    if (last?.owned !== ownClusters(this.#led).length) return true
+    if (isInherited(nameInBucket(this.#led.image()), state)) return false
+    if (last?.version !== this.#led.relatives.version) return true
     const { objectsMin, msPerObject, msMax } = sweepPause
     const pauseMs = Math.min((state.objectCount - objectsMin) * msPerObject, msMax)
     return nowMs - last.atMs >= (state.sequence === last.state.sequence ? sweepEveryMs : pauseMs)
   }
 }
 
-async function sweep(led: LedLog, state: RemoteLog): Promise<Swept> {
+async function sweep(led: SweptLog, state: RemoteLog): Promise<Swept> {
   const { bucket, manifests } = led.store
-  const { clusterId, backup } = led.image()
+  const [own, { backup }] = [nameInBucket(led.image()), led.image()]
   const contents: Contents | null =
     state.manifest === '' ? { pages: [], objects: [] } : await manifests.download(state.manifest)
   if (contents === null) return unlisted
@@ -87,7 +96,7 @@ async function sweep(led: LedLog, state: RemoteLog): Promise<Swept> {
   const unseen = new Set(contents.pages.map(({ key }) => key))
   const isUsedUp = (sequence: number) => sequence <= state.sequence && !isForgotten(state, sequence)
   const swept = { missing: state.objectCount, sequence: 0 }
-  for (const cluster of [clusterId, ...backup.formerClusters]) {
+  for (const cluster of [own, ...backup.formerClusters]) {
     for await (const keys of pagesOf(bucket, folderOf(cluster, state))) {
       led.signal.throwIfAborted()
       const garbage: string[] = []
@@ -96,12 +105,12 @@ async function sweep(led: LedLog, state: RemoteLog): Promise<Swept> {
         unseen.delete(key)
         if (parsed === null || lists.has(key)) continue
         const { offset, sequence } = parsed
-        if (cluster === clusterId) swept.sequence = Math.max(swept.sequence, sequence)
+        if (cluster === own) swept.sequence = Math.max(swept.sequence, sequence)
         const [entry] = offset === null ? [] : await manifests.from(contents, offset)
         if (entry?.key === key) swept.missing--
-        else if (cluster !== clusterId || isUsedUp(sequence)) garbage.push(key)
+        else if (cluster !== own || isUsedUp(sequence)) garbage.push(key)
       }
-      if (ownClusters(led).includes(cluster)) await bucket.remove(garbage)
+      if (led.relatives.owned.includes(cluster)) await led.relatives.release(state, garbage)
     }
   }
   return unseen.size > 0 ? unlisted : swept

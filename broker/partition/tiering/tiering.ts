@@ -108,11 +108,10 @@ export class Tiering implements PartitionTiering {
 
   /** Resolves with the report of the restore; empty if none was due. */
   async restore(onPhase: (phase: string) => void): Promise<readonly string[]> {
-    const { store, image } = this.#options
-    const { formerClusters, restoreReport } = image().backup
-    const isWanted = store.config().restoreFrom !== null || formerClusters.length > 0
-    if (!isWanted || restoreReport.length > 0) return []
-    const { restoreCluster } = await import('./restore.ts')
+    const { store, image, url } = this.#options
+    if (url === null && image().backup.formerClusters.length === 0) return []
+    const { needsOrigin, restoreCluster } = await import('./restore.ts')
+    if (!needsOrigin(this.#options)) return []
     await restoreCluster(this.#options, onPhase)
     await Promise.all(Array.from(this.#options.replicas().all(), ({ ready }) => ready))
     // Spares the first clients their retries.
@@ -134,7 +133,8 @@ export class Tiering implements PartitionTiering {
       { ...this.#options, partitions: this.rounds.partitions() },
       topics,
     )
-    return { ...report, bucket: url, nowMs: Math.floor(store.clock.nowMs()), problem: this.problem }
+    const [nowMs, { notes }] = [Math.floor(store.clock.nowMs()), this.rounds.relatives]
+    return { ...report, bucket: url, nowMs, problem: this.problem, notes }
   }
 
   /** Rejects with a BrokerError or a ControllerError. */

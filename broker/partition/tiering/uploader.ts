@@ -2,6 +2,7 @@
 // from the metadata and the log in each round, so that no failure needs to be undone.
 
 import { emptyUpload, type RemoteLog } from '@samsa/controller/bucket/fields'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { isInherited, type Manifest } from '../../log/remote/formats.ts'
 import { heldFrom } from '../../log/remote/local-log.ts'
@@ -112,7 +113,7 @@ export class Uploader {
     if (mode === null) return Boolean(state?.manifest)
     if (this.#target() > this.pendingFrom) return true
     if (state === undefined) return false
-    if (hasGap(state, log) || isInherited(image().clusterId, state)) return true
+    if (hasGap(state, log) || isInherited(nameInBucket(image()), state)) return true
     if (this.#losses > 0) return true
     if (state.isTiered) return state.first !== null && state.first.endOffset <= state.startOffset
     const isAtRest = state.manifest !== '' && state.endOffset >= log.highWatermark
@@ -191,7 +192,7 @@ export class Uploader {
   #continues(state: RemoteLog): boolean {
     const { log, image } = this.#led
     const { endOffset, epochs } = state
-    if (this.#losses > 0 || isInherited(image().clusterId, state)) return false
+    if (this.#losses > 0 || isInherited(nameInBucket(image()), state)) return false
     if (endOffset <= log.logStartOffset || this.#isOutgrown(state)) return false
     return log.epochForOffset(endOffset - 1) === epochs.at(-1)?.epoch
   }

@@ -58,6 +58,9 @@ describe('samsa dev --bucket', () => {
   it('restores the latest backup, and only if asked', () => {
     const bucket = testFolder()
     expect(settingsOf({ bucket, restore: true })).toContain('samsa.restore.from=latest')
+    expect(settingsOf({ bucket, restoreIgnore: 'a,b' })).toContain(
+      'samsa.restore.ignored.clusters=a,b',
+    )
     expect(settingsOf({ bucket, restoreFrom: 'abc' })).toContain('samsa.restore.from=abc')
     expect(settingsOf({ bucket }).join()).not.toContain('samsa.restore')
     expect(settingsOf({})).toEqual([])

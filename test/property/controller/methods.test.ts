@@ -374,6 +374,7 @@ const cases: {
   commitBackup: [only(bucketRequests.commitBackup), fc.record(outcome)],
   expireTopic: [only(bucketRequests.expireTopic), fc.record(outcome)],
   restoreTopic: [only(bucketRequests.restoreTopic), fc.record(outcome)],
+  nameCluster: [only(bucketRequests.nameCluster), fc.record(outcome)],
   restorePart: [only(bucketRequests.restorePart), fc.record(outcome)],
   define: [
     only(

@@ -8,6 +8,7 @@ import { restoreTopic } from '@samsa/controller/bucket/restore'
 import { isTiered } from '@samsa/controller/bucket/state'
 import type { MetadataImage } from '@samsa/controller/image'
 import { inventory } from '../../support/tiering/contents.ts'
+import { silenceMs } from '../../support/tiering/model-broker.ts'
 import { type Crash, ModelCluster } from '../../support/tiering/model-cluster.ts'
 import { MemoryBucket, World } from '../../support/tiering/world.ts'
 import type { Random } from '../shared/random.ts'
@@ -376,7 +377,9 @@ export class TieredSimulation {
     if (this.#kind === 'recoveries') {
       await wholeLog(this.#cluster.leader.log).deleteRecords(this.#plain.vagueEnd)
     }
-    await this.#world.sleep(bucket.lateMsMax)
+    await this.#world.sleep(
+      this.#cluster.config.retiredClusters.length > 0 ? silenceMs + 10_000 : bucket.lateMsMax,
+    )
     // A new leader sweeps at once; the old one would find late writes only on the next day.
     await this.#elect()
     await this.#commit(ids)
@@ -408,7 +411,8 @@ export class TieredSimulation {
     cluster.metadata.deleteTopic()
     for (const { process } of cluster.brokers.slice(1)) process.kill()
     await this.#world.sleep(4 * lateWriteMs)
-    const keys = cluster.bucket.keys()
+    // A claim stays if its removal has failed.
+    const keys = cluster.bucket.keys().filter((key) => !key.includes('/claim-'))
     if (keys.length > metadataBackupsKept + 1) violated(7, `the bucket keeps ${keys.join()}`)
     if (cluster.metadata.image.remoteLogs.size > 0) violated(8, 'the topic is never forgotten')
   }

@@ -58,6 +58,8 @@ export const bucketRecords = [
     ...backup,
     ...restored,
     topicDefaults: topic.configs,
+    token: text,
+    name: text,
   }),
 ]
 
@@ -70,6 +72,7 @@ const change = fc.record({
 export const bucketRequests = {
   commitUploads: fc.record({ brokerId: int32, brokerEpoch: int64, changes: list(change) }),
   commitBackup: fc.record({ afterSequence: int64, ...backup }),
+  nameCluster: fc.record({ token: text, name: text }),
   expireTopic: fc.record({ topicId, isEmptied: fc.boolean() }),
   restoreTopic: fc.record({ topicId, name: text }),
   restorePart: fc.record({

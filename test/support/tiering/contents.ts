@@ -3,11 +3,13 @@
 import { type LogRead, type PartitionLog, wholeLog } from '@samsa/broker/log/partition-log'
 import { decodeManifest, decodePage, parseKey } from '@samsa/broker/log/remote/formats'
 import { readForConsumer, visibleEnd } from '@samsa/broker/partition/io/read'
+import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import * as batch from '@samsa/proto/record/batch'
 import { batchPositions } from '@samsa/proto/record/batches'
 import { decodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { batchRecords } from '@samsa/proto/record/records'
 import type { ModelCluster } from './model-cluster.ts'
+import type { MemoryBucket } from './world.ts'
 
 export type Row = ReturnType<typeof rowsOf>[number]
 
@@ -75,7 +77,11 @@ export function tableOf(rows: readonly Row[]): string[] {
   return [...table].flatMap(([key, value]) => (value === null ? [] : `${key}=${value}`)).sort()
 }
 
-export function inventory({ bucket, metadata: { state } }: ModelCluster) {
+export function inventory({ bucket, metadata }: ModelCluster) {
+  return inventoryOf(bucket, metadata.state)
+}
+
+export function inventoryOf(bucket: MemoryBucket, state: RemoteLog | undefined) {
   const named = (key: string): string[] => {
     const content = bucket.objects.get(key)
     if (content === undefined || key.includes('/data-')) return [key]

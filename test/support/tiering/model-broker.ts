@@ -16,6 +16,8 @@ import type { Metadata } from './model-metadata.ts'
 import { detach, type MemoryBucket, type World } from './world.ts'
 
 export const brokerDefaults = brokerWith()
+/** After it, a retired cluster counts as gone. */
+export const silenceMs = 30_000
 const layout = { objectBytes: 300, pageObjects: 3, commitObjects: 4 }
 
 export interface Surroundings {
@@ -70,7 +72,11 @@ export class ModelBroker {
       layout,
     })
     const onDamage = (_: unknown, error: Error) => this.damages.push(error)
-    const replicas = { all: () => [this], find: () => this, onDamage }
+    const replicas = {
+      all: () => (this.#opened === null ? [] : [this]),
+      find: () => this,
+      onDamage,
+    }
     this.context = {
       nodeId: id,
       url: 'memory',
@@ -79,6 +85,7 @@ export class ModelBroker {
       controller: metadata.clientOf(this),
       newId: () => world.random.integer(0, 2 ** 31).toString(36),
       events: this.events,
+      silenceMs,
       replicas: () => ({ ...replicas, inContact: this.inContact }) as never,
       brokerEpoch: () => id,
       isRegistered: () => true,

@@ -9,6 +9,7 @@ import {
   FollowerState,
 } from '@samsa/broker/partition/replica/follower-state'
 import { restoreCluster } from '@samsa/broker/partition/tiering/restore'
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { isControl } from '@samsa/proto/record/batch'
 import { partition } from '../controller/partitions.ts'
 import { readFrom } from '../disk/log-fixture.ts'
@@ -30,10 +31,15 @@ export class ModelCluster implements Surroundings {
   imageLagMsMax = 0
   hasRounds = true
 
-  constructor(world: World, ids: readonly number[], bucket = new MemoryBucket(world)) {
+  constructor(
+    world: World,
+    ids: readonly number[],
+    bucket = new MemoryBucket(world),
+    clusterId?: string,
+  ) {
     this.world = world
     this.bucket = bucket
-    this.metadata = new Metadata(world, ids)
+    this.metadata = new Metadata(world, ids, clusterId)
     this.brokers = ids.map((id) => new ModelBroker(id, new MemoryDisk(), this))
     this.metadata.onChange = () => {
       for (const broker of this.brokers) {
@@ -74,7 +80,7 @@ export class ModelCluster implements Surroundings {
   /** A new cluster that has restored the metadata of this one, and is yet to be started. */
   async restored(ids: readonly number[], bucket: MemoryBucket): Promise<ModelCluster> {
     const next = new ModelCluster(this.world, ids, bucket)
-    const restoreFrom = this.metadata.image.clusterId
+    const restoreFrom = nameInBucket(this.metadata.image)
     next.config = { ...this.config, restoreFrom, restoreBrokers: 1 }
     next.logConfig = this.logConfig
     await restoreCluster(next.broker(1).context, () => {})

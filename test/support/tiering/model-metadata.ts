@@ -3,6 +3,7 @@
 
 import type { TieringContext } from '@samsa/broker/partition/tiering/context'
 import { commitBackup, commitUploads, expireTopic } from '@samsa/controller/bucket/commits'
+import { nameCluster } from '@samsa/controller/bucket/name'
 import { restorePart, restoreTopic } from '@samsa/controller/bucket/restore'
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
 import type { DecideContext, Decision } from '@samsa/controller/decision'
@@ -29,11 +30,11 @@ export class Metadata {
   readonly context: DecideContext
   readonly #world: World
 
-  constructor(world: World, brokerIds: readonly number[]) {
+  constructor(world: World, brokerIds: readonly number[], clusterId = world.newUuid()) {
     this.#world = world
     this.context = decideContext({ newUuid: world.newUuid })
     const brokers = imageWith(brokerIds.map((id) => ({ id })))
-    this.image = applied(brokers, [{ type: 'cluster', clusterId: world.newUuid() }])
+    this.image = applied(brokers, [{ type: 'cluster', clusterId }])
   }
 
   get topicId(): string {
@@ -96,6 +97,7 @@ export class Metadata {
     return {
       commitUploads: (request) => ask((image) => commitUploads(image, request, context)),
       commitBackup: (request) => ask((image) => commitBackup(image, request, context)),
+      nameCluster: (request) => ask((image) => nameCluster(image, request, context)),
       expireTopic: (request) => ask((image) => expireTopic(image, request, nowMs())),
       restoreTopic: (request) => ask((image) => restoreTopic(image, request, context)),
       restorePart: (request) => ask((image) => restorePart(image, request, context, nowMs())),

@@ -1,5 +1,6 @@
 // A model cluster for tests that tell one story, with the steps that they share.
 
+import { nameInBucket } from '@samsa/controller/bucket/name'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { type KeyValue, keyed } from '../disk/compacted-log.ts'
 import { consume } from './contents.ts'
@@ -37,6 +38,35 @@ export function scene(configs: Configs, story: (scene: Scene) => Promise<void>) 
 }
 
 export class Scene extends ModelCluster {
+  /** A new cluster that has decided by its bucket what it begins with, and is yet to be started. */
+  static async begun(
+    {
+      world,
+      bucket,
+      ids = [1],
+      clusterId,
+    }: { world: World; bucket: MemoryBucket; ids?: number[]; clusterId?: string },
+    config: Partial<Scene['config']> = {},
+  ): Promise<Scene> {
+    const cluster = new Scene(world, ids, bucket, clusterId)
+    cluster.config = { ...cluster.config, restoreBrokers: 1, ...config }
+    await cluster.broker(1).tiering.restore(() => {})
+    return cluster
+  }
+
+  /** In the bucket. */
+  get name(): string {
+    return nameInBucket(this.metadata.image)
+  }
+
+  /** Starts a cluster that has `begun`, and creates its topic unless that was restored. */
+  async serve(configs: Configs = tiered): Promise<this> {
+    if (this.metadata.topicId === '') this.metadata.createTopic(configs)
+    await this.start()
+    await this.commit()
+    return this
+  }
+
   get state() {
     if (this.metadata.state === undefined) throw new Error('there is no remote log')
     return this.metadata.state

@@ -26,6 +26,7 @@ describe('the bucket', () => {
     [{ ...s3, 'samsa.bucket.endpoint': 'http://127.0.0.1:9000' }, '^$'],
     [{ 'remote.log.storage.system.enable': 'true' }, 'needs a store'],
     [{ 'samsa.restore.from': 'latest' }, 'needs a store'],
+    [{ 'samsa.restore.new.if.empty': 'true' }, 'needs a store'],
     [{ ...s3, 'samsa.bucket.access.key.id': 'id' }, 'or neither'],
     [{ ...s3, 'samsa.bucket.endpoint': 'localhost:9000' }, 'must be a URL'],
     [{ 'samsa.bucket': 'name', 'samsa.bucket.endpoint': 'http://127.0.0.1' }, 'begin with s3'],

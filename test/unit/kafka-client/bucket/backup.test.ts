@@ -19,7 +19,13 @@ function topic(atMs: number, given: Partial<Topic> = {}): Topic {
 
 function answer(nowMs: number, ...topics: Topic[]): BucketAnswer {
   const ok = { errorCode: 0, errorMessage: null, problem: null, restoredFrom: '' }
-  const lists = { localTopics: [], deletedTopics: [], restoreReport: [], keptClusters: [] }
+  const lists = {
+    localTopics: [],
+    deletedTopics: [],
+    restoreReport: [],
+    keptClusters: [],
+    notes: [],
+  }
   return { ...ok, ...lists, bucket: '/b', nowMs, maxLagMs: 100, metadataAtMs: nowMs - 5, topics }
 }
 

@@ -1,5 +1,6 @@
 // A new node restores a lost one from nothing but its bucket.
 
+import { randomUuid } from '@samsa/broker/runtime/uuid'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { describe, expect, it } from 'vitest'
 import { samsaOutput } from '../../../../support/cli/run-cli.ts'
@@ -60,23 +61,47 @@ describe('a restore', { timeout: 180_000 }, () => {
     const { restoreReport, restoredFrom } = await second.report()
     expect(restoreReport.join('\n')).toMatch(/Restored 3 topics.*\n.*events.*\nEmpty.*: local\./)
     await second.backUp()
-    const { clusterId } = await second.client.send('metadata', 12, { topics: [] })
     await second.node.restart()
     await second.close()
     expect(keysIn(bucket).filter((key) => key.includes(restoredFrom))).toEqual(before)
 
-    // The second may have been a trial.
-    await expect(startTieredNode(bucket, restoring)).rejects.toThrow(
+    await expect(startTieredNode(bucket, [`samsa.restore.from=${restoredFrom}`])).rejects.toThrow(
       `restored from ${restoredFrom}`,
     )
     const retired = `samsa.restore.retired.clusters=${restoredFrom}`
-    const third = await startTieredNode(bucket, [`samsa.restore.from=${clusterId}`, retired])
+    const third = await startTieredNode(bucket, [...restoring, retired])
     await eventually(async () => expect(await committed(third.client)).toEqual(positions))
-    await eventually(() => {
-      const left = keysIn(bucket).filter((key) => key.includes(restoredFrom))
-      expect(left).toEqual([expect.stringContaining('/data-')])
-    })
     expect(await third.values('events')).toEqual(['a', 'b', 'c'])
+    await eventually(async () => expect((await third.report()).notes.join()).toContain('for a day'))
+    expect(keysIn(bucket).filter((key) => key.includes(restoredFrom))).toEqual(before)
+  })
+
+  it('keeps a fixed id, whose backup no empty cluster replaces', async () => {
+    const [bucket, clusterId] = [makeBucket(), randomUuid()]
+    const always = [...restoring, 'samsa.restore.new.if.empty=true']
+    const first = await startTieredNode(bucket, always, { clusterId })
+    await createTopic(first.client, 'events', tiered)
+    await first.produce('events', ['a'])
+    await first.backUp()
+    await first.node.restart()
+    await first.close()
+    const before = keysIn(bucket)
+    await expect(startTieredNode(bucket, [], { clusterId })).rejects.toThrow(
+      /CLUSTER_ID.*samsa.restore.from=latest/,
+    )
+    expect(keysIn(bucket)).toEqual(before)
+
+    const values = ['a']
+    for (const value of ['b', 'c']) {
+      const next = await startTieredNode(bucket, always, { clusterId })
+      await eventually(() => next.produce('events', [value]))
+      values.push(value)
+      expect(await next.values('events')).toEqual(values)
+      expect(await next.client.send('metadata', 12, { topics: [] })).toMatchObject({ clusterId })
+      await next.backUp()
+      await next.close()
+    }
+    expect(keysIn(bucket)).toEqual(expect.arrayContaining(before))
   })
 
   it("keeps the retention that topics had from the old broker's file", async () => {

@@ -1,0 +1,40 @@
+// The name under which a cluster writes to its bucket. It is the cluster's id, unless another
+// cluster has used that there: an id that people give outlives the disks. Pure.
+
+import { type DecideContext, type Decision, decided } from '../decision.ts'
+import { finalized } from '../feature-updates.ts'
+import { bucketVersion } from '../features.ts'
+import type { MetadataImage } from '../image.ts'
+import type { Outcome } from '../requests.ts'
+import type { NameCluster } from './fields.ts'
+
+/** Nodes below this level would write under the cluster's id. */
+const ownNameLevel = 2
+
+export function nameInBucket({ clusterId, backup }: MetadataImage): string {
+  return backup.name || clusterId
+}
+
+/** Until then the cluster must not write. Release 0.3.0 took the id, and recorded no name. */
+export function isNamed({ clusterId, backup, remoteLogs }: MetadataImage): boolean {
+  if (backup.name !== '' || backup.sequence > 0) return true
+  if (backup.formerClusters.includes(clusterId)) return false
+  return [...remoteLogs.values()].some(({ manifest }) => manifest.startsWith(`${clusterId}/`))
+}
+
+/** The first token counts, and the first name. */
+export function nameCluster(
+  image: MetadataImage,
+  { token, name }: NameCluster,
+  context: Pick<DecideContext, 'topicDefaults'>,
+): Decision<Outcome> {
+  return decided(() => {
+    const { backup, clusterId } = image
+    if (isNamed(image) || (name === '' && backup.token !== '')) return []
+    const level = name === '' || name === clusterId ? 1 : ownNameLevel
+    return [
+      ...finalized(image, bucketVersion.name, context, level),
+      { type: 'backup', ...backup, token: backup.token || token, name },
+    ]
+  })
+}
