@@ -25,8 +25,8 @@ spec:
     endpoint: https://s3.example.org
     credentials:
       secretName: bucket
-  # To start from the backup of a lost cluster:
-  # restore: {}
+  # Founds a cluster if the prefix is empty, and otherwise restores the newest backup.
+  restore: {}
 ---
 apiVersion: samsa.io/v1
 kind: KafkaTopic

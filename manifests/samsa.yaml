@@ -966,7 +966,7 @@ spec:
                       type: string
                       maxLength: 500
                       pattern: "^s3://[-.\\w]+(/[^?#\\s]*)?$"
-                      description: "s3://NAME or s3://NAME/PREFIX. Clusters may share it."
+                      description: "s3://NAME or s3://NAME/PREFIX. Give each cluster a prefix of its own."
                     endpoint:
                       type: string
                       maxLength: 500
@@ -1020,8 +1020,8 @@ spec:
                       type: string
                       maxLength: 64
                       pattern: "^[-\\w]+$"
-                      description: "The cluster to restore; needed if the bucket has several."
-                  description: "A new cluster starts from the latest backup in its bucket. Others ignore it."
+                      description: "The cluster to restore; by default the newest of the line in the bucket."
+                  description: "A new cluster restores its bucket, unless that is empty. Others ignore it."
                 metrics:
                   type: object
                   properties:

@@ -32,7 +32,13 @@ const ownedConfigs = new Map([
   ['samsa.bucket.encryption.key.file', 'bucket.encryption'],
   ['samsa.restore.from', 'restore'],
   ['samsa.restore.brokers', 'restore'],
+  ['samsa.restore.new.if.empty', 'restore'],
 ])
+
+/** Releases up to 0.3 refuse samsa.restore.new.if.empty, and keep no objects for other clusters. */
+function isEarlyRelease({ version = '' }: KafkaCluster['spec']): boolean {
+  return /^v?0\.[0-3]\b/.test(version)
+}
 
 /** Why spec.config cannot be used; null if it can. */
 export function configConflict({ spec }: KafkaCluster, isFounding: boolean): string | null {
@@ -42,7 +48,7 @@ export function configConflict({ spec }: KafkaCluster, isFounding: boolean): str
   }
   // The spec of a trial is usually a copy of the live cluster's.
   const retired = 'samsa.restore.retired.clusters'
-  if (!isFounding || restore === undefined || !config[retired]) return null
+  if (!isFounding || restore === undefined || !config[retired] || !isEarlyRelease(spec)) return null
   return (
     `remove ${retired} from spec.config until the restore is done: with it, this cluster ` +
     'deletes objects that the one it is restored from may still need'
@@ -69,6 +75,8 @@ export function bucketProperties(
     'samsa.bucket.ca.file': bucket.ca && `${configDir}/${bucketFiles.ca}`,
   })
   const from = isFounding && restore ? (restore.clusterId ?? 'latest') : undefined
+  // A cluster that is founded beside backups by mistake would get the clients of the lost one.
+  const isNewIfEmpty = isFounding && restore?.clusterId === undefined && !isEarlyRelease(spec)
   const brokerCount = nodePools
     .filter((one) => hasRole(one, 'broker'))
     .reduce((sum, { replicas }) => sum + replicas, 0)
@@ -77,6 +85,7 @@ export function bucketProperties(
     'samsa.bucket.secret.access.key': credentials?.secret,
     'samsa.restore.from': from,
     'samsa.restore.brokers': from && String(brokerCount),
+    'samsa.restore.new.if.empty': isNewIfEmpty ? 'true' : undefined,
   })
   // A pod gets the role that its ServiceAccount names only when it is created.
   const identity = settingsOf(
@@ -88,7 +97,7 @@ export function bucketProperties(
     settings: [...common, ...access, ...unhashed],
     restartsFor: [...common, ...access, ...identity],
     files,
-    restoreKey: from && `${from} on ${brokerCount} brokers`,
+    restoreKey: from ? `${from} on ${brokerCount} brokers` : isNewIfEmpty ? 'none' : undefined,
   }
 }
 

@@ -110,7 +110,7 @@ export function viewOf(pod: Pod | undefined): PodView {
   return { state: phase === 'Pending' ? 'pending' : 'starting', detail: failure }
 }
 
-const lastWordsMax = 400
+const lastWordsMax = 1_500
 
 /** The message is the end of the container's log, where `samsa` says why it gives up. */
 function failureOf({ exitCode = 0, reason, message = '' }: Termination = {}): string | null {

@@ -20,7 +20,7 @@ export const bucket = object(
   {
     url: required(
       text({
-        description: 's3://NAME or s3://NAME/PREFIX. Clusters may share it.',
+        description: 's3://NAME or s3://NAME/PREFIX. Give each cluster a prefix of its own.',
         pattern: '^s3://[-.\\w]+(/[^?#\\s]*)?$',
         maxLength: 500,
       }),
@@ -47,12 +47,12 @@ export const bucket = object(
 export const restore = object(
   {
     clusterId: text({
-      description: 'The cluster to restore; needed if the bucket has several.',
+      description: 'The cluster to restore; by default the newest of the line in the bucket.',
       pattern: '^[-\\w]+$',
       maxLength: 64,
     }),
   },
-  { description: 'A new cluster starts from the latest backup in its bucket. Others ignore it.' },
+  { description: 'A new cluster restores its bucket, unless that is empty. Others ignore it.' },
 )
 
 export const bucketRules = [

@@ -19,7 +19,11 @@ export function backupFinding(pass: Pass): Finding {
   if (report === 'none' || (isFounding && problem !== null)) {
     return bad('NotApplied', problem ?? 'the brokers have not started with the bucket yet')
   }
-  if (isFounding && restore !== undefined) return restoring(pass)
+  const blocked = isFounding ? blockedStart(pass) : null
+  if (blocked !== null) return blocked
+  if (isFounding && restore !== undefined) {
+    return unknown('Restoring', 'a restore needs all brokers, which are ready when it is done')
+  }
   const silent = ['the brokers cannot be asked', ...ignoredRestore(pass)]
   return unknown('ClusterUnreachable', silent.join('; '))
 }
@@ -42,30 +46,34 @@ function firstOf(problems: readonly string[]): string {
   return [...new Set(texts)].sort().slice(0, problemsMax).join('; ')
 }
 
-/** Brokers answer nobody until the restore is done, and end if it fails. */
-function restoring({ pods }: Pass): Finding {
+/** Brokers answer nobody until they know what the cluster begins with, and end if they cannot. */
+function blockedStart({ pods, cluster }: Pass): Finding | null {
   for (const pod of pods.values()) {
     const { detail } = viewOf(pod)
-    if (detail === null) continue
-    const why = detail.replace('set samsa.restore.from', 'set spec.restore.clusterId')
+    if (detail === null || !(cluster.spec.restore || /bucket|backup/.test(detail))) continue
+    const why = detail
+      .replace('set samsa.restore.from=latest', 'set spec.restore to {}, without a clusterId')
+      .replace('set samsa.restore.from', 'set spec.restore.clusterId')
+      .replace('samsa.restore.ignored.clusters', '$& of spec.config')
     return bad('RestoreBlocked', `${pod.metadata.name}: ${why}`)
   }
-  return unknown('Restoring', 'the restore needs all brokers, which are ready when it is done')
+  return null
 }
 
+/** Without a clusterId, the field is meant to wait in the spec of a cluster that runs. */
 export function ignoredRestore(pass: Pass): string[] {
   const { cluster, clusterId, pods } = pass
-  if (cluster.spec.restore === undefined || clusterId === null) return []
+  const wanted = cluster.spec.restore?.clusterId
+  if (wanted === undefined || clusterId === null) return []
+  const begun = [...pods.values()].map(
+    ({ metadata }) => metadata.annotations?.[annotationKeys.restore]?.split(' ')[0],
+  )
   const done = restoreOf(pass)
-  const { clusterId: wanted = done?.clusterId } = cluster.spec.restore
-  const isFollowed =
-    done === undefined
-      ? [...pods.values()].some(({ metadata }) => metadata.annotations?.[annotationKeys.restore])
-      : done.clusterId === wanted
-  if (isFollowed) return []
+  if (done === undefined ? begun.includes(wanted) : done.clusterId === wanted) return []
   return [
     `spec.restore has no effect on the existing cluster ${clusterId}: it needs a new ` +
-      'KafkaCluster, without the volume claims of a former one',
+      'KafkaCluster, or no volume claims and the annotation ' +
+      `${annotationKeys.abandon}=${clusterId}`,
   ]
 }
 

@@ -68,10 +68,13 @@ function deletedClaims(pass: Pass): Finding | null {
   return bad('ClaimDeleted', `${danger}. ${save}. Now ${[...states].join('; ')}`)
 }
 
-function anotherCluster({ live, clusterId }: Pass): Finding | null {
+function anotherCluster({ cluster, live, clusterId }: Pass): Finding | null {
   if (live === null || clusterId === null || live.clusterId === clusterId) return null
   const found = `this is cluster ${clusterId}, but the nodes run cluster ${live.clusterId}`
-  return bad('AnotherCluster', `${found}: give them their own volumes back. ${anew(clusterId)}`)
+  return bad(
+    'AnotherCluster',
+    `${found}: give them their own volumes back. ${anew(cluster, clusterId)}`,
+  )
 }
 
 /** A claim without the cluster's id was made after the founding, and its node has not run since. */
@@ -90,14 +93,16 @@ function lostMajority({ cluster, reached, claims, live, clusterId }: Pass): Find
     `If the old volumes still exist, run ${reserveCommand(['VOLUME'])} for each, then delete ` +
     'the new claims and their pods'
   const recover =
-    "Otherwise go on from the surviving nodes' metadata: kubectl samsa recover, or the annotation " +
-    `${annotationKeys.recover}=true`
-  return bad('VolumesLost', `${cause}. ${restore}. ${recover}. ${anew(clusterId)}`)
+    'Otherwise, if a node has kept its volume, go on from its metadata: kubectl samsa recover, or ' +
+    `the annotation ${annotationKeys.recover}=true`
+  return bad('VolumesLost', `${cause}. ${restore}. ${recover}. ${anew(cluster, clusterId)}`)
 }
 
-function anew(clusterId: string): string {
-  return (
-    'To give up ALL its records for a new cluster, delete its remaining claims and their pods, ' +
-    `and annotate the KafkaCluster ${annotationKeys.abandon}=${clusterId}`
-  )
+function anew({ spec: { bucket, restore } }: Pass['cluster'], clusterId: string): string {
+  const steps =
+    'delete its remaining claims and their pods, and annotate the KafkaCluster ' +
+    `${annotationKeys.abandon}=${clusterId}`
+  if (bucket === undefined) return `To give up ALL its records for a new cluster, ${steps}`
+  const first = restore && restore.clusterId === undefined ? '' : 'set spec.restore to {}, '
+  return `To restore the backup in ${bucket.url}, and give up what that lacks, ${first}${steps}`
 }

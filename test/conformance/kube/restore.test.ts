@@ -1,4 +1,5 @@
-// A cluster is deleted with its volumes, and a new one has everything from the bucket.
+// A cluster is deleted with its volumes, twice, and the same spec brings back everything from the
+// bucket. A spec that would lose records is held back.
 
 import { randomBytes } from 'node:crypto'
 import { addressText } from '@samsa/proto/address'
@@ -29,6 +30,7 @@ conformanceSuite('a cluster with a bucket', ['minio'], () => {
       bucket: { ...place, credentials: secret, encryption: secret },
       authorization: { superUsers: ['User:ANONYMOUS'] },
       deletionPolicy: 'Delete',
+      restore: {},
     }
     const cluster = await TestCluster.start('restore', spec, [{ name: 'bucket', stringData }])
     onTestFinished(() => cluster.close())
@@ -47,12 +49,15 @@ conformanceSuite('a cluster with a bucket', ['minio'], () => {
     await samsa('backup now')
 
     const { clusterId } = await cluster.status()
-    await kubeClient().delete(kinds.kafkaCluster, await cluster.get())
     const owned = ['pods,pvc,secrets,services,sa,pdb,netpol', '-l', 'samsa.io/cluster']
-    const left = () => kubectl('-n', cluster.namespace, 'get', ...owned, '-o', 'name')
-    await expect.poll(left, patiently).toBe('')
+    const lose = async () => {
+      await kubeClient().delete(kinds.kafkaCluster, await cluster.get())
+      const left = () => kubectl('-n', cluster.namespace, 'get', ...owned, '-o', 'name')
+      await expect.poll(left, patiently).toBe('')
+    }
+    await lose()
 
-    await cluster.create({ ...spec, restore: {} })
+    await cluster.create(spec)
     await cluster.ready(patiently.timeout)
     await cluster.findBrokers()
     const pods = await cluster.incarnations()
@@ -73,5 +78,19 @@ conformanceSuite('a cluster with a bucket', ['minio'], () => {
     expect(status?.restore?.clusterId).toBe(clusterId)
     expect(status?.restore?.report[0]).toContain('Restored 2 topics, 1 user and 1 ACL')
     expect(await cluster.incarnations()).toEqual(pods)
-  })
+
+    await lose()
+    const heldBack = (why: string) =>
+      cluster.until((one) => conditionOf(one, 'BackupReady')?.message.includes(why) === true, why)
+    await cluster.create({ ...spec, restore: undefined })
+    await heldBack('this cluster is empty, but the bucket has backups')
+    await cluster.change({ restore: { clusterId } })
+    await heldBack(`newer descendants, whose records it lacks: ${status?.clusterId}`)
+    await cluster.change({ restore: { clusterId: null } })
+    await cluster.ready(patiently.timeout)
+    await cluster.findBrokers()
+    await cluster.inSync('events')
+    expect(await samsa('consume events -e')).toBe('one\ntwo\nthree\nfour\n')
+    expect((await cluster.status()).restore?.clusterId).toBe(status?.clusterId)
+  }, 1_200_000)
 })

@@ -1,5 +1,6 @@
 // spec.bucket and spec.restore: what nodes get, which changes are held back, and the status.
 
+import { originOf } from '@samsa/broker/partition/tiering/lineage'
 import type { BucketStatus, BucketTopic } from '@samsa/kafka-client/bucket/status'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { decoded, encoded } from '../../../../operator/pki/authority.ts'
@@ -196,13 +197,14 @@ describe('a restore', { timeout: 120_000 }, () => {
 
   it('tells why it fails, takes a correction at once, and then rolls nothing', async () => {
     stage.kubelet.isHanging = () => true
-    stage.create(restoring(2, {}, retired))
+    stage.create({ ...restoring(2, {}, retired), version: '0.3.0' })
     await stage.pass()
     expect(stage.condition('BackupReady')?.message).toContain('until the restore is done')
     expect(stage.podUids()).toEqual([])
-    stage.change(restoring(2, {}))
+    stage.change(restoring(2, {}, retired))
     await stage.passes(2)
     expect(stage.properties('c-brokers-1')).toContain('brokers=2\nsamsa.restore.from=latest\n')
+    expect(stage.properties('c-brokers-1')).toContain('samsa.restore.new.if.empty=true\n')
     expect(stage.condition('BackupReady')).toMatchObject({ status: 'Unknown', reason: 'Restoring' })
 
     const message = 'samsa: set samsa.restore.from to one of these clusters: old, other'
@@ -210,17 +212,18 @@ describe('a restore', { timeout: 120_000 }, () => {
     for (const id of [1, 2]) setStatus(`c-brokers-${id}`, { phase: 'Running', containerStatuses })
     await stage.pass()
     expect(stage.condition('BackupReady')?.message).toContain('spec.restore.clusterId to one of')
-    stage.change(restoring(2, { clusterId: 'old' }))
+    stage.change(restoring(2, { clusterId: 'old' }, retired))
     await stage.pass()
     expect(stage.names('v1/pods')).toEqual(['c-controllers-0'])
     expect(stage.properties('c-brokers-1')).toContain('samsa.restore.from=old\n')
+    expect(stage.properties('c-brokers-1')).not.toContain('if.empty')
 
     stage.kubelet.isHanging = () => false
     await stage.pass()
     setStatus('c-controllers-0', { conditions: [{ type: 'Ready', status: 'True' }] })
     report({ restoredFrom: 'old', restoreReport: ['Restored 1 topic.'] })
     expect(await replaced()).toEqual([])
-    expect(stage.properties('c-brokers-1')).not.toContain('samsa.restore')
+    expect(stage.properties('c-brokers-1')).not.toMatch(/samsa.restore.(from|brokers)/)
 
     stage.cluster.bucketStatus = 'silent'
     stage.change(restoring(3, { clusterId: 'old' }, retired))
@@ -233,10 +236,72 @@ describe('a restore', { timeout: 120_000 }, () => {
     ])
   })
 
+  it('founds a cluster by the same spec, which then neither rolls nor warns', async () => {
+    await start(single({ bucket: { url }, restore: {} }))
+    report()
+    expect(stage.kubelet.started).toEqual(['c-nodes-0'])
+    stage.deletePod('c-nodes-0')
+    await stage.settle()
+    expect(stage.properties('c-nodes-0')).not.toContain('samsa.restore')
+    expect(stage.events('NoEffect')).toEqual([])
+  })
+
+  it('holds back a new cluster beside backups, until the spec names them', async () => {
+    const spec = (config: object) => specOf({ nodePools: pools(1), bucket: { url }, config })
+    stage.kubelet.isHanging = () => true
+    stage.create(spec({}))
+    await stage.passes(2)
+    expect(stage.properties('c-brokers-1')).toContain('samsa.restore.new.if.empty=true\n')
+    const names = Array.from({ length: 20 }, (_, index) => `cluster-of-day-${index}`)
+    const found = names.map((name) => ({
+      name,
+      key: '',
+      sequence: 1,
+      line: null,
+      summary: null,
+      problem: '',
+    }))
+    const wishes = { restoreFrom: null, isNewIfEmpty: true, ignoredClusters: [] }
+    const refusal = await Promise.resolve()
+      .then(() => originOf(found, 'id', wishes))
+      .catch(String)
+    const containerStatuses = [{ lastState: { terminated: { exitCode: 1, message: refusal } } }]
+    setStatus('c-brokers-1', { phase: 'Running', containerStatuses } as Json)
+    await stage.pass()
+    expect(stage.condition('BackupReady')).toMatchObject({
+      reason: 'RestoreBlocked',
+      message: expect.stringMatching(/spec.restore to \{\}.*day-19 to samsa.\S+ of spec.config$/),
+    })
+    stage.change(spec({ 'samsa.restore.ignored.clusters': names.join() }))
+    await stage.pass()
+    expect(stage.names('v1/pods')).not.toContain('c-brokers-1')
+    expect(stage.properties('c-brokers-1')).toContain(`ignored.clusters=${names.join()}\n`)
+  })
+
+  it('gives an early release no config that it would refuse', async () => {
+    stage.create({ ...restoring(1, {}), version: '0.3.0' })
+    await stage.pass()
+    expect(stage.properties('c-brokers-1')).toContain('samsa.restore.from=latest\n')
+    expect(stage.properties('c-brokers-1')).not.toContain('if.empty')
+  })
+
+  it('is the advice when all volumes are lost, and follows it', async () => {
+    await start(single({ bucket: { url } }))
+    stage.kubelet.isBad = () => true
+    stage.deleteClaim('data-0-c-0')
+    stage.deletePod('c-nodes-0')
+    await stage.passes(3)
+    expect(whyNotReady()).toMatch(/restore the backup in s3:.*set spec.restore to.*abandon-cluster/)
+    stage.change(single({ bucket: { url }, restore: {} }))
+    stage.annotate({ 'samsa.io/abandon-cluster-id': 'cluster-id' })
+    await stage.passes(3)
+    expect(stage.properties('c-nodes-0')).toContain('samsa.restore.from=latest\n')
+  })
+
   it('never reaches a cluster that exists, even while that is down', async () => {
     await start(single({ bucket: { url } }))
     stage.deletePod('c-nodes-0')
-    stage.change(single({ bucket: { url }, restore: {} }))
+    stage.change(single({ bucket: { url }, restore: { clusterId: 'old' } }))
     await stage.pass()
     expect(stage.properties('c-nodes-0')).not.toContain('samsa.restore')
     expect(await replaced()).toEqual([])
