@@ -19,6 +19,7 @@ import { epochGap } from '@samsa/controller/recovery/refound'
 import { isInternalTopic, offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
 import { isInherited } from '../../log/remote/formats.ts'
 import { reportedTopicsMax, restoredRecordsMax } from './limits.ts'
+import { syncsAlone } from './restored-syncs.ts'
 
 type Topic = RestorePart['topics'][number]
 
@@ -53,6 +54,7 @@ export function* restoreParts(
         restoredEnd: Math.min(restoredEndOf(log), keepsEnds ? log.restoredEnd : Infinity),
       })),
     }))
+    .map(syncsAlone(backup, brokerCount))
     .map((topic) => withDefaults(topic, lacked))
     .sort((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
   let [from, partitions] = [0, 0]

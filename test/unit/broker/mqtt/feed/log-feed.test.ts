@@ -140,7 +140,7 @@ it('ends a page within a batch that would take too much memory', async () => {
   expect(page?.messages.length).toBe(page?.to)
 })
 
-it('asks for rules that it does not know yet before it renames what a client has sent', async () => {
+it('asks for newer rules before it renames what a client has sent', async () => {
   const { answer, follow, namings } = start('a=site')
   const spans = ['a', 'b'].map((filter) => ({ filter, from: 0 }))
   namings.of.mockResolvedValue({ origin: 1, spans: spans.slice(0, 1) })

@@ -1,0 +1,31 @@
+// The topics on which an acknowledgement means two replicas, or with only one its disk. A restore
+// onto one broker must keep that promise. Pure.
+
+import type { RestorePart } from '@samsa/controller/bucket/fields'
+import { configOverrides, type MetadataImage } from '@samsa/controller/image'
+import {
+  delayedTopic,
+  mqttRetainedTopic,
+  mqttSessionsTopic,
+  mqttTopic,
+} from '@samsa/controller/topic-names'
+import { ownsTopic } from '@samsa/controller/topology/definitions'
+
+type Topic = RestorePart['topics'][number]
+
+const sync = { name: 'flush.messages', value: '1' }
+
+/** Returns what makes a topic of the backup sync each write, if it must. */
+export function syncsAlone(backup: MetadataImage, brokerCount: number): (topic: Topic) => Topic {
+  const queues = [...backup.queuesByGroup.values()].filter((one) => ownsTopic(one) && one.isDurable)
+  const names = new Set([delayedTopic, mqttSessionsTopic, mqttRetainedTopic])
+  for (const { topic } of queues) names.add(topic)
+  // A user may have created it, without that promise.
+  const inSyncMin = configOverrides(backup, 'topic', mqttTopic).get('min.insync.replicas')
+  if (Number(inSyncMin) > 1) names.add(mqttTopic)
+  return (topic) => {
+    const isAlone = brokerCount === 1 && topic.replicationFactor > 1 && names.has(topic.name)
+    if (!isAlone || topic.configs.some(({ name }) => name === sync.name)) return topic
+    return { ...topic, configs: [...topic.configs, sync] }
+  }
+}
