@@ -78,7 +78,7 @@ export function writeRefusal({ mqtt }: MqttOptions, actor: Actor, name: string):
   return new MqttError(reasons.notAuthorized, `${actor.principal} needs an ACL to write ${name}`)
 }
 
-/** A client that names a user never becomes anonymous. */
+/** Much firmware always sends a name. Where there are users, a wrong one must not pass. */
 function logIn(
   { services }: MqttOptions,
   { user, password }: Connect,
@@ -91,5 +91,6 @@ function logIn(
   }
   const verify = tokenForm.test(password) ? services.logIn.tokenVerifierOf(peer.listener) : null
   if (verify !== null) return passwordLogIn.byToken(peer, password, verify)
+  if (passwordLogIn.ignoresName(peer, user)) return passwordLogIn.anonymously(peer)
   return passwordLogIn.byPassword(peer, { mechanism: 'PLAIN', user, password })
 }

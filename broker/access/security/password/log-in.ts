@@ -95,6 +95,16 @@ export class PasswordLogIn {
     }
   }
 
+  /** Whether an MQTT listener admits anyone, and the name can have no password or right there. */
+  ignoresName(peer: Peer, user: string): boolean {
+    const { mqttAnonymousListeners, guestEnable, isAuthorized } = this.#options.config()
+    if (isAuthorized || (guestEnable && user === guest)) return false
+    const { scramCredentials, passwordHashes } = this.#options.metadata()
+    const listedCount = this.#securityOf(peer).sasl?.plainUsers.size ?? 0
+    const userCount = scramCredentials.size + passwordHashes.size + listedCount
+    return userCount === 0 && mqttAnonymousListeners.includes(peer.listener)
+  }
+
   /** For MQTT only. */
   async anonymously(peer: Peer): Promise<LogInOutcome> {
     const attempt = { mechanism: 'ANONYMOUS', user: 'ANONYMOUS' }

@@ -6,7 +6,8 @@ import { join } from 'node:path'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { partitionOfKey } from '@samsa/proto/record/murmur2'
 import { connect as connectClient, type IClientOptions } from 'mqtt'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { samsaOutput } from '../../../support/cli/run-cli.ts'
 import { produceRaw } from '../../../support/conformance/raw-produce.ts'
 import type { KafkaClient } from '../../../support/kafka-client.ts'
 import { startMqttNode } from '../../../support/mqtt-nodes.ts'
@@ -71,6 +72,13 @@ async function retainedBelow(level: string) {
   await awaited(`${level}/end=`)
   return got.slice(0, -1)
 }
+
+it('takes any name and password only while the cluster has no user', async () => {
+  const logIn = () => connect(undefined, { username: 'factory', password: 'factory' })
+  await logIn()
+  await samsaOutput(node.port, ['user', 'add', 'ann'], { input: 'secret\n' })
+  await vi.waitFor(() => expect(logIn()).rejects.toMatchObject({ code: 0x87 }), 30_000)
+})
 
 it('a new rule replays nothing of an old topic, and loses no first message', async () => {
   await createTopic(kafka, 'old')

@@ -14,7 +14,10 @@ it.each([
     old.createTopic({ 'min.insync.replicas': 2 }, name)
   }
   const queues = ['orders', 'adopted'].map((topic) => {
-    return [topic, { type: 'queue', topic, isDurable: true, isAdopted: topic === 'adopted' }] as const
+    return [
+      topic,
+      { type: 'queue', topic, isDurable: true, isAdopted: topic === 'adopted' },
+    ] as const
   })
   const backup = { ...old.image, queuesByGroup: new Map(queues) } as unknown as typeof old.image
   const synced = [...restoreParts(backup, brokerCount, [])]
