@@ -32,6 +32,9 @@ crds:
   # (docs/UPGRADES.md). They stay on uninstall.
   guard: true
 
+# The DNS domain of Kubernetes, for the full names of Services in certificates.
+clusterDomain: cluster.local
+
 logLevel: info
 
 resources:

@@ -17,6 +17,7 @@ export const operator = defineCommand({
       'A Secret that opens its registry, in the namespace of each cluster.',
     ),
     assignedUserIds: flag('Pods name no user or group id: the platform assigns them (OpenShift).'),
+    clusterDomain: withDefault(text('NAME', 'DNS domain of Kubernetes, for the names in certificates.'), 'cluster.local'),
     namespace: repeated('NAME', 'A namespace to manage; all if omitted.'),
     leaseName: withDefault(text('NAME', 'Lease that elects the active replica.'), 'samsa-operator'),
     leaseNamespace: text('NAME', "Where it is; the operator's own namespace when absent."),
@@ -44,6 +45,9 @@ Example:
   async run({ options: { namespace, ...settings }, io }) {
     if (settings.metricsTokenFile !== undefined && settings.metricsTokenSecret !== undefined) {
       throw new CommandError('give --metrics-token-file or --metrics-token-secret, not both', 2)
+    }
+    if (!/^[a-z0-9-]+(\.[a-z0-9-]+)*$/.test(settings.clusterDomain)) {
+      throw new CommandError('--cluster-domain takes a name such as cluster.local', 2)
     }
     const { serveOperator } = await import('../serve/serve-operator.ts')
     await serveOperator({ ...settings, namespaces: namespace }, io)

@@ -21,6 +21,7 @@ export interface OperatorSettings {
   readonly imagePullPolicy: NodeImage['pullPolicy']
   readonly imagePullSecret: readonly string[]
   readonly assignedUserIds: boolean
+  readonly clusterDomain: string
   readonly leaseName: string
   /** Defaults to the pod's namespace. */
   readonly leaseNamespace: string | undefined
@@ -61,6 +62,7 @@ export async function serveOperator(settings: OperatorSettings, io: Io): Promise
         pullSecrets: settings.imagePullSecret,
         hasAssignedUser: settings.assignedUserIds,
       },
+      clusterDomain: settings.clusterDomain,
       instance,
       lease: {
         namespace: leaseNamespace,

@@ -16,7 +16,11 @@ import {
   podName,
 } from './names.ts'
 
+export const defaultClusterDomain = 'cluster.local'
+
 export interface Outside {
+  /** The DNS domain of Kubernetes. */
+  readonly clusterDomain?: string | undefined
   readonly exposed: Exposed
   readonly services: ReadonlyMap<string, ExposingService>
   /** Address of the Kubernetes node that runs a broker's pod; null if it is not scheduled. */
@@ -26,18 +30,19 @@ export interface Outside {
 export function nodeHosts(
   cluster: KafkaCluster,
   node: ClusterNode,
-  { exposed, services, hostAddressOf }: Outside,
+  { exposed, services, hostAddressOf, clusterDomain = defaultClusterDomain }: Outside,
 ): string[] {
   const { name, namespace } = cluster.metadata
   const own = `${podName(name, node)}.${nodesServiceName(cluster)}`
-  const hosts = new Set([hostOf(cluster, node), `${own}.${namespace}.svc.cluster.local`])
+  const full = `.${namespace}.svc.${clusterDomain}`
+  const hosts = new Set([hostOf(cluster, node), own + full])
   if (!hasRole(node.pool, 'broker')) return [...hosts]
   for (const listener of listenersOf(cluster)) {
     const bootstrap = bootstrapServiceName(cluster, listener)
     const inFront = [bootstrap]
     if (hasBrokerServices(listener)) inFront.push(brokerServiceName(cluster, listener, node.id))
     for (const service of inFront) {
-      for (const suffix of ['', `.${namespace}`, `.${namespace}.svc`]) hosts.add(service + suffix)
+      for (const suffix of ['', `.${namespace}`, `.${namespace}.svc`, full]) hosts.add(service + suffix)
     }
     for (const alternative of listener.bootstrap?.alternativeNames ?? []) hosts.add(alternative)
     const balancer = balancerOf(services.get(bootstrap))

@@ -67,6 +67,7 @@ export interface ClusterReconcilerOptions {
   readonly events: EventRecorder
   readonly adminOf: (cluster: KafkaCluster) => ClusterAdmin
   readonly image: NodeImage
+  readonly clusterDomain?: string | undefined
   readonly wallMs: () => number
   /** Timeout of one step, and of the request for the cluster's state. */
   readonly stepTimeoutMs: number
@@ -191,6 +192,7 @@ async function look(
     nodePorts: asked,
     services: serviceOf,
     image,
+    clusterDomain: options.clusterDomain,
     nowMs: wallMs(),
     signal,
   }

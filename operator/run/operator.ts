@@ -32,6 +32,8 @@ export interface OperatorOptions {
   readonly namespaces: readonly string[]
   /** Image of the nodes' pods. */
   readonly image: NodeImage
+  /** The DNS domain of Kubernetes, unless it is the usual one. */
+  readonly clusterDomain?: string | undefined
   /** Unique for each start of the process. */
   readonly instance: string
   readonly lease: {

@@ -33,6 +33,7 @@ export interface TermOptions {
   readonly log: Logger
   readonly adminOf: (cluster: KafkaCluster) => ClusterAdmin
   readonly image: NodeImage
+  readonly clusterDomain?: string | undefined
   readonly instance: string
   readonly timers: Timers
   readonly wallMs: () => number
@@ -196,13 +197,14 @@ export class Term {
   }
 
   async #reconcileCluster(key: string, signal: AbortSignal): Promise<number | null> {
-    const { client, adminOf, image, wallMs, log } = this.#options
+    const { client, adminOf, image, clusterDomain, wallMs, log } = this.#options
     const [namespace = '', name = ''] = key.split('/')
     const options = {
       client,
       events: this.#events,
       adminOf,
       image,
+      clusterDomain,
       wallMs,
       stepTimeoutMs,
       onStepFailure: (cluster: string, condition: string, error: unknown) =>

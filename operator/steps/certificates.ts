@@ -254,9 +254,10 @@ async function dropAnnotation({ client, signal }: Pass, made: KubeObject): Promi
   await client.merge(kinds.secret, made, patch, signal)
 }
 
-function shownHosts({ cluster, exposed, services, pods }: Pass, node: ClusterNode): string[] {
+function shownHosts(pass: Pass, node: ClusterNode): string[] {
+  const { cluster, exposed, services, pods, clusterDomain } = pass
   const hostAddressOf = (id: number) => pods.get(id)?.status?.hostIP ?? null
-  return nodeHosts(cluster, node, { exposed, services, hostAddressOf })
+  return nodeHosts(cluster, node, { exposed, services, hostAddressOf, clusterDomain })
 }
 
 interface LeafRequest {

@@ -42,6 +42,8 @@ export interface Pass {
   /** Existing Services by name. */
   readonly services: ReadonlyMap<string, ExposingService>
   readonly image: NodeImage
+  /** The DNS domain of Kubernetes, unless it is the usual one. */
+  readonly clusterDomain?: string | undefined
   readonly nowMs: number
   readonly signal: AbortSignal
 }

@@ -64,6 +64,9 @@ spec:
             {{- if eq (include "samsa.assignedUserIds" . | trim) "true" }}
             - --assigned-user-ids
             {{- end }}
+            {{- if ne (.Values.clusterDomain | default "cluster.local") "cluster.local" }}
+            - --cluster-domain={{ .Values.clusterDomain }}
+            {{- end }}
             - --lease-name={{ include "samsa.name" . }}
             - --lease-namespace={{ .Release.Namespace }}
             - --log-level={{ .Values.logLevel }}

@@ -120,6 +120,11 @@ describe('the chart', () => {
     expect(render('imagePullSecrets[0]=mine').status).not.toBe(0)
   })
 
+  it('names the cluster domain only if it is another, as earlier images lack the flag', () => {
+    expect(render().stdout).not.toContain('--cluster-domain')
+    expect(render('clusterDomain=example.org').stdout).toContain('--cluster-domain=example.org')
+  })
+
   it('renders the CRDs even if they are installed, so that Argo CD does not prune them', () => {
     for (const set of [[], ['clusterWide=false']]) {
       expect(kindsOf(renderAgain(...set).stdout, 'CustomResourceDefinition')).toHaveLength(4)

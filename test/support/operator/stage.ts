@@ -52,6 +52,7 @@ export class Stage {
     pullPolicy: 'IfNotPresent',
     pullSecrets: [],
   }
+  clusterDomain: string | undefined
   /** The operator's clock. */
   nowMs = Date.now()
 
@@ -133,6 +134,7 @@ export class Stage {
       events,
       adminOf: () => this.cluster,
       image: this.image,
+      clusterDomain: this.clusterDomain,
       wallMs,
       stepTimeoutMs: timeoutMs,
       onStepFailure: (_cluster: string, condition: string, error: unknown) =>

@@ -56,7 +56,14 @@ describe('the certificates of a cluster', () => {
     const leaf = readCertificate(dataOf('c-nodes-1-tls')['tls.crt'])
     expect(leaf?.hosts).toContain('c-nodes-1.c-kafka-nodes.ns.svc')
     expect(leaf?.hosts).toContain('c-kafka-bootstrap.ns.svc')
+    expect(leaf?.hosts).toContain('c-kafka-bootstrap.ns.svc.cluster.local')
     expect(Object.keys(dataOf('c-cluster-ca-cert'))).toEqual(['ca.crt', 'ca.p12', 'ca.password'])
+    const pods = stage.podUids()
+    stage.clusterDomain = 'example.org'
+    await stage.settle()
+    const renewed = readCertificate(dataOf('c-nodes-1-tls')['tls.crt'])
+    expect(renewed?.hosts).toContain('c-kafka-bootstrap.ns.svc.example.org')
+    expect(stage.podUids()).toEqual(pods)
   })
 
   it('include the bootstrap addresses on every broker', async () => {
