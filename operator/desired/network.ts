@@ -14,7 +14,6 @@ import {
   bootstrapServiceName,
   brokerServiceName,
   type ClusterNode,
-  clusterLabels,
   hasBrokerServices,
   hasRole,
   type Listener,
@@ -223,6 +222,8 @@ export function serviceAccount(cluster: KafkaCluster, name: string): KubeObject 
  */
 export function networkPolicy(cluster: KafkaCluster, name: string): KubeObject {
   const tcp = (port: number) => ({ port, protocol: 'TCP' })
+  // Not by the other labels, which a pod's template may change.
+  const nodes = { matchLabels: { [labelKeys.cluster]: cluster.metadata.name } }
   const operator = {
     namespaceSelector: {},
     podSelector: { matchLabels: { 'app.kubernetes.io/name': 'samsa-operator' } },
@@ -232,11 +233,11 @@ export function networkPolicy(cluster: KafkaCluster, name: string): KubeObject {
     kind: 'NetworkPolicy',
     metadata: ownedMetadata(cluster, name),
     spec: {
-      podSelector: { matchLabels: { [labelKeys.cluster]: cluster.metadata.name } },
+      podSelector: nodes,
       policyTypes: ['Ingress'],
       ingress: [
         {
-          from: [{ podSelector: { matchLabels: clusterLabels(cluster) } }],
+          from: [{ podSelector: nodes }],
           ports: [tcp(ports.grpc), tcp(ports.controller)],
         },
         { from: [operator], ports: [tcp(ports.operator)] },

@@ -102,6 +102,8 @@ export function pod(facts: PodFacts): KubeObject {
   const hash = restartHash(facts, spec)
   const metadata = ownedMetadata(cluster, name, nodeLabels(cluster, node))
   const annotations = {
+    // A sidecar may be injected in first place.
+    'kubectl.kubernetes.io/default-container': containerName,
     [annotationKeys.restartHash]: hash,
     ...(dynamic.length > 0 && { [annotationKeys.startConfigs]: dynamic.join() }),
     ...(restoreKey !== undefined && { [annotationKeys.restore]: restoreKey }),
