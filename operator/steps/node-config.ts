@@ -5,7 +5,7 @@ import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
 import { addressesOf, hostPlaceholder } from '../desired/addresses.ts'
 import { imageOf } from '../desired/image.ts'
-import { type ClusterNode, hasRole } from '../desired/names.ts'
+import { type ClusterNode, hasRole, isKafka, listenersOf } from '../desired/names.ts'
 import { type NodeProperties, serverProperties } from '../desired/server-properties.ts'
 import { memoryProblem } from './memory-limit.ts'
 import type { Pass } from './step.ts'
@@ -51,7 +51,8 @@ export function checkConfig(pass: Pass): ConfigVerdict {
   const samples = imageOf(cluster, image) === image.name ? samplesOf(pass) : []
   const tooSmall = memoryProblem(samples)
   if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
-  for (const node of (cluster.spec.config ?? cluster.spec.bucket) === undefined ? [] : samples) {
+  const isPlain = (cluster.spec.config ?? cluster.spec.bucket) === undefined && listenersOf(cluster).every(isKafka)
+  for (const node of isPlain ? [] : samples) {
     const { text, overrides: given } = nodeProperties(pass, node)
     const overrides = given.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
     try {
@@ -59,9 +60,18 @@ export function checkConfig(pass: Pass): ConfigVerdict {
       for (const one of warnings) if (one.includes('has no effect here')) ignored.add(one)
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
-      const field = cluster.spec.bucket === undefined ? 'spec.config' : 'spec.config or spec.bucket'
-      return { problem: `${field} is not applied: ${error.message}`, ignored: [] }
+      return { problem: problemOf(pass, error), ignored: [] }
     }
   }
   return { problem: null, ignored: [...ignored] }
+}
+
+/** A node's advice for a listener without TLS names a config that only the operator may set. */
+const tlsAdvice = /set listener\.security\.protocol\.map=\S+:SASL_SSL, or (?=samsa\.)/g
+
+function problemOf({ cluster }: Pass, { message }: ConfigError): string {
+  const advised = message.replace(tlsAdvice, 'give it tls: true, or set in spec.config ')
+  if (advised !== message) return `the spec is not applied: ${advised}`
+  const field = cluster.spec.bucket === undefined ? 'spec.config' : 'spec.config or spec.bucket'
+  return `${field} is not applied: ${message}`
 }

@@ -7,7 +7,7 @@ import { poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
 
 const mqtt = { protocol: 'mqtt', type: 'internal' }
 const listeners = [
-  { ...mqtt, name: 'open', port: 1883 },
+  { ...mqtt, name: 'open', port: 1883, tls: true },
   { ...mqtt, name: 'closed', port: 8883, tls: true, authentication: { type: 'scram-sha-512' } },
 ]
 const specWith = (...rules: object[]) =>
@@ -30,6 +30,18 @@ it('admits anonymous clients only where asked, and sets rules without a restart'
   await stage.settle()
   expect(stage.cluster.defaults['samsa.mqtt.rules']).toBeUndefined()
   expect(stage.podUids()).toEqual(pods)
+})
+
+it('starts no pod for a listener without TLS, and names the field to set', async () => {
+  const stage = await Stage.open()
+  onTestFinished(() => stage.close())
+  const spec = specOf({ nodePools: [poolOf(1)], listeners: [{ ...mqtt, name: 'open', port: 1883 }] })
+  stage.create(spec)
+  await stage.passes(2)
+  expect(stage.condition('Ready')?.message).toContain('give it tls: true, or set in spec.config')
+  expect(stage.podUids()).toEqual([])
+  stage.change({ ...spec, config: { 'samsa.sasl.plain.without.tls.enable': 'true' } })
+  await stage.settle()
 })
 
 it('gives a right on a filter as an ACL of a topic resource', () => {
