@@ -5,6 +5,8 @@
 
 import { claimConfig, claimedConfigs } from '@samsa/controller/schemas-topic'
 import { isInternalTopic } from '@samsa/controller/topic-names'
+import { InputError } from '@samsa/kafka-client/client-error'
+import { plainValue } from '@samsa/kafka-client/config-units'
 import { AdminError, type ClusterAdmin, type TopicFacts } from './admin.ts'
 import { awaitedRestore, recreated, replaced, type TopicLoss } from './lost-topic.ts'
 import { recordLoss } from './record-loss.ts'
@@ -48,8 +50,19 @@ export interface KeptTopic {
   readonly loss: TopicLoss | null
 }
 
+/** As brokers take and report them: without units such as `7d`. */
 export function asText(config: GivenConfigs = {}): Configs {
-  return Object.fromEntries(Object.entries(config).map(([key, value]) => [key, String(value)]))
+  return Object.fromEntries(Object.entries(config).map(([key, value]) => [key, textOf(key, String(value))]))
+}
+
+function textOf(key: string, value: string): string {
+  try {
+    return plainValue(key, value)
+  } catch (error) {
+    // The broker refuses the value, and names the config.
+    if (error instanceof InputError) return value
+    throw error
+  }
 }
 
 /** Why no resource may manage the topic; null if one may. */

@@ -98,6 +98,15 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.config).toEqual({})
   })
 
+  it('takes units in its configs, and sets them only once', async () => {
+    create('t', { clusterRef, config: { 'retention.ms': '7d', 'retention.bytes': '1KiB' } })
+    const set = vi.spyOn(cluster, 'setTopicConfig')
+    for (const _ of [1, 2]) await pass('t')
+    const config = { 'retention.ms': '604800000', 'retention.bytes': '1024' }
+    expect(cluster.topics.get('t')?.config).toEqual(config)
+    expect(set).not.toHaveBeenCalled()
+  })
+
   it('sets the configs of its groups, and keeps their other configs', async () => {
     cluster.groups.set('mailers', { 'share.session.timeout.ms': '50000' })
     const groups = [{ name: 'mailers', config: { 'share.delivery.count.limit': 3 } }]
