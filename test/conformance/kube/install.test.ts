@@ -109,8 +109,9 @@ describe('docs/START.md leads from nothing to the first record', () => {
     await walk(commands('kubectl apply'))
     const printed = await walk(commands('echo hello'))
     expect(printed.trimEnd().split('\n').at(-1)).toBe('hello')
+    await walk(commands('kubectl patch kafkatopic'))
     expect(await topicsInConsole()).toEqual(
-      expect.arrayContaining([expect.objectContaining({ name: 'orders', partitions: 3 })]),
+      expect.arrayContaining([expect.objectContaining({ name: 'orders', partitions: 6 })]),
     )
     const repository = isByRegistry ? 'registry.example.org/samsa' : 'samsa'
     const ours = ['-A', '-l', 'app.kubernetes.io/name in (samsa, samsa-console, samsa-operator)']
