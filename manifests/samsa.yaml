@@ -102,6 +102,9 @@ spec:
         - name: Reason
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Backup
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"BackupReady\")].reason"
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
@@ -1167,6 +1170,35 @@ spec:
                                   message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
                           description: "Also for existing objects. What is taken out here is removed from them."
                       description: "For the nodes' ServiceAccount, as for a role by IRSA."
+                    podMonitor:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the PodMonitor, as for the label that Prometheus selects."
                   description: "Changes to the operator's own objects."
                 updatePolicy:
                   type: object
@@ -1568,6 +1600,8 @@ spec:
                       maxLength: 1000
                       description: "Why it failed."
                   description: "The last move of replicas by the operator."
+              default:
+                observedGeneration: -1
           x-kubernetes-validations:
             - rule: "oldSelf.hasValue() || self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')"
               optionalOldSelf: true
@@ -1884,6 +1918,8 @@ spec:
                   type: string
                   maxLength: 253
                   description: "Of the spec and the versions of its Secrets, as last applied."
+              default:
+                observedGeneration: -1
 ---
 # Source: samsa/templates/crds/kafkatopics.yaml
 apiVersion: apiextensions.k8s.io/v1
@@ -1926,7 +1962,6 @@ spec:
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
         - name: Reason
           type: string
-          priority: 1
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
         - name: Age
           type: date
@@ -2043,8 +2078,6 @@ spec:
               required:
                 - clusterRef
               x-kubernetes-validations:
-                - rule: "!has(oldSelf.partitions) || (has(self.partitions) && self.partitions >= oldSelf.partitions)"
-                  message: "partitions cannot be decreased: Kafka would lose the order of keys and records"
                 - rule: "has(self.topicName) == has(oldSelf.topicName) && (!has(self.topicName) || self.topicName == oldSelf.topicName)"
                   message: "topicName cannot change: create another KafkaTopic instead"
                 - rule: "!has(self.config) || !has(self.replicas) || !('min.insync.replicas' in self.config) || int(self.config['min.insync.replicas']) <= self.replicas"
@@ -2127,6 +2160,12 @@ spec:
                   type: integer
                   format: int32
                   description: "Partitions whose replicas are being moved."
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "!has(oldSelf.spec.partitions) || (has(self.spec.partitions) && (self.spec.partitions >= oldSelf.spec.partitions || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.reason == 'Refused') && (!has(oldSelf.status.partitions) || self.spec.partitions >= oldSelf.status.partitions))))"
+              fieldPath: ".spec.partitions"
+              message: "partitions cannot be decreased: Kafka would lose the order of keys and records"
 ---
 # Source: samsa/templates/crds/kafkausers.yaml
 apiVersion: apiextensions.k8s.io/v1
@@ -2161,6 +2200,9 @@ spec:
         - name: Ready
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
@@ -2491,6 +2533,8 @@ spec:
                   maxLength: 253
                   format: date-time
                   description: "End of the certificate."
+              default:
+                observedGeneration: -1
 ---
 # Source: samsa/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1

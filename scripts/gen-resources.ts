@@ -81,8 +81,10 @@ ${resources.map((resource) => section(resource)).join('\n')}`
 function section(resource: ResourceDefinition): string {
   const { kind, description, shortNames, spec, status } = resource
   const [specSchema, statusSchema] = [openApi(spec), openApi(status)] as [Schema, Schema]
-  const ofName = (resource.rules ?? []).map(({ message }) => `- \`metadata.name\`: ${message}`)
-  const rules = [...new Set(ofName), ...rulesOf(specSchema, 'spec')]
+  const ofWhole = (resource.rules ?? []).map(
+    ({ fieldPath = '.metadata.name', message }) => `- \`${fieldPath.slice(1)}\`: ${message}`,
+  )
+  const rules = [...new Set(ofWhole), ...rulesOf(specSchema, 'spec')]
   return `## ${kind}
 
 ${description} Short name: \`${shortNames.join('`, `')}\`.

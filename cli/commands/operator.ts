@@ -17,7 +17,10 @@ export const operator = defineCommand({
       'A Secret that opens its registry, in the namespace of each cluster.',
     ),
     assignedUserIds: flag('Pods name no user or group id: the platform assigns them (OpenShift).'),
-    clusterDomain: withDefault(text('NAME', 'DNS domain of Kubernetes, for the names in certificates.'), 'cluster.local'),
+    clusterDomain: withDefault(
+      text('NAME', 'DNS domain of Kubernetes, for the names in certificates.'),
+      'cluster.local',
+    ),
     namespace: repeated('NAME', 'A namespace to manage; all if omitted.'),
     leaseName: withDefault(text('NAME', 'Lease that elects the active replica.'), 'samsa-operator'),
     leaseNamespace: text('NAME', "Where it is; the operator's own namespace when absent."),

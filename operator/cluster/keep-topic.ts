@@ -52,7 +52,9 @@ export interface KeptTopic {
 
 /** As brokers take and report them: without units such as `7d`. */
 export function asText(config: GivenConfigs = {}): Configs {
-  return Object.fromEntries(Object.entries(config).map(([key, value]) => [key, textOf(key, String(value))]))
+  return Object.fromEntries(
+    Object.entries(config).map(([key, value]) => [key, textOf(key, String(value))]),
+  )
 }
 
 function textOf(key: string, value: string): string {

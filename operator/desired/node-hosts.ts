@@ -42,7 +42,8 @@ export function nodeHosts(
     const inFront = [bootstrap]
     if (hasBrokerServices(listener)) inFront.push(brokerServiceName(cluster, listener, node.id))
     for (const service of inFront) {
-      for (const suffix of ['', `.${namespace}`, `.${namespace}.svc`, full]) hosts.add(service + suffix)
+      for (const suffix of ['', `.${namespace}`, `.${namespace}.svc`, full])
+        hosts.add(service + suffix)
     }
     for (const alternative of listener.bootstrap?.alternativeNames ?? []) hosts.add(alternative)
     const balancer = balancerOf(services.get(bootstrap))

@@ -27,6 +27,11 @@ export function withoutEffect({ spec }: KafkaCluster): string[] {
       ],
     ),
     [
+      spec.template?.podMonitor !== undefined && spec.metrics?.podMonitor !== true,
+      'template.podMonitor',
+      'metrics.podMonitor',
+    ],
+    [
       updatePolicy?.windows !== undefined && updatePolicy.type !== 'Window',
       'updatePolicy.windows',
       'type Window',

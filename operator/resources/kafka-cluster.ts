@@ -307,6 +307,7 @@ export const kafkaCluster = defineResource({
       type: 'string',
       path: '.status.conditions[?(@.type=="Ready")].reason',
     },
+    { name: 'Backup', type: 'string', path: '.status.conditions[?(@.type=="BackupReady")].reason' },
     { name: 'Age', type: 'date', path: '.metadata.creationTimestamp' },
   ],
 })

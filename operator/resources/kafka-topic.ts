@@ -68,10 +68,6 @@ const spec = object(
   {
     rules: [
       {
-        cel: '!has(oldSelf.partitions) || (has(self.partitions) && self.partitions >= oldSelf.partitions)',
-        message: 'partitions cannot be decreased: Kafka would lose the order of keys and records',
-      },
-      {
         cel: 'has(self.topicName) == has(oldSelf.topicName) && (!has(self.topicName) || self.topicName == oldSelf.topicName)',
         message: 'topicName cannot change: create another KafkaTopic instead',
       },
@@ -94,11 +90,23 @@ const status = object({
   reassigning: integer({ description: 'Partitions whose replicas are being moved.' }),
 })
 
+/** A number that never took effect can be taken back, down to the one that the topic has. */
+const partitionsStay = {
+  fieldPath: '.spec.partitions',
+  cel:
+    '!has(oldSelf.spec.partitions) || (has(self.spec.partitions) && (' +
+    'self.spec.partitions >= oldSelf.spec.partitions || (has(oldSelf.status) && ' +
+    "has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.reason == 'Refused') && " +
+    '(!has(oldSelf.status.partitions) || self.spec.partitions >= oldSelf.status.partitions))))',
+  message: 'partitions cannot be decreased: Kafka would lose the order of keys and records',
+}
+
 export const kafkaTopic = defineResource({
   kind: 'KafkaTopic',
   plural: 'kafkatopics',
   shortNames: ['ktp'],
   description: 'A topic of a Samsa cluster.',
+  rules: [partitionsStay],
   spec,
   status,
   // `kubectl scale` changes the number of partitions, which can only grow.
@@ -112,7 +120,6 @@ export const kafkaTopic = defineResource({
       name: 'Reason',
       type: 'string',
       path: '.status.conditions[?(@.type=="Ready")].reason',
-      priority: 1,
     },
     { name: 'Age', type: 'date', path: '.metadata.creationTimestamp' },
   ],

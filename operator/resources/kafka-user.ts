@@ -217,6 +217,7 @@ export const kafkaUser = defineResource({
     { name: 'Cluster', type: 'string', path: '.spec.clusterRef.name' },
     { name: 'Authentication', type: 'string', path: '.spec.authentication.type' },
     { name: 'Ready', type: 'string', path: '.status.conditions[?(@.type=="Ready")].status' },
+    { name: 'Reason', type: 'string', path: '.status.conditions[?(@.type=="Ready")].reason' },
     { name: 'Age', type: 'date', path: '.metadata.creationTimestamp' },
   ],
 })

@@ -49,6 +49,7 @@ export const clusterTemplates = object(
       'For the Secret with the authority that clients trust, in addition to `secret`.',
     ),
     serviceAccount: metadataTemplate("For the nodes' ServiceAccount, as for a role by IRSA."),
+    podMonitor: metadataTemplate('For the PodMonitor, as for the label that Prometheus selects.'),
   },
   { description: "Changes to the operator's own objects." },
 )

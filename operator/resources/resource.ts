@@ -24,7 +24,7 @@ export interface ResourceDefinition<
   readonly plural: string
   readonly shortNames: readonly string[]
   readonly description: string
-  /** Rules for the whole resource; only these can use its name. */
+  /** Rules for the whole resource; only these can use its name and status. */
   readonly rules?: readonly Rule[]
   readonly spec: S
   readonly status: T
@@ -107,7 +107,8 @@ export function customResourceDefinition(resource: ResourceDefinition): OpenApi 
                 kind: { type: 'string' },
                 metadata: { type: 'object' },
                 spec: openApi(spec),
-                status: openApi(status),
+                // Flux takes a resource without this field for ready.
+                status: { ...openApi(status), default: { observedGeneration: -1 } },
               },
               ...validations(rules),
             },

@@ -6,6 +6,8 @@
 export interface Rule {
   readonly cel: string
   readonly message: string
+  /** The field that a rule for the whole resource is about, unless that is its name. */
+  readonly fieldPath?: string
   /** `oldSelf` is optional, so the rule also applies to new objects. */
   readonly optionalOldSelf?: true
 }

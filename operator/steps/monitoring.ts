@@ -1,6 +1,7 @@
 // Step: the Secret with the token for the nodes' metrics, and the PodMonitor for the Prometheus
 // operator if the spec asks for it. Objects that do not belong to the cluster stay unchanged.
 
+import { withGivenMetadata } from '../desired/given-metadata.ts'
 import { metricsSecretName, needsToken, tokenKey } from '../desired/metrics-access.ts'
 import { clusterLabels, isOwnedBy, labelKeys, ownedMetadata } from '../desired/names.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
@@ -88,5 +89,5 @@ function podMonitor({ cluster }: Pass, name: string): KubeObject {
       ],
     },
   }
-  return monitor
+  return withGivenMetadata(monitor, cluster.spec.template?.podMonitor)
 }

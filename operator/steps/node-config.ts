@@ -51,7 +51,9 @@ export function checkConfig(pass: Pass): ConfigVerdict {
   const samples = imageOf(cluster, image) === image.name ? samplesOf(pass) : []
   const tooSmall = memoryProblem(samples)
   if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
-  const isPlain = (cluster.spec.config ?? cluster.spec.bucket) === undefined && listenersOf(cluster).every(isKafka)
+  const isPlain =
+    (cluster.spec.config ?? cluster.spec.bucket) === undefined &&
+    listenersOf(cluster).every(isKafka)
   for (const node of isPlain ? [] : samples) {
     const { text, overrides: given } = nodeProperties(pass, node)
     const overrides = given.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))

@@ -13,7 +13,7 @@ import { Minio } from '../../support/conformance/minio.ts'
 import { run } from '../../support/conformance/processes.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { repositoryDir } from '../../support/conformance/target.ts'
-import { kubectl, read } from '../../support/kube/kube.ts'
+import { kubectl, kubectlApply, read } from '../../support/kube/kube.ts'
 import { helm, helmInstall, releaseNamespace, removeSamsa } from '../../support/kube/release.ts'
 import { combined, conditionOf, TestCluster } from '../../support/kube/test-cluster.ts'
 
@@ -111,6 +111,23 @@ conformanceSuite('a cluster that Git runs', ['minio'], () => {
     expect(await samsa('consume history -e')).toBe('one\ntwo\n')
   })
 
+  it('takes back a number of partitions that was refused, but none that is in effect', async () => {
+    await cluster.topic('narrow', { partitions: 2 })
+    await apply('narrow', { partitions: 100_000 })
+    await untilReason('narrow', 'Refused')
+    await cluster.topic('narrow', { partitions: 2 })
+    await expect(apply('narrow', { partitions: 1 })).rejects.toThrow('cannot be decreased')
+  })
+
+  it('shows Flux that a new resource is not reconciled yet', async () => {
+    const input = JSON.stringify(cluster.topicObject('unseen', {}))
+    const shown = ['-o', 'jsonpath={.status.observedGeneration}']
+    const { text } = await run('kubectl', ['create', '--dry-run=server', '-f', '-', ...shown], {
+      input,
+    })
+    expect(text).toBe('-1')
+  })
+
   it('changes no topic while it is paused', async () => {
     const spec = { deletionPolicy: 'Delete', deletionDelaySeconds: 0 }
     for (const name of ['telemetry', 'invoices'])
@@ -174,5 +191,15 @@ conformanceSuite('a cluster that Git runs', ['minio'], () => {
     await cluster.change({}, { 'samsa.io/ignore-fields': 'spec.later' })
     await cluster.ready()
     await untilReason('keep', 'Ready')
+  })
+
+  it('takes the seed of its passwords with it when it is pruned', async () => {
+    const spec = { clusterRef: { name: cluster.name }, authentication: { type: 'scram-sha-512' } }
+    const user = { apiVersion: 'samsa.io/v1', kind: 'KafkaUser', metadata: { name: 'alice' }, spec }
+    await kubectlApply(namespace, [user])
+    const secrets = () => here('get', 'secrets', '-o', 'name')
+    await expect.poll(secrets, patiently).toContain('secret/alice')
+    await here('delete', `kafkacluster/${cluster.name}`, 'kafkauser/alice')
+    await expect.poll(secrets, patiently).toBe('secret/bucket\n')
   })
 })

@@ -46,6 +46,9 @@ spec:
         - name: Reason
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Backup
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"BackupReady\")].reason"
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
@@ -1111,6 +1114,35 @@ spec:
                                   message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
                           description: "Also for existing objects. What is taken out here is removed from them."
                       description: "For the nodes' ServiceAccount, as for a role by IRSA."
+                    podMonitor:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the PodMonitor, as for the label that Prometheus selects."
                   description: "Changes to the operator's own objects."
                 updatePolicy:
                   type: object
@@ -1512,6 +1544,8 @@ spec:
                       maxLength: 1000
                       description: "Why it failed."
                   description: "The last move of replicas by the operator."
+              default:
+                observedGeneration: -1
           x-kubernetes-validations:
             - rule: "oldSelf.hasValue() || self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')"
               optionalOldSelf: true

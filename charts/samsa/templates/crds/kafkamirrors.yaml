@@ -304,4 +304,6 @@ spec:
                   type: string
                   maxLength: 253
                   description: "Of the spec and the versions of its Secrets, as last applied."
+              default:
+                observedGeneration: -1
 {{- end }}

@@ -44,7 +44,6 @@ spec:
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
         - name: Reason
           type: string
-          priority: 1
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
         - name: Age
           type: date
@@ -161,8 +160,6 @@ spec:
               required:
                 - clusterRef
               x-kubernetes-validations:
-                - rule: "!has(oldSelf.partitions) || (has(self.partitions) && self.partitions >= oldSelf.partitions)"
-                  message: "partitions cannot be decreased: Kafka would lose the order of keys and records"
                 - rule: "has(self.topicName) == has(oldSelf.topicName) && (!has(self.topicName) || self.topicName == oldSelf.topicName)"
                   message: "topicName cannot change: create another KafkaTopic instead"
                 - rule: "!has(self.config) || !has(self.replicas) || !('min.insync.replicas' in self.config) || int(self.config['min.insync.replicas']) <= self.replicas"
@@ -245,4 +242,10 @@ spec:
                   type: integer
                   format: int32
                   description: "Partitions whose replicas are being moved."
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "!has(oldSelf.spec.partitions) || (has(self.spec.partitions) && (self.spec.partitions >= oldSelf.spec.partitions || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.reason == 'Refused') && (!has(oldSelf.status.partitions) || self.spec.partitions >= oldSelf.status.partitions))))"
+              fieldPath: ".spec.partitions"
+              message: "partitions cannot be decreased: Kafka would lose the order of keys and records"
 {{- end }}

@@ -36,6 +36,9 @@ spec:
         - name: Ready
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
@@ -366,4 +369,6 @@ spec:
                   maxLength: 253
                   format: date-time
                   description: "End of the certificate."
+              default:
+                observedGeneration: -1
 {{- end }}

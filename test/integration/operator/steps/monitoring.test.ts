@@ -44,6 +44,17 @@ describe('the metrics of nodes', () => {
     expect(dataOf('c-metrics', 'token')).toBe(token)
   })
 
+  it('have a PodMonitor with the labels of its template, until they are taken out', async () => {
+    const labelsOf = () => stage.list('monitoring.coreos.com/v1/podmonitors')[0]?.metadata.labels
+    const template = { podMonitor: { metadata: { labels: { release: 'prometheus' } } } }
+    stage.create(specOf({ metrics: { podMonitor: true }, template }))
+    await stage.pass()
+    expect(labelsOf()).toMatchObject({ release: 'prometheus', 'samsa.io/cluster': 'c' })
+    stage.change(specOf({ metrics: { podMonitor: true } }))
+    await stage.pass()
+    expect(labelsOf()).not.toHaveProperty('release')
+  })
+
   it('need no token if authentication is None', async () => {
     stage.create(specOf({ metrics: { authentication: 'None' } }))
     await stage.settle()

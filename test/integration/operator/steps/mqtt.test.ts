@@ -35,7 +35,10 @@ it('admits anonymous clients only where asked, and sets rules without a restart'
 it('starts no pod for a listener without TLS, and names the field to set', async () => {
   const stage = await Stage.open()
   onTestFinished(() => stage.close())
-  const spec = specOf({ nodePools: [poolOf(1)], listeners: [{ ...mqtt, name: 'open', port: 1883 }] })
+  const spec = specOf({
+    nodePools: [poolOf(1)],
+    listeners: [{ ...mqtt, name: 'open', port: 1883 }],
+  })
   stage.create(spec)
   await stage.passes(2)
   expect(stage.condition('Ready')?.message).toContain('give it tls: true, or set in spec.config')

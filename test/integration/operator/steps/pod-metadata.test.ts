@@ -15,7 +15,9 @@ afterAll(() => stage.close())
 
 it("the cluster's NetworkPolicy admits pods whose template has changed their labels", () => {
   const [policy] = stage.list('networking.k8s.io/v1/networkpolicies')
-  const spec = policy?.['spec'] as { ingress: { from: { podSelector: { matchLabels: object } }[] }[] }
+  const spec = policy?.['spec'] as {
+    ingress: { from: { podSelector: { matchLabels: object } }[] }[]
+  }
   const [pod] = stage.list('v1/pods')
   const wanted = spec.ingress[0]?.from[0]?.podSelector.matchLabels
   expect(wanted).toHaveProperty(['samsa.io/cluster'], 'c')
