@@ -21,6 +21,7 @@ export const registryCodes = {
   referenced: 42206,
   invalidSubject: 42208,
   tooLarge: 42209,
+  invalidRuleSet: 42210,
   contextNotEmpty: 42211,
   store: 50001,
   timeout: 50002,

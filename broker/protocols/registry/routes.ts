@@ -4,6 +4,7 @@ import { schemaTypes } from '@samsa/proto/schema/schema'
 import type { AnswerOf, OperationName, RequestOf } from '../../schemas/terms.ts'
 import { configBody, modeBody, schemaBody } from './bodies.ts'
 import type { Parameters } from './parameters.ts'
+import { checkRules } from './rules.ts'
 
 export interface Call extends Parameters {
   readonly clusterId: string
@@ -51,8 +52,11 @@ const table: Readonly<Record<string, Handler>> = {
   'DELETE /subjects/:subject': asking('deleteSubject'),
   'GET /subjects/:subject/metadata': asking('getByMetadata'),
   'GET /subjects/:subject/versions': asking('listVersions'),
-  'POST /subjects/:subject/versions': ({ ask, body }) =>
-    ask('register', { schema: body(schemaBody) }),
+  'POST /subjects/:subject/versions': ({ ask, body }) => {
+    const schema = body(schemaBody)
+    checkRules(schema.ruleSet)
+    return ask('register', { schema })
+  },
   'GET /subjects/:subject/versions/:version': asking('getVersion'),
   'DELETE /subjects/:subject/versions/:version': asking('deleteVersion'),
   'GET /subjects/:subject/versions/:version/schema': textOf('getVersion'),
@@ -64,7 +68,9 @@ const table: Readonly<Record<string, Handler>> = {
 
   'GET /config/:subject?': asking('getConfig'),
   'PUT /config/:subject?': async ({ ask, body }) => {
-    const { compatibilityLevel, ...rest } = await ask('setConfig', { config: body(configBody) })
+    const config = body(configBody)
+    for (const rules of [config.defaultRuleSet, config.overrideRuleSet]) checkRules(rules)
+    const { compatibilityLevel, ...rest } = await ask('setConfig', { config })
     return { compatibility: compatibilityLevel, ...rest }
   },
   'DELETE /config/:subject?': asking('deleteConfig'),

@@ -117,6 +117,33 @@ export function configs(scenario: Scenario): void {
     await ask('GET /subjects/~/versions/4').has(second)
   })
 
+  scenario('refuses rules that clients cannot run', async ({ ask, register }) => {
+    const rule = { name: 'a', type: 'CEL' }
+    const changes = [
+      { name: null },
+      { name: 'two words' },
+      { type: null },
+      { kind: 'CHECK' },
+      { mode: 'UPGRADE' },
+      { mode: 'WRITE', onFailure: 'NONE,DLQ' },
+      { expr: {} },
+      { tags: 'PII' },
+      { params: { a: [] } },
+    ]
+    for (const ruleSet of [
+      ...changes.map((change) => ({ domainRules: [{ ...rule, ...change }] })),
+      { domainRules: [rule], encodingRules: [rule] },
+      { migrationRules: [rule] },
+      { domainRules: rule },
+      { enableAt: 'HOME' },
+    ]) {
+      await ask('POST /subjects/~/versions', { ...first, ruleSet }).fails(42210)
+      await ask('PUT /config/~', { overrideRuleSet: ruleSet }).fails(42210)
+    }
+    const migrationRules = [{ ...rule, name: 'b', mode: 'UPDOWN', onFailure: 'NONE,DLQ' }]
+    await register({ ...first, ruleSet: { domainRules: [rule], migrationRules } })
+  })
+
   scenario('merges default and overriding metadata', async ({ ask, must, register }) => {
     await must('PUT /config/~', {
       defaultMetadata: { properties: { a: 'default', b: 'default' } },
