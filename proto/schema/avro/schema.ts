@@ -10,6 +10,7 @@ import { AvroParser } from './parse.ts'
 import { printAvro } from './print.ts'
 import { AvroReader } from './reader.ts'
 import { nameOf, shortName, type Type } from './types.ts'
+import { AvroWriter } from './writer.ts'
 
 export class AvroSchema implements ParsedSchema {
   readonly #type: Type
@@ -41,7 +42,7 @@ export class AvroSchema implements ParsedSchema {
   }
 
   check(payload: Buffer): void {
-    checkAvro(this.#type, payload)
+    if (!this.#isRaw) checkAvro(this.#type, payload)
   }
 
   recordName(payload: Buffer): string | undefined {
@@ -51,10 +52,19 @@ export class AvroSchema implements ParsedSchema {
   }
 
   decode(payload: Buffer): string {
-    return decodeAvro(this.#type, payload)
+    if (!this.#isRaw) return decodeAvro(this.#type, payload)
+    const writer = new AvroWriter()
+    writer.sized(payload)
+    return decodeAvro(this.#type, writer.end())
   }
 
   encode(json: string): Buffer {
-    return withinStack(() => encodeAvro(this.#type, json))
+    const bytes = withinStack(() => encodeAvro(this.#type, json))
+    return this.#isRaw ? new AvroReader(bytes).sized() : bytes
+  }
+
+  /** Confluent's serializers write a record of the schema "bytes" without Avro's length. */
+  get #isRaw(): boolean {
+    return this.#type.kind === 'bytes'
   }
 }

@@ -5,7 +5,17 @@
 
 import { type Problems, problem } from '../problems.ts'
 import { compareKeywords } from './keywords.ts'
-import { anything, isUnion, only, type Part, partsOf, type Rules, same, typesOf } from './rules.ts'
+import {
+  allows,
+  anything,
+  isUnion,
+  only,
+  type Part,
+  partsOf,
+  type Rules,
+  same,
+  typesOf,
+} from './rules.ts'
 import { type Validator, validatorOf } from './validator.ts'
 
 export function compareRules(reader: Rules, writer: Rules, isLenient: boolean): Problems {
@@ -82,7 +92,8 @@ class Comparison {
   #bestBranch(branches: Rules[], writer: readonly Part[], types: string[]): Problems {
     let best: Problems | undefined
     for (const branch of branches) {
-      if (!typesOf(partsOf([branch])).some((one) => types.includes(one))) continue
+      const own = { type: typesOf(partsOf([branch])) }
+      if (!types.some((type) => allows(own, type))) continue
       const problems = this.#all(branch, writer)
       if (problems.length === 0) return []
       if (best === undefined || problems.length < best.length) best = problems

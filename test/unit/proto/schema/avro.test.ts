@@ -147,3 +147,11 @@ it.each([
 it("names a record after its branch of the schema's union", () => {
   expect(avro(`[${record('a.A')},${record('b.B')}]`).recordName(Buffer.of(2))).toBe('b.B')
 })
+
+it('has no length in front of a record that is only bytes', () => {
+  const [schema, payload] = [avro('"bytes"'), Buffer.from('hello')]
+  schema.check(payload)
+  expect(schema.decode(payload)).toBe('"hello"')
+  expect(schema.encode('"hello"')).toEqual(payload)
+  expect(avro('["bytes"]').encode('"a"')).toEqual(Buffer.of(0, 2, 97))
+})

@@ -124,3 +124,10 @@ it('forgets what passed only because a failing pair was assumed to pass', () => 
     '$.second.b.a.value:',
   )
 })
+
+it.each(['anyOf', 'oneOf'])('widens integer to number within %s, and not back', (keyword) => {
+  const nullable = (type: string) => jsonSchema({ [keyword]: [{ type }, { type: 'null' }] })
+  expect(nullable('number').incompatibilities(nullable('integer'))).toEqual([])
+  expect(nullable('number').incompatibilities(jsonSchema({ type: 'integer' }))).toEqual([])
+  expect(nullable('integer').incompatibilities(nullable('number'))).toHaveLength(1)
+})
