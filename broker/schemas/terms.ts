@@ -33,7 +33,10 @@ export interface Version extends SubjectVersion, Schema {
   readonly deleted?: boolean | undefined
 }
 
-/** Without `schema`, the latest version gets other metadata or rules. */
+/**
+ * Without `schema`, the latest version gets other metadata or rules. With the version -1, a schema
+ * becomes the latest even if the subject has it.
+ */
 export type NewSchema = Partial<Omit<Version, 'subject' | 'deleted'>>
 
 export interface Config {

@@ -28,7 +28,7 @@ export function int32Of(value: unknown): number | undefined {
 export const integer: Reader<number> = (value, path) =>
   int32Of(value) ?? wrong(path, 'an integer of 32 bits')
 
-/** Clients write 0 or -1 for none. */
+/** Clients write 0 or -1 for no id, and 0 for no version. */
 const positive: Reader<number | undefined> = (value, path) =>
   Math.max(integer(value, path), 0) || undefined
 
@@ -103,7 +103,7 @@ export const schemaBody: Reader<NewSchema> = objectOf({
   metadata,
   ruleSet,
   id: positive,
-  version: positive,
+  version: (value, path) => (integer(value, path) === -1 ? -1 : positive(value, path)),
   guid: (value, path) => text(value, path) || undefined,
   schemaTagsToAdd: unsupported,
   schemaTagsToRemove: unsupported,

@@ -10,7 +10,7 @@ import { refuse } from '../errors.ts'
 import type { Offer, Schema, Version } from '../terms.ts'
 import type { Results } from '../thread/tasks.ts'
 import { type Call, latest, referrersOf, refuseReference, shown, sourceOf, typeOf } from './call.ts'
-import { type Contract, contractFor, contractText } from './contracts.ts'
+import { type Contract, contractFor, contractText, withoutNumber } from './contracts.ts'
 import { isOfTopic } from './rights.ts'
 import { configOf } from './settings.ts'
 import { allRestored, identityOf, isInvalid } from './stored.ts'
@@ -37,6 +37,8 @@ export class Candidate {
   readonly #normalizes: boolean
   /** Java's serializer skips declared entries of maps in its indexes if it asks to normalize. */
   readonly #folds: boolean
+  /** It may have the types in its text that a version has by references. */
+  readonly #mayInline: boolean
   #forms: Promise<Results['forms']> | null = null
 
   /** An imported schema inherits nothing from earlier versions or the config. */
@@ -56,6 +58,7 @@ export class Candidate {
       refuse('tooLarge', `A schema can refer to at most ${referencesMax} others.`)
     }
     const references = (base.references ?? []).map((one) => pinned(call, one, subject))
+    this.#mayInline = !isImport && typeOf(base) === 'AVRO' && references.length === 0
     this.#schema = {
       subject,
       schemaType: base.schemaType,
@@ -76,10 +79,12 @@ export class Candidate {
   /** The last of the versions that is this schema, with the same indexes of messages. */
   async findIn(versions: readonly Version[]): Promise<Version | undefined> {
     const similar = await this.#similar(versions)
-    const verbatim = similar.findLast((one) => one.schema === this.#schema.schema)
+    const withText = (text: string) =>
+      similar.findLast((one) => one.schema === text && !(this.#mayInline && one.references?.length))
+    const verbatim = withText(this.#schema.schema)
     if (verbatim !== undefined && !this.#folds) return verbatim
     const { printed, meaning, indexes } = await this.#parse()
-    const reprinted = similar.findLast((one) => one.schema === printed)
+    const reprinted = withText(printed)
     if (reprinted !== undefined) return reprinted
     // Also without `normalize`: Karapace has sorted the keys of what it stored, and a descriptor
     // has the full names of types, which the text of the same file need not.
@@ -147,18 +152,21 @@ export class Candidate {
     return allRestored(this.#call, await inTimeSlices(this.#similarIn([...versions])))
   }
 
-  /** Those that differ at most in their text. */
+  /** Those that differ at most in their text, which may include what they refer to. */
   *#similarIn(versions: readonly Version[]) {
     const outline = outlineOf(this.#schema)
+    const hasOutline = (one: Version) =>
+      this.#mayInline ? typeOf(one) === 'AVRO' : outlineOf(one) === outline
     const parts = (['metadata', 'ruleSet'] as const).filter((part) => this.#asked[part])
     const tests = parts.map((part) => {
-      const textOf = (contract: Contract) => contractText({ [part]: contract[part] })
+      const textOf = ({ metadata, ruleSet }: Contract) =>
+        contractText(part === 'ruleSet' ? { ruleSet } : { metadata: withoutNumber(metadata) })
       const wanted = [this.#asked, this.#schema].map(textOf)
       return (stored: Version) => wanted.includes(textOf(stored))
     })
     const similar: Version[] = []
     for (const one of versions) {
-      if (outlineOf(one) === outline && tests.every((passes) => passes(one))) similar.push(one)
+      if (hasOutline(one) && tests.every((passes) => passes(one))) similar.push(one)
       yield
     }
     return similar

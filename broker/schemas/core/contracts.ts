@@ -2,7 +2,7 @@
 
 import { refuse } from '../errors.ts'
 import { contractCharsMax } from '../limits.ts'
-import type { Config, Schema } from '../terms.ts'
+import type { Config, Metadata, Schema } from '../terms.ts'
 
 export type Contract = Pick<Schema, 'metadata' | 'ruleSet'>
 
@@ -22,6 +22,25 @@ export function contractFor(given: Contract, latest: Contract | undefined, confi
     metadata: merged(config.defaultMetadata, metadata, config.overrideMetadata),
     ruleSet: merged(config.defaultRuleSet, ruleSet, config.overrideRuleSet),
   }
+}
+
+/** The property with a version's number. It gives an earlier schema a new id when that returns. */
+const numberName = 'confluent:version'
+
+export function numberIn({ metadata }: Contract): string | undefined {
+  return metadata?.properties?.[numberName]
+}
+
+export function withNumber<Some extends Contract>(contract: Some, version: number): Some {
+  const metadata = merged<Metadata>(contract.metadata, {
+    properties: { [numberName]: `${version}` },
+  })
+  return { ...contract, metadata }
+}
+
+export function withoutNumber(metadata: Metadata | undefined): Metadata | undefined {
+  const { [numberName]: number, ...properties } = metadata?.properties ?? {}
+  return number === undefined ? metadata : { ...metadata, properties }
 }
 
 export function checkContractSize(parts: object): void {

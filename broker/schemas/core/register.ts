@@ -17,7 +17,7 @@ import {
   versionAmong,
 } from './call.ts'
 import { Candidate, type Placed } from './candidate.ts'
-import { contractText } from './contracts.ts'
+import { contractText, numberIn, withNumber } from './contracts.ts'
 import { distinctGuidFor, guidFor } from './guids.ts'
 import { bareName, checkName, contextOf } from './names.ts'
 import { contextRecord, versionRecord } from './records.ts'
@@ -55,7 +55,7 @@ export const registrations = {
   },
 } satisfies Partial<Handlers>
 
-/** Clients send 0 or -1 for no id or version. */
+/** A number below 1 demands none. */
 function fits(given: number | undefined, actual: number): boolean {
   return given === undefined || given <= 0 || given === actual
 }
@@ -78,16 +78,8 @@ async function registered(call: Call, offer: Offer): Promise<Version> {
   const { state } = call
   const { subject, schema: given } = offer
   const candidate = new Candidate(call, offer)
-  const named = candidate.live.filter(
-    (one) => fits(given.id, one.id) && fits(given.version, one.version),
-  )
-  let known = await candidate.findIn(named)
-  if (
-    known === undefined &&
-    !(call.rights.mayWrite(subject) && modeOf(call, subject) === 'READWRITE')
-  ) {
-    known = (await candidate.relativesIn(named)).find(({ isUsable }) => isUsable)?.version
-  }
+  const version = nextVersion(call, subject)
+  const known = await knownVersion(call, candidate, offer, version)
   if (known !== undefined) return known
   demandWritable(call, subject)
   if (modeOf(call, subject) === 'IMPORT') {
@@ -96,9 +88,10 @@ async function registered(call: Call, offer: Offer): Promise<Version> {
   if ((given.id ?? 0) > 0) {
     refuse('notPermitted', `Subject '${subject}' is not in IMPORT mode: leave out the id.`)
   }
-  const version = nextVersion(call, subject)
   if (!fits(given.version, version)) refuse('invalidSchema', `The next version is ${version}.`)
-  const schema = await candidate.printed()
+  let schema = await candidate.printed()
+  if (given.version === latest || numberIn(schema) !== undefined)
+    schema = withNumber(schema, version)
   for (const one of schema.references ?? []) {
     if (state.at({ ...one, subject: qualified(one.subject, subject) })?.deleted)
       refuseReference(one)
@@ -110,6 +103,19 @@ async function registered(call: Call, offer: Offer): Promise<Version> {
     refuse('incompatible', `${what} for subject "${subject}": ${messages.join('; ')}`)
   }
   return add(call, { ...schema, version, ...identifiersFor(call, schema) })
+}
+
+/** The version that a registration has no need to add again. */
+async function knownVersion(call: Call, candidate: Candidate, offer: Offer, next: number) {
+  const { subject, schema: given } = offer
+  if (numberIn(given) === String(next)) return undefined
+  const named = candidate.live
+    .slice(given.version === latest ? -1 : 0)
+    .filter(({ id, version }) => fits(given.id, id) && fits(given.version, version))
+  const known = await candidate.findIn(named)
+  const mayAdd = call.rights.mayWrite(subject) && modeOf(call, subject) === 'READWRITE'
+  if (known !== undefined || mayAdd) return known
+  return (await candidate.relativesIn(named)).find(({ isUsable }) => isUsable)?.version
 }
 
 /** Equal schemas have one guid, and within a context one id. */

@@ -31,6 +31,11 @@ export class AvroSchema implements ParsedSchema {
     return withinStack(() => printAvro(this.#type, this.#referenced, { isSorted: true }))
   }
 
+  /** Java's serializer sends the schema of a record's class, which has no references. */
+  meaning(): string {
+    return withinStack(() => printAvro(this.#type, [], { isSorted: true }))
+  }
+
   /** With the definitions of referenced types. */
   serialize(): string {
     return withinStack(() => printAvro(this.#type, []))

@@ -79,6 +79,19 @@ export function formats(scenario: Scenario): void {
     })
   }
 
+  scenario('finds Avro that has its references inlined', async ({ ask, register }) => {
+    const { name, part, brokenPart, whole } = samples.Avro
+    const inlined = ({ schema }: typeof part) =>
+      record('Whole', { name: 'part', type: JSON.parse(schema) })
+    await register(part, '~part')
+    const references = [{ name, subject: '~part', version: 1 }]
+    const { id } = await register({ ...whole, references })
+    await ask('POST /subjects/~', inlined(part)).has({ id, references })
+    await ask('POST /subjects/~/versions', inlined(part)).has({ id, version: 1 })
+    await ask('POST /subjects/~', inlined(brokenPart)).fails(40403)
+    await ask('POST /subjects/~', whole).fails(42201)
+  })
+
   scenario("prints Avro as Java's library does", async ({ ask, register }) => {
     const field = (type: string) => `{"name":"n","type":${type},"default":9223372036854775807}`
     await register({

@@ -47,6 +47,25 @@ export function subjects(scenario: Scenario): void {
     )
   })
 
+  scenario('makes an earlier schema the latest again', async ({ ask, register }) => {
+    const { id } = await register(first)
+    await register(second)
+    const numbered = (version: number) => ({
+      version,
+      metadata: { properties: { 'confluent:version': String(version) } },
+    })
+    const back = await register({ ...first, version: -1 })
+    expect(back.id).not.toBe(id)
+    await ask('GET /subjects/~/versions/latest').has({ ...first, ...numbered(3) })
+    await ask('POST /subjects/~/versions', { ...first, version: -1 }).has({ id: back.id })
+    await ask('POST /subjects/~/versions', second).has({ version: 2 })
+    await ask('POST /subjects/~/versions', third).has(numbered(4))
+    await ask('POST /subjects/~/versions', { ...third, metadata: {} }).has(numbered(4))
+    const { metadata } = numbered(5)
+    for (const _ of [1, 2])
+      await ask('POST /subjects/~/versions', { ...second, metadata }).has(numbered(5))
+  })
+
   scenario('orders registrations that arrive together', async ({ ask, register }) => {
     const bodies = [first, second, third]
     const all = await Promise.all([...bodies, ...bodies].map((body) => register(body)))
