@@ -75,9 +75,9 @@ export class Store {
   *#replay(records: Buffer) {
     for (const position of batchPositions(records)) {
       if (isControl(records, position)) continue
-      for (const { key, value, offset } of batchRecords(records, position)) {
+      for (const { key, value, offset, timestampMs } of batchRecords(records, position)) {
         const record = { key: key?.toString() ?? '', value: value?.toString() ?? null }
-        if (!this.state.replay(record) && this.unreadableCount++ === 0) {
+        if (!this.state.replay(record, Number(timestampMs)) && this.unreadableCount++ === 0) {
           const place = { topic: schemasTopic, offset }
           this.#options.events.warn(place, 'the schema registry skips records that it cannot read')
         }

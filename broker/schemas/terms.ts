@@ -19,7 +19,7 @@ export type RuleSet = Readonly<Record<string, unknown>>
 
 /** What an id stands for. */
 export interface Schema {
-  /** Absent for AVRO. */
+  /** Records and requests leave it out for AVRO. */
   readonly schemaType?: string | undefined
   readonly references?: readonly Reference[] | undefined
   readonly metadata?: Metadata | undefined
@@ -30,6 +30,8 @@ export interface Schema {
 export interface Version extends SubjectVersion, Schema {
   readonly id: number
   readonly guid: string
+  /** The time of its record, in milliseconds. */
+  readonly ts?: number | undefined
   readonly deleted?: boolean | undefined
 }
 
@@ -37,7 +39,7 @@ export interface Version extends SubjectVersion, Schema {
  * Without `schema`, the latest version gets other metadata or rules. With the version -1, a schema
  * becomes the latest even if the subject has it.
  */
-export type NewSchema = Partial<Omit<Version, 'subject' | 'deleted'>>
+export type NewSchema = Partial<Omit<Version, 'subject' | 'ts' | 'deleted'>>
 
 export interface Config {
   readonly compatibilityLevel?: string
@@ -57,14 +59,15 @@ type Flags<Name extends string> = Optional<Record<Name, boolean>>
 export type Page = Optional<{ offset: number; limit: number }>
 export type Shown = Flags<'deleted' | 'deletedOnly'>
 type Listing = Page & Shown & Optional<{ subjectPrefix: string }>
-type Format = Optional<{ format: string }>
+export type Format = Optional<{ format: string; referenceFormat: string }>
 type OfSubject = { readonly subject: string }
 /** Without a subject: the default context. `:.name:` is another context. */
 type Scope = Optional<OfSubject>
 type OfId = Scope & { readonly id: number }
 export type Offer = OfSubject & Flags<'normalize'> & { readonly schema: NewSchema }
 type Mode = { readonly mode: string }
-type Found = Schema & { readonly guid: string; readonly maxId?: number }
+type Found = Omit<Version, 'id' | keyof SubjectVersion> &
+  Partial<SubjectVersion & { maxId: number }>
 
 /** In requests, version -1 is the latest. */
 interface Operations {
@@ -86,7 +89,7 @@ interface Operations {
   listContexts(request: Page & Optional<{ contextPrefix: string }>): string[]
   listSubjects(request: Listing): string[]
   listSchemas(request: Listing & Flags<'latestOnly'>): Version[]
-  listVersions(request: OfSubject & Page & Shown): number[]
+  listVersions(request: OfSubject & Page & Shown & Flags<'deletedAsNegative'>): number[]
   subjectsOfId(request: OfId & Page & Shown): string[]
   versionsOfId(request: OfId & Page & Shown): SubjectVersion[]
   idsOfGuid(request: { readonly guid: string }): { context: string; id: number }[]

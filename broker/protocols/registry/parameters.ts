@@ -22,11 +22,13 @@ export function parametersOf(names: ReadonlyMap<string, string>, query: URLSearc
     id: id === undefined ? undefined : (int32Of(id) ?? refuse('schemaNotFound', `No schema ${id}`)),
     guid: names.get('guid'),
     format: text('format'),
+    referenceFormat: text('referenceFormat'),
     offset: Math.max(integer(text('offset') ?? 0, 'offset'), 0),
     limit: integer(text('limit') ?? -1, 'limit'),
     pairs: pairsOf(query.getAll('key'), query.getAll('value')),
     defaultToGlobal: isSet('defaultToGlobal'),
     deleted: isSet('deleted'),
+    deletedAsNegative: isSet('deletedAsNegative'),
     // Python's client has the second name.
     deletedOnly: isSet('deletedOnly') ?? isSet('deleted_only'),
     fetchMaxId: isSet('fetchMaxId'),

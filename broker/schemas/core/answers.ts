@@ -1,35 +1,53 @@
 // A stored version as clients get it.
 
+import { prefixOf, qualified } from '@samsa/proto/schema/subjects'
 import { refuse } from '../errors.ts'
-import type { Version } from '../terms.ts'
+import type { Format, Version } from '../terms.ts'
 import { type Call, sourceOf, typeOf } from './call.ts'
 import { restored } from './stored.ts'
 
+type Request = Format & { readonly subject?: string | undefined }
+
 /** Only the fields that clients know. */
 export function described(stored: Version): Version {
-  const { subject, version, id, guid, references, metadata, ruleSet, schema, deleted } = stored
+  const { subject, version, id, guid, references, metadata, ruleSet, schema, ts } = stored
   return {
     subject,
     version,
     id,
     guid,
-    ...(typeOf(stored) !== 'AVRO' && { schemaType: stored.schemaType }),
+    schemaType: typeOf(stored),
     ...(references?.length && { references }),
     ...(metadata && { metadata }),
     ...(ruleSet && { ruleSet }),
     schema,
-    ...(deleted && { deleted }),
+    ...(ts !== undefined && { ts }),
+    deleted: stored.deleted === true,
   }
 }
 
-/** As in Confluent's registry, the formats of one type of schema mean nothing to the others. */
-export async function formatted(call: Call, found: Version, format?: string): Promise<Version> {
+export async function formatted(call: Call, found: Version, request: Request): Promise<Version> {
   const stored = await restored(call, found)
+  const schema = await textOf(call, stored, request)
+  return described({ ...stored, references: referencesFor(stored, request), schema })
+}
+
+/** As in Confluent's registry, the formats of one type of schema mean nothing to the others. */
+async function textOf(call: Call, stored: Version, { format }: Request): Promise<string> {
   const asked = `${typeOf(stored)} ${format}`
   if (asked === 'PROTOBUF ignore_extensions') {
     refuse('invalidSchema', `format=${format} is not supported: leave it out.`)
   }
-  if (asked !== 'PROTOBUF serialized' && asked !== 'AVRO resolved') return described(stored)
-  const schema = await call.threads.serialize(call.principal, sourceOf(call, stored))
-  return { ...described(stored), schema }
+  if (asked !== 'PROTOBUF serialized' && asked !== 'AVRO resolved') return stored.schema
+  return call.threads.serialize(call.principal, sourceOf(call, stored))
+}
+
+/** A client asks for references in its own context, which may have other subjects of those names. */
+function referencesFor({ subject, references }: Version, request: Request) {
+  const prefix = prefixOf(subject)
+  const isElsewhere = prefix !== prefixOf(qualified(request.subject))
+  if (!isElsewhere && !(prefix && request.referenceFormat === 'qualified')) return references
+  return references?.map((one) =>
+    one.subject.startsWith(':.') ? one : { ...one, subject: (prefix || ':.:') + one.subject },
+  )
 }

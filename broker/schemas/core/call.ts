@@ -2,8 +2,14 @@
 // adds records to `changes`, and its answer holds once they are committed.
 
 import { type Schema as Source, schemaTypes } from '@samsa/proto/schema/schema'
-import { qualified, referencesMax, type SubjectVersion } from '@samsa/proto/schema/subjects'
-import { refuse } from '../errors.ts'
+import { SchemaError } from '@samsa/proto/schema/schema-error'
+import {
+  prefixOf,
+  qualified,
+  referencesMax,
+  type SubjectVersion,
+} from '@samsa/proto/schema/subjects'
+import { RegistryError, refuse } from '../errors.ts'
 import type { AnswerOf, OperationName, RequestOf, Schema, Shown, Version } from '../terms.ts'
 import type { SchemaThreads } from '../thread/schema-threads.ts'
 import type { Identity } from '../thread/tasks.ts'
@@ -43,6 +49,35 @@ export function readableSubject(call: Call, name: string): string {
   const subject = subjectFor(call, name)
   call.rights.demandRead(subject)
   return subject
+}
+
+/**
+ * What `find` has in a subject. Clients name references and their topics' subjects without a
+ * context, so a subject that the default context lacks is looked for in the others.
+ */
+export async function inAnyContext<Found>(
+  call: Call,
+  name: string,
+  find: (subject: string) => Found | Promise<Found>,
+): Promise<Found> {
+  const { state, rights } = call
+  const subject = subjectFor(call, name)
+  const isBare = !name.startsWith(':.') && prefixOf(subject) === ''
+  const contexts = isBare && state.versionsOf(subject).length === 0 ? [...state.contexts] : []
+  const others = contexts.map((context) => `:${context}:${subject}`)
+  for (const other of others.filter((one) => state.versionsOf(one).length > 0).sort()) {
+    try {
+      if (rights.mayRead(other)) return await find(other)
+    } catch (error) {
+      if (!isInvalid(error)) throw error
+    }
+  }
+  return find(readableSubject(call, name))
+}
+
+/** Whether an error is a verdict on a request or a schema, and no failure of the registry. */
+export function isInvalid(error: unknown): error is Error {
+  return error instanceof SchemaError || error instanceof RegistryError
 }
 
 export function shown(versions: readonly Version[], { deleted, deletedOnly }: Shown = {}) {

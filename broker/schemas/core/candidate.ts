@@ -9,11 +9,20 @@ import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { refuse } from '../errors.ts'
 import type { Offer, Schema, Version } from '../terms.ts'
 import type { Results } from '../thread/tasks.ts'
-import { type Call, latest, referrersOf, refuseReference, shown, sourceOf, typeOf } from './call.ts'
+import {
+  type Call,
+  isInvalid,
+  latest,
+  referrersOf,
+  refuseReference,
+  shown,
+  sourceOf,
+  typeOf,
+} from './call.ts'
 import { type Contract, contractFor, contractText, withoutNumber } from './contracts.ts'
 import { isOfTopic } from './rights.ts'
 import { configOf } from './settings.ts'
-import { allRestored, identityOf, isInvalid } from './stored.ts'
+import { allRestored, identityOf } from './stored.ts'
 
 export type Placed = Schema & { readonly subject: string }
 

@@ -10,6 +10,7 @@ import {
   type Call,
   existingVersions,
   type Handlers,
+  inAnyContext,
   readableSubject,
   referrersOf,
   shown,
@@ -33,9 +34,11 @@ export const reads = {
     return { source: sourceOf(call, found), subjects: subjectsOf(versions) }
   },
 
-  getVersion(call, request) {
-    const versions = existingVersions(call, readableSubject(call, request.subject), request)
-    return formatted(call, versionAmong(versions, request.version), request.format)
+  async getVersion(call, request) {
+    const found = await inAnyContext(call, request.subject, (subject) =>
+      versionAmong(existingVersions(call, subject, request), request.version),
+    )
+    return formatted(call, found, request)
   },
 
   getByMetadata(call, request) {
@@ -43,7 +46,7 @@ export const reads = {
     const found = versions.findLast(({ metadata }) =>
       request.pairs.every(([key, value]) => metadata?.properties?.[key] === value),
     )
-    return formatted(call, found ?? refuse('schemaNotFound', 'Schema not found'), request.format)
+    return formatted(call, found ?? refuse('schemaNotFound', 'Schema not found'), request)
   },
 
   listContexts({ state }, { contextPrefix = '', ...page }) {
@@ -66,7 +69,9 @@ export const reads = {
   listVersions(call, request) {
     const subject = readableSubject(call, request.subject)
     const all = existingVersions(call, subject, { deleted: request.deleted || request.deletedOnly })
-    return pageOf(shown(all, request), request).map(({ version }) => version)
+    return pageOf(shown(all, request), request).map(({ version, deleted }) =>
+      deleted && request.deletedAsNegative ? -version : version,
+    )
   },
 
   subjectsOfId(call, request) {
@@ -95,9 +100,13 @@ export const reads = {
 } satisfies Partial<Handlers>
 
 async function schemaOf(call: Call, request: Named) {
-  const found = await formatted(call, firstReadable(call, request), request.format)
-  const { subject, version: _version, id: _id, deleted: _deleted, ...schema } = found
-  return request.fetchMaxId ? { ...schema, maxId: call.state.highestId(prefixOf(subject)) } : schema
+  const found = await formatted(call, firstReadable(call, request), request)
+  const { subject, version, id: _id, ...schema } = found
+  return {
+    ...(request.guid === undefined && { subject, version }),
+    ...schema,
+    ...(request.fetchMaxId && { maxId: call.state.highestId(prefixOf(subject)) }),
+  }
 }
 
 /** The versions with an id or guid. */

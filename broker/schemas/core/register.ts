@@ -9,6 +9,7 @@ import {
   type Call,
   existingVersions,
   type Handlers,
+  inAnyContext,
   latest,
   readableSubject,
   refuseReference,
@@ -32,15 +33,16 @@ export const registrations = {
     if (!call.rights.reaches('WRITE', subject)) call.rights.demand('WRITE', subject)
     const isImport = (request.schema.id ?? 0) > 0 && modeOf(call, subject) === 'IMPORT'
     const version = await (isImport ? imported : registered)(call, { ...request, subject })
-    return formatted(call, version, request.format)
+    return formatted(call, version, request)
   },
 
   async lookUp(call, request) {
-    const subject = readableSubject(call, request.subject)
-    const versions = existingVersions(call, subject, request)
-    const candidate = new Candidate(call, { ...request, subject })
-    const found = (await candidate.findIn(versions)) ?? (await usable(candidate, versions))
-    return formatted(call, found ?? refuse('schemaNotFound', 'Schema not found'), request.format)
+    const found = await inAnyContext(call, request.subject, async (subject) => {
+      const versions = existingVersions(call, subject, request)
+      const candidate = new Candidate(call, { ...request, subject })
+      return (await candidate.findIn(versions)) ?? usable(candidate, versions)
+    })
+    return formatted(call, found, request)
   },
 
   async check(call, { version, ...offer }) {
@@ -68,7 +70,8 @@ async function usable(candidate: Candidate, versions: readonly Version[]) {
   const relatives = await candidate.relativesIn(versions)
   const found = relatives.find(({ isUsable }) => isUsable)
   const [other] = relatives
-  if (found !== undefined || other === undefined) return found?.version
+  if (found !== undefined) return found.version
+  if (other === undefined) refuse('schemaNotFound', 'Schema not found')
   const why = `version ${other.version.version} gives nested messages other indexes`
   const fix = 'Register this form too, or declare the nested messages before the map fields.'
   refuse('schemaNotFound', `Schema not found: ${why}, so records would be misread. ${fix}`)
@@ -188,7 +191,8 @@ function add({ state, rights, changes }: Call, version: Version): Version {
   }
   const context = contextOf(version.subject)
   if (context !== '.' && !state.contexts.has(context)) changes.push(contextRecord(context, true))
-  const stored = { ...described(version), deleted: false }
+  const schemaType = typeOf(version) === 'AVRO' ? undefined : version.schemaType
+  const stored = { ...described(version), schemaType, ts: undefined, deleted: false }
   changes.push(versionRecord(stored, stored))
   return stored
 }

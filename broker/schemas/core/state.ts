@@ -110,7 +110,7 @@ export class State {
   }
 
   /** False if the record cannot be read. Unknown types of records are skipped. */
-  replay(record: Change): boolean {
+  replay(record: Change, timestampMs?: number): boolean {
     const key = fieldsOf(record.key)
     // Karapace deletes by an empty value.
     const value = record.value ? fieldsOf(record.value) : null
@@ -121,7 +121,7 @@ export class State {
         if (!isInt32(key.version)) return false
         const place = { subject, version: key.version }
         this.#account(versionRecord(place, null), record.key, value)
-        return value !== undefined && this.#replayVersion(place, value)
+        return value !== undefined && this.#replayVersion(place, value, timestampMs)
       }
       case 'CONFIG': {
         this.#account(configRecord(subject, null), record.key, value)
@@ -173,7 +173,7 @@ export class State {
     if (id > this.highestId(prefix)) this.#highestIds.set(prefix, id)
   }
 
-  #replayVersion(place: SubjectVersion, value: Fields | null): boolean {
+  #replayVersion(place: SubjectVersion, value: Fields | null, timestampMs?: number): boolean {
     const highest = this.versionsOf(place.subject).at(-1)?.version ?? 0
     const before = place.version > highest ? undefined : this.at(place)
     if (before !== undefined) this.#remove(before)
@@ -181,7 +181,8 @@ export class State {
     if (isInt32(value.id)) this.#sawId(place.subject, value.id)
     if (!isVersion(value)) return false
     const guid = recordedGuid(value)
-    const stored = Object.assign(value, place, { guid, deleted: value.deleted === true })
+    const ts = typeof value.ts === 'number' ? value.ts : timestampMs
+    const stored = Object.assign(value, place, { guid, ts, deleted: value.deleted === true })
     for (const [index, key] of this.#entriesOf(stored)) {
       const list = index.get(key)
       if (list === undefined) index.set(key, [stored])

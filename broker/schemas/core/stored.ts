@@ -1,17 +1,11 @@
 // What only parsing tells about a stored version. It is found out when a request first needs it,
 // and kept as long as the version.
 
-import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
-import { RegistryError } from '../errors.ts'
 import type { Version } from '../terms.ts'
 import type { Identity } from '../thread/tasks.ts'
-import { type Call, sourceOf } from './call.ts'
+import { type Call, isInvalid, sourceOf } from './call.ts'
 import { distinctGuidFor, guidFor } from './guids.ts'
-
-export function isInvalid(error: unknown): error is Error {
-  return error instanceof SchemaError || error instanceof RegistryError
-}
 
 /** Null for a version that cannot be parsed. */
 export function identityOf(call: Call, stored: Version): Promise<Identity | null> {

@@ -50,8 +50,10 @@ describe('import --registry', () => {
     )
     expect(await samsa(list)).toBe('[]\n')
     await samsa(importing(' --execute'))
-    expect(JSON.parse(await samsa(list))).toEqual(
-      JSON.parse(await samsa(`${list} --schema-registry ${otherUrl()}`)),
+    // A copy has the time of its import.
+    const timeless = (json: string) => JSON.parse(json, (key, value) => (key === 'ts' ? 0 : value))
+    expect(timeless(await samsa(list))).toEqual(
+      timeless(await samsa(`${list} --schema-registry ${otherUrl()}`)),
     )
     expect(await samsa(importing())).toBe('6 versions: 0 to add, 0 to mark as deleted\n')
   })

@@ -65,6 +65,31 @@ export function contexts(scenario: Scenario): void {
     await ask('GET /schemas/ids/1?subject=~').has(second)
   })
 
+  scenario('finds subjects and references in their context', async ({ ask, register }) => {
+    const referring = (subject: string) => ({ references: [{ name: '~', subject, version: 1 }] })
+    const whole = { schema: '["null","~"]', ...referring('~part') }
+    await register(third, ':.~a:~part')
+    await register(first, ':.~b:~part')
+    const { id, guid } = await register(whole, ':.~b:~')
+    const exact = referring(':.~b:~part')
+    for (const path of [
+      `schemas/ids/${id}?subject=~`,
+      `schemas/guids/${guid}`,
+      'subjects/~/versions/1',
+    ]) {
+      await ask(`GET /${path}`).has(exact)
+      await ask(`GET /contexts/.~b/${path}`).has(whole)
+    }
+    await ask('GET /subjects/:.~b:~/versions/1?referenceFormat=qualified').has(exact)
+    await ask('POST /subjects/~', whole).has({ id })
+    await ask('POST /subjects/~part', first).has({ subject: ':.~b:~part' })
+    await ask('POST /subjects/~part', second).fails(40401)
+    await ask('GET /subjects/:.:~part/versions/1').fails(40401)
+    await register(second, '~part')
+    await ask('GET /subjects/~part/versions/1').has(second)
+    await ask('POST /subjects/~part', first).fails(40403)
+  })
+
   scenario(
     'has configs, modes and references within a context',
     async ({ ask, must, register }) => {

@@ -23,13 +23,14 @@ export function subjects(scenario: Scenario): void {
   scenario('finds a schema by version, id, guid and text', async ({ ask, register }) => {
     await register(first)
     const { id, guid } = await register(second)
-    const found = { subject: '~', version: 2, id, guid, ...second }
+    const fields = { guid, schemaType: 'AVRO', ...second, ts: expect.any(Number), deleted: false }
+    const found = { subject: '~', version: 2, id, ...fields }
     for (const version of [2, 'latest', -1])
       await ask(`GET /subjects/~/versions/${version}`).has(found)
     await ask('POST /subjects/~', second).has(found)
-    await ask(`GET /schemas/ids/${id}?subject=~`).has(second)
+    await ask(`GET /schemas/ids/${id}?subject=~`).is({ subject: '~', version: 2, ...fields })
     await ask(`GET /schemas/ids/${id}?subject=&fetchMaxId=true`).has({ maxId: id })
-    await ask(`GET /schemas/guids/${guid}`).has(second)
+    await ask(`GET /schemas/guids/${guid}`).is(fields)
     expect(await ask(`GET /schemas/ids/${id}/schema`).text()).toBe(second.schema)
     expect(await ask('GET /subjects/~/versions/1/schema').text()).toBe(first.schema)
   })
@@ -137,6 +138,7 @@ export function deletion(scenario: Scenario): void {
     await ask('GET /subjects/~/versions/2?deleted=true').has(second)
     await ask('GET /subjects/~/versions?deleted=true').is([1, 2])
     await ask('GET /subjects/~/versions?deletedOnly=true').is([2])
+    await ask('GET /subjects/~/versions?deleted=true&deletedAsNegative=true').is([1, -2])
     await ask('POST /subjects/~', second).fails(40403)
     await ask('POST /subjects/~?deleted=true', second).has({ id })
     await ask(`GET /schemas/ids/${id}`).has(second)

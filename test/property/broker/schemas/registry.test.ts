@@ -13,7 +13,7 @@ const step = fc.record({
   permanent: fc.boolean(),
 })
 
-type Row = { subject: string; version: number; id: number; schema: string; deleted?: boolean }
+type Row = { subject: string; version: number; id: number; schema: string; deleted: boolean }
 
 it('agrees with a model through restarts and compaction', async () => {
   const property = fc.asyncProperty(
@@ -32,7 +32,13 @@ it('agrees with a model through restarts and compaction', async () => {
           const isNear = (row: Row) => row.subject.includes(':') === subject.includes(':')
           const unused = Math.max(0, ...ever.filter(isNear).map((row) => row.id)) + 1
           const id = rows.filter(isNear).find((row) => row.schema === schema)?.id ?? unused
-          const added = { subject, version: (own.at(-1)?.version ?? 0) + 1, id, schema }
+          const added = {
+            subject,
+            version: (own.at(-1)?.version ?? 0) + 1,
+            id,
+            schema,
+            deleted: false,
+          }
           for (const list of [rows, ever]) list.push(added)
         } else {
           const named = own.filter((row) => kind === 'deleteSubject' || row.version === number)
@@ -43,7 +49,7 @@ it('agrees with a model through restarts and compaction', async () => {
           else if (isValid) for (const row of named) row.deleted = true
         }
         const listed = await registry.ask('listSchemas', { deleted: true })
-        expect(listed.map(({ guid: _guid, ...row }) => row)).toEqual(
+        expect(listed.map(({ guid: _guid, schemaType: _type, ...row }) => row)).toEqual(
           subjects.flatMap((name) => rows.filter((row) => row.subject === name)),
         )
       }
