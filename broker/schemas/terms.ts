@@ -30,6 +30,8 @@ export interface Schema {
 export interface Version extends SubjectVersion, Schema {
   readonly id: number
   readonly guid: string
+  /** The principal, if it has references and ACLs were in force. Answers leave it out. */
+  readonly registeredBy?: string | undefined
   /** The time of its record, in milliseconds. */
   readonly ts?: number | undefined
   readonly deleted?: boolean | undefined
@@ -39,7 +41,7 @@ export interface Version extends SubjectVersion, Schema {
  * Without `schema`, the latest version gets other metadata or rules. With the version -1, a schema
  * becomes the latest even if the subject has it.
  */
-export type NewSchema = Partial<Omit<Version, 'subject' | 'ts' | 'deleted'>>
+export type NewSchema = Partial<Omit<Version, 'subject' | 'registeredBy' | 'ts' | 'deleted'>>
 
 export interface Config {
   readonly compatibilityLevel?: string

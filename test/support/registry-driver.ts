@@ -32,11 +32,11 @@ export function foreignVersion(subject: string, version: number, fields: object)
 }
 
 export class RegistryDriver implements Basis {
-  readonly principal = ''
   readonly threads = inlineThreads()
   readonly identities = new WeakMap()
   readonly restoredTexts = new WeakMap()
   readonly isMirror = false
+  principal = ''
   rights: Basis['rights'] = null
   bytesMax = 2 ** 30
   state = new State()

@@ -3,7 +3,7 @@
 import { prefixOf, qualified } from '@samsa/proto/schema/subjects'
 import { refuse } from '../errors.ts'
 import type { Format, Version } from '../terms.ts'
-import { type Call, sourceOf, typeOf } from './call.ts'
+import { type Call, neededBy, sourceOf, typeOf } from './call.ts'
 import { restored } from './stored.ts'
 
 type Request = Format & { readonly subject?: string | undefined }
@@ -39,6 +39,8 @@ async function textOf(call: Call, stored: Version, { format }: Request): Promise
     refuse('invalidSchema', `format=${format} is not supported: leave it out.`)
   }
   if (asked !== 'PROTOBUF serialized' && asked !== 'AVRO resolved') return stored.schema
+  const inlined = format === 'resolved' ? neededBy(call, stored).values() : []
+  for (const one of inlined) call.rights.demandVersion(one)
   return call.threads.serialize(call.principal, sourceOf(call, stored))
 }
 

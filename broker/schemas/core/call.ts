@@ -36,6 +36,8 @@ export type Handlers = {
   ) => AnswerOf<Name> | Promise<AnswerOf<Name>>
 }
 
+export type Placed = Schema & { readonly subject: string }
+
 export const latest = -1
 
 /** Follows an alias. Rights are those of its target. */
@@ -98,14 +100,17 @@ export function versionAmong(versions: readonly Version[], version: number): Ver
   return found ?? refuse('versionNotFound', `Version ${version} not found.`)
 }
 
-export function referrersOf({ state }: Call, { subject, version }: SubjectVersion): Version[] {
-  return state
-    .referrersOf(subject)
-    .filter((from) =>
-      from.references?.some(
-        (to) => to.version === version && qualified(to.subject, from.subject) === subject,
-      ),
-    )
+/** For a subject that the caller may read. */
+export function readableVersions(call: Call, subject: string, which?: Shown): readonly Version[] {
+  const versions = call.rights.readable(existingVersions(call, subject, which))
+  if (versions.length === 0) call.rights.demand('DESCRIBE', subject)
+  return versions
+}
+
+/** The latest is the last one that the caller may read. */
+export function readableVersion(call: Call, { subject, version }: SubjectVersion, which?: Shown) {
+  if (version !== latest) call.rights.demandVersion({ subject, version })
+  return versionAmong(readableVersions(call, subject, which), version)
 }
 
 export function typeOf({ schemaType }: Pick<Schema, 'schemaType'>): string {
@@ -113,12 +118,18 @@ export function typeOf({ schemaType }: Pick<Schema, 'schemaType'>): string {
 }
 
 /** A schema with the texts of all that it needs. */
-export function sourceOf({ state }: Call, root: Schema & { readonly subject: string }): Source {
+export function sourceOf(call: Call, root: Placed): Source {
   const type = schemaTypes.find((one) => one === typeOf(root))
   if (type === undefined) refuse('invalidSchema', `schemaType is one of ${schemaTypes.join(', ')}.`)
-  const references: { name: string; text: string }[] = []
+  const references = Array.from(neededBy(call, root), ([name, one]) => ({ name, text: one.schema }))
+  return { type, text: root.schema, references }
+}
+
+/** By the names of the references, each after those that it needs. */
+export function neededBy({ state }: Call, root: Placed): ReadonlyMap<string, Version> {
+  const needed = new Map<string, Version>()
   const seen = new Set<string>()
-  const visit = (from: typeof root) => {
+  const visit = (from: Placed) => {
     for (const { name, subject, version } of from.references ?? []) {
       if (seen.has(name)) continue
       if (seen.add(name).size > referencesMax) {
@@ -127,11 +138,11 @@ export function sourceOf({ state }: Call, root: Schema & { readonly subject: str
       const found = state.at({ subject: qualified(subject, from.subject), version })
       if (found === undefined) refuseReference({ subject, version })
       visit(found)
-      references.push({ name, text: found.schema })
+      needed.set(name, found)
     }
   }
   visit(root)
-  return { type, text: root.schema, references }
+  return needed
 }
 
 export function refuseReference({ subject, version }: SubjectVersion): never {

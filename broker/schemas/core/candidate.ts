@@ -13,7 +13,8 @@ import {
   type Call,
   isInvalid,
   latest,
-  referrersOf,
+  neededBy,
+  type Placed,
   refuseReference,
   shown,
   sourceOf,
@@ -23,8 +24,6 @@ import { type Contract, contractFor, contractText, withoutNumber } from './contr
 import { isOfTopic } from './rights.ts'
 import { configOf } from './settings.ts'
 import { allRestored, identityOf } from './stored.ts'
-
-export type Placed = Schema & { readonly subject: string }
 
 /** A version that is the candidate, but for the indexes of Protobuf's messages. */
 interface Relative {
@@ -114,7 +113,7 @@ export class Candidate {
       // The messages of an imported file are the types of other files' fields.
       const isUsable =
         other.indexes?.standalone === indexes?.standalone ||
-        (!isOfTopic(version.subject) && referrersOf(this.#call, version).length > 0)
+        (!isOfTopic(version.subject) && this.#call.state.referrersTo(version).length > 0)
       relatives.push({ version, isUsable, isDamaged: hasLostIndexes(other.indexes, indexes) })
     }
     return relatives
@@ -125,16 +124,19 @@ export class Candidate {
     await this.#parse()
     const level = this.#config.compatibilityLevel
     if (level === 'NONE') return []
-    const { threads, principal } = this.#call
+    const { threads, principal, rights } = this.#call
     const source = sourceOf(this.#call, this.#schema)
     const isLenient = this.#config.compatibilityPolicy === 'LENIENT'
     const messages: string[] = []
     for (const one of versions.toReversed()) {
+      rights.demandVersion(one)
       const compare = async (role: 'writer' | 'reader') => {
         const pair = { reader: source, writer: source, [role]: sourceOf(this.#call, one) }
         const found = await threads.incompatibilities(principal, { ...pair, isLenient })
         messages.push(
-          ...found.map((why) => `${why} (${level}; the ${role} is version ${one.version})`),
+          ...this.#told(found, one).map(
+            (why) => `${why} (${level}; the ${role} is version ${one.version})`,
+          ),
         )
       }
       try {
@@ -148,6 +150,15 @@ export class Candidate {
       if (messages.length >= incompatibilitiesMax) break
     }
     return messages
+  }
+
+  /** The reasons name fields, also those of referenced schemas. */
+  #told(reasons: string[], other: Version): string[] {
+    const call = this.#call
+    const needed = [this.#schema, other].flatMap((one) => [...neededBy(call, one).values()])
+    if (reasons.length === 0 || needed.every((one) => call.rights.mayReadVersion(one)))
+      return reasons
+    return ['the reasons need the right to read all schemas that the two refer to']
   }
 
   #predecessors(): readonly Version[] {
@@ -189,14 +200,16 @@ export class Candidate {
   }
 }
 
-/** Who refers to a subject can read it from then on, and so needs that right before. */
+/** A reference shows a version to others, so it needs the right to read that version. */
 function pinned({ state, rights }: Call, reference: Reference, beside: string): Reference {
   const { name, subject, version } = reference
   const target = qualified(subject, beside)
   rights.demandRead(target)
-  if (version !== latest) return { name, subject, version }
-  const found = shown(state.versionsOf(target)).at(-1) ?? refuseReference(reference)
-  return { name, subject, version: found.version }
+  const last = () =>
+    rights.readable(shown(state.versionsOf(target))).at(-1) ?? refuseReference(reference)
+  const number = version === latest ? last().version : version
+  rights.demandVersion({ subject: target, version: number })
+  return { name, subject, version: number }
 }
 
 /** The type and the references, in any order. */

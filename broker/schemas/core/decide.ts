@@ -38,7 +38,7 @@ export async function decide<Name extends OperationName>(
   name: Name,
   request: RequestOf<Name>,
 ): Promise<Decision> {
-  const rights = new SubjectRights(basis.rights, basis.state)
+  const rights = new SubjectRights(basis)
   const changes: Change[] = []
   try {
     const answer = await handlers[name]({ ...basis, rights, changes }, request)

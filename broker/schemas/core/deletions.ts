@@ -9,7 +9,6 @@ import {
   existingVersions,
   type Handlers,
   latest,
-  referrersOf,
   shown,
   subjectFor,
   versionAmong,
@@ -81,7 +80,7 @@ function deletableSubject(call: Call, name: string): string {
 function refuseIfReferenced(call: Call, doomed: readonly Version[]): void {
   const leaving = new Set(doomed)
   for (const one of doomed) {
-    const referrers = shown(referrersOf(call, one), { deleted: one.deleted })
+    const referrers = shown(call.state.referrersTo(one), { deleted: one.deleted })
     const referrer = referrers.find((other) => !leaving.has(other))
     if (referrer === undefined) continue
     refuse(

@@ -8,15 +8,14 @@ import type { Page, RequestOf, Version } from '../terms.ts'
 import { described, formatted } from './answers.ts'
 import {
   type Call,
-  existingVersions,
   type Handlers,
   inAnyContext,
   readableSubject,
-  referrersOf,
+  readableVersion,
+  readableVersions,
   shown,
   sourceOf,
   subjectFor,
-  versionAmong,
 } from './call.ts'
 import { anyPrefix, bareName, contextOf } from './names.ts'
 import { allRestored } from './stored.ts'
@@ -36,13 +35,13 @@ export const reads = {
 
   async getVersion(call, request) {
     const found = await inAnyContext(call, request.subject, (subject) =>
-      versionAmong(existingVersions(call, subject, request), request.version),
+      readableVersion(call, { subject, version: request.version }, request),
     )
     return formatted(call, found, request)
   },
 
   getByMetadata(call, request) {
-    const versions = existingVersions(call, readableSubject(call, request.subject), request)
+    const versions = readableVersions(call, readableSubject(call, request.subject), request)
     const found = versions.findLast(({ metadata }) =>
       request.pairs.every(([key, value]) => metadata?.properties?.[key] === value),
     )
@@ -68,7 +67,7 @@ export const reads = {
 
   listVersions(call, request) {
     const subject = readableSubject(call, request.subject)
-    const all = existingVersions(call, subject, { deleted: request.deleted || request.deletedOnly })
+    const all = readableVersions(call, subject, { deleted: request.deleted || request.deletedOnly })
     return pageOf(shown(all, request), request).map(({ version, deleted }) =>
       deleted && request.deletedAsNegative ? -version : version,
     )
@@ -90,8 +89,9 @@ export const reads = {
 
   referencedBy(call, request) {
     const subject = readableSubject(call, request.subject)
-    const versions = existingVersions(call, subject, { deleted: request.version > 0 })
-    const referrers = shown(referrersOf(call, versionAmong(versions, request.version)))
+    const { version } = request
+    const found = readableVersion(call, { subject, version }, { deleted: version > 0 })
+    const referrers = shown(call.state.referrersTo(found))
     return pageOf(
       [...new Set(referrers.map(({ id }) => id))].sort((a, b) => a - b),
       request,
@@ -130,7 +130,7 @@ function firstReadable(call: Call, request: Named): Version {
   const [first] = versions
   const [name, hint] = [request.guid ?? request.id, qualified(request.subject)]
   if (first === undefined) refuse('schemaNotFound', `Schema ${name} not found`)
-  const mayRead = ({ subject }: Version) => call.rights.mayRead(subject)
+  const mayRead = (one: Version) => call.rights.mayReadVersion(one)
   const found =
     versions.find((one) => one.subject === hint && mayRead(one)) ?? versions.find(mayRead)
   if (found === undefined) call.rights.demand('DESCRIBE', first.subject, { isSecret: true })
@@ -140,7 +140,7 @@ function firstReadable(call: Call, request: Named): Version {
 function allReadable(call: Call, request: Named): Version[] {
   firstReadable(call, request)
   return named(call, request)
-    .filter(({ subject }) => call.rights.mayRead(subject))
+    .filter((one) => call.rights.mayReadVersion(one))
     .sort((a, b) =>
       a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1,
     )
@@ -154,8 +154,8 @@ function* listed({ state, rights }: Call, request: RequestOf<'listSchemas'>) {
   for (const subject of state.subjects()) {
     yield
     if (!isAnywhere && prefixOf(subject) !== prefixOf(start)) continue
-    if (!bareName(subject).startsWith(bareName(start)) || !rights.mayRead(subject)) continue
-    const versions = shown(state.versionsOf(subject), request)
+    if (!bareName(subject).startsWith(bareName(start))) continue
+    const versions = rights.readable(shown(state.versionsOf(subject), request))
     for (const one of latestOnly ? versions.slice(-1) : versions) found.push(one)
   }
   return found

@@ -7,17 +7,18 @@ import type { Offer, Version } from '../terms.ts'
 import { described, formatted } from './answers.ts'
 import {
   type Call,
-  existingVersions,
   type Handlers,
   inAnyContext,
   latest,
+  type Placed,
   readableSubject,
+  readableVersions,
   refuseReference,
   subjectFor,
   typeOf,
   versionAmong,
 } from './call.ts'
-import { Candidate, type Placed } from './candidate.ts'
+import { Candidate } from './candidate.ts'
 import { contractText, numberIn, withNumber } from './contracts.ts'
 import { distinctGuidFor, guidFor } from './guids.ts'
 import { bareName, checkName, contextOf } from './names.ts'
@@ -38,7 +39,7 @@ export const registrations = {
 
   async lookUp(call, request) {
     const found = await inAnyContext(call, request.subject, async (subject) => {
-      const versions = existingVersions(call, subject, request)
+      const versions = readableVersions(call, subject, request)
       const candidate = new Candidate(call, { ...request, subject })
       return (await candidate.findIn(versions)) ?? usable(candidate, versions)
     })
@@ -112,7 +113,8 @@ async function registered(call: Call, offer: Offer): Promise<Version> {
 async function knownVersion(call: Call, candidate: Candidate, offer: Offer, next: number) {
   const { subject, schema: given } = offer
   if (numberIn(given) === String(next)) return undefined
-  const named = candidate.live
+  const { live } = candidate
+  const named = (call.rights.mayWrite(subject) ? live : call.rights.readable(live))
     .slice(given.version === latest ? -1 : 0)
     .filter(({ id, version }) => fits(given.id, id) && fits(given.version, version))
   const known = await candidate.findIn(named)
@@ -192,7 +194,8 @@ function add({ state, rights, changes }: Call, version: Version): Version {
   const context = contextOf(version.subject)
   if (context !== '.' && !state.contexts.has(context)) changes.push(contextRecord(context, true))
   const schemaType = typeOf(version) === 'AVRO' ? undefined : version.schemaType
-  const stored = { ...described(version), schemaType, ts: undefined, deleted: false }
+  const registeredBy = version.references?.length ? rights.author : undefined
+  const stored = { ...described(version), schemaType, registeredBy, ts: undefined, deleted: false }
   changes.push(versionRecord(stored, stored))
   return stored
 }

@@ -1,9 +1,12 @@
 // One request's rights to subjects. A subject that is named after a topic has that topic's ACLs,
 // and any other those of the topic resource `/subject/NAME`, which no topic can be called.
+// Who may read a version may also read the versions that it refers to, as records need them.
 
+import type { SubjectVersion } from '@samsa/proto/schema/subjects'
 import type { Operation } from '../../access/authorization/acl.ts'
 import type { Rights } from '../../access/authorization/authorizer.ts'
 import { refuse } from '../errors.ts'
+import type { Version } from '../terms.ts'
 import { bareName } from './names.ts'
 import type { State } from './state.ts'
 
@@ -21,15 +24,39 @@ function resourceOf(subject: string): string {
 export class SubjectRights {
   /** Null allows everything. */
   readonly #rights: Rights | null
+  readonly #principal: string
   readonly #state: State
 
-  constructor(rights: Rights | null, state: State) {
+  constructor({
+    rights,
+    principal,
+    state,
+  }: { rights: Rights | null; principal: string; state: State }) {
     this.#rights = rights
+    this.#principal = principal
     this.#state = state
   }
 
+  /** Whom a new version's record names, if it has references. */
+  get author(): string | undefined {
+    return this.#rights === null ? undefined : this.#principal
+  }
+
+  /** Whether the caller may read at least some of the subject's versions. */
   mayRead(subject: string): boolean {
     return this.#has('DESCRIBE', subject) || this.reaches('DESCRIBE', subject)
+  }
+
+  mayReadVersion(place: SubjectVersion): boolean {
+    if (this.#has('DESCRIBE', place.subject)) return true
+    return this.#isLent('DESCRIBE', this.#state.referrersTo(place))
+  }
+
+  /** The versions must be of one subject. */
+  readable(versions: readonly Version[]): readonly Version[] {
+    const [first] = versions
+    if (first === undefined || this.#has('DESCRIBE', first.subject)) return versions
+    return versions.filter((one) => this.mayReadVersion(one))
   }
 
   mayWrite(subject: string): boolean {
@@ -38,18 +65,15 @@ export class SubjectRights {
 
   /** Whether the caller has the right to some subject that needs this one, also through others. */
   reaches(operation: Operation, subject: string): boolean {
-    const seen = new Set([subject])
-    for (const name of seen) {
-      for (const { subject: referrer } of this.#state.referrersOf(name)) {
-        if (!seen.has(referrer) && this.#has(operation, referrer)) return true
-        seen.add(referrer)
-      }
-    }
-    return false
+    return this.#isLent(operation, this.#state.referrersOf(subject))
   }
 
   demandRead(subject: string): void {
     if (this.#has('DESCRIBE', subject) || !this.mayRead(subject)) this.demand('DESCRIBE', subject)
+  }
+
+  demandVersion(place: SubjectVersion): void {
+    if (!this.mayReadVersion(place)) this.demand('DESCRIBE', place.subject)
   }
 
   /** `isSecret`: the caller has not named the subject, and must not learn its name. */
@@ -64,6 +88,16 @@ export class SubjectRights {
   demandCluster(): void {
     if (this.#rights?.canOnCluster('ALTER_CONFIGS') !== false) return
     refuse('denied', 'Not authorized: this needs an ACL that allows ALTER_CONFIGS on the cluster.')
+  }
+
+  /** Not by the caller's own references, or a right that was once used could never be taken. */
+  #isLent(operation: Operation, referrers: readonly Version[]): boolean {
+    const seen = new Set(referrers)
+    for (const one of seen) {
+      if (one.registeredBy !== this.#principal && this.#has(operation, one.subject)) return true
+      for (const further of this.#state.referrersTo(one)) seen.add(further)
+    }
+    return false
   }
 
   #has(operation: Operation, subject: string): boolean {

@@ -74,6 +74,14 @@ export class State {
     return this.#byReferencedSubject.get(subject) ?? []
   }
 
+  referrersTo({ subject, version }: SubjectVersion): Version[] {
+    return this.referrersOf(subject).filter((from) =>
+      from.references?.some(
+        (to) => to.version === version && qualified(to.subject, from.subject) === subject,
+      ),
+    )
+  }
+
   highestId(prefix: string): number {
     return this.#highestIds.get(prefix) ?? 0
   }

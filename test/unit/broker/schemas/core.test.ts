@@ -200,7 +200,17 @@ describe('rights', () => {
     await registry.register('secret-value', two)
     await registry.register('shared', one)
     await registry.register(subject, referring)
-    const caller = { principal: 'User:alice', host: '127.0.0.1' }
+    return grant(registry, operation, resourceName)
+  }
+
+  /** Replaces the caller and its one right. */
+  function grant(
+    registry: RegistryDriver,
+    operation: keyof typeof operations,
+    resourceName: string,
+    principal = 'User:alice',
+  ) {
+    const caller = { principal, host: '127.0.0.1' }
     const entry = {
       ...caller,
       id: '',
@@ -211,6 +221,7 @@ describe('rights', () => {
       permissionType: permissionTypes.ALLOW,
     }
     const entries = () => new Map([['', entry]])
+    registry.principal = caller.principal
     registry.rights = rightsOf(
       new Authorizer({ entries, superUsers: new Set(), allowIfNoneFound: false }),
       caller,
@@ -236,6 +247,44 @@ describe('rights', () => {
     await refused(registry.ask('deleteSubject', { subject }), 'denied')
     await refused(registry.ask('setConfig', { subject, config: {} }), 'denied')
     await (await withRight('WRITE', '/subject/shared')).register('shared', two)
+  })
+
+  it('reach only the versions that are referred to', async () => {
+    const registry = await withRight('ALL', '*')
+    const later = await registry.register('shared', avroSchema(3))
+    grant(registry, 'WRITE', 'orders')
+    const shared = { subject: 'shared' }
+    expect(await registry.ask('getVersion', { ...shared, version: -1 })).toMatchObject(one)
+    expect(await registry.ask('listVersions', shared)).toEqual([1])
+    expect(await registry.ask('listSchemas', { subjectPrefix: 'shared' })).toMatchObject([one])
+    const references = [{ name: 'R', ...shared, version: 2 }]
+    await refused(registry.ask('getVersion', later), 'denied')
+    await refused(registry.ask('getByGuid', later), 'denied')
+    await refused(registry.ask('check', { ...shared, schema: two }), 'denied')
+    await refused(registry.ask('lookUp', { ...shared, schema: avroSchema(3) }), 'schemaNotFound')
+    await refused(registry.register('shared', avroSchema(3)), 'denied')
+    await refused(registry.register(subject, { ...referring, references }), 'denied')
+  })
+
+  it("end when they are taken, whatever the caller has referred to, but not others'", async () => {
+    const registry = await withRight('ALL', '*')
+    const secret = { subject: 'secret-value', version: 1 }
+    const references = [{ name: 'R', ...secret }]
+    const { id } = await registry.register('orders-key', { ...referring, references })
+    registry.restart()
+    grant(registry, 'ALL', 'orders')
+    expect(await registry.ask('getById', { id })).not.toHaveProperty('registeredBy')
+    expect(await registry.ask('listSubjects', {})).not.toContain(secret.subject)
+    await refused(registry.ask('getVersion', secret), 'denied')
+    await refused(registry.ask('getById', { id: 1 }), 'denied')
+    await refused(registry.ask('getById', { id, format: 'resolved' }), 'denied')
+    await refused(registry.register('orders-a.B', { ...referring, references }), 'denied')
+    const probe = { subject: 'orders-key', schema: { schema: two.schema.replace('int', 'null') } }
+    expect((await registry.ask('check', probe)).messages.join()).toMatch(
+      /^the reasons need the right/,
+    )
+    grant(registry, 'READ', 'orders', 'User:bob')
+    expect(await registry.ask('getVersion', secret)).toMatchObject(two)
   })
 
   it('are not widened by references, aliases or imports', async () => {
