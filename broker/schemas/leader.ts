@@ -52,7 +52,9 @@ export class Leader {
     const authorizer = this.#options.authorizer()
     const watched = audit.asksFor('allowed') ? 'all' : 'denied'
     const rights = authorizer && caller && new CallerRights(authorizer, caller, watched)
-    const basis = { rights, principal, threads, bytesMax, ...this.#parsed }
+    const isDenied: Basis['isDenied'] = (operation, resource) =>
+      caller !== null && authorizer?.denies(caller, operation, 'TOPIC', resource) === true
+    const basis = { rights, isDenied, principal, threads, bytesMax, ...this.#parsed }
     try {
       if (this.#count(principal, 1) > requestsPerUserMax) {
         refuse('noLeader', 'The registry is busy with other requests of this user.')

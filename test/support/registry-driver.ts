@@ -38,6 +38,7 @@ export class RegistryDriver implements Basis {
   readonly isMirror = false
   principal = ''
   rights: Basis['rights'] = null
+  isDenied: Basis['isDenied'] = () => false
   bytesMax = 2 ** 30
   state = new State()
   log: Change[] = []

@@ -91,6 +91,16 @@ export class Authorizer {
     return isNamed || !entries.some((entry) => denies(entry, caller, 'READ'))
   }
 
+  /** Whether a DENY forbids the operation, and not only the lack of an ALLOW. */
+  denies(caller: Caller, operation: Operation, type: ResourceType, name: string): boolean {
+    if (this.#options.superUsers.has(caller.principal)) return false
+    for (const entry of this.#entries().about(resourceTypes[type], name)) {
+      const isDenial = entry.permissionType === permissionTypes.DENY
+      if (isDenial && concerns(entry, caller) && isOf(entry, operation)) return true
+    }
+    return false
+  }
+
   /** Whether there may be a resource of this type for which the operation is allowed. */
   allowsAny(caller: Caller, operation: Operation, type: ResourceType): boolean {
     // As in Kafka: a name that has no entries of its own, so that only wildcards match.

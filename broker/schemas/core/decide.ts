@@ -1,7 +1,6 @@
 // Decides a request against the state: its reply, and the records that must be committed first.
 
 import { SchemaError } from '@samsa/proto/schema/schema-error'
-import type { Rights } from '../../access/authorization/authorizer.ts'
 import { type Refusal, RegistryError, refuse } from '../errors.ts'
 import { recordBytesMax } from '../limits.ts'
 import type { OperationName, RequestOf } from '../terms.ts'
@@ -10,7 +9,7 @@ import { deletions } from './deletions.ts'
 import { reads } from './reads.ts'
 import type { Change } from './records.ts'
 import { registrations } from './register.ts'
-import { SubjectRights } from './rights.ts'
+import { type RightsBasis, SubjectRights } from './rights.ts'
 import { settings } from './settings.ts'
 
 export type Reply =
@@ -22,8 +21,7 @@ export interface Decision {
   readonly changes: readonly Change[]
 }
 
-export interface Basis extends Omit<Call, 'rights' | 'changes'> {
-  readonly rights: Rights | null
+export interface Basis extends Omit<Call, 'rights' | 'changes'>, RightsBasis {
   readonly bytesMax: number
 }
 

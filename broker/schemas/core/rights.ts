@@ -21,25 +21,27 @@ function resourceOf(subject: string): string {
   return ofTopic.exec(bareName(subject))?.[1] ?? `/subject/${subject}`
 }
 
-export class SubjectRights {
+export interface RightsBasis {
   /** Null allows everything. */
-  readonly #rights: Rights | null
-  readonly #principal: string
-  readonly #state: State
+  readonly rights: Rights | null
+  /** Whether a DENY forbids the caller an operation on a topic resource. */
+  readonly isDenied: (operation: Operation, resource: string) => boolean
+  readonly principal: string
+  readonly state: State
+}
 
-  constructor({
-    rights,
-    principal,
-    state,
-  }: { rights: Rights | null; principal: string; state: State }) {
-    this.#rights = rights
-    this.#principal = principal
-    this.#state = state
+export class SubjectRights {
+  readonly #rights: Rights | null
+  readonly #basis: RightsBasis
+
+  constructor(basis: RightsBasis) {
+    this.#rights = basis.rights
+    this.#basis = basis
   }
 
   /** Whom a new version's record names, if it has references. */
   get author(): string | undefined {
-    return this.#rights === null ? undefined : this.#principal
+    return this.#rights === null ? undefined : this.#basis.principal
   }
 
   /** Whether the caller may read at least some of the subject's versions. */
@@ -49,7 +51,7 @@ export class SubjectRights {
 
   mayReadVersion(place: SubjectVersion): boolean {
     if (this.#has('DESCRIBE', place.subject)) return true
-    return this.#isLent('DESCRIBE', this.#state.referrersTo(place))
+    return this.#isLent('DESCRIBE', place.subject, this.#basis.state.referrersTo(place))
   }
 
   /** The versions must be of one subject. */
@@ -65,7 +67,7 @@ export class SubjectRights {
 
   /** Whether the caller has the right to some subject that needs this one, also through others. */
   reaches(operation: Operation, subject: string): boolean {
-    return this.#isLent(operation, this.#state.referrersOf(subject))
+    return this.#isLent(operation, subject, this.#basis.state.referrersOf(subject))
   }
 
   demandRead(subject: string): void {
@@ -91,11 +93,14 @@ export class SubjectRights {
   }
 
   /** Not by the caller's own references, or a right that was once used could never be taken. */
-  #isLent(operation: Operation, referrers: readonly Version[]): boolean {
+  #isLent(operation: Operation, subject: string, referrers: readonly Version[]): boolean {
+    const [{ isDenied }, resource] = [this.#basis, resourceOf(subject)]
+    if (isDenied('READ', resource) || isDenied('DESCRIBE', resource)) return false
     const seen = new Set(referrers)
     for (const one of seen) {
-      if (one.registeredBy !== this.#principal && this.#has(operation, one.subject)) return true
-      for (const further of this.#state.referrersTo(one)) seen.add(further)
+      if (one.registeredBy !== this.#basis.principal && this.#has(operation, one.subject))
+        return true
+      for (const further of this.#basis.state.referrersTo(one)) seen.add(further)
     }
     return false
   }

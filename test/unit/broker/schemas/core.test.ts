@@ -9,6 +9,7 @@ import {
 } from '@samsa/broker/access/authorization/acl'
 import { Authorizer, rightsOf } from '@samsa/broker/access/authorization/authorizer'
 import type { Refusal } from '@samsa/broker/schemas/errors'
+import type { AccessControlEntry } from '@samsa/controller/image'
 import { describe, expect, it } from 'vitest'
 import { avroSchema, foreignVersion, RegistryDriver } from '../../../support/registry-driver.ts'
 
@@ -208,7 +209,7 @@ describe('rights', () => {
     registry: RegistryDriver,
     operation: keyof typeof operations,
     resourceName: string,
-    principal = 'User:alice',
+    { principal = 'User:alice', denied }: { principal?: string; denied?: string } = {},
   ) {
     const caller = { principal, host: '127.0.0.1' }
     const entry = {
@@ -220,12 +221,20 @@ describe('rights', () => {
       operation: operations[operation],
       permissionType: permissionTypes.ALLOW,
     }
-    const entries = () => new Map([['', entry]])
+    const entries = new Map<string, AccessControlEntry>([['', entry]])
+    if (denied !== undefined) {
+      const denial = { resourceName: denied, operation: operations.READ }
+      entries.set('denial', { ...entry, ...denial, permissionType: permissionTypes.DENY })
+    }
+    const options = {
+      entries: () => entries,
+      superUsers: new Set<string>(),
+      allowIfNoneFound: false,
+    }
+    const authorizer = new Authorizer(options)
     registry.principal = caller.principal
-    registry.rights = rightsOf(
-      new Authorizer({ entries, superUsers: new Set(), allowIfNoneFound: false }),
-      caller,
-    )
+    registry.rights = rightsOf(authorizer, caller)
+    registry.isDenied = (what, resource) => authorizer.denies(caller, what, 'TOPIC', resource)
     return registry
   }
 
@@ -283,8 +292,16 @@ describe('rights', () => {
     expect((await registry.ask('check', probe)).messages.join()).toMatch(
       /^the reasons need the right/,
     )
-    grant(registry, 'READ', 'orders', 'User:bob')
+    grant(registry, 'READ', 'orders', { principal: 'User:bob' })
     expect(await registry.ask('getVersion', secret)).toMatchObject(two)
+  })
+
+  it('do not reach what a DENY protects', async () => {
+    const registry = await withRight('READ', 'orders')
+    grant(registry, 'READ', 'orders', { denied: '/subject/shared' })
+    expect(await registry.ask('listSubjects', {})).toEqual([subject])
+    await refused(registry.ask('getVersion', { subject: 'shared', version: 1 }), 'denied')
+    await refused(registry.ask('getVersion', { subject, version: 1, format: 'resolved' }), 'denied')
   })
 
   it('are not widened by references, aliases or imports', async () => {
