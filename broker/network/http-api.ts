@@ -6,6 +6,7 @@ export interface ApiRequest {
   /** The path and the query. */
   readonly url: string
   readonly body: Buffer
+  readonly userAgent?: string | undefined
 }
 
 export interface ApiResponse {

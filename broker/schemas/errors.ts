@@ -11,8 +11,7 @@ export const registryCodes = {
   versionNotSoftDeleted: 40407,
   configNotFound: 40408,
   modeNotFound: 40409,
-  /** Newer servers of Confluent say 40901, which franz-go's `sr` 1.9 takes for an unknown error. */
-  incompatible: 409,
+  incompatible: 40901,
   invalidSchema: 42201,
   invalidVersion: 42202,
   invalidLevel: 42203,

@@ -44,6 +44,8 @@ export class RegistryApi {
 
   async answer(caller: ApiCaller, request: ApiRequest): Promise<ApiResponse> {
     const response = await this.#route(caller, request).catch((error: unknown) => {
+      if (needsPlainConflict(request, error))
+        return responseOf(409, { error_code: 409, message: error.message })
       if (error instanceof HttpError || error instanceof RegistryError) return refusalOf(error)
       this.#options.events.error({ error, url: request.url }, 'a request for schemas has failed')
       return refusalOf(new RegistryError('store', "the request has failed: see the broker's log"))
@@ -105,6 +107,13 @@ function changeOf(caller: ApiCaller, name: string, all: object) {
   const change = [name, ...details].join(' ')
   const resource = `SUBJECT:${fields.subject ?? ':.:'}`
   return { event: 'change', ...caller, api: 'the schema registry', resource, change } as const
+}
+
+/** Confluent's code was 409 up to 8.1, and franz-go's `sr` 1.9 takes 40901 for an unknown error. */
+function needsPlainConflict({ userAgent }: ApiRequest, error: unknown): error is RegistryError {
+  return (
+    userAgent === 'franz-go' && error instanceof RegistryError && error.refusal === 'incompatible'
+  )
 }
 
 export function refusalOf(error: HttpError | RegistryError): ApiResponse {

@@ -140,7 +140,12 @@ export class ApiServer implements ProtocolServer {
     // An upload can take a minute.
     if (admission && !this.#services.admissions.holds(admission)) throw loginFailed()
     const isRead = method === 'GET' || method === 'HEAD'
-    const answer = await this.#api.answer(caller, { method: isRead ? 'GET' : method, url, body })
+    const answer = await this.#api.answer(caller, {
+      method: isRead ? 'GET' : method,
+      url,
+      body,
+      userAgent: headers['user-agent'],
+    })
     if (isRead) this.#checkRoom(held)
     return answer
   }

@@ -35,7 +35,7 @@ export function compatibility(scenario: Scenario): void {
         await ask('POST /compatibility/subjects/~/versions', body).has({
           is_compatible: !isRefused,
         })
-        if (isRefused) await ask('POST /subjects/~/versions', body).fails(409)
+        if (isRefused) await ask('POST /subjects/~/versions', body).fails(40901)
       }
       await ask('POST /subjects/~/versions', changes.nothing).has({ version: 3 })
     })
@@ -51,7 +51,7 @@ export function compatibility(scenario: Scenario): void {
     const messages = expect.arrayContaining([expect.stringContaining('price')])
     await check('/1?verbose=true').is({ is_compatible: false, messages })
     await check('/3').fails(40402)
-    await ask('POST /subjects/~/versions', { schemaType: 'JSON', schema: '{}' }).fails(409)
+    await ask('POST /subjects/~/versions', { schemaType: 'JSON', schema: '{}' }).fails(40901)
   })
 
   scenario('returns a known schema that would be refused now', async ({ ask, register }) => {
@@ -65,7 +65,7 @@ export function compatibility(scenario: Scenario): void {
     await must('PUT /config/~', { compatibilityGroup: 'major' })
     await register(of('1', first))
     await register(of('1', second))
-    await ask('POST /subjects/~/versions', of('1', breaking)).fails(409)
+    await ask('POST /subjects/~/versions', of('1', breaking)).fails(40901)
     await register(of('2', breaking))
     await ask('GET /subjects/~/metadata?key=major&value=1').has({ version: 2 })
     await ask('GET /subjects/~/metadata?key=major&value=3').fails(40403)
@@ -82,7 +82,7 @@ export function configs(scenario: Scenario): void {
     await must('PUT /config/~', { compatibility: 'FULL' })
     await must('PUT /config/~', { normalize: true })
     await ask('GET /config/~').is({ compatibilityLevel: 'FULL', normalize: true })
-    await ask('POST /subjects/~/versions', breaking).fails(409)
+    await ask('POST /subjects/~/versions', breaking).fails(40901)
     await ask('DELETE /config/~').has({ compatibilityLevel: 'FULL' })
     await ask('POST /subjects/~/versions', breaking).has({ version: 2 })
     await ask('DELETE /config').has({ compatibilityLevel: 'NONE' })
