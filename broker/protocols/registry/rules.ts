@@ -1,7 +1,7 @@
 // Checks rules before they are stored. Clients run them, and one that cannot read a rule fails on
 // every record of the schema. The types of rules are the clients' own, so any is taken. Pure.
 
-import { ruleLists } from '../../schemas/core/contracts.ts'
+import { ruleLists } from '@samsa/proto/schema/rule-lists'
 import { refuse } from '../../schemas/errors.ts'
 import type { RuleSet } from '../../schemas/terms.ts'
 

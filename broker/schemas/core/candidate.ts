@@ -1,7 +1,6 @@
 // A schema that a request brings, and how it compares with stored versions. Stored texts are
 // compared in their parsed forms, since another registry or release may have printed them.
 
-import { isDeepStrictEqual } from 'node:util'
 import { incompatibilitiesMax } from '@samsa/proto/schema/limits'
 import { hasLostIndexes } from '@samsa/proto/schema/schema'
 import { qualified, type Reference, referencesMax } from '@samsa/proto/schema/subjects'
@@ -23,7 +22,7 @@ import {
 import { type Contract, contractFor, contractText, withoutNumber } from './contracts.ts'
 import { isOfTopic } from './rights.ts'
 import { configOf } from './settings.ts'
-import { allRestored, identityOf } from './stored.ts'
+import { allRestored, hashOf, identityOf } from './stored.ts'
 
 /** A version that is the candidate, but for the indexes of Protobuf's messages. */
 interface Relative {
@@ -98,7 +97,9 @@ export class Candidate {
     // has the full names of types, which the text of the same file need not.
     for (const one of similar.toReversed()) {
       const other = await identityOf(this.#call, one)
-      if (other?.meaning === meaning && isDeepStrictEqual(other.indexes, indexes)) return one
+      const isAlike = (count: 'counted' | 'declared') =>
+        other?.indexes?.[count] === indexes?.[count]
+      if (other?.meaning === meaning && isAlike('counted') && isAlike('declared')) return one
     }
     return undefined
   }
@@ -192,10 +193,13 @@ export class Candidate {
     return similar
   }
 
+  /** With the hash of its meaning. */
   #parse(): Promise<Results['forms']> {
     const call = this.#call
     const options = { folds: this.#folds }
-    this.#forms ??= call.threads.forms(call.principal, sourceOf(call, this.#schema), options)
+    this.#forms ??= call.threads
+      .forms(call.principal, sourceOf(call, this.#schema), options)
+      .then((forms) => ({ ...forms, meaning: hashOf(forms.meaning) }))
     return this.#forms
   }
 }

@@ -6,14 +6,6 @@ import type { Config, Metadata, Schema } from '../terms.ts'
 
 export type Contract = Pick<Schema, 'metadata' | 'ruleSet'>
 
-const onRecords = ['WRITE', 'READ', 'WRITEREAD']
-/** The lists of a rule set in Confluent's order, with the modes that their rules can have. */
-export const ruleLists = {
-  migrationRules: ['UPGRADE', 'DOWNGRADE', 'UPDOWN'],
-  domainRules: onRecords,
-  encodingRules: onRecords,
-}
-
 /** What a request leaves out is inherited. The config's defaults and overrides go around it. */
 export function contractFor(given: Contract, latest: Contract | undefined, config: Config) {
   const { metadata = latest?.metadata, ruleSet = latest?.ruleSet } = given

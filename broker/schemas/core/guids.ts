@@ -3,8 +3,9 @@
 
 import { createHash, type Hash } from 'node:crypto'
 import { guidOf } from '@samsa/proto/schema/framed'
+import { ruleLists } from '@samsa/proto/schema/rule-lists'
 import type { Schema } from '../terms.ts'
-import { contractText, ruleLists } from './contracts.ts'
+import { contractText } from './contracts.ts'
 import type { Fields } from './records.ts'
 
 /** Confluent's guid. It has no separators, so different metadata or rules can have the same. */
@@ -55,11 +56,11 @@ function wordsOfRules(ruleSet: Fields): string[] {
   const words = rules.flatMap((one) => {
     const rule: Fields = Object(one)
     return [
-      ...[rule.name, rule.doc, rule.kind ?? 'TRANSFORM', rule.mode ?? 'WRITEREAD', rule.type],
-      ...setOf(rule.tags),
-      ...pairsOf(rule.params).flat(),
-      ...[rule.expr, rule.onSuccess, rule.onFailure, rule.disabled === true ? '\x01' : ''],
-    ]
+      [rule.name, rule.doc, rule.kind ?? 'TRANSFORM', rule.mode ?? 'WRITEREAD', rule.type],
+      setOf(rule.tags),
+      pairsOf(rule.params).flat(),
+      [rule.expr, rule.onSuccess, rule.onFailure, rule.disabled === true ? '\x01' : ''],
+    ].flat()
   })
   // Releases of Confluent's registry differ in this name.
   return [...words, ruleSet.enableAt ?? ruleSet.enableOnlyAt].map(wordOf)
@@ -67,7 +68,8 @@ function wordsOfRules(ruleSet: Fields): string[] {
 
 /** Another registry's record may have any JSON in any place. */
 function wordOf(value: unknown): string {
-  return typeof value === 'object' || value === undefined ? '' : String(value as string)
+  if (typeof value === 'number' || typeof value === 'boolean') return String(value)
+  return typeof value === 'string' ? value : ''
 }
 
 function listOf(value: unknown): unknown[] {

@@ -75,7 +75,7 @@ async function usable(candidate: Candidate, versions: readonly Version[]) {
   if (other === undefined) refuse('schemaNotFound', 'Schema not found')
   const why = `version ${other.version.version} gives nested messages other indexes`
   const fix = 'Register this form too, or declare the nested messages before the map fields.'
-  refuse('schemaNotFound', `Schema not found: ${why}, so records would be misread. ${fix}`)
+  return refuse('schemaNotFound', `Schema not found: ${why}. ${fix}`)
 }
 
 async function registered(call: Call, offer: Offer): Promise<Version> {

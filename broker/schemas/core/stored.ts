@@ -1,18 +1,23 @@
 // What only parsing tells about a stored version. It is found out when a request first needs it,
 // and kept as long as the version.
 
+import { hash } from 'node:crypto'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
 import type { Version } from '../terms.ts'
 import type { Identity } from '../thread/tasks.ts'
 import { type Call, isInvalid, sourceOf } from './call.ts'
 import { distinctGuidFor, guidFor } from './guids.ts'
 
-/** Null for a version that cannot be parsed. */
+/** With the hash of its meaning. Null for a version that cannot be parsed. */
 export function identityOf(call: Call, stored: Version): Promise<Identity | null> {
   return once(call.identities, stored, async () => {
-    const { meaning, indexes } = await call.threads.forms(call.principal, sourceOf(call, stored))
-    return { meaning, indexes }
+    const forms = await call.threads.forms(call.principal, sourceOf(call, stored))
+    return { meaning: hashOf(forms.meaning), indexes: forms.indexes }
   })
+}
+
+export function hashOf(meaning: string): string {
+  return hash('sha256', meaning, 'base64')
 }
 
 /**

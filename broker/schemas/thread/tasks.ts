@@ -1,6 +1,5 @@
 // The work of a schema thread, with its requests and answers. Owns the cache of parsed schemas.
 
-import { hash } from 'node:crypto'
 import { parseSchema } from '@samsa/proto/schema/parse'
 import type { MessageIndexes, ParsedSchema, Schema } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
@@ -23,7 +22,7 @@ interface Payloads {
 }
 
 export interface Identity {
-  /** A hash, equal for all texts of one schema. */
+  /** Equal for all texts of one schema. */
   readonly meaning: string
   readonly indexes?: MessageIndexes | undefined
 }
@@ -94,7 +93,7 @@ export class Tasks {
 
 function formsOf(schema: ParsedSchema): Results['forms'] {
   const normalized = schema.normalize()
-  const meaning = hash('sha256', schema.meaning?.() ?? normalized, 'base64')
+  const meaning = schema.meaning?.() ?? normalized
   return { printed: schema.print(), normalized, meaning, indexes: schema.indexes?.() }
 }
 

@@ -56,7 +56,8 @@ def indexes(messages, path):
 def compiled(text, folder):
     pathlib.Path(folder, "default").write_text(text)
     assert protoc.main(["", f"-I{folder}", f"-o{folder}/out", "default"]) == 0, text
-    [file] = descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(folder, "out").read_bytes()).file
+    out = pathlib.Path(folder, "out").read_bytes()
+    [file] = descriptor_pb2.FileDescriptorSet.FromString(out).file
     return {"base64": base64.b64encode(file.SerializeToString()).decode(),
         "indexes": dict(indexes(file.message_type, []))}
 
