@@ -93,9 +93,9 @@ async function run(): Promise<void> {
     await fill(channel, 'tenant', count)
     report(`${count} queues`, before, await usageOf(server.pid))
     for (let index = 0; index < count; index++)
-      await new Promise((resolve, reject) =>
-        channel.consume(`tenant-${index}`, resolve).catch(reject),
-      )
+      await new Promise((resolve, reject) => {
+        channel.consume(`tenant-${index}`, resolve).catch(reject)
+      })
     report('with consumers', before, await usageOf(server.pid))
     await connection.close()
     await server.stop()

@@ -24,7 +24,7 @@ const kafka = await startCluster({ kind: 'kafka', nodes: 1, configs })
 try {
   const random = new SeededRandom(1)
   const answers = await Positions.at(kafka.port, async (positions) => {
-    await positions.fill(random, generatedNames(random, 300), 120)
+    await positions.populate(random, generatedNames(random, 300), 120)
     return positions.read()
   })
   await kafka.kill9()

@@ -16,11 +16,14 @@ const secured = ['KAFKA', ...protocols]
 export type UsersNode = Awaited<ReturnType<typeof startUsersNode>>
 
 export async function startUsersNode(overrides: string[] = [], options: TestNodeOptions = {}) {
+  const listeners = ['PLAINTEXT', ...secured].map((name) => `${name}://127.0.0.1:0`)
+  const securities = secured.map((name) => `${name}:SASL_PLAINTEXT`)
+  const spoken = protocols.map((name) => `${name}:${name.toLowerCase()}`)
   const node = await startTestNode(
     [
-      `listeners=${['PLAINTEXT', ...secured].map((name) => `${name}://127.0.0.1:0`)}`,
-      `listener.security.protocol.map=PLAINTEXT:PLAINTEXT,${secured.map((name) => `${name}:SASL_PLAINTEXT`)}`,
-      `samsa.listener.protocol.map=${protocols.map((name) => `${name}:${name.toLowerCase()}`)}`,
+      `listeners=${listeners.join()}`,
+      `listener.security.protocol.map=PLAINTEXT:PLAINTEXT,${securities.join()}`,
+      `samsa.listener.protocol.map=${spoken.join()}`,
       'sasl.enabled.mechanisms=SCRAM-SHA-256',
       'connection.failed.authentication.delay.ms=1',
       'share.coordinator.state.topic.num.partitions=1',

@@ -67,5 +67,6 @@ function nameKey(name: string): string {
 /** Values that `sameValue` finds equal have the same key. Tables and arrays go by their name. */
 function keyOf(name: string, field: FieldValue): string {
   const isLong = Buffer.isBuffer(field.value) && field.value.length > argumentsBytesMax
-  return isLong || 'VFA'.includes(field.type) ? nameKey(name) : `${name}=${valueToJson(field)}`
+  if (isLong || 'VFA'.includes(field.type)) return nameKey(name)
+  return `${name}=${JSON.stringify(valueToJson(field))}`
 }

@@ -48,8 +48,12 @@ export async function executeImport(plan: ImportPlan, options: ImportOptions): P
   for (const directory of plan.logDirectories) await copyDirectory(directory, plan, options)
   if (plan.config.isBroker) await checkLogs(plan, options)
   await writeMetadata(plan)
-  // A running Kafka also explains a difference.
-  const comparison = await compareImport(plan, options).finally(() => requireUnchanged(plan))
+  const comparison = await compareImport(plan, options).catch(async (error: unknown) => {
+    // A running Kafka also explains a difference.
+    await requireUnchanged(plan)
+    throw error
+  })
+  await requireUnchanged(plan)
   for (const target of plan.targets) {
     await disk.rename(join(target, unfinishedMark), join(target, doneMark))
     await disk.syncDirectory(target)

@@ -23,7 +23,7 @@ it(`moves each group once, with seed ${freshSeed}`, { timeout: 400_000 }, async 
   const random = new SeededRandom(freshSeed)
   const names = generatedNames(random, 120).filter((name) => isPlacedApart(name, 3))
   const before = await Positions.at(cluster.port, async (positions) => {
-    await positions.fill(random, names, 0)
+    await positions.populate(random, names, 0)
     return positions.read()
   })
   await cluster.stop()

@@ -168,9 +168,9 @@ it('counts no delivery of records that wait behind a long job, and leaves them t
   const others: string[] = []
   await take(topic, 1, async (record) => {
     // On a busy machine the lock may be lost all the same.
-    const renewing = setInterval(() => record.renew().catch(() => undefined), 250)
+    const renewing = setInterval(() => void record.renew().catch(() => undefined), 250)
     for await (const other of client.worker({ group: topic, topics: [topic] })) {
-      if (other.offset > 0) others.push(`${other.value}:${other.deliveryCount}`)
+      if (other.offset > 0) others.push(`${String(other.value)}:${other.deliveryCount}`)
       await other.acknowledge()
       if (others.length === values.length - 1) break
     }

@@ -65,7 +65,7 @@ export class Positions {
   }
 
   /** Each transactional id also commits an offset for the group of its name, which must be in `groups`. */
-  async fill(random: SeededRandom, groups: readonly string[], transactionCount: number) {
+  async populate(random: SeededRandom, groups: readonly string[], transactionCount: number) {
     const shape = { partitions: partitions.length, replicationFactor: this.#brokers.size }
     await createTopic(this.#any, positionsTopic, { ...shape, configs: { 'retention.ms': '-1' } })
     const filler = this.producer('filler')

@@ -58,7 +58,11 @@ async function received(channel: Channel, queue: string, count: number): Promise
 
 it.each(Object.entries(senders))('copies exceed the budget many times: %s', async (name, send) => {
   const channel = await open()
-  const queues = await declare(channel, `wide-${name}`, Array(12).fill({}))
+  const queues = await declare(
+    channel,
+    `wide-${name}`,
+    Array.from({ length: 12 }, () => ({})),
+  )
   await send(`wide-${name}`, [large('a'), 'b', large('c'), 'd'])
   for (const queue of queues) expect(await received(channel, queue, 4)).toBe('abcd')
 })

@@ -97,7 +97,7 @@ describe('connections.max.reauth.ms', () => {
     const rabbit = await at.amqp('ann')
     const renew = async () => {
       await renewing.connection.updateSecret(Buffer.from('pw'), 'time')
-      return Promise.race([rabbit.closed, 'open'])
+      return Promise.race([rabbit.closed, Promise.resolve('open')])
     }
     await expect.poll(renew, patient).toMatchObject({ code: 320 })
     void renewing.connection.updateSecret(Buffer.from('wrong'), 'time').catch(() => {})

@@ -28,8 +28,8 @@ afterEach(async () => {
 
 it('refuses a second process, and lets the next one in at once after a kill', async () => {
   const code = `
-    const { lockAndLease } = await import('${sourceOf('lease/leased-disk.ts')}')
-    const { nodeDisk } = await import('${sourceOf('node-disk.ts')}')
+    const { lockAndLease } = await import('${sourceOf('lease/leased-disk.ts').href}')
+    const { nodeDisk } = await import('${sourceOf('node-disk.ts').href}')
     Object.defineProperty(process, 'platform', { value: 'darwin' })
     await lockAndLease(nodeDisk, ${JSON.stringify(folder)}, { times: ${JSON.stringify(times)} })
     console.log('held')

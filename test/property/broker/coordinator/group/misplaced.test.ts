@@ -8,7 +8,7 @@ import { kafkaPartition, keyPartition } from '@samsa/broker/coordinator/key-part
 import type { PartitionWriter } from '@samsa/broker/coordinator/partition-writer'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { SeededRandom } from '../../../../support/conformance/random.ts'
 import { FakeTime } from '../../../../support/fake-time.ts'

@@ -1,7 +1,7 @@
 // Topics whose names differ only in case keep their own records on a disk that ignores case.
 
 import type { LogManager } from '@samsa/broker/log/log-manager'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { ignoringCase } from '../../../../support/disk/ignoring-case.ts'
 import {

@@ -3,7 +3,7 @@
 import { HeaderIndex, matchesHeaders } from '@samsa/broker/messaging/routing/header-index'
 import type { FieldTable, FieldValue } from '@samsa/proto/amqp/field-table'
 import { longField, tableFromJson, textField } from '@samsa/proto/amqp/field-values'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
 const value = fc.constantFrom<FieldValue>(

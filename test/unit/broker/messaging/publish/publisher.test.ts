@@ -39,7 +39,7 @@ async function stage(names: string, budgetBytes = 1 << 20) {
   /** As `topic:body`, with a `*` for a repeat. */
   const written: string[] = []
   const open: OnAppended[] = []
-  const consume = vi.fn(async (_: string, __: ConsumerOptions) => ({ start() {} }))
+  const consume = vi.fn(async (_group: string, _options: ConsumerOptions) => ({ start() {} }))
   const append = ({ topicId }: { topicId: string }, record: MessageRecord, onDone: OnAppended) => {
     const topic = cluster.image.topicsById.get(topicId)?.name
     written.push(`${topic}:${String(record.value).trim()}${isRepeat(record) ? '*' : ''}`)
