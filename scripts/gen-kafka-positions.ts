@@ -1,6 +1,6 @@
-// `node scripts/gen-kafka-positions.ts ARCHIVE`: fills a node of the reference Kafka with groups and
-// transactions of generated names, kills it, and packs its directory with its answers, for the tests
-// of the import.
+// `node scripts/gen-kafka-positions.ts ARCHIVE`: fills a node of the reference Kafka with groups
+// and transactions of generated names, kills it, and packs its directory with its answers, for the
+// tests of the import.
 
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// Puts a copy of a message into each of its targets, in the order of the calls. Owns a budget for the
-// copies that wait for their queues. What exceeds it is kept once, and copied as room returns.
+// Puts a copy of a message into each of its targets, in the order of the calls. Owns a budget for
+// the copies that wait for their queues. What exceeds it is kept once, and copied as room returns.
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MessageRecord } from '@samsa/proto/amqp/records'

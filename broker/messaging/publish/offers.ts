@@ -1,5 +1,6 @@
 // Offers stored messages to their targets: dead letters, and delayed messages that are due. Those
-// can be offered again, so a target that has stopped answering is passed over, and holds up no other.
+// can be offered again, so a target that has stopped answering is passed over, and holds up no
+// other.
 
 import type { Clock } from '../../runtime/clock.ts'
 import type { Copies, Fate, OnFate, Target } from './copies.ts'

@@ -1,6 +1,6 @@
 // Carries records to the queues in the memory of one node, in a batch for each queue and iteration
-// of the event loop. What finds no room there is sent again, in order; a batch whose link is lost has
-// failed. The caller limits the records that wait for their results.
+// of the event loop. What finds no room there is sent again, in order; a batch whose link is lost
+// has failed. The caller limits the records that wait for their results.
 
 import { BatchBuilder, type RecordInput } from '@samsa/proto/record/batch-builder'
 import { batchRecords } from '@samsa/proto/record/records'

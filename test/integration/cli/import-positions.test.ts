@@ -1,5 +1,5 @@
-// Imports a killed Apache Kafka 4.3 with hundreds of groups and transactional ids of generated names
-// (scripts/gen-kafka-positions.ts), and follows them through a backup and a mirror.
+// Imports a killed Apache Kafka 4.3 with hundreds of groups and transactional ids of generated
+// names (scripts/gen-kafka-positions.ts), and follows them through a backup and a mirror.
 
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

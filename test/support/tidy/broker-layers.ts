@@ -345,7 +345,7 @@ const mqtt = [
 ]
 
 /** Without the formats: a broker parses schemas only in their thread. */
-const schemaTerms = ['framed', 'limits', 'schema', 'schema-error', 'subjects'].map(
+const schemaTerms = ['framed', 'limits', 'rule-lists', 'schema', 'schema-error', 'subjects'].map(
   (name) => `proto/schema/${name}.ts`,
 )
 const schemas = [

@@ -1,5 +1,6 @@
-// Messages that were requeued at the end of their queue. A log cannot move them, so they stay locked
-// until as many others have been taken as were ready. Pure; a new leader delivers them first.
+// Messages that were requeued at the end of their queue. A log cannot move them, so they stay
+// locked until as many others have been taken as were ready. Pure; a new leader delivers them
+// first.
 
 interface Group {
   /** The number of taken messages at which it is next. */

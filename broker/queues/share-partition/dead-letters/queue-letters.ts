@@ -1,6 +1,6 @@
 // Hands the records that a queue has given up to its dispatcher, which routes them, a batch at a
-// time. Those that a target refuses stay, and hold up only later ones for the same target. The share
-// partition archives the records afterwards.
+// time. Those that a target refuses stay, and hold up only later ones for the same target. The
+// share partition archives the records afterwards.
 
 import { nextIteration } from '../../../runtime/time-slices.ts'
 import type { Deliveries } from '../deliveries.ts'
