@@ -34,6 +34,8 @@ export class KubeApiServer {
 
   private constructor() {
     this.#server = createServer((request, response) => void this.#serve(request, response))
+    // As Kubernetes' own. With Node's 5 s, a busy test sends on a connection that is being closed.
+    this.#server.keepAliveTimeout = 90_000
     this.#server.on('connection', (socket) => {
       this.#sockets.add(socket)
       socket.on('close', () => this.#sockets.delete(socket))
