@@ -1,5 +1,5 @@
-// Installs the foreign clients that the conformance suites drive and that npm does not bring: kcat
-// and Chromium (Debian's packages), confluent-kafka and grpcio (a Python environment in
+// Installs the foreign clients that the conformance suites drive and that npm does not bring: kcat,
+// HAProxy and Chromium (Debian's packages), confluent-kafka and grpcio (a Python environment in
 // .cache/venv), franz-go (test/go), grpcurl and the S3 server MinIO (.cache/bin).
 // Idempotent: leaves alone what is there. Nothing that ships needs any of it.
 
@@ -22,6 +22,7 @@ const aptGet = ['/run/lock/samsa-apt', 'apt-get']
 function main(): void {
   setUpPackageIndex()
   setUpPackage('kcat', ['-V'])
+  setUpPackage('haproxy', ['-v'])
   setUpPackage('chromium', ['--version'])
   // Without it, test:cluster and chaos leave out the faults of networks and disks.
   setUpPackage('nftables', ['--version'], 'nft')

@@ -14,6 +14,7 @@ import { readListeners } from './listeners.ts'
 import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { readNodeAddresses } from './node-addresses.ts'
 import { readNodeSecurity } from './node-security.ts'
+import { readProxyListeners } from './proxy-protocol.ts'
 import { shareCoordinatorFields, shareGroupFields } from './share-groups.ts'
 import type { auditKinds } from './tables/samsa.ts'
 import { ConfigError } from './value.ts'
@@ -107,6 +108,8 @@ function networkFields(values: BrokerValues) {
     listeners: listeners.broker,
     /** Of the listeners that are not for Kafka's clients, by name. */
     listenerProtocols: listeners.protocols,
+    /** The trusted networks of the listeners that take the PROXY protocol, by name. */
+    proxyListeners: readProxyListeners(values, listeners),
     ...readNodeAddresses(values, listeners, interBroker),
     nodeProtocols: listeners.nodeProtocols,
     /** Security of connections between nodes. */

@@ -9,6 +9,7 @@ import { foreignReason } from './foreign-keys.ts'
 import { problemsMax } from './limits.ts'
 import { httpName } from './listeners.ts'
 import { isMistyped, nearestName } from './nearest-name.ts'
+import { proxyAddressesKey } from './proxy-protocol.ts'
 import type { Setting, Settings } from './sources/settings.ts'
 import { oldVersionsWarning } from './tls-offer.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
@@ -79,11 +80,11 @@ function parse(definition: ConfigDefinition, { text, isProvided }: Setting): Con
   }
 }
 
-/** Whether a listener may override the config: those of TLS and SASL, and connection limits. */
+/** Whether a listener may override the config: those of TLS and SASL, and of who may connect. */
 function isOfListener({ name, effect }: ConfigDefinition): boolean {
   const isSecurity = /^(ssl|sasl)\./.test(name) || name === 'connections.max.reauth.ms'
   const isLimit = name === 'max.connections' || name === 'max.connection.creation.rate'
-  return effect === 'effective' && (isSecurity || isLimit)
+  return effect === 'effective' && (isSecurity || isLimit || name === proxyAddressesKey)
 }
 
 function assertDefault(definition: ConfigDefinition, text: string | null): void {

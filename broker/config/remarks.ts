@@ -4,6 +4,8 @@ import { addressText } from '@samsa/proto/address'
 import type { BrokerConfig } from './broker-config.ts'
 import { isLoopback } from './checks.ts'
 import type { Findings } from './findings.ts'
+import { ListenerValues } from './listener-values.ts'
+import { proxyAddressesKey, proxyListenerNames, proxyListenersKey } from './proxy-protocol.ts'
 
 export function addRemarks(config: BrokerConfig, findings: Findings): void {
   const { controllerListener } = config.nodeSecurity
@@ -20,6 +22,7 @@ export function addRemarks(config: BrokerConfig, findings: Findings): void {
     findings.add(null, 'works', message)
   }
   remarkOnGrpc(config, findings)
+  if (config.isBroker) remarkOnProxies(config, findings)
   for (const name of config.isBroker ? config.listenerProtocols.keys() : []) {
     if (config.listeners.some(({ listener }) => listener === name)) continue
     const message = `samsa.listener.protocol.map has ${name}, which is missing in listeners`
@@ -41,6 +44,26 @@ export function listenersWithoutPlainUsers(config: BrokerConfig): string[] {
     return sasl !== null && sasl.mechanisms.includes('PLAIN') && sasl.plainUsers.size === 0
   }
   return config.listeners.map(({ listener }) => listener).filter(hasNone)
+}
+
+function remarkOnProxies(config: BrokerConfig, findings: Findings): void {
+  const { values, proxyListeners } = config
+  const warn = (message: string) => findings.add(null, 'warning', message)
+  for (const name of proxyListenerNames(values)) {
+    if (proxyListeners.has(name)) continue
+    warn(`${proxyListenersKey} has ${name}, which is missing in listeners`)
+  }
+  for (const { listener } of config.listeners) {
+    const key = new ListenerValues(values, listener).keyOf(proxyAddressesKey)
+    const trusted = proxyListeners.get(listener)
+    const isMeant = key !== proxyAddressesKey || proxyListeners.size === 0
+    if (trusted === undefined && isMeant && values.isSet(key)) {
+      warn(`${key} has no effect on ${listener}, which is not in ${proxyListenersKey}`)
+    }
+    if (trusted?.some(({ prefixBits }) => prefixBits === 0)) {
+      warn(`${key} trusts everyone: whoever reaches ${listener} directly can claim any address`)
+    }
+  }
 }
 
 function remarkOnGrpc(config: BrokerConfig, findings: Findings): void {

@@ -4,8 +4,8 @@
 // still start in order), others never do.
 
 import type { Socket } from 'node:net'
+import type { Address } from '@samsa/proto/address'
 import { setTimeout } from '@samsa/proto/timers'
-import { callerHost } from '../runtime/address.ts'
 import type { ByteBudget } from '../runtime/byte-budget.ts'
 import type { ResponsePart } from '../runtime/file-range.ts'
 import type { Chunk, ChunkPool } from './chunk-pool.ts'
@@ -62,6 +62,8 @@ export interface ConnectionService {
 
 export interface ConnectionOptions {
   readonly listener: string
+  /** Behind a load balancer, this is not the socket's address. */
+  readonly remote: Address
   readonly principal: string
   readonly pool: ChunkPool
   readonly budget: ByteBudget
@@ -156,8 +158,8 @@ export class Connection {
     this.#options = options
     this.listener = options.listener
     this.principal = options.principal
-    this.remoteHost = callerHost(accepted)
-    this.remotePort = accepted.remotePort ?? 0
+    this.remoteHost = options.remote.host
+    this.remotePort = options.remote.port
     this.lastActiveMs = options.monotonicMs()
     this.#reader = new FrameReader(options.pool, options.frameBytesMax, (frame, chunk) =>
       this.#enqueue(frame, chunk),

@@ -94,6 +94,11 @@ export const heldConnectionsMax = 1_000
 /** Addresses whose connection rate is tracked. */
 export const ratedAddressesMax = 10_000
 
+/** The PROXY header of version 2: those of balancers have some dozen bytes, or a few hundred. */
+export const proxyHeaderBytesMax = 4 * KiB
+/** As for a TLS handshake. Some balancers send the header only with the client's first bytes. */
+export const proxyHeaderMaxMs = 10_000
+
 /** A connection that pushes gets no deliveries while it has this much unsent. */
 export const pushedBytesMax = 256 * KiB
 /** After this much of its input, 250 messages of 1 KiB, the other connections have their turn. */

@@ -1,6 +1,6 @@
 // Metrics of client connections and their memory, read when they are scraped.
 
-import { gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
+import { Counter, gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
 import type { NetworkServer } from './server.ts'
 
 export function registerNetworkMetrics(registry: MetricsRegistry, server: NetworkServer): void {
@@ -14,5 +14,19 @@ export function registerNetworkMetrics(registry: MetricsRegistry, server: Networ
   })
   gauge('samsa_request_bytes_in_flight', 'Bytes of requests being worked on.', () => {
     return server.budget.usedBytes
+  })
+  const proxied: InstanceType<typeof Counter<'listener' | 'result'>> = new Counter({
+    name: 'samsa_proxy_protocol_connections_total',
+    help: 'Connections to listeners with the PROXY protocol, by what became of their header.',
+    labelNames: ['listener', 'result'],
+    registers: [registry],
+    collect: () => {
+      proxied.reset()
+      for (const { name: listener, proxy } of server.listeners) {
+        for (const [result, count] of Object.entries(proxy?.totals ?? {})) {
+          proxied.inc({ listener, result }, count)
+        }
+      }
+    },
   })
 }

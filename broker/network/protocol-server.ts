@@ -3,7 +3,7 @@
 
 import type { Socket } from 'node:net'
 
-/** Where a connection comes from. */
+/** Where a connection comes from. With the PROXY protocol, both ends are from its header. */
 export interface Peer {
   readonly listener: string
   readonly host: string

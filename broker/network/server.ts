@@ -1,6 +1,6 @@
-// Accepts client connections on all listeners. Owns the open connections, those in a TLS handshake
-// included, and their limits: number, number per address, rate, idle time. Knows nothing of the
-// protocol; requests go to the given service, or the sockets to the listener's own server.
+// Accepts client connections on all listeners. Owns the open connections, also those in a PROXY
+// header or a TLS handshake, and their limits: number, number per address, rate, idle time. Knows
+// nothing of the protocol; requests go to the given service, or sockets to the listener's server.
 
 import type { Socket } from 'node:net'
 import { setInterval, setTimeout } from '@samsa/proto/timers'
@@ -22,12 +22,16 @@ import {
   probeAfterMs,
 } from './limits.ts'
 import type { ProtocolServer } from './protocol-server.ts'
+import type { ProxyAcceptor } from './proxy-acceptor.ts'
+import type { Origin } from './proxy-header.ts'
 import type { TlsAcceptor } from './tls-acceptor.ts'
 
 export interface ListenerOptions {
   readonly name: string
   readonly host: string
   readonly port: number
+  /** For a listener behind a load balancer that speaks the PROXY protocol. */
+  readonly proxy?: ProxyAcceptor | undefined
   /** Null for a plaintext listener. */
   readonly tls: TlsAcceptor | null
   /**
@@ -61,8 +65,8 @@ export interface ServerOptions {
 
 /** A connection that was closed before its first frame. */
 export interface Refusal {
-  /** A connection limit, or the TLS handshake or certificate. */
-  readonly by: 'limit' | 'tls'
+  /** A connection limit, the PROXY protocol, or the TLS handshake or certificate. */
+  readonly by: 'limit' | 'proxy' | 'tls'
   readonly listener: string
   readonly host: string
   readonly reason: string
@@ -76,7 +80,7 @@ export class NetworkServer {
   readonly #connections = new Set<Connection>()
   /** Connections that a listener's own server has. */
   readonly #handedOver = new Set<Socket>()
-  /** Connections in a TLS handshake. */
+  /** Connections whose PROXY header or TLS handshake is under way. */
   readonly #handshakes = new Set<Socket>()
   /**
    * Connections delayed by a rate limit, before they proceed or are refused; not read meanwhile.
@@ -100,6 +104,10 @@ export class NetworkServer {
   /** Whether all listeners accept clients. */
   get isOpen(): boolean {
     return this.#state === 'open' && this.#bound.size === this.#options.listeners.length
+  }
+
+  get listeners(): readonly ListenerOptions[] {
+    return this.#options.listeners
   }
 
   get connectionCount(): number {
@@ -141,6 +149,28 @@ export class NetworkServer {
   #accept(listener: ListenerOptions, accepted: Socket): void {
     if (this.#state !== 'open') return void accepted.resetAndDestroy()
     const host = callerHost(accepted)
+    if (listener.proxy !== undefined) this.#askProxy(listener, listener.proxy, accepted, host)
+    else this.#admit(listener, accepted, { host, port: accepted.remotePort ?? 0 })
+  }
+
+  /** Until its header has come, a connection counts for no address: all have the balancer's. */
+  #askProxy(listener: ListenerOptions, proxy: ProxyAcceptor, accepted: Socket, host: string): void {
+    const { name } = listener
+    if (this.#isFull(name)) return this.#refuse(accepted, name, host, 'max.connections')
+    this.#count(name, null, 1)
+    this.#handshakes.add(accepted)
+    proxy.accept(accepted, (outcome) => {
+      this.#handshakes.delete(accepted)
+      this.#count(name, null, -1)
+      if (this.#state !== 'open' || outcome.type === 'empty') return
+      if ('origin' in outcome) return this.#admit(listener, accepted, outcome.origin)
+      const { reason } = outcome
+      this.#options.onConnectionRefused({ by: 'proxy', listener: name, host, reason })
+    })
+  }
+
+  #admit(listener: ListenerOptions, accepted: Socket, origin: Origin): void {
+    const { host } = origin
     const limit = this.#fullLimit(listener.name, host)
     if (limit !== null) return this.#refuse(accepted, listener.name, host, limit)
     const { rates, monotonicMs } = this.#options
@@ -160,18 +190,22 @@ export class NetworkServer {
       return
     }
     this.#count(listener.name, host, 1)
-    if (afterMs === 0) this.#secure(listener, accepted, host)
-    else this.#hold(accepted, afterMs, () => this.#secure(listener, accepted, host))
+    if (afterMs === 0) this.#secure(listener, accepted, origin)
+    else this.#hold(accepted, afterMs, () => this.#secure(listener, accepted, origin))
   }
 
   #fullLimit(listener: string, host: string): string | null {
-    const { connectionsMax, connectionsPerIpMax, connectionsPerListenerMax } = this.#options
     const fromHost = this.#countByHost.get(host) ?? 0
-    if (fromHost >= connectionsPerIpMax(host)) return 'max.connections.per.ip'
+    if (fromHost >= this.#options.connectionsPerIpMax(host)) return 'max.connections.per.ip'
+    return this.#isFull(listener) ? 'max.connections' : null
+  }
+
+  #isFull(listener: string): boolean {
+    const { connectionsMax, connectionsPerListenerMax } = this.#options
     const toListener = this.#countByListener.get(listener) ?? 0
-    const isFull =
+    return (
       this.#socketCount >= connectionsMax() || toListener >= connectionsPerListenerMax(listener)
-    return isFull ? 'max.connections' : null
+    )
   }
 
   #refuse(accepted: Socket, listener: string, host: string, reason: string): void {
@@ -190,18 +224,21 @@ export class NetworkServer {
     this.#held.set(accepted, timer)
   }
 
-  #secure(listener: ListenerOptions, accepted: Socket, host: string): void {
-    if (listener.tls === null) this.#open(listener, accepted, host)
-    else this.#handshake(listener, listener.tls, accepted, host)
+  #secure(listener: ListenerOptions, accepted: Socket, origin: Origin): void {
+    // It may have ended while a rate limit held it, and would then emit no close event again.
+    if (accepted.destroyed) this.#count(listener.name, origin.host, -1)
+    else if (listener.tls === null) this.#open(listener, accepted, origin)
+    else this.#handshake(listener, listener.tls, accepted, origin)
   }
 
-  #handshake(listener: ListenerOptions, tls: TlsAcceptor, accepted: Socket, host: string): void {
+  #handshake(listener: ListenerOptions, tls: TlsAcceptor, accepted: Socket, origin: Origin): void {
+    const { host } = origin
     this.#handshakes.add(accepted)
     accepted.on('error', () => accepted.destroy())
     tls.accept(accepted, {
       onSecure: (socket) => {
         this.#handshakes.delete(accepted)
-        this.#open(listener, socket, host)
+        this.#open(listener, socket, origin)
       },
       onFailed: (error) => {
         this.#handshakes.delete(accepted)
@@ -213,7 +250,8 @@ export class NetworkServer {
     })
   }
 
-  #open(listener: ListenerOptions, accepted: Socket, host: string): void {
+  #open(listener: ListenerOptions, accepted: Socket, origin: Origin): void {
+    const { host } = origin
     let principal: string
     try {
       principal = listener.principalOf(accepted)
@@ -224,9 +262,10 @@ export class NetworkServer {
       this.#options.onConnectionRefused({ by: 'tls', listener: listener.name, host, reason })
       return
     }
-    if (listener.server !== undefined) return this.#handOver(listener, accepted, host, principal)
+    if (listener.server !== undefined) return this.#handOver(listener, accepted, origin, principal)
     const connection = new Connection(accepted, {
       listener: listener.name,
+      remote: origin,
       principal,
       pool: this.pool,
       budget: this.budget,
@@ -241,9 +280,8 @@ export class NetworkServer {
     this.#options.onConnectionOpened?.(connection)
   }
 
-  #handOver(listener: ListenerOptions, socket: Socket, host: string, certified: string): void {
-    // It may have failed while a rate limit held it.
-    if (socket.destroyed) return this.#count(listener.name, host, -1)
+  #handOver(listener: ListenerOptions, socket: Socket, origin: Origin, certified: string): void {
+    const { host, port, balancer } = origin
     this.#handedOver.add(socket)
     socket.on('error', destroyItself)
     socket.on('close', () => {
@@ -254,9 +292,9 @@ export class NetworkServer {
     listener.server?.accept(socket, {
       listener: listener.name,
       host,
-      port: socket.remotePort ?? 0,
-      localHost: callerHost({ remoteAddress: socket.localAddress }),
-      localPort: socket.localPort ?? 0,
+      port,
+      localHost: balancer?.host ?? callerHost({ remoteAddress: socket.localAddress }),
+      localPort: balancer?.port ?? socket.localPort ?? 0,
       isEncrypted: listener.tls !== null,
       certified,
     })
@@ -268,8 +306,8 @@ export class NetworkServer {
     this.#options.onConnectionClosed(connection, cause)
   }
 
-  #count(listener: string, host: string, change: 1 | -1): void {
-    add(this.#countByHost, host, change)
+  #count(listener: string, host: string | null, change: 1 | -1): void {
+    if (host !== null) add(this.#countByHost, host, change)
     add(this.#countByListener, listener, change)
     this.#socketCount += change
     this.#options.onSocketCount?.(this.#socketCount)

@@ -5,10 +5,12 @@ import { DecodeError } from '@samsa/proto/wire/errors'
 import { refusedCertificate } from '../access/audit/event.ts'
 import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { withinNetworks } from '../config/proxy-protocol.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { Connection, ConnectionService } from '../network/connection.ts'
 import { ConnectionRates } from '../network/connection-rates.ts'
 import { FrameError } from '../network/frame-reader.ts'
+import { ProxyAcceptor } from '../network/proxy-acceptor.ts'
 import { NetworkServer } from '../network/server.ts'
 import { UnansweredRefusal } from '../protocols/kafka/guards/guard.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
@@ -23,7 +25,7 @@ import { UnservedClients } from '../protocols/kafka/request/unserved-clients.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { BrokerError } from '../runtime/errors.ts'
-import { systemClock } from '../runtime/system-time.ts'
+import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import {
   connectionsPossible,
   type DescriptorShares,
@@ -64,6 +66,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
       name: listener,
       host,
       port,
+      proxy: makeProxyAcceptor(config, listener),
       tls: tls.get(listener)?.acceptor ?? null,
       principalOf: (socket) => tls.get(listener)?.principalOf(socket) ?? anonymous,
       server: serverOf(listener),
@@ -104,6 +107,11 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
   const dispatcher = new Dispatcher({ ...shared, apis: apiTable(handlers) })
   const plainFetches = new PlainFetches(shared)
   return server
+}
+
+function makeProxyAcceptor(config: BrokerConfig, listener: string): ProxyAcceptor | undefined {
+  const trusted = config.proxyListeners.get(listener)
+  return trusted && new ProxyAcceptor({ isTrusted: withinNetworks(trusted), timers: systemTimers })
 }
 
 function makeConnectionRates(services: Services): ConnectionRates {

@@ -13,6 +13,7 @@ import { mqtt } from './targets/mqtt.ts'
 import { packedBatches } from './targets/packed-batches.ts'
 import { properties } from './targets/properties.ts'
 import { protobufSchemas } from './targets/protobuf-schemas.ts'
+import { proxyHeaders } from './targets/proxy-headers.ts'
 import { raftFiles } from './targets/raft-files.ts'
 import { registry } from './targets/registry.ts'
 import { requests } from './targets/requests.ts'
@@ -21,6 +22,7 @@ import { logIn, logState, telemetry } from './targets/small-readers.ts'
 import { stomp } from './targets/stomp.ts'
 
 export const targets: readonly Target[] = [
+  proxyHeaders,
   requests,
   messages,
   batches,

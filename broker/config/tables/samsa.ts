@@ -17,6 +17,15 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     effective:
       'Listeners for other protocols, as NAME:amqp, :stomp, :mqtt, :management or :registry.',
   }),
+  list('samsa.proxy.protocol.listeners', [], 'medium', {
+    check: listOf({ empty: 'allowed' }),
+    effective: "Listeners whose connections must begin with a load balancer's PROXY header.",
+  }),
+  list('samsa.proxy.protocol.trusted.addresses', [], 'medium', {
+    check: listOf({ empty: 'allowed' }),
+    effective:
+      'Addresses and networks that alone may connect to those listeners; also per listener.',
+  }),
   flag('samsa.guest.enable', false, 'low', {
     effective: 'Whether guest/guest logs in on AMQP, STOMP and management listeners on loopback.',
   }),

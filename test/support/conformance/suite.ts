@@ -20,6 +20,7 @@ import {
 
 export type Tool =
   | 'chromium'
+  | 'haproxy'
   | 'kcat'
   | 'python'
   | 'java'
@@ -37,6 +38,7 @@ const installedPart = (part: Part) => ({
 
 const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   chromium: { isThere: chromiumIsThere, howToGet: 'npm run setup:clients' },
+  haproxy: { isThere: () => runs('haproxy', ['-v']), howToGet: 'npm run setup:clients' },
   kcat: { isThere: () => runs('kcat', ['-V']), howToGet: 'npm run setup:clients' },
   python: { isThere: () => existsSync(pythonPath), howToGet: 'npm run setup:clients' },
   java: {
