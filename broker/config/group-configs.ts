@@ -4,7 +4,7 @@
 
 import { brokerConfigs } from './broker-configs.ts'
 import { ConfigTable, parseConfig } from './definition.ts'
-import { fromJava } from './java-pattern.ts'
+import { fromJava, goesBeyondRe2 } from './java-pattern.ts'
 import type { BrokerValues, Overrides } from './layers.ts'
 import { clientMetricsConfigs as clientMetricsRows } from './tables/client-metrics.ts'
 import { groupConfigs as groupRows } from './tables/per-group-configs.ts'
@@ -204,7 +204,7 @@ function isExpression(text: string): boolean {
   if (/\(\?<?[=!]|\\[uZ]|\\[pP]\{\w{3}/.test(unescaped)) return false
   try {
     fromJava(text)
-    return true
+    return !goesBeyondRe2(text)
   } catch (error) {
     if (error instanceof SyntaxError) return false
     throw error

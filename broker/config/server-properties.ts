@@ -42,18 +42,23 @@ export interface LoadedConfig {
 /** Throws a ConfigError whose message tells the operator all that must change. */
 export function loadBrokerConfig(source: ConfigSource): LoadedConfig {
   const findings = new Findings()
-  const loaded = findings.attempt(null, () => read(source, findings))
-  const { problems, warnings } = findings
-  if (loaded !== undefined && problems.length === 0) return { ...loaded, warnings }
+  const loaded = examineBrokerConfig(source, findings)
+  if (loaded !== undefined) return loaded
+  const { problems } = findings
   if (problems.length === 1) throw new ConfigError(problems.join(''))
   const numbered = problems.map((problem, index) => `(${index + 1}) ${problem}`)
   throw new ConfigError(`${problems.length} problems: ${numbered.join(' ')}`)
 }
 
-export function examineBrokerConfig(source: ConfigSource): Findings {
-  const findings = new Findings()
-  findings.attempt(null, () => read(source, findings))
-  return findings
+/** Undefined if the configuration is refused; `findings` then has the reasons. */
+export function examineBrokerConfig(
+  source: ConfigSource,
+  findings: Findings,
+): LoadedConfig | undefined {
+  const knownCount = findings.problems.length
+  const loaded = findings.attempt(null, () => read(source, findings))
+  if (loaded === undefined || findings.problems.length > knownCount) return undefined
+  return { ...loaded, warnings: findings.warnings }
 }
 
 function read(source: ConfigSource, findings: Findings) {

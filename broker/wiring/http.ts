@@ -34,7 +34,7 @@ export interface NodeHttpOptions
 /** Rejects if keys or tokens are invalid, with the reason. */
 export async function openHttp(options: NodeHttpOptions): Promise<HttpServer> {
   const { http } = options
-  const keys = http.tls === null ? null : await openKeys(http.tls, options)
+  const keys = http.tls === null ? null : await openHttpKeys(http.tls, options)
   try {
     const gate = await makeGate(options)
     const { registry, moreMetrics, notReady } = options
@@ -81,7 +81,7 @@ async function makeGate(options: NodeHttpOptions): Promise<HttpGate> {
   })
 }
 
-async function openTokens(path: string, events: Logger) {
+export async function openTokens(path: string, events: Logger) {
   const { TokenFile } = await import('../access/security/http/token-file.ts')
   const opening = TokenFile.open({
     path,
@@ -103,7 +103,10 @@ interface OpenedKeys {
   close(): void
 }
 
-async function openKeys(tls: TlsConfig, { events, tell }: NodeHttpOptions): Promise<OpenedKeys> {
+export async function openHttpKeys(
+  tls: TlsConfig,
+  { events, tell }: Pick<NodeHttpOptions, 'events' | 'tell'>,
+): Promise<OpenedKeys> {
   const [{ principalOf }, { WatchedKeys }] = await Promise.all([
     import('../access/security/tls/listener-tls.ts'),
     import('../access/security/tls/watched-keys.ts'),

@@ -3,13 +3,15 @@
 // because it is part of a controller's voter id: a node's first write, which Kafka's directories
 // must not get.
 
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { ConfigError } from '../config/value.ts'
 import { readFileIfExists } from '../disk/atomic-file.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import {
   type MetaProperties,
   readMetaProperties,
+  requireMember,
   requireOwner,
   writeMetaProperties,
 } from '../log/checkpoint/meta-properties.ts'
@@ -17,7 +19,7 @@ import { cleanShutdownFile } from '../log/file-names.ts'
 import { randomUuid } from '../runtime/uuid.ts'
 import { refuseForeignDirectory } from './foreign-directory.ts'
 import { requireCluster } from './given-cluster.ts'
-import { takeOverImported } from './import/marks.ts'
+import { refuseUnfinishedImport, takeOverImported } from './import/marks.ts'
 
 export interface NodeIdentity {
   /** Null before the node has joined a cluster, unless it was given an id. */
@@ -29,18 +31,40 @@ export interface NodeIdentity {
 
 export async function readIdentity(config: BrokerConfig, givenId?: string): Promise<NodeIdentity> {
   const { metadataLogDir, nodeId } = config
-  const directories = new Set([metadataLogDir, ...config.logDirs])
-  await takeOverImported(directories)
-  for (const directory of directories) await refuseForeignDirectory(directory)
-  const found = (await readMetaProperties(nodeDisk, metadataLogDir)) ?? {}
-  requireOwner(found, metadataLogDir, nodeId)
-  if (givenId !== undefined) requireCluster(found.clusterId ?? givenId, givenId)
+  const found = await checkDirectories(config, givenId)
+  await takeOverImported([metadataLogDir, ...config.logDirs])
   const directoryId = found.directoryId ?? (await newDirectoryId(metadataLogDir, nodeId, found))
   return {
     clusterId: found.clusterId ?? givenId ?? null,
     directoryId,
     previousBrokerEpoch: await cleanStopEpoch(config.logDirs),
   }
+}
+
+/** Only reads. Rejects if they are not for this node; returns what the metadata's says. */
+export async function checkDirectories(
+  config: BrokerConfig,
+  givenId: string | undefined,
+): Promise<Partial<MetaProperties>> {
+  const { metadataLogDir, logDirs, nodeId } = config
+  const directories = new Set([metadataLogDir, ...logDirs])
+  for (const directory of directories) await refuseUnfinishedImport(directory)
+  for (const directory of directories) await refuseForeignDirectory(directory)
+  const found = (await readMetaProperties(nodeDisk, metadataLogDir)) ?? {}
+  requireOwner(found, metadataLogDir, nodeId)
+  if (givenId !== undefined) requireCluster(found.clusterId ?? givenId, givenId)
+  if (!config.isBroker) return found
+  if (new Set(logDirs.map((path) => resolve(path))).size < logDirs.length) {
+    throw new ConfigError(`log.dirs=${logDirs.join()} names a directory twice`)
+  }
+  for (const directory of logDirs) {
+    // An unreadable directory goes offline when the logs are opened.
+    const ofLogs = await readMetaProperties(nodeDisk, directory).catch(() => null)
+    requireOwner(ofLogs, directory, nodeId)
+    const clusterId = found.clusterId ?? givenId
+    if (clusterId !== undefined) requireMember(ofLogs, directory, clusterId)
+  }
+  return found
 }
 
 async function newDirectoryId(

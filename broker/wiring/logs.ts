@@ -76,7 +76,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
   return startReads.during(open)
 }
 
-async function openEncryption(file: BrokerConfig, events: Logger): Promise<Encryption> {
+export async function openEncryption(file: BrokerConfig, events: Logger): Promise<Encryption> {
   const { isOn, keyFile } = file.logEncryption
   if (keyFile === null) return { keys: null, isOn }
   const opening = MasterKeys.open(nodeDisk, keyFile, (error) => {

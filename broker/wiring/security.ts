@@ -26,33 +26,40 @@ export interface SecurityOptions {
 }
 
 /** By listener name. Rejects if a listener's keys are invalid. */
-export async function openListenerTls({
-  file,
-  current,
-  events,
-}: SecurityOptions): Promise<ReadonlyMap<string, ListenerTls>> {
+export async function openListenerTls(
+  options: SecurityOptions,
+): Promise<ReadonlyMap<string, ListenerTls>> {
   const opened = new Map<string, ListenerTls>()
-  for (const { listener } of file.listeners) {
-    const first = file.listenerSecurity(listener).tls
-    if (first === null) continue
-    const config = (): TlsConfig => current().listenerSecurity(listener).tls ?? first
-    const options = { listener, config, disk: nodeDisk, timers: systemTimers, events }
-    const tls = await import('../access/security/tls/listener-tls.ts')
-    // A dynamic config can only be corrected on a running node, so it must not prevent the start.
-    // The fallback uses the config file's keys, but keeps the dynamic trust store and client
-    // authentication, which decide which clients may connect.
-    const opening = tls.ListenerTls.open(options).catch((error: unknown) => {
-      const { trusted, clientAuth } = config()
-      if (isDeepStrictEqual(config(), first)) throw error
-      // An unusable dynamic trust store is replaced by none: no certificate is accepted.
-      const start = { ...first, trusted, clientAuth }
-      return tls.ListenerTls.open(options, start).catch(() =>
-        tls.ListenerTls.open(options, { ...start, trusted: null }),
-      )
-    })
-    opened.set(listener, await openNamed(tlsFiles, opening))
+  for (const { listener } of options.file.listeners) {
+    const tls = await openOneListenerTls(listener, options)
+    if (tls !== null) opened.set(listener, tls)
   }
   return opened
+}
+
+/** Null for a plaintext listener. */
+export async function openOneListenerTls(
+  listener: string,
+  { file, current, events }: Omit<SecurityOptions, 'image'>,
+): Promise<ListenerTls | null> {
+  const first = file.listenerSecurity(listener).tls
+  if (first === null) return null
+  const config = (): TlsConfig => current().listenerSecurity(listener).tls ?? first
+  const options = { listener, config, disk: nodeDisk, timers: systemTimers, events }
+  const tls = await import('../access/security/tls/listener-tls.ts')
+  // A dynamic config can only be corrected on a running node, so it must not prevent the start.
+  // The fallback uses the config file's keys, but keeps the dynamic trust store and client
+  // authentication, which decide which clients may connect.
+  const opening = tls.ListenerTls.open(options).catch((error: unknown) => {
+    const { trusted, clientAuth } = config()
+    if (isDeepStrictEqual(config(), first)) throw error
+    // An unusable dynamic trust store is replaced by none: no certificate is accepted.
+    const start = { ...first, trusted, clientAuth }
+    return tls.ListenerTls.open(options, start).catch(() =>
+      tls.ListenerTls.open(options, { ...start, trusted: null }),
+    )
+  })
+  return await openNamed(tlsFiles, opening)
 }
 
 export function makeDelegationTokens({ file, image }: SecurityOptions): DelegationTokens {

@@ -11,17 +11,25 @@ const order = ['works', 'no effect', 'warning', 'refused']
 export const configCheck = defineCommand({
   positionals: '[file]',
   positionalsMax: 1,
-  options: { ...nodeOptions, json: flag('Print JSON.') },
+  options: {
+    ...nodeOptions,
+    syntaxOnly: flag("Leave out this machine's key files, directories, ports and memory."),
+    json: flag('Print JSON.'),
+  },
   notes: `Reads a server.properties as samsa node does, or without a file the environment. Each key
 works, has no effect, or is refused; the exit code is 2 if anything is refused. It needs no cluster
-and changes nothing. Key stores, ports and data directories are not opened.
+and changes nothing. If no key is refused, it tries the key files, data directories and ports as a
+start would; a port that is in use gets a warning. For a file that is meant for another machine,
+pass --syntax-only.
 
 Example:
   samsa config check server.properties`,
   async run({ positionals: [configFile], options, io }) {
-    const { examineNodeConfig } = await import('../serve/node-config.ts')
-    const { override: overrides, initialControllers } = options
-    const rows = examineNodeConfig({ configFile, overrides, initialControllers }, io.env)
+    const { checkNode } = await import('../serve/check-node.ts')
+    const { override: overrides, initialControllers, syntaxOnly: isSyntaxOnly } = options
+    const rows = (
+      await checkNode({ configFile, overrides, initialControllers, isSyntaxOnly }, io.env)
+    )
       .map(({ name, verdict, message }) => ({
         key: name,
         verdict: verdict === 'passed over' ? 'no effect' : verdict,

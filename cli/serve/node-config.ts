@@ -1,7 +1,7 @@
 // Reads a node's configuration from its file or the environment, for every command that needs it.
 
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
-import type { Finding } from '@samsa/broker/config/findings'
+import type { Findings } from '@samsa/broker/config/findings'
 import {
   type ConfigSource,
   examineBrokerConfig,
@@ -40,8 +40,12 @@ export function loadNodeConfig(
   }
 }
 
-export function examineNodeConfig(options: NodeConfigOptions, env: Io['env']): Finding[] {
-  return examineBrokerConfig(sourceOf(options, env)).byName()
+export function examineNodeConfig(
+  options: NodeConfigOptions,
+  env: Io['env'],
+  findings: Findings,
+): LoadedConfig | undefined {
+  return examineBrokerConfig(sourceOf(options, env), findings)
 }
 
 /** Spells Samsa's switches as the variables that set them. */

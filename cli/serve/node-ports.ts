@@ -1,7 +1,7 @@
 // The ports in a node's configuration, each with its setting. They are checked before the node
 // starts, so that the error for a port in use names the setting.
 
-import { createServer } from 'node:net'
+import { createServer, type Server } from 'node:net'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { listeningHost } from '@samsa/broker/runtime/address'
 import { CommandError } from '../errors.ts'
@@ -26,26 +26,54 @@ export function portsOf({ listeners, controllerListeners, grpcListener, http }: 
 
 /** Throws for the first port that cannot be opened; `choose` tells the user how to set another. */
 export async function refuseTakenPorts(uses: readonly PortUse[], choose: string): Promise<void> {
+  const [first] = await portProblems(uses, choose)
+  if (first !== undefined) throw first
+}
+
+/** The ports are open together for a moment, so that the system says which of them collide. */
+export async function portProblems(
+  uses: readonly PortUse[],
+  choose: string,
+): Promise<CommandError[]> {
+  const shared = sharedPort(uses)
+  if (shared !== null) return [shared]
+  const problems: CommandError[] = []
+  const opened = new Map<PortUse, Server>()
+  for (const use of uses) {
+    const outcome = await open(use)
+    if (outcome instanceof Error) {
+      const other = [...opened.keys()].find(({ port }) => port === use.port)
+      const collides = other !== undefined && outcome.code === 'EADDRINUSE'
+      problems.push(collides ? samePort(other, use) : portError(use, outcome, choose))
+    } else opened.set(use, outcome)
+  }
+  for (const server of opened.values()) await new Promise((closed) => server.close(closed))
+  return problems
+}
+
+/** Two uses that collide on any machine; null if there are none. */
+export function sharedPort(uses: readonly PortUse[]): CommandError | null {
   for (const [index, use] of uses.entries()) {
     const other = uses
       .slice(0, index)
-      .find(({ host, port }) => host === use.host && port === use.port)
-    if (other !== undefined) {
-      throw new CommandError(
-        `${other.setting} and ${use.setting} have the same port ${use.port}`,
-        2,
+      .find(
+        ({ host, port }) => listeningHost(host) === listeningHost(use.host) && port === use.port,
       )
-    }
-    const error = await problemOf(use)
-    if (error !== null) throw portError(use, error, choose)
+    if (other !== undefined) return samePort(other, use)
   }
+  return null
 }
 
-function problemOf({ host, port }: PortUse): Promise<NodeJS.ErrnoException | null> {
+function samePort(first: PortUse, { setting, port }: PortUse): CommandError {
+  return new CommandError(`${first.setting} and ${setting} have the same port ${port}`, 2)
+}
+
+function open({ host, port }: PortUse): Promise<Server | NodeJS.ErrnoException> {
   return new Promise((resolve) => {
-    const server = createServer()
+    // An open connection would keep the server from closing.
+    const server = createServer((early) => early.destroy())
     server.once('error', resolve)
-    server.listen({ host: listeningHost(host), port }, () => void server.close(() => resolve(null)))
+    server.listen({ host: listeningHost(host), port }, () => resolve(server))
   })
 }
 

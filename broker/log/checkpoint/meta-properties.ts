@@ -69,6 +69,18 @@ export function requireOwner(
   )
 }
 
+/** Throws if the properties belong to another cluster. */
+export function requireMember(
+  found: Partial<MetaProperties> | null,
+  directory: string,
+  clusterId: string,
+): void {
+  if (found?.clusterId === undefined || found.clusterId === clusterId) return
+  throw new ForeignDirectoryError(
+    `${directory} belongs to cluster ${found.clusterId}, this node to ${clusterId}`,
+  )
+}
+
 /** Reads or creates a directory's properties; throws if they belong to another node or cluster. */
 export async function claimDirectory(
   disk: Disk,
@@ -77,11 +89,7 @@ export async function claimDirectory(
   newDirectoryId: () => string,
 ): Promise<MetaProperties> {
   const found = await readMetaProperties(disk, directory)
-  if (found?.clusterId !== undefined && found.clusterId !== owner.clusterId) {
-    throw new ForeignDirectoryError(
-      `${directory} belongs to cluster ${found.clusterId}, this node to ${owner.clusterId}`,
-    )
-  }
+  requireMember(found, directory, owner.clusterId)
   requireOwner(found, directory, owner.nodeId)
   const directoryId = found?.directoryId ?? newDirectoryId()
   const properties = { ...owner, directoryId }

@@ -11,19 +11,20 @@ export class ImportError extends Error {
   override readonly name = 'ImportError'
 }
 
+/** A missing or unreadable directory is left to its opener. */
+async function has(directory: string, mark: string): Promise<boolean> {
+  return (await disk.status(join(directory, mark)).catch(() => null)) !== null
+}
+
+export async function refuseUnfinishedImport(directory: string): Promise<void> {
+  if (!(await has(directory, unfinishedMark))) return
+  throw new ImportError(`the import into ${directory} has not finished: run samsa import again`)
+}
+
 /** From here on the directories may have records that Kafka lacks. */
 export async function takeOverImported(directories: Iterable<string>): Promise<void> {
-  const done: string[] = []
   for (const directory of directories) {
-    // A missing or unreadable directory is left to its opener.
-    const has = async (mark: string) =>
-      (await disk.status(join(directory, mark)).catch(() => null)) !== null
-    if (await has(unfinishedMark)) {
-      throw new ImportError(`the import into ${directory} has not finished: run samsa import again`)
-    }
-    if (await has(doneMark)) done.push(directory)
-  }
-  for (const directory of done) {
+    if (!(await has(directory, doneMark))) continue
     await disk.remove(join(directory, doneMark))
     await disk.syncDirectory(directory)
   }

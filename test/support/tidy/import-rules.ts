@@ -278,6 +278,7 @@ const cli: readonly Layer[] = [
     values: [
       'broker/wiring/node.ts',
       'broker/wiring/foreign-directory.ts',
+      'broker/wiring/start-checks.ts',
       'broker/runtime/address.ts',
       'broker/config',
       'broker/disk/directory-lock.ts',

@@ -66,6 +66,8 @@ describe('a client metrics subscription', () => {
     [{ 'no.such': '1' }, InvalidClientMetrics],
     [{ 'interval.ms': 'abc' }, ConfigError],
     [{ match: 'foo=bar' }, ConfigError],
+    [{ match: 'client_id=a++' }, ConfigError],
+    [{ match: 'client_id=[a-z&&b]' }, ConfigError],
     [{ match: 'client_id' }, ConfigError],
     [{ match: 'client_id=(?!test).*' }, ConfigError],
     [{ match: 'client_id=[a-z&&b]' }, ConfigError],

@@ -43,14 +43,14 @@ it('tells of every key once, and shows no secret', async () => {
 
 it('checks the environment if no file is given', async () => {
   const env = { KAFKA_NUM_PARTITIONS: '3' }
-  const { code, stdout } = await runSamsa(['config', 'check'], { env })
+  const { code, stdout } = await runSamsa(['config', 'check', '--syntax-only'], { env })
   expect(code).toBe(0)
   expect(stdout).toMatch(/^KAFKA_NUM_PARTITIONS +works/m)
 })
 
 it.each([
   ['RULE:^CN=([a-z]+).*$/$1/', 0],
-  ['RULE:^CN=([a-z]++).*$/$1/', 2],
+  ['RULE:^CN=([a-z]+)++.*$/$1/', 2],
   ['RULE:^CN=.*$/$name/', 2],
   ['CN=alice', 2],
 ])('judges the principal rule %s as a start would', async (rule, expected) => {
@@ -59,7 +59,7 @@ it.each([
     listeners=SSL://127.0.0.1:9093
     ssl.keystore.location=/keys.p12
     ssl.principal.mapping.rules=${rule}`
-  const { code, stdout } = await runSamsa(['config', 'check', file(text)])
+  const { code, stdout } = await runSamsa(['config', 'check', file(text), '--syntax-only'])
   expect(code).toBe(expected)
   expect(stdout).toMatch(
     new RegExp(`^ssl.principal.mapping.rules +${code ? 'refused' : 'works'}`, 'm'),

@@ -95,6 +95,10 @@ describe('PrincipalRules', () => {
     ['RULE:CN=(.*?)/$1/', name.slice(3)],
     ['RULE:(?i)^cn=([A-Z0-9]+),ou=[^a-d]*?,.*$/$1/', 'kafka1'],
     [String.raw`RULE:\A\QCN=\E(\p{Lower}+)\p{Digit},.*\z/$1/`, 'kafka'],
+    // These are those of Java 17's patterns.
+    ['RULE:(?is)^cn=([^,]++).*+$/$1/', 'kafka1'],
+    [String.raw`RULE:^CN=(\w++)1.*$/$1/,RULE:^CN=(\w{1,5}+)1.*$/$1!/`, 'kafka!'],
+    [String.raw`RULE:(?i)^cn=(\p{Alnum}+)\p{Punct}\H*$/$1/`, 'kafka1'],
   ])('%s', (rules, user) => {
     expect(new PrincipalRules(rules).userOf(name)).toBe(user)
   })
@@ -108,7 +112,13 @@ describe('PrincipalRules', () => {
     [String.raw`[\p{L}-z]`, '-azA'],
     [String.raw`[\p{Lower}-9]`, '-az'],
     [String.raw`[\t-z]`, '-./az5A_'],
-  ])('reads the hyphen of %s as Java does', (pattern, matched) => {
+    [String.raw`[\w&&[^_\d]]`, 'azA'],
+    ['[a-c[-.]]', '-.a'],
+    [String.raw`[^\d[a-z]]`, '-./A_'],
+    [String.raw`(?i)[\S&&a-c]`, 'aA'],
+    [String.raw`\p{Punct}`, '-./_'],
+    [String.raw`[\p{IsAlphabetic}.]`, '.azA'],
+  ])('reads the class %s as Java does', (pattern, matched) => {
     const rules = new PrincipalRules(`RULE:${pattern}/yes/,DEFAULT`)
     expect(
       Array.from('-./az5A_')
@@ -126,11 +136,12 @@ describe('PrincipalRules', () => {
     ['CN=(.*)/$user', 'names no group'],
     ['CN=(.*)/${user}', 'names no group'],
     ['CN=.*/$1', 'names no group'],
-    ['CN=([a-z&&b]+)/$1', '&& within a class'],
+    ['CN=([a-z&&]+)/$1', '&& without a class on each side'],
+    ['(CN)++.*/$1', 'the possessive ++'],
     ['(?:CN=([^,]*),?|[^,]*,?)*/$1', 'a capture may be left out'],
     [String.raw`(a)?\1/x`, String.raw`\1 is not supported`],
     ['CN=(.*)+/$1', 'a group that may match nothing'],
-    ['(?s).*/x', 'begins with (?'],
+    ['(?x).*/x', 'begins with (?'],
   ])('refuses RULE:%s/, which would not mean what it does in Java', (rule, reason) => {
     expect(() => new PrincipalRules(`RULE:${rule}/`)).toThrow(reason)
   })

@@ -1,0 +1,55 @@
+// Tries what a start needs beyond its configuration, by the start's own functions, and changes
+// nothing. So `samsa config check` can run beside a node. Whatever a node opens because its
+// configuration names it belongs in this list.
+
+import type { Logger } from '@samsa/proto/logger'
+import type { BrokerConfig } from '../config/broker-config.ts'
+import type { Findings } from '../config/findings.ts'
+import { BucketThread } from '../disk/bucket/bucket-thread.ts'
+import type { Variables } from '../disk/bucket/s3/settings.ts'
+import { openHttpKeys, openTokens } from './http.ts'
+import { checkDirectories } from './identity.ts'
+import { openEncryption } from './logs.ts'
+import { openKeys } from './node-keys.ts'
+import { openOneListenerTls } from './security.ts'
+
+export async function checkStart(
+  { config: file, clusterId }: { config: BrokerConfig; clusterId: string | undefined },
+  env: Variables | undefined,
+  findings: Findings,
+): Promise<void> {
+  const warn = (_: object, message: string) => findings.add(null, 'warning', message)
+  const events: Logger = { debug() {}, info() {}, warn, error: warn }
+  const { tls = null, bearerTokenFile = null } = file.http ?? {}
+  const security = { file, current: () => file, events }
+  const ofBroker = [
+    () => openEncryption(file, events),
+    ...file.listeners.map(({ listener }) => async () => {
+      return (await openOneListenerTls(listener, security))?.close()
+    }),
+  ]
+  const checks = [
+    async () => (await openKeys(file, events)).close(),
+    async () => {
+      const isNew = (await checkDirectories(file, clusterId)).clusterId === undefined
+      if (isNew && file.isBroker) await readBackups(file, env)
+    },
+    async () => tls && (await openHttpKeys(tls, { events, tell() {} })).close(),
+    async () => bearerTokenFile !== null && (await openTokens(bearerTokenFile, events)),
+    ...(file.isBroker ? ofBroker : []),
+  ]
+  for (const check of checks) {
+    await check().catch((error: Error) => findings.add(null, 'refused', error.message))
+  }
+}
+
+/** Only a node that may have to restore needs its bucket in order to start. */
+async function readBackups({ bucket, tiering }: BrokerConfig, env?: Variables): Promise<void> {
+  if (bucket === null || (tiering.restoreFrom === null && !tiering.isNewIfEmpty)) return
+  const thread = new BucketThread(bucket, env)
+  try {
+    await thread.list('', '')
+  } finally {
+    await thread.close()
+  }
+}
