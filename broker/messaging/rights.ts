@@ -13,14 +13,15 @@ import type { Authorizer, Caller } from '../access/authorization/authorizer.ts'
 import { described, MessagingError, type Named } from './errors.ts'
 import type { Catalog } from './topology/catalog.ts'
 import type { Actor, Queue } from './topology/model.ts'
-import { groupSuffix, resourceName, vhostPrefix } from './topology/names.ts'
+import { groupSuffix, queueOnlyPrefix, queueOnlyResource, resourceName, vhostPrefix } from './topology/names.ts'
 
 export type Access = 'describe' | 'create' | 'delete' | 'write' | 'read'
 
 /** Pass the queue itself where it exists: an adopted topic has rights of its own. */
 export type Guarded = Named & Partial<Pick<Queue, 'topic' | 'isAdopted'>>
 
-type Need = readonly [Operation, ResourceType, name: string]
+/** A right on `instead` does as well, unless either is denied. */
+type Need = readonly [Operation, ResourceType, name: string, instead?: string | null]
 type Audited = Omit<Actor, 'vhost'>
 
 /** Has only what allow.everyone.if.no.acl.found gives. */
@@ -36,12 +37,23 @@ const operations = {
 
 function needsOf(access: Access, what: Guarded): Need[] {
   const [operation, resource] = [operations[access], resourceName(what)]
-  const needs: Need[] = [[operation, 'TOPIC', resource]]
+  const instead = what.isAdopted ? null : queueOnlyResource(what)
+  const needs: Need[] = [[operation, 'TOPIC', resource, instead]]
   if (what.kind === 'exchange' || (access !== 'read' && access !== 'write')) return needs
-  if (access === 'read') needs.push(['READ', 'GROUP', resource + groupSuffix])
+  if (access === 'read') needs.push(['READ', 'GROUP', resource + groupSuffix, instead && instead + groupSuffix])
   const { isAdopted, topic = resource } = what
   if (isAdopted && topic !== resource) needs.push([operation, 'TOPIC', topic])
   return needs
+}
+
+function meets(authorizer: Authorizer, caller: Caller, need: Need): boolean {
+  const [operation, type, name, instead] = need
+  if (authorizer.allows(caller, operation, type, name)) {
+    return !instead || !authorizer.denies(caller, operation, type, instead)
+  }
+  if (!instead || authorizer.denies(caller, operation, type, name)) return false
+  // Or allow.everyone.if.no.acl.found would open a queue that has ACLs under its plain name.
+  return authorizer.hasEntries(type, instead) && authorizer.allows(caller, operation, type, instead)
 }
 
 export interface RightsOptions {
@@ -60,7 +72,13 @@ export class Rights {
   may(caller: Caller, access: Access, what: Guarded): boolean {
     const authorizer = this.#options.authorizer()
     if (authorizer === null) return true
-    return needsOf(access, what).every((need) => authorizer.allows(caller, ...need))
+    return needsOf(access, what).every((need) => meets(authorizer, caller, need))
+  }
+
+  /** Whether a new queue may have its own name as a topic and a group, among those of Kafka. */
+  mayTakeName(caller: Caller, queue: Omit<Named, 'kind'>): boolean {
+    const resource = resourceName({ ...queue, kind: 'queue' })
+    return this.#options.authorizer()?.allows(caller, 'CREATE', 'TOPIC', resource) ?? true
   }
 
   /** Whether the actor may do anything at all in its vhost. */
@@ -103,10 +121,11 @@ export class Rights {
     const authorizer = this.#options.authorizer()
     if (exchange !== '') this.check(actor, 'write', target, api)
     if (exchange !== '' || authorizer === null) return
-    const all: Need = ['WRITE', 'TOPIC', vhostPrefix(vhost) + wildcard]
+    const any = vhostPrefix(vhost) + wildcard
+    const all: Need = ['WRITE', 'TOPIC', any, any === wildcard ? queueOnlyPrefix : null]
     if (!this.#decide(actor, all, api)) throw refusal(actor, 'forwarding to any queue', all)
     // So much must not follow from allow.everyone.if.no.acl.found, nor override a denial.
-    if (authorizer.allows(nobody, ...all)) this.checkOnCluster(actor, 'ALTER', api)
+    if (meets(authorizer, nobody, all)) this.checkOnCluster(actor, 'ALTER', api)
     const denied = catalog
       .queues(vhost)
       .find((queue) => !queue.isReadOnly && !this.may(actor, 'write', queue))
@@ -120,11 +139,12 @@ export class Rights {
     this.#options.audit.record({ event: 'change', principal, host, listener, ...change })
   }
 
-  #decide(actor: Audited, [operation, type, name]: Need, api: string): boolean {
+  #decide(actor: Audited, need: Need, api: string): boolean {
+    const [operation, type, name] = need
     const { audit } = this.#options
     const authorizer = this.#options.authorizer()
     if (authorizer === null) return true
-    const isAllowed = authorizer.allows(actor, operation, type, name)
+    const isAllowed = meets(authorizer, actor, need)
     const event = isAllowed ? 'allowed' : 'denied'
     if (audit.asksFor(event)) {
       const { principal, host, listener } = actor

@@ -101,6 +101,11 @@ export class Authorizer {
     return false
   }
 
+  /** Whether any ACL, of whatever principal, matches the resource. */
+  hasEntries(type: ResourceType, name: string): boolean {
+    return this.#entries().about(resourceTypes[type], name).length > 0
+  }
+
   /** Whether there may be a resource of this type for which the operation is allowed. */
   allowsAny(caller: Caller, operation: Operation, type: ResourceType): boolean {
     // As in Kafka: a name that has no entries of its own, so that only wildcards match.

@@ -1,5 +1,5 @@
 // Converts between RabbitMQ's permissions and ACLs. The vhost / shares its names with Kafka's
-// topics, so a pattern that would reach one of those is narrowed to the known queues. Pure.
+// topics, so a pattern that would reach one of those gets resources of queues only. Pure.
 
 import type { AclBinding } from '@samsa/controller/requests'
 import {
@@ -9,7 +9,7 @@ import {
   resourceTypes,
   wildcard,
 } from '../../access/authorization/acl.ts'
-import { groupSuffix, resourceName, resourcePrefix, vhostPrefix } from '../topology/names.ts'
+import { groupSuffix, queueOnlyPrefix, resourceName, resourcePrefix, vhostPrefix } from '../topology/names.ts'
 import { ApiError } from './errors.ts'
 import type { Fields } from './fields.ts'
 import { covers, isAll, patternOf, type Scope, scopesOf } from './patterns.ts'
@@ -21,14 +21,9 @@ const operationsOf = {
 } as const
 type Permission = keyof typeof operationsOf
 
-/** Of the queues that the broker names. */
-const generatedPrefixes = ['amq.gen-', 'stomp-subscription-']
-
 export interface Grantee {
   readonly user: string
   readonly vhost: string
-  /** The names of the vhost's queues. */
-  readonly queues: readonly string[]
   /** The topics that were not created for a queue. */
   readonly kafkaTopics: readonly string[]
 }
@@ -56,13 +51,9 @@ export function grantsOf(grantee: Grantee, fields: Fields) {
       remarks.add('the default exchange leads only to the queues that match the write pattern')
     }
     for (const scope of scopes) {
-      let queues = queueResources(grantee, scope)
-      if (queues.length === 0) {
-        queues = knownWithin(grantee, scope).flatMap((one) => queueResources(grantee, one))
-        remarks.add(
-          `'${pattern}' would reach Kafka's topics, so of queues it covers only the present ones ` +
-            'and generated names: allow others by samsa acl add',
-        )
+      const queues = queueResources(grantee, scope)
+      if (vhostPrefix(vhost) !== '' && !isAll(scope) && queues[0]?.name.includes(queueOnlyPrefix)) {
+        remarks.add(`'${pattern}' may not cover all its queues: allow others by samsa acl add`)
       }
       const exchanges = { ...scope, name: exchangePrefix(vhost) + scope.name }
       acls.push(...[exchanges, ...queues].flatMap((one) => allowing(user, permission, one)))
@@ -109,21 +100,14 @@ function exchangePrefix(vhost: string): string {
   return `${vhostPrefix(vhost)}/exchange/`
 }
 
-/** None if no resource covers these queues and nothing else. */
+/** They cover no other queue, and no topic of Kafka's. */
 function queueResources({ vhost, kafkaTopics }: Grantee, scope: Scope): Scope[] {
   const queue = { kind: 'queue', vhost, name: scope.name } as const
   const prefix = isAll(scope) ? vhostPrefix(vhost) : resourcePrefix(queue)
   const name = scope.isPrefix ? prefix : resourceName(queue)
-  if (!name) return []
-  const resource = { ...scope, name }
-  return kafkaTopics.some((topic) => covers(resource, topic)) ? [] : [resource]
-}
-
-function knownWithin({ queues }: Grantee, scope: Scope): Scope[] {
-  return [
-    ...queues.map((name) => ({ name, isPrefix: false })),
-    ...generatedPrefixes.map((name) => ({ name, isPrefix: true })),
-  ].filter(({ name }) => scope.isPrefix && covers(scope, name))
+  const resource = { ...scope, name: name ?? '' }
+  if (name && !kafkaTopics.some((topic) => covers(resource, topic))) return [resource]
+  return [{ ...scope, name: vhostPrefix(vhost) + queueOnlyPrefix + scope.name }]
 }
 
 function allowing(

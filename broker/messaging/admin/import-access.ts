@@ -63,8 +63,7 @@ export const planPermission: Planner = ({ call, name: user, fields, file, accept
   }
   if (!accepted('user').has(user))
     throw new ApiError(400, 'its user is left out or not in the file')
-  // Queues that only this cluster has were never the user's.
-  const grantee = { ...granteeOf(call, user), queues: [...accepted('queue').keys()] }
+  const grantee = granteeOf(call, user)
   const { acls, remarks } = grantsOf(grantee, fields)
   const known = new Set(
     allowedTo(call, user)

@@ -55,12 +55,11 @@ export function allowsAll(fields: Fields): boolean {
   )
 }
 
-export function granteeOf({ actor: { vhost }, services, messaging }: Call, user: string): Grantee {
+export function granteeOf({ actor: { vhost }, services }: Call, user: string): Grantee {
   const image = services.metadata()
   const ofQueues = ownedTopics(image)
-  const stored = messaging.catalog.queues(vhost).filter(({ store }) => store.kind === 'topic')
   const kafkaTopics = [...image.topicsByName.keys()].filter((topic) => !ofQueues.has(topic))
-  return { user, vhost, queues: stored.map(({ name }) => name), kafkaTopics }
+  return { user, vhost, kafkaTopics }
 }
 
 /** The ACLs that allow something, of one user or all. */

@@ -21,9 +21,9 @@ export interface DeclarersOptions {
 
 export class Declarers {
   readonly #options: DeclarersOptions
-  /** What each declarer lacks, for as long as the ACLs stay the same. */
+  /** What each declarer lacks, for as long as the ACLs and the stored queues stay the same. */
   #lacks = new WeakMap<QueueRecord, string | null>()
-  #acls: object | null = null
+  #checkedBy: Pick<MetadataImage, 'accessControlEntries' | 'queuesByGroup'> | null = null
 
   constructor(options: DeclarersOptions) {
     this.#options = options
@@ -64,9 +64,13 @@ export class Declarers {
   #lackOf(record: QueueRecord): string | null {
     const { declarer: principal, declarerHost: host, vhost } = record
     if (principal === '') return null
-    const acls = this.#options.image().accessControlEntries
-    if (acls !== this.#acls) this.#lacks = new WeakMap()
-    this.#acls = acls
+    // A new queue on an existing topic is not open to everybody who may write to queues.
+    const { accessControlEntries, queuesByGroup } = this.#options.image()
+    const before = this.#checkedBy
+    if (accessControlEntries !== before?.accessControlEntries || queuesByGroup !== before.queuesByGroup) {
+      this.#lacks = new WeakMap()
+      this.#checkedBy = { accessControlEntries, queuesByGroup }
+    }
     if (!this.#lacks.has(record)) {
       this.#lacks.set(record, this.#lackIn({ principal, host, listener: '', vhost }, record))
     }

@@ -54,6 +54,17 @@ export function resourceName({ kind, vhost, name }: Named): string {
   return reserved.test(name) ? `${prefix}/queue/${name}` : prefix + name
 }
 
+/**
+ * The vhost / shares its names with Kafka's topics, so no prefix covers its queues alone. Its
+ * queues therefore have a second resource, which is never a topic.
+ */
+export const queueOnlyPrefix = '/queue/'
+
+export function queueOnlyResource({ kind, vhost, name }: Named): string | null {
+  const hasOne = kind === 'queue' && vhost === defaultVhost && !reserved.test(name)
+  return hasOne ? queueOnlyPrefix + name : null
+}
+
 /** Of the resources whose names begin with `name`; null if it would cover others, too. */
 export function resourcePrefix({ kind, vhost, name }: Named): string | null {
   if (kind === 'exchange') return `${vhostPrefix(vhost)}/exchange/${name}`

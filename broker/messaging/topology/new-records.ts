@@ -17,7 +17,7 @@ import { zeroUuid } from '@samsa/proto/wire/types'
 import { firstCopies } from '../../config/internal-topics.ts'
 import { randomUuid } from '../../runtime/uuid.ts'
 import type { Actor, BindingDeclaration, Exchange, Queue, QueueDeclaration } from './model.ts'
-import { digestOf, groupName, hashedTopicName, topicName } from './names.ts'
+import { digestOf, groupName, groupSuffix, hashedTopicName, topicName } from './names.ts'
 
 const mebibyte = 1024 * 1024
 
@@ -25,17 +25,21 @@ export function commonFields(vhost: string, name: string, table = emptyTable) {
   return { vhost, name, id: randomUuid(), arguments: encodeTable(table), isRemoved: false }
 }
 
+/** Unless it `mayTakeName`, it gets a topic and a group that no client of Kafka would choose. */
 export function queueRecord(
   { vhost, connectionId = '' }: Actor,
   wanted: QueueDeclaration,
   image: MetadataImage,
+  { mayTakeName }: { readonly mayTakeName: boolean },
 ): RecordOf<'queue'> {
   const { name, isDurable, isAutoDelete, isExclusive, arguments: table } = wanted
   const given = textOf(table.get('x-topic'))
   const isShortLived = isExclusive || (!isDurable && (isAutoDelete || table.has('x-expires')))
   const plain = topicName({ vhost, name })
-  const collides = !image.topicsByName.has(plain) && image.collidingNames.has(unifiedName(plain))
-  const own = collides ? hashedTopicName({ vhost, name }) : plain
+  const hashed = hashedTopicName({ vhost, name })
+  const isTaken = !mayTakeName || image.collidingNames.has(unifiedName(plain))
+  const own = isTaken && !image.topicsByName.has(plain) ? hashed : plain
+  const group = mayTakeName ? groupName({ vhost, name }) : hashed + groupSuffix
   const topic = given ?? (isShortLived ? '' : own)
   const adopted = image.topicsByName.get(topic)
   return {
@@ -45,7 +49,7 @@ export function queueRecord(
     isAutoDelete,
     topic,
     topicId: adopted?.id ?? zeroUuid,
-    groupId: topic === '' ? '' : groupName({ vhost, name }),
+    groupId: topic === '' ? '' : group,
     isAdopted: given !== null || adopted !== undefined,
     exclusiveTo: isExclusive ? connectionId : '',
     declarer: '',

@@ -132,8 +132,10 @@ export class QueueChanges {
   }
 
   async #create(actor: Actor, wanted: QueueDeclaration): Promise<void> {
-    const { catalog, store, image, config } = this.#options
-    const record = queueRecord(actor, wanted, image())
+    const { catalog, store, rights, image, config } = this.#options
+    const mayTakeName = rights.mayTakeName(actor, { vhost: actor.vhost, name: wanted.name })
+    const recordNow = () => queueRecord(actor, wanted, image(), { mayTakeName })
+    const record = recordNow()
     if (!catalog.hasVhost(actor.vhost))
       throw new MessagingError('NOT_FOUND', `no vhost '${actor.vhost}'`)
     if (wanted.isExclusive && !this.#owners.has(record.exclusiveTo)) {
@@ -146,7 +148,7 @@ export class QueueChanges {
     const topic = needsTopic ? ownTopic(record, wanted.arguments, image(), config()) : null
     await store.put(signed, { actor, api: declareApi }, topic).catch((error: unknown) => {
       // A topic of that name has come or gone meanwhile: the next attempt goes by that.
-      const now = queueRecord(actor, wanted, image())
+      const now = recordNow()
       const isOutdated = now.topic !== record.topic || now.topicId !== record.topicId
       if (!isOutdated || catalog.queue(actor.vhost, wanted.name) !== undefined) throw error
     })
@@ -155,6 +157,7 @@ export class QueueChanges {
   #checkAdoption(actor: Actor, record: RecordOf<'queue'>, table: FieldTable): void {
     const { rights, topicConfig, image } = this.#options
     const queue = { ...record, kind: 'queue' } as const
+    rights.check(actor, 'create', queue, declareApi)
     rights.check(actor, 'read', queue, declareApi)
     if (record.topic === '' || record.topic.startsWith('__')) {
       throw invalidArgument('x-topic', described(queue), 'expected a topic that is not internal')

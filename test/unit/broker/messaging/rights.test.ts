@@ -7,6 +7,8 @@ import {
   resourceTypes,
 } from '@samsa/broker/access/authorization/acl'
 import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
+import { Rights } from '@samsa/broker/messaging/rights'
+import { Declarers } from '@samsa/broker/messaging/topology/declarers'
 import type { Topology } from '@samsa/broker/messaging/topology/topology'
 import { describe, expect, it } from 'vitest'
 import {
@@ -33,7 +35,7 @@ function acl(
     host: '*',
     resourceName: name,
     resourceType: resourceTypes[type],
-    patternType: name.endsWith('.') ? patternTypes.PREFIXED : patternTypes.LITERAL,
+    patternType: /[./]$/.test(name) ? patternTypes.PREFIXED : patternTypes.LITERAL,
     operation: operations[operation],
     permissionType: permissionTypes.ALLOW as number,
   }
@@ -116,6 +118,50 @@ describe('rights', () => {
     await expect(over('__samsa_audit')).rejects.toThrow('not internal')
     await expect(over('own.jobs')).rejects.toThrow('belongs to another queue')
     await expect(over('missing')).rejects.toThrow("NOT_FOUND - no topic 'missing'")
+  })
+
+  const allQueues = [acl('/queue/', 'ALL'), acl('/queue/', 'ALL', 'GROUP')]
+
+  it("to all queues take no name of Kafka's, and open none of its topics", async () => {
+    const { cluster, topology } = await guarded(allQueues)
+    const queue = await topology.declareQueue(eve, durable('later'))
+    expect(queue.store).toMatchObject({ groupId: expect.stringMatching(/^_queue\.later--/) })
+    expect(cluster.image.topicsByName.has('later')).toBe(false)
+    expect(topology.findQueue(eve, 'later', 'read', 'basic.get')).toBe(queue)
+    for (const attempt of [
+      () => topology.declareQueue(eve, durable('other')),
+      () => topology.declareQueue(eve, durable('q', { 'x-topic': 'other' })),
+      () => topology.findQueue(eve, 'secret', 'read', 'basic.get'),
+      () => topology.exchangeToPublish(eve, '', ['secret']),
+      () => topology.deleteQueue(eve, 'secret', always),
+      () => topology.declareQueue(eve, toAny),
+    ]) {
+      await expect(async () => attempt()).rejects.toMatchObject({ code: 403 })
+    }
+  })
+
+  it('to all queues let no dead letters into a topic that is adopted later', async () => {
+    const { cluster, topology } = await guarded(allQueues)
+    await topology.deleteQueue(admin, 'secret', always)
+    const queue = await topology.declareQueue(eve, toAny)
+    const audit = { record() {}, asksFor: () => false }
+    const rights = new Rights({ authorizer: () => cluster.authorizer, audit })
+    const declarers = new Declarers({ ...cluster.at(1), rights, image: () => cluster.image })
+    expect(declarers.whyLettersWait(queue)).toBeNull()
+    await topology.declareQueue(admin, durable('other'))
+    expect(declarers.whyLettersWait(queue)).toContain("topic 'other'")
+  })
+
+  it("to a queue end by a denial of either name, and need an ACL on the second", async () => {
+    const deny = (name: string) => ({ ...acl(name, 'READ'), permissionType: permissionTypes.DENY })
+    const ofAnother = { ...acl('own.q', 'READ'), principal: 'User:ann' }
+    for (const [{ topology }, actor] of [
+      [await guarded([...allQueues, deny('own.q')]), eve],
+      [await guarded([deny('/queue/own.q')]), eve],
+      [await guarded([ofAnother], true), { ...eve, principal: 'User:stranger' }],
+    ] as const) {
+      expect(() => topology.findQueue(actor, 'own.q', 'read', 'basic.get')).toThrow('REFUSED')
+    }
   })
 
   it('record changes, but no declaration that changes nothing', async () => {

@@ -5,7 +5,7 @@ import { ApiError } from '@samsa/broker/messaging/admin/errors'
 import { Fields } from '@samsa/broker/messaging/admin/fields'
 import { grantsOf, patternsIn } from '@samsa/broker/messaging/admin/grants'
 import { patternOf, scopesOf } from '@samsa/broker/messaging/admin/patterns'
-import { resourceName } from '@samsa/broker/messaging/topology/names'
+import { Rights } from '@samsa/broker/messaging/rights'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
@@ -28,7 +28,7 @@ const kafkaTopics = ['bb', '__consumer_offsets']
 
 function grants(vhost: string, read: string) {
   const fields = new Fields({ configure: '', write: '^$', read }, 'a permission')
-  return grantsOf({ user: 'ann', vhost, queues: names, kafkaTopics }, fields)
+  return grantsOf({ user: 'ann', vhost, kafkaTopics }, fields)
 }
 
 it.each([
@@ -82,13 +82,18 @@ it("allows no other name, vhost or topic of Kafka's", () => {
       superUsers: new Set(),
       allowIfNoneFound: false,
     })
-    const allows = (name: string) =>
-      authorizer.allows({ principal: 'User:ann', host: '' }, 'READ', 'TOPIC', name)
-    expect(kafkaTopics.filter(allows)).toEqual([])
+    const ann = { principal: 'User:ann', host: '' }
+    const audit = { record() {}, asksFor: () => false }
+    const rights = new Rights({ authorizer: () => authorizer, audit })
+    for (const name of kafkaTopics) {
+      expect(authorizer.allows(ann, 'READ', 'TOPIC', name)).toBe(false)
+      const adopted = { kind: 'queue', vhost: '/', name, topic: name, isAdopted: true } as const
+      expect(rights.may(ann, 'read', adopted)).toBe(false)
+    }
     for (const vhost of vhosts) {
       const matching = names.filter((name) => vhost === home && new RegExp(pattern).test(name))
       for (const kind of ['queue', 'exchange'] as const) {
-        const allowed = names.filter((name) => allows(resourceName({ kind, vhost, name })))
+        const allowed = names.filter((name) => rights.may(ann, 'read', { kind, vhost, name }))
         expect(matching).toEqual(expect.arrayContaining(allowed))
         if (pattern === '.*') expect(allowed).toEqual(matching)
       }
