@@ -191,7 +191,8 @@ export class Delays {
       const delayMsMost = fate === 'invalid' ? delayMsMax : offerAgainMsMax
       const delayMs = Math.min(offerAgainMsMin * 2 ** attempt, delayMsMost)
       const wait = { targetId: target.id, delayMs, attempt: attempt + 1 }
-      const again = fate === 'failed' ? { ...message, isRepeat: true } : message
+      // If this node fails before it accepts the original, that can reach the queue before this.
+      const again = { ...message, isRepeat: true }
       if (fate === 'invalid') this.#warnOfRefusal(target.name)
       return new Promise<AppendResult>((resolve) => this.#hold(again, wait, resolve))
     }

@@ -107,7 +107,7 @@ it('passes over a target of dead letters that does not answer, and writes none t
 it.each([
   [1, 'stored', ['a:1']],
   [2, 'stored', ['a:1*']],
-  [1, 'full', ['a:1', `${delayedTopic}:1`]],
+  [1, 'full', ['a:1', `${delayedTopic}:1*`]],
   [1, 'failed', ['a:1', `${delayedTopic}:1*`]],
 ] as const)('marks a due message that may repeat: delivery %i, %s', async (count, result, all) => {
   const { catalog, written, answer, consumer } = await stage('a')
