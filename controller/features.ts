@@ -46,8 +46,11 @@ export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 1 } as
 /** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors; 2: bucket/name.ts. */
 export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as const
 
-/** RabbitMQ's model, and the configs of queues that came with it. The first use finalizes it. */
-export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 1 } as const
+/**
+ * RabbitMQ's model, and the configs of queues that came with it. The first use finalizes it.
+ * 2: the definitions that broker/messaging/topology/level.ts names.
+ */
+export const queueVersion = { name: 'samsa.queue.version', min: 0, max: 2 } as const
 
 /** MQTT's topics and configs. The first client or config finalizes it. */
 export const mqttVersion = { name: 'samsa.mqtt.version', min: 0, max: 1 } as const

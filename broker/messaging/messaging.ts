@@ -10,30 +10,34 @@ import type { TopicConfig } from '../config/topic-configs.ts'
 import type { Producer } from '../peer/gateway/producer.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
 import { registerQueueMetrics } from '../queues/push/metrics.ts'
-import { Push } from '../queues/push/push.ts'
-import type { QueueSpec } from '../queues/push/terms.ts'
+import { Push, type PushOptions } from '../queues/push/push.ts'
+import type { QueueSpec, Queues } from '../queues/push/terms.ts'
 import type { SharePartitions } from '../queues/share-partition/share-partitions.ts'
+import { Streams, type StreamsOptions } from '../queues/stream/streams.ts'
 import type { Clock, Timers } from '../runtime/clock.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { ClusterConnections } from './admin/cluster-connections.ts'
+import { listenersOf, type NodeFigures, type ProcessFigures } from './admin/figures.ts'
 import { MessagingError } from './errors.ts'
 import { Publisher } from './publish/publisher.ts'
 import { Rights, type RightsOptions } from './rights.ts'
 import { PublishGate } from './routing/publish-gate.ts'
 import { Sessions } from './session/sessions.ts'
-import { Catalog } from './topology/catalog.ts'
+import { RetentionKeeper } from './stream/retention-keeper.ts'
+import { Catalog, type QueueFollower } from './topology/catalog.ts'
 import { Declarers } from './topology/declarers.ts'
 import { drainTimeoutMs } from './topology/limits.ts'
 import type { Actor } from './topology/model.ts'
 import { DefinitionStore } from './topology/store.ts'
 import { Topology } from './topology/topology.ts'
 
-export interface MessagingOptions extends RightsOptions {
+export interface MessagingOptions extends RightsOptions, Pick<StreamsOptions, 'read' | 'lookUps'> {
   readonly nodeId: number
   readonly config: () => BrokerConfig
   readonly heapBytesMax: number
   readonly topicConfig: (topic: string) => TopicConfig
-  readonly replicas: { readonly inContact: boolean }
+  readonly replicas: StreamsOptions['replicas'] &
+    PushOptions['replicas'] & { readonly inContact: boolean }
   readonly controller: Controller
   readonly gateway: Gateway
   readonly producer: Producer
@@ -41,6 +45,7 @@ export interface MessagingOptions extends RightsOptions {
   readonly lengths: Pick<Push, 'set' | 'remove'>
   readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
   readonly isDiskFull: () => boolean
+  readonly figures: () => Promise<ProcessFigures>
   readonly quotas: ClientQuotas
   readonly registry: MetricsRegistry
   readonly clock: Clock
@@ -48,15 +53,31 @@ export interface MessagingOptions extends RightsOptions {
   readonly events: Logger
 }
 
+function byType(followers: Record<'streams' | 'queues', readonly QueueFollower[]>): QueueFollower {
+  const { streams, queues } = followers
+  return {
+    set(queue) {
+      for (const follower of queue.type === 'stream' ? streams : queues) follower.set(queue)
+    },
+    remove(id) {
+      for (const follower of [...streams, ...queues]) follower.remove(id)
+    },
+  }
+}
+
 export class Messaging {
   readonly rights: Rights
   readonly push: Push
+  /** Also of streams. */
+  readonly counts: Pick<Queues, 'stats' | 'touch'>
   readonly catalog: Catalog
   readonly topology: Topology
   readonly publisher: PublishGate
   readonly sessions: Sessions
   readonly connections: ClusterConnections
   readonly #publisher: Publisher
+  readonly #streams: Streams
+  readonly #retention: RetentionKeeper
   readonly #store: DefinitionStore
   readonly #timers: Timers
   readonly #unsubscribe: () => void
@@ -79,9 +100,21 @@ export class Messaging {
         events.warn({ vhost, queue, error }, 'an operation on a queue failed'),
     })
     registerQueueMetrics(options.registry, this.push)
-    this.catalog = new Catalog([this.push, lengths])
-    const { rights, catalog, push } = this
-    const shared = { ...options, image, rights, catalog, queues: push }
+    const { rights, push } = this
+    const streams = new Streams({ ...options, image, locks: push.locks })
+    this.#retention = new RetentionKeeper(options)
+    const ownerOf = (queueId: string) => (streams.has(queueId) ? streams : push)
+    const counts: typeof this.counts = {
+      stats: (queueId, timeoutMs) => ownerOf(queueId).stats(queueId, timeoutMs),
+      touch: (queueId) => ownerOf(queueId).touch(queueId),
+    }
+    const catalog = new Catalog([
+      byType({ streams: [streams, this.#retention], queues: [push, lengths] }),
+    ])
+    this.#streams = streams
+    this.counts = counts
+    this.catalog = catalog
+    const shared = { ...options, image, rights, catalog, streams, counts, queues: push }
     this.#store = new DefinitionStore({
       ...shared,
       inContact: () => options.replicas.inContact,
@@ -93,7 +126,7 @@ export class Messaging {
       onVhostRemoved: (vhost) =>
         this.#disconnect(`vhost '${vhost}' is deleted`, (actor) => actor.vhost === vhost),
     })
-    this.topology = new Topology({ ...shared, store: this.#store })
+    this.topology = new Topology({ ...shared, queues: counts, store: this.#store })
     this.#publisher = new Publisher({
       ...shared,
       push,
@@ -104,12 +137,16 @@ export class Messaging {
     })
     this.publisher = new PublishGate(this.#publisher, this.#store, () => this.#sendAway(() => true))
     this.sessions = new Sessions({ ...shared, topology: this.topology, publishing: this.publisher })
-    this.connections = new ClusterConnections(options.gateway, this.sessions, image)
+    const figures = () => this.#figures(options)
+    this.connections = new ClusterConnections(options.gateway, this.sessions, image, figures)
     this.#unsubscribe = controller.subscribe((_, delta) => {
       this.#store.onMetadata()
       push.onMetadata(delta)
+      streams.onMetadata()
+      this.#retention.check()
     })
     this.#store.onMetadata()
+    this.#retention.check()
   }
 
   /** Resolves when this node has the routes of all others; rejects after a time limit. */
@@ -133,9 +170,17 @@ export class Messaging {
     // First, so that no session waits for other brokers. Its acknowledgements still need leaders.
     this.#store.close()
     await this.sessions.close()
+    this.#retention.close()
+    this.#streams.close()
     await this.#publisher.close()
     await this.push.close()
     this.#unsubscribe()
+  }
+
+  async #figures({ figures, config }: MessagingOptions): Promise<NodeFigures> {
+    const { sessions, topology } = this
+    const churn = { ...sessions.churn, ...topology.churn, queue_deleted: this.#store.deletedQueues }
+    return { ...(await figures()), listeners: listenersOf(config()), churn }
   }
 
   #sendAway(matches: (actor: Actor) => boolean): void {

@@ -13,7 +13,13 @@ import type { Authorizer, Caller } from '../access/authorization/authorizer.ts'
 import { described, MessagingError, type Named } from './errors.ts'
 import type { Catalog } from './topology/catalog.ts'
 import type { Actor, Queue } from './topology/model.ts'
-import { groupSuffix, queueOnlyPrefix, queueOnlyResource, resourceName, vhostPrefix } from './topology/names.ts'
+import {
+  groupSuffix,
+  queueOnlyPrefix,
+  queueOnlyResource,
+  resourceName,
+  vhostPrefix,
+} from './topology/names.ts'
 
 export type Access = 'describe' | 'create' | 'delete' | 'write' | 'read'
 
@@ -40,7 +46,8 @@ function needsOf(access: Access, what: Guarded): Need[] {
   const instead = what.isAdopted ? null : queueOnlyResource(what)
   const needs: Need[] = [[operation, 'TOPIC', resource, instead]]
   if (what.kind === 'exchange' || (access !== 'read' && access !== 'write')) return needs
-  if (access === 'read') needs.push(['READ', 'GROUP', resource + groupSuffix, instead && instead + groupSuffix])
+  if (access === 'read')
+    needs.push(['READ', 'GROUP', resource + groupSuffix, instead && instead + groupSuffix])
   const { isAdopted, topic = resource } = what
   if (isAdopted && topic !== resource) needs.push([operation, 'TOPIC', topic])
   return needs

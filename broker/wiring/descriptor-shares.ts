@@ -24,7 +24,7 @@ export async function descriptorShares(disk: Disk): Promise<DescriptorShares> {
   return { connections: limit - reserved, logFiles }
 }
 
-async function descriptorLimit(disk: Disk): Promise<number> {
+export async function descriptorLimit(disk: Disk): Promise<number> {
   if ((await disk.status(limitsPath)) === null) return Number.POSITIVE_INFINITY
   const text = (await disk.readFile(limitsPath)).toString('utf8')
   return Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? Number.POSITIVE_INFINITY)

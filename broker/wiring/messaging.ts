@@ -2,16 +2,25 @@
 // another broker, or the first stored definition.
 
 import { delayedTopic } from '@samsa/controller/topic-names'
+import type { LogManager } from '../log/log-manager.ts'
 import type { Messaging, MessagingOptions } from '../messaging/messaging.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import type { GatewayService } from './gateway.ts'
 import type { BrokerParts } from './parts.ts'
+import { processFigures } from './process-figures.ts'
 import { isGroupIdTaken } from './share-groups.ts'
 
 type Services = Omit<
   MessagingOptions,
-  'gateway' | 'producer' | 'registry' | 'events' | 'isGroupIdTaken' | 'heapBytesMax'
->
+  | 'gateway'
+  | 'producer'
+  | 'read'
+  | 'registry'
+  | 'events'
+  | 'isGroupIdTaken'
+  | 'heapBytesMax'
+  | 'figures'
+> & { readonly replicas: { readonly logs: LogManager } }
 
 export class MessagingService {
   readonly #services: Services
@@ -97,6 +106,7 @@ export class MessagingService {
       registry,
       events,
       heapBytesMax,
+      figures: () => processFigures(this.#services.replicas.logs, this.#services.config()),
       isGroupIdTaken: (groupId) => isGroupIdTaken(this.#parts, groupId),
     })
     return this.#messaging

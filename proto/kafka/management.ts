@@ -23,11 +23,13 @@ type Arguments = Readonly<Record<string, unknown>>
 export interface QueueInfo {
   readonly vhost: string
   readonly name: string
+  readonly type: string
   readonly durable: boolean
   readonly auto_delete: boolean
   readonly exclusive: boolean
   readonly arguments: Arguments
   readonly policy: string | null
+  readonly operator_policy?: string
   readonly effective_policy_definition: Arguments
   readonly messages?: number
   readonly messages_ready?: number

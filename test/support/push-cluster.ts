@@ -131,6 +131,7 @@ export class PushCluster {
       ...time,
       nodeId,
       shares,
+      replicas: { find: () => undefined },
       config: () => ({ memory: { limitBytes: this.#limitBytes } }),
       gateway: this.gateways.of(nodeId),
       image: () => node.image,

@@ -18,17 +18,23 @@ import { definitionRoutes } from './definitions.ts'
 import { ApiError } from './errors.ts'
 import { exchangeRoutes } from './exchanges.ts'
 import { checkedName, Fields } from './fields.ts'
+import { healthRoutes } from './health.ts'
 import { bodyBytesMax, requestsAtOnceMax } from './limits.ts'
 import { withColumns } from './lists.ts'
 import { messageRoutes } from './messages.ts'
+import { parameterRoutes } from './parameters.ts'
 import { permissionRoutes } from './permissions.ts'
+import { policyRoutes } from './policies.ts'
 import { queueRoutes } from './queues.ts'
 import { userRoutes } from './users.ts'
 import { vhostRoutes } from './vhosts.ts'
 
 const routes = Object.entries({
   ...clusterRoutes,
+  ...healthRoutes,
   ...vhostRoutes,
+  ...policyRoutes,
+  ...parameterRoutes,
   ...exchangeRoutes,
   ...queueRoutes,
   ...messageRoutes,
@@ -51,7 +57,7 @@ export class Admin {
   constructor(services: AdminServices, messaging: Messaging) {
     this.#services = services
     this.#messaging = messaging
-    this.#counts = new Counts(messaging.push, services)
+    this.#counts = new Counts(messaging.counts, services)
   }
 
   /** Rejects with what `apiErrorOf` converts. */

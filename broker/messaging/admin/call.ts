@@ -3,7 +3,9 @@
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Authorizer } from '../../access/authorization/authorizer.ts'
+import { guest } from '../../access/security/password/log-in.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
+import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { MatchPattern } from '../../runtime/pattern-thread/patterns.ts'
 import type { Messaging } from '../messaging.ts'
@@ -14,6 +16,7 @@ import { Fields } from './fields.ts'
 export interface AdminServices {
   readonly nodeId: number
   config(): BrokerConfig
+  topicConfig(topic: string): TopicConfig
   metadata(): MetadataImage
   authorizer(): Authorizer | null
   readonly controller: Controller
@@ -81,6 +84,14 @@ export function needing(operation: 'DESCRIBE' | 'ALTER', handler: Handler): Hand
     call.messaging.rights.checkOnCluster(call.actor, operation, api)
     return handler(call, ...names)
   }
+}
+
+/** Those who can log in by a password that the cluster knows. */
+export function userNames({ services }: Call): string[] {
+  const image = services.metadata()
+  const all = [...image.scramCredentials.values(), ...image.passwordHashes.values()]
+  const builtIn = services.config().guestEnable ? [guest] : []
+  return [...new Set([...all.map(({ name }) => name), ...builtIn])]
 }
 
 export function nodeName(nodeId: number): string {

@@ -1,9 +1,12 @@
-// Lists and closes the connections of all brokers, and answers such requests of the others.
+// Lists and closes the connections of all brokers, asks for their figures, and answers such
+// requests of the others.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import type { Gateway, Links } from '../../peer/gateway/service.ts'
 import type { ConnectionView } from '../session/terms.ts'
-import { answerTimeoutMs } from './limits.ts'
+import { unlessUnknown } from './errors.ts'
+import type { NodeFigures } from './figures.ts'
+import { answerTimeoutMs, detailsTimeoutMs } from './limits.ts'
 
 /** Connections that meet all conditions given. */
 export interface ConnectionQuery {
@@ -14,6 +17,8 @@ export interface ConnectionQuery {
   readonly queue?: string
   /** Closes them. */
   readonly closeReason?: string
+  readonly timeoutMs?: number
+  readonly wantsFigures?: boolean
 }
 
 export interface NodeConnection extends ConnectionView {
@@ -23,6 +28,8 @@ export interface NodeConnection extends ConnectionView {
 interface NodeAnswer {
   readonly views: ConnectionView[]
   readonly alarm: string | null
+  /** An earlier release has none. */
+  readonly figures?: NodeFigures
 }
 
 interface OwnConnections {
@@ -35,36 +42,51 @@ export class ClusterConnections {
   readonly #links: Links<never, ConnectionQuery, NodeAnswer>
   readonly #image: () => MetadataImage
 
-  constructor(gateway: Gateway, sessions: OwnConnections, image: () => MetadataImage) {
+  constructor(
+    gateway: Gateway,
+    sessions: OwnConnections,
+    image: () => MetadataImage,
+    figures: () => Promise<NodeFigures>,
+  ) {
     this.#image = image
     this.#links = gateway.serve<never, ConnectionQuery, NodeAnswer>('admin', {
       onCall: (_link, query) => {
         const views = sessions.list().filter((view) => matches(view, query))
         const { closeReason } = query
         if (closeReason) for (const { name } of views) sessions.disconnect(name, closeReason)
-        return { views, alarm: sessions.alarm }
+        const answer = { views, alarm: sessions.alarm }
+        return query.wantsFigures ? figures().then((own) => ({ ...answer, figures: own })) : answer
       },
     })
   }
 
   async find(query: ConnectionQuery): Promise<NodeConnection[]> {
-    const answers = await this.#askAll(query)
+    const answers = await Promise.all(this.#askAll(query))
     return answers.flatMap(({ nodeId, views }) => views.map((view) => ({ ...view, nodeId })))
   }
 
-  /** Why some broker blocks its publishers. */
-  async alarm(): Promise<string | null> {
-    const answer = (await this.#askAll({ name: '' })).find(({ alarm }) => alarm !== null)
-    return answer === undefined ? null : `broker ${answer.nodeId} is ${answer.alarm}`
+  /** The brokers that block their publishers, and why. */
+  async alarms(): Promise<{ nodeId: number; alarm: string }[]> {
+    const answers = await Promise.all(this.#askAll({ name: '' }))
+    return answers.flatMap(({ nodeId, alarm }) => (alarm === null ? [] : { nodeId, alarm }))
   }
 
-  /** Rejects with a BrokerError if a live broker does not answer. */
+  /** By node; lacks those that do not answer. */
+  async figures(): Promise<Map<number, NodeFigures>> {
+    const asked = this.#askAll({ name: '', wantsFigures: true, timeoutMs: detailsTimeoutMs })
+    const answers = await Promise.all(asked.map((answer) => answer.catch(unlessUnknown)))
+    return new Map(answers.flatMap((one) => (one?.figures ? [[one.nodeId, one.figures]] : [])))
+  }
+
+  /** One for each live broker, which rejects with a BrokerError if that does not answer. */
   #askAll(query: ConnectionQuery) {
     const live = [...this.#image().brokers.values()].filter(({ fenced }) => !fenced)
-    const asked = live.map(async ({ id: nodeId }) => {
-      return { nodeId, ...(await this.#links.linkTo(nodeId).call(query, answerTimeoutMs)) }
+    return live.map(async ({ id: nodeId }) => {
+      const answer = await this.#links
+        .linkTo(nodeId)
+        .call(query, query.timeoutMs ?? answerTimeoutMs)
+      return { nodeId, ...answer }
     })
-    return Promise.all(asked)
   }
 }
 

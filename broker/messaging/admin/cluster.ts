@@ -1,10 +1,12 @@
-// The routes about the whole cluster: overview, nodes, feature flags and health checks.
+// The routes about the whole cluster: overview, nodes and feature flags.
 
+import { delayedType, routingTypes } from '../topology/arguments.ts'
 import { rabbitMqVersion as version } from '../version.ts'
-import { Answer, type Call, type Handler, needing, nodeName, type Routes } from './call.ts'
+import { type Call, needing, nodeName, type Routes } from './call.ts'
 import { findConnections } from './connections.ts'
-import { apiErrorOf, found } from './errors.ts'
+import { ApiError, found, unlessUnknown } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
+import { memoryJson, type NodeFigures, nodeJson } from './figures.ts'
 import { sumOf, visibleQueues } from './queues.ts'
 
 export const product = {
@@ -14,11 +16,11 @@ export const product = {
   management_version: version,
 }
 
-/** NServiceBus takes `stream_queue` as the sign that dead letters are written at least once. */
+/** NServiceBus does not start without `stream_queue`. */
 const featureFlags = {
   implicit_default_bindings: 'Every queue is bound to the default exchange',
   quorum_queue: 'Queues of the type quorum',
-  stream_queue: 'Dead letters are written at least once; streams are not supported',
+  stream_queue: 'Queues of the type stream',
 }
 
 export const clusterRoutes: Routes = {
@@ -36,72 +38,59 @@ export const clusterRoutes: Routes = {
       }
     }),
   'GET nodes': needing('DESCRIBE', nodes),
-  'GET nodes/:name': needing('DESCRIBE', (call, name) =>
+  'GET nodes/:name': needing('DESCRIBE', async (call, name) =>
     found(
-      nodes(call).find((node) => node.name === name),
+      (await nodes(call)).find((node) => node.name === name),
       `node '${name}'`,
     ),
   ),
-  'GET aliveness-test/:vhost': check(({ messaging }) => messaging.sessions.alarm),
-  'GET health/checks/local-alarms': check(({ messaging }) => messaging.sessions.alarm),
-  'GET health/checks/alarms': check(({ messaging }) => messaging.connections.alarm()),
-  'GET health/checks/virtual-hosts': check(() => null),
-  'GET health/checks/is-in-service': check(() => null),
-  'GET health/checks/ready-to-serve-clients': check(() => null),
-  'GET health/checks/port-listener/:port': check(({ services }, wanted) =>
-    services.config().listeners.some(({ port }) => `${port}` === wanted)
-      ? null
-      : 'No active listener',
-  ),
-  'GET health/checks/protocol-listener/:protocol': check(({ services }, given) => {
-    const wanted = given.replace(/^amqp0-?9-?1$/, 'amqp').replace(/^http$/, 'management')
-    const protocols: string[] = [...services.config().listenerProtocols.values()]
-    return protocols.includes(wanted) ? null : 'No active listener'
+  'GET nodes/:name/memory': needing('DESCRIBE', async ({ services, messaging }, name) => {
+    const ids = [...services.metadata().brokers.keys()]
+    const id = found(
+      ids.find((one) => nodeName(one) === name),
+      `node '${name}'`,
+    )
+    const figures = (await messaging.connections.figures()).get(id)
+    if (figures === undefined) throw new ApiError(503, `node '${name}' does not tell its memory`)
+    return { memory: memoryJson(figures) }
   }),
 }
 
-/** Every check also fails on a broker that is not a working member of its cluster. */
-function check(
-  problemOf: (call: Call, name: string) => string | null | Promise<string | null>,
-): Handler {
-  return async (call, name = '') => {
-    const { services } = call
-    const isOut =
-      services.replicas.isCutOff || services.metadata().brokers.get(services.nodeId)?.fenced
-    const reason = isOut ? 'the broker has lost the controllers' : await problemOf(call, name)
-    return reason === null ? { status: 'ok' } : new Answer(503, { status: 'failed', reason })
-  }
-}
-
-function nodes({ services }: Call) {
+async function nodes({ services, messaging }: Call) {
+  const all = await messaging.connections.figures()
   return [...services.metadata().brokers.values()].map(({ id, fenced, inControlledShutdown }) => {
+    const figures = all.get(id)
     return {
       name: nodeName(id),
       type: 'disc',
       running: !fenced,
       being_drained: inControlledShutdown,
+      ...(figures && nodeJson(figures)),
     }
   })
 }
 
 /** Applications ask for it when they start, so it leaves out unknown totals instead of failing. */
 async function overview(call: Call) {
-  const { services, counts } = call
+  const { services, counts, messaging, actor } = call
   const queues = visibleQueues(call)
-  const [counted, connections] = await Promise.all([
-    counts.of(queues),
-    findConnections(call).catch((error: unknown) => {
-      if (apiErrorOf(error) === null) throw error
-      return undefined
-    }),
+  const [counted, connections, figures] = await Promise.all([
+    counts.withRates(queues),
+    findConnections(call).catch(unlessUnknown),
+    messaging.rights.mayOnCluster(actor, 'DESCRIBE') ? messaging.connections.figures() : null,
   ])
   const { message_stats, consumers, ...queue_totals } = sumOf([...counted.values()])
   const isComplete = counted.size === queues.length
   return {
     ...product,
+    erlang_version: '',
+    erlang_full_version: '',
+    statistics_db_event_queue: 0,
     cluster_name: services.metadata().clusterId,
     node: nodeName(services.nodeId),
     rates_mode: 'basic',
+    exchange_types: [...routingTypes, delayedType].map((name) => ({ name, enabled: true })),
+    ...(figures && ofAllNodes(figures)),
     ...(isComplete && { queue_totals, message_stats }),
     object_totals: {
       queues: queues.length,
@@ -111,4 +100,16 @@ async function overview(call: Call) {
       ...(isComplete && { consumers }),
     },
   }
+}
+
+function ofAllNodes(figures: ReadonlyMap<number, NodeFigures>) {
+  const churn_rates: Record<string, number> = {}
+  for (const { churn } of figures.values()) {
+    for (const [name, count] of Object.entries(churn))
+      churn_rates[name] = (churn_rates[name] ?? 0) + count
+  }
+  const listeners = [...figures].flatMap(([id, node]) =>
+    node.listeners.map((listener) => ({ node: nodeName(id), ...listener })),
+  )
+  return { churn_rates, listeners }
 }

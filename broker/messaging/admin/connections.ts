@@ -7,6 +7,8 @@ import type { ConnectionQuery, NodeConnection } from './cluster-connections.ts'
 import { found } from './errors.ts'
 import { listed } from './lists.ts'
 
+const closeReason = 'Closed via management plugin'
+
 const connections = async (call: Call) => listed(call, (await findConnections(call)).map(view))
 const channels = async (call: Call) =>
   listed(call, (await findConnections(call)).flatMap(channelsOf))
@@ -14,29 +16,38 @@ const channels = async (call: Call) =>
 export const connectionRoutes: Routes = {
   'GET connections': connections,
   'GET vhosts/:vhost/connections': connections,
+  'GET connections/username/:user': async (call, user) =>
+    (await findConnections(call, { principal: `User:${user}` })).map(view),
+  'DELETE connections/username/:user': async (call, user) => {
+    await findConnections(call, { principal: `User:${user}`, closeReason })
+    call.messaging.rights.changed(call.actor, {
+      api,
+      change: `close connections of user '${user}'`,
+    })
+  },
   'GET connections/:name': async (call, name) => view(await one(call, { name })),
   'GET connections/:name/channels': async (call, name) => channelsOf(await one(call, { name })),
   'DELETE connections/:name': async (call, name) => {
-    await one(call, { name, closeReason: 'Closed via management plugin' })
+    await one(call, { name, closeReason })
     call.messaging.rights.changed(call.actor, { api, change: `close connection ${name}` })
   },
   'GET channels': channels,
   'GET vhosts/:vhost/channels': channels,
   'GET channels/:name': async (call, name) => {
-    const all = channelsOf(await one(call, { name: name.replace(/ \(\d+\)$/, '') }))
-    return found(
-      all.find((channel) => channel.name === name),
-      `channel '${name}'`,
-    )
+    const query = { name: name.replace(/ \(\d+\)$/, '') }
+    const channel = channelsOf(await one(call, query)).find((each) => each.name === name)
+    const own = (await consumers(call, query)).filter((each) => each.channel_details.name === name)
+    return { ...found(channel, `channel '${name}'`), consumer_details: own }
   },
   'GET consumers/:vhost?': (call) => consumers(call),
   'GET queues/:vhost/:name/consumers': (call, queue) => consumers(call, { queue }),
 }
 
-export function findConnections({ actor, messaging }: Call, query: ConnectionQuery = {}) {
+export async function findConnections({ actor, messaging }: Call, query: ConnectionQuery = {}) {
   const mayAll = messaging.rights.mayOnCluster(actor, query.closeReason ? 'ALTER' : 'DESCRIBE')
-  const principal = mayAll ? undefined : actor.principal
-  return messaging.connections.find({ ...query, principal, vhost: actor.vhost || undefined })
+  const principal = mayAll ? query.principal : actor.principal
+  if (principal !== (query.principal ?? principal)) return []
+  return await messaging.connections.find({ ...query, principal, vhost: actor.vhost || undefined })
 }
 
 async function one(call: Call, query: ConnectionQuery): Promise<NodeConnection> {
@@ -87,7 +98,7 @@ function channelsOf(connection: NodeConnection) {
   }))
 }
 
-async function consumers(call: Call, query: ConnectionQuery = {}): Promise<ConsumerInfo[]> {
+export async function consumers(call: Call, query: ConnectionQuery = {}): Promise<ConsumerInfo[]> {
   const { messaging } = call
   const shown = (await findConnections(call, query))
     .flatMap(consumersOf)
@@ -106,11 +117,13 @@ async function consumers(call: Call, query: ConnectionQuery = {}): Promise<Consu
   return shown.map((one) => {
     const { connection, number, queue, tag, noAck, exclusive, prefetch, priority } = one
     const { name, vhost } = connection
+    const active = !isSingle(one) || one.rank === activeRanks.get(queueOf(one)?.id)
     const details = { ...detailsOf(connection), connection_name: name }
     return {
       consumer_tag: tag,
       queue: { vhost, name: queue },
-      active: !isSingle(one) || one.rank === activeRanks.get(queueOf(one)?.id),
+      active,
+      activity_status: isSingle(one) ? (active ? 'single_active' : 'waiting') : 'up',
       arguments: priority ? { 'x-priority': priority } : {},
       consumer_timeout: queueOf(one)?.consumerTimeoutMs ?? call.services.config().consumerTimeoutMs,
       ack_required: !noAck,

@@ -24,6 +24,8 @@ interface Sample {
   readonly atMs: number
   readonly stats: QueueStats
   readonly rates: MessageStats | null
+  /** Of its length, per second. */
+  readonly growth: number | null
 }
 
 export type Counted = Omit<Sample, 'atMs'>
@@ -44,7 +46,7 @@ export class Counts {
     await forEachLimited(queues, Math.min(queues.length, countsAtOnceMax), async (queue) => {
       try {
         const stats = await this.#queues.stats(queue.id, answerTimeoutMs)
-        counted.set(queue, { stats, rates: this.#ratesOf(queue, stats) })
+        counted.set(queue, { ...this.#sample(queue, stats), stats })
       } catch (error) {
         if (!(error instanceof BrokerError)) throw error
       }
@@ -61,17 +63,24 @@ export class Counts {
     return this.of([...first.keys()])
   }
 
-  #ratesOf(queue: QueueSpec, stats: QueueStats): MessageStats | null {
+  #sample(queue: QueueSpec, stats: QueueStats): Sample {
     const atMs = this.#time.clock.monotonicMs()
     const last = this.#samples.get(queue)
-    if (last !== undefined && atMs - last.atMs < spanMsMin) return last.rates
-    const rates = last === undefined ? null : growth(last.stats, stats, atMs - last.atMs)
-    this.#samples.set(queue, { atMs, stats, rates })
-    return rates
+    if (last !== undefined && atMs - last.atMs < spanMsMin) return last
+    const rates = last === undefined ? null : ratesOf(last.stats, stats, atMs - last.atMs)
+    const growth =
+      last && rates ? ((lengthOf(stats) - lengthOf(last.stats)) * 1_000) / (atMs - last.atMs) : null
+    const sample = { atMs, stats, rates, growth }
+    this.#samples.set(queue, sample)
+    return sample
   }
 }
 
-function growth(from: QueueStats, to: QueueStats, spanMs: number): MessageStats | null {
+export function lengthOf({ ready, unacked, refused }: QueueStats): number {
+  return ready + unacked + refused
+}
+
+function ratesOf(from: QueueStats, to: QueueStats, spanMs: number): MessageStats | null {
   // Totals start again at a new leader.
   if (spanMs > spanMsMax || totals.some(([, key]) => to[key] < from[key])) return null
   const rates: MessageStats = {}

@@ -5,15 +5,17 @@ import { reservedPrefix } from '@samsa/controller/topology/definitions'
 import type { ImportedItem } from '@samsa/proto/kafka/management'
 import { permissionTypes } from '../../access/authorization/acl.ts'
 import { defaultTypeOf, withType } from '../topology/default-type.ts'
-import { type Call, isSet, needing, type Routes, userOf, vhostsOf } from './call.ts'
+import { type Call, inVhost, isSet, needing, type Routes, userOf, vhostsOf } from './call.ts'
 import { product } from './cluster.ts'
 import { ApiError } from './errors.ts'
 import { importDefinitions } from './import.ts'
 import { bindingJson, declarationJson, exchangeJson } from './json.ts'
 import { definitionsBytesMax } from './limits.ts'
+import { parameterViews } from './parameters.ts'
 import { permissionViews } from './permissions.ts'
+import { policyViews } from './policies.ts'
 import { hashJson, userViews } from './users.ts'
-import { policyViews } from './vhosts.ts'
+import { metadataOf } from './vhosts.ts'
 
 export const definitionRoutes: Routes = {
   'GET definitions/:vhost?': needing('ALTER', exported),
@@ -43,7 +45,8 @@ function exported(call: Call) {
   const isStored = (id: string) => catalog.queueById(id)?.store.kind !== 'memory'
   const topology = {
     ...product,
-    policies: policyViews(call),
+    policies: policyViews(call, 'policy'),
+    parameters: parameterViews(call),
     exchanges: vhosts
       .flatMap((vhost) => catalog.exchanges(vhost))
       .filter(({ name }) => name !== '' && !name.startsWith(reservedPrefix))
@@ -59,12 +62,8 @@ function exported(call: Call) {
       .filter(({ destinationId }) => isStored(destinationId))
       .map(bindingJson),
   }
-  const metadataOf = (vhost: string) => {
-    const type = defaultTypeOf(catalog, vhost)
-    return type && { metadata: { default_queue_type: type } }
-  }
   const { vhost: only } = call.actor
-  if (only !== '') return { ...topology, ...metadataOf(only), original_vhost_name: only }
+  if (only !== '') return { ...topology, metadata: metadataOf(call), original_vhost_name: only }
   const { passwordHashes, accessControlEntries } = call.services.metadata()
   const denials = [...accessControlEntries.values()].filter(
     (acl) => acl.permissionType === permissionTypes.DENY,
@@ -73,10 +72,10 @@ function exported(call: Call) {
   const denied = new Set(denials.map(userOf))
   return {
     ...topology,
-    vhosts: vhosts.map((name) => ({ name, ...metadataOf(name) })),
+    vhosts: vhosts.map((name) => ({ name, metadata: metadataOf(inVhost(call, name)) })),
     users: userViews(call).map((user) => {
       const hash = passwordHashes.get(user.name)
-      return { ...user, ...(hash ? hashJson(hash) : { password_hash: '' }) }
+      return { ...user, ...(hash && hashJson(hash)) }
     }),
     permissions: permissionViews(call).filter(({ user }) => !denied.has(user) && !denied.has('*')),
   }

@@ -12,6 +12,7 @@ const names = {
   403: 'forbidden',
   404: 'Object Not Found',
   405: 'method_not_allowed',
+  412: 'precondition_failed',
   413: 'payload_too_large',
   500: 'internal_server_error',
   503: 'service_unavailable',
@@ -51,4 +52,10 @@ export function apiErrorOf(error: unknown): ApiError | null {
 export function found<T>(value: T | undefined, what: string): T {
   if (value === undefined) throw new ApiError(404, `no ${what}`)
   return value
+}
+
+/** For a part of an answer that is left out if a broker does not tell it. */
+export function unlessUnknown(error: unknown): undefined {
+  if (apiErrorOf(error) === null) throw error
+  return undefined
 }

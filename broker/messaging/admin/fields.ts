@@ -30,6 +30,16 @@ export class Fields {
     return checkedName(this.text(key, byDefault), key)
   }
 
+  /** A list of strings, or one with commas. */
+  words(key: string): string[] {
+    const value = this.json[key] ?? []
+    const all: unknown = typeof value === 'string' ? value.split(/[, ]+/) : value
+    if (!Array.isArray(all) || all.some((word) => typeof word !== 'string')) {
+      throw wrong(key, 'a list of strings')
+    }
+    return (all as string[]).filter((word) => word !== '')
+  }
+
   base64(key: string): Buffer {
     const text = this.text(key)
     if (/[^\w\s+/=-]/.test(text)) throw wrong(key, 'base64')

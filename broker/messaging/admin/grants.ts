@@ -9,7 +9,13 @@ import {
   resourceTypes,
   wildcard,
 } from '../../access/authorization/acl.ts'
-import { groupSuffix, queueOnlyPrefix, resourceName, resourcePrefix, vhostPrefix } from '../topology/names.ts'
+import {
+  groupSuffix,
+  queueOnlyPrefix,
+  resourceName,
+  resourcePrefix,
+  vhostPrefix,
+} from '../topology/names.ts'
 import { ApiError } from './errors.ts'
 import type { Fields } from './fields.ts'
 import { covers, isAll, patternOf, type Scope, scopesOf } from './patterns.ts'
@@ -66,11 +72,17 @@ export function grantsOf(grantee: Grantee, fields: Fields) {
   return { acls, remarks: [...remarks] }
 }
 
+/** The rights for which a topic permission does not allow all routing keys. */
+export function limitedKeys(topicPermission: Fields): Permission[] {
+  return (['write', 'read'] as const).filter(
+    (one) => !/^\^?\.\*\$?$/.test(topicPermission.text(one)),
+  )
+}
+
 /** ACLs know no routing keys, so a topic permission that limits them closes its exchange. */
 export function denialsOf({ user, vhost }: Grantee, topicPermission: Fields): AclBinding[] {
   const name = resourceName({ kind: 'exchange', vhost, name: topicPermission.name('exchange') })
-  return (['write', 'read'] as const)
-    .filter((permission) => !/^\^?\.\*\$?$/.test(topicPermission.text(permission)))
+  return limitedKeys(topicPermission)
     .flatMap((permission) => allowing(user, permission, { name, isPrefix: false }))
     .map((acl) => ({ ...acl, permissionType: permissionTypes.DENY }))
 }

@@ -1,9 +1,10 @@
 // Plans the import of users and permissions. A name that is in use here may be somebody else's, so
 // it gets neither the file's password nor its permissions.
 
-import { timingSafeEqual } from 'node:crypto'
+import { createHash, timingSafeEqual } from 'node:crypto'
 import { aclKey } from '@samsa/controller/acls'
 import { hasPassword } from '@samsa/controller/scram-credentials'
+import { guest } from '../../access/security/password/log-in.ts'
 import { Passwords } from '../../access/security/password/passwords.ts'
 import { type Call, isSet } from './call.ts'
 import { ApiError } from './errors.ts'
@@ -45,7 +46,18 @@ export const planUser: Planner = async ({ call, name, fields }) => {
   return { create: () => setSecret(call, name, secret), remarks }
 }
 
+/** Our own exports list guest without a password. */
+function isGuestSecret(secret: Secret): boolean {
+  if (secret === null || typeof secret === 'string') return (secret ?? guest) === guest
+  return createHash(secret.algorithm)
+    .update(secret.salt)
+    .update(guest)
+    .digest()
+    .equals(secret.digest)
+}
+
 async function hasSecret({ services }: Call, user: string, secret: Secret): Promise<boolean> {
+  if (user === guest && services.config().guestEnable && isGuestSecret(secret)) return true
   if (typeof secret !== 'string') {
     const known = services.metadata().passwordHashes.get(user)
     if (known === undefined || secret === null) return false

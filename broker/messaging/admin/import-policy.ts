@@ -5,16 +5,14 @@ import type { FieldTable } from '@samsa/proto/amqp/field-table'
 import { textField } from '@samsa/proto/amqp/field-values'
 import { policyRules } from '../topology/arguments.ts'
 
-const ofStreams = 'max-age$|stream-|initial-cluster-size$'
-
 /** A type of queue passes over a policy with such `keys`, and so it does with the `hint`. */
 const standIns = [
   {
     type: 'classic',
-    keys: `target-group-size$|${ofStreams}`,
+    keys: 'target-group-size$',
     hint: ['dead-letter-strategy', 'at-least-once'],
   },
-  { type: 'quorum', keys: `ha-|max-priority$|${ofStreams}`, hint: ['queue-mode', 'default'] },
+  { type: 'quorum', keys: 'ha-|max-priority$', hint: ['queue-mode', 'default'] },
 ] as const
 
 export function supportedPart(given: FieldTable) {

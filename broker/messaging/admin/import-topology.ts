@@ -2,31 +2,48 @@
 
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
 import { sameTable } from '@samsa/proto/amqp/field-values'
-import { checkBinding, checkExchange, checkQueue, checkVhost } from '../topology/declarations.ts'
-import { defaultTypeOf, withDefaultType } from '../topology/default-type.ts'
+import {
+  checkBinding,
+  checkExchange,
+  checkQueue,
+  checkVhost,
+  routingOf,
+} from '../topology/declarations.ts'
+import { withDefaultType } from '../topology/default-type.ts'
 import type { BindingDeclaration } from '../topology/model.ts'
 import { topicName } from '../topology/names.ts'
-import { checkPolicy, matcherOf, winnerFor } from '../topology/policies.ts'
-import { api, type Call } from './call.ts'
+import { checkPolicy, matcherOf, type PolicyRole, winnerFor } from '../topology/policies.ts'
+import type { VhostSettings } from '../topology/vhost-settings.ts'
+import { api, type Call, inVhost } from './call.ts'
 import { ApiError } from './errors.ts'
 import { keyOf } from './exchanges.ts'
-import type { Planner } from './import-plan.ts'
+import type { Item, Plan, Planner } from './import-plan.ts'
 import { supportedPart } from './import-policy.ts'
 import { bindingOf, exchangeOf, policyOf, queueOf } from './json.ts'
-import { vhostSettings } from './vhosts.ts'
+import { storedName } from './policies.ts'
+import { limitsIn, settingsOf, vhostSettings } from './vhosts.ts'
 
-export const planVhost: Planner = ({ call: { actor, messaging }, name, fields }) => {
+export const planVhost: Planner = ({ call: outside, name, fields }) => {
   checkVhost(name)
-  const { catalog, topology } = messaging
-  const { queueType, remarks } = vhostSettings(fields)
-  const known = defaultTypeOf(catalog, name)
-  if (known !== null && known !== (queueType ?? known))
-    remarks.push(`its default queue type stays ${known}`)
-  const isNew = !catalog.hasVhost(name) || (known === null && queueType === 'quorum')
-  return {
-    create: isNew ? () => topology.putVhost({ ...actor, vhost: name }, queueType) : null,
-    remarks,
-  }
+  const call = inVhost(outside, name)
+  const { settings, remarks } = vhostSettings(fields, settingsOf(call))
+  return planSettings(call, settings, remarks)
+}
+
+/** Adds the settings that the vhost lacks. */
+function planSettings(call: Call, wanted: VhostSettings, remarks: string[] = []): Plan {
+  const { actor, messaging } = call
+  const known: Record<string, unknown> = settingsOf(call)
+  const isEmpty = (value: unknown) => ['""', '[]', undefined].includes(JSON.stringify(value))
+  const added = Object.entries(wanted).filter(([key, value]) => {
+    if (isEmpty(value) || isEmpty(known[key])) return !isEmpty(value)
+    const shown = JSON.stringify(known[key])
+    if (shown !== JSON.stringify(value)) remarks.push(`its ${key} stays ${shown}`)
+    return false
+  })
+  const isNew = added.length > 0 || !messaging.catalog.hasVhost(actor.vhost)
+  const create = () => messaging.topology.putVhost(actor, Object.fromEntries(added))
+  return { create: isNew ? create : null, remarks }
 }
 
 export const planExchange: Planner = ({ call: { actor, messaging }, name, fields }) => {
@@ -66,20 +83,34 @@ export function bindingPlanner({ messaging: { catalog, topology } }: Call): Plan
     const existing = (kind: typeof destinationKind, name: string) => {
       // In a dry run the vhost may not exist; all have the same built-in exchanges.
       const isBuiltIn = kind === 'exchange' && name.startsWith(reservedPrefix)
-      const type =
-        catalog[kind](isBuiltIn ? defaultVhost : vhost, name)?.type ??
-        accepted(kind).get(name)?.text('type', '')
-      if (type === undefined) throw new ApiError(404, `${kind} '${name}' does not exist`)
-      return type
+      const planned = accepted(kind).get(name)
+      const end =
+        catalog[kind](isBuiltIn ? defaultVhost : vhost, name) ??
+        (planned && exchangeOf(name, planned))
+      if (end === undefined) throw new ApiError(404, `${kind} '${name}' does not exist`)
+      return end
     }
-    checkBinding(wanted, existing('exchange', source) === 'headers' ? 'headers' : undefined)
+    const { type, arguments: table } = existing('exchange', source)
+    checkBinding(wanted, routingOf(type, table))
     existing(destinationKind, destination)
     return { create: known.has(idOf(vhost, wanted)) ? null : () => topology.bind(actor, wanted) }
   }
 }
 
-export const planPolicy: Planner = ({ call: { actor, messaging }, name, fields, accepted }) => {
+export const planParameter: Planner = (item) => {
+  const { call, fields } = item
+  const component = fields.text('component')
+  if (component === 'vhost-limits') return planSettings(call, limitsIn(fields.object('value')))
+  if (component !== 'operator_policy') throw new ApiError(400, 'not supported')
+  const policy = { ...item, name: fields.name('name'), fields: fields.object('value') }
+  return planPolicy(policy, 'operatorPolicy')
+}
+
+export function planPolicy(item: Item, role: PolicyRole = 'policy'): Plan {
+  const { call, fields, accepted } = item
+  const { actor, messaging } = call
   const { catalog, topology } = messaging
+  const name = storedName(item.name, role)
   const given = policyOf(name, fields)
   const { definition, remarks } = supportedPart(given.definition)
   const wanted = { ...given, definition }
@@ -99,7 +130,7 @@ export const planPolicy: Planner = ({ call: { actor, messaging }, name, fields, 
     ttlSinceMs: 0,
   }
   const others = catalog.queues(actor.vhost).filter((queue) => !accepted('queue').has(queue.name))
-  const other = others.find((queue) => winnerFor(queue, [policy], queue.policy) === policy)
+  const other = others.find((queue) => winnerFor(queue, [policy], role, queue[role]) === policy)
   if (other) remarks.push(`it also applies to queues that are not in the file, as '${other.name}'`)
   return { create: () => topology.putPolicy(actor, wanted), remarks }
 }

@@ -7,11 +7,13 @@ import { TimeSlices } from '../../runtime/time-slices.ts'
 import { type Call, inVhost } from './call.ts'
 import { ApiError, apiErrorOf } from './errors.ts'
 import { Fields } from './fields.ts'
+import { limitedKeys } from './grants.ts'
 import { planPermission, planUser } from './import-access.ts'
 import type { Planner } from './import-plan.ts'
 import {
   bindingPlanner,
   planExchange,
+  planParameter,
   planPolicy,
   planQueue,
   planVhost,
@@ -27,7 +29,10 @@ const leftOut = (why: string) => () => {
 
 function stepsOf(call: Call): Step[] {
   const unsupported = leftOut('not supported')
-  const denied = leftOut('ACLs know no routing keys: new permissions deny a limited exchange')
+  const denied: Planner = ({ fields }) => {
+    if (limitedKeys(fields).length === 0) return { create: null }
+    throw new ApiError(400, 'ACLs know no routing keys: new permissions deny a limited exchange')
+  }
   return [
     ['vhosts', 'vhost', ['name'], planVhost],
     ['exchanges', 'exchange', ['name'], planExchange],
@@ -38,7 +43,7 @@ function stepsOf(call: Call): Step[] {
     ['users', 'user', ['name'], planUser],
     ['permissions', 'permission', ['user'], planPermission],
     ['topic_permissions', 'topic-permission', ['user', 'exchange'], denied],
-    ['parameters', 'parameter', ['component', 'name'], unsupported],
+    ['parameters', 'parameter', ['component', 'name'], planParameter],
     ['global_parameters', 'global-parameter', ['name'], unsupported],
   ]
 }

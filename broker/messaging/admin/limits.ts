@@ -10,6 +10,8 @@ export const requestsAtOnceMax = 32
 
 /** After this time a queue's counts, or a broker's connections, are unknown. */
 export const answerTimeoutMs = 5_000
+/** The same for details that can be left out: monitors give up after 3 s. */
+export const detailsTimeoutMs = 2_000
 /** High, because queues without a leader each take the whole time. */
 export const countsAtOnceMax = 500
 /** What the controller takes in one request. */

@@ -5,7 +5,16 @@ import type { AclBinding, Outcome } from '@samsa/controller/requests'
 import { ownedTopics } from '@samsa/controller/topology/state'
 import { permissionTypes, resourceTypes, wildcard } from '../../access/authorization/acl.ts'
 import { vhostPrefix } from '../topology/names.ts'
-import { api, type Call, needing, putAnswer, type Routes, userOf, vhostsOf } from './call.ts'
+import {
+  api,
+  type Call,
+  needing,
+  putAnswer,
+  type Routes,
+  userNames,
+  userOf,
+  vhostsOf,
+} from './call.ts'
 import { ApiError, found } from './errors.ts'
 import type { Fields } from './fields.ts'
 import { type Grantee, grantsOf, patternsIn, principalOf, scopeOf } from './grants.ts'
@@ -13,11 +22,11 @@ import { aclsAtOnceMax } from './limits.ts'
 import { covers, isAll, scopesOf } from './patterns.ts'
 
 export const permissionRoutes: Routes = {
-  'GET permissions': needing('DESCRIBE', permissionViews),
-  'GET vhosts/:vhost/permissions': needing('DESCRIBE', permissionViews),
-  'GET users/:user/permissions': needing('DESCRIBE', permissionViews),
+  'GET permissions': needing('DESCRIBE', shownPermissions),
+  'GET vhosts/:vhost/permissions': needing('DESCRIBE', shownPermissions),
+  'GET users/:user/permissions': needing('DESCRIBE', shownPermissions),
   'GET permissions/:vhost/:user': needing('DESCRIBE', (call, user) =>
-    found(permissionViews(call, user)[0], `permission of '${user}'`),
+    found(shownPermissions(call, user)[0], `permission of '${user}'`),
   ),
   'PUT permissions/:vhost/:user': needing('ALTER', async (call, user) => {
     const fields = call.body()
@@ -89,6 +98,19 @@ function replaceable(call: Call, { user, vhost, kafkaTopics }: Grantee): AclBind
     .some((scope) => scope.name === wildcard || kafkaTopics.some((topic) => covers(scope, topic)))
   if (!isWider) return acls
   throw new ApiError(400, `user '${user}' has rights to Kafka's topics, too: use samsa acl`)
+}
+
+/** Also of the users whom no ACL limits. */
+export function shownPermissions(call: Call, only?: string) {
+  const { services } = call
+  const isFree = (user: string) =>
+    services.authorizer() === null || services.config().superUsers.has(`User:${user}`)
+  const free = new Set(userNames(call).filter((user) => user === (only ?? user) && isFree(user)))
+  const all = { configure: '.*', write: '.*', read: '.*' }
+  return [
+    ...vhostsOf(call).flatMap((vhost) => Array.from(free, (user) => ({ user, vhost, ...all }))),
+    ...permissionViews(call, only).filter(({ user }) => !free.has(user)),
+  ]
 }
 
 export function permissionViews(call: Call, only?: string) {

@@ -7,16 +7,33 @@ import type { MessageStats, QueueInfo } from '@samsa/proto/kafka/management'
 import { described } from '../errors.ts'
 import { route } from '../routing/route.ts'
 import type { Queue } from '../topology/model.ts'
-import { api, type Call, isSet, nodeName, putAnswer, type Routes, vhostsOf } from './call.ts'
-import { type Counted, totals } from './counts.ts'
-import { ApiError, found } from './errors.ts'
+import {
+  api,
+  type Call,
+  inVhost,
+  isSet,
+  nodeName,
+  putAnswer,
+  type Routes,
+  vhostsOf,
+} from './call.ts'
+import { consumers } from './connections.ts'
+import { type Counted, lengthOf, totals } from './counts.ts'
+import { ApiError, found, unlessUnknown } from './errors.ts'
 import { declarationJson, queueOf } from './json.ts'
+import { detailsTimeoutMs } from './limits.ts'
 import { listed } from './lists.ts'
+import { shownName } from './policies.ts'
 
 export const queueRoutes: Routes = {
-  'GET queues/:vhost?': (call) => listed(call, visibleQueues(call), (some) => views(call, some)),
-  'GET queues/:vhost/:name': async (call, name) =>
-    found((await views(call, [visibleQueue(call, name)]))[0], `queue '${name}'`),
+  'GET queues/detailed': (call) =>
+    list(call.messaging.catalog.hasVhost('detailed') ? inVhost(call, 'detailed') : call),
+  'GET queues/:vhost?': list,
+  'GET queues/:vhost/:name': async (call, queue) => {
+    const asked = views(call, [visibleQueue(call, queue)])
+    const [[shown], details] = await Promise.all([asked, consumerDetails(call, queue)])
+    return { ...found(shown, `queue '${queue}'`), consumer_details: details }
+  },
   'GET queues/:vhost/:name/dead-letter-queues': (call, name) =>
     views(call, deadLetterQueues(call, visibleQueue(call, name))),
   'PUT queues/:vhost/:name': async (call, name) => {
@@ -31,10 +48,20 @@ export const queueRoutes: Routes = {
     await call.messaging.topology.deleteQueue(call.actor, name, conditions)
   },
   'DELETE queues/:vhost/:name/contents': async ({ actor, messaging }, name) => {
-    const queue = messaging.topology.findQueue(actor, name, 'read', api)
+    const queue = messaging.topology.findQueueToTake(actor, name, api)
     const count = await messaging.push.purge(queue.id)
     messaging.rights.changed(actor, { api, change: `purge ${count} of ${described(queue)}` })
   },
+}
+
+function list(call: Call) {
+  return listed(call, visibleQueues(call), (some) => views(call, some))
+}
+
+/** Autoscalers need only the counts, so a broker that does not answer must not fail them. */
+async function consumerDetails(call: Call, queue: string) {
+  if (isSet(call, 'disable_stats')) return undefined
+  return await consumers(call, { queue, timeoutMs: detailsTimeoutMs }).catch(unlessUnknown)
 }
 
 export function visibleQueues(call: Call): Queue[] {
@@ -70,19 +97,35 @@ async function views(call: Call, queues: readonly Queue[]): Promise<QueueInfo[]>
 }
 
 function view({ services }: Call, queue: Queue): QueueInfo {
-  const { store, policy, topic } = queue
-  const leader =
-    store.kind === 'memory'
-      ? store.nodeId
-      : (services.metadata().topicsById.get(store.topicId)?.partitions[0]?.leader ?? -1)
+  const { store, policy, operatorPolicy, topic } = queue
+  const [partition] = services.metadata().topicsByName.get(topic)?.partitions ?? []
+  const leader = store.kind === 'memory' ? store.nodeId : (partition?.leader ?? -1)
   return {
     ...declarationJson(queue),
-    ...(leader >= 0 && { node: nodeName(leader) }),
+    ...(leader >= 0 && { node: nodeName(leader), leader: nodeName(leader) }),
+    ...(partition && {
+      members: partition.replicas.map(nodeName),
+      online: partition.isr.map(nodeName),
+    }),
+    ...(operatorPolicy && { operator_policy: shownName(operatorPolicy) }),
     exclusive: queue.isExclusive,
     policy: policy?.name ?? null,
-    effective_policy_definition: tableToJson(policy?.definition ?? emptyTable),
+    effective_policy_definition: effectiveDefinition(queue),
     samsa_store: store.kind === 'topic' ? { topic, group: store.groupId } : null,
   }
+}
+
+function effectiveDefinition({ policy, operatorPolicy }: Queue) {
+  const definition = tableToJson(policy?.definition ?? emptyTable)
+  for (const [key, value] of Object.entries(
+    tableToJson(operatorPolicy?.definition ?? emptyTable),
+  )) {
+    const own = definition[key]
+    const isLower =
+      typeof own === 'number' && own >= 0 && (Number(value) < 0 || own < Number(value))
+    if (!isLower) definition[key] = value
+  }
+  return definition
 }
 
 export function sumOf(all: readonly Counted[]) {
@@ -93,11 +136,16 @@ export function sumOf(all: readonly Counted[]) {
     const rate = sum(({ rates }) => rates?.[`${name}_details`]?.rate ?? Number.NaN)
     if (!Number.isNaN(rate)) message_stats[`${name}_details`] = { rate }
   }
+  const growth = sum((one) => one.growth ?? Number.NaN)
   return {
-    messages: sum(({ stats }) => stats.ready + stats.unacked + stats.refused),
+    messages: sum(({ stats }) => lengthOf(stats)),
+    ...(!Number.isNaN(growth) && { messages_details: { rate: growth } }),
     messages_ready: sum(({ stats }) => stats.ready),
     messages_unacknowledged: sum(({ stats }) => stats.unacked),
     messages_dlx: sum(({ stats }) => stats.refused),
+    message_bytes: sum(({ stats }) => stats.readyBytes + stats.unackedBytes),
+    message_bytes_ready: sum(({ stats }) => stats.readyBytes),
+    message_bytes_unacknowledged: sum(({ stats }) => stats.unackedBytes),
     consumers: sum(({ stats }) => stats.consumers),
     message_stats,
   }

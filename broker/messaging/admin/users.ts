@@ -4,35 +4,50 @@
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { PasswordHash } from '@samsa/controller/image'
-import { hasPassword, scramMechanismsOf } from '@samsa/controller/scram-credentials'
+import { scramMechanismsOf } from '@samsa/controller/scram-credentials'
+import { guest } from '../../access/security/password/log-in.ts'
 import { scramKeysOf, scramMechanisms } from '../../access/security/sasl/scram.ts'
-import { type Call, needing, putAnswer, type Routes, userOf } from './call.ts'
+import { type Call, needing, putAnswer, type Routes, userNames, userOf } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import type { Fields } from './fields.ts'
 import { principalOf } from './grants.ts'
 import { listed } from './lists.ts'
-import { allowedTo, audited, revoke } from './permissions.ts'
+import { allowedTo, audited, revoke, shownPermissions } from './permissions.ts'
 
 export const userRoutes: Routes = {
   'GET whoami': (call) => view(call, userOf(call.actor)),
   'GET users': needing('DESCRIBE', (call) => listed(call, userViews(call))),
+  'GET users/without-permissions': needing('DESCRIBE', (call) => {
+    const permitted = new Set(shownPermissions(call).map(({ user }) => user))
+    return userViews(call).filter(({ name }) => !permitted.has(name))
+  }),
   'GET users/:name': needing('DESCRIBE', existing),
   'PUT users/:name': needing('ALTER', async (call, name) => {
     principalOf(name)
     const fields = call.body()
-    const hasExisted = hasPassword(call.services.metadata(), name)
+    const hasExisted = userNames(call).includes(name)
     if (fields.has('password') || fields.has('password_hash')) {
       await setSecret(call, name, secretOf(fields))
     } else if (!hasExisted) throw new ApiError(400, 'password or password_hash is missing')
     return putAnswer(hasExisted, tagRemarks(call, name, fields))
   }),
-  'DELETE users/:name': needing('ALTER', async (call, name) => {
-    existing(call, name)
-    await revoke(call, allowedTo(call, name), `user '${name}'`)
-    await setSecret(call, name, null)
-    const closeReason = `user '${name}' is deleted`
-    await call.messaging.connections.find({ principal: principalOf(name), closeReason })
+  'DELETE users/:name': needing('ALTER', (call, name) =>
+    deleteUser(call, existing(call, name).name),
+  ),
+  'POST users/bulk-delete': needing('ALTER', async (call) => {
+    const named = new Set(call.body().words('users'))
+    for (const { name } of userViews(call)) if (named.has(name)) await deleteUser(call, name)
   }),
+}
+
+async function deleteUser(call: Call, name: string): Promise<void> {
+  if (name === guest && call.services.config().guestEnable) {
+    throw new ApiError(400, 'guest is a config of the nodes: set samsa.guest.enable=false')
+  }
+  await revoke(call, allowedTo(call, name), `user '${name}'`)
+  await setSecret(call, name, null)
+  const closeReason = `user '${name}' is deleted`
+  await call.messaging.connections.find({ principal: principalOf(name), closeReason })
 }
 
 const algorithmPrefix = 'rabbit_password_hashing_'
@@ -102,10 +117,9 @@ export function tagRemarks(call: Call, name: string, fields: Fields): string[] {
   return ['tags grant nothing: allow Describe or Alter on the cluster by samsa acl add']
 }
 
+/** Only an export shows hashes. */
 export function userViews(call: Call) {
-  const image = call.services.metadata()
-  const all = [...image.scramCredentials.values(), ...image.passwordHashes.values()]
-  return [...new Set(all.map(({ name }) => name))].map((name) => view(call, name))
+  return userNames(call).map((name) => ({ ...view(call, name), password_hash: '', limits: {} }))
 }
 
 function existing(call: Call, name: string) {

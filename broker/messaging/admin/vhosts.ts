@@ -1,40 +1,82 @@
-// The routes of virtual hosts and policies.
+// The routes of virtual hosts and their limits.
 
-import { defaultTypeOf } from '../topology/default-type.ts'
+import { queueTypes } from '../topology/arguments.ts'
+import { limitNames, settingsIn, type VhostSettings } from '../topology/vhost-settings.ts'
 import { type Call, inVhost, needing, putAnswer, type Routes, vhostsOf } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
-import type { Fields } from './fields.ts'
-import { policyJson, policyOf } from './json.ts'
+import { Fields } from './fields.ts'
 import { listed } from './lists.ts'
 import { revokeVhost } from './permissions.ts'
 import { visibleQueues } from './queues.ts'
+
+const change = ({ messaging, actor }: Call, changes: VhostSettings) =>
+  messaging.topology.putVhost(actor, changes)
 
 export const vhostRoutes: Routes = {
   'GET vhosts': (call) => listed(call, vhostViews(call)),
   'GET vhosts/:vhost': (call) => found(vhostViews(call)[0], `vhost '${call.actor.vhost}'`),
   'PUT vhosts/:name': async (call, vhost) => {
-    const { queueType, remarks } = vhostSettings(call.body())
+    const there = inVhost(call, vhost)
+    const { settings, remarks } = vhostSettings(call.body(), settingsOf(there))
     if (remarks.length > 0) throw new ApiError(400, remarks.join('; '))
     const hasExisted = call.messaging.catalog.hasVhost(vhost)
-    await call.messaging.topology.putVhost({ ...call.actor, vhost }, queueType)
+    await change(there, settings)
     return putAnswer(hasExisted)
   },
   'DELETE vhosts/:vhost': needing('ALTER', async (call) => {
+    if (settingsOf(call).protected_from_deletion) {
+      throw new ApiError(412, `vhost '${call.actor.vhost}' is protected from deletion`)
+    }
     // First, so that a later vhost of this name never has them.
     await revokeVhost(call)
     await call.messaging.topology.deleteVhost(call.actor)
   }),
-  'GET policies/:vhost?': needing('DESCRIBE', policyViews),
-  'GET policies/:vhost/:name': needing('DESCRIBE', policyView),
-  'PUT policies/:vhost/:name': async (call, name) => {
-    const hasExisted = policyViews(call).some((policy) => policy.name === name)
-    await call.messaging.topology.putPolicy(call.actor, policyOf(name, call.body()))
-    return putAnswer(hasExisted)
-  },
-  'DELETE policies/:vhost/:name': needing('ALTER', async (call, name) => {
-    await call.messaging.topology.deletePolicy(call.actor, policyView(call, name).name)
-  }),
+  'POST vhosts/:vhost/deletion/protection': (call) =>
+    change(call, { protected_from_deletion: true }),
+  'DELETE vhosts/:vhost/deletion/protection': (call) =>
+    change(call, { protected_from_deletion: undefined }),
+  'GET vhost-limits/:vhost?': needing('DESCRIBE', limitViews),
+  'PUT vhost-limits/:vhost/:name': (call, name) =>
+    change(call, limitsIn(new Fields({ [name]: call.body().json.value ?? '' }, 'the body'))),
+  'DELETE vhost-limits/:vhost/:name': (call, name) =>
+    change(call, limitsIn(new Fields({ [name]: -1 }, 'the body'))),
+}
+
+export function settingsOf({ messaging, actor }: Call): VhostSettings {
+  return settingsIn(messaging.catalog.definition('vhost', actor.vhost))
+}
+
+/** A negative one is no limit. */
+export function limitsIn(fields: Fields): VhostSettings {
+  const limits = Object.keys(fields.json).map((name) => {
+    if (!limitNames.some((known) => known === name)) {
+      throw new ApiError(400, `a limit must be ${limitNames.join(' or ')}`)
+    }
+    const value = fields.integer(name, { min: Number.MIN_SAFE_INTEGER })
+    return [name, value < 0 ? undefined : value] as const
+  })
+  return Object.fromEntries(limits)
+}
+
+export function limitViews(call: Call) {
+  return vhostsOf(call).flatMap((vhost) => {
+    const settings = settingsOf(inVhost(call, vhost))
+    const limits = limitNames.flatMap((name) =>
+      name in settings ? [[name, settings[name]] as const] : [],
+    )
+    return limits.length === 0 ? [] : { vhost, value: Object.fromEntries(limits) }
+  })
+}
+
+export function metadataOf(call: Call) {
+  const {
+    description = '',
+    tags = [],
+    default_queue_type,
+    protected_from_deletion,
+  } = settingsOf(call)
+  return { description, tags, default_queue_type, protected_from_deletion }
 }
 
 function vhostViews(call: Call) {
@@ -42,39 +84,30 @@ function vhostViews(call: Call) {
   const seesAny = (there: Call) => visibleExchanges(there).length + visibleQueues(there).length > 0
   return vhostsOf(call)
     .filter((name) => seesAll || seesAny(inVhost(call, name)))
-    .map((name) => ({
-      name,
-      description: '',
-      tags: [],
-      default_queue_type: defaultTypeOf(call.messaging.catalog, name) ?? 'classic',
-      tracing: false,
-    }))
+    .map((name) => {
+      const own = metadataOf(inVhost(call, name))
+      const metadata = { ...own, default_queue_type: own.default_queue_type ?? 'classic' }
+      const isProtected = own.protected_from_deletion === true
+      return { name, ...metadata, protected_from_deletion: isProtected, metadata, tracing: false }
+    })
 }
 
 /** `remarks` name the settings that would change its behaviour, and do not exist here. */
-export function vhostSettings(fields: Fields) {
-  const { default_queue_type: given, ...more } = {
-    ...fields.object('metadata').json,
-    ...fields.json,
+export function vhostSettings(given: Fields, known: VhostSettings) {
+  const fields = new Fields({ ...given.object('metadata').json, ...given.json }, 'the body')
+  const { default_queue_type: named, tracing, protected_from_deletion: isProtected } = fields.json
+  const type = queueTypes.find((one) => one === named)
+  const isUsual = type === 'classic' && known.default_queue_type === undefined
+  const settings: VhostSettings = {
+    ...(fields.has('description') && { description: fields.text('description') }),
+    ...(fields.has('tags') && { tags: fields.words('tags') }),
+    ...(type !== undefined && !isUsual && { default_queue_type: type }),
+    ...(typeof isProtected === 'boolean' && { protected_from_deletion: isProtected || undefined }),
   }
-  const queueType = (['classic', 'quorum'] as const).find((type) => type === given) ?? null
-  const isKnown = queueType !== null || !given || given === 'undefined'
+  const isKnown = type !== undefined || !named || named === 'undefined'
   const remarks = [
-    ...(isKnown ? [] : ['default_queue_type must be classic or quorum']),
-    ...['tracing', 'protected_from_deletion']
-      .filter((key) => more[key] === true)
-      .map((key) => `${key} is not supported`),
+    ...(isKnown ? [] : [`default_queue_type must be ${queueTypes.join(' or ')}`]),
+    ...(tracing === true ? ['tracing is not supported'] : []),
   ]
-  return { queueType, remarks }
-}
-
-export function policyViews(call: Call) {
-  return vhostsOf(call).flatMap((vhost) => call.messaging.catalog.policies(vhost).map(policyJson))
-}
-
-function policyView(call: Call, name: string) {
-  return found(
-    policyViews(call).find((policy) => policy.name === name),
-    `policy '${name}'`,
-  )
+  return { settings, remarks }
 }

@@ -20,7 +20,7 @@ export function targetsOf(
   if (exchange === undefined) return []
   const { path, properties } = message
   const headers = properties.headers ?? emptyTable
-  const targets = route(catalog, exchange, keys, headers, delayMsOf(message) > 0)
+  const targets = route(catalog, exchange, keys, headers, delayMsOf(message) > 0, properties)
   // A cycle in which no client takes part would never end.
   return path
     ? targets.filter(({ kind, name }) => kind !== 'queue' || !path.includes(name))

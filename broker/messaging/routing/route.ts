@@ -1,11 +1,14 @@
 // Finds the queues for a message: through bindings, further exchanges and alternate ones. Pure.
 
 import type { FieldTable } from '@samsa/proto/amqp/field-table'
+import { textOf, valueToJson } from '@samsa/proto/amqp/field-values'
 import { shortStringBytesMax } from '@samsa/proto/amqp/limits'
+import type { Properties } from '@samsa/proto/amqp/message'
 import { preconditionFailed } from '../errors.ts'
 import type { Catalog } from '../topology/catalog.ts'
 import { routingStepsMax } from '../topology/limits.ts'
 import type { Binding, Exchange, Queue } from '../topology/model.ts'
+import { HashIndex } from './hash-index.ts'
 import { HeaderIndex } from './header-index.ts'
 import { TopicTrie } from './topic-trie.ts'
 
@@ -15,6 +18,7 @@ interface Search {
   readonly catalog: Catalog
   readonly keys: readonly string[]
   readonly headers: FieldTable
+  readonly properties: Properties
   steps: number
 }
 
@@ -28,9 +32,10 @@ export function route(
   keys: readonly string[],
   headers: FieldTable,
   delays = false,
+  properties: Properties = {},
 ): readonly Target[] {
   if (delays && exchange.isDelayed) return [exchange]
-  const search = { catalog, keys, headers, steps: 0 }
+  const search = { catalog, keys, headers, properties, steps: 0 }
   const first = targetsOf(exchange, search)
   if (first.length === 1 && first[0]?.kind === 'queue') return first
   const ends: Target[] = []
@@ -67,6 +72,7 @@ function matching(exchange: Exchange, search: Search): Iterable<Binding> {
   if (exchange.routing === 'fanout') return catalog.bindingsFrom(exchange.id)
   const index = catalog.keyIndex(exchange)
   if (index instanceof HeaderIndex) return index.match(headers)
+  if (index instanceof HashIndex) return index.match(hashedPart(exchange, search))
   const found: Binding[] = []
   for (const key of keys) {
     // Publishers are refused such a key, but the dead letter of a Kafka record can have one.
@@ -79,4 +85,17 @@ function matching(exchange: Exchange, search: Search): Iterable<Binding> {
   }
   search.steps += found.length
   return found
+}
+
+/** As in RabbitMQ, all messages that lack it go to one destination. */
+function hashedPart({ arguments: table }: Exchange, { keys, headers, properties }: Search): string {
+  const header = textOf(table.get('hash-header'))
+  if (header !== null) {
+    const field = headers.get(header)
+    return field === undefined ? '' : (textOf(field) ?? JSON.stringify(valueToJson(field)))
+  }
+  const property = textOf(table.get('hash-property'))
+  if (property === 'correlation_id') return properties.correlationId ?? ''
+  if (property === 'message_id') return properties.messageId ?? ''
+  return String((property === 'timestamp' ? properties.timestamp : keys[0]) ?? '')
 }

@@ -122,7 +122,7 @@ export class Channel {
   async purge(name: string): Promise<number> {
     const { node, actor } = this.#session
     await this.stored()
-    const queue = node.topology.findQueue(actor, name, 'read', 'queue.purge')
+    const queue = node.topology.findQueueToTake(actor, name, 'queue.purge')
     const count = await answerOf(queue, node.queues.purge(queue.id))
     node.rights.changed(actor, { api: 'queue.purge', resource: `TOPIC:${resourceName(queue)}` })
     return count
@@ -204,10 +204,10 @@ export class Channel {
   }
 
   async #count(queue: Queue): Promise<Declared> {
-    const { queues, topology, timers } = this.#session.node
+    const { counts, topology, timers } = this.#session.node
     const { promise: refusal, reject } = Promise.withResolvers<never>()
     const timer = timers.schedule(groupCheckMs, () => void topology.checkGroup(queue).catch(reject))
-    const answer = Promise.race([answerOf(queue, queues.touch(queue.id)), refusal])
+    const answer = Promise.race([answerOf(queue, counts.touch(queue.id)), refusal])
     const { ready, consumers } = await answer.finally(() => timer.cancel())
     return { queue: queue.name, messageCount: ready, consumerCount: consumers }
   }

@@ -4,9 +4,17 @@ import { emptyTable } from '@samsa/proto/amqp/field-table'
 import { integerOf, longField } from '@samsa/proto/amqp/field-values'
 import type { Message } from '@samsa/proto/amqp/message'
 import { recordToMessage } from '@samsa/proto/amqp/records'
-import type { Consumer, Lock, QueueMessage, Receiver } from '../../queues/push/terms.ts'
+import type {
+  Consumer,
+  ConsumerOptions,
+  Lock,
+  QueueMessage,
+  Receiver,
+} from '../../queues/push/terms.ts'
+import type { StreamReceiver } from '../../queues/stream/receiver.ts'
 import { described, MessagingError, preconditionFailed } from '../errors.ts'
-import { contentBytes, isRepeat } from '../publish/stored.ts'
+import { contentBytes, isRepeat, withHeader } from '../publish/stored.ts'
+import { offsetKey, requestOf, streamArguments } from '../stream/request.ts'
 import type { Queue } from '../topology/model.ts'
 import type { SessionContext } from './context.ts'
 import { replyQueue } from './direct-replies.ts'
@@ -35,6 +43,7 @@ export class Consumers {
   readonly #unacked: Unacked
   readonly #receiver: Receiver
   readonly #byTag = new Map<string, Entry>()
+  #streams: StreamReceiver | null = null
   #isClosed = false
 
   constructor(session: SessionContext, unacked: Unacked) {
@@ -67,21 +76,26 @@ export class Consumers {
   async consume(subscription: Subscription): Promise<void> {
     if (this.#isClosed) return
     if (subscription.queue === replyQueue) return this.#consumeReplies(subscription)
-    const { node, actor } = this.#session
+    const { node, actor, flow } = this.#session
     const queue = node.topology.findQueue(actor, subscription.queue, 'read', 'basic.consume')
-    if (queue.type === 'quorum' && this.globalPrefetch > 0) {
+    if (queue.type !== 'classic' && this.globalPrefetch > 0) {
       throw new MessagingError('NOT_IMPLEMENTED', `${described(queue)} does not support global qos`)
     }
     const priority = priorityOf(subscription, queue)
+    const request = queue.type === 'stream' ? this.#requestOf(subscription, queue) : null
     const entry = this.#add(subscription, queue)
-    const asked = this.#receiver.consume(queue.id, {
+    const terms: ConsumerOptions = {
       prefetch: entry.prefetch,
       isAutoAck: subscription.noAck,
       isExclusive: subscription.exclusive,
       priority,
       deliver: (record, lock) => this.#deliver(entry, queue, record, lock),
       onCancelled: () => this.#revoke(entry),
-    })
+    }
+    if (request !== null) this.#streams ??= node.streams.receiver(() => flow.roomBytes())
+    const asked =
+      (request && this.#streams?.consume(queue.id, { ...terms, ...request })) ??
+      this.#receiver.consume(queue.id, terms)
     try {
       const consumer = await answerOf(queue, asked)
       if (consumer === 'exclusive') {
@@ -113,7 +127,7 @@ export class Consumers {
     const { node, actor, flow, gets } = this.#session
     return gets.run(async () => {
       await flow.nextRoom()
-      const queue = node.topology.findQueue(actor, name, 'read', 'basic.get')
+      const queue = node.topology.findQueueToTake(actor, name, 'basic.get')
       const got = this.#isClosed ? null : await answerOf(queue, this.#receiver.get(queue.id))
       if (got === null || this.#isClosed) return null
       const delivery = this.#deliveryOf(queue, got.message, noAck ? null : got.lock)
@@ -124,12 +138,29 @@ export class Consumers {
 
   onRoom(): void {
     this.#receiver.onRoom()
+    this.#streams?.refillSoon()
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
     const cancels = [...this.#byTag.keys()].map((tag) => this.cancel(tag))
+    this.#streams?.close()
     await Promise.all([...cancels, this.#receiver.close()])
+  }
+
+  #requestOf({ noAck, exclusive, arguments: given }: Subscription, stream: Queue) {
+    const owner = described(stream)
+    if (this.prefetch === 0) {
+      throw preconditionFailed(`consumer prefetch count is not set for stream ${owner}`)
+    }
+    if (noAck) {
+      const why = `automatic acknowledgement not supported by stream ${owner}`
+      throw new MessagingError('NOT_IMPLEMENTED', why)
+    }
+    if (exclusive) throw preconditionFailed(`stream ${owner} has no exclusive consumers`)
+    const { topology, clock } = this.#session.node
+    topology.checkStream(stream)
+    return requestOf(given, owner, clock.nowMs())
   }
 
   #consumeReplies(subscription: Subscription): void {
@@ -213,10 +244,9 @@ function lockIn({ type, settings }: Queue, lock: Lock): Lock {
 function messageOf(queue: Queue, record: QueueMessage): Message {
   const { partition, offset, deliveryCount } = record
   const message = recordToMessage(record, { queue: queue.name, partition, offset })
+  if (queue.type === 'stream') return withHeader(message, offsetKey, longField(offset))
   if (queue.type !== 'quorum' || deliveryCount <= 1) return message
-  const headers = new Map(message.properties.headers)
-  headers.set('x-delivery-count', longField(deliveryCount - 1))
-  return { ...message, properties: { ...message.properties, headers } }
+  return withHeader(message, 'x-delivery-count', longField(deliveryCount - 1))
 }
 
 /** Also refuses the arguments that RabbitMQ knows and Samsa does not implement. */
@@ -224,7 +254,10 @@ function priorityOf({ arguments: given }: Subscription, queue: Queue): number {
   const invalid = (name: string, reason: string) =>
     preconditionFailed(`invalid arg '${name}' for ${described(queue)}: ${reason}`)
   for (const name of given.keys()) {
-    if (name.startsWith('x-stream-')) throw invalid(name, 'replay its topic with a Kafka consumer')
+    if (name.startsWith('x-stream-')) {
+      if (!streamArguments.includes(name)) throw invalid(name, 'it is not supported')
+      if (queue.type !== 'stream') throw invalid(name, 'it needs x-queue-type=stream')
+    }
     if (name === 'x-credit') throw invalid(name, 'use basic.qos')
     if (name === 'x-consumer-timeout') throw invalid(name, 'set it on the queue')
   }

@@ -3,6 +3,7 @@
 import type { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { Queues } from '../../queues/push/terms.ts'
+import type { Streams } from '../../queues/stream/streams.ts'
 import type { UserShares } from '../../runtime/user-shares.ts'
 import type { Rights } from '../rights.ts'
 import type { Catalog } from '../topology/catalog.ts'
@@ -19,6 +20,9 @@ export interface SessionServices extends Omit<FlowServices, 'arrivals' | 'young'
   readonly topology: Topology
   readonly rights: Rights
   readonly queues: Queues
+  readonly streams: Pick<Streams, 'receiver'>
+  /** Of queues and streams. */
+  readonly counts: Pick<Queues, 'touch'>
   config(): BrokerConfig
 }
 

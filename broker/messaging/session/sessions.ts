@@ -5,7 +5,9 @@ import type { MetricsRegistry } from '../../runtime/prometheus.ts'
 import { UserShares } from '../../runtime/user-shares.ts'
 import { YoungMemory } from '../../runtime/young-memory.ts'
 import { MessagingError } from '../errors.ts'
+import { SetMap } from '../routing/set-map.ts'
 import type { Actor } from '../topology/model.ts'
+import { settingsIn } from '../topology/vhost-settings.ts'
 import type { NodeContext, SessionServices } from './context.ts'
 import { DirectReplies, type DirectRepliesOptions } from './direct-replies.ts'
 import { arrivingFreeBytes, channelsMax, closeMaxMs, messageBytesMax } from './limits.ts'
@@ -27,6 +29,8 @@ export class Sessions {
   readonly #node: NodeContext
   /** Also those that are closing. */
   readonly #sessions = new Set<Session>()
+  readonly #byVhost = new SetMap<Session>()
+  #opened = 0
   #isClosed = false
 
   constructor(options: SessionsOptions) {
@@ -58,16 +62,37 @@ export class Sessions {
     if (!this.#node.catalog.hasVhost(client.vhost)) {
       throw new MessagingError('NOT_ALLOWED', `vhost ${client.vhost} not found`)
     }
+    const { vhost } = client
+    const limit = settingsIn(this.#node.catalog.definition('vhost', vhost))['max-connections']
+    // A publish of the management API is no connection.
+    const isCounted = client.protocol !== 'HTTP'
+    if (isCounted && this.#byVhost.get(vhost).size >= (limit ?? Number.POSITIVE_INFINITY)) {
+      const why = `access to vhost '${vhost}' refused: connection limit (${limit}) is reached`
+      throw new MessagingError('NOT_ALLOWED', why)
+    }
     const session: Session = new Session(this.#node, client, wire, () => {
       this.#sessions.delete(session)
+      this.#byVhost.delete(vhost, session)
     })
     this.#sessions.add(session)
+    this.#opened++
+    if (isCounted) this.#byVhost.add(vhost, session)
     return session
   }
 
   /** Why publishers are blocked until somebody acts. */
   get alarm(): string | null {
     return this.#node.isDiskFull() ? 'low on disk' : null
+  }
+
+  get churn() {
+    const { added, total } = this.#node.channels
+    return {
+      connection_created: this.#opened,
+      connection_closed: this.#opened - this.#sessions.size,
+      channel_created: added,
+      channel_closed: added - total,
+    }
   }
 
   list(): ConnectionView[] {

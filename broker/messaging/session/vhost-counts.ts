@@ -8,6 +8,8 @@ import { channelsWithoutRightsMax } from './limits.ts'
 
 export class VhostCounts {
   total = 0
+  /** Also those that have ended. */
+  added = 0
   readonly #what: string
   readonly #countMax: number
   readonly #rights: Pick<Rights, 'hasAny'>
@@ -34,6 +36,7 @@ export class VhostCounts {
     }
     this.#byVhost.set(vhost, shares)
     this.total++
+    this.added++
   }
 
   remove({ vhost, principal }: Actor): void {

@@ -28,11 +28,30 @@ const name: Rule = ({ type, value }) =>
     ? null
     : `expected a string of at most ${shortStringBytesMax} bytes`
 
-const noStreams = () => "streams are not supported: use a topic, and Kafka's clients or x-topic"
+const dayMs = 86_400_000
+const unitsMs = { Y: 365 * dayMs, M: 30 * dayMs, D: dayMs, h: 3_600_000, m: 60_000, s: 1_000 }
+
+/** Of a text such as `7D`; null if it is none. */
+export function ageMsOf(field: FieldValue | undefined): number | null {
+  const [, count, unit] = /^(\d{1,15})([YMDhms])$/.exec(textOf(field) ?? '') ?? []
+  if (!(Number(count) > 0)) return null
+  return Math.min(Number(count) * unitsMs[unit as keyof typeof unitsMs], Number.MAX_SAFE_INTEGER)
+}
+
 const unsupported = () => 'it is not supported'
 const locator = oneOf('client-local', 'balanced', 'min-masters', 'least-leaders', 'random')
 
+const streamPolicy: Record<string, Rule> = {
+  'max-age': (field) => (ageMsOf(field) ? null : 'expected a number with Y, M, D, h, m or s'),
+  'stream-max-segment-size-bytes': integer(0, 3_000_000_000),
+  // A hint: filters are exact.
+  'stream-filter-size-bytes': integer(16, 255),
+  'initial-cluster-size': integer(1),
+}
+export const streamKeys = Object.keys(streamPolicy)
+
 const queuePolicy: Record<string, Rule> = {
+  ...streamPolicy,
   expires: integer(1, durationMsMax),
   'message-ttl': integer(0, durationMsMax),
   'dead-letter-exchange': name,
@@ -53,29 +72,32 @@ const queuePolicy: Record<string, Rule> = {
   'queue-master-locator': locator,
 }
 
+export const queueTypes = ['classic', 'quorum', 'stream'] as const
+
 export const queueRules: ReadonlyMap<string, Rule> = new Map(
   Object.entries<Rule>({
     ...queuePolicy,
-    'queue-type': (field) =>
-      textOf(field) === 'stream' ? noStreams() : oneOf('classic', 'quorum')(field),
+    'queue-type': oneOf(...queueTypes),
     'max-priority': integer(0, 255),
     'single-active-consumer': ({ type }) => (type === 't' ? null : 'expected a boolean'),
     'quorum-initial-group-size': integer(1),
     topic: name,
-    'max-age': noStreams,
-    'initial-cluster-size': noStreams,
-    'stream-max-segment-size-bytes': noStreams,
-    'stream-filter-size-bytes': noStreams,
     'quorum-target-group-size': unsupported,
     'delayed-retry-type': unsupported,
     'message-deduplication': unsupported,
   }).map(([key, rule]) => [`x-${key}`, rule]),
 )
 
-export const routingTypes = ['direct', 'fanout', 'topic', 'headers'] as const
+export const hashType = 'x-consistent-hash'
+export const routingTypes = ['direct', 'fanout', 'topic', 'headers', hashType] as const
 export const delayedType = 'x-delayed-message'
 
 export const exchangeRules: ReadonlyMap<string, Rule> = new Map([['alternate-exchange', name]])
+
+export const hashRules: ReadonlyMap<string, Rule> = new Map([
+  ['hash-header', name],
+  ['hash-property', oneOf('correlation_id', 'message_id', 'timestamp')],
+])
 
 export const policyRules: ReadonlyMap<string, Rule> = new Map([
   ...Object.entries(queuePolicy),

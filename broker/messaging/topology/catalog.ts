@@ -8,9 +8,11 @@ import {
   definitionKey,
 } from '@samsa/controller/topology/definitions'
 import { preconditionFailed } from '../errors.ts'
+import { HashIndex } from '../routing/hash-index.ts'
 import { HeaderIndex } from '../routing/header-index.ts'
 import { SetMap } from '../routing/set-map.ts'
 import { TopicTrie } from '../routing/topic-trie.ts'
+import { hashType } from './arguments.ts'
 import {
   bindingOf,
   builtInExchanges,
@@ -22,7 +24,8 @@ import {
 } from './effective.ts'
 import { clusterBytesMax, perVhostMax, vhostBytesMax, vhostsMax } from './limits.ts'
 import type { Binding, Exchange, Policy, Queue } from './model.ts'
-import { winnerFor, winnersAfter } from './policies.ts'
+import { type PolicyRole, roleOf, winnerFor, winnersAfter } from './policies.ts'
+import { settingsIn } from './vhost-settings.ts'
 
 export interface QueueFollower {
   /** It is new, or has another policy. */
@@ -39,7 +42,7 @@ class Scope {
   bytes = 0
 }
 
-type KeyIndex = SetMap<Binding> | TopicTrie<Binding> | HeaderIndex<Binding>
+type KeyIndex = SetMap<Binding> | TopicTrie<Binding> | HeaderIndex<Binding> | HashIndex<Binding>
 
 /** An estimate: decoded fields are objects, and each word of a pattern is a node of a trie. */
 function bytesOf(definition: Definition): number {
@@ -47,6 +50,20 @@ function bytesOf(definition: Definition): number {
   // The few arguments of a vhost change in place.
   const argumentsBytes = definition.type === 'vhost' ? 0 : definition.arguments.length
   return 256 * (1 + words) + 16 * argumentsBytes
+}
+
+/** Returns the target itself if its policy stays. */
+function under(
+  target: Queue | Exchange,
+  role: PolicyRole,
+  winner: (role: PolicyRole) => Policy | null,
+): Queue | Exchange {
+  if (target.kind === 'exchange' && role !== 'policy') return target
+  const policy = winner(role)
+  if (target.kind === 'queue') {
+    return policy === target[role] ? target : queueUnder({ ...target, [role]: policy })
+  }
+  return policy === target.policy ? target : exchangeUnder(policy, target)
 }
 
 export class Catalog {
@@ -133,6 +150,7 @@ export class Catalog {
     let index = this.#keyIndexes.get(id)
     if (index !== undefined) return index
     if (routing === 'headers') index = new HeaderIndex<Binding>()
+    else if (routing === hashType) index = new HashIndex<Binding>()
     else index = routing === 'topic' ? new TopicTrie<Binding>() : new SetMap<Binding>()
     for (const binding of this.bindingsFrom(id)) index.add(binding.routingKey, binding)
     if (this.#exchanges.has(id)) this.#keyIndexes.set(id, index)
@@ -149,6 +167,10 @@ export class Catalog {
     }
     if (type === 'vhost') check(this.#scopes.size, vhostsMax, 'vhost limit')
     else check(scope[type].size, perVhostMax[type], `${type} limit in vhost '${vhost}'`)
+    if (type === 'queue') {
+      const own = settingsIn(this.definition('vhost', vhost))['max-queues'] ?? Infinity
+      check(scope.queue.size, own, `queue limit in vhost '${vhost}'`)
+    }
     check(scope.bytes, vhostBytesMax, `memory limit for definitions in vhost '${vhost}'`)
     check(this.#bytes, clusterBytesMax, 'memory limit for definitions')
   }
@@ -181,7 +203,7 @@ export class Catalog {
     if (scope !== undefined) return scope
     scope = new Scope()
     this.#scopes.set(vhost, scope)
-    for (const exchange of builtInExchanges(vhost)) this.#put(scope, exchange, null)
+    for (const exchange of builtInExchanges(vhost)) this.#put(scope, exchange)
     return scope
   }
 
@@ -193,7 +215,8 @@ export class Catalog {
       this.#index('add', binding)
     } else if (record.type !== 'vhost') {
       const made = record.type === 'queue' ? queueOf(record, nodeId) : exchangeOf(record)
-      this.#put(scope, made, winnerFor(made, scope.policy.values()))
+      const winner = (role: PolicyRole) => winnerFor(made, scope.policy.values(), role)
+      this.#put(scope, under(under(made, 'policy', winner), 'operatorPolicy', winner))
     }
   }
 
@@ -220,25 +243,23 @@ export class Catalog {
     this.#keyIndexes.get(binding.sourceId)?.[change](binding.routingKey, binding)
   }
 
-  #put(scope: Scope, target: Queue | Exchange, policy: Policy | null): void {
+  #put(scope: Scope, target: Queue | Exchange): void {
     if (target.kind === 'exchange') {
-      const exchange = exchangeUnder(policy, target)
-      scope.exchange.set(exchange.name, exchange)
-      this.#exchanges.set(exchange.id, exchange)
+      scope.exchange.set(target.name, target)
+      this.#exchanges.set(target.id, target)
       return
     }
-    const queue = policy === target.policy ? target : queueUnder(policy, target)
-    scope.queue.set(queue.name, queue)
-    this.#queues.set(queue.id, queue)
-    if (queue.isExclusive) this.#byConnection.add(queue.exclusiveTo, queue.id)
-    for (const follower of this.#followers) follower.set(queue)
+    scope.queue.set(target.name, target)
+    this.#queues.set(target.id, target)
+    if (target.isExclusive) this.#byConnection.add(target.exclusiveTo, target.id)
+    for (const follower of this.#followers) follower.set(target)
   }
 
   #reconsider(scope: Scope, name: string): void {
     const winnerOf = winnersAfter(name, [...scope.policy.values()])
     for (const target of [...scope.exchange.values(), ...scope.queue.values()]) {
-      const policy = winnerOf(target)
-      if (policy !== target.policy) this.#put(scope, target, policy)
+      const changed = under(target, roleOf(name), () => winnerOf(target))
+      if (changed !== target) this.#put(scope, changed)
     }
   }
 }

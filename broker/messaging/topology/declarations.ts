@@ -1,6 +1,7 @@
 // Checks declarations by themselves, and against what exists under their name. Pure; throws
 // MessagingError.
 
+import type { TopicImage } from '@samsa/controller/image'
 import { reservedPrefix } from '@samsa/controller/topology/definitions'
 import type { FieldTable, FieldValue } from '@samsa/proto/amqp/field-table'
 import { sameValue, textOf, valueToJson } from '@samsa/proto/amqp/field-values'
@@ -10,10 +11,14 @@ import {
   checkArguments,
   delayedType,
   exchangeRules,
+  hashRules,
+  hashType,
   invalidArgument,
   oneOf,
   queueRules,
+  queueTypes,
   routingTypes,
+  streamKeys,
 } from './arguments.ts'
 import type {
   BindingDeclaration,
@@ -47,7 +52,16 @@ function checkNewName(kind: Named['kind'], name: string): void {
 }
 
 export function queueType(table: FieldTable): Queue['type'] {
-  return textOf(table.get('x-queue-type')) === 'quorum' ? 'quorum' : 'classic'
+  const given = textOf(table.get('x-queue-type'))
+  return queueTypes.find((type) => type === given) ?? 'classic'
+}
+
+const onlyOfStreams = streamKeys.map((key) => `x-${key}`)
+const alsoOfStreams = ['x-queue-type', 'x-max-length-bytes', 'x-queue-leader-locator', 'x-topic']
+
+function fitsType(key: string, type: Queue['type']): boolean {
+  if (onlyOfStreams.includes(key)) return type === 'stream'
+  return type !== 'stream' || alsoOfStreams.includes(key) || !queueRules.has(key)
 }
 
 export function checkQueue(vhost: string, wanted: QueueDeclaration, known?: QueueDeclaration) {
@@ -70,7 +84,10 @@ export function checkQueue(vhost: string, wanted: QueueDeclaration, known?: Queu
   if (isExclusive && table.has('x-topic')) {
     throw invalidArgument('x-topic', owner, 'an exclusive queue has no topic: use auto-delete')
   }
-  if (queueType(table) !== 'quorum') return
+  const type = queueType(table)
+  const foreign = [...table.keys()].find((key) => !fitsType(key, type))
+  if (foreign !== undefined) throw invalidArgument(foreign, owner, `not for the queue type ${type}`)
+  if (type === 'classic') return
   const properties = {
     'auto-delete': isAutoDelete,
     'exclusive-owner': isExclusive,
@@ -80,6 +97,14 @@ export function checkQueue(vhost: string, wanted: QueueDeclaration, known?: Queu
   for (const [property, isSet] of Object.entries(properties)) {
     if (isSet) throw preconditionFailed(`invalid property '${property}' for ${owner}`)
   }
+}
+
+export function checkOnePartition(stream: Named, topic: TopicImage | undefined): void {
+  if (topic === undefined || topic.partitions.length === 1) return
+  throw preconditionFailed(
+    `${described(stream)} is a stream, whose offsets are those of one partition, and the topic ` +
+      `${topic.name} has more: read that by a classic queue, or with Kafka's clients`,
+  )
 }
 
 export function routingOf(type: string, table: FieldTable): RoutingType | undefined {
@@ -101,6 +126,12 @@ export function checkExchange(
   }
   checkNotDefault(name)
   checkArguments(table, exchangeRules, owner)
+  if (routingOf(type, table) === hashType) {
+    checkArguments(table, hashRules, owner)
+    if ([...hashRules.keys()].every((key) => table.has(key))) {
+      throw preconditionFailed('hash-header and hash-property are mutually exclusive')
+    }
+  }
   if (known === undefined) {
     checkNewName('exchange', name)
     return
@@ -120,6 +151,9 @@ export function checkBinding(wanted: BindingDeclaration, routing?: RoutingType):
   checkNotDefault(wanted.source)
   if (wanted.destinationKind === 'exchange') checkNotDefault(wanted.destination)
   checkText('routing key', wanted.routingKey)
+  if (routing === hashType && !/^\+?0*[1-9]\d{0,14}$/.test(wanted.routingKey)) {
+    throw preconditionFailed('the binding key of a consistent hash is a weight: an integer above 0')
+  }
   checkArguments(wanted.arguments, routing === 'headers' ? headersRules : new Map(), 'a binding')
 }
 

@@ -67,7 +67,10 @@ export class Declarers {
     // A new queue on an existing topic is not open to everybody who may write to queues.
     const { accessControlEntries, queuesByGroup } = this.#options.image()
     const before = this.#checkedBy
-    if (accessControlEntries !== before?.accessControlEntries || queuesByGroup !== before.queuesByGroup) {
+    if (
+      accessControlEntries !== before?.accessControlEntries ||
+      queuesByGroup !== before.queuesByGroup
+    ) {
       this.#lacks = new WeakMap()
       this.#checkedBy = { accessControlEntries, queuesByGroup }
     }

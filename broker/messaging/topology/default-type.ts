@@ -1,21 +1,13 @@
-// A vhost's default type of queue, which is stored in the arguments of its record. Pure.
+// A vhost's default type of queue. Pure.
 
-import { decodeTable, emptyTable, type FieldTable } from '@samsa/proto/amqp/field-table'
-import { textField, textOf } from '@samsa/proto/amqp/field-values'
+import { textField } from '@samsa/proto/amqp/field-values'
 import type { Catalog } from './catalog.ts'
 import type { Queue, QueueDeclaration } from './model.ts'
-
-const key = 'default_queue_type'
-
-export function vhostArguments(type: Queue['type'] | null): FieldTable {
-  return type === null ? emptyTable : new Map([[key, textField(type)]])
-}
+import { settingsIn } from './vhost-settings.ts'
 
 /** Null if none was chosen, and queues are classic. */
 export function defaultTypeOf(catalog: Catalog, vhost: string): Queue['type'] | null {
-  const bytes = catalog.definition('vhost', vhost)?.arguments
-  const type = bytes && textOf(decodeTable(bytes).get(key))
-  return type === 'quorum' || type === 'classic' ? type : null
+  return settingsIn(catalog.definition('vhost', vhost)).default_queue_type ?? null
 }
 
 /** Clients go on declaring an existing classic queue as they did before there was a default. */
@@ -25,10 +17,11 @@ export function withDefaultType(
   wanted: QueueDeclaration,
 ): QueueDeclaration {
   const { name, isDurable, isExclusive, isAutoDelete, arguments: table } = wanted
-  const mayBeQuorum = name !== '' && isDurable && !isExclusive && !isAutoDelete
-  if (!mayBeQuorum || table.has('x-queue-type')) return wanted
-  if (defaultTypeOf(catalog, vhost) !== 'quorum') return wanted
-  return catalog.queue(vhost, name)?.type === 'classic' ? wanted : withType(wanted, 'quorum')
+  const mayBeReplicated = name !== '' && isDurable && !isExclusive && !isAutoDelete
+  if (!mayBeReplicated || table.has('x-queue-type')) return wanted
+  const type = defaultTypeOf(catalog, vhost) ?? 'classic'
+  const isClassic = type === 'classic' || catalog.queue(vhost, name)?.type === 'classic'
+  return isClassic ? wanted : withType(wanted, type)
 }
 
 export function withType<T extends QueueDeclaration>(queue: T, type: Queue['type']): T {

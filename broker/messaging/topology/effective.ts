@@ -70,8 +70,10 @@ export function exchangeUnder(
 export function queueOf(record: RecordOf<'queue'>, nodeId: number | null): Queue {
   const { id, vhost, name, isDurable, isAutoDelete, topic, topicId, groupId, exclusiveTo } = record
   const table = decodeTable(record.arguments)
-  return queueUnder(null, {
+  return queueUnder({
     kind: 'queue',
+    policy: null,
+    operatorPolicy: null,
     id,
     vhost,
     name,
@@ -89,11 +91,13 @@ export function queueOf(record: RecordOf<'queue'>, nodeId: number | null): Queue
 }
 
 export function queueUnder(
-  policy: Policy | null,
-  queue: Omit<Queue, 'settings' | 'deadLetters' | 'consumerTimeoutMs' | 'policy'>,
+  queue: Omit<Queue, 'settings' | 'deadLetters' | 'consumerTimeoutMs'>,
 ): Queue {
+  const policies = [queue.operatorPolicy, queue.policy].filter((policy) => policy !== null)
   const given = (key: string) =>
-    [queue.arguments.get(`x-${key}`), policy?.definition.get(key)].filter(Boolean)
+    [queue.arguments.get(`x-${key}`), ...policies.map((one) => one.definition.get(key))].filter(
+      Boolean,
+    )
   const text = (key: string) => textOf(given(key)[0])
   const limit = (key: string) => {
     const values = given(key).map((field) => integerOf(field) ?? -1)
@@ -108,10 +112,10 @@ export function queueUnder(
   const routingKey = text('dead-letter-routing-key')
   const ttlMs = limit('message-ttl') ?? Infinity
   const ownTtlMs = integerOf(queue.arguments.get('x-message-ttl')) ?? Infinity
-  const earlier = { untilMs: policy?.ttlSinceMs ?? 0, ttlMs: ownTtlMs }
+  const withTtl = policies.filter(({ definition }) => definition.has('message-ttl'))
+  const earlier = { untilMs: Math.max(0, ...withTtl.map((one) => one.ttlSinceMs)), ttlMs: ownTtlMs }
   return {
     ...queue,
-    policy,
     deadLetters: exchange === null ? null : { exchange, routingKey, takesRefused },
     consumerTimeoutMs: limit('consumer-timeout'),
     settings: {

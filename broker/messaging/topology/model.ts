@@ -25,7 +25,7 @@ export interface ExchangeDeclaration extends Declaration {
   readonly isInternal: boolean
 }
 
-export type RoutingType = 'direct' | 'fanout' | 'topic' | 'headers'
+export type RoutingType = 'direct' | 'fanout' | 'topic' | 'headers' | 'x-consistent-hash'
 
 export interface Exchange extends ExchangeDeclaration {
   readonly kind: 'exchange'
@@ -44,7 +44,7 @@ export interface QueueDeclaration extends Declaration {
 
 export interface Queue extends QueueDeclaration, QueueSpec {
   readonly kind: 'queue'
-  readonly type: 'classic' | 'quorum'
+  readonly type: 'classic' | 'quorum' | 'stream'
   /** Empty for a queue in memory. */
   readonly topic: string
   readonly isAdopted: boolean
@@ -61,6 +61,8 @@ export interface Queue extends QueueDeclaration, QueueSpec {
   /** Null: the node's default. */
   readonly consumerTimeoutMs: number | null
   readonly policy: Policy | null
+  /** Holds beside `policy`, and can only lower its limits. */
+  readonly operatorPolicy: Policy | null
 }
 
 export interface BindingDeclaration {

@@ -16,8 +16,10 @@ import { integerOf, textOf, valueToJson } from '@samsa/proto/amqp/field-values'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { firstCopies } from '../../config/internal-topics.ts'
 import { randomUuid } from '../../runtime/uuid.ts'
+import { queueType } from './declarations.ts'
 import type { Actor, BindingDeclaration, Exchange, Queue, QueueDeclaration } from './model.ts'
 import { digestOf, groupName, groupSuffix, hashedTopicName, topicName } from './names.ts'
+import { retentionOf } from './retention.ts'
 
 const mebibyte = 1024 * 1024
 
@@ -69,22 +71,27 @@ export function ownTopic(
   image: MetadataImage,
   defaults: TopicDefaults,
 ): Define['topic'] {
-  const asked = integerOf(table.get('x-quorum-initial-group-size')) ?? 0
+  const isStream = queueType(table) === 'stream'
+  const sizeKey = isStream ? 'x-initial-cluster-size' : 'x-quorum-initial-group-size'
+  const asked = integerOf(table.get(sizeKey)) ?? 0
   const replicationFactor = firstCopies(
     Math.max(queueReplicas, defaults.defaultReplicationFactor, asked),
     image,
   )
-  const configs = {
+  const ofQueue = {
     'queue.enable': true,
     'queue.groups': groupId,
-    'cleanup.policy': 'delete',
-    'compression.type': 'producer',
-    // RabbitMQ's largest message, and its properties.
-    'max.message.bytes': 17 * mebibyte,
     // What is acknowledged stays a little, for Kafka's consumers.
     'retention.ms': 600_000,
     'retention.bytes': 256 * mebibyte,
     'segment.bytes': 64 * mebibyte,
+  }
+  const configs = {
+    ...(isStream ? retentionOf({ arguments: table, policy: null, operatorPolicy: null }) : ofQueue),
+    'cleanup.policy': 'delete',
+    'compression.type': 'producer',
+    // RabbitMQ's largest message, and its properties.
+    'max.message.bytes': 17 * mebibyte,
     // A confirm means two replicas, or with only one its disk.
     'min.insync.replicas': Math.max(2, defaults.minInsyncReplicas),
     'unclean.leader.election.enable': false,

@@ -3,12 +3,26 @@
 
 import { RE2JS, RE2JSException } from 're2js'
 import { preconditionFailed } from '../errors.ts'
-import { checkArguments, policyRules } from './arguments.ts'
+import { checkArguments, policyRules, streamKeys } from './arguments.ts'
 import { checkText } from './declarations.ts'
 import { patternSizeMax } from './limits.ts'
 import type { Exchange, Policy, PolicyDeclaration, Queue } from './model.ts'
 
-const scopes = ['all', 'exchanges', 'queues', 'classic_queues', 'quorum_queues']
+const scopes = ['all', 'exchanges', 'queues', 'classic_queues', 'quorum_queues', 'streams']
+
+/** Operator policies are stored like others, under names with this prefix. */
+export const operatorPrefix = 'amq.operator:'
+
+/** A queue has at most one policy in each role. */
+export type PolicyRole = 'policy' | 'operatorPolicy'
+
+export function isOperatorPolicy(name: string): boolean {
+  return name.startsWith(operatorPrefix)
+}
+
+export function roleOf(name: string): PolicyRole {
+  return isOperatorPolicy(name) ? 'operatorPolicy' : 'policy'
+}
 
 /** As in RabbitMQ, a type of queue passes over a whole policy that has one of these keys. */
 const foreignKeys: Record<Queue['type'], readonly string[]> = {
@@ -17,8 +31,23 @@ const foreignKeys: Record<Queue['type'], readonly string[]> = {
     'dead-letter-strategy',
     'max-in-memory-length',
     'max-in-memory-bytes',
+    ...streamKeys,
   ],
-  quorum: ['queue-mode', 'queue-master-locator'],
+  quorum: ['queue-mode', 'queue-master-locator', ...streamKeys],
+  stream: [
+    'dead-letter-exchange',
+    'dead-letter-routing-key',
+    'dead-letter-strategy',
+    'delivery-limit',
+    'expires',
+    'max-in-memory-bytes',
+    'max-in-memory-length',
+    'max-length',
+    'message-ttl',
+    'overflow',
+    'queue-master-locator',
+    'queue-mode',
+  ],
 }
 
 export function checkPolicy({ name, pattern, applyTo, priority, definition }: PolicyDeclaration) {
@@ -57,6 +86,7 @@ export function matcherOf(pattern: string): Policy['matches'] {
 export function winnerFor(
   target: Queue | Exchange,
   policies: Iterable<Policy>,
+  role: PolicyRole,
   holder: Policy | null = null,
 ): Policy | null {
   if (target.name === '') return null
@@ -66,14 +96,15 @@ export function winnerFor(
       best === null ||
       policy.priority > best.priority ||
       (policy.priority === best.priority && policy.name < best.name)
-    if (isBetter && applies(policy, target)) best = policy
+    if (isBetter && roleOf(policy.name) === role && applies(policy, target)) best = policy
   }
   return best
 }
 
 function applies({ applyTo, definition, matches }: Policy, target: Queue | Exchange): boolean {
   const { kind, name, type } = target
-  if (!['all', `${kind}s`, `${type}_${kind}s`].includes(applyTo)) return false
+  if (!['all', `${kind}s`, type === 'stream' ? 'streams' : `${type}_${kind}s`].includes(applyTo))
+    return false
   const isForeign = kind === 'queue' && foreignKeys[type].some((key) => definition.has(key))
   return !isForeign && matches(name)
 }
@@ -84,8 +115,11 @@ function applies({ applyTo, definition, matches }: Policy, target: Queue | Excha
  */
 export function winnersAfter(name: string, all: readonly Policy[]) {
   const changed = all.filter((policy) => policy.name === name)
-  return (target: Queue | Exchange): Policy | null =>
-    target.policy?.name === name
-      ? winnerFor(target, all)
-      : winnerFor(target, changed, target.policy)
+  const role = roleOf(name)
+  return (target: Queue | Exchange): Policy | null => {
+    const holder = target.kind === 'queue' ? target[role] : target.policy
+    return holder?.name === name
+      ? winnerFor(target, all, role)
+      : winnerFor(target, changed, role, holder)
+  }
 }

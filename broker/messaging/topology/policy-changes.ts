@@ -7,7 +7,7 @@ import type { Catalog } from './catalog.ts'
 import { policyOf } from './effective.ts'
 import type { Policy, PolicyDeclaration } from './model.ts'
 import { commonFields } from './new-records.ts'
-import { winnersAfter } from './policies.ts'
+import { roleOf, winnersAfter } from './policies.ts'
 
 export interface PolicyChange {
   readonly vhost: string
@@ -43,7 +43,8 @@ function newTtls(catalog: Catalog, { vhost, name }: PolicyChange, after: readonl
   const winnerOf = winnersAfter(name, after)
   for (const queue of catalog.queues(vhost)) {
     const next = winnerOf(queue)
-    if (next && next.name !== queue.policy?.name && ttlOf(next) !== null) names.add(next.name)
+    if (next && next.name !== queue[roleOf(name)]?.name && ttlOf(next) !== null)
+      names.add(next.name)
   }
   return names
 }

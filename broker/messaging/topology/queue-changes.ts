@@ -12,7 +12,7 @@ import { described, MessagingError, type Named, notFound, preconditionFailed } f
 import type { Access, Rights } from '../rights.ts'
 import { invalidArgument } from './arguments.ts'
 import type { Catalog } from './catalog.ts'
-import { checkQueue } from './declarations.ts'
+import { checkOnePartition, checkQueue, queueType } from './declarations.ts'
 import { Declarers } from './declarers.ts'
 import { countTimeoutMs, declareAttemptsMax } from './limits.ts'
 import type { Actor, Queue, QueueDeclaration } from './model.ts'
@@ -39,6 +39,7 @@ const declareApi = 'queue.declare'
 
 export class QueueChanges {
   readonly memoryUsers = new WeakSet<Actor>()
+  readonly churn = { queue_declared: 0, queue_created: 0 }
   readonly #options: TopologyOptions
   readonly #declarers: Declarers
   /** The connections that have asked for an exclusive queue, and are still open. */
@@ -81,6 +82,8 @@ export class QueueChanges {
       const queue = this.find(actor, name, 'create', declareApi)
       if (queue !== undefined) {
         checkEquivalent(vhost, wanted, queue)
+        this.churn.queue_declared++
+        if (known === undefined) this.churn.queue_created++
         return queue
       }
       await pause(timers)
@@ -170,6 +173,14 @@ export class QueueChanges {
         `${described(queue)} cannot adopt a topic that is compacted, is a mirror or has a ` +
           'delivery.target: choose another name, or only read the topic by x-topic',
       )
+    }
+    if (queueType(table) === 'stream') {
+      checkOnePartition(queue, image().topicsByName.get(record.topic))
+      const key = ['x-max-age', 'x-max-length-bytes', 'x-stream-max-segment-size-bytes'].find(
+        (one) => table.has(one),
+      )
+      const why = `it would adopt the topic ${record.topic}: set the retention of that instead`
+      if (key !== undefined) throw invalidArgument(key, described(queue), why)
     }
     const limit = ['x-max-length', 'x-max-length-bytes'].find((key) => table.has(key))
     if (limit === undefined) return

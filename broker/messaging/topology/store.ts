@@ -4,6 +4,7 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
+import { queueVersion } from '@samsa/controller/features'
 import { PersistentMap } from '@samsa/controller/image/persistent-map'
 import type { Outcome } from '@samsa/controller/requests'
 import { type Definition, definitionKey, detached } from '@samsa/controller/topology/definitions'
@@ -17,6 +18,7 @@ import { MessagingError } from '../errors.ts'
 import type { Rights } from '../rights.ts'
 import { auditFields } from './audit.ts'
 import type { Catalog } from './catalog.ts'
+import { levelOf } from './level.ts'
 import { changesAtOnceMax, spreadTimeoutMs } from './limits.ts'
 import type { Actor } from './model.ts'
 import { checkQueueRoom } from './queue-room.ts'
@@ -32,7 +34,7 @@ export interface StoreOptions {
   readonly nodeId: number
   readonly catalog: Catalog
   readonly heapBytesMax: number
-  readonly controller: Pick<Controller, 'image' | 'define' | 'undefine'>
+  readonly controller: Pick<Controller, 'image' | 'define' | 'undefine' | 'updateFeatures'>
   readonly rights: Pick<Rights, 'changed'>
   readonly gateway: Gateway
   readonly clock: Clock
@@ -45,6 +47,8 @@ export interface StoreOptions {
 }
 
 export class DefinitionStore {
+  /** At this node's request. */
+  deletedQueues = 0
   readonly #options: StoreOptions
   readonly #soft: SoftState
   #stored = PersistentMap.empty<string, Definition>()
@@ -95,7 +99,7 @@ export class DefinitionStore {
   }
 
   async put(definition: Definition, asker: Asker, topic: Define['topic'] = null): Promise<void> {
-    const { catalog, controller, nodeId } = this.#options
+    const { catalog, nodeId } = this.#options
     catalog.checkRoom(definition)
     const isQueue = definition.type === 'queue'
     if (isQueue) this.#checkQueueRoom({ isStored: definition.topic !== '' })
@@ -103,9 +107,9 @@ export class DefinitionStore {
     const owner = isNewInMemory ? nodeId : this.#ownerOf(definition)
     if (owner === null) {
       this.#newQueues += Number(isQueue)
-      await this.#audited(asker, definition, () =>
-        controller.define({ definition, topic }),
-      ).finally(() => (this.#newQueues -= Number(isQueue)))
+      await this.#audited(asker, definition, () => this.#define({ definition, topic })).finally(
+        () => (this.#newQueues -= Number(isQueue)),
+      )
     }
     await this.#finish(owner, [definition])
   }
@@ -118,6 +122,7 @@ export class DefinitionStore {
       await this.#audited(asker, definition, () => controller.undefine({ definition, ifUnused }))
     }
     await this.#finish(owner, [{ ...definition, isRemoved: true }])
+    if (definition.type === 'queue') this.deletedQueues++
   }
 
   /** For a request that changes nothing: the same change by another may still be under way. */
@@ -132,6 +137,20 @@ export class DefinitionStore {
 
   close(): void {
     this.#soft.close()
+  }
+
+  /** The controller reads no arguments, so it cannot tell which level a definition needs. */
+  async #define(request: Define): Promise<Outcome> {
+    const { controller } = this.#options
+    const [{ name }, level] = [queueVersion, levelOf(request.definition)]
+    if (level > (controller.image().features.get(name) ?? 1)) {
+      const updates = [{ name, maxVersionLevel: level, upgradeType: 'upgrade' } as const]
+      const [raised] = await controller.updateFeatures({ updates, validateOnly: false })
+      if (raised !== undefined && raised.error !== 'NONE') {
+        return { ...raised, message: `Upgrade all nodes first. ${raised.message}` }
+      }
+    }
+    return await controller.define(request)
   }
 
   #checkQueueRoom({ isStored }: { readonly isStored: boolean }): void {

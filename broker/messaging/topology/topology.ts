@@ -2,17 +2,20 @@
 // request. Throws MessagingError.
 
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
-import { textOf } from '@samsa/proto/amqp/field-values'
+import { emptyTable } from '@samsa/proto/amqp/field-table'
+import { sameTable, textOf } from '@samsa/proto/amqp/field-values'
 import { described, MessagingError, type Named, notFound, preconditionFailed } from '../errors.ts'
 import type { Access } from '../rights.ts'
+import { checkArguments } from './arguments.ts'
 import {
   checkBinding,
   checkExchange,
   checkNotDefault,
+  checkOnePartition,
   checkText,
   checkVhost,
 } from './declarations.ts'
-import { defaultTypeOf, vhostArguments, withDefaultType } from './default-type.ts'
+import { withDefaultType } from './default-type.ts'
 import type {
   Actor,
   BindingDeclaration,
@@ -27,6 +30,7 @@ import { checkPolicy } from './policies.ts'
 import { policyRecords } from './policy-changes.ts'
 import { QueueChanges, type TopologyOptions } from './queue-changes.ts'
 import type { Asker } from './store.ts'
+import { settingsIn, settingsTable, type VhostSettings } from './vhost-settings.ts'
 
 export class Topology {
   readonly #options: TopologyOptions
@@ -37,10 +41,22 @@ export class Topology {
     this.#queues = new QueueChanges(options)
   }
 
+  get churn() {
+    return this.#queues.churn
+  }
+
   findQueue(actor: Actor, name: string, access: 'describe' | 'read', api: string): Queue {
     const queue = this.#queues.find(actor, name, access, api)
     if (queue === undefined) throw notFound({ kind: 'queue', vhost: actor.vhost, name })
     return queue
+  }
+
+  /** For requests that remove messages, which streams do not have. */
+  findQueueToTake(actor: Actor, name: string, api: string): Queue {
+    const queue = this.findQueue(actor, name, 'read', api)
+    if (queue.type !== 'stream') return queue
+    const why = `${api} not supported by stream queues ${described(queue)}`
+    throw new MessagingError('NOT_IMPLEMENTED', why)
   }
 
   /** An empty name is replaced by a generated one. */
@@ -51,6 +67,11 @@ export class Topology {
   /** Rejects if the queue cannot be served, because another group has taken its group's name. */
   async checkGroup(queue: Queue): Promise<void> {
     if (queue.store.kind === 'topic') await this.#queues.checkGroup(queue, queue.store.groupId)
+  }
+
+  /** The topic that a stream has adopted can get further partitions. */
+  checkStream(stream: Queue): void {
+    checkOnePartition(stream, this.#options.image().topicsByName.get(stream.topic))
   }
 
   /** Returns the number of messages that were ready. */
@@ -156,19 +177,22 @@ export class Topology {
     await store.remove(catalog.definition('binding', actor.vhost, name), { actor, api })
   }
 
-  /** Without a default type of queue, an existing vhost keeps its own. */
-  async putVhost(actor: Actor, type: Queue['type'] | null = null): Promise<void> {
+  /** An existing vhost keeps the settings that `changes` lacks; `undefined` removes one. */
+  async putVhost(actor: Actor, changes: VhostSettings = {}): Promise<void> {
     const { catalog, store } = this.#options
     const asker = this.#administrator(actor, 'vhost.put')
-    checkVhost(actor.vhost)
     const { vhost } = actor
-    const differs = () => type !== null && type !== (defaultTypeOf(catalog, vhost) ?? 'classic')
+    checkVhost(vhost)
+    const known = () => settingsIn(catalog.definition('vhost', vhost))
+    const wanted = () => settingsTable({ ...known(), ...changes })
+    const differs = () => !sameTable(wanted(), settingsTable(known()))
     if (catalog.hasVhost(vhost) && !differs()) return await store.confirm()
-    const table = vhostArguments(differs() ? type : null)
+    checkArguments(wanted(), new Map(), `vhost '${vhost}'`)
+    const table = differs() ? wanted() : emptyTable
     await store.put({ type: 'vhost', ...commonFields(vhost, '', table) }, asker)
     if (!differs()) return
     throw preconditionFailed(
-      `the default queue type of vhost '${vhost}' can be changed once all controllers are upgraded`,
+      `vhost '${vhost}' has other settings: try again, once all controllers are upgraded`,
     )
   }
 

@@ -96,6 +96,8 @@ const numberArguments = [
   'x-max-length-bytes',
   'x-max-priority',
   'x-message-ttl',
+  'x-stream-filter-size-bytes',
+  'x-stream-max-segment-size-bytes',
 ]
 const textArguments = [
   'x-dead-letter-exchange',
@@ -114,5 +116,22 @@ function queueArguments(headers: Headers): Map<string, FieldValue> {
       table.set(name, { type: 't', value: flagIn(headers, name) === true })
     }
   }
+  return table
+}
+
+/** Of a subscription. It begins at `first`, `last`, `next`, `offset=N` or `timestamp=SECONDS`. */
+export function streamArguments(headers: Headers): Map<string, FieldValue> {
+  const table = new Map<string, FieldValue>()
+  const [start, filter] = [headers.get('x-stream-offset'), headers.get('x-stream-filter')]
+  if (start !== undefined) {
+    const [, kind, number = ''] = /^(offset|timestamp)=(\d{1,15})$/.exec(start) ?? []
+    const type = kind === 'offset' ? 'l' : 'T'
+    table.set('x-stream-offset', kind ? { type, value: BigInt(number) } : textField(start))
+  }
+  if (filter !== undefined) {
+    table.set('x-stream-filter', { type: 'A', value: filter.split(',').map(textField) })
+  }
+  const value = flagIn(headers, 'x-stream-match-unfiltered')
+  if (value !== undefined) table.set('x-stream-match-unfiltered', { type: 't', value })
   return table
 }

@@ -8,7 +8,7 @@ import type { Channel } from '../../messaging/session/channel.ts'
 import type { Session } from '../../messaging/session/session.ts'
 import type { Delivery } from '../../messaging/session/terms.ts'
 import type { PushConnection } from '../../network/push-connection.ts'
-import { isDurable, ownQueue, parseDestination } from './destinations.ts'
+import { isDurable, ownQueue, parseDestination, streamArguments } from './destinations.ts'
 import { integerIn, invalidHeader, required, short } from './headers.ts'
 import { subscriptionsMax } from './limits.ts'
 import { headersOf } from './messages.ts'
@@ -35,7 +35,7 @@ interface Subscription {
 
 export const sendChannel = 1
 const ackModes = ['auto', 'client', 'client-individual']
-const unsupportedHeaders = ['selector', 'x-stream-offset', 'x-stream-filter']
+const unsupportedHeaders = ['selector']
 
 export function openChannel({ session, fail }: Connected, number: number): Channel {
   // Nothing is published as mandatory.
@@ -120,7 +120,7 @@ export class Subscriptions {
     if (this.#byId.size >= subscriptionsMax) {
       throw new StompError('Too many subscriptions', `A connection may have ${subscriptionsMax}`)
     }
-    const { ack, prefetch, priority } = termsOf(headers)
+    const { ack, prefetch, table } = termsOf(headers)
     const number = ++this.#lastNumber
     const channel = openChannel(this.#connected, number)
     const queue = await prepareQueue(channel)
@@ -133,7 +133,7 @@ export class Subscriptions {
       tag: id,
       noAck: ack === 'auto',
       exclusive: false,
-      arguments: new Map([['x-priority', longField(priority)]]),
+      arguments: table,
       onStarted: () => {},
       onDelivery: (delivery) => this.#deliver(subscription, delivery),
       onCancelled: () => {
@@ -166,9 +166,10 @@ function termsOf(headers: Headers) {
   if (unsupported !== undefined) throw invalidHeader(unsupported, 'is not supported: leave it out')
   const ack = headers.get('ack') ?? 'auto'
   if (!ackModes.includes(ack)) throw invalidHeader('ack', `must be one of ${ackModes.join(', ')}`)
+  const priority = integerIn(headers, 'x-priority', { min: -(2 ** 31), max: 2 ** 31 - 1 }) ?? 0
   return {
     ack,
     prefetch: integerIn(headers, 'prefetch-count', { max: 65_535 }) ?? 0,
-    priority: integerIn(headers, 'x-priority', { min: -(2 ** 31), max: 2 ** 31 - 1 }) ?? 0,
+    table: streamArguments(headers).set('x-priority', longField(priority)),
   }
 }

@@ -5,8 +5,10 @@
 import type { MetadataDelta } from '@samsa/controller/image'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import type { MemoryBudgets } from '../../config/memory-budgets.ts'
+import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { storedBytesOf } from '../backlog/stored-bytes.ts'
 import { openQueue } from '../share-partition/open-queue.ts'
 import type { SharePartitions } from '../share-partition/share-partitions.ts'
 import { LockBudget, MessageBudget } from './budgets.ts'
@@ -24,6 +26,7 @@ import type { PutResult, QueueMessage, QueueSpec, QueueStats, Queues, Receiver }
 export interface PushOptions extends Omit<LeadersOptions, 'links' | 'open'> {
   readonly config: () => { readonly memory: Pick<MemoryBudgets, 'limitBytes'> }
   readonly gateway: Gateway
+  readonly replicas: Pick<ReplicaManager, 'find'>
   readonly shares: SharePartitions
 }
 
@@ -39,7 +42,7 @@ const stopped = new BrokerError('LEADER_NOT_AVAILABLE', 'the node stops: connect
 export class Push implements Queues {
   readonly leaders: Leaders
   readonly memory: MessageBudget
-  readonly #locks: LockBudget
+  readonly locks: LockBudget
   readonly #options: PushOptions
   readonly #links: PushLinks
   readonly #known = new Map<string, Known>()
@@ -55,7 +58,7 @@ export class Push implements Queues {
     this.#options = options
     const limitBytes = options.config().memory.limitBytes ?? Number.POSITIVE_INFINITY
     this.memory = new MessageBudget(limitBytes)
-    this.#locks = new LockBudget(limitBytes)
+    this.locks = new LockBudget(limitBytes)
     this.#links = options.gateway.serve<Message, Call, Answer>('push', {
       onMessage: (link, message) => this.#onMessage(link, message),
       onCall: (link, call) => this.#onCall(link, call),
@@ -126,13 +129,17 @@ export class Push implements Queues {
     const topic = image().topicsById.get(store.topicId)
     if (topic === undefined) return null
     const queue = openQueue(shares, { groupId: store.groupId, topic, index }, queueUserOf(host))
-    return typeof queue === 'string' ? null : new TopicSource(queue, host)
+    const bytesOf = (count: number) => {
+      const log = this.#options.replicas.find(topic.id, index)?.log
+      return log ? storedBytesOf(log, count) : 0
+    }
+    return typeof queue === 'string' ? null : new TopicSource(queue, host, bytesOf)
   }
 
   receiver(roomBytes: () => number): Receiver {
     const queueOf = (queueId: string) => this.#client(queueId)
     const { timers } = this.#options
-    return new QueueReceiver({ roomBytes, queueOf, budget: this.#locks, timers })
+    return new QueueReceiver({ roomBytes, queueOf, budget: this.locks, timers })
   }
 
   async stats(queueId: string, timeoutMs?: number): Promise<QueueStats> {

@@ -113,6 +113,9 @@ export interface Receiver {
 export interface QueueStats {
   readonly ready: number
   readonly unacked: number
+  /** Of the bodies in memory; in a topic, estimated with all that is stored beside them. */
+  readonly readyBytes: number
+  readonly unackedBytes: number
   /** Messages that stay because a target has refused their dead letters. */
   readonly refused: number
   readonly consumers: number

@@ -48,7 +48,11 @@ export function Queue({ vhost, queue, part = 'bindings', mayChange }: QueueProps
       { class: 'title' },
       h('h1', null, h('a', { href: '/queues', class: 'parent' }, 'Queues'), name(queue)),
       h('span', { class: 'space' }),
-      mayChange && [button('Redrive', Redrive, ''), button('Purge', Purge, 'quiet danger-text')],
+      mayChange &&
+        data.queue.type !== 'stream' && [
+          button('Redrive', Redrive, ''),
+          button('Purge', Purge, 'quiet danger-text'),
+        ],
     ),
     failure(error),
     h(Summary, data),
@@ -60,7 +64,8 @@ export function Queue({ vhost, queue, part = 'bindings', mayChange }: QueueProps
 
 function Summary({ queue, deadLetterQueues }: QueueDescription): JSX.Element {
   const { samsa_store: store, message_stats: stats } = queue
-  const group = useAnswer<GroupView>(store && `/api${pathTo('groups', store.group)}`, freshMs)
+  const groupPath = store && queue.type !== 'stream' ? `/api${pathTo('groups', store.group)}` : null
+  const group = useAnswer<GroupView>(groupPath, freshMs)
   const held = group.data?.backlog?.held
   const dead = deadLetterQueues.reduce((sum, { messages = Number.NaN }) => sum + messages, 0)
   return figures([
@@ -133,10 +138,11 @@ function settingTable({ queue }: QueueDescription): JSX.Element {
   const { durable, auto_delete, exclusive } = queue
   const rowsOf = (source: string, values: object) =>
     Object.entries(values).map(([key, value]) => ({ key, value: JSON.stringify(value), source }))
+  const policies = [queue.policy, queue.operator_policy].filter(Boolean).join(', ')
   const rows = [
     ...rowsOf('declaration', { durable, auto_delete, exclusive }),
     ...rowsOf('argument', queue.arguments),
-    ...rowsOf(`policy ${queue.policy}`, queue.effective_policy_definition),
+    ...rowsOf(`policy ${policies}`, queue.effective_policy_definition),
   ]
   return h(Table<(typeof rows)[number]>, {
     label: 'Settings',

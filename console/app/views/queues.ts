@@ -41,6 +41,7 @@ export function rateText(details: { readonly rate: number } | undefined): string
 
 export function kindOf(row: QueueRow): string {
   if (row.vhost === null) return 'share group'
+  if (row.type === 'stream') return 'stream'
   return row.samsa_store === null ? 'in memory' : 'stored'
 }
 

@@ -12,12 +12,15 @@ import { deadLetters, deliveryLimits } from './scenarios/dead-letters.ts'
 import { declarations } from './scenarios/declarations.ts'
 import { differences } from './scenarios/differences.ts'
 import { frameworks } from './scenarios/frameworks.ts'
+import { hashes } from './scenarios/hashes.ts'
 import { management } from './scenarios/management.ts'
 import { messages } from './scenarios/messages.ts'
 import { policies } from './scenarios/policies.ts'
 import { refusals } from './scenarios/refusals.ts'
 import { routing } from './scenarios/routing.ts'
 import { stomp } from './scenarios/stomp.ts'
+import { streams } from './scenarios/streams.ts'
+import { tools } from './scenarios/tools.ts'
 
 let broker: Broker
 beforeAll(async () => {
@@ -39,8 +42,11 @@ describe.each(queueKinds)('%s', (_, kind) => {
 })
 describe('limits on deliveries', () => deliveryLimits(scenario))
 describe('policies', () => policies(scenario))
+describe('streams', () => streams(scenario))
+describe('consistent hashes', () => hashes(scenario))
 describe('refusals', () => refusals(scenario))
 describe('the patterns of frameworks', () => frameworks(scenario))
 describe('STOMP', () => stomp(scenario))
 describe('the management API', () => management(scenario))
+describe('tools', () => tools(scenario))
 if (!targetIsRabbitMq()) describe('unlike RabbitMQ 4.2, Samsa', () => differences(scenario))

@@ -15,6 +15,7 @@ import { DefinitionStore } from '@samsa/broker/messaging/topology/store'
 import { Topology } from '@samsa/broker/messaging/topology/topology'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import type { Decision } from '@samsa/controller/decision'
+import { updateFeatures } from '@samsa/controller/feature-updates'
 import { featureRecord, shareVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
 import type { NewRecord } from '@samsa/controller/records/record'
@@ -173,6 +174,7 @@ export class TopologyCluster {
       controller: {
         image,
         define: (request) => later(() => define(this.image, request, this.context)),
+        updateFeatures: (request) => later(() => updateFeatures(this.image, request, this.context)),
         undefine: (request) => later(() => undefine(this.image, request, 0)),
       },
       events: { debug: ignore, info: ignore, warn: ignore, error: ignore },

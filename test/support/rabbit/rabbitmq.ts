@@ -13,6 +13,7 @@ import type { Broker } from './broker.ts'
 const host = '127.0.0.1'
 /** From the port of a node. Erlang's port mapper has the port before the first node's. */
 const offsets = { amqp: 0, stomp: 10, webStomp: 20, management: 30, erlang: 40 }
+const plugins = ['management', 'stomp', 'web_stomp', 'consistent_hash_exchange']
 const readyTimeoutMs = 280_000
 
 export async function startRabbitMq(count: number): Promise<Broker> {
@@ -72,7 +73,7 @@ function configure(dir: string, { id, port }: { id: number; port: number }) {
   }
   mkdirSync(dir)
   writeFileSync(join(dir, 'rabbitmq.conf'), propertiesText(settings))
-  writeFileSync(join(dir, 'plugins'), '[rabbitmq_management,rabbitmq_stomp,rabbitmq_web_stomp].')
+  writeFileSync(join(dir, 'plugins'), `[${plugins.map((name) => `rabbitmq_${name}`).join()}].`)
   return {
     // The start script then becomes the server, so that its pid can be measured and killed.
     RUNNING_UNDER_SYSTEMD: 'true',

@@ -301,10 +301,22 @@ const queues = [
   ),
   part('queues/backlog', [...wholeLog, 'broker/config', 'broker/partition/io', 'proto/record']),
   // Knows records, but neither exchanges nor a client's protocol.
-  part('queues/push', ['broker/queues/share-partition', 'proto/record']),
+  part('queues/push', [
+    'broker/queues/backlog/stored-bytes.ts',
+    'broker/queues/share-partition',
+    'proto/record',
+  ]),
+  part('queues/stream', [
+    ...wholeLog,
+    'broker/partition/io',
+    'broker/peer/gateway',
+    'broker/queues/backlog/stored-bytes.ts',
+    'broker/queues/share-partition',
+    'proto/record',
+  ]),
 ]
 
-// Has no sockets, and reaches logs only through the gateway and queues/push.
+// Has no sockets, and reaches logs only through the gateway, queues/push and queues/stream.
 const belowMessaging = [
   'broker/access',
   'broker/config',
@@ -318,7 +330,13 @@ const belowMessaging = [
 const messaging = [
   part(
     'messaging',
-    [...belowMessaging, 'broker/queues/filter', 'broker/queues/push', 'proto/kafka/management.ts'],
+    [
+      ...belowMessaging,
+      'broker/queues/filter',
+      'broker/queues/push',
+      'broker/queues/stream',
+      'proto/kafka/management.ts',
+    ],
     ['node:buffer', 'node:crypto', 'node:util', 're2js'],
   ),
 ]

@@ -112,6 +112,8 @@ function totalOf(replies: readonly Reply[]): QueueStats {
   return {
     ready: sum('ready'),
     unacked: sum('unacked'),
+    readyBytes: sum('readyBytes'),
+    unackedBytes: sum('unackedBytes'),
     refused: sum('refused'),
     consumers: replies[0]?.stats.consumers ?? 0,
     published: sum('published'),

@@ -70,6 +70,7 @@ export class MemorySource implements Source {
   #warnedMs = Number.NEGATIVE_INFINITY
   #ready = 0
   #readyBytes = 0
+  #lockedBytes = 0
   #usedBytes = 0
   #published = 0
   /** Time stands still during a put, so that a time to live of 0 reaches a waiting consumer. */
@@ -186,11 +187,14 @@ export class MemorySource implements Source {
     const found = { from: first, end: first + 1, batches: [{ first, last: first }] }
     kept.deliveryCount = lane.deliveries.acquire(found, one, rules).ranges[0]?.deliveryCount ?? 0
     this.#locked.set(kept.offset, kept)
+    this.#lockedBytes += kept.valueBytes
     this.#countReady(kept, -1)
     return kept
   }
 
-  #unlock({ lane, position, offset }: Kept, settlement: Exclude<Settlement, 'defer'>): void {
+  #unlock(kept: Kept, settlement: Exclude<Settlement, 'defer'>): void {
+    const { lane, position, offset, valueBytes } = kept
+    this.#lockedBytes -= valueBytes
     lane.deliveries.settle(one.owner, [{ first: position, last: position }], settlement, rules)
     this.#locked.delete(offset)
   }
@@ -270,6 +274,8 @@ export class MemorySource implements Source {
     return {
       ready: this.#ready,
       unacked: this.#locked.size,
+      readyBytes: this.#readyBytes,
+      unackedBytes: this.#lockedBytes,
       refused: 0,
       published: this.#published,
     }

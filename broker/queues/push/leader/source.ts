@@ -19,7 +19,10 @@ export interface Source {
   settle(offsets: readonly number[], settlement: Settlement): void
   stored(): Promise<boolean>
   trim(): void | Promise<void>
-  counts(): Pick<QueueStats, 'ready' | 'unacked' | 'refused' | 'published'>
+  counts(): Pick<
+    QueueStats,
+    'ready' | 'unacked' | 'readyBytes' | 'unackedBytes' | 'refused' | 'published'
+  >
   purge(): number
   close(): void
 }

@@ -42,8 +42,10 @@ export class TopicSource implements Source {
   readonly #host: SourceHost
   readonly #unreadable: number[] = []
   readonly #deferred = new Deferred()
+  readonly #bytesOf: (count: number) => number
 
-  constructor(queue: OpenQueue, host: SourceHost) {
+  constructor(queue: OpenQueue, host: SourceHost, bytesOf: (count: number) => number) {
+    this.#bytesOf = bytesOf
     this.#queue = queue
     this.#host = host
   }
@@ -124,9 +126,10 @@ export class TopicSource implements Source {
   }
 
   counts() {
-    const { ready, locked, refused, endOffset } = this.#queue.counts()
-    const { count } = this.#deferred
-    return { ready: ready + count, unacked: locked - count, refused, published: endOffset }
+    const { ready: free, locked, refused, endOffset } = this.#queue.counts()
+    const [ready, unacked] = [free + this.#deferred.count, locked - this.#deferred.count]
+    const bytes = { readyBytes: this.#bytesOf(ready), unackedBytes: this.#bytesOf(unacked) }
+    return { ready, unacked, refused, published: endOffset, ...bytes }
   }
 
   purge(): number {

@@ -33,8 +33,12 @@ export function differences(scenario: Scenario): void {
     expect((await scene.get(queue)).properties.headers?.['x-death']).toMatchObject([{ count: 2 }])
   })
 
-  scenario('refuses streams', async (scene) => {
-    const declared = scene.queue({ arguments: { 'x-queue-type': 'stream' } })
-    await expect(declared).rejects.toThrow(/PRECONDITION_FAILED.*stream/)
+  scenario("closes only the channel of a stream's consumer that it cannot serve", async (scene) => {
+    const queue = await scene.queue({ arguments: { 'x-queue-type': 'stream' } })
+    for (const options of [{ exclusive: true }, { arguments: { 'x-stream-offset': 'soon' } }]) {
+      const channel = await scene.channel()
+      await channel.prefetch(1)
+      await expect(consume(channel, queue, options)).rejects.toThrow('406')
+    }
   })
 }

@@ -11,16 +11,17 @@ import {
   until,
 } from '../../../support/rabbit/scene.ts'
 
-const ask = ({ broker }: Scene, request: string, body?: object) =>
+export const ask = ({ broker }: Scene, request: string, body?: object) =>
   manage(nodeAt(broker, 2), request, body)
 
 /** RabbitMQ gathers its figures every few seconds. */
-function shows(scene: Scene, path: string, body: unknown): Promise<void> {
+export function shows(scene: Scene, path: string, body: unknown): Promise<void> {
   const check = async () => expect(await ask(scene, `GET ${path}`)).toMatchObject({ body })
   return vi.waitFor(check, { timeout: patienceMs, interval: 250 })
 }
 
-const listWith = (item: object): unknown => expect.arrayContaining([expect.objectContaining(item)])
+export const listWith = (item: object): unknown =>
+  expect.arrayContaining([expect.objectContaining(item)])
 
 export function management(scenario: Scenario): void {
   scenario('KEDA and Flower read the counts of queues', async (scene) => {

@@ -35,19 +35,19 @@ it('does what its plan says, and nothing when it is repeated', async () => {
   const before = await exported()
   const plan = await samsa(...importing)
   expect(await exported()).toEqual(before)
-  expect(plan).toMatch(/^queue +3 +0 +1$/m)
+  expect(plan).toMatch(/^queue +4 +0 +0$/m)
   expect(plan).toMatch(/^binding +3 +0 +0$/m)
-  for (const what of [
-    "queue 'audit'",
-    "permission 'bob'",
-    "user 'guest'",
-    "parameter 'operator_policy",
-  ]) {
+  expect(plan).toMatch(/^parameter +2 +0 +0$/m)
+  for (const what of ["permission 'bob'", "topic-permission 'alice"]) {
     expect(plan).toContain(`left out: ${what}`)
   }
   expect(await samsa(...importing, '--execute')).toBe(plan)
   const after = await exported()
   expect(after.policies).toMatchObject([{ name: 'ttl', definition: { 'message-ttl': 600_000 } }])
+  expect(after.parameters).toMatchObject([
+    { name: 'cap', value: { definition: { 'max-length': 1000 } } },
+    { value: { 'max-queues': 100 } },
+  ])
   expect(await samsa(...importing, '--execute')).not.toMatch(/^\S+ +[1-9]/m)
   expect((await admin('POST definitions', after)).status).toBe(204)
   expect(await exported()).toEqual(after)
@@ -60,6 +60,7 @@ it('gives a user its password and no more than its rights', async () => {
     (await alice('POST queues/shop/orders/get', getting('ack_requeue_false'))).json,
   ).toHaveLength(1)
   expect((await alice('GET queues?columns=name&disable_stats=true')).json).toEqual([
+    { name: 'audit' },
     { name: 'orders' },
   ])
   expect((await alice('GET vhosts')).json).toMatchObject([{ name: 'shop' }])
@@ -140,7 +141,9 @@ it('asks before it imports users whom no authorizer would limit', async () => {
   const open = await startMessagingNode()
   onTestFinished(() => open.close())
   expect(await samsaOutput(open.port, importing)).toContain("left out: user 'alice'")
-  expect(await samsaOutput(open.port, [...importing, '--unrestricted-users'])).toMatch(/^user +3 /m)
+  expect(await samsaOutput(open.port, [...importing, '--unrestricted-users'])).toMatch(
+    /^user +2 +2 +0$/m,
+  )
 })
 
 it("passes over RabbitMQ's own exchanges", async () => {

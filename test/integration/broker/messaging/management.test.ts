@@ -38,7 +38,7 @@ const payloadsIn = async (queue: string) => {
 it('declares, binds, publishes, gets and deletes', async () => {
   expect(await samsa('queue', 'list', '--json')).toBe('[]\n')
   await expect(samsa('queue', 'list', '--vhost', 'shop')).rejects.toThrow("no vhost 'shop'")
-  expect(await status('PUT vhosts/shop', { default_queue_type: 'stream' })).toBe(400)
+  expect(await status('PUT vhosts/shop', { default_queue_type: 'other' })).toBe(400)
   expect(await status('PUT vhosts/shop')).toBe(201)
   expect(await status('PUT exchanges/shop/events', { type: 'topic' })).toBe(201)
   expect(await status('PUT queues/shop/a%2Fb', { durable: true })).toBe(201)

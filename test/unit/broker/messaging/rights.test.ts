@@ -152,7 +152,7 @@ describe('rights', () => {
     expect(declarers.whyLettersWait(queue)).toContain("topic 'other'")
   })
 
-  it("to a queue end by a denial of either name, and need an ACL on the second", async () => {
+  it('to a queue end by a denial of either name, and need an ACL on the second', async () => {
     const deny = (name: string) => ({ ...acl(name, 'READ'), permissionType: permissionTypes.DENY })
     const ofAnother = { ...acl('own.q', 'READ'), principal: 'User:ann' }
     for (const [{ topology }, actor] of [

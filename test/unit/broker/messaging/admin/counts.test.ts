@@ -11,6 +11,8 @@ it('knows no rate at first, after a long pause, or when the totals start again',
   const rest = {
     ready: 0,
     unacked: 0,
+    readyBytes: 0,
+    unackedBytes: 0,
     refused: 0,
     consumers: 0,
     delivered: 0,

@@ -12,11 +12,11 @@ import {
 it.each([
   [{ 'ha-mode': 'all', 'message-ttl': 5 }, ['classic']],
   [{ 'target-group-size': 3, 'max-length': 5 }, ['quorum']],
-  [{ 'max-age': '7D', 'max-length-bytes': 5 }, []],
-  [{ 'federation-upstream-set': 'all' }, ['classic', 'quorum']],
+  [{ 'max-age': '7D', 'max-length-bytes': 5 }, ['stream']],
+  [{ 'federation-upstream-set': 'all' }, ['classic', 'quorum', 'stream']],
 ])('%j applies to %j', async (table, types) => {
   const { topology, catalog } = new TopologyCluster().at(1)
-  for (const type of ['classic', 'quorum']) {
+  for (const type of ['classic', 'quorum', 'stream']) {
     await topology.declareQueue(admin, durable(type, { 'x-queue-type': type }))
   }
   const given = policy('p', '', table)

@@ -128,10 +128,10 @@ it('the default queue type of / can be changed, and leaves existing queues alone
   const { topology } = cluster.at(1)
   const typeOf = async (name: string) => (await topology.declareQueue(admin, durable(name))).type
   await typeOf('old')
-  await topology.putVhost(admin, 'quorum')
+  await topology.putVhost(admin, { default_queue_type: 'quorum' })
   await topology.putVhost(admin)
   expect([await typeOf('old'), await typeOf('new')]).toEqual(['classic', 'quorum'])
-  await topology.putVhost(admin, 'classic')
+  await topology.putVhost(admin, { default_queue_type: 'classic' })
   expect([await typeOf('last'), cluster.disconnected]).toEqual(['classic', []])
 })
 

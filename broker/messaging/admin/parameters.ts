@@ -1,0 +1,65 @@
+// The routes of parameters, of which only operator policies and limits of vhosts exist. Tools list
+// the other kinds before they do anything, and fail without those routes.
+
+import { type Call, needing, type Routes } from './call.ts'
+import { ApiError, found } from './errors.ts'
+import { policyViews } from './policies.ts'
+import { limitViews } from './vhosts.ts'
+
+/** By the route that would create one. */
+const unsupported = {
+  'parameters/:component/:vhost/:name':
+    'shovels, federation and other parameters are not supported',
+  'global-parameters/:name': 'global parameters are not supported',
+  'topic-permissions/:vhost/:user': 'ACLs know no routing keys: use an exchange for each right',
+  'user-limits/:user/:name': 'users have no limits of their own: see samsa quota',
+}
+const alwaysEmpty = [
+  'deprecated-features',
+  'deprecated-features/used',
+  'federation-links/:vhost?',
+  'global-parameters',
+  'shovels/:vhost?',
+  'stream/connections/:vhost?',
+  'stream/consumers/:vhost?',
+  'stream/publishers/:vhost?',
+  'topic-permissions',
+  'user-limits',
+  'user-limits/:user',
+  'users/:user/topic-permissions',
+  'vhosts/:vhost/topic-permissions',
+]
+
+const ofComponent = (call: Call, wanted: string) =>
+  parameterViews(call).filter(({ component }) => component === wanted)
+
+export const parameterRoutes: Routes = {
+  'GET parameters': needing('DESCRIBE', parameterViews),
+  'GET parameters/:component/:vhost?': needing('DESCRIBE', ofComponent),
+  'GET parameters/:component/:vhost/:name': needing('DESCRIBE', (call, component, name) =>
+    found(
+      ofComponent(call, component).find((one) => one.name === name),
+      `parameter '${name}'`,
+    ),
+  ),
+  'GET global-parameters/:name': (_, name) => found(undefined, `global parameter '${name}'`),
+  'GET topic-permissions/:vhost/:user': () => found(undefined, 'topic permission'),
+  ...Object.fromEntries(alwaysEmpty.map((path) => [`GET ${path}`, () => []])),
+  ...Object.fromEntries(
+    Object.entries(unsupported).map(([path, why]) => [
+      `PUT ${path}`,
+      () => {
+        throw new ApiError(400, why)
+      },
+    ]),
+  ),
+}
+
+export function parameterViews(call: Call) {
+  return [
+    ...policyViews(call, 'operatorPolicy').map(({ vhost, name, ...value }) => {
+      return { vhost, component: 'operator_policy', name, value }
+    }),
+    ...limitViews(call).map((limits) => ({ ...limits, component: 'vhost-limits', name: 'limits' })),
+  ]
+}

@@ -1,0 +1,88 @@
+// A stream as the consumers of one node see it. Owns its reads, which consumers at the same offset
+// share, and the one request with which all of them wait at its end.
+
+import type { ReadAnswer } from '../../peer/gateway/leader.ts'
+import type { LogAnswer } from './leader.ts'
+import type { Page, PageCache } from './pages.ts'
+
+export interface FeedOptions {
+  readonly topicId: string
+  readonly cache: PageCache
+  /** Like `wait`, it gives null after a pause if no leader has answered. */
+  readonly read: (offset: number) => Promise<ReadAnswer | null>
+  readonly wait: (knownEnd: number) => Promise<LogAnswer | null>
+  readonly parse: (from: number, answer: ReadAnswer) => Promise<Page>
+  readonly onError: (error: unknown) => void
+}
+
+export class Feed {
+  readonly totals = { delivered: 0, acked: 0 }
+  readonly #options: FeedOptions
+  /** For each consumer, what tells it that the stream is deleted. */
+  readonly #consumers = new Set<() => void>()
+  readonly #reads = new Map<number, Promise<Page | null>>()
+  #wait: Promise<null> | null = null
+  #knownEnd = 0
+
+  constructor(options: FeedOptions) {
+    this.#options = options
+  }
+
+  get topicId(): string {
+    return this.#options.topicId
+  }
+
+  get consumerCount(): number {
+    return this.#consumers.size
+  }
+
+  /** Returns what ends it. */
+  attach(onDeleted: () => void): () => void {
+    this.#consumers.add(onDeleted)
+    return () => {
+      this.#consumers.delete(onDeleted)
+      if (this.#consumers.size === 0) this.#options.cache.forget(this.topicId)
+    }
+  }
+
+  cached(offset: number): Page | undefined {
+    return this.#options.cache.find(this.topicId, offset)
+  }
+
+  /** Null: ask again. */
+  load(offset: number): Promise<Page | null> {
+    if (offset >= this.#knownEnd) {
+      this.#wait ??= this.#waitForMore().finally(() => (this.#wait = null))
+      return this.#wait
+    }
+    const read =
+      this.#reads.get(offset) ?? this.#read(offset).finally(() => this.#reads.delete(offset))
+    this.#reads.set(offset, read)
+    return read
+  }
+
+  async #waitForMore(): Promise<null> {
+    const answer = await this.#options.wait(this.#knownEnd)
+    if (answer !== null) this.#knownEnd = answer.endOffset
+    return null
+  }
+
+  async #read(offset: number): Promise<Page | null> {
+    const { read, parse, cache } = this.#options
+    const answer = await read(offset)
+    if (answer === null) return null
+    // Only a log that has lost its end answers so; a late answer must not hide later records.
+    if (answer.endOffset <= offset) this.#knownEnd = answer.endOffset
+    const page = await parse(offset, answer)
+    if (this.#consumers.size > 0 && page.to > offset) cache.add(this.topicId, page)
+    return page
+  }
+
+  onError(error: unknown): void {
+    this.#options.onError(error)
+  }
+
+  close(): void {
+    for (const onDeleted of this.#consumers) onDeleted()
+  }
+}

@@ -1,0 +1,78 @@
+// What the leader of a stream tells other nodes about its log. Keeps no state.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import { baseOffset } from '@samsa/proto/record/batch'
+import { type PartitionLog, wholeLog } from '../../log/partition-log.ts'
+import type { LookUps } from '../../partition/io/look-up.ts'
+import { readStored, visibleEnd } from '../../partition/io/read.ts'
+import { RecordsWait } from '../../partition/io/wait.ts'
+import type { Partition } from '../../partition/replica/partition.ts'
+import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { Timers } from '../../runtime/clock.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { storedBytesOf } from '../backlog/stored-bytes.ts'
+import { waitMs } from './limits.ts'
+import type { Start } from './terms.ts'
+
+export interface LogCall {
+  readonly topicId: string
+  readonly leaderEpoch: number
+  readonly start?: Start
+  /** The answer waits for a while, until the log goes beyond this offset. */
+  readonly knownEnd?: number
+}
+
+export interface LogAnswer {
+  /** That of `start`, or else the first. */
+  readonly offset: number
+  readonly endOffset: number
+  /** From that offset on; an estimate. */
+  readonly sizeBytes: number
+}
+
+export interface StreamLeaderOptions {
+  readonly image: () => MetadataImage
+  readonly replicas: Pick<ReplicaManager, 'writable'>
+  readonly lookUps: Pick<LookUps, 'find'>
+  readonly timers: Timers
+}
+
+export async function answerHere(call: LogCall, options: StreamLeaderOptions): Promise<LogAnswer> {
+  const { topicId, leaderEpoch, start = 'first', knownEnd } = call
+  const { image, replicas, timers } = options
+  const partition = replicas.writable(image().topicsById.get(topicId), 0)
+  if (typeof partition === 'string') throw new BrokerError(partition, 'the stream has moved')
+  const leading = await partition.lead()
+  // Otherwise `next` could lie before messages that are confirmed.
+  if (leading.leaderEpoch !== leaderEpoch || !leading.isCaughtUp) {
+    throw new BrokerError('OFFSET_NOT_AVAILABLE', 'the leader of the stream is changing')
+  }
+  const { log } = leading
+  const endOffset = visibleEnd(log, true)
+  if (endOffset === knownEnd) {
+    const wait = new RecordsWait()
+    wait.watch(partition)
+    await new Promise<void>((end) => wait.begin({ bytesMin: 1, waitMaxMs: waitMs, timers }, end))
+    return answerHere({ topicId, leaderEpoch, start }, options)
+  }
+  const found = await offsetOf(start, { partition, log, endOffset }, options)
+  const offset = Math.min(Math.max(found, wholeLog(log).logStartOffset), endOffset)
+  return { offset, endOffset, sizeBytes: storedBytesOf(log, endOffset - offset) }
+}
+
+/** It may lie outside the log. */
+async function offsetOf(
+  start: Start,
+  { partition, log, endOffset }: { partition: Partition; log: PartitionLog; endOffset: number },
+  { lookUps }: StreamLeaderOptions,
+): Promise<number> {
+  if (start === 'first') return 0
+  if (start === 'next' || endOffset <= wholeLog(log).logStartOffset) return endOffset
+  if (start === 'last') {
+    // RabbitMQ begins with its last chunk, which is what was written together, as a batch is.
+    const { records } = await readStored(log, { offset: endOffset - 1, maxBytes: 0 })
+    return records.length === 0 ? endOffset : baseOffset(records, 0)
+  }
+  if ('offset' in start) return start.offset
+  return (await lookUps.find(partition, Math.max(0, start.timeMs), true))?.offset ?? endOffset
+}

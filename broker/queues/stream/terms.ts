@@ -1,0 +1,17 @@
+// What protocols see of streams. Types only.
+
+import type { ConsumerOptions, QueueMessage, QueueSpec } from '../push/terms.ts'
+
+export interface StreamSpec extends Omit<QueueSpec, 'settings'> {
+  readonly topic: string
+}
+
+export type Start = 'first' | 'last' | 'next' | { offset: number } | { timeMs: number }
+
+export interface StreamRequest {
+  readonly start: Start
+  readonly wants: (record: QueueMessage) => boolean
+}
+
+export type StreamTerms = Pick<ConsumerOptions, 'prefetch' | 'deliver' | 'onCancelled'> &
+  StreamRequest

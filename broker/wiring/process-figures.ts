@@ -1,0 +1,36 @@
+// Measures this process and its disks for the management API.
+
+import { availableParallelism, totalmem } from 'node:os'
+import type { BrokerConfig } from '../config/broker-config.ts'
+import { nodeDisk } from '../disk/node-disk.ts'
+import { reserveBytesMax, reserveShareMax } from '../log/limits.ts'
+import type { LogManager } from '../log/log-manager.ts'
+import type { ProcessFigures } from '../messaging/admin/figures.ts'
+import { descriptorLimit } from './descriptor-shares.ts'
+
+export async function processFigures(
+  logs: Pick<LogManager, 'describe' | 'full'>,
+  config: BrokerConfig,
+): Promise<ProcessFigures> {
+  const [directories, descriptors] = await Promise.all([logs.describe(), descriptorLimit(nodeDisk)])
+  const [fullest] = directories
+    .filter(({ usableBytes }) => usableBytes >= 0)
+    .toSorted((a, b) => a.usableBytes - b.usableBytes)
+  const fitting = Math.min(
+    reserveBytesMax,
+    Math.floor((fullest?.totalBytes ?? 0) * reserveShareMax),
+  )
+  const { rss, heapUsed, heapTotal, external } = process.memoryUsage()
+  return {
+    pid: process.pid,
+    uptimeMs: Math.round(process.uptime() * 1000),
+    processors: availableParallelism(),
+    memory: { rss, heapUsed, heapTotal, external, limit: config.memory.limitBytes ?? totalmem() },
+    descriptorsMax: Number.isFinite(descriptors) ? descriptors : 0,
+    disk: {
+      freeBytes: fullest?.usableBytes ?? 0,
+      reserveBytes: config.logDirReserveBytes ?? fitting,
+      isFull: logs.full,
+    },
+  }
+}
