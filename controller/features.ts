@@ -40,8 +40,11 @@ export const shareVersion = { name: 'share.version', min: 0, max: 1 } as const
  */
 export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as const
 
-/** Mirrors (docs/MIRRORS.md). The first one finalizes it: earlier nodes cannot read its records. */
-export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 1 } as const
+/**
+ * Mirrors (docs/MIRRORS.md). The first one finalizes it: earlier nodes cannot read its records.
+ * 2: OAUTHBEARER, failing back, and queues and held records that rest until their promotion.
+ */
+export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 2 } as const
 
 /** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors; 2: bucket/name.ts. */
 export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as const

@@ -5,6 +5,7 @@
 import type { Backup, DeletedTopic, RemoteLog } from './bucket/fields.ts'
 import type { PersistentMap } from './image/persistent-map.ts'
 import type { RecordOf } from './records/record.ts'
+import { delayedTopic } from './topic-names.ts'
 import type { Definition } from './topology/definitions.ts'
 
 export type BrokerId = number
@@ -177,6 +178,10 @@ export interface MirrorImage {
   /** The ACLs and quotas that it has made, and so may remove. */
   readonly aclIds: readonly string[]
   readonly quotaKeys: readonly string[]
+  /** Likewise the configs of groups, and MQTT's rules; by configKey. */
+  readonly configKeys: readonly string[]
+  /** Marks its definitions, which outlast it. Empty until it has made one. */
+  readonly id: string
 }
 
 /** `stopped`: the source has diverged. `paused` and `aborting` are the two ways to `promoted`. */
@@ -190,6 +195,12 @@ export interface MirrorTopic {
   readonly state: MirrorState
   /** Why it has stopped. */
   readonly reason: string
+  /** It is fetched as the source stores it: with the records that are held back. */
+  readonly isWhole: boolean
+  /** It was this cluster's own, and has failed back. */
+  readonly isRejoined: boolean
+  /** A log that has not reached the leader epoch drops its records from the offset on. */
+  readonly cuts: readonly { partition: number; offset: number; leaderEpoch: number }[]
 }
 
 export function isFollowing(mirror: MirrorImage | undefined): mirror is MirrorImage {
@@ -199,6 +210,17 @@ export function isFollowing(mirror: MirrorImage | undefined): mirror is MirrorIm
 /** Whether the topic is read-only. Asked for each append. */
 export function isMirrored({ mirrorTopics }: MetadataImage, topic: string): boolean {
   return mirrorTopics.size > 0 && (mirrorTopics.get(topic)?.state ?? 'promoted') !== 'promoted'
+}
+
+/**
+ * A queue that a mirror has brought delivers, expires and drops nothing until its promotion: the
+ * source alone moves its position. A queue that a client has declared may read a mirrored topic.
+ */
+export function isRestingQueue(image: MetadataImage, groupId: string): boolean {
+  if (image.mirrorTopics.size === 0) return false
+  if (groupId === `${delayedTopic}.queue`) return isMirrored(image, delayedTopic)
+  const queue = image.queuesByGroup.get(groupId)
+  return queue !== undefined && queue.mirrorId !== '' && isMirrored(image, queue.topic)
 }
 
 export interface MetadataImage {

@@ -15,6 +15,7 @@ import {
   nullable,
   string,
   struct,
+  tagged,
   uuid,
 } from '@samsa/proto/wire/types'
 import { bucketMethods } from './bucket/methods.ts'
@@ -36,6 +37,7 @@ import {
   repeatable,
   singleArgument,
 } from './method-codecs.ts'
+import { mirrorMethods } from './mirrors/methods.ts'
 import type * as requests from './requests.ts'
 import { topologyMethods } from './topology/methods.ts'
 
@@ -447,7 +449,7 @@ const declared = {
     struct(outcome),
   ),
   followTopics: repeatable<[requests.FollowTopics], string[]>(
-    singleArgument(
+    singleArgument<requests.FollowTopics>(
       struct({
         mirror: string,
         topics: array({
@@ -456,6 +458,7 @@ const declared = {
           partitionCount: int32,
           replicationFactor: int16,
           configs: configEntries,
+          isWhole: tagged(0, boolean),
         }),
       }),
     ),
@@ -471,6 +474,7 @@ const declared = {
     ),
     array(string),
   ),
+  ...mirrorMethods,
   ...bucketMethods,
   ...topologyMethods,
   registerController: repeatable<[requests.ControllerRegistration], void>(

@@ -48,7 +48,11 @@ import {
   type QuorumStatus,
 } from './metadata-log.ts'
 import { endMirror, putMirror, setMirrorState } from './mirrors/changes.ts'
+import { followConfigs } from './mirrors/configs.ts'
+import { followDefinitions } from './mirrors/definitions.ts'
 import { followRights, followTopics } from './mirrors/follow.ts'
+import type * as mirrors from './mirrors/methods.ts'
+import { rejoinTopic, takeOverSettings } from './mirrors/rejoin.ts'
 import { createPartitions } from './partitions.ts'
 import { allocateProducerIds, skipUsedProducerIds } from './producer-ids.ts'
 import { decodeRecord, encodeRecord } from './records/record.ts'
@@ -372,6 +376,22 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   followRights(request: FollowRights): Promise<string[]> {
     return this.#decide((image) => followRights(image, request, this.#context))
+  }
+
+  followConfigs(request: mirrors.FollowConfigs): Promise<string[]> {
+    return this.#decide((image) => followConfigs(image, request, this.#context))
+  }
+
+  followDefinitions(request: mirrors.FollowDefinitions): Promise<string[]> {
+    return this.#decide((image) => followDefinitions(image, request, this.#context))
+  }
+
+  rejoinTopic(request: mirrors.RejoinTopic): Promise<Outcome> {
+    return this.#decide((image) => rejoinTopic(image, request))
+  }
+
+  takeOverSettings(mirror: string): Promise<Outcome> {
+    return this.#decide((image) => takeOverSettings(image, mirror))
   }
 
   commitUploads(request: bucket.CommitUploads) {

@@ -367,7 +367,8 @@ export interface DirectoryAssignment {
 
 export interface AssignDirectoriesResult extends Outcome, DirectoryAssignment {}
 
-export interface PutMirror extends Omit<MirrorImage, 'isFinished' | 'aclIds' | 'quotaKeys'> {
+export interface PutMirror
+  extends Omit<MirrorImage, 'isFinished' | 'aclIds' | 'quotaKeys' | 'configKeys' | 'id'> {
   readonly validateOnly: boolean
 }
 
@@ -387,6 +388,8 @@ export interface EndMirror {
 export interface SourceTopic {
   readonly name: string
   readonly sourceTopicId: string
+  /** Counts only for a new topic. */
+  readonly isWhole: boolean
   readonly partitionCount: number
   readonly replicationFactor: number
   readonly configs: readonly ConfigEntry[]

@@ -5,21 +5,13 @@
 import { readFile, stat } from 'node:fs/promises'
 import { type IncomingMessage, request as requestPlain } from 'node:http'
 import { request as requestSecure } from 'node:https'
-import type { ConnectionOptions } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { readAll } from '@samsa/proto/read-all'
 import { fileText } from '@samsa/proto/text'
+import { InputError } from './client-error.ts'
 import { AuthenticationError, ConnectionError } from './errors.ts'
 import { newTokenAfter, tokenAnswerBytesMax, tokenTimeoutMs } from './limits.ts'
-
-export interface TokenEndpoint {
-  /** https:, or http: on this machine only. */
-  readonly url: URL
-  readonly clientId: string
-  readonly clientSecret: string
-  readonly scope: string | null
-  readonly tls: ConnectionOptions
-}
+import type { BearerLogIn, Extension, TokenEndpoint } from './security.ts'
 
 interface Issued {
   readonly token: string
@@ -39,6 +31,29 @@ export async function tokenInFile(url: URL): Promise<string> {
     if (error instanceof AuthenticationError) throw error
     throw new AuthenticationError(`no token in ${path}: ${(error as Error).message}`)
   }
+}
+
+export function logInByIssuer(
+  issuer: TokenEndpoint,
+  extensions: readonly Extension[],
+): BearerLogIn {
+  const tokens = new IssuedTokens(issuer)
+  const token = () => tokens.next()
+  return { mechanism: 'OAUTHBEARER', token, issuer, extensions: checkedExtensions(extensions) }
+}
+
+/** From `NAME=VALUE`. */
+export function extensionIn(pair: string): Extension {
+  const [name = '', ...value] = pair.trim().split('=')
+  return { name, value: value.join('=') }
+}
+
+/** RFC 7628, section 3.1: anything else could end the field, and begin another. */
+export function checkedExtensions(extensions: readonly Extension[]): readonly Extension[] {
+  const isValid = ({ name, value }: Extension) =>
+    /^[A-Za-z]+$/.test(name) && name !== 'auth' && /^[ -~]+$/.test(value)
+  if (extensions.every(isValid)) return extensions
+  throw new InputError('an extension needs a name of letters other than auth, and a value in ASCII')
 }
 
 export class IssuedTokens {

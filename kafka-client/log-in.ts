@@ -4,7 +4,7 @@
 import { createHash, createHmac, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import { AuthenticationError } from './errors.ts'
-import type { ClientLogIn, PasswordLogIn } from './security.ts'
+import type { BearerLogIn, ClientLogIn, PasswordLogIn } from './security.ts'
 
 /** Sends a SASL message to the broker and resolves with its answer. */
 export type SendMessage = (token: Buffer) => Promise<Buffer>
@@ -19,7 +19,7 @@ const iterationsMin = 4096
 const iterationsMax = 1_000_000
 
 export async function logIn(user: ClientLogIn, say: SendMessage): Promise<void> {
-  if (user.mechanism === 'OAUTHBEARER') return await logInByToken(await user.token(), say)
+  if (user.mechanism === 'OAUTHBEARER') return await logInByToken(user, say)
   if (user.mechanism === 'PLAIN') {
     await say(Buffer.from(`\0${user.username}\0${user.password}`))
     return
@@ -27,8 +27,9 @@ export async function logIn(user: ClientLogIn, say: SendMessage): Promise<void> 
   await logInByScram(user, user.mechanism === 'SCRAM-SHA-256' ? 'sha256' : 'sha512', say)
 }
 
-async function logInByToken(token: string, say: SendMessage): Promise<void> {
-  const status = await say(Buffer.from(`n,,\x01auth=Bearer ${token}\x01\x01`))
+async function logInByToken({ token, extensions = [] }: BearerLogIn, say: SendMessage) {
+  const more = extensions.map(({ name, value }) => `${name}=${value}\x01`).join('')
+  const status = await say(Buffer.from(`n,,\x01auth=Bearer ${await token()}\x01${more}\x01`))
   if (status.length === 0) return
   // After an error status the client must send this message to end the exchange.
   await say(Buffer.from([1]))

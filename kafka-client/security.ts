@@ -20,6 +20,24 @@ export interface BearerLogIn {
   readonly mechanism: 'OAUTHBEARER'
   /** Resolves with a token that stays valid for a while. */
   readonly token: () => Promise<string>
+  /** Where the tokens come from, unless that is a file. */
+  readonly issuer?: TokenEndpoint
+  /** Sent with each token (KIP-342). */
+  readonly extensions?: readonly Extension[]
+}
+
+export interface TokenEndpoint {
+  /** https:, or http: on this machine only. */
+  readonly url: URL
+  readonly clientId: string
+  readonly clientSecret: string
+  readonly scope: string | null
+  readonly tls: ConnectionOptions
+}
+
+export interface Extension {
+  readonly name: string
+  readonly value: string
 }
 
 export interface ClientSecurity {

@@ -192,7 +192,8 @@ export function resolveTopicConfig(
     minCompactionLagMs: number('min.compaction.lag.ms'),
     minInsyncReplicas: number('min.insync.replicas'),
     preallocate: value('preallocate') === true,
-    queue: queueConfig(value),
+    // Expiry and traces would write; they begin with the promotion.
+    queue: { ...queueConfig(value), ...(isMirror && { isEnabled: false, traceShare: 0 }) },
     retentionBytes: number('retention.bytes'),
     retentionMs: number('retention.ms'),
     schemaValidation: schemaValidation(value),

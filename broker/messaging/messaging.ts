@@ -2,6 +2,7 @@
 // topology, the way into queues, the way out, and the clients' sessions.
 
 import type { Controller } from '@samsa/controller/controller'
+import { isRestingQueue } from '@samsa/controller/image'
 import { queueReplicas } from '@samsa/controller/topology/state'
 import type { Logger } from '@samsa/proto/logger'
 import type { ClientQuotas } from '../access/quota/client-quotas.ts'
@@ -91,6 +92,7 @@ export class Messaging {
       ...options,
       image,
       shares: options.sharePartitions,
+      isResting: (groupId) => isRestingQueue(image(), groupId),
       events: {
         onUnused: (queue) => this.#deleteUnused(queue, events),
         writeDeadLetters: (queue, messages, blocked) =>

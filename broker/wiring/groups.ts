@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { isPlacedAsKafka } from '@samsa/controller/features'
-import { configOverrides, type MetadataImage } from '@samsa/controller/image'
+import { configOverrides, isRestingQueue, type MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { Authorizer } from '../access/authorization/authorizer.ts'
@@ -70,7 +70,7 @@ export function makeGroups(options: GroupsOptions): GroupCoordinator {
     matchPattern: options.patterns.match,
     persister: options.persister,
     onLoaded: options.onLoaded,
-    isOfQueue: (groupId) => image().queuesByGroup.has(groupId),
+    isOfQueue: (groupId) => image().queuesByGroup.has(groupId) && !isRestingQueue(image(), groupId),
     partitionCount: () => topic()?.partitions.length ?? config.broker.offsetsTopicNumPartitions,
     isPlacedAsKafka: () => isPlacedAsKafka(image()),
     writer: new InternalTopic(topic, options.replicas),

@@ -1,20 +1,27 @@
 // Starts the broker's mirrors. Their code, and the Kafka client in it, is loaded on first use.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
-import type { MirrorChange, MirrorReport } from '@samsa/proto/kafka/mirrors'
+import type { MirrorChange, MirrorReport, MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
+import type { AsSource } from '../peer/mirror/as-source.ts'
 import type { MirrorContext } from '../peer/mirror/context.ts'
 import { registerMirrorMetrics } from '../peer/mirror/metrics.ts'
 import type { Mirrors } from '../peer/mirror/mirrors.ts'
 import { autoCreateTopics } from '../protocols/shared/auto-create.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
+import type { MqttService } from './mqtt.ts'
 import type { BrokerParts } from './parts.ts'
 
 export class MirrorService {
   readonly #context: MirrorContext
   #loading: Promise<Mirrors> | null = null
   #mirrors: Mirrors | null = null
+  #asSource: AsSource | null = null
 
-  constructor(services: Omit<BrokerServices, 'mirrors'>, { registry, events }: BrokerParts) {
+  constructor(
+    services: Omit<BrokerServices, 'mirrors'>,
+    { registry, events }: BrokerParts,
+    mqtt: MqttService,
+  ) {
     this.#context = {
       ...services,
       events,
@@ -22,6 +29,9 @@ export class MirrorService {
       createOffsetsTopic: async () =>
         services.metadata().topicsByName.has(offsetsTopic) ||
         autoCreateTopics(services, [offsetsTopic]),
+      startMqtt: async () => (await mqtt.open()).ready(),
+      loadDefinitionCheck: async () =>
+        (await import('../messaging/topology/check.ts')).checkForeign,
     }
   }
 
@@ -48,6 +58,12 @@ export class MirrorService {
     const mirrors = await this.#load()
     const { changeMirror } = await import('../peer/mirror/changes.ts')
     return changeMirror(change, mirrors, this.#context)
+  }
+
+  async asSource(knownEdition: string): Promise<MirrorSourceAnswer> {
+    const loaded = await import('../peer/mirror/as-source.ts')
+    this.#asSource ??= new loaded.AsSource()
+    return this.#asSource.answer(this.#context.metadata(), knownEdition)
   }
 
   get #isUsed(): boolean {

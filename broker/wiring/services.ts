@@ -108,7 +108,7 @@ export function makeServices(
   }
   const onGateway = makeGatewayUsers({ ...services, isDiskFull }, parts)
   const management = makeManagement(services, onGateway.messaging, events)
-  return { ...services, ...onGateway, mirrors: new MirrorService(services, parts) }
+  return { ...services, ...onGateway, mirrors: new MirrorService(services, parts, onGateway.mqtt) }
 }
 
 function makeAccess(parts: BrokerParts) {

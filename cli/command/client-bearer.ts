@@ -1,11 +1,16 @@
-// Reads the OAUTHBEARER settings of a client's file, in Kafka's names (KIP-768):
+// Reads the OAUTHBEARER settings of a client's file, in Kafka's (KIP-768) or librdkafka's names:
 // `sasl.oauthbearer.token.endpoint.url` is a file with a token, or a token endpoint that needs a
 // client id and secret. Errors show no value except the URL.
 
 import type { ConnectionOptions } from 'node:tls'
 import { parseOauthUrl } from '@samsa/broker/config/oauth-url'
-import { IssuedTokens, tokenInFile } from '@samsa/kafka-client/bearer-tokens'
-import type { BearerLogIn } from '@samsa/kafka-client/security'
+import {
+  checkedExtensions,
+  extensionIn,
+  logInByIssuer,
+  tokenInFile,
+} from '@samsa/kafka-client/bearer-tokens'
+import type { BearerLogIn, Extension } from '@samsa/kafka-client/security'
 import { UsageError } from '../errors.ts'
 
 const endpointKey = 'sasl.oauthbearer.token.endpoint.url'
@@ -13,8 +18,22 @@ const clientIdKey = 'sasl.oauthbearer.client.credentials.client.id'
 const clientSecretKey = 'sasl.oauthbearer.client.credentials.client.secret'
 const scopeKey = 'sasl.oauthbearer.scope'
 const handlerKey = 'sasl.login.callback.handler.class'
+const ofLibrdkafka = {
+  method: 'sasl.oauthbearer.method',
+  clientId: 'sasl.oauthbearer.client.id',
+  clientSecret: 'sasl.oauthbearer.client.secret',
+  extensions: 'sasl.oauthbearer.extensions',
+}
+const extensionPrefix = 'extension_'
 
-export const bearerKeys = [endpointKey, clientIdKey, clientSecretKey, scopeKey, handlerKey]
+export const bearerKeys = [
+  endpointKey,
+  clientIdKey,
+  clientSecretKey,
+  scopeKey,
+  handlerKey,
+  ...Object.values(ofLibrdkafka),
+]
 
 export interface BearerSettings {
   readonly settings: ReadonlyMap<string, string>
@@ -36,10 +55,14 @@ export function readBearerLogIn({ settings, options, tls }: BearerSettings): Bea
     throw new UsageError(`set ${endpointKey} to the issuer's URL, or to file:///... with a token`)
   }
   const url = parseOauthUrl(endpointKey, endpoint)
-  const mechanism = 'OAUTHBEARER'
-  if (url.protocol === 'file:') return { mechanism, token: () => tokenInFile(url) }
-  const clientId = settings.get(clientIdKey) ?? options.get('clientId')
-  const clientSecret = settings.get(clientSecretKey) ?? options.get('clientSecret')
+  const extensions = checkedExtensions(extensionsOf({ settings, options, tls }))
+  if (url.protocol === 'file:') {
+    return { mechanism: 'OAUTHBEARER', token: () => tokenInFile(url), extensions }
+  }
+  const given = (key: string, name: 'clientId' | 'clientSecret') =>
+    settings.get(key) ?? settings.get(ofLibrdkafka[name]) ?? options.get(name)
+  const clientId = given(clientIdKey, 'clientId')
+  const clientSecret = given(clientSecretKey, 'clientSecret')
   if (clientId === undefined || clientSecret === undefined) {
     throw new UsageError(
       `client credentials are missing: set ${clientIdKey} and ${clientSecretKey}, or clientId ` +
@@ -47,6 +70,15 @@ export function readBearerLogIn({ settings, options, tls }: BearerSettings): Bea
     )
   }
   const scope = settings.get(scopeKey) ?? options.get('scope') ?? null
-  const tokens = new IssuedTokens({ url, clientId, clientSecret, scope, tls })
-  return { mechanism, token: () => tokens.next() }
+  return logInByIssuer({ url, clientId, clientSecret, scope, tls }, extensions)
+}
+
+function extensionsOf({ settings, options }: BearerSettings): Extension[] {
+  const listed = (settings.get(ofLibrdkafka.extensions) ?? '').split(',').filter(Boolean)
+  return [
+    ...listed.map(extensionIn),
+    ...[...options]
+      .filter(([key]) => key.startsWith(extensionPrefix))
+      .map(([key, value]) => ({ name: key.slice(extensionPrefix.length), value })),
+  ]
 }

@@ -2,12 +2,20 @@
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { counted } from '@samsa/kafka-client/counted'
+import {
+  type FailBackPlan,
+  failBack,
+  hasOwnRecords,
+  planFailBack,
+  whyNotFailBack,
+} from '@samsa/kafka-client/mirror/fail-back'
 import { findMirror } from '@samsa/kafka-client/mirror/promotion'
 import { changeMirror, putMirror, runOnMirror } from '@samsa/kafka-client/mirror/requests'
 import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { readClientConfig } from '../command/client-config.ts'
-import { warnerOf } from '../command/io.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
+import { type Io, warnerOf } from '../command/io.ts'
 import { flag, required, size, text, withDefault } from '../command/options.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 import { remarksOf } from './mirror-status.ts'
@@ -27,14 +35,20 @@ export const mirrorCreate = defineClientCommand({
     throttle: size('BYTES', 'What each broker may fetch in a second, as 50MB.'),
     withoutRights: flag('ACLs and quotas do not follow.'),
     usersFrom: text('DIR', "A copy of a directory with the source's metadata, for SCRAM users."),
+    failBack: flag('Topics that exist here follow too, and lose the records that only they have.'),
     execute: flag('Create the mirror, instead of showing the plan.'),
+    yes: yesOption,
   },
   notes: `The topics get the source's records at the same offsets, and are read-only until
 'samsa mirror promote'. New topics and partitions, configs, the offsets of groups, ACLs and quotas
-follow. For a mirror that exists, this replaces its settings, such as a password or the throttle.
+follow; from Samsa also queues, exchanges, and delayed and retained messages. For a mirror that
+exists, this replaces its settings, such as a password or the throttle. After a failover,
+--fail-back makes the old cluster a mirror of the new one without a full copy.
 Example:
   samsa mirror create old --source kafka:9092 --topics 'orders.*' --execute`,
-  async run({ options, positionals: [name = ''], cluster, io, json }) {
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
+    const [name = ''] = positionals
     const { source, usersFrom, execute } = options
     parseAddresses(source)
     const settings = {
@@ -52,36 +66,62 @@ Example:
         ? await (await import('../offline/import-node.ts')).readUsers(usersFrom)
         : [],
     }
-    const plan = await putMirror(cluster, settings, { validateOnly: !execute })
+    const back = options.failBack ? await planFailBack(cluster, settings) : null
+    const plan = back?.report ?? (await putMirror(cluster, settings, { validateOnly: !execute }))
+    const tails = back?.tails ?? []
+    const topics = plan.topics.map((one) => ({ name: one.name, partitions: one.partitionCount }))
+    if (!json) await printPlan(io, plan)
+    const losses = [...tails.filter(hasOwnRecords).map(lossOf), ...plan.onlyHere]
+    const lines = [...losses.map((what) => `only here: ${what}`), ...whyNotFailBack(tails)]
+    for (const line of lines) await note(io, visible(line))
+    if (back !== null && execute) {
+      await confirm(invocation, () =>
+        losses.length > 0 ? ['This deletes what is only here.'] : [],
+      )
+      await failBack(cluster, settings, back)
+    }
     // So that the topics exist when the command ends.
     if (execute) await runOnMirror(cluster, name, 'sync')
-    const topics = plan.topics.map((one) => ({ name: one.name, partitions: one.partitionCount }))
-    const { problems, leftOut, usersWithoutPassword } = plan
     if (json) {
-      return printJson(io, {
-        name,
-        topics,
-        problems,
-        leftOut,
-        usersWithoutPassword,
-        created: execute,
-      })
+      const { problems, leftOut, usersWithoutPassword, onlyHere } = plan
+      const found = { name, topics, problems, leftOut, usersWithoutPassword, created: execute }
+      return printJson(io, back === null ? found : { ...found, onlyHere, tails })
     }
-    await printTable(
-      io,
-      [
-        { title: 'TOPIC', value: (topic) => topic.name },
-        { title: 'PARTITIONS', value: (topic) => topic.partitions },
-      ],
-      topics.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-    )
-    for (const line of [...problems, ...remarksOf(plan)]) await note(io, visible(line))
-    if (topics.length === 0 && problems.length === 0) await note(io, noTopics)
     const rights = settings.followsRights ? ', and all its ACLs and quotas' : ''
     const what = `${counted(topics.length, 'topic')} of ${source}${rights}`
-    await note(io, execute ? `mirror ${name} follows ${what}` : `--execute mirrors ${what}`)
+    const deletes = losses.length > 0 ? '; it deletes what is only here' : ''
+    await note(
+      io,
+      execute ? `mirror ${name} follows ${what}` : `--execute mirrors ${what}${deletes}`,
+    )
   },
 })
+
+async function printPlan(io: Io, plan: FailBackPlan['report']): Promise<void> {
+  const { topics, problems } = plan
+  await printTable(
+    io,
+    [
+      { title: 'TOPIC', value: (topic) => topic.name },
+      { title: 'PARTITIONS', value: (topic) => topic.partitionCount },
+    ],
+    topics.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+  )
+  for (const line of [...problems, ...remarksOf(plan)]) await note(io, visible(line))
+  if (topics.length === 0 && problems.length === 0) await note(io, noTopics)
+}
+
+function lossOf({
+  topic,
+  partition,
+  commonEnd,
+  cutOffset,
+  endOffset,
+}: FailBackPlan['tails'][number]): string {
+  const reading = `samsa consume -t ${topic} -p ${partition} -o ${commonEnd} -e --json`
+  const again = cutOffset < commonEnd ? '; the partition is compacted, and is copied again' : ''
+  return `${topic}:${partition}, offsets ${commonEnd} to ${endOffset - 1} (${reading})${again}`
+}
 
 export const mirrorDelete = defineClientCommand({
   positionals: '<name>',

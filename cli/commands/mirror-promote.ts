@@ -33,7 +33,7 @@ export const mirrorPromote = defineClientCommand({
   },
   notes: `Stop the topics' producers and consumers at the source first. This waits until all records
 and offsets are here; then start the clients on this cluster. Without topics it promotes all, and
-nothing follows any more. A promoted topic cannot become a mirror again.
+nothing follows any more. Only 'samsa mirror create --fail-back' makes a topic a mirror again.
 Examples:
   samsa mirror promote old orders payments --execute
   samsa mirror promote old --force`,

@@ -64,7 +64,7 @@ export function restorePart(
     const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
     return [
       ...finalized(image, bucketVersion.name, context),
-      ...(hasMirror ? finalized(image, mirrorVersion.name, context) : []),
+      ...(hasMirror ? finalized(image, mirrorVersion.name, context, mirrorVersion.max) : []),
       ...features.flatMap(({ name }) => finalized(image, name, context)),
       skipUsedProducerIds(image, nowMs),
       ...records,

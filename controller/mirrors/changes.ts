@@ -8,6 +8,7 @@ import { mirrorsMax } from '../limits.ts'
 import type { NewRecord } from '../records/record.ts'
 import type { EndMirror, Outcome, PutMirror, SetMirrorState } from '../requests.ts'
 import { topicNameProblem } from '../topic-names.ts'
+import { canFollowEverything } from './state.ts'
 
 export function putMirror(
   image: MetadataImage,
@@ -18,7 +19,8 @@ export function putMirror(
     const known = image.mirrors.get(wanted.name)
     const problem = problemOf(image, wanted, known)
     if (problem !== null) throw new Refusal('INVALID_REQUEST', problem)
-    const records = finalized(image, mirrorVersion.name, context)
+    const level = canFollowEverything(image) ? 2 : 1
+    const records = finalized(image, mirrorVersion.name, context, level)
     const mirror = { isFinished: false, aclIds: [], quotaKeys: [], ...known, ...wanted }
     // Those of a promotion that was given up.
     const resumed = topicsOfMirror(image, wanted.name)

@@ -36,7 +36,7 @@ export function followTopics(
 function newTopic(
   image: MetadataImage,
   mirror: string,
-  { name, sourceTopicId, partitionCount, replicationFactor, configs }: SourceTopic,
+  { name, sourceTopicId, isWhole, partitionCount, replicationFactor, configs }: SourceTopic,
   context: DecideContext,
 ): NewRecord[] {
   const possible = Math.min(replicationFactor, image.brokers.size)
@@ -54,7 +54,10 @@ function newTopic(
   )
   for (const { error, message } of response) if (error !== 'NONE') throw new Refusal(error, message)
   const state = 'mirroring'
-  return [...records, { type: 'mirrorTopic', name, mirror, sourceTopicId, state, reason: '' }]
+  return [
+    ...records,
+    { type: 'mirrorTopic', name, mirror, sourceTopicId, isWhole, state, reason: '' },
+  ]
 }
 
 function changedTopic(

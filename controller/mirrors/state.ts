@@ -2,9 +2,22 @@
 
 import { Refusal } from '../decision.ts'
 import { MetadataRecordError } from '../errors.ts'
+import { mirrorVersion } from '../features.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import { type ConfigOverrides, isMirrored, type MetadataImage, mirrorStates } from '../image.ts'
 import type { RecordOf } from '../records/record.ts'
+
+/** Whether a mirror may bring more than topics, offsets and rights: no node would misread it. */
+export function followsEverything({ features }: MetadataImage): boolean {
+  return (features.get(mirrorVersion.name) ?? 0) >= 2
+}
+
+/** Whether all brokers could do so; a mirror that is put then raises the feature. */
+export function canFollowEverything({ brokers }: MetadataImage): boolean {
+  return [...brokers.values()].every(({ features }) =>
+    features.some(({ name, maxVersion }) => name === mirrorVersion.name && maxVersion >= 2),
+  )
+}
 
 /** Configs of a mirror topic that concern brokers or the bucket, and so belong to each cluster itself. */
 export function isOwnConfig(name: string): boolean {

@@ -254,6 +254,8 @@ const mirror = message(
     aclIds: array(uuid),
     quotaKeys: array(string),
     isRemoved: field(boolean),
+    id: tagged(0, string),
+    configKeys: tagged(1, array(string)),
   },
 )
 
@@ -266,6 +268,9 @@ const mirrorTopic = message(
     state: string,
     reason: string,
     isRemoved: field(boolean),
+    isWhole: tagged(0, boolean),
+    isRejoined: tagged(1, boolean),
+    cuts: tagged(2, array({ partition: int32, offset: int64, leaderEpoch: int32 })),
   },
 )
 

@@ -48,7 +48,7 @@ export function define(
   })
 }
 
-function checkReferences({ definitions }: MetadataImage, wanted: Definition): void {
+export function checkReferences({ definitions }: MetadataImage, wanted: Definition): void {
   const { vhost } = wanted
   const idOf = (type: Definition['type'], name: string) =>
     definitions.get(definitionKey({ type, vhost, name }))?.id

@@ -28,9 +28,9 @@ export interface SetPasswordHash {
   readonly hash: Omit<PasswordHash, 'name'> | null
 }
 
-const none = { type: 'vhost', vhost: '', name: '', id: '', isRemoved: false } as const
+const none = { type: 'vhost', vhost: '', name: '', id: '', isRemoved: false, mirrorId: '' } as const
 
-const definition = mapped(
+export const definition = mapped(
   bytes,
   (record, reader): Definition => {
     if (reader === null) return { ...none, arguments: record }

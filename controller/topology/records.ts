@@ -15,6 +15,8 @@ const common = {
   /** A field table of AMQP, which only brokers read. */
   arguments: bytes,
   isRemoved: field(boolean),
+  /** Of the mirror that has brought it, or empty. Nodes that do not know the tag skip it. */
+  mirrorId: tagged(20, string),
 }
 
 const flags = { isDurable: boolean, isAutoDelete: boolean }

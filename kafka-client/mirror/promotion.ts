@@ -87,7 +87,8 @@ export function lossesOf(status: MirrorStatus, promotion: Promotion): string[] {
   })
   const general =
     'groups may read records again, and a transaction may be whole in only some of its partitions'
-  const held = 'if the source is Samsa, delayed records that it has not delivered may be lost'
+  const held =
+    'if the source is Samsa, delayed records that fell due in its last seconds may be lost or come twice'
   return lines.length === 0 ? [] : [...lines, general, held]
 }
 

@@ -20,9 +20,12 @@ export interface MirrorSettings extends Pick<MirrorChangeInit, 'name' | 'users'>
 export async function putMirror(
   cluster: Cluster,
   { security, ...settings }: MirrorSettings,
-  { validateOnly }: { readonly validateOnly: boolean },
+  {
+    validateOnly,
+    failsBack = false,
+  }: { readonly validateOnly: boolean; readonly failsBack?: boolean },
 ) {
-  const action = validateOnly ? 'plan' : 'put'
+  const action = validateOnly ? (failsBack ? 'plan-back' : 'plan') : 'put'
   const answer = await changeMirror(cluster, {
     ...settings,
     action,
@@ -82,6 +85,21 @@ export async function runOnMirror(
   })
   if (status === undefined) throw new IncompatibleError('no broker has described the mirror')
   return status
+}
+
+/** Has every broker do its part of the change; rejects if one does not. */
+export function changeOnAll(cluster: Cluster, change: MirrorChangeInit): Promise<MirrorsAnswer[]> {
+  const body = { dirs: [], samsaMirror: change }
+  return cluster.retrying(async () => {
+    await cluster.refresh([])
+    const asked = cluster.brokers.map(async ({ id }) => {
+      const { response } = await cluster.toBroker(id, 'alterReplicaLogDirs', body, {
+        lane: 'mirror',
+      })
+      return checked(response.samsaMirrors, `mirror ${change.name}`)
+    })
+    return Promise.all(asked)
+  })
 }
 
 function checked(answer: MirrorsAnswer | null, about: string): MirrorsAnswer {

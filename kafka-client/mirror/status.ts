@@ -15,7 +15,10 @@ export interface MirrorTopicStatus {
 }
 
 export interface MirrorStatus
-  extends Omit<MirrorReport, 'topics' | 'isFinished' | 'groupPartitions' | 'rightsFrom'> {
+  extends Omit<
+    MirrorReport,
+    'topics' | 'isFinished' | 'groupPartitions' | 'rightsFrom' | 'onlyHere' | 'tails'
+  > {
   readonly state: 'mirroring' | 'promoted' | 'deleted'
   readonly lag: number | null
   /** Whether the offsets of all groups were looked at. */

@@ -15,7 +15,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type KafkaMirror, kafkaMirror } from '../resources/kafka-mirror.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import { holdOf } from './hold.ts'
-import { SecretMissingError, settingsOf } from './mirror-settings.ts'
+import { InvalidLogInError, SecretMissingError, settingsOf } from './mirror-settings.ts'
 import type { TopicReconcilerOptions } from './topic-reconciler.ts'
 import { writeStatus } from './write-status.ts'
 
@@ -68,7 +68,8 @@ export async function reconcileMirror(
 
 function findingOf(error: unknown): Finding {
   if (error instanceof SecretMissingError) return bad('SecretNotFound', error.message)
-  if (error instanceof PromotionError) return bad('Refused', error.message)
+  if (error instanceof PromotionError || error instanceof InvalidLogInError)
+    return bad('Refused', error.message)
   if (!(error instanceof AdminError)) throw error
   const isSilent = error.code === 'UNREACHABLE'
   return isSilent ? unknown('ClusterUnreachable', error.message) : bad('Refused', error.message)

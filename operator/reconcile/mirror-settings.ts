@@ -1,6 +1,7 @@
 // The settings of a KafkaMirror, with the contents of the Secrets that it names.
 
 import { createHash } from 'node:crypto'
+import { mirrorLogIn } from '@samsa/kafka-client/mirror/access'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
 import { pemText, trustOf } from '@samsa/proto/text'
 import type { KubeClient } from '../kube/client.ts'
@@ -9,6 +10,10 @@ import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 
 export class SecretMissingError extends Error {
   override readonly name = 'SecretMissingError'
+}
+
+export class InvalidLogInError extends Error {
+  override readonly name = 'InvalidLogInError'
 }
 
 interface Secret extends KubeObject {
@@ -42,7 +47,7 @@ export async function settingsOf(
     return Buffer.from(value, 'base64')
   }
   const pem = async (where: SecretKey) => pemText(await read(where))
-  const { bootstrapServers, tls: given, authentication: user } = spec.source
+  const { bootstrapServers, tls: given, authentication: user, oauth } = spec.source
   const tls = given && {
     ...(given.trusted && trustOf(await pem(given.trusted))),
     ...(given.certificate && { cert: await pem(given.certificate) }),
@@ -54,13 +59,33 @@ export async function settingsOf(
     password: (await read(user.password)).toString(),
     isToken: false,
   }
+  const bearer =
+    oauth &&
+    checkedLogIn(
+      {
+        url: oauth.tokenEndpointUri,
+        clientId: oauth.clientId,
+        clientSecret: (await read(oauth.clientSecret)).toString(),
+        scope: oauth.scope ?? null,
+        tls: oauth.trusted ? trustOf(await pem(oauth.trusted)) : {},
+      },
+      oauth.extensions ?? [],
+    )
   const settings = {
     name: metadata.name,
     source: bootstrapServers,
-    security: { tls: tls ?? null, logIn: logIn ?? null },
+    security: { tls: tls ?? null, logIn: logIn ?? bearer ?? null },
     pattern: spec.topics,
     bytesPerSecond: spec.throttleBytesPerSecond ?? 0,
     followsRights: spec.rights,
   }
   return { settings, hash: hash.digest('hex').slice(0, 32) }
+}
+
+function checkedLogIn(...given: Parameters<typeof mirrorLogIn>) {
+  try {
+    return mirrorLogIn(...given)
+  } catch (cause) {
+    throw new InvalidLogInError(`spec.source.oauth: ${(cause as Error).message}`, { cause })
+  }
 }

@@ -40,6 +40,30 @@ const authentication = object(
   { description: 'Logs in by a password.' },
 )
 
+const oauth = object(
+  {
+    tokenEndpointUri: required(
+      text({ description: "The issuer's https: URL for tokens.", minLength: 9, maxLength: 2048 }),
+    ),
+    clientId: required(
+      text({ description: 'A client of the issuer.', minLength: 1, maxLength: 1024 }),
+    ),
+    clientSecret: required(secretKey("That client's secret.")),
+    scope: text({ description: 'Asked for with each token.', maxLength: 1024 }),
+    trusted: secretKey("The issuer's authorities in PEM; the public ones when absent."),
+    extensions: list(text({ maxLength: 1024 }), {
+      description: 'NAME=VALUE, sent with each token.',
+      maxItems: 16,
+    }),
+  },
+  {
+    description: 'Logs in by OAUTHBEARER, with client credentials.',
+    rules: [
+      { cel: "self.tokenEndpointUri.startsWith('https://')", message: 'the issuer needs https' },
+    ],
+  },
+)
+
 const source = object(
   {
     bootstrapServers: required(
@@ -47,8 +71,17 @@ const source = object(
     ),
     tls,
     authentication,
+    oauth,
   },
-  { description: 'The cluster to follow: any Kafka.' },
+  {
+    description: 'The cluster to follow: any Kafka.',
+    rules: [
+      {
+        cel: '!has(self.authentication) || !has(self.oauth)',
+        message: 'give authentication or oauth, not both',
+      },
+    ],
+  },
 )
 
 const promote = object(

@@ -17,7 +17,13 @@ import {
 } from '../wire/types.ts'
 import { bucketAnswer, bucketQuery, bucketTag } from './bucket.ts'
 import { managementAnswer, managementRequest, managementTag } from './management.ts'
-import { mirrorsAnswer, mirrorsTag } from './mirrors.ts'
+import {
+  mirrorSourceAnswer,
+  mirrorSourceQuery,
+  mirrorSourceTag,
+  mirrorsAnswer,
+  mirrorsTag,
+} from './mirrors.ts'
 import { mqttAdminAnswer, mqttAdminRequest, mqttAdminTag } from './mqtt-admin.ts'
 import { registryAnswer, registryRequest, registryTag } from './schema-registry.ts'
 
@@ -29,6 +35,9 @@ export const describeClusterRequest = message(
     endpointType: field(int8, { since: 1, default: 1 }),
     includeFencedBrokers: field(boolean, { since: 2 }),
     samsaMirrors: tagged(mirrorsTag, boolean),
+    samsaSource: tagged(mirrorSourceTag, nullable(taggedStruct(mirrorSourceQuery)), {
+      default: null,
+    }),
     samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketQuery)), { default: null }),
     samsaManagement: tagged(managementTag, nullable(taggedStruct(managementRequest)), {
       default: null,
@@ -56,6 +65,9 @@ export const describeClusterResponse = message(
     }),
     clusterAuthorizedOperations: field(int32, { default: -2_147_483_648 }),
     samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), { default: null }),
+    samsaSource: tagged(mirrorSourceTag, nullable(taggedStruct(mirrorSourceAnswer)), {
+      default: null,
+    }),
     samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketAnswer)), { default: null }),
     samsaManagement: tagged(managementTag, nullable(taggedStruct(managementAnswer)), {
       default: null,

@@ -8,6 +8,7 @@ import { message } from '../wire/message.ts'
 import {
   array,
   bigint64,
+  boolean,
   field,
   int8,
   int16,
@@ -20,6 +21,7 @@ import {
   tagged,
   uuid,
 } from '../wire/types.ts'
+import { mirrorsTag } from './mirrors.ts'
 
 export const fetchRequest = message(
   { name: 'FetchRequest', versions: '4-18', flexible: '12+' },
@@ -72,6 +74,8 @@ export const fetchRequest = message(
       { since: 7 },
     ),
     rackId: field(string, { since: 11, ignorable: true }),
+    // For mirrors: batches as they are stored, with held records. The response repeats it.
+    samsaStored: tagged(mirrorsTag, boolean, { since: 12 }),
   },
 )
 
@@ -136,5 +140,6 @@ export const fetchResponse = message(
       }),
       { since: 16 },
     ),
+    samsaStored: tagged(mirrorsTag, boolean, { since: 12 }),
   },
 )

@@ -18,31 +18,46 @@ import {
   string,
   struct,
   tagged,
+  taggedStruct,
 } from '../wire/types.ts'
 
 export const mirrorsTag = 10_100
+export const mirrorSourceTag = 10_110
+
+const tls = {
+  /** Empty for the defaults of Node, as are the other texts. */
+  ca: bytes,
+  crl: array(bytes),
+  allowPartialTrustChain: boolean,
+  key: bytes,
+  cert: bytes,
+  passphrase: string,
+  minVersion: string,
+  maxVersion: string,
+  ciphers: string,
+  checksHost: boolean,
+}
 
 /** How brokers connect to the source: keys as PEM, never as paths. No response has it. */
 export const sourceAccess = message(
   { name: 'MirrorSourceAccess', versions: '0', flexible: '0+' },
   {
-    tls: nullable(
-      struct({
-        /** Empty for the defaults of Node, as are the other texts. */
-        ca: bytes,
-        crl: array(bytes),
-        allowPartialTrustChain: boolean,
-        key: bytes,
-        cert: bytes,
-        passphrase: string,
-        minVersion: string,
-        maxVersion: string,
-        ciphers: string,
-        checksHost: boolean,
-      }),
-    ),
+    tls: nullable(struct(tls)),
     logIn: nullable(
       struct({ mechanism: string, username: string, password: string, isToken: boolean }),
+    ),
+    /** For OAUTHBEARER, whose user and password are the client's id and secret. Needs level 2. */
+    issuer: tagged(
+      0,
+      nullable(
+        taggedStruct({
+          url: string,
+          scope: nullable(string),
+          tls: struct(tls),
+          extensions: array({ name: string, value: string }),
+        }),
+      ),
+      { default: null },
     ),
   },
 )
@@ -58,11 +73,27 @@ const settings = {
   followsRights: field(boolean),
 }
 
+/** The end of a log that is to fail back. */
+const tail = {
+  topic: string,
+  partition: int32,
+  endOffset: int64,
+  /** The source is known to have the same records below it. */
+  commonEnd: int64,
+  /** Where the log is cut: `commonEnd`, or lower if it must be copied again. */
+  cutOffset: int64,
+  /** No client can write to it any more. */
+  isHeld: boolean,
+  problem: nullable(errorText),
+}
+export type Tail = Infer<typeof tail>
+
 export const mirrorChange = {
   /**
    * `plan` and `put` take the settings. `mirroring`, `paused`, `aborting` and `promoted` give
    * `topics` that state. `sync` brings this broker's part up to date, and `abort` ends its open
-   * transactions in aborting topics. `finish` and `delete` end the mirror.
+   * transactions in aborting topics. `finish` and `delete` end the mirror. The steps of a
+   * failing back are in kafka-client/mirror/fail-back.ts.
    */
   action: string,
   name: string,
@@ -81,6 +112,7 @@ export const mirrorChange = {
     }),
   ),
   topics: field(array(string)),
+  tails: tagged(0, array(tail)),
 }
 export type MirrorChange = Infer<typeof mirrorChange>
 export type MirrorChangeInit = InferInput<typeof mirrorChange>
@@ -122,6 +154,9 @@ const mirrorReport = {
   }),
   /** Ids of the source, and of the clusters whose rights that follows, also through others. */
   rightsFrom: tagged(0, array(string)),
+  /** For a failing back: the settings that the source lacks, and the logs that this broker leads. */
+  onlyHere: tagged(1, array(errorText)),
+  tails: tagged(2, array(tail)),
 }
 export type MirrorReport = Infer<typeof mirrorReport>
 
@@ -132,3 +167,22 @@ export const mirrorsAnswer = {
   mirrors: field(array(mirrorReport)),
 }
 export type MirrorsAnswer = Infer<typeof mirrorsAnswer>
+
+/** What a mirror asks a Samsa that it follows, and that Kafka's requests do not tell. */
+export const mirrorSourceQuery = { knownEdition: string }
+
+export const mirrorSourceAnswer = {
+  /** UNSUPPORTED_VERSION until all brokers can answer Fetch with `samsaStored`. */
+  errorCode: int16,
+  /** Names the state of the metadata that the definitions are from. */
+  edition: field(string),
+  /** As records of the metadata; none if the edition is the known one. */
+  definitions: field(array(bytes)),
+  /** What the source's own mirrors follow would come back through them after its removal. */
+  mirrorIds: field(array(string)),
+  followedGroups: field(array(string)),
+  mqttRules: field(string),
+  /** Those of the internal topics that can follow, and that the source has. */
+  internalTopics: field(array(string)),
+}
+export type MirrorSourceAnswer = Infer<typeof mirrorSourceAnswer>

@@ -24,7 +24,14 @@ import { retentionOf } from './retention.ts'
 const mebibyte = 1024 * 1024
 
 export function commonFields(vhost: string, name: string, table = emptyTable) {
-  return { vhost, name, id: randomUuid(), arguments: encodeTable(table), isRemoved: false }
+  return {
+    vhost,
+    name,
+    id: randomUuid(),
+    arguments: encodeTable(table),
+    isRemoved: false,
+    mirrorId: '',
+  }
 }
 
 /** Unless it `mayTakeName`, it gets a topic and a group that no client of Kafka would choose. */

@@ -1,7 +1,7 @@
 // Retained messages and namings for any node: asks the leader of __mqtt_retained over the gateway.
 // Owns the store while this node is that leader.
 
-import type { MetadataImage } from '@samsa/controller/image'
+import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import { mqttRetainedTopic } from '@samsa/controller/topic-names'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Leaders } from '../../peer/gateway/leaders.ts'
@@ -69,9 +69,11 @@ export class Retained {
     if (partition?.leader !== nodeId) return this.close()
     const { leaderEpoch } = partition
     const [bytesMax, store] = [config().mqttRetainedBytesMax, this.#store]
-    if (store?.leaderEpoch === leaderEpoch && store.messages.bytesMax === bytesMax) return
+    const isMirror = isMirrored(image(), mqttRetainedTopic)
+    const isSame = store?.leaderEpoch === leaderEpoch && store.isMirror === isMirror
+    if (isSame && store.messages.bytesMax === bytesMax) return
     this.close()
-    this.#store = new RetainedStore({ ...this.#options, leaderEpoch, bytesMax })
+    this.#store = new RetainedStore({ ...this.#options, leaderEpoch, bytesMax, isMirror })
   }
 
   async namingOf(source: SourceId): Promise<Naming> {

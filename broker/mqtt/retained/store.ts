@@ -18,6 +18,8 @@ export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write' |
   readonly leaders: Pick<Leaders, 'pause'>
   readonly leaderEpoch: number
   readonly bytesMax: number
+  /** Until the promotion, changes stay in memory: the source's store writes the topic. */
+  readonly isMirror?: boolean
   /** The cluster's time: one clock that is ahead must not delete messages. */
   readonly reachedMs: () => number
 }
@@ -42,6 +44,10 @@ export class RetainedStore {
     this.messages = new RetainedMessages(options.bytesMax)
     // It never rejects, like all that are not awaited below.
     void this.#insist(() => this.#load())
+  }
+
+  get isMirror(): boolean {
+    return this.#options.isMirror === true
   }
 
   get isLoaded(): boolean {
@@ -123,7 +129,7 @@ export class RetainedStore {
       const fix = 'raise samsa.mqtt.retained.max.bytes; a message may have at most 16 MiB'
       events.error({ fix }, 'some retained messages are not sent to new subscribers')
     }
-    if (records.length === 0) return
+    if (records.length === 0 || this.isMirror) return
     this.#writes.put(records)
     await new Promise<void>((resolve) => this.#writes.afterCommit(resolve))
   }

@@ -29,6 +29,8 @@ export interface ConsumerRead {
   readonly allocate: (sizeBytes: number) => Buffer
   /** For a request with other partitions, which must not wait for the bucket; see ReadOptions. */
   readonly isImpatient?: boolean
+  /** Nothing is hidden. `readTail` and `findForConsumer` find only plain batches anyway. */
+  readonly isStored?: boolean
 }
 
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
@@ -74,7 +76,7 @@ export function readForConsumer(log: PartitionLog, read: ConsumerRead): Promise<
     minOneBatch,
     upTo: visibleEnd(log, committed),
     abortedTransactions: committed,
-    forConsumer: true,
+    forConsumer: read.isStored !== true,
     allocate,
   })
 }

@@ -53,6 +53,8 @@ export interface PartitionContext {
   minInsyncReplicas(topic: string): number
   /** Whether only a mirror may write to the topic. */
   isMirrored(topic: string): boolean
+  /** Where a failing back has cut the partition, and in which leader epoch. */
+  cutOf?(topic: string, index: number): { offset: number; leaderEpoch: number } | undefined
   /** Keeps the replica's log as a stray, and gives it a new one; ends its present role. */
   setAside(topicId: TopicId, index: number): void
   /** Sends an ISR change to the controller; the answer goes to the leader. */

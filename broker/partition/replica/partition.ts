@@ -4,7 +4,7 @@
 
 import type { PartitionImage } from '@samsa/controller/image'
 import { alreadyWritten, PendingWrite } from '../../log/append/pending-write.ts'
-import type { PartitionLog, TopicId } from '../../log/partition-log.ts'
+import { type PartitionLog, type TopicId, wholeLog } from '../../log/partition-log.ts'
 import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { Following } from './following.ts'
@@ -264,7 +264,7 @@ export class Partition implements PartitionIdentity {
         return change
       },
     })
-    if (!catchingUp) return this.#beginToLead(log)
+    if (!catchingUp && this.#dueCut(log) === null) return this.#beginToLead(log)
     this.#isCatchingUp = true
     const lead = () => {
       if (isOver()) return
@@ -272,7 +272,28 @@ export class Partition implements PartitionIdentity {
       this.#beginToLead(log)
     }
     // Not awaited: neither the node's start nor a request may wait for the store.
-    void catchingUp.then(lead, () => undefined)
+    const ready = (catchingUp ?? atRest).then(() => this.#cut(log, isOver))
+    void ready.then(lead, () => undefined)
+  }
+
+  /** Null unless the log still has records that a failing back gave up (docs/MIRRORS.md). */
+  #dueCut(log: PartitionLog): number | null {
+    const { topic, index } = this
+    const cut = this.#context.isMirrored(topic) ? this.#context.cutOf?.(topic, index) : undefined
+    const isDue = cut && log.latestEpoch < cut.leaderEpoch && log.logEndOffset > cut.offset
+    return isDue ? cut.offset : null
+  }
+
+  /** A failure takes the log's directory offline, and so ends the leadership. */
+  async #cut(log: PartitionLog, isOver: () => boolean): Promise<void> {
+    const offset = isOver() ? null : this.#dueCut(log)
+    if (offset === null) return
+    const fields = { topic: this.topic, partition: this.index, from: log.logEndOffset, to: offset }
+    this.#context.events.warn(fields, 'the log is cut: the source of its mirror lacks what follows')
+    const isAnew = offset <= wholeLog(log).logStartOffset
+    const cut = isAnew ? log.truncateFullyAndStartAt(offset) : log.truncateTo(offset)
+    this.#noteChange(cut)
+    await cut
   }
 
   #beginToLead(log: PartitionLog): void {

@@ -132,6 +132,10 @@ export class ReplicaManager {
       metrics: this.metrics,
       minInsyncReplicas: (topic) => topicConfig(topic).minInsyncReplicas,
       isMirrored: (topic) => isMirrored(image(), topic),
+      cutOf: (topic, index) =>
+        image()
+          .mirrorTopics.get(topic)
+          ?.cuts.find(({ partition }) => partition === index),
       brokers: {
         epochOf,
         isActive: (brokerId) => {

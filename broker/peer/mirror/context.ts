@@ -2,6 +2,7 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
+import type { Definition } from '@samsa/controller/topology/definitions'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
@@ -23,6 +24,10 @@ export interface MirrorContext {
   readonly matchPattern: MatchPattern
   /** Unless it exists. */
   readonly createOffsetsTopic: () => Promise<unknown>
+  /** Creates MQTT's own topics, unless they exist. */
+  readonly startMqtt: () => Promise<void>
+  /** The check throws for a definition that brokers could not read. */
+  readonly loadDefinitionCheck: () => Promise<(definition: Definition) => void>
   readonly onBytes: (mirror: string, count: number) => void
   readonly clock: Clock
   readonly events: Logger

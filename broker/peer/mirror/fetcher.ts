@@ -1,6 +1,8 @@
 // Fetches a mirror's partitions as a consumer does, with one request in progress to each broker of
 // the source. Owns which of those leads each partition. One partition's failure holds up no other.
 
+import type { MirrorTopic } from '@samsa/controller/image'
+import { ClientError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
 import type { ResponseOf } from '@samsa/kafka-client/connection'
 import { throwIfError } from '@samsa/kafka-client/errors'
@@ -20,14 +22,21 @@ export interface FetcherOptions {
   readonly bytesPerSecond: number
   /** The partitions to fetch now. */
   readonly partitions: () => readonly MirroredPartition[]
-  readonly sourceTopicId: (topic: string) => string
+  readonly topicOf: (topic: string) => MirrorTopic | undefined
   readonly onDiverged: (partition: MirroredPartition, reason: string) => void
   readonly onBytes: (count: number) => void
   readonly clock: Clock
 }
 
-interface Place {
+/** Partitions that are fetched as they are stored need a request of their own. */
+interface Lane {
   readonly leader: number
+  readonly isStored: boolean
+}
+
+const keyOf = ({ leader, isStored }: Lane) => `${leader} ${isStored}`
+
+interface Place extends Lane {
   readonly leaderEpoch: number
   readonly topicId: string
 }
@@ -48,7 +57,7 @@ export class Fetcher {
   readonly #options: FetcherOptions
   /** In the order of the next request. A partition loses its place when a fetch fails. */
   readonly #places = new Map<MirroredPartition, Place>()
-  readonly #busyLeaders = new Set<number>()
+  readonly #busyLanes = new Set<string>()
   readonly #rate: TokenBucket | null
 
   constructor(options: FetcherOptions) {
@@ -63,9 +72,9 @@ export class Fetcher {
     const { signal } = this.#options.source
     while (!signal.aborted) {
       await this.#findLeaders()
-      for (const { leader } of this.#places.values()) {
+      for (const lane of this.#places.values()) {
         // Never rejects.
-        if (!this.#busyLeaders.has(leader)) void this.#fetchFrom(leader)
+        if (!this.#busyLanes.has(keyOf(lane))) void this.#fetchFrom(lane)
       }
       await pauseQuietly(retryMs, signal)
     }
@@ -92,7 +101,8 @@ export class Fetcher {
       )
     }
     // Before Kafka 2.8 topics have no ids.
-    const known = this.#options.sourceTopicId(topic.name)
+    const { sourceTopicId: known = '', isWhole: isStored = false } =
+      this.#options.topicOf(topic.name) ?? {}
     if (topic.id !== known && topic.id !== zeroUuid && known !== zeroUuid) {
       return this.#failed(
         partition,
@@ -101,18 +111,24 @@ export class Fetcher {
     }
     const { leader = -1, leaderEpoch = -1 } = topic.partitions[partition.leading.index] ?? {}
     partition.interrupted(leader < 0 ? 'it has no leader at the source' : null)
-    if (leader >= 0) this.#places.set(partition, { leader, leaderEpoch, topicId: topic.id })
+    if (leader >= 0)
+      this.#places.set(partition, { leader, isStored, leaderEpoch, topicId: topic.id })
   }
 
-  async #fetchFrom(leader: number): Promise<void> {
+  async #fetchFrom(lane: Lane): Promise<void> {
     const { source, clock, onBytes } = this.#options
-    this.#busyLeaders.add(leader)
+    this.#busyLanes.add(keyOf(lane))
     while (!source.signal.aborted) {
       const asked = [...this.#places]
-        .filter(([partition, place]) => place.leader === leader && partition.wantsRecords)
+        .filter(
+          ([partition, place]) =>
+            place.leader === lane.leader &&
+            place.isStored === lane.isStored &&
+            partition.wantsRecords,
+        )
         .map(([partition, place]) => ({ ...place, partition, offset: partition.fetchOffset }))
       if (asked.length === 0) break
-      const bytes = await this.#fetch(leader, asked).catch((error: unknown) => {
+      const bytes = await this.#fetch(lane, asked).catch((error: unknown) => {
         for (const { partition } of asked) this.#failed(partition, error)
         return 0
       })
@@ -123,11 +139,11 @@ export class Fetcher {
       const pauseMs = Math.max(gatherMs, this.#rate?.waitMs(clock.monotonicMs()) ?? 0)
       if (pauseMs > 0) await pauseQuietly(pauseMs, source.signal)
     }
-    this.#busyLeaders.delete(leader)
+    this.#busyLanes.delete(keyOf(lane))
   }
 
   /** Resolves with the bytes of the response. */
-  async #fetch(leader: number, asked: readonly Asked[]): Promise<number> {
+  async #fetch({ leader, isStored }: Lane, asked: readonly Asked[]): Promise<number> {
     const { source, bytesPerSecond } = this.#options
     const topics = [...Map.groupBy(asked, ({ partition }) => partition.topic)]
     const body = {
@@ -135,6 +151,7 @@ export class Fetcher {
       minBytes: 1,
       maxBytes: Math.min(fetchBytesMax, bytesPerSecond || fetchBytesMax),
       isolationLevel: 0,
+      samsaStored: isStored,
       topics: topics.map(([topic, own]) => ({
         topic,
         topicId: own[0]?.topicId ?? zeroUuid,
@@ -147,9 +164,12 @@ export class Fetcher {
       })),
     }
     const hasIds = asked.every(({ topicId }) => topicId !== zeroUuid)
-    const call = { lane: 'fetch', ...(!hasIds && { versionMax: namesUntil }) }
+    const call = { lane: isStored ? 'stored' : 'fetch', ...(!hasIds && { versionMax: namesUntil }) }
     const { response, version } = await source.cluster.toBroker(leader, 'fetch', body, call)
     throwIfError(response.errorCode, `broker ${leader} of the source`)
+    if (isStored && !response.samsaStored) {
+      throw new ClientError(`broker ${leader} of the source hides held records: upgrade it`)
+    }
     const answers = new Map<string, Answer>()
     for (const { topic, topicId, partitions } of response.responses) {
       for (const one of partitions) answers.set(`${topic || topicId} ${one.partitionIndex}`, one)
@@ -200,4 +220,4 @@ export class Fetcher {
 }
 
 /** The last version of Fetch with the names of topics. */
-const namesUntil = 12
+export const namesUntil = 12

@@ -20,6 +20,8 @@ export interface FollowedConfigs {
   readonly leftOut: readonly string[]
   /** Whether the source may hold records back, which a consumer does not get. */
   readonly holdsRecords: boolean
+  /** Whether this cluster would deliver them after the promotion. */
+  readonly delivers: boolean
 }
 
 /** The protocol's code for a config that is set on the topic. */
@@ -43,20 +45,34 @@ const inherited: ReadonlyMap<string, string | null> = new Map([
 /** A compacted topic always gets these, so that no default of this cluster removes more. */
 const ofCompaction = ['cleanup.policy', 'delete.retention.ms', 'min.compaction.lag.ms']
 /**
- * With these, this cluster would write to the topic, or deliver its records once more.
- * queue.groups only keeps records, and must do so from the moment of the promotion.
+ * With these, a node that does not let them rest until the promotion would write to the topic, or
+ * deliver its records once more. queue.groups only keeps records.
  */
 const writing = /^(queue\.(?!groups$)|delivery\.)/
+/** These name a topic that this cluster would write to. */
+const naming = ['delivery.target', 'delivery.questions.topic']
 /** With one of these, Samsa ignores a default of compaction, though it describes it. */
 const againstCompaction = ['queue.enable', 'queue.groups', 'delivery.target']
 
+/** For a source that does not tell configs: nothing is deleted, or compacted. */
+export const keepingConfigs: Overrides = new Map([
+  ['cleanup.policy', 'delete'],
+  ['retention.ms', '-1'],
+  ['retention.bytes', '-1'],
+])
+
+/** Without `isMirrored`, which says whether a topic follows too, no config that writes is taken. */
 export function followedConfigs(
   topic: string,
   described: readonly SourceConfig[],
   broker: BrokerConfig,
+  isMirrored?: (topic: string) => boolean,
 ): FollowedConfigs {
   const given = overridesOf(described, broker)
-  const wanted = new Map([...given].filter(([name]) => !writing.test(name)))
+  const isTaken = ([name, value]: [string, string]) =>
+    !writing.test(name) ||
+    (isMirrored !== undefined && (!naming.includes(name) || value === '' || isMirrored(value)))
+  const wanted = new Map([...given].filter(isTaken))
   const accept = () => acceptedOverrides(broker, { type: 'topic', name: topic }, wanted)
   const first = accept()
   for (const name of first.refused.keys()) {
@@ -69,8 +85,9 @@ export function followedConfigs(
   const leftOut = [...given]
     .filter(([name, value]) => configs.get(name) !== value)
     .map(([name, value]) => `${name}=${value}`)
-  const holdsRecords = given.has('queue.enable') || given.has('delivery.target')
-  return { configs, leftOut, holdsRecords }
+  const holding = ['queue.enable', 'delivery.target'].filter((name) => given.has(name))
+  const delivers = holding.every((name) => configs.has(name))
+  return { configs, leftOut, holdsRecords: holding.length > 0, delivers }
 }
 
 function overridesOf(described: readonly SourceConfig[], broker: BrokerConfig): Overrides {

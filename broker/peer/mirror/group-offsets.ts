@@ -10,11 +10,16 @@ import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-cli
 import type { MirrorReport } from '@samsa/proto/kafka/mirrors'
 import type { MirrorContext } from './context.ts'
 import { LocalGroup, type Position } from './local-group.ts'
-import { reasonOf, type Source } from './source.ts'
+import { ifServed, reasonOf, type Source } from './source.ts'
 
-export type OffsetsRound = Pick<MirrorReport, 'groupPartitions' | 'unsettled' | 'problems'>
+export type OffsetsRound = Pick<
+  MirrorReport,
+  'groupPartitions' | 'unsettled' | 'problems' | 'leftOut'
+>
 
 type Ends = (topic: string) => Promise<ReadonlyMap<number, number | string>>
+
+export const groupsUnlisted = 'the offsets of groups, which the source has no API to list'
 
 const keyOf = ({ topic, partition }: GroupOffset) => `${topic} ${partition}`
 
@@ -39,12 +44,12 @@ export class GroupOffsets {
     const partitions = image.topicsByName.get(offsetsTopic)?.partitions ?? []
     const led = partitions.filter(({ leader }) => leader === this.#context.nodeId)
     const groupPartitions = led.map(({ index }) => index)
-    const round: OffsetsRound = { groupPartitions, unsettled: [], problems: [] }
+    const round: OffsetsRound = { groupPartitions, unsettled: [], problems: [], leftOut: [] }
     if (led.length === 0) return round
 
     const lack = await whyGroupsMayLack(cluster)
     if (lack !== null) throw new ClientError(lack)
-    const groups = (await listGroups(cluster)).filter(({ groupId }) =>
+    const groups = (await this.#listed(round.leftOut)).filter(({ groupId }) =>
       groupPartitions.includes(this.#context.groups.led.partitionFor(groupId)),
     )
     const found = await offsetsOfGroups(cluster, groups, { requireStable })
@@ -63,6 +68,18 @@ export class GroupOffsets {
     }
     this.#seen = new Map([...this.#seen].filter(([groupId]) => found.has(groupId)))
     return round
+  }
+
+  /** The groups whose offsets the source can tell. */
+  async #listed(leftOut: string[]): Promise<ListedGroup[]> {
+    const { cluster } = this.#source
+    const all = await ifServed(cluster, 'listGroups', () => listGroups(cluster))
+    if (all === null) leftOut.push(groupsUnlisted)
+    const others = (all ?? []).filter(({ type }) => type.toLowerCase() !== 'share')
+    if (all === null || (await cluster.serves('describeShareGroupOffsets'))) return all ?? []
+    if (others.length < all.length)
+      leftOut.push('the offsets of share groups, for which the source has no API')
+    return others
   }
 
   #follows(topic: string): boolean {

@@ -13,5 +13,10 @@ export const fetchWaitMs = 500
 /** How long the other partitions of a response wait for one whose followers are slow. */
 export const commitWaitMs = 1_000
 
+/** Topics or groups in one DescribeConfigs: some milliseconds of decoding. */
+export const configsAtOnce = 100
+/** Keeps a request to the controller, and its append, small. */
+export const definitionsPerRequest = 500
+
 /** Lines of each kind in a report. */
 export const remarksMax = 100

@@ -1,23 +1,29 @@
 // A mirror's work on this broker for one set of its settings: fetching, and the rounds in which all
 // else follows. Each broker does the groups that it coordinates; the one with the lowest id also
-// does topics and rights.
+// does topics, definitions, configs and rights.
 
 import type { MirrorImage } from '@samsa/controller/image'
+import { followsEverything } from '@samsa/controller/mirrors/state'
+import type { SourceTopic } from '@samsa/controller/requests'
+import { mqttRetainedTopic } from '@samsa/controller/topic-names'
 import { latestTimestamp, listOffsets } from '@samsa/kafka-client/offsets'
 import { pauseQuietly } from '@samsa/kafka-client/retry'
 import type { MirrorReport } from '@samsa/proto/kafka/mirrors'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { MirrorContext } from './context.ts'
 import { Fetcher } from './fetcher.ts'
+import { FollowedDefinitions } from './followed-definitions.ts'
 import { GroupOffsets, type OffsetsRound } from './group-offsets.ts'
 import { roundMs } from './limits.ts'
 import type { MirroredPartition } from './mirrored-partition.ts'
 import { reasonOf, Source } from './source.ts'
+import { readGroupConfigs } from './source-configs.ts'
+import { type Extras, type ExtrasRead, SourceExtras } from './source-extras.ts'
 import { isUpToDate, readTopics, whyHeld } from './source-metadata.ts'
 import { readRights, readUpstream, withoutPassword } from './source-rights.ts'
 
 export type Round = OffsetsRound &
-  Pick<MirrorReport, 'leftOut' | 'usersWithoutPassword' | 'rightsFrom'>
+  Pick<MirrorReport, 'usersWithoutPassword' | 'rightsFrom' | 'onlyHere' | 'tails'>
 
 export function emptyRound(): Round {
   return {
@@ -27,6 +33,8 @@ export function emptyRound(): Round {
     groupPartitions: [],
     unsettled: [],
     rightsFrom: [],
+    onlyHere: [],
+    tails: [],
   }
 }
 
@@ -39,6 +47,8 @@ export class Link {
   readonly #partitions: () => readonly MirroredPartition[]
   readonly #source: Source
   readonly #offsets: GroupOffsets
+  readonly #extras: SourceExtras
+  readonly #definitions: FollowedDefinitions
   readonly #rounds = new SerialTasks()
   #last: Round = { ...emptyRound(), problems: ['the source has not been asked yet'] }
   /** The round that has been asked for, and has not begun. */
@@ -55,11 +65,13 @@ export class Link {
     this.#partitions = partitions
     this.#source = new Source(mirror, mirror.sourceClusterId)
     this.#offsets = new GroupOffsets(mirror.name, this.#source, context)
+    this.#extras = new SourceExtras(this.#source, context)
+    this.#definitions = new FollowedDefinitions(mirror.name, context)
     const fetcher = new Fetcher({
       source: this.#source,
       bytesPerSecond: mirror.bytesPerSecond,
       partitions,
-      sourceTopicId: (topic) => context.metadata().mirrorTopics.get(topic)?.sourceTopicId ?? '',
+      topicOf: (topic) => context.metadata().mirrorTopics.get(topic),
       onDiverged: (partition, reason) => this.#stop(partition, reason),
       onBytes: (count) => context.onBytes(mirror.name, count),
       clock: context.clock,
@@ -114,13 +126,20 @@ export class Link {
       let holding: readonly string[] = []
       if (this.#isFirstBroker()) {
         await attempt('topics', async () => {
-          holding = await this.#followTopics(round)
+          // First, so that the topic of each queue is among those that follow.
+          const isUpgraded = followsEverything(this.#context.metadata())
+          const read = await this.#extras.read({ isUpgraded })
+          round.leftOut.push(...read.leftOut)
+          holding = await this.#followTopics(round, read)
+          await attempt('definitions', () => this.#followDefinitions(round, read.extras))
+          if (isUpgraded) await attempt('configs', () => this.#followConfigs(round, read.extras))
         })
         if (this.#mirror.followsRights) await attempt('rights', () => this.#followRights(round))
       }
       await attempt('groups', async () => {
-        const { problems, ...rest } = await this.#offsets.round({ requireStable: isExact })
+        const { problems, leftOut, ...rest } = await this.#offsets.round({ requireStable: isExact })
         Object.assign(round, rest, { problems: round.problems.concat(problems) })
+        round.leftOut.unshift(...leftOut)
       })
       await attempt('delayed records', () => this.#findHeld(holding, round))
       if (isExact) await attempt('the ends of the source', () => this.#findEnds())
@@ -142,24 +161,57 @@ export class Link {
     return live.every(({ id }) => id >= this.#context.nodeId)
   }
 
-  /** Returns the topics that may hold records back. */
-  async #followTopics(round: Round): Promise<string[]> {
-    const { topics, holding, leftOut, problems } = await readTopics(
-      this.#source,
-      this.#mirror,
-      this.#context,
-    )
-    round.leftOut = round.leftOut.concat(leftOut)
-    round.problems = round.problems.concat(problems)
-    const changed = topics.filter((topic) => !isUpToDate(topic, this.#context.metadata()))
-    for (let from = 0; from < changed.length; from += topicsPerRequest) {
+  /** Returns the topics whose held records this cluster would not deliver. */
+  async #followTopics(round: Round, read: ExtrasRead): Promise<string[]> {
+    const settings = { ...this.#mirror, ...read }
+    const found = await readTopics(this.#source, settings, this.#context)
+    const outdated = (topics: readonly SourceTopic[]) =>
+      topics.filter((topic) => !isUpToDate(topic, this.#context.metadata()))
+    let refused: string[] = []
+    // Again while that helps: a topic is refused until the topic that it delivers to exists.
+    for (let left = outdated(found.topics), before = Infinity; left.length < before; ) {
+      before = left.length
+      refused = await this.#send(left)
+      left = refused.length === 0 ? [] : outdated(left)
+    }
+    round.leftOut = round.leftOut.concat(found.leftOut)
+    round.problems = round.problems.concat(found.problems, refused)
+    return found.holding
+  }
+
+  async #send(all: readonly SourceTopic[]): Promise<string[]> {
+    const refused: string[] = []
+    for (let from = 0; from < all.length; from += topicsPerRequest) {
       const request = {
         mirror: this.#mirror.name,
-        topics: changed.slice(from, from + topicsPerRequest),
+        topics: all.slice(from, from + topicsPerRequest),
       }
-      round.problems.push(...(await this.#context.controller.followTopics(request)))
+      refused.push(...(await this.#context.controller.followTopics(request)))
     }
-    return holding
+    return refused
+  }
+
+  async #followDefinitions(round: Round, extras: Extras | null): Promise<void> {
+    if (extras === null) return
+    const { leftOut, problems } = await this.#definitions.follow(extras)
+    round.leftOut = round.leftOut.concat(leftOut)
+    round.problems = round.problems.concat(problems)
+  }
+
+  async #followConfigs(round: Round, extras: Extras | null): Promise<void> {
+    const { controller } = this.#context
+    const mirror = this.#mirror.name
+    const skipped = extras?.followedGroups ?? []
+    const { groups, leftOut } = await readGroupConfigs(
+      this.#source,
+      skipped,
+      this.#context.config(),
+    )
+    const retained = this.#context.metadata().mirrorTopics.get(mqttRetainedTopic)
+    const hasMqtt = retained?.mirror === mirror && retained.state !== 'promoted'
+    const mqttRules = hasMqtt ? (extras?.mqttRules ?? null) : null
+    const refused = groups ? await controller.followConfigs({ mirror, groups, mqttRules }) : []
+    round.leftOut = round.leftOut.concat(leftOut, refused)
   }
 
   async #findHeld(topics: readonly string[], round: Round): Promise<void> {

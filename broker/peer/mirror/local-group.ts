@@ -27,7 +27,11 @@ export class LocalGroup {
   readonly #context: MirrorContext
   readonly #caller: GroupCaller
 
-  constructor({ groupId, type }: ListedGroup, context: MirrorContext, signal: AbortSignal) {
+  constructor(
+    { groupId, type }: Pick<ListedGroup, 'groupId' | 'type'>,
+    context: MirrorContext,
+    signal: AbortSignal,
+  ) {
     this.#groupId = groupId
     this.#isShare = type.toLowerCase() === 'share'
     this.#context = context
@@ -60,6 +64,7 @@ export class LocalGroup {
         topic,
         partition: one.partitionIndex,
         offset: Number(one.committedOffset),
+        metadata: one.metadata ?? null,
       })),
     )
   }

@@ -2,14 +2,15 @@
 // end is its only position. After any break in the fetching it first fetches the last batch again:
 // a source that has lost records, and has others at their offsets, must not be followed.
 
-import type { MirrorState } from '@samsa/controller/image'
+import type { MirrorTopic } from '@samsa/controller/image'
+import { producerIdMax } from '@samsa/controller/limits'
 import type { PartitionReport } from '@samsa/proto/kafka/mirrors'
 import { baseOffset, batchSize, lastOffset, recordCount } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { wholeLog } from '../../log/partition-log.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
-import { adopt, isSameBatch } from './batches.ts'
+import { adopt, continueOwn, isSameBatch } from './batches.ts'
 import { commitWaitMs } from './limits.ts'
 
 /** The source's log no longer continues this one. */
@@ -25,7 +26,8 @@ export interface Fetched {
 
 export interface MirroredPartitionOptions {
   readonly leading: Leading
-  readonly state: () => MirrorState | undefined
+  /** Undefined once the leadership has ended. */
+  readonly topic: () => MirrorTopic | undefined
   readonly nowMs: () => number
 }
 
@@ -36,6 +38,8 @@ export class MirroredPartition {
   #endOffset: number
   /** Settles when the last append is committed, or has failed or been slow to. */
   #appending: Promise<void> | null = null
+  /** The producers of this cluster that had a transaction open when the topic failed back. */
+  #ownOpen: Set<number> | null = null
   #isCompared = false
   #sourceStart = 0
   #sourceEnd = -1
@@ -61,7 +65,7 @@ export class MirroredPartition {
   }
 
   get #isMirroring(): boolean {
-    return this.#options.state() === 'mirroring'
+    return this.#options.topic()?.state === 'mirroring'
   }
 
   get #isAppending(): boolean {
@@ -102,7 +106,8 @@ export class MirroredPartition {
   async take(offset: number, fetched: Fetched): Promise<void> {
     await this.#appending
     if (offset !== this.fetchOffset) return
-    let records = adopt(fetched.records ?? Buffer.alloc(0), this.leading.leaderEpoch)
+    const isStored = this.#options.topic()?.isWhole === true
+    let records = adopt(fetched.records ?? Buffer.alloc(0), this.leading.leaderEpoch, { isStored })
     this.#sourceEnd = fetched.highWatermark
     if (this.#mustCompare) {
       // A new leader's high watermark may still be below ours.
@@ -124,10 +129,14 @@ export class MirroredPartition {
     }
   }
 
-  /** Earlier releases applied a mirror's own retention, also to messages that still waited. */
+  /**
+   * Earlier releases applied a mirror's own retention, also to messages that still waited. What a
+   * topic had deleted before it failed back was finished here.
+   */
   #whyLacking(sourceStart: number): string | null {
     const { log } = this.leading
     const start = wholeLog(log).logStartOffset
+    if (this.#options.topic()?.isRejoined === true) return null
     if (log.config.backlog === null || sourceStart < 0 || sourceStart >= start) return null
     const offsets = `offsets ${sourceStart} to ${start - 1}`
     return `it lacks the source's ${offsets}: delete the topic here to mirror it anew`
@@ -141,7 +150,9 @@ export class MirroredPartition {
     if (offset < log.logStartOffset || baseOffset(theirs, 0) > offset) return
     const one = { maxBytes: 1, minOneBatch: true, abortedTransactions: false }
     const { records: ours } = await log.read({ ...one, offset, upTo: offset + 1 })
-    if (ours.length === 0 || isSameBatch(ours, theirs, { isCompacted })) return
+    // After a failing back, it may be of a producer of this cluster.
+    const adopted = adopt(ours, this.leading.leaderEpoch, { isStored: true })
+    if (ours.length === 0 || isSameBatch(adopted, theirs, { isCompacted })) return
     throw new DivergedError(`the source has lost records, and has others at offset ${offset}`)
   }
 
@@ -208,7 +219,7 @@ export class MirroredPartition {
 
   async abortOpen(): Promise<void> {
     while (this.#isAppending) await this.#appending
-    if (!this.#isMirroring && this.#options.state() !== 'aborting') return
+    if (!this.#isMirroring && this.#options.topic()?.state !== 'aborting') return
     const shared = { leaderEpoch: this.leading.leaderEpoch, timestampMs: this.#options.nowMs() }
     const markers = this.#openProducers().map(({ producerId, producerEpoch }, index) =>
       encodeEndTransactionMarker(
@@ -222,6 +233,9 @@ export class MirroredPartition {
 
   /** One at a time: behind a write that has failed, the next would leave a gap. */
   #append(records: Buffer): void {
+    const ids = () => this.#openProducers().map(({ producerId }) => producerId)
+    this.#ownOpen ??= new Set(ids().filter((id) => id < producerIdMax))
+    continueOwn(records, this.#ownOpen)
     const append = this.leading.appendMirrored(records)
     this.#endOffset = append.lastOffset + 1
     this.#appending = append.written
@@ -231,6 +245,7 @@ export class MirroredPartition {
           this.#endOffset = this.leading.log.logEndOffset
           // It must not make the next fetch skip what was not written.
           this.#sourceStart = 0
+          this.#ownOpen = null
           this.interrupted(error.message)
         },
       )

@@ -71,13 +71,11 @@ export class Mirrors {
       const replica = replicas.find(topic?.id ?? '', index)
       const leading = replica?.leading
       if (!leading) return []
-      const state = () =>
-        replica.leading === leading
-          ? this.#context.metadata().mirrorTopics.get(name)?.state
-          : undefined
+      const current = () =>
+        replica.leading === leading ? this.#context.metadata().mirrorTopics.get(name) : undefined
       const partition =
         this.#partitions.get(leading) ??
-        new MirroredPartition({ leading, state, nowMs: clock.nowMs })
+        new MirroredPartition({ leading, topic: current, nowMs: clock.nowMs })
       this.#partitions.set(leading, partition)
       return [partition]
     })
@@ -104,7 +102,11 @@ export function reportOf(
   topics: MirrorReport['topics'],
 ): MirrorReport {
   const { name, source, pattern, bytesPerSecond, followsRights, isFinished } = mirror
-  const remarks = { problems: some(round.problems), leftOut: some(round.leftOut) }
+  const remarks = {
+    problems: some(round.problems),
+    leftOut: some(round.leftOut),
+    onlyHere: some(round.onlyHere),
+  }
   return {
     name,
     source,

@@ -1,117 +1,125 @@
-// Reads what a mirror follows besides records, offsets and rights: topics with their configs. Also
-// finds what the source has, and no mirror brings. Changes nothing.
+// Reads the topics of a source with their configs, and finds those that cannot follow. Changes
+// nothing.
 
-import { mqttVersion, queueVersion } from '@samsa/controller/features'
 import { configOverrides, type MetadataImage, type MirrorImage } from '@samsa/controller/image'
 import { isOwnConfig } from '@samsa/controller/mirrors/state'
 import type { SourceTopic } from '@samsa/controller/requests'
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import { InputError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
-import { finalizedFeatures } from '@samsa/kafka-client/cluster-state'
 import { resourceTypes } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { readableHeld } from '@samsa/kafka-client/held'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import type { BrokerConfig } from '../../config/broker-config.ts'
+import { followedInternals } from './as-source.ts'
 import type { MirrorContext } from './context.ts'
-import { followedConfigs } from './followed-configs.ts'
+import { followedConfigs, keepingConfigs } from './followed-configs.ts'
+import { configsAtOnce } from './limits.ts'
 import type { Source } from './source.ts'
-
-/** Some milliseconds of decoding. */
-const topicsAtOnce = 100
+import { describe } from './source-configs.ts'
+import type { ExtrasRead } from './source-extras.ts'
 
 export interface SourceTopics {
   readonly topics: SourceTopic[]
-  /** Those that may hold records back, which a consumer does not get. */
+  /** Those whose held records this cluster would not deliver. */
   readonly holding: string[]
   readonly leftOut: string[]
   readonly problems: string[]
 }
 
-/** The topics that the mirror has, and those that it would get. */
-export async function readTopics(
-  source: Source,
-  { name: mirror, pattern }: Pick<MirrorImage, 'name' | 'pattern'>,
-  context: MirrorContext,
-): Promise<SourceTopics> {
+type Settings = Pick<MirrorImage, 'name' | 'pattern'> & Omit<ExtrasRead, 'leftOut'>
+
+/** The topics that can be mirrored, and the names of those that the pattern chooses. */
+export async function listTopics(source: Source, settings: Settings, context: MirrorContext) {
+  const internals = settings.extras?.internalTopics.filter((one) => followedInternals.has(one))
   const all = (await source.topics(null)).filter(
-    (one) => !one.isInternal && !isInternalTopic(one.name),
+    ({ name, isInternal }) => internals?.includes(name) || !(isInternal || isInternalTopic(name)),
   )
   const names = all.map(({ name }) => name)
-  const { problem, texts } = await context.matchPattern(pattern, names)
+  const { problem, texts } = await context.matchPattern(settings.pattern, names)
   if (problem !== null) throw new InputError(`the pattern of topics is invalid: ${problem}`)
-  const matching = new Set(texts)
+  return { all, matching: new Set(texts) }
+}
+
+/** The topics that the mirror has, and those that it would get; `rejoining` are failing back. */
+export async function readTopics(
+  source: Source,
+  settings: Settings & { readonly rejoining?: ReadonlySet<string> },
+  context: MirrorContext,
+): Promise<SourceTopics> {
+  const { name: mirror, extras, rejoining } = settings
+  const { all, matching } = await listTopics(source, settings, context)
   const { mirrorTopics, topicsByName } = context.metadata()
-  const found: SourceTopics = {
-    topics: [],
-    holding: [],
-    leftOut: await unmirrored(source),
-    problems: [],
-  }
+  const found: SourceTopics = { topics: [], holding: [], leftOut: [], problems: [] }
   const chosen = all.filter(({ name }) => {
+    if (rejoining?.has(name)) return true
     const known = mirrorTopics.get(name)
     if (known?.mirror === mirror) return known.state === 'mirroring' || known.state === 'paused'
     const isTaken = known !== undefined || topicsByName.has(name)
-    if (isTaken && matching.has(name)) {
-      found.problems.push(`topic ${name} exists here: delete it, or take it out of the pattern`)
+    if (isTaken && matching.has(name) && !followedInternals.has(name)) {
+      const fix = 'delete it, take it out of the pattern, or use --fail-back'
+      found.problems.push(`topic ${name} exists here: ${fix}`)
     }
     return matching.has(name) && !isTaken
   })
-  for (let from = 0; from < chosen.length; from += topicsAtOnce) {
-    await addTopics(source, chosen.slice(from, from + topicsAtOnce), context.config(), found)
+  const names = new Set(chosen.map(({ name }) => name))
+  const isMirrored = (name: string) => names.has(name) || mirrorTopics.get(name)?.mirror === mirror
+  for (const [name, what] of followedInternals) {
+    if (!extras?.internalTopics.includes(name) || isMirrored(name)) continue
+    const fix = `the pattern and the rights of the mirror's user must cover ${name}`
+    found.leftOut.push(`${what}: ${topicsByName.has(name) ? 'this cluster has its own' : fix}`)
+  }
+  const hasConfigs = await source.cluster.serves('describeConfigs')
+  if (!hasConfigs) {
+    found.leftOut.push('the configs of topics, for which the source has no API: all records stay')
+  }
+  for (let from = 0; from < chosen.length; from += configsAtOnce) {
+    const part = chosen.slice(from, from + configsAtOnce)
+    const asked = part.map(({ name }) => name)
+    const results = hasConfigs ? await describe(source.cluster, resourceTypes.topic, asked) : null
+    for (const topic of part) addTopic(topic, { results, settings, isMirrored, context }, found)
   }
   return found
 }
 
-/** By features, which the first use finalizes: the mirror's user may see no internal topic. */
-async function unmirrored({ cluster }: Source): Promise<string[]> {
-  const features = await finalizedFeatures(cluster)
-  const kinds = [
-    [
-      queueVersion,
-      'any exchanges, bindings, policies, arguments of queues and delayed messages of AMQP',
-    ],
-    [mqttVersion, 'the retained messages and sessions of MQTT'],
-  ] as const
-  const used = kinds.filter(([{ name }]) =>
-    features.some((one) => one.name === name && one.level > 0),
-  )
-  return used.map(([, what]) => what)
+interface Described {
+  /** Null if the source has no API for them. */
+  readonly results: Awaited<ReturnType<typeof describe>> | null
+  readonly settings: Settings
+  readonly isMirrored: (topic: string) => boolean
+  readonly context: MirrorContext
 }
 
-async function addTopics(
-  { cluster }: Source,
-  topics: readonly Topic[],
-  broker: BrokerConfig,
-  found: SourceTopics,
-): Promise<void> {
-  const resources = topics.map(({ name }) => ({
-    resourceType: resourceTypes.topic,
-    resourceName: name,
-    configurationKeys: null,
-  }))
-  const body = { resources, includeSynonyms: false, includeDocumentation: false }
-  const { results } = (await cluster.toAny('describeConfigs', body)).response
-  for (const { name, id, partitions } of topics) {
-    const result = results.find(({ resourceName }) => resourceName === name)
+function addTopic({ name, id, partitions }: Topic, described: Described, found: SourceTopics) {
+  const { results, settings, isMirrored, context } = described
+  const known = context.metadata().mirrorTopics.get(name)
+  const isWhole = known?.mirror === settings.name ? known.isWhole : settings.extras !== null
+  const result = results?.find(({ resourceName }) => resourceName === name)
+  let configs = keepingConfigs
+  if (result?.errorCode === errorCodes.NONE) {
+    const taken = settings.isUpgraded ? isMirrored : undefined
+    const followed = followedConfigs(name, result.configs, context.config(), taken)
+    for (const config of followed.leftOut) found.leftOut.push(`${config} of topic ${name}`)
+    if (followed.holdsRecords && !(isWhole && followed.delivers)) found.holding.push(name)
+    configs = followed.configs
+  } else if (result?.errorCode === errorCodes.UNSUPPORTED_VERSION) {
+    found.leftOut.push(
+      `the configs of topic ${name}, which the source does not tell: all records stay`,
+    )
+  } else if (results !== null) {
     // With this cluster's defaults, retention could delete what the source keeps.
-    if (result?.errorCode !== errorCodes.NONE) {
-      found.problems.push(new KafkaError(result?.errorCode ?? -1, `configs of ${name}`).reason)
-      continue
-    }
-    const { configs, leftOut, holdsRecords } = followedConfigs(name, result.configs, broker)
-    for (const config of leftOut) found.leftOut.push(`${config} of topic ${name}`)
-    if (holdsRecords) found.holding.push(name)
-    found.topics.push({
-      name,
-      sourceTopicId: id,
-      partitionCount: partitions.length,
-      replicationFactor: partitions[0]?.replicas.length ?? 1,
-      configs: [...configs].map(([key, value]) => ({ name: key, value })),
-    })
+    found.problems.push(new KafkaError(result?.errorCode ?? -1, `configs of ${name}`).reason)
+    return
   }
+  found.topics.push({
+    name,
+    sourceTopicId: id,
+    isWhole,
+    partitionCount: partitions.length,
+    replicationFactor: partitions[0]?.replicas.length ?? 1,
+    configs: [...configs].map(([key, value]) => ({ name: key, value })),
+  })
 }
 
 export function isUpToDate({ name, partitionCount, configs }: SourceTopic, image: MetadataImage) {

@@ -9,7 +9,7 @@ import { reportsOfFirst } from '@samsa/kafka-client/mirror/requests'
 import { describeQuotas } from '@samsa/kafka-client/quotas'
 import { addressText } from '@samsa/proto/address'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import type { Source } from './source.ts'
+import { ifServed, type Source } from './source.ts'
 
 export interface SourceRights extends Omit<FollowRights, 'mirror'> {
   readonly users: readonly string[]
@@ -59,18 +59,22 @@ function withAdvice(cause: unknown): never {
 
 async function rightsOf(source: Source): Promise<SourceRights> {
   const { cluster } = source
-  const hasAcls = await cluster.serves('describeAcls')
-  const hasQuotas = await cluster.serves('describeClientQuotas')
-  const quotas = hasQuotas ? await describeQuotas(cluster, [], { strict: false }) : []
-  const untold = [...(hasAcls ? [] : ['ACLs']), ...(hasQuotas ? [] : ['quotas'])]
+  const acls = await ifServed(cluster, 'describeAcls', () => readAcls(source))
+  const quotas = await ifServed(cluster, 'describeClientQuotas', () =>
+    describeQuotas(cluster, [], { strict: false }),
+  )
+  const users = await ifServed(cluster, 'describeUserScramCredentials', () => readUsers(source))
+  const untold = Object.entries({ ACLs: acls, quotas, 'the names of SCRAM users': users })
   return {
-    leftOut: untold.map((what) => `${what}, for which the source has no API`),
-    acls: hasAcls ? await readAcls(source) : [],
-    quotas: quotas.map(({ entity, values }) => ({
+    leftOut: untold.flatMap(([what, told]) =>
+      told ? [] : `${what}, for which the source has no API`,
+    ),
+    acls: acls ?? [],
+    quotas: (quotas ?? []).map(({ entity, values }) => ({
       entity,
       values: Object.entries(values).map(([key, value]) => ({ key, value })),
     })),
-    users: await readUsers(source),
+    users: users ?? [],
   }
 }
 
@@ -93,7 +97,6 @@ async function readAcls({ cluster }: Source): Promise<FollowRights['acls']> {
 }
 
 async function readUsers({ cluster }: Source): Promise<string[]> {
-  if (!(await cluster.serves('describeUserScramCredentials'))) return []
   const { response } = await cluster.toAny('describeUserScramCredentials', { users: null })
   throwIfError(response.errorCode, 'SCRAM users')
   return response.results.map(({ user }) => user)

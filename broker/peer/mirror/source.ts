@@ -5,6 +5,7 @@ import type { MirrorImage } from '@samsa/controller/image'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { Cluster, type Topic } from '@samsa/kafka-client/cluster'
+import { KafkaError } from '@samsa/kafka-client/errors'
 import { decodeAccess } from '@samsa/kafka-client/mirror/access'
 import { requestTimeoutMs } from './limits.ts'
 
@@ -45,6 +46,19 @@ export class Source {
     this.#closing.abort()
     this.cluster.close()
   }
+}
+
+/** Null if the source lacks the API. Some name it in ApiVersions, and refuse every request. */
+export async function ifServed<T>(
+  cluster: Cluster,
+  api: Parameters<Cluster['serves']>[0],
+  read: () => Promise<T>,
+): Promise<T | null> {
+  if (!(await cluster.serves(api))) return null
+  return read().catch((error: unknown) => {
+    if (error instanceof KafkaError && error.kafkaError === 'UNSUPPORTED_VERSION') return null
+    throw error
+  })
 }
 
 /** Without the client's advice, which names the options of a command. */

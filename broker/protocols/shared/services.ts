@@ -3,7 +3,7 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { MirrorChange, MirrorReport } from '@samsa/proto/kafka/mirrors'
+import type { MirrorChange, MirrorReport, MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
 import type { Audit } from '../../access/audit/audit.ts'
 import type { Authorizer } from '../../access/authorization/authorizer.ts'
 import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
@@ -83,6 +83,8 @@ export interface BrokerServices {
     reports(): Promise<MirrorReport[]>
     /** Rejects with a BrokerError or a ControllerError. */
     change(change: MirrorChange): Promise<MirrorReport[]>
+    /** For the mirror of another cluster. */
+    asSource(knownEdition: string): Promise<MirrorSourceAnswer>
   }
   /** Answers a request of RabbitMQ's management API, with the caller's rights. */
   readonly management: HttpApi

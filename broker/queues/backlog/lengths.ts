@@ -79,6 +79,8 @@ export class Lengths {
     if (backlog !== null && isLimited(backlog))
       for (const id of backlog.groups) limits.set(id, backlog)
     for (const [id, limit] of declared ?? []) if (isLimited(limit)) limits.set(id, limit)
+    // The source applies them.
+    if (log.config.isMirror) limits.clear()
     for (const [id, guard] of guards ?? []) {
       const { share, limit } = guard.options
       if (share.hasEnded || !isSame(limit, limits.get(id))) guard.close()

@@ -38,9 +38,11 @@ export class HeldTopics {
   readonly #options: HeldTopicsOptions
   /** By topic id. */
   readonly #topics = new Map<string, Map<number, HoldReplica>>()
+  #mirrorTopics: MetadataImage['mirrorTopics']
 
   constructor(options: HeldTopicsOptions) {
     this.#options = options
+    this.#mirrorTopics = options.image().mirrorTopics
   }
 
   *all(): Generator<HoldReplica, void> {
@@ -93,6 +95,9 @@ export class HeldTopics {
       const topic = image.topicsById.get(id)
       if (topic !== undefined) this.#apply(image, topic)
     }
+    // A promotion changes neither a topic nor its configs.
+    if (image.mirrorTopics !== this.#mirrorTopics) for (const replica of this.all()) replica.wake()
+    this.#mirrorTopics = image.mirrorTopics
     if (changed.size === 0) return
     for (const replica of this.all()) {
       // A missing target topic may have been created.
@@ -147,6 +152,7 @@ export class HeldTopics {
       isOwn,
       destinations,
       questions,
+      isMirror: () => topicConfig(partition.topic).isMirror,
       closed,
       tracing: { traced, tell: tellTrace },
     })

@@ -16,6 +16,8 @@ export interface HoldReplicaOptions
   /** Whether the topic delivers to itself (queue.enable); most records are then not delayed. */
   readonly isOwn: boolean
   readonly questions: () => QuestionTimes
+  /** Until its promotion a mirror only keeps the index, as a follower does: its source delivers. */
+  readonly isMirror?: () => boolean
   /** Resolves once the previous replica of this partition has closed. */
   readonly closed: Promise<void>
   readonly onFault: (partition: Partition, error: unknown) => void
@@ -78,7 +80,7 @@ export class HoldReplica implements AdvanceListener {
   /** Records were committed, or the metadata has changed. */
   wake(): void {
     if (this.#isClosed) return
-    const { leading } = this.partition
+    const leading = this.#delivering
     if (leading === null) {
       this.#endLeadership()
       return this.#followLater()
@@ -96,8 +98,13 @@ export class HoldReplica implements AdvanceListener {
     })
   }
 
+  get #delivering(): Partition['leading'] {
+    return this.#options.isMirror?.() === true ? null : this.partition.leading
+  }
+
   /** How overdue the earliest delayed record is that is not known to be delivered. */
   get lateMs(): number {
+    if (this.#options.isMirror?.() === true) return 0
     const firstDueMs = this.feed.status?.firstDueMs ?? Number.POSITIVE_INFINITY
     return Math.max(this.#options.reachedMs() - firstDueMs, 0)
   }
@@ -141,7 +148,7 @@ export class HoldReplica implements AdvanceListener {
 
   async #follow(): Promise<void> {
     this.#following = null
-    if (this.partition.leading !== null) return this.wake()
+    if (this.#delivering !== null) return this.wake()
     if (this.partition.log?.online !== true) return
     try {
       await this.feed.catchUp()

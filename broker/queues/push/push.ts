@@ -2,7 +2,7 @@
 // leaders, and passes messages between the gateway, the dispatchers of this node (leader/) and its
 // consumers (consumer/). Knows no exchanges and no client protocol.
 
-import type { MetadataDelta } from '@samsa/controller/image'
+import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import type { MemoryBudgets } from '../../config/memory-budgets.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -28,6 +28,8 @@ export interface PushOptions extends Omit<LeadersOptions, 'links' | 'open'> {
   readonly gateway: Gateway
   readonly replicas: Pick<ReplicaManager, 'find'>
   readonly shares: SharePartitions
+  /** Whether the group's queue is a mirror that is not promoted yet. */
+  readonly isResting?: (groupId: string) => boolean
 }
 
 interface Known {
@@ -37,6 +39,10 @@ interface Known {
 }
 
 const noQueue = new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', 'the queue was deleted')
+const resting = new BrokerError(
+  'POLICY_VIOLATION',
+  'the queue is a mirror until samsa mirror promote',
+)
 const stopped = new BrokerError('LEADER_NOT_AVAILABLE', 'the node stops: connect to another')
 
 export class Push implements Queues {
@@ -46,6 +52,9 @@ export class Push implements Queues {
   readonly #options: PushOptions
   readonly #links: PushLinks
   readonly #known = new Map<string, Known>()
+  /** Those of a mirror, which have neither leaders nor clients until they are promoted. */
+  readonly #resting = new Map<string, QueueSpec>()
+  #lastImage: MetadataImage | undefined
   readonly #clients = new Map<string, QueueClient>()
   /** Those that a tick visits, so that idle queues cost nothing. */
   readonly #busy = new Set<QueueClient>()
@@ -74,6 +83,11 @@ export class Push implements Queues {
   set(queue: QueueSpec): void {
     if (this.#isClosed) return
     const { id: queueId, store } = queue
+    if (this.#rests(queue)) {
+      this.remove(queueId)
+      return void this.#resting.set(queueId, queue)
+    }
+    this.#resting.delete(queueId)
     const before = this.#known.get(queueId)?.leaderships ?? []
     const leaderships =
       store.kind === 'memory'
@@ -98,6 +112,7 @@ export class Push implements Queues {
   remove(queueId: string): void {
     const [known, client] = [this.#known.get(queueId), this.#clients.get(queueId)]
     this.#known.delete(queueId)
+    this.#resting.delete(queueId)
     this.#clients.delete(queueId)
     if (known !== undefined) this.leaders.set(known.queue, [])
     client?.close(this.#isClosed ? stopped : noQueue)
@@ -109,6 +124,22 @@ export class Push implements Queues {
       if (queue.store.kind === 'topic' && changed.has(queue.store.topicId)) this.set(queue)
     }
     if (delta.brokersChanged) this.leaders.tick()
+    this.#followMirrors()
+  }
+
+  #rests({ store }: QueueSpec): boolean {
+    return store.kind === 'topic' && this.#options.isResting?.(store.groupId) === true
+  }
+
+  #followMirrors(): void {
+    const [before, image] = [this.#lastImage, this.#options.image()]
+    if (this.#options.isResting === undefined) return
+    if (image.mirrorTopics.size + this.#resting.size === 0) return
+    this.#lastImage = image
+    const { mirrorTopics, queuesByGroup } = image
+    if (mirrorTopics === before?.mirrorTopics && queuesByGroup === before.queuesByGroup) return
+    for (const queue of this.#resting.values()) if (!this.#rests(queue)) this.set(queue)
+    for (const { queue } of this.#known.values()) if (this.#rests(queue)) this.set(queue)
   }
 
   /**
@@ -175,6 +206,7 @@ export class Push implements Queues {
 
   #client(queueId: string): QueueClient {
     const known = this.#known.get(queueId)
+    if (this.#resting.has(queueId)) throw resting
     if (known === undefined) throw this.#isClosed ? stopped : noQueue
     const client: QueueClient =
       this.#clients.get(queueId) ??

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Connection } from '@samsa/kafka-client/connection'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type CliOptions, runSamsa } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import {
@@ -66,7 +66,7 @@ const jaas = (options: string) => `sasl.jaas.config=${module} required ${trusted
 const byIssuer = () => [`${urlKey}=${issuer.tokenUrl}`, jaas('clientId=me clientSecret=canary')]
 const byFile = (text: string) => [`${urlKey}=${pathToFileURL(fileOf(text)).href}`]
 
-function run(args: readonly string[], lines: readonly string[], options: CliOptions = {}) {
+function configOf(lines: readonly string[]): string {
   const all = [
     'security.protocol=SASL_SSL',
     'ssl.truststore.type=PEM',
@@ -74,8 +74,12 @@ function run(args: readonly string[], lines: readonly string[], options: CliOpti
     'sasl.mechanism=OAUTHBEARER',
     ...lines,
   ]
+  return fileOf(all.join('\n'))
+}
+
+function run(args: readonly string[], lines: readonly string[], options: CliOptions = {}) {
   const bootstrap = `localhost:${node.portOf('SASL_SSL')}`
-  const config = fileOf(all.join('\n'))
+  const config = configOf(lines)
   return runSamsa([...args, '--bootstrap-server', bootstrap, '--command-config', config], options)
 }
 
@@ -97,6 +101,33 @@ describe('samsa with OAUTHBEARER', () => {
     })
     expect(issuer.tokenRequests).toBe(before + 2)
   })
+
+  it("gives a mirror client credentials in librdkafka's names, but no file", async () => {
+    const target = await startTestNode()
+    onTestFinished(() => target.close())
+    const here = (line: string) => runSamsa([...line.split(' '), '-b', `127.0.0.1:${target.port}`])
+    const source = `--source localhost:${node.portOf('SASL_SSL')}`
+    const create = (lines: readonly string[]) =>
+      here(`mirror create east ${source} --source-config ${configOf(lines)} --execute`)
+    const lines = [
+      `${urlKey}=${issuer.tokenUrl}`,
+      jaas('extension_logicalCluster=a'),
+      ...['method=oidc', 'client.id=me', 'client.secret=canary'].map(
+        (one) => `sasl.oauthbearer.${one}`,
+      ),
+    ]
+    await run(['produce', '-t', 'mirrored'], lines, { input: 'one\n' })
+    expect((await create(byFile(await token()))).stderr).toContain('an https: token endpoint')
+    expect((await create([...lines, 'sasl.oauthbearer.extensions=auth=x'])).stderr).toContain(
+      'extension',
+    )
+    expect(await create(lines)).toMatchObject({ code: 0 })
+    await target.restart()
+    await run(['produce', '-t', 'mirrored'], lines, { input: 'two\n' })
+    const records = async () => (await here('consume -t mirrored -e')).stdout
+    await expect.poll(records, { timeout: 60_000 }).toBe('one\ntwo\n')
+    expect((await here('mirror status --json')).stdout).not.toContain('canary')
+  }, 120_000)
 
   it('takes a token from a file', async () => {
     const answer = await run(['topic', 'list'], byFile(`${await token()}\n`))

@@ -2,6 +2,7 @@
 
 import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { MirrorStatus } from '../../../kafka-client/mirror/status.ts'
 import { runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
@@ -291,8 +292,7 @@ it(
       }
     }
     await create()
-    const leftOut = [expect.stringContaining('exchanges, bindings')]
-    await expect.poll(status, patience).toMatchObject({ lag: 0, leftOut })
+    await expect.poll(status, patience).toMatchObject({ lag: 0, leftOut: [] })
     await retention('first')
     for (const name of names) expect(await records(here, name)).toHaveLength(3)
 
@@ -355,14 +355,25 @@ it(
 )
 
 it(
-  'is not promoted while the source holds delayed records',
+  'is not promoted while the source holds delayed records that it may not fetch',
   async () => {
+    await source.close()
+    const open = settings.filter((line) => !line.startsWith('super.users'))
+    source = await startTestNode([...open, 'allow.everyone.if.no.acl.found=true'])
     await there('topic create orders')
     await there('topic create jobs --config queue.enable=true')
     await there('topic create later --config delivery.target=orders')
     const holding = ['jobs', 'later']
     for (const topic of holding) await there(`produce -t ${topic} --delay 1h --delay-id a`, 'x\n')
-    await create()
+    await there('acl add --principal User:ANONYMOUS --operation Describe --on-cluster')
+    const asMirror = { samsaStored: true, maxWaitMs: 0, minBytes: 0 }
+    const topics = [
+      { topic: 'jobs', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 999 }] },
+    ]
+    const { responses } = await (await source.connect()).send('fetch', 12, { ...asMirror, topics })
+    expect(responses[0]?.partitions[0]?.errorCode).toBe(errorCodes.TOPIC_AUTHORIZATION_FAILED)
+    await create(' --without-rights')
+    expect((await status())?.leftOut.join()).toContain('needs DescribeConfigs')
     const plan = async () => (await tryHere('mirror promote east')).stderr
     for (const topic of holding)
       await expect.poll(plan, patience).toContain(`waits: topic ${topic} has 1 undelivered record`)

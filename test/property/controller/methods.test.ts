@@ -400,6 +400,7 @@ const cases: {
         topics: results({
           name: text,
           sourceTopicId: uuid,
+          isWhole: fc.boolean(),
           partitionCount: int32,
           replicationFactor: int16,
           configs: list(entry),
@@ -408,6 +409,39 @@ const cases: {
     ),
     list(text),
   ],
+  followConfigs: [
+    only(
+      fc.record({
+        mirror: text,
+        groups: results({ name: text, configs: fc.option(list(entry)) }),
+        mqttRules: textOrNull,
+      }),
+    ),
+    list(text),
+  ],
+  followDefinitions: [
+    only(
+      fc.record({
+        mirror: text,
+        definitions: list(fc.oneof(...definitions)),
+        takesOver: fc.boolean(),
+      }),
+    ),
+    list(text),
+  ],
+  rejoinTopic: [
+    only(
+      fc.record({
+        mirror: text,
+        name: text,
+        sourceTopicId: uuid,
+        isWhole: fc.boolean(),
+        cuts: fc.option(results({ partition: int32, offset: int64 })),
+      }),
+    ),
+    fc.record(outcome),
+  ],
+  takeOverSettings: [only(text), fc.record(outcome)],
   followRights: [
     only(
       fc.record({

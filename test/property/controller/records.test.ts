@@ -184,6 +184,8 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     isFinished: fc.boolean(),
     aclIds: fc.array(uuid),
     quotaKeys: fc.array(text),
+    id: text,
+    configKeys: fc.array(text),
     isRemoved: fc.boolean(),
   }),
   fc.record({
@@ -193,6 +195,9 @@ const records: fc.Arbitrary<NewRecord> = fc.oneof(
     sourceTopicId: uuid,
     state: text,
     reason: text,
+    isWhole: fc.boolean(),
+    isRejoined: fc.boolean(),
+    cuts: fc.array(fc.record({ partition: int32, offset: int64, leaderEpoch: int32 })),
     isRemoved: fc.boolean(),
   }),
   ...bucketRecords,

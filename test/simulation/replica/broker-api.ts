@@ -118,6 +118,7 @@ export async function fetch(
     topics: [{ topic, topicId, partitions: [asked] }],
     forgottenTopicsData: [],
     rackId: '',
+    samsaStored: false,
   }
   const response = await fetchHandler(request, servicesOf(run), contextOf(17))
   const [result] = [...(response?.responses ?? [])][0]?.partitions ?? []

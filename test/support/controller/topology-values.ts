@@ -13,6 +13,7 @@ const common = <const T>(type: T) => ({
   id: text,
   arguments: bytes,
   isRemoved: flag,
+  mirrorId: text,
 })
 
 export const definitions = [

@@ -304,11 +304,14 @@ function changesOfMirror(
   asked: RequestOf<'alterReplicaLogDirs'>['samsaMirror'],
   errorCode: number,
 ): Change[] {
-  if (!asked || ['plan', 'sync', 'abort'].includes(asked.action)) return []
+  if (!asked || ['plan', 'sync', 'abort', 'plan-back', 'compare'].includes(asked.action)) return []
   const { action, name, source, pattern, followsRights, users, topics } = asked
   const settings = [`source=${source}`, `topics=${pattern}`, `rights=${followsRights}`]
+  const cuts = asked.tails.map((one) => `${one.topic}:${one.partition}@${one.cutOffset}`)
   const details =
-    action === 'put' ? [...settings, ...users.map((user) => `user=${user.name}`)] : topics
+    action === 'put'
+      ? [...settings, ...users.map((user) => `user=${user.name}`)]
+      : [...topics, ...cuts]
   return [
     { resource: cluster, change: [`mirror ${name}: ${action}`, ...details].join(' '), errorCode },
   ]

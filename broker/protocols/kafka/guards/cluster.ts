@@ -14,9 +14,11 @@ export const describeCluster: Guard<'describeCluster'> = (request, rights) => {
   const { samsaMirrors, samsaBucket } = request
   const isRefused = Boolean(samsaMirrors || samsaBucket) && !rights.canOnCluster('DESCRIBE')
   const mqtt = request.samsaMqtt && mqttRefusal(request.samsaMqtt.action, rights)
+  const hidesSource = request.samsaSource !== null && !rights.canOnCluster('DESCRIBE_CONFIGS')
   return {
     request: {
       ...request,
+      ...(hidesSource && { samsaSource: null }),
       ...(isRefused && { samsaMirrors: false, samsaBucket: null }),
       ...(mqtt && { samsaMqtt: null }),
     },
@@ -26,6 +28,7 @@ export const describeCluster: Guard<'describeCluster'> = (request, rights) => {
       ...(isRefused && samsaMirrors && { samsaMirrors: { errorCode, errorMessage } }),
       ...(isRefused && samsaBucket && { samsaBucket: { errorCode, errorMessage } }),
       ...(mqtt && { samsaMqtt: mqtt }),
+      ...(hidesSource && { samsaSource: { errorCode } }),
     }),
   }
 }

@@ -46,8 +46,11 @@ export const fetch: Guard<'fetch'> = (request, rights, context) => {
   // Fetching as a replica requires CLUSTER_ACTION (CVE-2018-1288).
   const isReplica = request.replicaId >= 0 || request.replicaState.replicaId >= 0
   const mayReplicate = isReplica && rights.canOnCluster('CLUSTER_ACTION')
+  // Held records are hidden from those who may only read.
+  const isRefused = request.samsaStored && !rights.canOnCluster('DESCRIBE_CONFIGS')
   const [, refusedTopics] = split(request.topics, (topic) => {
     if (isReplica) return mayReplicate
+    if (isRefused) return false
     const name = topicNameOf({ name: topic.topic, topicId: topic.topicId }, context)
     return name === null || rights.can('READ', 'TOPIC', name)
   })

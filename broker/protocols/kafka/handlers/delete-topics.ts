@@ -3,7 +3,7 @@
 // Differs from Kafka: internal topics are refused with INVALID_REQUEST, where Kafka leaves that to
 // its own tool; controller_mutation_rate (KIP-599) applies per broker, not at the controller.
 
-import type { MetadataImage } from '@samsa/controller/image'
+import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import type { DeleteTopicResult, Outcome, TopicReference } from '@samsa/controller/requests'
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import { zeroUuid } from '@samsa/proto/wire/types'
@@ -73,6 +73,8 @@ function refusal(image: MetadataImage, { name, topicId }: Asked): Outcome | null
   }
   const topicName = name ?? image.topicsById.get(topicId)?.name
   if (topicName === undefined || !isInternalTopic(topicName)) return null
+  // Deleting is the way to mirror a topic anew.
+  if (isMirrored(image, topicName)) return null
   return { error: 'INVALID_REQUEST', message: `Topic ${topicName} is internal and stays.` }
 }
 

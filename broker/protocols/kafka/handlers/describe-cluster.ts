@@ -34,7 +34,8 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, c
       : operationsNotAsked,
   }
   const isForApi = request.samsaManagement || request.samsaMqtt || request.samsaRegistry
-  if (!(request.samsaMirrors || request.samsaBucket || isForApi)) return response
+  if (!(request.samsaMirrors || request.samsaSource || request.samsaBucket || isForApi))
+    return response
   const caller = { principal, host, listener }
   return Promise.all([
     request.samsaMirrors ? mirrorsAnswer(services.mirrors.reports(), services) : null,
@@ -42,14 +43,18 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, c
     request.samsaManagement && services.management(caller, request.samsaManagement),
     request.samsaMqtt && mqttAnswer(request.samsaMqtt, caller, services),
     request.samsaRegistry && services.registryApi(caller, request.samsaRegistry),
-  ]).then(([samsaMirrors, samsaBucket, samsaManagement, samsaMqtt, samsaRegistry]) => ({
-    ...response,
-    samsaMirrors,
-    samsaBucket,
-    samsaManagement,
-    samsaMqtt,
-    samsaRegistry,
-  }))
+    request.samsaSource && services.mirrors.asSource(request.samsaSource.knownEdition),
+  ]).then(
+    ([samsaMirrors, samsaBucket, samsaManagement, samsaMqtt, samsaRegistry, samsaSource]) => ({
+      ...response,
+      samsaMirrors,
+      samsaBucket,
+      samsaManagement,
+      samsaMqtt,
+      samsaRegistry,
+      samsaSource,
+    }),
+  )
 }
 
 function endpointTypeProblem(

@@ -19,6 +19,8 @@ function report(index: number, { partition = {}, topic = {}, mirror = {} } = {})
     usersWithoutPassword: [],
     unsettled: [],
     rightsFrom: [],
+    onlyHere: [],
+    tails: [],
     groupPartitions: [index],
     topics: [
       { name: 'orders', state: 'mirroring', reason: '', partitionCount: 2, partitions, ...topic },

@@ -49,6 +49,7 @@ export function fetchWork(
 ): FetchWork {
   const terms = {
     committed: request.isolationLevel === readCommitted,
+    isStored: request.samsaStored,
     fromFollower: context.apiVersion >= followersSince,
     // Empty if no replica is to be selected by rack.
     rack: services.config().replicaSelectorClass === rackAwareSelector ? request.rackId : '',
@@ -259,7 +260,8 @@ export function* answerOf(
   }
   const responses = Array.from(topics, ([{ asked }, partitions]) => ({ ...asked, partitions }))
   const { fetchSessions, clock } = services
+  const { samsaStored } = request
   const newId = begun && fetchSessions.keep(begun.session, begun.owner, clock.monotonicMs())
   const sessionId = kept?.id ?? newId ?? noSession
-  return { sessionId, responses, nodeEndpoints: hints?.nodeEndpoints() }
+  return { sessionId, responses, nodeEndpoints: hints?.nodeEndpoints(), samsaStored }
 }

@@ -32,6 +32,8 @@ import { nearestReplica } from './nearest-replica.ts'
 export interface FetchTerms {
   /** Whether only committed records are returned (`isolation.level=read_committed`). */
   readonly committed: boolean
+  /** Whether held records are returned, too: for a mirror. */
+  readonly isStored?: boolean
   /** Whether a follower may serve the fetch. */
   readonly fromFollower: boolean
   readonly rack: string
@@ -183,6 +185,7 @@ export class PartitionRead {
       committed,
       offset: this.asked.fetchOffset,
       isImpatient: true,
+      isStored: this.#terms.isStored === true,
       allocate: (sizeBytes: number) => {
         // Look-ups come first, during which any number of fetches may plan with the same memory.
         if (context.hasMemoryFor?.(sizeBytes, limits.minOneBatch) === false) throw noMemory

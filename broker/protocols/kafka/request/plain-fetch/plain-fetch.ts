@@ -143,7 +143,8 @@ function mayReadAll(
   connection: Connection,
   services: Services,
 ): boolean {
-  // A fetch as a replica needs another right.
+  // A fetch as a replica or a mirror needs another right.
+  if (request.samsaStored) return false
   if (request.replicaId >= 0 || request.replicaState.replicaId >= 0) return false
   const mayRead = (topic: AskedTopic) => {
     const image = imageOf(topic, apiVersion, services)

@@ -29,6 +29,20 @@ it('takes queue.groups, and nothing that would write to the topic', () => {
   })
 })
 
+it('takes the configs of queues and deliveries, unless they name a topic that does not follow', () => {
+  const taken = (name: string, value: string) =>
+    followedConfigs('t', [{ name, value, configSource: 1 }], brokerWith({}), (one) => one === 'a')
+  const { configs } = taken('queue.enable', 'true')
+  const isEnabled = (isMirror: boolean) =>
+    resolveTopicConfig(brokerWith({}), configs, { isMirror }).queue.isEnabled
+  expect([isEnabled(true), isEnabled(false)]).toEqual([false, true])
+  expect(taken('delivery.target', 'a')).toMatchObject({ leftOut: [], delivers: true })
+  expect(taken('delivery.target', 'b')).toMatchObject({
+    leftOut: ['delivery.target=b'],
+    delivers: false,
+  })
+})
+
 it.each<Texts>([
   { 'queue.enable': 'false' },
   { 'queue.groups': 'a' },

@@ -68,6 +68,7 @@ async function fetchError(fetchOffset: number, lastFetchedEpoch = -1): Promise<s
     topics: [{ topic: topicName, topicId, partitions: [asked] }],
     forgottenTopicsData: [],
     rackId: '',
+    samsaStored: false,
   }
   const context: Partial<RequestContext> = {
     apiVersion: 13,

@@ -1,0 +1,44 @@
+// Tells the mirror of another cluster what Kafka's requests do not. Owns the encoded definitions,
+// which mirrors ask for in each round and which rarely change.
+
+import { configOverrides, isFollowing, type MetadataImage } from '@samsa/controller/image'
+import { groupsIn, mqttRulesConfig } from '@samsa/controller/mirrors/configs'
+import { canFollowEverything } from '@samsa/controller/mirrors/state'
+import { encodeRecord } from '@samsa/controller/records/record'
+import { delayedTopic, mqttRetainedTopic } from '@samsa/controller/topic-names'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import type { MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
+import { mapInTimeSlices } from '../../runtime/time-slices.ts'
+
+/** The internal topics that follow, with what they hold. */
+export const followedInternals: ReadonlyMap<string, string> = new Map([
+  [delayedTopic, 'the messages of delayed exchanges'],
+  [mqttRetainedTopic, "MQTT's retained messages"],
+])
+
+type Encoded = Pick<MirrorSourceAnswer, 'edition' | 'definitions'>
+
+export class AsSource {
+  readonly #encoded = new WeakMap<MetadataImage['definitions'], Promise<Encoded>>()
+
+  async answer(image: MetadataImage, knownEdition: string): Promise<MirrorSourceAnswer> {
+    const encoding = this.#encoded.get(image.definitions) ?? encoded(image)
+    this.#encoded.set(image.definitions, encoding)
+    const { edition, definitions } = await encoding
+    const mirrors = [...image.mirrors.values()].filter(isFollowing)
+    return {
+      errorCode: canFollowEverything(image) ? errorCodes.NONE : errorCodes.UNSUPPORTED_VERSION,
+      edition,
+      definitions: edition === knownEdition ? [] : definitions,
+      mirrorIds: mirrors.map(({ id }) => id).filter((id) => id !== ''),
+      followedGroups: groupsIn(mirrors.flatMap(({ configKeys }) => configKeys)),
+      mqttRules: configOverrides(image, 'broker', '').get(mqttRulesConfig) ?? '',
+      internalTopics: [...followedInternals.keys()].filter((name) => image.topicsByName.has(name)),
+    }
+  }
+}
+
+async function encoded(image: MetadataImage): Promise<Encoded> {
+  const definitions = await mapInTimeSlices([...image.definitions.values()], encodeRecord)
+  return { edition: `${image.recoveredAtMs} ${image.offset}`, definitions }
+}
