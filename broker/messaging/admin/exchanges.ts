@@ -47,10 +47,11 @@ function bindingRoutes(destinationKind: BindingEnds['destinationKind']): Routes 
   }
   const one = (call: Call, names: string[]) => {
     const all = bindings(call, endsOf(names))
-    return found(
-      all.find((binding) => keyOf(binding) === names[2]),
-      'such binding',
-    )
+    const key = names[2] ?? ''
+    // Tools make the key of a binding without arguments themselves, and escape it in their own way.
+    const isNamed = ({ routingKey, arguments: table }: Listed) =>
+      table.size === 0 && routingKey === unescaped(key)
+    return found(all.find((binding) => keyOf(binding) === key) ?? all.find(isNamed), 'such binding')
   }
   return {
     [`GET ${path}`]: (call, ...names) => bindings(call, endsOf(names)).map(bindingView),
@@ -65,6 +66,11 @@ function bindingRoutes(destinationKind: BindingEnds['destinationKind']): Routes 
       await call.messaging.topology.unbind(call.actor, one(call, names))
     },
   }
+}
+
+function unescaped(key: string): string {
+  const bytesOf = (run: string) => Buffer.from(run.replaceAll('%', ''), 'hex')
+  return key.replace(/(?:%[\da-f]{2})+/gi, (run) => bytesOf(run).toString())
 }
 
 export function exchangeName(inPath: string): string {

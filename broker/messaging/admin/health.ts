@@ -3,6 +3,7 @@
 
 import { described } from '../errors.ts'
 import { Answer, type Call, type Handler, needing, nodeName, type Routes } from './call.ts'
+import { found } from './errors.ts'
 import { listenersOf } from './figures.ts'
 
 /** With the fields by which tools explain it. */
@@ -16,6 +17,14 @@ const localAlarms = check(({ services: { nodeId }, messaging: { sessions } }) =>
 export const healthRoutes: Routes = {
   'GET aliveness-test/:vhost': localAlarms,
   'GET healthchecks/node': localAlarms,
+  'GET healthchecks/node/:name': check(async ({ services, messaging }, name) => {
+    const broker = [...services.metadata().brokers.values()].find(({ id }) => nodeName(id) === name)
+    const { id, fenced } = found(broker, `node '${name}'`)
+    if (fenced) return { reason: `broker ${id} is not running` }
+    return alarmProblem(
+      (await messaging.connections.alarms()).filter(({ nodeId }) => nodeId === id),
+    )
+  }),
   'GET health/checks/local-alarms': localAlarms,
   'GET health/checks/alarms': check(async ({ messaging }) =>
     alarmProblem(await messaging.connections.alarms()),

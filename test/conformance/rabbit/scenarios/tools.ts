@@ -1,4 +1,4 @@
-// The routes and fields without which rabbitmqadmin 2, Telegraf, Terraform or AMQPStorm fail.
+// The routes and fields without which rabbitmqadmin 2, Telegraf, Terraform, Ansible or AMQPStorm fail.
 
 import { expect } from 'vitest'
 import { consume, type Scenario, unique } from '../../../support/rabbit/scene.ts'
@@ -68,6 +68,14 @@ function provisioners(scenario: Scenario): void {
     await ask(scene, `PUT users/${name}`, { password: 'secret', tags: '' })
     expect((await ask(scene, 'POST users/bulk-delete', { users: [name] })).status).toBe(204)
     expect((await ask(scene, `GET users/${name}`)).status).toBe(404)
+  })
+
+  scenario('Ansible finds a binding by its routing key', async (scene) => {
+    const queue = await scene.bound('amq.topic', 'a.*.#')
+    const path = `bindings/%2F/e/amq.topic/q/${queue}`
+    for (const key of ['a.%2A.%23', 'a.%252A.%2523'])
+      await shows(scene, `${path}/${key}`, { routing_key: 'a.*.#' })
+    expect((await ask(scene, `GET ${path}/a`)).status).toBe(404)
   })
 
   scenario('a vhost keeps its description, limits and protection', async (scene) => {

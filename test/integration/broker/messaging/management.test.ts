@@ -94,6 +94,7 @@ it.each([
   'feature-flags',
   'aliveness-test/%2F',
   'health/checks/alarms',
+  'healthchecks/node/samsa@2',
   'health/checks/protocol-listener/amqp091',
   'exchanges/%2F/amq.default/bindings/source',
 ])('serves %s', async (path) => {
