@@ -45,11 +45,17 @@ export function finalizedBy(config: string): string | null {
   return needsQueueVersion(config) ? queueVersion.name : null
 }
 
+/** The level of that feature. */
+export function levelFor(config: string): number {
+  return /^samsa\.mqtt\.(session|exchange)\./.test(config) ? 2 : 1
+}
+
 function checkBrokers({ brokers }: MetadataImage, config: string): void {
   const feature = finalizedBy(config)
   if (feature === null) return
   for (const { id, features } of brokers.values()) {
-    if (features.some(({ name }) => name === feature)) continue
+    const range = features.find(({ name }) => name === feature)
+    if (range !== undefined && range.maxVersion >= levelFor(config)) continue
     const why = `Upgrade all nodes first: broker ${id} does not support ${config}.`
     throw new Refusal('INVALID_CONFIG', why)
   }

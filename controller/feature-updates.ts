@@ -3,7 +3,7 @@
 // supports it, and lowered only if no metadata depends on it.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { finalizedBy, holderOfFeature, holderOfRecords } from './config-features.ts'
+import { finalizedBy, holderOfFeature, holderOfRecords, levelFor } from './config-features.ts'
 import { configRecord } from './configs.ts'
 import { type DecideContext, type Decision, duplicatesOf, outcomeOf, Refusal } from './decision.ts'
 import {
@@ -88,13 +88,14 @@ export function finalized(
 
 /** For every request that can set configs; checkConfigFeatures has looked at the brokers. */
 export function withFeatures(image: MetadataImage, records: readonly NewRecord[]) {
-  const added = new Set<string>()
+  const added = new Map<string, number>()
   for (const one of records) {
-    const name = one.type === 'config' && one.value !== null ? finalizedBy(one.name) : null
-    if (name !== null && !image.features.has(name)) added.add(name)
+    if (one.type !== 'config' || one.value === null) continue
+    const [name, level] = [finalizedBy(one.name), levelFor(one.name)]
+    if (name !== null && level > (added.get(name) ?? levelOf(image, name))) added.set(name, level)
   }
   if (added.size === 0) return records
-  return [...Array.from(added, (name) => featureRecord(name, 1)), ...records]
+  return [...Array.from(added, ([name, level]) => featureRecord(name, level)), ...records]
 }
 
 function levelOf(image: MetadataImage, name: string): number {

@@ -1,6 +1,12 @@
 // Sessions, retained messages and rules of MQTT (docs/MQTT.md). Only Samsa has them.
 
-import type { MqttItems, MqttPage } from '@samsa/proto/kafka/mqtt-admin'
+import {
+  aboutBytesMax,
+  aboutItemsMax,
+  type EndSessions,
+  type MqttItems,
+  type MqttPage,
+} from '@samsa/proto/kafka/mqtt-admin'
 import {
   formatRules,
   lossOfQueued,
@@ -56,6 +62,28 @@ export async function endSession(cluster: Cluster, clientId: string): Promise<vo
   const ended = await mqttItems(cluster, 'end-session', clientId)
   if (ended.length > 0) return
   throw new ClientError(`client '${clientId}' has no session; 'samsa mqtt clients' lists them`)
+}
+
+/** Returns the ids of those that it has ended. */
+export async function endSessions(cluster: Cluster, wanted: EndSessions): Promise<string[]> {
+  const ended: string[] = []
+  for (const clientIds of inParts(wanted.clientIds)) {
+    const about = JSON.stringify({ ...wanted, clientIds })
+    ended.push(...(await mqttItems(cluster, 'end-sessions', about)))
+  }
+  return ended
+}
+
+/** Parts that leave half of a request for its other fields. */
+function* inParts<Item>(items: readonly Item[]): Generator<Item[]> {
+  let [part, bytes]: [Item[], number] = [[], 0]
+  for (const item of items) {
+    bytes += Buffer.byteLength(JSON.stringify(item)) + 1
+    if (part.push(item) < aboutItemsMax && bytes < aboutBytesMax / 2) continue
+    yield part
+    ;[part, bytes] = [[], 0]
+  }
+  if (part.length > 0) yield part
 }
 
 const allBrokers = { type: 'broker', name: '' } as const

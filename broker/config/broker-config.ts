@@ -460,6 +460,7 @@ function samsaFields(values: BrokerValues) {
       keyFile: values.string('samsa.log.encryption.key.file'),
     },
     consumerTimeoutMs: values.number('samsa.consumer.timeout.ms'),
+    mqttSessionExpiryMs: values.number('samsa.mqtt.session.expiry.ms'),
     mqttAnonymousListeners: values
       .list('samsa.mqtt.anonymous.listeners')
       .map((name) => name.toUpperCase()),

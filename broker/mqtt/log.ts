@@ -69,11 +69,12 @@ export class MqttLog {
 
   async #create(): Promise<void> {
     const { controller, config, image } = this.#options
-    const updates = [
-      { name: mqttVersion.name, maxVersionLevel: 1, upgradeType: 'upgrade' } as const,
-    ]
-    const raised = await controller.updateFeatures({ updates, validateOnly: false })
-    demand(raised, 'Upgrade all nodes before you use MQTT.')
+    // A config may have raised it further, and it is never lowered.
+    if (!image().features.has(mqttVersion.name)) {
+      const update = { name: mqttVersion.name, maxVersionLevel: 1, upgradeType: 'upgrade' } as const
+      const raised = await controller.updateFeatures({ updates: [update], validateOnly: false })
+      demand(raised, 'Upgrade all nodes before you use MQTT.')
+    }
     const topics = mqttTopics.map((name) => newMqttTopic(name, config(), image()))
     const made = await controller.createTopics({ topics, validateOnly: false })
     demand(made, "MQTT's topics cannot be created.")

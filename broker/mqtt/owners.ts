@@ -40,3 +40,15 @@ export class Owners {
 export function mayResume(comer: Actor, holder: Actor): boolean {
   return holder.principal === comer.principal || holder.principal === anonymous
 }
+
+/**
+ * To whose share of the memory a session counts. Those that end with their connections have a share
+ * of their own, or the abandoned sessions of a user would lock its working clients out.
+ */
+export function holderOf(client: {
+  readonly actor: Actor
+  readonly expirySeconds: number
+}): string {
+  const { principal } = client.actor
+  return client.expirySeconds > 0 ? principal : `clean ${principal}`
+}

@@ -2,6 +2,7 @@
 // coordinator that it leads (coordinator/). Owns both, and the gateway's service between them.
 
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
+import type { SessionCondition } from '@samsa/proto/kafka/mqtt-admin'
 import { sharedOf } from '@samsa/proto/mqtt/names'
 import { sessionPartitions } from '../config/mqtt.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
@@ -12,6 +13,7 @@ import { MemoryShares } from '../runtime/user-shares.ts'
 import type { Entry } from './coordinator/entry.ts'
 import { Shard, type ShardOptions } from './coordinator/shard.ts'
 import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
+import { holderOf } from './owners.ts'
 import { Client, type ClientHost } from './session/client.ts'
 import {
   clientKey,
@@ -53,7 +55,8 @@ export class Sessions {
       onFull: (shortage) =>
         events.warn(
           shortage,
-          'the memory for MQTT sessions is full: end unused ones, or add memory',
+          'the memory for MQTT sessions is full: end unused ones by samsa mqtt end-session, ' +
+            'set samsa.mqtt.session.expiry.ms, or add memory',
         ),
     })
     const lost = this.#registerMetrics(options.registry)
@@ -146,13 +149,20 @@ export class Sessions {
   *views(): Generator<SessionView> {
     if (this.#waitingCount() > 0) throw notServed()
     for (const client of this.#host.local) yield viewOfClient(client, this.#options.nodeId)
-    for (const entry of this.#entries()) if (entry.session !== null) yield viewOfEntry(entry)
+    const { reachedMs, config } = this.#options
+    const time = { nowMs: reachedMs(), expiryMs: config().mqttSessionExpiryMs }
+    for (const entry of this.#entries()) if (entry.session !== null) yield viewOfEntry(entry, time)
   }
 
   /** Ends a session or a shared subscription anywhere in the cluster; false if there is none. */
   async end(id: string): Promise<boolean> {
     const wasShared = sharedOf(id) !== null && (await this.#end({ key: id }))
     return wasShared || this.#end({ key: clientKey(id) })
+  }
+
+  /** The same for a client's session, if it still meets the condition. */
+  endIf(clientId: string, condition: SessionCondition): Promise<boolean> {
+    return this.#end({ key: clientKey(clientId), condition })
   }
 
   async #end(call: EndCall): Promise<boolean> {
@@ -177,9 +187,10 @@ export class Sessions {
   }
 
   #count(add: (user: string, bytes: number) => void): void {
-    for (const { actor, session } of this.#host.local) add(actor.principal, session?.bytes ?? 0)
-    for (const { members, bytes } of this.#entries())
-      add(members[0]?.state.actor.principal ?? '', bytes)
+    for (const { holder, session } of this.#host.local) add(holder, session?.bytes ?? 0)
+    for (const { members, bytes } of this.#entries()) {
+      add(members[0] ? holderOf(members[0].state) : '', bytes)
+    }
     for (const { outbox } of this.#shards.values()) add('', outbox.bytes)
   }
 

@@ -1,13 +1,12 @@
-// `samsa mqtt clients`, `subscriptions` and `end-session`: the sessions of MQTT's clients.
+// `samsa mqtt clients` and `subscriptions`: the sessions of MQTT's clients.
 
-import { endSession, mqttItems, type SessionInfo } from '@samsa/kafka-client/mqtt'
+import { mqttItems, type SessionInfo } from '@samsa/kafka-client/mqtt'
 import { neverExpires } from '@samsa/proto/mqtt/message'
 import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
-import { confirm, yesOption } from '../command/confirm.ts'
-import { write } from '../command/io.ts'
 import { printJson, printTable } from '../format/print.ts'
 import type { Column } from '../format/table.ts'
+import { formatTime } from '../units.ts'
 
 const search = { positionals: '[text]', positionalsMax: 1, options: {} }
 const searchNote =
@@ -30,6 +29,11 @@ const clientColumns: readonly Column<SessionInfo>[] = [
   {
     title: 'EXPIRY',
     value: ({ expirySeconds }) => (expirySeconds === neverExpires ? 'never' : `${expirySeconds}s`),
+  },
+  {
+    title: 'OFFLINE-SINCE',
+    value: ({ offlineMs = null }) =>
+      offlineMs === null ? null : formatTime(Date.now() - offlineMs),
   },
 ]
 
@@ -59,24 +63,5 @@ export const mqttSubscriptions = defineClientCommand({
       { title: 'QOS', value: ({ qos }) => qos },
     ]
     await (json ? printJson(io, rows) : printTable(io, columns, rows))
-  },
-})
-
-export const mqttEndSession = defineClientCommand({
-  positionals: '<client-id>',
-  positionalsMin: 1,
-  positionalsMax: 1,
-  options: { yes: yesOption },
-  notes: `Its will is published. The client can connect again, unless its user is removed first.
-Needs Alter on the cluster.`,
-  async run(invocation) {
-    const { positionals, cluster, io, json } = invocation
-    const [clientId = ''] = positionals
-    await confirm(invocation, () => [
-      `Client ${clientId} will lose its connection, subscriptions and queued messages.`,
-    ])
-    await endSession(cluster, clientId)
-    if (json) await printJson(io, { clientId, ended: true })
-    else await write(io.stdout, `session of ${clientId} ended\n`)
   },
 })

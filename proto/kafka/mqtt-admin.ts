@@ -23,12 +23,29 @@ export interface SessionInfo {
   readonly connection: { readonly nodeId: number; readonly host: string } | null
   /** How long it outlives its connection. */
   readonly expirySeconds: number
+  /** Null while the client is connected, and for a shared subscription. 0.3.0 leaves it out. */
+  readonly offlineMs?: number | null
   readonly subscriptions: readonly { readonly filter: string; readonly qos: number }[]
   /** Sent and not acknowledged. */
   readonly inFlight: number
   /** At most so many messages wait. */
   readonly queued: number
 }
+
+/** Checked when a session is ended: its client may have returned since it was listed. */
+export interface SessionCondition {
+  readonly principal?: string | undefined
+  readonly offlineMsMin?: number | undefined
+}
+
+export interface EndSessions extends SessionCondition {
+  readonly clientIds: readonly string[]
+}
+
+/** Of `about`: that of MQTT's strings. */
+export const aboutBytesMax = 65_535
+/** Of a list in `about`. */
+export const aboutItemsMax = 500
 
 export interface RetainedInfo {
   readonly name: string
@@ -52,6 +69,8 @@ export interface MqttItems {
   readonly sessions: SessionInfo
   /** About a client id. */
   readonly 'end-session': string
+  /** About EndSessions as JSON. */
+  readonly 'end-sessions': string
   /** About a filter, as is the next. */
   readonly retained: RetainedInfo
   readonly 'delete-retained': string

@@ -49,6 +49,12 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     effective:
       'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; only as a dynamic config.',
   }),
+  long('samsa.mqtt.session.expiry.ms', -1, 'medium', {
+    check: atLeast(-1),
+    dynamic: 'cluster-wide',
+    effective:
+      'Time offline after which an MQTT session ends that has no expiry of its own; -1: never.',
+  }),
   long('samsa.mqtt.retained.max.bytes', 134_217_728, 'low', {
     check: atLeast(0),
     dynamic: 'cluster-wide',

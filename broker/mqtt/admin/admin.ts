@@ -16,15 +16,17 @@ import type { Clock } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Feed, LogMessage, Publishing, RetainedPage } from '../feed/terms.ts'
 import type { Actor, Rights } from '../rights.ts'
+import type { Sessions } from '../sessions.ts'
 import { previewBytesMax, requestsAtOnceMax } from './limits.ts'
 import { firstPage } from './page.ts'
-import { SessionList, type View } from './session-list.ts'
+import { endSessionsOf } from './requests.ts'
+import { SessionList } from './session-list.ts'
 import type { AdminCaller, Query } from './terms.ts'
 
 export interface AdminOptions {
   metadata(): MetadataImage
   readonly gateway: Gateway
-  readonly sessions: { views(): Iterable<View>; end(clientId: string): Promise<boolean> }
+  readonly sessions: Pick<Sessions, 'views' | 'end' | 'endIf'>
   readonly feed: Feed
   readonly publisher: Publishing
   readonly rights: Rights
@@ -65,6 +67,8 @@ export class Admin {
             `MQTT_SESSION:${query.about}`,
             this.#end(query),
           )
+        case 'end-sessions':
+          return await this.#endAll(caller, query)
         case 'delete-retained': {
           const resource = `TOPIC:${mqttResourcePrefix}${query.about}`
           return await this.#audited(caller, action, resource, this.#deleteRetained(actor, query))
@@ -80,6 +84,16 @@ export class Admin {
 
   async #end({ about: clientId }: Query): Promise<MqttPage<string>> {
     return { items: (await this.#options.sessions.end(clientId)) ? [clientId] : [], next: null }
+  }
+
+  async #endAll(caller: AdminCaller, { about }: Query): Promise<MqttPage<string>> {
+    const { clientIds, ...condition } = endSessionsOf(about)
+    const end = async (clientId: string) => {
+      if (!(await this.#options.sessions.endIf(clientId, condition))) return []
+      const resource = `MQTT_SESSION:${clientId}`
+      return await this.#audited(caller, 'end-session', resource, Promise.resolve([clientId]))
+    }
+    return { items: (await Promise.all(clientIds.map(end))).flat(), next: null }
   }
 
   /** Not the feed's own pages, whose `next` can be a name that the actor may not read. */

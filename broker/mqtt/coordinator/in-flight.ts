@@ -4,8 +4,9 @@
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { unexpired } from '../feed/records.ts'
 import type { LogMessage, Positions, SourceId } from '../feed/terms.ts'
+import { holderOf } from '../owners.ts'
 import type { Actor } from '../rights.ts'
-import { ownPacketIdMax, sharePacketIds } from '../session/limits.ts'
+import { gapRecordsMin, ownPacketIdMax, sharePacketIds } from '../session/limits.ts'
 import type { Progress } from '../session/protocol.ts'
 import type { Origin, Receiver, Session, SessionHost } from '../session/session.ts'
 import { type Terms, termsOf } from '../session/subscriptions.ts'
@@ -42,6 +43,10 @@ export class InFlight implements Receiver {
 
   get actor(): Actor {
     return this.#owner.state.actor
+  }
+
+  get holder(): string {
+    return holderOf(this.#owner.state)
   }
 
   get isOnline(): boolean {
@@ -198,12 +203,14 @@ export class InFlight implements Receiver {
     else this.#host.readRetained({ filter: at, after: '', positions: this.#retainedAt }, onRead)
   }
 
-  /** Up to the last one to repeat, so that the following reads find theirs in the feed's cache. */
+  /** With those that follow closely, so that their reads find them in the feed's cache. */
   #rangeFrom(source: SourceId, from: number) {
-    const offsets = this.#toRepeat.map(({ at }) =>
-      typeof at === 'object' && at?.[0] === source ? at[1] : from,
-    )
-    return { source, from, to: Math.max(...offsets) + 1 }
+    let to = from + 1
+    for (const { at } of this.#toRepeat) {
+      if (typeof at !== 'object' || at?.[0] !== source) continue
+      if (at[1] - to < gapRecordsMin) to = Math.max(to, at[1] + 1)
+    }
+    return { source, from, to }
   }
 
   #repeat(unacked: Unacked, found: LogMessage | undefined): void {

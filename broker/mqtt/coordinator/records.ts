@@ -8,7 +8,7 @@ import type { Place } from '../../peer/gateway/leader.ts'
 import type { Positions, SourceId } from '../feed/terms.ts'
 import type { Actor } from '../rights.ts'
 import type { Backlog } from '../session/backlog.ts'
-import { type EndCall, type Head, headOf, messageOf } from '../session/protocol.ts'
+import { type EndMembership, type Head, headOf, messageOf } from '../session/protocol.ts'
 import type { Requested, Subscribed } from '../session/subscriptions.ts'
 
 export interface StoredMessage extends Head {
@@ -56,7 +56,7 @@ export interface Values {
   readonly member: MemberState
   readonly inFlight: { sent: Unacked[]; retainedAt: Positions; received: readonly number[] }
   /** The membership of a session that has ended, until the share's shard has ended it, too. */
-  readonly leaving: Required<EndCall>
+  readonly leaving: EndMembership
   /** By serial: a will (packet id 0) or a message of QoS 2 on its way to a topic. */
   readonly outbox: {
     readonly serial: number

@@ -4,9 +4,10 @@
 import { type Message, neverExpires } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
 import type { Clock } from '../../runtime/clock.ts'
-import { mayResume, type Owners } from '../owners.ts'
-import { type Attach, type EndCall, messageBytes } from '../session/protocol.ts'
+import { holderOf, mayResume, type Owners } from '../owners.ts'
+import { type Attach, type EndCall, type EndMembership, messageBytes } from '../session/protocol.ts'
 import { Entry, type EntryHost, type Member, type Persisted } from './entry.ts'
+import { expirySecondsOf, meets } from './expiry.ts'
 import {
   arrivalsMax,
   detachedMs,
@@ -21,12 +22,14 @@ import { type Connection, fromStored, type Stored, toStored } from './records.ts
 export interface TableHost extends EntryHost {
   readonly clock: Clock
   readonly owners: Pick<Owners, 'hasRights' | 'mayTakeOver'>
+  /** For sessions without an expiry of their own; -1 for never. */
+  readonly expiryMs: number
   /** Whether the metadata shows the process of the connection as a broker in service. */
   isAlive(connection: Connection): boolean
   /** Whether a will or a message of this client is still on its way to a topic. */
   isInOutbox(clientId: string): boolean
   postWill(member: Member, will: Message): void
-  endMembership(call: Required<EndCall>, entry: Entry): void
+  endMembership(call: EndMembership, entry: Entry): void
 }
 
 interface Arrival {
@@ -144,7 +147,7 @@ export class SessionTable {
     }
     // A full node still lets a client return, unless it brings a large will.
     const bytes = (known ? -memberBytes : memberBytes) + (will ? messageBytes(will) : 0)
-    if (persisted !== 'nothing' && !this.#host.router.admit(actor.principal, bytes)) {
+    if (persisted !== 'nothing' && !this.#host.router.admit(holderOf(attach), bytes)) {
       return route.end(reasons.quotaExceeded, 'The memory for sessions is full: end unused ones.')
     }
     const { sender, incarnationId } = route.peer
@@ -217,10 +220,12 @@ export class SessionTable {
   }
 
   /** Returns whether there was anything to end. */
-  end({ key, member: only }: EndCall): boolean {
-    const members = (this.entries.get(key)?.members ?? []).filter(
-      ({ state }) => !only || (state.actor.clientId === only.clientId && state.epoch <= only.epoch),
-    )
+  end({ key, member: only, condition = {} }: EndCall): boolean {
+    const isMeant = ({ state }: Member) =>
+      only
+        ? state.actor.clientId === only.clientId && state.epoch <= only.epoch
+        : meets(state, condition, this.#host.router.nowMs())
+    const members = (this.entries.get(key)?.members ?? []).filter(isMeant)
     for (const member of members) {
       member.route?.end(reasons.administrativeAction, 'The session was ended.')
       this.#disconnect(member, { expirySeconds: 0 })
@@ -253,7 +258,8 @@ export class SessionTable {
 
   #expire(member: Member | undefined, nowMs = this.#host.router.nowMs()): void {
     if (member?.state.connection !== null) return
-    const { leftAtMs, expirySeconds, will } = member.state
+    const { leftAtMs, will } = member.state
+    const expirySeconds = expirySecondsOf(member.state, this.#host.expiryMs)
     const awaySeconds = (nowMs - leftAtMs) / 1000
     if (expirySeconds !== neverExpires && awaySeconds >= expirySeconds) this.#remove(member)
     else if (will !== null && awaySeconds >= will.delaySeconds) this.#sendWill(member)

@@ -17,6 +17,7 @@ import {
   type Batch,
   clientKey,
   type EndCall,
+  type EndMembership,
   type Envelope,
   forEachItem,
   Sender,
@@ -36,6 +37,7 @@ import { fitting, WriteQueue } from './write-queue.ts'
 
 export interface ShardOptions extends RouterOptions {
   readonly image: () => MetadataImage
+  readonly config: () => { readonly mqttSessionExpiryMs: number }
   readonly owners: TableHost['owners']
   readonly writer: PartitionWriter
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'segmentBytes'>
@@ -94,6 +96,10 @@ export class Shard implements TableHost, RequestHost {
       signal,
       onDone: (item, refusal) => this.#onLeftOutbox(item, refusal),
     })
+  }
+
+  get expiryMs(): number {
+    return this.#options.config().mqttSessionExpiryMs
   }
 
   get #batchBytesMax(): number {
@@ -268,7 +274,7 @@ export class Shard implements TableHost, RequestHost {
   }
 
   /** Stored with the end of the session, so that the next leader does it if this one cannot. */
-  endMembership(call: Required<EndCall>, entry?: Entry): void {
+  endMembership(call: EndMembership, entry?: Entry): void {
     const key = ['leaving', call.key, call.member.clientId, call.member.epoch] as const
     entry?.save(record(key, call))
     const end = async () => {

@@ -5,6 +5,7 @@ import { recordCount } from '../session/backlog.ts'
 import type { Client } from '../session/client.ts'
 import type { Session } from '../session/session.ts'
 import type { Entry } from './entry.ts'
+import { expirySecondsOf, offlineMsOf } from './expiry.ts'
 
 export interface SessionView extends Pick<SessionInfo, 'clientId' | 'principal'> {
   describe(): SessionInfo
@@ -13,16 +14,20 @@ export interface SessionView extends Pick<SessionInfo, 'clientId' | 'principal'>
 export function viewOfClient({ actor, session, window }: Client, nodeId: number): SessionView {
   const { clientId, principal, host } = actor
   const state = { connection: { nodeId, host }, expirySeconds: 0, inFlight: window.unackedCount }
-  return viewOf(session, { clientId, principal, ...state })
+  return viewOf(session, { clientId, principal, offlineMs: null, ...state })
 }
 
-export function viewOfEntry({ key, session, members, receivers }: Entry): SessionView {
+export function viewOfEntry(
+  { key, session, members, receivers }: Entry,
+  { nowMs, expiryMs }: { readonly nowMs: number; readonly expiryMs: number },
+): SessionView {
   const own = members.find(({ state }) => state.share === null)?.state
   return viewOf(session, {
     clientId: own?.actor.clientId ?? key,
     principal: own?.actor.principal ?? '',
     connection: own?.connection ? { nodeId: own.connection.nodeId, host: own.actor.host } : null,
-    expirySeconds: Math.max(0, ...members.map(({ state }) => state.expirySeconds)),
+    expirySeconds: Math.max(0, ...members.map(({ state }) => expirySecondsOf(state, expiryMs))),
+    offlineMs: own ? offlineMsOf(own, nowMs) : null,
     inFlight: receivers.reduce((sum, { count }) => sum + count, 0),
   })
 }

@@ -10,6 +10,8 @@ export const pollMs = 5_000
 export const offsetBytes = 256
 export const readBytesMin = 32 * kibibyte
 export const readBytesMax = mebibyte
+/** Parsed beyond a shorter range: a fleet that returns together has its messages side by side. */
+export const readRecordsMin = 32
 /** Reads of ranges at a time, for each partition. */
 export const rangeReadsMax = 2
 

@@ -115,7 +115,8 @@ export class LogFeed implements Feed {
     return reads.run(async () => {
       const cached = this.#cached(id, offset)
       if (cached !== undefined) return cached
-      const page = await reader.page(id, { offset, maxBytes, waitMs: 0 }, deadlineMs)
+      const until = Math.max(to, offset + limits.readRecordsMin)
+      const page = await reader.page(id, { offset, until, maxBytes, waitMs: 0 }, deadlineMs)
       return this.#keep(this.#ranges, offset, page)
     })
   }

@@ -27,6 +27,8 @@ export interface ParsedPage extends Page {
 
 export interface ParseOptions {
   readonly naming: Naming
+  /** The page ends at this offset, even within a batch. */
+  readonly until?: number | undefined
   readonly unpack: UnpackBatch
   /** With delivery.target, the leader does not hide the records that wait. */
   readonly hasTarget: boolean
@@ -36,12 +38,13 @@ export interface ParseOptions {
 export async function parsePage(
   { id: source, topic }: Source,
   answer: ReadAnswer,
-  { naming, unpack, hasTarget, onUnreadable }: ParseOptions,
+  { naming, until, unpack, hasTarget, onUnreadable }: ParseOptions,
 ): Promise<ParsedPage> {
   const { offset: from, nextOffset, bytes } = answer
   const [records] = bytes
   const messages: LogMessage[] = []
   let [to, bufferBytes, parsedBytes] = [nextOffset, records.length, 0]
+  if (until !== undefined && until > from) to = Math.min(to, until)
   const reader: BatchReader = {
     isKnown: ({ first }) => first >= to,
     leave: ({ first }) => onUnreadable(first),
@@ -51,6 +54,7 @@ export async function parsePage(
         const offset = first + cursor.offsetDelta
         if (cursor.count % 1024 === 0) yield
         if (offset < from) continue
+        if (offset >= to) return
         if (parsedBytes >= pageBytesMax) {
           to = offset
           return

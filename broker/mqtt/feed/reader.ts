@@ -11,7 +11,7 @@ import type { AnyPartition } from '../../peer/gateway/partitions.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import type { Naming } from './naming.ts'
 import type { Namings } from './namings.ts'
-import { type ParsedPage, parsePage } from './pages.ts'
+import { type ParsedPage, type ParseOptions, parsePage } from './pages.ts'
 import type { Routes, Source } from './routes.ts'
 import type { Positions, SourceId } from './terms.ts'
 
@@ -26,7 +26,8 @@ export interface ReaderOptions extends Pick<AnyPartition, 'read'> {
   readonly events: Logger
 }
 
-export type Wanted = Pick<ReadCall, 'offset' | 'maxBytes' | 'waitMs' | 'containing'>
+export type Wanted = Pick<ReadCall, 'offset' | 'maxBytes' | 'waitMs' | 'containing'> &
+  Pick<ParseOptions, 'until'>
 
 const beyondEnd: Wanted = { offset: Number.MAX_SAFE_INTEGER, maxBytes: 0, waitMs: 0 }
 const allNames: Naming = { origin: 0, spans: [] }
@@ -41,7 +42,11 @@ export class Reader {
   }
 
   /** Null if the source is gone. */
-  async page(id: SourceId, wanted: Wanted, deadlineMs?: number): Promise<ParsedPage | null> {
+  async page(
+    id: SourceId,
+    { until, ...wanted }: Wanted,
+    deadlineMs?: number,
+  ): Promise<ParsedPage | null> {
     const { routes, namings, unpackerOf, topicConfig, budgetBytes, events } = this.#options
     const source = routes.source(id)
     const maxBytes = Math.min(wanted.maxBytes, Math.ceil(budgetBytes / routes.sourceCount))
@@ -50,6 +55,7 @@ export class Reader {
     const parse = (naming: Naming) =>
       parsePage(source, answer, {
         naming,
+        until,
         unpack: (batch) => unpackerOf(source.topic)(batch),
         hasTarget: topicConfig(source.topic).deliveryTarget !== '',
         onUnreadable: (offset) =>

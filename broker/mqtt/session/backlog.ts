@@ -3,7 +3,8 @@
 // and a stored format.
 
 import type { Positions, SourceId } from '../feed/terms.ts'
-import { exactRangesMax } from './limits.ts'
+import { type Gaps, longerHalf, packed, unpacked, withGap, withoutFirst } from './gaps.ts'
+import { exactRangesMax, gapRecordsMin, gapsMax } from './limits.ts'
 
 export interface Range {
   readonly kind: 'range'
@@ -17,6 +18,7 @@ export interface Range {
   isPassed?: boolean
   /** The range has grown over such records, so QoS 0 before this offset is not sent. */
   qos0From?: number
+  gaps?: Gaps
 }
 
 /** The retained messages for one SUBSCRIBE. */
@@ -42,7 +44,37 @@ export function append(backlog: Backlog, source: SourceId, offset: number, versi
     return
   }
   if (last.isPassed) Object.assign(last, { isPassed: false, qos0From: offset })
+  if (offset - last.to >= gapRecordsMin) noteGap(backlog, last, offset)
   last.to = offset + 1
+}
+
+function noteGap(backlog: Backlog, last: Range, offset: number): void {
+  last.gaps = withGap(last.gaps, { from: last.to, to: offset })
+  const ranges = backlog.filter((item) => item.kind === 'range')
+  if (ranges.reduce((sum, { gaps = [] }) => sum + gaps.length / 2, 0) <= gapsMax) return
+  for (const range of ranges) if (range.gaps) range.gaps = longerHalf(range.gaps)
+}
+
+/** Moves the range's start out of a gap, and forgets the gaps before it. */
+export function skipGaps(range: Range): void {
+  while (range.gaps !== undefined) {
+    const [first] = unpacked(range.gaps)
+    if (first === undefined || first.from > range.from) return
+    range.from = Math.max(range.from, first.to)
+    range.gaps = withoutFirst(range.gaps)
+  }
+}
+
+/** Where a read from the start of `first` ends: at the first long run of other sessions' records. */
+export function readEnd(backlog: Backlog, first: Range): number {
+  let end = first.from
+  for (const item of backlog) {
+    if (item.kind !== 'range' || item.source !== first.source) continue
+    if (item.from < first.from || item.from - end >= gapRecordsMin) break
+    for (const { from } of unpacked(item.gaps)) if (from > item.from) return Math.max(end, from)
+    end = Math.max(end, item.to)
+  }
+  return end
 }
 
 /** For a record of QoS 0 that the session does not get. Returns whether the backlog has changed. */
@@ -64,19 +96,32 @@ export function trimmed(backlog: Backlog, kept: Pick<Range, 'source' | 'from' | 
   return backlog.flatMap((item): Backlog => {
     if (item.kind !== 'range' || item.source !== kept.source) return [item]
     const [from, to] = [Math.max(item.from, kept.from), Math.min(item.to, kept.to)]
-    return from < to ? [{ ...item, from, to }] : []
+    // Other records will get the offsets that the log has lost.
+    const gaps = packed([...unpacked(item.gaps)].filter((gap) => gap.to < to))
+    return from < to ? [{ ...item, from, to, ...(item.gaps && { gaps }) }] : []
   })
 }
 
 export function recordCount(backlog: Backlog): number {
-  return backlog.reduce((sum, item) => sum + (item.kind === 'range' ? item.to - item.from : 0), 0)
+  let count = 0
+  for (const item of backlog) {
+    if (item.kind !== 'range') continue
+    count += item.to - item.from
+    for (const { from, to } of unpacked(item.gaps)) {
+      count -= Math.max(0, Math.min(to, item.to) - Math.max(from, item.from))
+    }
+  }
+  return count
 }
 
 /** Estimated, in memory or stored. */
 export function backlogBytes(backlog: Backlog): number {
   let bytes = 100 * backlog.length
   for (const item of backlog) {
-    if (item.kind === 'range') continue
+    if (item.kind === 'range') {
+      bytes += 8 * (item.gaps?.length ?? 0)
+      continue
+    }
     bytes += 50 * Object.keys(item.positions).length
     for (const filter of item.filters) bytes += filterBytes(filter)
   }

@@ -5,6 +5,7 @@ import type { Message, Qos, Subscription } from '@samsa/proto/mqtt/message'
 import { sharedOf } from '@samsa/proto/mqtt/names'
 import { isFailure, MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { LogMessage, Positions, Publishing } from '../feed/terms.ts'
+import { holderOf } from '../owners.ts'
 import type { Actor } from '../rights.ts'
 import { Attachment, type AttachmentOwner } from './attachment.ts'
 import { ownPacketIdMax, shareFilterLengthMax, sharePacketIds, sharesMax } from './limits.ts'
@@ -51,6 +52,10 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
 
   get actor(): Actor {
     return this.request.actor
+  }
+
+  get holder(): string {
+    return holderOf(this.request)
   }
 
   onAccepted({ epoch, isHosted, isPresent, shares }: Accepted): void {
@@ -200,8 +205,9 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
   }
 
   acknowledge(type: AckType, packetId: number, reason: number): void {
-    this.window.acknowledge(type, packetId, reason)
-    this.onRoom()
+    if (this.window.acknowledge(type, packetId, reason)) return this.onRoom()
+    const text = `${type.toUpperCase()} is the wrong answer to the packet with id ${packetId}`
+    this.end(new MqttError(reasons.protocolError, text))
   }
 
   onRoom(): void {

@@ -6,6 +6,10 @@ const mebibyte = 1024 * 1024
 export const sessionBytesMax = 16 * mebibyte
 /** From so many entries on, a backlog's ranges grow over records that do not match. */
 export const exactRangesMax = 64
+/** Fewer records between two of a session's are read and skipped: a second read would cost more. */
+export const gapRecordsMin = 256
+/** Gaps that a session's ranges note, at about 8 bytes in its record. Then the smaller half goes. */
+export const gapsMax = 1_024
 /** Sessions of a router that keep a page while their clients have no room. Others read it again. */
 export const keptPagesMax = 32
 /** Records and deliveries after which a router yields to the event loop. */

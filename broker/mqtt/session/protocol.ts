@@ -2,6 +2,7 @@
 // rounds: after a lost link or a new leader the node opens the next one, and attaches its clients
 // again. What belongs to an earlier round is ignored.
 
+import type { SessionCondition } from '@samsa/proto/kafka/mqtt-admin'
 import { type Delivery, type Message, noProperties } from '@samsa/proto/mqtt/message'
 import { sessionPartitions } from '../../config/mqtt.ts'
 import { keyPartition } from '../../coordinator/key-partition.ts'
@@ -101,7 +102,11 @@ export type Envelope =
 export interface EndCall {
   readonly key: string
   readonly member?: { readonly clientId: string; readonly epoch: number }
+  /** Older nodes ignore it. */
+  readonly condition?: SessionCondition
 }
+
+export type EndMembership = Required<Pick<EndCall, 'key' | 'member'>>
 
 export type SessionLink = Link<Envelope, EndCall, { readonly wasFound: boolean }>
 

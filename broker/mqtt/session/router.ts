@@ -23,7 +23,7 @@ export interface RouterOptions {
   readonly reachedMs: () => number
   readonly timers: Timers
   readonly events: Logger
-  readonly admit: (principal: string, bytes: number) => boolean
+  readonly admit: (holder: string, bytes: number) => boolean
   readonly onLost: (recordCount: number) => void
 }
 

@@ -20,12 +20,13 @@ import {
   type Backlog,
   backlogBytes,
   filterBytes,
-  lastRange,
   passOver,
   prepend,
   type Range,
   type RetainedCursor,
+  readEnd,
   recordCount,
+  skipGaps,
   trimmed,
 } from './backlog.ts'
 import type { FilterTrie } from './filter-trie.ts'
@@ -45,6 +46,8 @@ export type Origin = SourceId | Positions
 /** A client. Whoever gives it room again calls `pump`. */
 export interface Receiver {
   readonly actor: Actor
+  /** See `holderOf`. */
+  readonly holder: string
   readonly isOnline: boolean
   hasRoom(qos: Qos): boolean
   send(message: LogMessage, terms: Terms, origin: Origin): void
@@ -62,8 +65,8 @@ export interface SessionHost {
   readonly trie: FilterTrie<Session, Subscribed>
   nowMs(): number
   mayReceive(actor: Actor, message: LogMessage): boolean
-  /** Whether the node has the memory for that user. */
-  admit(principal: string, bytes: number): boolean
+  /** Whether the node has the memory for that holder. */
+  admit(holder: string, bytes: number): boolean
   /** Both call back later, with undefined after a failure. */
   read(range: Pick<Range, 'source' | 'from' | 'to'>, onRead: (page?: Page | null) => void): void
   readRetained(query: RetainedQuery, onRead: (page?: RetainedPage) => void): void
@@ -92,8 +95,8 @@ export class Session {
   }
 
   /** To whose share of the memory it counts: for a shared subscription, its oldest member. */
-  get principal(): string {
-    return this.#owner.receivers[0]?.actor.principal ?? ''
+  get #holder(): string {
+    return this.#owner.receivers[0]?.holder ?? ''
   }
 
   get bytes(): number {
@@ -110,7 +113,7 @@ export class Session {
       const known = this.subscriptions.get(one.filter)
       const bytes = known ? 0 : subscriptionBytes(one.filter)
       const fits =
-        this.#subscriptionBytes + bytes <= bytesMax && this.#host.admit(this.principal, bytes)
+        this.#subscriptionBytes + bytes <= bytesMax && this.#host.admit(this.#holder, bytes)
       if (!fits) return reasons.quotaExceeded
       this.add({ ...one, since: known?.since ?? this.version })
       const wantsRetained = one.retainHandling === 0 || (one.retainHandling === 1 && !known)
@@ -227,6 +230,8 @@ export class Session {
 
   /** False if it must wait, for a page or for room. */
   #sendRange(range: Range): boolean {
+    skipGaps(range)
+    if (range.from >= range.to) return this.backlog.shift() !== undefined
     const page = this.#page
     if (page?.source !== range.source || range.from < page.from || range.from >= page.to) {
       this.#readRange(range)
@@ -247,11 +252,10 @@ export class Session {
     return true
   }
 
-  #readRange({ source, from, to }: Range): void {
+  #readRange(range: Range): void {
+    const { source, from } = range
     this.#isReading = true
-    // One page may serve the following ranges, too.
-    const end = Math.max(to, lastRange(this.backlog, source)?.to ?? to)
-    this.#host.read({ source, from, to: end }, (page) => {
+    this.#host.read({ source, from, to: readEnd(this.backlog, range) }, (page) => {
       if (page === null) this.#trim({ source, from: 0, to: 0 })
       else if (page !== undefined) {
         if (page.from < from) this.#trim({ source, from: 0, to: from })

@@ -91,19 +91,24 @@ export class Window {
     this.#socket.release(packetId)
   }
 
-  /** Ignores one for what this connection has not sent: that may yet be sent again. */
-  acknowledge(type: AckType, packetId: number, reason: number): void {
+  /**
+   * False if it is of the wrong kind. Ignores a repeated PUBREC, and an answer to what this
+   * connection has not sent: that may yet be sent again.
+   */
+  acknowledge(type: AckType, packetId: number, reason: number): boolean {
     const one = this.#unacked?.get(packetId)
-    if (one === undefined || type !== expectedAck(one)) return
+    if (one === undefined) return true
+    if (type !== expectedAck(one)) return type === 'pubrec' && one.qos === 2
     if (type === 'pubrec' && !isFailure(reason)) {
       one.stage = 'received'
       if (one.remote === null) this.release(null, packetId)
       else one.remote.onAcknowledged('received', packetId)
-      return
+      return true
     }
     this.#unacked?.delete(packetId)
     one.remote?.onAcknowledged('done', packetId)
     this.#sendWaiting()
+    return true
   }
 
   /** Until `resume`, the window counts as full. */

@@ -1,15 +1,16 @@
 // What a CONNECT settles before a session is asked for: the user, the client id, and whether the
-// will could be published.
+// will is kept.
 
 import { randomBytes } from 'node:crypto'
 import type { Receiver } from '@samsa/proto/mqtt/encode'
+import type { Will } from '@samsa/proto/mqtt/message'
 import type { Connect } from '@samsa/proto/mqtt/packets'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Admission } from '../../access/security/admissions.ts'
 import type { LogInOutcome } from '../../access/security/password/log-in.ts'
 import type { Actor } from '../../mqtt/rights.ts'
 import type { Peer } from '../../network/protocol-server.ts'
-import type { MqttOptions } from './context.ts'
+import type { MqttOptions, NodeContext } from './context.ts'
 import { clientIdBytesMax } from './limits.ts'
 
 /** What a connection keeps of its CONNECT. */
@@ -49,14 +50,6 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
     clientId,
     isStoredUser: outcome.admission.proof === 'stored',
   }
-  const { will } = connect
-  if (will !== null) {
-    const place =
-      writeRefusal(node, actor, will.name) ?? node.mqtt.publisher.placeOf(will, clientId)
-    if (place instanceof MqttError) {
-      throw new MqttError(place.reason, `its will is refused: ${place.message}`)
-    }
-  }
   return {
     actor,
     version: connect.version,
@@ -68,6 +61,22 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
     keepAliveSeconds: connect.keepAliveSeconds,
     admission: outcome.admission,
   }
+}
+
+/**
+ * As in Mosquitto, a client whose will is denied or too large gets in, but without it. A topic that
+ * is missing may be there when the will is due.
+ */
+export function keptWill(node: NodeContext, actor: Actor, will: Will | null): Will | null {
+  if (will === null) return null
+  const { clientId, host: remoteHost } = actor
+  const place = writeRefusal(node, actor, will.name) ?? node.mqtt.publisher.placeOf(will, clientId)
+  if (!(place instanceof MqttError)) return will
+  if (place.reason !== reasons.notAuthorized && place.reason !== reasons.packetTooLarge) return will
+  node.totals.messages.published++
+  node.totals.messages.refused++
+  node.onDropped(place, { remoteHost, clientId, will: will.name.slice(0, 1000) })
+  return null
 }
 
 export function writeRefusal({ mqtt }: MqttOptions, actor: Actor, name: string): MqttError | null {

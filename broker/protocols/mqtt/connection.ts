@@ -22,7 +22,7 @@ import type { Peer } from '../../network/protocol-server.ts'
 import { PushConnection, type PushHandler } from '../../network/push-connection.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
 import { isTurnOver, nextTurn } from '../../runtime/turns.ts'
-import { admit } from './admit.ts'
+import { admit, keptWill } from './admit.ts'
 import type { NodeContext } from './context.ts'
 import { Flow } from './flow.ts'
 import { afterLastPackets, type Input } from './last-packets.ts'
@@ -182,7 +182,8 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
       const client = await admit(this.#node, connect, this.#peer as Peer)
       if (this.isOver) return
       const { actor } = client
-      const { cleanStart, sessionExpirySeconds: expirySeconds, receiveMax, will } = connect
+      const { cleanStart, sessionExpirySeconds: expirySeconds, receiveMax } = connect
+      const will = keptWill(this.#node, actor, connect.will)
       const request = { actor, cleanStart, expirySeconds, receiveMax, will }
       const session = this.#node.mqtt.sessions.connect(request, this)
       this.#peer = null

@@ -17,8 +17,8 @@ export const mqtt: CommandGroup = {
     },
     {
       name: 'mqtt end-session',
-      summary: 'Disconnect a client and discard its session.',
-      load: async () => (await import('../../commands/mqtt-sessions.ts')).mqttEndSession,
+      summary: 'Disconnect clients and discard their sessions.',
+      load: async () => (await import('../../commands/mqtt-end-session.ts')).mqttEndSession,
     },
     {
       name: 'mqtt retained',

@@ -60,6 +60,11 @@ const Clients = listView<SessionInfo, SessionInfo>({
       cell: (row) =>
         row.expirySeconds === neverExpires ? 'never' : duration(row.expirySeconds * 1000),
     },
+    {
+      title: 'Offline for',
+      isExtra: true,
+      cell: ({ offlineMs = null }) => (offlineMs === null ? '–' : duration(offlineMs)),
+    },
     { title: 'Unacked', isNumber: true, isExtra: true, cell: (row) => count(row.inFlight) },
     { title: 'Queued, at most', isNumber: true, isExtra: true, cell: (row) => count(row.queued) },
   ],

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pageItemsMax } from '@samsa/broker/mqtt/admin/limits'
+import type { SessionInfo } from '@samsa/kafka-client/mqtt'
 import { connectAsync, type IClientOptions } from 'mqtt'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { questionOf, runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
@@ -102,6 +103,30 @@ it('lists the sessions of all brokers once each, and ends them', async () => {
   expect((await run('mqtt end-session c-away')).stderr).toContain('has no session')
 })
 
+it('ends sessions by pattern, user and age, and by the config', async () => {
+  const stored = { clean: false, protocolVersion: 4 } as const
+  const ids = async () => (await json('mqtt clients e-')).map((one: SessionInfo) => one.clientId)
+  for (const clientId of ['e-app-1', 'e-app-2', 'e-lamp']) {
+    await (await connect(1, { clientId, ...stored })).endAsync()
+  }
+  await connect(2, { clientId: 'e-app-3', ...stored })
+  await connect(3, { clientId: 'e-phone', ...stored, ...ann })
+  const chosen = async (options: string) =>
+    (await json(`mqtt end-session --dry-run ${options}`)).chosen
+  await expect.poll(() => chosen('--offline-for 1ms'), patience).toHaveLength(3)
+  expect(await chosen('--offline-for 1d')).toEqual([])
+  expect(await chosen('--match e-*p*-*2')).toEqual(['e-app-2'])
+  const question = await questionOf(nodes.port(1), ['mqtt', 'end-session', '--match', 'e-app-*'])
+  expect(question).toContain('3 clients (1 connected)')
+  const old = await json('mqtt end-session --match e-app-* --offline-for 1ms')
+  expect(old).toEqual({ ended: ['e-app-1', 'e-app-2'] })
+  expect(await samsa('mqtt end-session --user ann')).toBe('1 session ended\n')
+  await expect.poll(ids, patience).toEqual(['e-app-3', 'e-lamp'])
+  await samsa('config set --all-brokers samsa.mqtt.session.expiry.ms=1')
+  await expect.poll(ids, patience).toEqual(['e-app-3'])
+  expect(await samsa('cluster features')).toMatch(/samsa.mqtt.version +2/)
+})
+
 it('lists and deletes retained messages, page by page and within the rights', async () => {
   const client = await connect(2)
   const many = Array.from({ length: pageItemsMax + 1 }, (_, at) => `own/bob/${at}`)
@@ -190,6 +215,8 @@ it.each([
   ['mqtt add-rule a/* mqtt', 'no wildcard'],
   ['mqtt remove-rule a/#', 'no rule has'],
   ['topic alter __mqtt_sessions --partitions 9', 'fixed number'],
+  ['mqtt end-session', 'either a client id'],
+  ['mqtt end-session a --user b', 'either a client id'],
   ['mqtt retained a#', 'a filter such as'],
   ['acl add --principal User:a --operation Read --mqtt dev-%u', 'whole levels'],
   ['acl add --principal User:a --operation Read --mqtt a/ --prefixed', 'end it with /#'],

@@ -52,6 +52,7 @@ export class Cluster {
   takesWrites = true
   /** Of the sessions' topic. */
   segmentBytes = 32 * 2 ** 20
+  sessionExpiryMs = -1
   writeCount = 0
   readonly #options: Partial<SessionsOptions>
   readonly #faults: unknown[] = []
@@ -154,6 +155,7 @@ export class Cluster {
       nodeId: id,
       incarnationId: process.name,
       image: () => image,
+      config: () => ({ mqttSessionExpiryMs: this.sessionExpiryMs }),
       gateway: { serve } as Gateway,
       writer: this.#writer(call),
       topicConfig: () => ({ segmentBytes: this.segmentBytes }),

@@ -19,6 +19,8 @@ export const sourceOf = (name: string) => keyPartition(name, sources.length)
 export class Topics {
   /** Retention has deleted what is before it, in each partition. */
   startOffset = 0
+  /** The offsets that reads of ranges have asked for. */
+  askedCount = 0
   onAppended: (message: LogMessage) => void = () => {}
   readonly #logs: LogMessage[][] = [[], []]
   readonly #lastOffsets = new Map<string, number>()
@@ -75,7 +77,10 @@ export class Topics {
       sources: () => sources,
       onChange: () => () => {},
       ends: (ids) => call(() => Object.fromEntries(ids.map((id) => [id, this.log(id).length]))),
-      read: (source, { from, to }) => call(() => this.#page(source, from, to), 'unsure'),
+      read: (source, { from, to }) => {
+        this.askedCount += to - from
+        return call(() => this.#page(source, from, to), 'unsure')
+      },
       follow: (source, start, onPage) => {
         let isStopped = false
         const follow = async (from: number) => {

@@ -102,6 +102,32 @@ export function refusals(scenario: Scenario): void {
     },
   )
 
+  scenario('admits a client whose will is denied', { 3: '', 4: '', 5: '' }, async (scene) => {
+    const watcher = await scene.subscriber('$SYS/~')
+    for (const topic of [deniedName, '$SYS/~']) {
+      await (await scene.connect({ clientId: '~', will: { topic, payload: 'gone' } })).drop()
+    }
+    await scene.connect({ clientId: '~' })
+    await scene.receives(watcher, [])
+  })
+
+  scenario('refuses an acknowledgement of the wrong kind', { 4: '', 5: '' }, async (scene) => {
+    for (const isPersistent of [false, true]) {
+      for (const [qos, cmd] of [
+        [1, 'pubrec'],
+        [1, 'pubcomp'],
+        [2, 'puback'],
+        [2, 'pubcomp'],
+      ] as const) {
+        const client = await scene.connect({ isPersistent })
+        await client.subscribe('~', { qos })
+        await scene.publish('~', 'a', { qos })
+        client.answer(cmd, await client.hold())
+        await scene.isDisconnected(client, 0x82)
+      }
+    }
+  })
+
   scenario(
     'refuses a denied filter',
     { 4: '3.9.3-2', 5: '3.9.3-2', mosquitto: 'grants it, and sends nothing' },

@@ -1,5 +1,7 @@
 // Sessions on three simulated nodes: times, limits and failures that real nodes show only slowly.
 
+import type { SessionCondition } from '@samsa/proto/kafka/mqtt-admin'
+import { neverExpires } from '@samsa/proto/mqtt/message'
 import { reasons } from '@samsa/proto/mqtt/reasons'
 import { expect, it } from 'vitest'
 import type { ConnectRequest } from '../../../../broker/mqtt/session/terms.ts'
@@ -57,6 +59,22 @@ it('keeps a long backlog in a small record, and applies no later filter to it', 
   device.socket.subscribe('c')
   await cluster.run(5_000)
   expect(device.texts).toEqual(texts)
+})
+
+it('reads only its own backlog among the records of others, also after a restart', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  device.socket.close()
+  const texts = Array.from({ length: 70 }, (_, index) => String(index))
+  for (const text of texts) {
+    publish(cluster, 'a', text)
+    for (let count = 0; count < 256; count++) publish(cluster, 'c', '')
+  }
+  await cluster.run(12_000)
+  await restartAll(cluster)
+  device.connect(1)
+  await cluster.run(5_000)
+  expect([device.texts, cluster.topics.askedCount]).toEqual([texts, texts.length])
 })
 
 it('keeps no QoS 0 from while its client was away, however long the backlog', async () => {
@@ -184,6 +202,53 @@ it("has room for a user's session when another's fill the memory", async () => {
   for (const id of ids) if (!(await connect(id, 'User:a'))) refused.push(id)
   expect(await connect(refused.at(-1) ?? '', 'User:a')).toBe(false)
   expect(await connect(refused.at(-1) ?? '', 'User:b')).toBe(true)
+})
+
+it("has room for a clean session when its user's abandoned ones fill the memory", async () => {
+  const cluster = new Cluster(1, { bytesMax: 30_000 })
+  const refused: string[] = []
+  for (let index = 0; index < 100; index++) {
+    const socket = new Device(cluster, `app ${index}`).connect(0)
+    await cluster.run(200)
+    if (!socket.isConnected) refused.push(`app ${index}`)
+    socket.close()
+  }
+  const will = { ...message('state', 'offline'), delaySeconds: 0 }
+  const device = await subscriber(cluster, refused.at(-1) ?? '', 'a', { expirySeconds: 0, will })
+  expect([refused.length > 0, device.socket.granted]).toEqual([true, [2]])
+})
+
+it('expires by the config the sessions without an expiry, also those that are stored', async () => {
+  const cluster = new Cluster(1)
+  const endless = { expirySeconds: neverExpires }
+  await subscriber(cluster, 'connected', 'a', endless)
+  for (const [id, given] of Object.entries({ away: endless, timed: {} })) {
+    const device = await subscriber(cluster, id, 'a', given)
+    device.socket.close()
+  }
+  await cluster.run(2_000)
+  cluster.sessionExpiryMs = 5_000
+  await cluster.run(1_000)
+  expect(listed(cluster)).toContain('away')
+  await cluster.run(2_000)
+  expect(listed(cluster).sort()).toEqual(['connected', 'timed'])
+})
+
+it('ends a session only if it still meets the condition', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'a')
+  const ends = async (condition: SessionCondition) => {
+    const ended = cluster.node(0).sessions.endIf('one', condition)
+    await cluster.run(500)
+    return ended
+  }
+  expect(await ends({ offlineMsMin: 0 })).toBe(false)
+  device.socket.close()
+  await cluster.run(2_000)
+  expect(await ends({ offlineMsMin: 4_000 })).toBe(false)
+  expect(await ends({ principal: 'User:b' })).toBe(false)
+  expect(await ends({ principal: 'User:a', offlineMsMin: 2_000 })).toBe(true)
+  expect(listed(cluster)).toEqual([])
 })
 
 it('lets no other user take a session', async () => {

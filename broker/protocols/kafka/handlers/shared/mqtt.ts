@@ -1,13 +1,11 @@
 // The answer in Samsa's own field of DescribeCluster for MQTT.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
+import { aboutBytesMax } from '@samsa/proto/kafka/mqtt-admin'
 import type { AdminCaller } from '../../../../mqtt/admin/terms.ts'
 import { BrokerError, errorCodeOf } from '../../../../runtime/errors.ts'
 import type { Services } from '../../services.ts'
 import type { RequestOf } from '../handler.ts'
-
-/** That of MQTT's strings. */
-const textBytesMax = 65_535
 
 export async function mqttAnswer(
   { action, about, after }: NonNullable<RequestOf<'describeCluster'>['samsaMqtt']>,
@@ -15,8 +13,8 @@ export async function mqttAnswer(
   services: Pick<Services, 'mqttAdmin'>,
 ) {
   try {
-    if (Math.max(about.length, after.length) > textBytesMax) {
-      throw new BrokerError('INVALID_REQUEST', `a name has at most ${textBytesMax} bytes`)
+    if (Math.max(about.length, after.length) > aboutBytesMax) {
+      throw new BrokerError('INVALID_REQUEST', `a name has at most ${aboutBytesMax} bytes`)
     }
     const query = { about: about.toString(), after: after.toString() }
     const page = Buffer.from(JSON.stringify(await services.mqttAdmin(caller, action, query)))

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { connectAsync, connect as connectClient, type IClientOptions } from 'mqtt'
+import { connectAsync, type IClientOptions } from 'mqtt'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { startMqttNode } from '../../../../support/mqtt-nodes.ts'
@@ -70,20 +70,8 @@ it.each([
   ['a token for another', 'mqtts', 'USERS', { username: 'tom', password: await token('other') }],
   ['an anonymous client', 'mqtts', 'SSL', {}],
   ['a mere name among anonymous clients', 'mqtt', 'MQTT', { username: 'pat' }],
-  ['a will without the right', 'mqtt', 'MQTT', { will: { topic: 'a', payload: 'gone' } }],
 ])('refuses %s', async (_, scheme, listener, options) => {
   await expect(connect(scheme, listener, options)).rejects.toMatchObject({ code: 5 })
-})
-
-it('says that it is the will for which it refuses a client', async () => {
-  const client = connectClient(`mqtt://127.0.0.1:${node.portOf('MQTT')}`, {
-    protocolVersion: 5,
-    reconnectPeriod: 0,
-    will: { topic: 'a', payload: 'gone' },
-  }).on('error', () => client.end(true))
-  const connack = await new Promise((resolve) => client.once('packetreceive', resolve))
-  const reasonString = expect.stringMatching(/^its will is refused: .* ACL to write a$/)
-  expect(connack).toMatchObject({ properties: { reasonString } })
 })
 
 it('refuses and counts a publish without the right', async () => {
@@ -91,6 +79,13 @@ it('refuses and counts a publish without the right', async () => {
   await expect(client.publishAsync('a', '', { qos: 1 })).rejects.toMatchObject({ code: 0x87 })
   const metrics = await fetch(`http://127.0.0.1:${node.httpPort}/metrics`)
   expect(await metrics.text()).toMatch(/^samsa_mqtt_messages_total\{.*"refused".*\} 1$/m)
+  await client.endAsync()
+})
+
+it('admits a client whose will is denied, and counts the will as dropped', async () => {
+  const client = await connect('mqtt', 'MQTT', { will: { topic: 'a', payload: 'gone' } })
+  const metrics = await fetch(`http://127.0.0.1:${node.httpPort}/metrics`)
+  expect(await metrics.text()).toMatch(/^samsa_mqtt_messages_total\{.*"dropped".*\} 1$/m)
   await client.endAsync()
 })
 
