@@ -17,6 +17,7 @@ import { Publisher, type PublisherOptions } from './feed/publisher.ts'
 import { Reader, type ReaderOptions } from './feed/reader.ts'
 import { Routes } from './feed/routes.ts'
 import type { Feed, Publishing } from './feed/terms.ts'
+import type { Counts } from './figures.ts'
 import { Retained, type RetainedOptions } from './retained/retained.ts'
 
 type Own = 'routes' | 'leaders' | 'reader' | 'namings' | 'onMissingTopic' | 'budgetBytes'
@@ -78,6 +79,11 @@ export class MqttLog {
     const topics = mqttTopics.map((name) => newMqttTopic(name, config(), image()))
     const made = await controller.createTopics({ topics, validateOnly: false })
     demand(made, "MQTT's topics cannot be created.")
+  }
+
+  counts(): Counts {
+    const { messages } = this.#retained
+    return messages === null ? {} : { 'retained messages/count': messages.count }
   }
 
   #registerMetrics(): void {

@@ -5,15 +5,16 @@ import type { PartitionWriter } from '../coordinator/partition-writer.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { Admin, type AdminOptions } from './admin/admin.ts'
 import type { Publishing } from './feed/terms.ts'
+import { Figures, type FiguresOptions } from './figures.ts'
 import { MqttLog, type MqttLogOptions } from './log.ts'
 import { Owners, type OwnersServices } from './owners.ts'
 import { Rights, type RightsServices } from './rights.ts'
 import { Sessions, type SessionsOptions } from './sessions.ts'
 
-type OfParts = MqttLogOptions & RightsServices & OwnersServices & SessionsOptions & AdminOptions
+type OfParts = MqttLogOptions & RightsServices & OwnersServices & SessionsOptions & AdminOptions & FiguresOptions
 
 export interface MqttOptions
-  extends Omit<OfParts, 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
+  extends Omit<OfParts, 'figures' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
   readonly sessionsWriter: PartitionWriter
   readonly retainedWriter: PartitionWriter
 }
@@ -23,6 +24,7 @@ export class Mqtt {
   readonly owners: Owners
   readonly publisher: Publishing
   readonly sessions: Sessions
+  readonly figures: Figures
   readonly admin: Admin
   readonly registry: MetricsRegistry
   readonly #log: MqttLog
@@ -33,10 +35,13 @@ export class Mqtt {
     this.owners = new Owners(options)
     this.#log = new MqttLog({ ...options, writer: options.retainedWriter })
     const { feed, publisher } = this.#log
-    const shared = { ...options, rights: this.rights, feed, publisher }
+    this.figures = new Figures({ ...options, publisher })
+    const shared = { ...options, rights: this.rights, figures: this.figures, feed, publisher }
     this.publisher = publisher
     this.sessions = new Sessions({ ...shared, owners: this.owners, writer: options.sessionsWriter })
     this.admin = new Admin({ ...shared, sessions: this.sessions })
+    this.figures.add(() => this.sessions.counts())
+    this.figures.add(() => this.#log.counts())
     this.sessions.onMetadata()
   }
 

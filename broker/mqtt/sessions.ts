@@ -13,6 +13,7 @@ import { MemoryShares } from '../runtime/user-shares.ts'
 import type { Entry } from './coordinator/entry.ts'
 import { Shard, type ShardOptions } from './coordinator/shard.ts'
 import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
+import type { Counts } from './figures.ts'
 import { holderOf } from './owners.ts'
 import { Client, type ClientHost } from './session/client.ts'
 import {
@@ -152,6 +153,20 @@ export class Sessions {
     const { reachedMs, config } = this.#options
     const time = { nowMs: reachedMs(), expiryMs: config().mqttSessionExpiryMs }
     for (const entry of this.#entries()) if (entry.session !== null) yield viewOfEntry(entry, time)
+  }
+
+  /** Of the same sessions. */
+  counts(): Counts {
+    if (this.#waitingCount() > 0) throw notServed()
+    let [offline, subscriptions] = [0, 0]
+    for (const { session } of this.#host.local) subscriptions += session?.subscriptions.size ?? 0
+    for (const { session, members } of this.#entries()) {
+      const state = members[0]?.state
+      if (session === null || state?.share !== null) continue
+      subscriptions += session.subscriptions.size
+      if (state.connection === null) offline++
+    }
+    return { 'clients/disconnected': offline, 'subscriptions/count': subscriptions }
   }
 
   /** Ends a session or a shared subscription anywhere in the cluster; false if there is none. */

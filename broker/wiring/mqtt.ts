@@ -2,6 +2,7 @@
 // any node may lead them, and sessions and wills need no client on that node.
 
 import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
+import { version } from '@samsa/kafka-client/version'
 import { usesMqtt } from '../config/mqtt.ts'
 import type { MqttAdmin } from '../mqtt/admin/terms.ts'
 import type { Mqtt } from '../mqtt/mqtt.ts'
@@ -88,6 +89,8 @@ export class MqttService {
       registry,
       events,
       incarnationId,
+      version: version(),
+      uptimeMs: () => 1000 * process.uptime(),
       reachedMs: () => this.#parts.time.reachedMs(),
       bytesMax: Math.floor(heapBytesMax * sessionsHeapShare),
       sessionsWriter: writerOf(mqttSessionsTopic),

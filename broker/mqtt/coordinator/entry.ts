@@ -20,8 +20,11 @@ export interface EntryHost {
   readonly positions: Positions
 }
 
-/** What is stored. With less than the session, that runs at the node of its socket. */
-export type Persisted = 'session' | 'will' | 'nothing'
+/**
+ * What is stored: the connection is, for its will or its departure. With less than the session,
+ * that runs at the node of its socket.
+ */
+export type Persisted = 'session' | 'connection' | 'nothing'
 
 export class Entry implements SessionOwner, Write {
   readonly key: string

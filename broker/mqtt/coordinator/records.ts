@@ -57,7 +57,7 @@ export interface Values {
   readonly inFlight: { sent: Unacked[]; retainedAt: Positions; received: readonly number[] }
   /** The membership of a session that has ended, until the share's shard has ended it, too. */
   readonly leaving: EndMembership
-  /** By serial: a will (packet id 0) or a message of QoS 2 on its way to a topic. */
+  /** By serial: a will (packet id 0), an event (-1) or a message of QoS 2 on its way to a topic. */
   readonly outbox: {
     readonly serial: number
     readonly place: Place

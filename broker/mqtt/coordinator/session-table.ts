@@ -17,11 +17,13 @@ import {
   takeoverMs,
 } from './limits.ts'
 import type { Route } from './peer.ts'
+import type { Presence } from './presence.ts'
 import { type Connection, fromStored, type Stored, toStored } from './records.ts'
 
 export interface TableHost extends EntryHost {
   readonly clock: Clock
   readonly owners: Pick<Owners, 'hasRights' | 'mayTakeOver'>
+  readonly presence: Pick<Presence, 'isWanted' | 'tell'>
   /** For sessions without an expiry of their own; -1 for never. */
   readonly expiryMs: number
   /** Whether the metadata shows the process of the connection as a broker in service. */
@@ -62,7 +64,7 @@ export class SessionTable {
     for (const [state, key] of stored('session')) yield this.#entry(key, 'session').load(state)
     for (const [one, key] of stored('subscription')) yield this.entries.get(key)?.session?.add(one)
     for (const [state, key] of stored('member')) {
-      this.#entry(key, 'will').add(state)
+      this.#entry(key, 'connection').add(state)
       if (state.share === null) this.#lastEpoch = Math.max(this.#lastEpoch, state.epoch)
       yield
     }
@@ -140,7 +142,8 @@ export class SessionTable {
   #connect({ route, attach, will }: Arrival): void {
     const { actor, share, expirySeconds, willDelaySeconds: delaySeconds } = attach
     const known = this.member(route)
-    const persisted = share !== null || expirySeconds > 0 ? 'session' : will ? 'will' : 'nothing'
+    const ofClean = will || this.#host.presence.isWanted(actor.clientId) ? 'connection' : 'nothing'
+    const persisted = share !== null || expirySeconds > 0 ? 'session' : ofClean
     if (!known && (this.entries.get(route.key)?.members.length ?? 0) >= shareMembersMax) {
       const text = `A shared subscription has at most ${shareMembersMax} members.`
       return route.end(reasons.quotaExceeded, text)
@@ -163,6 +166,7 @@ export class SessionTable {
     }
     const member = known ?? this.#entry(route.key, persisted).add(state)
     member.update(state)
+    this.#host.presence.tell(member, 'connected')
     this.#accept(member, route, attach)
   }
 
@@ -201,6 +205,7 @@ export class SessionTable {
     const { entry, inFlight, state } = member
     // Subscriptions stay, because rights that are taken away may come back.
     const isUseless = entry.session?.bytes === 0 && !this.#host.owners.hasRights(state.actor)
+    this.#host.presence.tell(member, sendsWill ? 'lost' : 'disconnected')
     member.route = null
     member.update({
       connection: null,

@@ -30,6 +30,7 @@ import type { Entry, Member } from './entry.ts'
 import { checkpointMs, checkpointMsPerSession, stalledMs, sweepMs } from './limits.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
 import { Peer, Route } from './peer.ts'
+import { fromBroker, Presence } from './presence.ts'
 import { type Connection, readStored, record } from './records.ts'
 import { carryOut, type RequestHost } from './requests.ts'
 import { SessionTable, type TableHost } from './session-table.ts'
@@ -57,6 +58,7 @@ export class Shard implements TableHost, RequestHost {
   readonly router: Router
   readonly writes: WriteQueue
   readonly outbox: Outbox
+  readonly presence: Presence
   readonly table: SessionTable
   readonly unsaved = new Set<Entry>()
   positions: Positions = {}
@@ -96,6 +98,7 @@ export class Shard implements TableHost, RequestHost {
       signal,
       onDone: (item, refusal) => this.#onLeftOutbox(item, refusal),
     })
+    this.presence = new Presence({ ...options, outbox: this.outbox })
   }
 
   get expiryMs(): number {
@@ -262,6 +265,7 @@ export class Shard implements TableHost, RequestHost {
     const whose = { key: clientKey(clientId), clientId }
     if (refusal !== null) {
       if (packetId === 0) this.#warnRefused(clientId, message, refusal)
+      else if (packetId === fromBroker.packetId) this.presence.onRefused(refusal)
       else this.table.member(whose)?.inFlight?.freeReceived(packetId)
     }
     this.table.admit(whose)

@@ -15,7 +15,7 @@ import type { Clock } from '../../runtime/clock.ts'
 import { packetBytesMax } from './limits.ts'
 import type { Namings } from './namings.ts'
 import { type MessageRecord, recordBytes, toRecord } from './records.ts'
-import type { Routes, Source } from './routes.ts'
+import { defaultRule, type Routes, type Source } from './routes.ts'
 import type { Publishing, SourceId } from './terms.ts'
 
 export interface PublisherOptions extends Pick<Publishing, 'appendOnce'> {
@@ -63,6 +63,10 @@ export class Publisher implements Publishing {
 
   topicOf(name: string): string {
     return this.#options.routes.ruleOf(name).topic
+  }
+
+  hasRule(name: string): boolean {
+    return this.#options.routes.ruleOf(name) !== defaultRule
   }
 
   topicsOf(filter: string): readonly string[] {

@@ -17,7 +17,7 @@ export interface Source {
   readonly place: Place
 }
 
-const defaultRule: Rule = { filter: '#', topic: mqttTopic, levels: [] }
+export const defaultRule: Rule = { filter: '#', topic: mqttTopic, levels: [] }
 
 export class Routes {
   /** Of the metadata in which the last change was seen. */

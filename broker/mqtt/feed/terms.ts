@@ -83,6 +83,8 @@ export interface Publishing {
   /** For CONNACK: the most that any of the topics takes. */
   readonly packetBytesMax: number
   topicOf(name: string): string
+  /** Otherwise the name is in the default topic. */
+  hasRule(name: string): boolean
   topicsOf(filter: string): readonly string[]
   /**
    * Stores with acks=all, in the order of the calls for each partition. `onDone` may be called at

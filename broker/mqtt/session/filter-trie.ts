@@ -36,6 +36,10 @@ export class FilterTrie<Key, Value extends object> {
     leavesEmpty(this.#root, 0)
   }
 
+  hasFirstLevel(text: string): boolean {
+    return this.#root.children?.get(text) !== undefined
+  }
+
   /** The subscribers of each filter that matches. */
   match(name: string): SmallMap<Key, Value>[] {
     const found: SmallMap<Key, Value>[] = []

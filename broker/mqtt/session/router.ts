@@ -3,20 +3,23 @@
 // positions. It never waits for a client.
 
 import type { Logger } from '@samsa/proto/logger'
+import { matches } from '@samsa/proto/mqtt/names'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import { overlaps } from '@samsa/proto/mqtt/rules'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import { unexpired } from '../feed/records.ts'
-import type { Feed, IsWanted, LogMessage, Page, Positions, SourceId } from '../feed/terms.ts'
+import type { Feed, IsWanted, LogMessage, Page, Positions, RetainedPage, RetainedQuery, SourceId } from '../feed/terms.ts'
+import type { Figures } from '../figures.ts'
 import type { Actor, Rights } from '../rights.ts'
 import { FilterTrie } from './filter-trie.ts'
-import { keptPagesMax, retryMs, sliceSteps, unfollowMs } from './limits.ts'
+import { figuresMs, keptPagesMax, retryMs, sliceSteps, unfollowMs } from './limits.ts'
 import type { Session, SessionHost } from './session.ts'
 import type { Subscribed } from './subscriptions.ts'
 
 export interface RouterOptions {
   readonly feed: Feed
+  readonly figures: Pick<Figures, 'messages'>
   readonly rights: Pick<Rights, 'mayReceive' | 'mayPublish'>
   readonly clock: Clock
   /** For expiry: wall time that one wrong clock cannot advance (peer/cluster-time.ts). */
@@ -33,6 +36,9 @@ interface Followed {
   readonly stop: () => void
 }
 
+const sys = '$SYS'
+const isOfSys = (filter: string) => filter.startsWith(`${sys}/`)
+
 export class Router implements SessionHost {
   readonly trie = new FilterTrie<Session, Subscribed>()
   readonly admit: RouterOptions['admit']
@@ -44,6 +50,7 @@ export class Router implements SessionHost {
   readonly #keepingPages = new Set<Session>()
   #stopListening: (() => void) | null = null
   #unfollowTimer: { cancel(): void } | null = null
+  #figuresTimer: { cancel(): void } | null = null
   #steps = 0
   #nextSlice: Promise<void> | null = null
 
@@ -56,6 +63,7 @@ export class Router implements SessionHost {
   /** Call when the stored sessions are in the trie. */
   start(positions: Positions): void {
     this.#followWanted(positions)
+    if (this.trie.hasFirstLevel(sys)) this.#offerFiguresLater()
     this.#stopListening = this.#options.feed.onChange(() => {
       this.#keepOnly(new Set(this.#options.feed.sources()))
       this.#followWanted({})
@@ -87,6 +95,7 @@ export class Router implements SessionHost {
     this.#stopListening?.()
     this.#stopListening = null
     this.#unfollowTimer?.cancel()
+    this.#figuresTimer?.cancel()
     this.#keepOnly(new Set())
   }
 
@@ -125,8 +134,9 @@ export class Router implements SessionHost {
         this.#waiting.delete(check)
         const present = this.#sourcesOf(filters)
         const asked = new Set(sources)
-        if (present.every((source) => asked.has(source))) onDone(this.positions(present))
-        else this.catchUp(filters, onDone)
+        if (!present.every((source) => asked.has(source))) return this.catchUp(filters, onDone)
+        if (filters.some(isOfSys)) this.#offerFiguresLater()
+        onDone(this.positions(present))
       }
       this.#waiting.add(check)
       check()
@@ -222,6 +232,24 @@ export class Router implements SessionHost {
     for (const [session, matching] of bySession) session.offer(source, message, matching)
   }
 
+  #offerFiguresLater(): void {
+    // It never rejects.
+    this.#figuresTimer ??= this.#options.timers.schedule(figuresMs, () => void this.#offerFigures())
+  }
+
+  async #offerFigures(): Promise<void> {
+    const messages = this.trie.hasFirstLevel(sys) ? await this.#options.figures.messages() : []
+    for (const message of messages) {
+      if (this.#steps > sliceSteps) await this.#yield()
+      if (this.#stopListening === null) return
+      const sessions = new Map(this.trie.match(message.name).flatMap((each) => [...each.entries()]))
+      this.#steps += sessions.size
+      for (const session of sessions.keys()) session.offerFigure(message)
+    }
+    this.#figuresTimer = null
+    if (this.trie.hasFirstLevel(sys)) this.#offerFiguresLater()
+  }
+
   #yield(): Promise<void> {
     this.#nextSlice ??= nextIteration().then(() => {
       this.#nextSlice = null
@@ -238,8 +266,18 @@ export class Router implements SessionHost {
     this.#pass(reading, onRead)
   }
 
-  readonly readRetained: SessionHost['readRetained'] = (query, onRead) =>
-    this.#pass(this.#options.feed.retained(query), onRead)
+  readonly readRetained: SessionHost['readRetained'] = (query, onRead) => {
+    const stored = this.#options.feed.retained(query)
+    this.#pass(isOfSys(query.filter) ? this.#withFigures(query, stored) : stored, onRead)
+  }
+
+  async #withFigures({ filter, after }: RetainedQuery, stored: Promise<RetainedPage>) {
+    const [{ messages, next }, all] = await Promise.all([stored, this.#options.figures.messages()])
+    const figures = all.filter(
+      ({ name }) => name > after && name <= (next ?? name) && matches(filter, name),
+    )
+    return { messages: [...messages, ...figures].sort((a, b) => (a.name < b.name ? -1 : 1)), next }
+  }
 
   #pass<Read extends Pick<Page, 'messages'> | null>(
     reading: Promise<Read>,

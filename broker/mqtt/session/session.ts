@@ -173,6 +173,12 @@ export class Session {
     this.pump()
   }
 
+  /** Takes a message of QoS 0 that is not in the log. It is dropped unless it can be sent now. */
+  offerFigure(message: LogMessage): void {
+    const terms = this.#termsOf(message, this.matching(message.name))
+    if (terms !== null && this.backlog.length === 0) this.#dispatch(message, terms, {})
+  }
+
   /** For a message that a lost member of a shared subscription has not acknowledged. */
   takeBack(source: SourceId, offset: number): void {
     prepend(this.backlog, source, offset)

@@ -79,6 +79,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
 
   onData(bytes: Buffer): void {
     this.#node.young?.shortLived(bytes.length)
+    this.#node.traffic.received.bytes += bytes.length
     if (this.isConnected) this.#silentMs = 0
     this.#hasHeard = true
     this.#parser.add(bytes)
@@ -129,6 +130,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
       for (let packet = held, count = 0; this.#takesPackets; packet = null) {
         packet ??= this.#parser.next(this.#packetBytesMax)
         if (packet === null) break
+        if (packet !== held) this.#node.traffic.received.packets++
         if (count++ > 0 && isTurnOver()) this.#holdForTurn(packet)
         else if (!this.#tryStart(packet)) this.#held = packet
         else if (this.#hasClientLeft) this.#silentMs = 0
@@ -224,7 +226,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   }
 
   deliver(message: Message, delivery: Delivery): boolean {
-    const { totals, young } = this.#node
+    const { totals, traffic, young } = this.#node
     const to = this.#to
     const outgoing = this.#node.outgoing(message)
     const head = outgoing.head(to.version, delivery)
@@ -236,6 +238,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
     this.wire.push(head)
     if (bytes > head.length) this.wire.push(outgoing.tail)
     totals.messages.delivered++
+    traffic.onSent(bytes)
     young?.shortLived(head.length)
     this.flow.charge('fetchBytes', bytes)
     return true
@@ -246,6 +249,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   }
 
   send(packet: Buffer): void {
+    this.#node.traffic.onSent(packet.length)
     if (fits(this.#to, packet.length)) this.wire.send(packet)
     else this.end(new MqttError(reasons.packetTooLarge, 'raise your Maximum Packet Size'))
   }

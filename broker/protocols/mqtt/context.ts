@@ -10,13 +10,14 @@ import type { ByteBudget } from '../../runtime/byte-budget.ts'
 import type { YoungMemory } from '../../runtime/young-memory.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import type { Totals } from './metrics.ts'
+import type { Traffic } from './traffic.ts'
 
 export interface MqttOptions {
   readonly services: Pick<
     BrokerServices,
     'admissions' | 'audit' | 'clock' | 'config' | 'logIn' | 'passwordLogIn' | 'quotas' | 'timers'
   >
-  readonly mqtt: Pick<Mqtt, 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'>
+  readonly mqtt: Pick<Mqtt, 'figures' | 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'>
   readonly events: Logger
 }
 
@@ -28,6 +29,7 @@ export interface NodeContext extends MqttOptions {
   /** Only under a memory limit: it saves memory, but costs processor time. */
   readonly young: YoungMemory | null
   readonly totals: Totals
+  readonly traffic: Traffic
   /** Counts and logs it: before 5.0 a client is told nothing. */
   onEnded(error: MqttError, client: object): void
   /** The same for a refused message whose client stays connected. */

@@ -22,6 +22,7 @@ import {
   tickMs,
 } from './limits.ts'
 import { reasonName, registerMqttMetrics } from './metrics.ts'
+import { Traffic } from './traffic.ts'
 
 export class MqttServer implements ProtocolServer {
   readonly #node: NodeContext
@@ -39,13 +40,17 @@ export class MqttServer implements ProtocolServer {
     const arrivals = (bytesMax: number) =>
       new Arrivals({ bytesMax, freeBytes: inputFreeBytes, messageBytesMax }, timers)
     const connected = () => [...this.#connections].filter((one) => one.isConnected).length
+    const totals = registerMqttMetrics(options.mqtt.registry, connected)
+    const traffic = new Traffic(totals)
+    options.mqtt.figures.add(() => ({ ...traffic.counts(), 'clients/connected': connected() }))
     this.#node = {
       ...options,
       arrivals: arrivals(memory.network.largeFrameBytes),
       firstArrivals: arrivals(memory.network.ordinaryFrameBytes),
       unanswered: new ByteBudget(memory.queuedRequestBytes),
       young: memory.limitBytes === null ? null : new YoungMemory(),
-      totals: registerMqttMetrics(options.mqtt.registry, connected),
+      totals,
+      traffic,
       onEnded: (error, client) => this.#onEnded(error, client),
       onDropped: (error, message) => this.#onDropped(error, message),
       outgoing: (message) => this.#outgoingOf(message),
@@ -115,6 +120,7 @@ export class MqttServer implements ProtocolServer {
     const { services } = this.#node
     this.#timer = services.timers.schedule(tickMs, () => this.#tick())
     this.#outgoing = null
+    this.#node.traffic.tick(tickMs)
     let unsentBytes = 0
     for (const { flow } of this.#connections) unsentBytes += flow.unsentBytes
     const isShort = unsentBytes > services.config().memory.network.ampleBytes

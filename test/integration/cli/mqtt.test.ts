@@ -157,6 +157,31 @@ it('applies a denial to a connection and a subscription that exist', async () =>
   expect(await first).toBe('own/ann/live/new')
 })
 
+it('shows the figures of all brokers under $SYS, and arrivals once they have a rule', async () => {
+  const first = await connect(1)
+  await connect(2, { clientId: 'f-kept', clean: false, protocolVersion: 4 })
+  const latest = new Map<string, string>()
+  first.on('message', (name, payload) => latest.set(name, String(payload)))
+  const figure = async (name: string) => {
+    await first.subscribeAsync(`$SYS/broker/${name}`)
+    return latest.get(`$SYS/broker/${name}`)
+  }
+  await expect.poll(() => figure('clients/connected'), patience).toBe('2')
+  await expect.poll(() => figure('retained messages/count'), patience).toBe('2')
+  await expect.poll(() => figure('uptime'), patience).toMatch(/^\d+ seconds$/)
+  await expect.poll(() => figure('load/publish/received/1min'), patience).toMatch(/^[1-9]/)
+  await expect((await connect(3, ann)).subscribeAsync('$SYS/#')).rejects.toThrow('Not authorized')
+
+  await samsa('mqtt add-rule $SYS/clients/# mqtt')
+  await first.subscribeAsync('$SYS/clients/f-new')
+  const visit = async () => {
+    await (await connect(3, { clientId: 'f-new', ...ann })).endAsync()
+    return JSON.parse(latest.get('$SYS/clients/f-new') ?? 'null')
+  }
+  await expect.poll(visit, patience).toMatchObject({ user: 'ann', host: '127.0.0.1', broker: 3 })
+  await samsa('mqtt remove-rule $SYS/clients/#')
+})
+
 it('adds, moves and removes rules', async () => {
   await samsa('topic create fleet')
   await samsa('mqtt add-rule s/# fleet --levels 2')

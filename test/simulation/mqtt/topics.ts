@@ -21,6 +21,8 @@ export class Topics {
   startOffset = 0
   /** The offsets that reads of ranges have asked for. */
   askedCount = 0
+  /** For all names, and so for arrivals and departures. */
+  hasRules = false
   onAppended: (message: LogMessage) => void = () => {}
   readonly #logs: LogMessage[][] = [[], []]
   readonly #lastOffsets = new Map<string, number>()
@@ -111,6 +113,7 @@ export class Topics {
     return {
       packetBytesMax: 1_000_000,
       topicOf: () => 'mqtt',
+      hasRule: () => this.hasRules,
       topicsOf: () => ['mqtt'],
       placeOf: ({ name }) => ({ topicId: 'mqtt', partition: sourceOf(name) }),
       publish: (message, clientId, onDone) => {

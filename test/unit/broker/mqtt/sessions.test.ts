@@ -157,6 +157,44 @@ it('delays a will and the expiry through a restart', async () => {
   expect([logged(cluster), listed(cluster)]).toEqual([['offline'], []])
 })
 
+it('stores each arrival and departure once, through elections and the loss of a node', async () => {
+  const cluster = new Cluster(1)
+  cluster.topics.hasRules = true
+  const device = new Device(cluster, 'a/b')
+  device.connect(0, { expirySeconds: 0 })
+  await cluster.run(500)
+  cluster.cut(0)
+  for (const id of [0, 1, 2]) cluster.elect(id)
+  await cluster.run(2_000)
+  expect(device.socket.isOpen).toBe(true)
+  await restartAll(cluster)
+  await cluster.run(4_000)
+  device.connect(1)
+  await cluster.run(500)
+  device.socket.close(false)
+  await cluster.run(500)
+  const told = logged(cluster).map((text) => JSON.parse(text))
+  expect(told.map(({ event }) => event)).toEqual(['connected', 'lost', 'connected', 'disconnected'])
+  expect(told[2]).toMatchObject({ clientId: 'a/b', user: 'a', broker: 1 })
+  expect(cluster.topics.all[0]?.name).toBe('$SYS/clients/a%2Fb')
+})
+
+it('repeats the figures to those who subscribe to them, and queues none', async () => {
+  let count = 0
+  const form = { topic: 'mqtt', offset: -1, publisher: '', expiresAtMs: Number.POSITIVE_INFINITY }
+  const messages = async () => [{ ...message('$SYS/n', String(++count), 0, true), ...form }]
+  const cluster = new Cluster(1, { figures: { messages } })
+  const other = await subscriber(cluster, 'other', '#')
+  const device = await subscriber(cluster, 'one', '$SYS/#')
+  await cluster.run(10_000)
+  expect(device.got.map(({ text, retain }) => `${text} ${retain}`)).toEqual(['1 true', '2 false'])
+  await restartAll(cluster)
+  await cluster.run(10_000)
+  device.connect(1)
+  await cluster.run(10_000)
+  expect([device.texts, other.texts]).toEqual([['1', '2', '4'], []])
+})
+
 it('refuses a connection whose will was sent before it heard that it is accepted', async () => {
   const cluster = new Cluster(1)
   for (const shard of cluster.shards) Object.assign(shard, { leader: 1, leaderEpoch: 1 })

@@ -65,6 +65,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     mqtt: {
       registry: new Registry(),
       ready,
+      figures: { add() {} },
       owners: { hasRights: () => true },
       rights: {
         mayPublish: () => true,
