@@ -9,6 +9,7 @@ import type { QueueInfo } from '@samsa/kafka-client/queues'
 import type { Reference } from '@samsa/kafka-client/schema-registry/version'
 
 export type {
+  ExchangeRule as MqttExchangeRule,
   MqttPage,
   RetainedInfo,
   Rule as MqttRule,

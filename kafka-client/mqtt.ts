@@ -8,7 +8,11 @@ import {
   type MqttPage,
 } from '@samsa/proto/kafka/mqtt-admin'
 import {
+  type ExchangeRule,
+  exchangeRulesConfig,
+  formatExchangeRules,
   formatRules,
+  parseExchangeRules,
   lossOfQueued,
   parseRules,
   type Rule,
@@ -17,11 +21,11 @@ import {
 } from '@samsa/proto/mqtt/rules'
 import { ClientError, InputError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
-import { type ConfigChange, changeConfigs, describeConfigs, type ListChange } from './configs.ts'
+import { type Config, type ConfigChange, changeConfigs, describeConfigs, type ListChange } from './configs.ts'
 import { IncompatibleError, KafkaError, throwIfError } from './errors.ts'
 
 export type { RetainedInfo, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
-export type { MqttPage, Rule }
+export type { ExchangeRule, MqttPage, Rule }
 
 export async function mqttPage<Action extends keyof MqttItems>(
   cluster: Cluster,
@@ -98,6 +102,32 @@ async function storedRules(cluster: Cluster): Promise<string> {
 
 export async function listRules(cluster: Cluster): Promise<Rule[]> {
   return parseRules(await storedRules(cluster))
+}
+
+/** As a broker has them: unlike other rules, these can be in its file. */
+export async function listExchangeRules(cluster: Cluster): Promise<ExchangeRule[]> {
+  const names = [exchangeRulesConfig]
+  const isSet = ({ name, value }: Config) => name === exchangeRulesConfig && value !== null
+  const ofCluster = (await describeConfigs(cluster, allBrokers, names)).find(isSet)
+  if (ofCluster !== undefined) return parseExchangeRules(ofCluster.value ?? '')
+  await cluster.retrying(() => cluster.refresh([]))
+  const broker = { type: 'broker', name: String(cluster.brokers[0]?.id) } as const
+  return parseExchangeRules((await describeConfigs(cluster, broker, names)).find(isSet)?.value ?? '')
+}
+
+/** Returns the rules that `change` has made of the present ones. */
+export async function changeExchangeRules(
+  cluster: Cluster,
+  change: (before: readonly ExchangeRule[]) => ExchangeRule[],
+): Promise<ExchangeRule[]> {
+  const rules = change(await listExchangeRules(cluster))
+  try {
+    const value = formatExchangeRules(rules)
+    await changeConfigs(cluster, allBrokers, [{ name: exchangeRulesConfig, value }])
+    return rules
+  } catch (error) {
+    throw error instanceof RuleError ? new InputError(error.message, { cause: error }) : error
+  }
 }
 
 /** Why sessions can lose what they have queued in the topic; null if nothing is known of that. */

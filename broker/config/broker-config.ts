@@ -2,6 +2,7 @@
 // a new one. Every broker key that is `effective` in tables/ is read here, by the files that this
 // one calls, or in topic-configs.ts.
 
+import { exchangeRulesConfig, parseExchangeRules } from '@samsa/proto/mqtt/rules'
 import type { Endpoint } from '@samsa/controller/image'
 import { plainAddress } from '../runtime/address.ts'
 import { bucketFields } from './bucket.ts'
@@ -460,6 +461,7 @@ function samsaFields(values: BrokerValues) {
       keyFile: values.string('samsa.log.encryption.key.file'),
     },
     consumerTimeoutMs: values.number('samsa.consumer.timeout.ms'),
+    mqttExchangeRules: parseExchangeRules(values.list(exchangeRulesConfig).join()),
     mqttSessionExpiryMs: values.number('samsa.mqtt.session.expiry.ms'),
     mqttAnonymousListeners: values
       .list('samsa.mqtt.anonymous.listeners')

@@ -9,7 +9,7 @@ import {
   topicNameProblem,
 } from '@samsa/controller/topic-names'
 import type { Address } from '@samsa/proto/address'
-import { parseRules, RuleError } from '@samsa/proto/mqtt/rules'
+import { parseExchangeRules, parseRules, RuleError } from '@samsa/proto/mqtt/rules'
 import { FilterError } from './filter/filter-error.ts'
 import { parseFilter } from './filter/parse.ts'
 import { ConfigError, type ConfigValue, formatValue, invalidValue } from './value.ts'
@@ -159,6 +159,16 @@ export const headerFilter: Check = accepts('a filter, or empty', (value) => {
     return undefined
   } catch (error) {
     if (error instanceof FilterError) return error.message
+    throw error
+  }
+})
+
+export const mqttExchangeRules: Check = accepts('rules, or empty', (value) => {
+  try {
+    parseExchangeRules(String(value))
+    return undefined
+  } catch (error) {
+    if (error instanceof RuleError) return error.message
     throw error
   }
 })

@@ -21,6 +21,7 @@ import { ClusterConnections } from './admin/cluster-connections.ts'
 import { listenersOf, type NodeFigures, type ProcessFigures } from './admin/figures.ts'
 import { MessagingError } from './errors.ts'
 import { Publisher } from './publish/publisher.ts'
+import type { Publishing } from './publish/publishing.ts'
 import { Rights, type RightsOptions } from './rights.ts'
 import { PublishGate } from './routing/publish-gate.ts'
 import { Sessions } from './session/sessions.ts'
@@ -47,6 +48,8 @@ export interface MessagingOptions extends RightsOptions, Pick<StreamsOptions, 'r
   readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
   readonly isDiskFull: () => boolean
   readonly figures: () => Promise<ProcessFigures>
+  /** Adds MQTT's subscribers to the queues that a publish reaches. */
+  readonly withMqtt: (queues: Publishing, catalog: Catalog) => Publishing
   readonly quotas: ClientQuotas
   readonly registry: MetricsRegistry
   readonly clock: Clock
@@ -137,7 +140,8 @@ export class Messaging {
       replicationFactor: Math.max(queueReplicas, config().defaultReplicationFactor),
       budgetBytes: config().memory.grpcAppendBytes,
     })
-    this.publisher = new PublishGate(this.#publisher, this.#store, () => this.#sendAway(() => true))
+    const publishing = options.withMqtt(this.#publisher, catalog)
+    this.publisher = new PublishGate(publishing, this.#store, () => this.#sendAway(() => true))
     this.sessions = new Sessions({ ...shared, topology: this.topology, publishing: this.publisher })
     const figures = () => this.#figures(options)
     this.connections = new ClusterConnections(options.gateway, this.sessions, image, figures)

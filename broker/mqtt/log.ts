@@ -16,7 +16,7 @@ import { Namings } from './feed/namings.ts'
 import { Publisher, type PublisherOptions } from './feed/publisher.ts'
 import { Reader, type ReaderOptions } from './feed/reader.ts'
 import { Routes } from './feed/routes.ts'
-import type { Feed, Publishing } from './feed/terms.ts'
+import type { Feed } from './feed/terms.ts'
 import type { Counts } from './figures.ts'
 import { Retained, type RetainedOptions } from './retained/retained.ts'
 
@@ -31,7 +31,7 @@ export interface MqttLogOptions
 
 export class MqttLog {
   readonly feed: Feed
-  readonly publisher: Publishing
+  readonly publisher: Publisher
   readonly #options: MqttLogOptions
   readonly #routes = new Routes()
   readonly #leaders: Leaders

@@ -1,9 +1,12 @@
 // Joins the parts of MQTT on one node: rights, the way through the log, sessions, and what the
 // commands and the console ask.
 
+import type { Message as AmqpMessage } from '@samsa/proto/amqp/message'
 import type { PartitionWriter } from '../coordinator/partition-writer.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { Admin, type AdminOptions } from './admin/admin.ts'
+import { fromAmqp } from './exchanges/convert.ts'
+import { ToExchanges, type ToExchangesOptions } from './exchanges/to-exchanges.ts'
 import type { Publishing } from './feed/terms.ts'
 import { Figures, type FiguresOptions } from './figures.ts'
 import { MqttLog, type MqttLogOptions } from './log.ts'
@@ -11,10 +14,10 @@ import { Owners, type OwnersServices } from './owners.ts'
 import { Rights, type RightsServices } from './rights.ts'
 import { Sessions, type SessionsOptions } from './sessions.ts'
 
-type OfParts = MqttLogOptions & RightsServices & OwnersServices & SessionsOptions & AdminOptions & FiguresOptions
+type OfParts = MqttLogOptions & RightsServices & OwnersServices & SessionsOptions & AdminOptions & FiguresOptions & ToExchangesOptions
 
 export interface MqttOptions
-  extends Omit<OfParts, 'figures' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
+  extends Omit<OfParts, 'exchanges' | 'figures' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
   readonly sessionsWriter: PartitionWriter
   readonly retainedWriter: PartitionWriter
 }
@@ -33,7 +36,8 @@ export class Mqtt {
     this.registry = options.registry
     this.rights = new Rights(options)
     this.owners = new Owners(options)
-    this.#log = new MqttLog({ ...options, writer: options.retainedWriter })
+    const exchanges = new ToExchanges(options)
+    this.#log = new MqttLog({ ...options, exchanges, writer: options.retainedWriter })
     const { feed, publisher } = this.#log
     this.figures = new Figures({ ...options, publisher })
     const shared = { ...options, rights: this.rights, figures: this.figures, feed, publisher }
@@ -48,6 +52,14 @@ export class Mqtt {
   /** Creates MQTT's topics if they are missing, so call it only for a client that has logged in. */
   ready(): Promise<void> {
     return this.#log.ready()
+  }
+
+  /** Stores a message that was published to the exchange of a rule; resolves with whether it is. */
+  takeFromExchange(message: AmqpMessage, name: string): Promise<boolean> {
+    const [converted, clientId] = [fromAmqp(message, name), `$exchange/${message.exchange}`]
+    return new Promise((resolve) =>
+      this.#log.publisher.store(converted, clientId, (error) => resolve(error === null)),
+    )
   }
 
   onMetadata(): void {

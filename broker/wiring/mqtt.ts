@@ -5,6 +5,8 @@ import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-na
 import { version } from '@samsa/kafka-client/version'
 import { usesMqtt } from '../config/mqtt.ts'
 import type { MqttAdmin } from '../mqtt/admin/terms.ts'
+import { FromExchanges } from '../mqtt/exchanges/from-exchanges.ts'
+import type { ExchangeCatalog, ExchangePublishing, Model } from '../mqtt/exchanges/terms.ts'
 import type { Mqtt } from '../mqtt/mqtt.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
@@ -13,7 +15,8 @@ import type { GatewayService } from './gateway.ts'
 import type { OwnAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 
-type Services = Omit<BrokerServices, 'mirrors'> & { readonly ownAppends: OwnAppends }
+type Services = Omit<BrokerServices, 'mirrors'> & { readonly ownAppends: OwnAppends
+ readonly loadModel: () => Promise<Model> }
 
 /** A write ends when it is committed, or with the leadership. */
 const commitTimeoutMs = 2 ** 31
@@ -58,6 +61,17 @@ export class MqttService {
   readonly admin: MqttAdmin = async (...asked) => {
     if (!usesMqtt(this.#parts.image())) return { items: [], next: null }
     return (await this.open()).admin.answer(...asked)
+  }
+
+  /** The publisher of RabbitMQ's model, with the rules that lead from its exchanges to MQTT. */
+  fromExchanges(queues: ExchangePublishing, catalog: ExchangeCatalog): ExchangePublishing {
+    return new FromExchanges(queues, catalog, {
+      config: () => this.#services.config(),
+      budgetBytes: this.#services.config().memory.queuedRequestBytes / 4,
+      isUsed: () => usesMqtt(this.#parts.image()),
+      // It fails to open only while the node stops.
+      store: (...given) => this.open().then((mqtt) => mqtt.takeFromExchange(...given), () => false),
+    })
   }
 
   async close(): Promise<void> {

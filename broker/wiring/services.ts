@@ -200,8 +200,9 @@ function makeGatewayUsers(
     else if (name.startsWith('schemas')) await schemaService.open()
     else if (name !== 'appends' && name !== 'reads') await messaging.open()
   })
-  const mqtt = new MqttService(services, parts, gateway)
-  const messaging = new MessagingService(services, parts, gateway)
+  const mqtt = new MqttService({ ...services, loadModel: () => messaging.load() }, parts, gateway)
+  const withMqtt = mqtt.fromExchanges.bind(mqtt)
+  const messaging: MessagingService = new MessagingService({ ...services, withMqtt }, parts, gateway)
   const schemaService = makeSchemaService(services, parts, gateway)
   return { gateway, messaging, mqtt, schemaService }
 }

@@ -134,8 +134,8 @@ function ownedSettings({ cluster, id, logDir }: DevNode): Map<string, string> {
 }
 
 /**
- * Initial settings: up to three replicas of everything, and no delay for the first rebalance of a
- * group.
+ * Initial settings: up to three replicas of everything, no delay for the first rebalance of a
+ * group, and MQTT joined to amq.topic, as in RabbitMQ.
  */
 function firstSettings(nodes: number): Map<string, string> {
   const copies = String(Math.min(3, nodes))
@@ -145,6 +145,7 @@ function firstSettings(nodes: number): Map<string, string> {
     ['transaction.state.log.replication.factor', copies],
     ['transaction.state.log.min.isr', copiesInSync],
     ['group.initial.rebalance.delay.ms', '0'],
+    ['samsa.mqtt.exchange.rules', '#=amq.topic'],
   ])
   if (nodes > 1) {
     settings.set('default.replication.factor', copies).set('min.insync.replicas', copiesInSync)

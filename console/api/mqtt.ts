@@ -1,6 +1,6 @@
 // Routes for MQTT: sessions, retained messages and rules.
 
-import { endSession, lastRule, listRules, mqttPage } from '@samsa/kafka-client/mqtt'
+import { endSession, lastRule, listExchangeRules, listRules, mqttPage } from '@samsa/kafka-client/mqtt'
 import { HttpError } from '../http/errors.ts'
 import { textField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
@@ -9,6 +9,7 @@ export const mqttRoutes: readonly Route[] = [
   get('/api/mqtt/sessions', (call) => page(call, 'sessions', '')),
   get('/api/mqtt/retained', (call) => page(call, 'retained', '#')),
   get('/api/mqtt/rules', async ({ cluster }) => [...(await listRules(cluster)), lastRule]),
+  get('/api/mqtt/exchanges', ({ cluster }) => listExchangeRules(cluster)),
   change('/api/mqtt/sessions/end', { action: 'end-mqtt-session', fields: ['name'] }, (call) =>
     endSession(call.cluster, textField(call.fields, 'name')),
   ),

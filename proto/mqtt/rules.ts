@@ -1,5 +1,6 @@
 // The rules that give each MQTT name its Kafka topic, and their notation in samsa.mqtt.rules:
-// `FILTER=TOPIC` or `FILTER=TOPIC:2+4`, separated by commas. The first match wins. Pure.
+// `FILTER=TOPIC` or `FILTER=TOPIC:2+4`, separated by commas. The first match wins. Those of
+// samsa.mqtt.exchange.rules are `FILTER=EXCHANGE` or `FILTER=EXCHANGE@VHOST`. Pure.
 
 import { levelsMax } from './limits.ts'
 import { isValidFilter, sharedOf } from './names.ts'
@@ -21,11 +22,15 @@ export class RuleError extends Error {
 
 const notation = /^(.+)=([\w.-]+)(?::(\d+(?:\+\d+)*))?$/s
 
-/** Throws a RuleError. */
-export function parseRules(text: string): Rule[] {
+function entriesOf(text: string): string[] {
   const entries = text.trim() === '' ? [] : text.split(',')
   if (entries.length > rulesMax) throw new RuleError(`There can be at most ${rulesMax} rules`)
-  return entries.map((entry) => {
+  return entries
+}
+
+/** Throws a RuleError. */
+export function parseRules(text: string): Rule[] {
+  return entriesOf(text).map((entry) => {
     const [, filter, topic, levels] = notation.exec(entry.trim()) ?? []
     if (filter === undefined || topic === undefined) {
       throw new RuleError(`Write the rule '${entry}' as FILTER=TOPIC or FILTER=TOPIC:LEVEL+LEVEL`)
@@ -41,18 +46,65 @@ export function formatRules(rules: readonly Rule[]): string {
   return rules.map(checked).map(format).join(',')
 }
 
-function checked(rule: Rule): Rule {
-  const { filter, topic, levels } = rule
+/** Checks the filter, and returns the function for further checks. */
+function demandsOf(filter: string) {
   const demand = (holds: boolean, what: string) => {
     if (!holds) throw new RuleError(`The rule for '${filter}' needs ${what}`)
   }
   demand(isValidFilter(filter) && sharedOf(filter) === null, 'a filter such as sensors/+/data/#')
   demand(!/,|^\s|\s$/.test(filter), 'a filter without commas, or spaces at its ends')
+  return demand
+}
+
+function checked(rule: Rule): Rule {
+  const { filter, topic, levels } = rule
+  const demand = demandsOf(filter)
   demand(/^[\w.-]+$/.test(topic), "a topic of letters, digits, '.', '_' and '-'")
   const depth = filter.endsWith('#') ? levelsMax : filter.split('/').length
   const isLevel = (level: number) => Number.isInteger(level) && level >= 1 && level <= depth
   demand(levels.every(isLevel) && levels.length <= depth, `levels from 1 to ${depth}`)
   return rule
+}
+
+export const exchangeRulesConfig = 'samsa.mqtt.exchange.rules'
+
+/** Joins the names under the filter to the routing keys of an exchange, in both directions. */
+export interface ExchangeRule {
+  readonly filter: string
+  readonly exchange: string
+  readonly vhost: string
+}
+
+/** Throws a RuleError. */
+export function parseExchangeRules(text: string): ExchangeRule[] {
+  return entriesOf(text).map((entry) => {
+    const [, filter, exchange, vhost = '/'] = /^(.+)=([^=@]+)(?:@([^=]+))?$/s.exec(entry.trim()) ?? []
+    if (filter === undefined || exchange === undefined) {
+      throw new RuleError(`Write the rule '${entry}' as FILTER=EXCHANGE or FILTER=EXCHANGE@VHOST`)
+    }
+    return checkedForExchange({ filter, exchange, vhost })
+  })
+}
+
+/** Throws a RuleError. */
+export function formatExchangeRules(rules: readonly ExchangeRule[]): string {
+  const format = ({ filter, exchange, vhost }: ExchangeRule) =>
+    `${filter}=${exchange}${vhost === '/' ? '' : `@${vhost}`}`
+  return rules.map(checkedForExchange).map(format).join(',')
+}
+
+function checkedForExchange(rule: ExchangeRule): ExchangeRule {
+  const demand = demandsOf(rule.filter)
+  // Or whoever may write the exchange could pose as the broker.
+  demand(!rule.filter.startsWith('$'), 'a filter that does not begin with $')
+  demand(/^[^\s,=@]+$/.test(rule.exchange), "an exchange without spaces, ',', '=' and '@'")
+  demand(/^[^\s,=]+$/.test(rule.vhost), "a vhost without spaces, ',' and '='")
+  return rule
+}
+
+/** A name as a routing key, or the reverse. As in RabbitMQ, slashes and dots change places. */
+export function swapSeparators(text: string): string {
+  return text.replace(/[./]/g, (separator) => (separator === '.' ? '/' : '.'))
 }
 
 /** Whether some name matches both filters. */

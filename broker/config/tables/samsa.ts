@@ -1,6 +1,6 @@
 // Samsa's own broker configs. All start with `samsa.`.
 
-import { atLeast, hostAndPort, listOf, mqttRules, oneOf } from '../checks.ts'
+import { atLeast, hostAndPort, listOf, mqttExchangeRules, mqttRules, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
 
 /** The kinds of audit events. */
@@ -48,6 +48,11 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     dynamic: 'cluster-wide',
     effective:
       'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; only as a dynamic config.',
+  }),
+  list('samsa.mqtt.exchange.rules', [], 'medium', {
+    check: mqttExchangeRules,
+    dynamic: 'cluster-wide',
+    effective: 'Exchanges that MQTT names lead to and come from, as FILTER=EXCHANGE[@VHOST].',
   }),
   long('samsa.mqtt.session.expiry.ms', -1, 'medium', {
     check: atLeast(-1),

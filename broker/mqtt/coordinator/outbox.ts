@@ -22,7 +22,7 @@ export interface OutboxOptions {
   readonly writes: WriteQueue
   /** Of the sessions' topic. */
   readonly batchBytesMax: () => number
-  readonly publisher: Pick<Publishing, 'placeOf'>
+  readonly publisher: Pick<Publishing, 'placeOf' | 'hasExchange' | 'passOn'>
   readonly targets: Pick<Targets, 'deliver'>
   /** Undefined once the signal has aborted. */
   readonly nextProducerId: () => Promise<number | undefined>
@@ -146,13 +146,24 @@ export class Outbox {
       // A refused batch is halved until the item at fault is alone.
       countMax = refusal === null ? 2 * countMax : Math.ceil(items.length / 2)
       if (refusal !== null && items.length > 1) continue
-      for (const item of items) this.#finish(lane, item, refusal)
+      const refusals = refusal === null ? await this.#passOn(items) : [refusal]
+      for (const [at, item] of items.entries()) this.#finish(lane, item, refusals[at] ?? null)
       lane.items.splice(0, items.length)
       const removals = items.map(({ serial }) => record(['outbox', serial], null))
       writes.put([...removals, record(key, null)])
       // Answers follow the removal: an item that was reported as refused is never sent again.
-      for (const answer of items.flatMap(({ waiting }) => waiting)) answer([reasonOf(refusal)])
+      for (const [at, { waiting }] of items.entries()) {
+        for (const answer of waiting) answer([reasonOf(refusals[at] ?? null)])
+      }
     }
+  }
+
+  /** Before their removal, so the next leader repeats it. Returns why each is refused, or null. */
+  async #passOn(items: readonly OutboxItem[]): Promise<(string | null)[]> {
+    const { publisher } = this.#options
+    if (!items.some(({ message }) => publisher.hasExchange(message.name))) return []
+    const errors = await Promise.all(items.map((one) => publisher.passOn(fromStored(one.message))))
+    return errors.map((error) => error?.message ?? null)
   }
 
   /** Returns why the partition refuses the items; null once it has them. */

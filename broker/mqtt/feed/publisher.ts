@@ -12,6 +12,7 @@ import type { Place } from '../../peer/gateway/leader.ts'
 import type { AppendResult, OnAppended } from '../../peer/gateway/pending-batch.ts'
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { Clock } from '../../runtime/clock.ts'
+import type { ToExchanges } from '../exchanges/to-exchanges.ts'
 import { packetBytesMax } from './limits.ts'
 import type { Namings } from './namings.ts'
 import { type MessageRecord, recordBytes, toRecord } from './records.ts'
@@ -23,11 +24,13 @@ export interface PublisherOptions extends Pick<Publishing, 'appendOnce'> {
   readonly namings: Pick<Namings, 'of'>
   readonly producer: Pick<Producer, 'append'>
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'maxMessageBytes'>
+  readonly exchanges: Pick<ToExchanges, 'ruleOf' | 'refusalOf' | 'pass'>
   readonly onMissingTopic: () => void
   readonly clock: Clock
   readonly events: Logger
 }
 
+type OnDone = (error: MqttError | null) => void
 type Waiting = [MessageRecord, OnAppended][]
 
 const outcomes: Record<AppendResult, MqttError | null> = {
@@ -73,7 +76,25 @@ export class Publisher implements Publishing {
     return this.#options.routes.topics(filter)
   }
 
-  publish(message: Message, clientId: string, onDone: (error: MqttError | null) => void): void {
+  hasExchange(name: string): boolean {
+    return this.#options.exchanges.ruleOf(name) !== undefined
+  }
+
+  publish(message: Message, clientId: string, onDone: OnDone): void {
+    if (!this.hasExchange(message.name)) return this.store(message, clientId, onDone)
+    const { exchanges } = this.#options
+    const refusal = exchanges.refusalOf(message.name)
+    if (refusal !== null) return onDone(refusal)
+    // The log first: its outcomes come in order, and those of queues do not.
+    this.store(message, clientId, (error) => (error ? onDone(error) : exchanges.pass(message, onDone)))
+  }
+
+  passOn(message: Message): Promise<MqttError | null> {
+    return new Promise((resolve) => this.#options.exchanges.pass(message, resolve))
+  }
+
+  /** The first half of `publish`, which is all for a message that comes from an exchange. */
+  store(message: Message, clientId: string, onDone: OnDone): void {
     const { producer, clock } = this.#options
     const record = toRecord(message, clientId, clock.nowMs())
     const source = this.#sourceOf(message.name, record)
@@ -103,7 +124,8 @@ export class Publisher implements Publishing {
 
   placeOf(message: Message, clientId: string): Place | MqttError {
     const source = this.#sourceOf(message.name, toRecord(message, clientId, 0))
-    return source instanceof MqttError ? source : source.place
+    if (source instanceof MqttError) return source
+    return this.#options.exchanges.refusalOf(message.name) ?? source.place
   }
 
   async appendOnce(request: AppendOnceRequest): Promise<AppendedOnce> {

@@ -87,12 +87,15 @@ export interface Publishing {
   hasRule(name: string): boolean
   topicsOf(filter: string): readonly string[]
   /**
-   * Stores with acks=all, in the order of the calls for each partition. `onDone` may be called at
-   * once. The caller checks rights, and limits the bytes that wait.
+   * Stores with acks=all, in the order of the calls for each partition, and then passes it on to
+   * its exchange. `onDone` may be called at once. The caller checks rights, and limits the bytes that wait.
    */
   publish(message: Message, clientId: string, onDone: (error: MqttError | null) => void): void
   /** Where the message belongs, or why it cannot be stored: for wills and QoS 2. */
   placeOf(message: Message, clientId: string): Place | MqttError
+  hasExchange(name: string): boolean
+  /** The second half of `publish`, for a message that `appendOnce` has stored. */
+  passOn(message: Message): Promise<MqttError | null>
   /** One attempt, for a batch of `toRecord` (records.ts). */
   appendOnce(request: AppendOnceRequest): Promise<AppendedOnce>
 }

@@ -45,5 +45,20 @@ export const mqtt: CommandGroup = {
       summary: 'Remove the rule for a filter.',
       load: async () => (await import('../../commands/mqtt-rules.ts')).mqttRemoveRule,
     },
+    {
+      name: 'mqtt exchanges',
+      summary: 'Show which names are joined to which exchanges.',
+      load: async () => (await import('../../commands/mqtt-exchanges.ts')).mqttExchanges,
+    },
+    {
+      name: 'mqtt add-exchange',
+      summary: 'Join the names under a filter to an exchange.',
+      load: async () => (await import('../../commands/mqtt-exchanges.ts')).mqttAddExchange,
+    },
+    {
+      name: 'mqtt remove-exchange',
+      summary: 'Part a filter from its exchange.',
+      load: async () => (await import('../../commands/mqtt-exchanges.ts')).mqttRemoveExchange,
+    },
   ],
 }

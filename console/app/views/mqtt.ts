@@ -2,7 +2,7 @@
 // page the lists, as a fleet is too large to load.
 
 import { h, type JSX } from 'preact'
-import type { MqttPage, MqttRule, RetainedInfo, SessionInfo } from '../../model.ts'
+import type { MqttExchangeRule, MqttPage, MqttRule, RetainedInfo, SessionInfo } from '../../model.ts'
 import { setQuery } from '../address.ts'
 import { Dialog, useDialog } from '../parts/dialog.ts'
 import {
@@ -215,5 +215,20 @@ function Rules(): JSX.Element {
       { title: 'Partition by levels', cell: ({ levels }) => levels.join(', ') || 'all' },
     ],
   })
-  return h('div', null, failure(error), table, h('p', { class: 'hint' }, hint))
+  return h('div', null, failure(error), table, h('p', { class: 'hint' }, hint), h(Exchanges, null))
+}
+
+function Exchanges(): JSX.Element | null {
+  const { data, error } = useAnswer<readonly MqttExchangeRule[]>('/api/mqtt/exchanges', freshMs)
+  if (data === undefined || data.length === 0) return failure(error) ?? null
+  return h(Table<MqttExchangeRule>, {
+    label: 'Exchanges',
+    rows: data,
+    keyOf: (rule) => String(data.indexOf(rule)),
+    columns: [
+      { title: 'Filter', cell: ({ filter }) => name(filter), class: 'wide' },
+      { title: 'To and from the exchange', cell: ({ exchange }) => name(exchange) },
+      { title: 'Virtual host', cell: ({ vhost }) => name(vhost) },
+    ],
+  })
 }

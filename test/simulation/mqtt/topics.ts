@@ -2,6 +2,7 @@
 
 import type { Message } from '@samsa/proto/mqtt/message'
 import { matches } from '@samsa/proto/mqtt/names'
+import type { MqttError } from '@samsa/proto/mqtt/reasons'
 import { producerId } from '@samsa/proto/record/batch'
 import { batchRecords } from '@samsa/proto/record/records'
 import { keyPartition } from '../../../broker/coordinator/key-partition.ts'
@@ -21,8 +22,9 @@ export class Topics {
   startOffset = 0
   /** The offsets that reads of ranges have asked for. */
   askedCount = 0
-  /** For all names, and so for arrivals and departures. */
+  /** For all names, also to an exchange. */
   hasRules = false
+  passOn: (message: Message) => MqttError | null = () => null
   onAppended: (message: LogMessage) => void = () => {}
   readonly #logs: LogMessage[][] = [[], []]
   readonly #lastOffsets = new Map<string, number>()
@@ -114,6 +116,8 @@ export class Topics {
       packetBytesMax: 1_000_000,
       topicOf: () => 'mqtt',
       hasRule: () => this.hasRules,
+      hasExchange: () => this.hasRules,
+      passOn: (message) => call(() => this.passOn(message)),
       topicsOf: () => ['mqtt'],
       placeOf: ({ name }) => ({ topicId: 'mqtt', partition: sourceOf(name) }),
       publish: (message, clientId, onDone) => {

@@ -341,7 +341,7 @@ const messaging = [
   ),
 ]
 
-// Has no sockets either, and knows nothing of RabbitMQ's model.
+// Has no sockets either, and knows RabbitMQ's model only by an interface of its own.
 const mqtt = [
   part(
     'mqtt',
@@ -360,6 +360,7 @@ const mqtt = [
     ],
     ['node:buffer', 'node:string_decoder'],
   ),
+  part('mqtt/exchanges', ['proto/amqp', 'proto/mqtt'], ['node:buffer']),
 ]
 
 /** Without the formats: a broker parses schemas only in their thread. */

@@ -179,6 +179,22 @@ it('stores each arrival and departure once, through elections and the loss of a 
   expect(cluster.topics.all[0]?.name).toBe('$SYS/clients/a%2Fb')
 })
 
+it('passes QoS 2 on to its exchange, although the leader fails after it is stored', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', 'b')
+  const passed: string[] = []
+  cluster.topics.hasRules = true
+  cluster.topics.passOn = ({ payload }) => {
+    passed.push(String(payload))
+    return null
+  }
+  device.publish(message('a', 'once', 2))
+  while (logged(cluster).length === 0) await cluster.run(1)
+  for (const { id } of cluster.nodes) cluster.restart(id)
+  await cluster.run(1_000)
+  expect([logged(cluster), passed]).toEqual([['once'], ['once']])
+})
+
 it('repeats the figures to those who subscribe to them, and queues none', async () => {
   let count = 0
   const form = { topic: 'mqtt', offset: -1, publisher: '', expiresAtMs: Number.POSITIVE_INFINITY }
