@@ -127,13 +127,13 @@ export interface ScramCredential {
   readonly iterations: number
 }
 
-/** A password as RabbitMQ stores it, from which no SCRAM keys can be derived. */
+/** A password as RabbitMQ or Mosquitto stores it, from which no SCRAM keys can be derived. */
 export interface PasswordHash {
   readonly name: string
-  /** `sha256` or `sha512`. */
+  /** `sha256` or `sha512`, or one of mosquitto-hashes.ts. */
   readonly algorithm: string
   readonly salt: Buffer
-  /** Of the salt, followed by the password. */
+  /** For RabbitMQ's: of the salt, followed by the password. */
   readonly digest: Buffer
 }
 

@@ -12,8 +12,9 @@ import {
   Refusal,
 } from './decision.ts'
 import { finalized } from './feature-updates.ts'
-import { queueVersion } from './features.ts'
+import { mqttVersion, queueVersion } from './features.ts'
 import type { MetadataImage } from './image.ts'
+import { isMosquittoHash } from './mosquitto-hashes.ts'
 import type { NewRecord } from './records/record.ts'
 import type {
   AlterScramCredentials,
@@ -121,12 +122,15 @@ export function setPasswordHash(
       if (known === undefined) return []
       return [{ type: 'passwordHash', ...known, isRemoved: true }, ...tokenRemovals(image, [name])]
     }
-    if (name === '' || digestBytes.get(hash.algorithm) !== hash.digest.length) {
+    const isOfMosquitto = isMosquittoHash(hash)
+    const isOfRabbitmq = digestBytes.get(hash.algorithm) === hash.digest.length
+    if (name === '' || !(isOfMosquitto || isOfRabbitmq)) {
       const why = 'A user needs a name, and a hash by SHA-256 or SHA-512'
       throw new Refusal('UNACCEPTABLE_CREDENTIAL', why)
     }
     return [
       ...finalized(image, queueVersion.name, context),
+      ...(isOfMosquitto ? finalized(image, mqttVersion.name, context, 2) : []),
       ...scramMechanismsOf(image, name).map((mechanism) => recordOf(image, { name, mechanism })),
       { type: 'passwordHash', ...hash, name },
     ]

@@ -3,7 +3,7 @@
 import {
   aboutBytesMax,
   aboutItemsMax,
-  type EndSessions,
+  type EndSessions, type ImportedUser, type ImportUsers,
   type MqttItems,
   type MqttPage,
 } from '@samsa/proto/kafka/mqtt-admin'
@@ -24,7 +24,7 @@ import type { Cluster } from './cluster.ts'
 import { type Config, type ConfigChange, changeConfigs, describeConfigs, type ListChange } from './configs.ts'
 import { IncompatibleError, KafkaError, throwIfError } from './errors.ts'
 
-export type { RetainedInfo, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
+export type { ImportedUser, RetainedInfo, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
 export type { ExchangeRule, MqttPage, Rule }
 
 export async function mqttPage<Action extends keyof MqttItems>(
@@ -76,6 +76,17 @@ export async function endSessions(cluster: Cluster, wanted: EndSessions): Promis
     ended.push(...(await mqttItems(cluster, 'end-sessions', about)))
   }
   return ended
+}
+
+export async function importUsers(cluster: Cluster, wanted: ImportUsers): Promise<ImportedUser[]> {
+  const imported: ImportedUser[] = []
+  for (const users of inParts(wanted.users)) {
+    const items = await mqttItems(cluster, 'import-users', JSON.stringify({ ...wanted, users }))
+    // That is how 0.3.0 answers everything before MQTT's first client.
+    if (items.length < users.length) throw new IncompatibleError('this needs a newer Samsa')
+    imported.push(...items)
+  }
+  return imported
 }
 
 /** Parts that leave half of a request for its other fields. */

@@ -58,9 +58,10 @@ export class MqttService {
     return this.#opening
   }
 
-  readonly admin: MqttAdmin = async (...asked) => {
-    if (!usesMqtt(this.#parts.image())) return { items: [], next: null }
-    return (await this.open()).admin.answer(...asked)
+  readonly admin: MqttAdmin = async (caller, action, query) => {
+    const isUnused = action !== 'import-users' && !usesMqtt(this.#parts.image())
+    if (isUnused) return { items: [], next: null }
+    return (await this.open()).admin.answer(caller, action, query)
   }
 
   /** The publisher of RabbitMQ's model, with the rules that lead from its exchanges to MQTT. */

@@ -1,5 +1,5 @@
 // `samsa import`: builds a node's directories from those of a stopped Apache Kafka, or brings
-// RabbitMQ's definitions or a registry's schemas into a running cluster.
+// RabbitMQ's definitions, Mosquitto's users or a registry's schemas into a running cluster.
 
 import {
   connectionOptions,
@@ -11,6 +11,7 @@ import { nodeOptions } from '../command/node-options.ts'
 import { flag, optionName, repeated, text } from '../command/options.ts'
 import { neededRegistry } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
+import { importMosquitto } from './import-mosquitto.ts'
 import { importRabbitmq } from './import-rabbitmq.ts'
 import { importRegistry } from './import-registry.ts'
 
@@ -18,6 +19,7 @@ const ofCluster = ['bootstrapServer', 'commandConfig', 'context', 'requestTimeou
 /** The options of each kind of import; the first one chooses it. */
 const kinds = [
   ['rabbitmq', 'vhost', 'unrestrictedUsers', ...ofCluster],
+  ['mosquitto', 'unrestrictedUsers', ...ofCluster],
   ['registry', 'skipSubject', ...ofCluster],
   ['from', 'config', 'override', 'initialControllers'],
 ] as const
@@ -30,7 +32,8 @@ export const importCommand = defineCommand({
     ...nodeOptions,
     rabbitmq: text('FILE', "RabbitMQ's definitions.json, instead of --from."),
     vhost: text('NAME', 'Where the definitions of a single virtual host go.'),
-    unrestrictedUsers: flag("Import RabbitMQ's users even if no ACLs limit them here."),
+    mosquitto: text('FILE', 'A mosquitto.conf with its password and ACL files, instead of --from.'),
+    unrestrictedUsers: flag('Import users even if no ACLs limit them here.'),
     registry: text('URL', "A schema registry with Confluent's API, instead of --from."),
     skipSubject: repeated('NAME', 'A subject of that registry to leave out.'),
     ...connectionOptions,
@@ -40,7 +43,8 @@ export const importCommand = defineCommand({
 Nodes keep their ids, and need empty directories of their own. Kafka's files are not changed.
 Until the node has started, an import can be repeated, and copies only what has changed.
 
-With --rabbitmq, Samsa runs. The import adds what is missing, and lists what it leaves out.
+With --rabbitmq or --mosquitto, Samsa runs. The import adds what is missing, and lists what it
+leaves out.
 
 With --registry, Samsa runs, too. Schemas keep their ids and versions, and a repeated import adds
 what is new. The registry's password is basic.auth.user.info of --command-config.
@@ -48,13 +52,14 @@ what is new. The registry's password is basic.auth.user.info of --command-config
 Examples:
   samsa import --from /var/lib/kafka --config server.properties --execute
   samsa import --rabbitmq definitions.json --execute
+  samsa import --mosquitto /etc/mosquitto/mosquitto.conf --execute
   samsa import --registry http://registry:8081 --execute`,
   async run({ options, io }) {
     const { from = '', rabbitmq: file, registry: schemaRegistry } = options
     const set = { ...options, requestTimeout: options.requestTimeout !== defaultRequestTimeoutMs }
     const given = kinds.flat().filter((key) => [set[key]].flat().some(Boolean))
     const kind = kinds.find(([first]) => given.includes(first))
-    if (kind === undefined) throw new UsageError('--from, --rabbitmq or --registry is missing')
+    if (kind === undefined) throw new UsageError('--from, --rabbitmq, --mosquitto or --registry is missing')
     const stray = given.find((key) => !kind.some((own) => own === key))
     if (stray !== undefined) {
       throw new UsageError(`${optionName(stray)} does not go with ${optionName(kind[0])}`)
@@ -64,6 +69,12 @@ Examples:
         const source = await neededRegistry({ options: { schemaRegistry }, cluster, context, io })
         await importRegistry(cluster, { ...options, source }, io)
       })
+    }
+    const { mosquitto } = options
+    if (mosquitto !== undefined) {
+      return withCluster(options, io, (cluster) =>
+        importMosquitto(cluster, { ...options, file: mosquitto }, io),
+      )
     }
     if (file !== undefined) {
       return withCluster(options, io, (cluster) =>

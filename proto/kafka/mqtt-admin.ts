@@ -42,6 +42,20 @@ export interface EndSessions extends SessionCondition {
   readonly clientIds: readonly string[]
 }
 
+export interface ImportUsers {
+  /** `hash` is as in Mosquitto's password file, or null for a user with a certificate. */
+  readonly users: readonly { readonly name: string; readonly hash: string | null }[]
+  /** Imports users even if no ACLs limit them. */
+  readonly unrestrictedUsers: boolean
+  readonly execute: boolean
+}
+
+export interface ImportedUser {
+  readonly name: string
+  readonly outcome: 'new' | 'exists' | 'left out' | 'failed'
+  readonly remark: string | null
+}
+
 /** Of `about`: that of MQTT's strings. */
 export const aboutBytesMax = 65_535
 /** Of a list in `about`. */
@@ -63,7 +77,7 @@ export interface MqttPage<Item> {
   readonly next: string | null
 }
 
-/** By action: the items of its result, which for a change are those that it has removed. */
+/** By action: the items of its result, which for a change are those that it concerns. */
 export interface MqttItems {
   /** About a part of a client id or principal. */
   readonly sessions: SessionInfo
@@ -71,6 +85,8 @@ export interface MqttItems {
   readonly 'end-session': string
   /** About EndSessions as JSON. */
   readonly 'end-sessions': string
+  /** About ImportUsers as JSON. */
+  readonly 'import-users': ImportedUser
   /** About a filter, as is the next. */
   readonly retained: RetainedInfo
   readonly 'delete-retained': string

@@ -1,36 +1,33 @@
-// What the commands and the console do with sessions and retained messages. Sessions need rights on
-// the cluster; retained messages need those that an MQTT client would.
+// What the commands and the console do with sessions, users and retained messages. The first two
+// need rights on the cluster; retained messages need those that an MQTT client would.
 
 import { isUtf8 } from 'node:buffer'
 import { StringDecoder } from 'node:string_decoder'
-import type { MetadataImage } from '@samsa/controller/image'
 import type { MqttPage, RetainedInfo } from '@samsa/proto/kafka/mqtt-admin'
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import { noProperties } from '@samsa/proto/mqtt/message'
 import { isValidFilter, sharedOf } from '@samsa/proto/mqtt/names'
 import { type MqttError, reasons } from '@samsa/proto/mqtt/reasons'
-import type { Audit } from '../../access/audit/audit.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Feed, LogMessage, Publishing, RetainedPage } from '../feed/terms.ts'
 import type { Actor, Rights } from '../rights.ts'
 import type { Sessions } from '../sessions.ts'
+import { type ImportUsersOptions, importUsers } from './import-users.ts'
 import { previewBytesMax, requestsAtOnceMax } from './limits.ts'
 import { firstPage } from './page.ts'
-import { endSessionsOf } from './requests.ts'
+import { endSessionsOf, importUsersOf } from './requests.ts'
 import { SessionList } from './session-list.ts'
 import type { AdminCaller, Query } from './terms.ts'
 
-export interface AdminOptions {
-  metadata(): MetadataImage
+export interface AdminOptions extends ImportUsersOptions {
   readonly gateway: Gateway
   readonly sessions: Pick<Sessions, 'views' | 'end' | 'endIf'>
   readonly feed: Feed
   readonly publisher: Publishing
   readonly rights: Rights
-  readonly audit: Pick<Audit, 'record'>
   readonly clock: Clock
 }
 
@@ -69,6 +66,8 @@ export class Admin {
           )
         case 'end-sessions':
           return await this.#endAll(caller, query)
+        case 'import-users':
+          return { items: await importUsers(this.#options, caller, importUsersOf(query.about)), next: null }
         case 'delete-retained': {
           const resource = `TOPIC:${mqttResourcePrefix}${query.about}`
           return await this.#audited(caller, action, resource, this.#deleteRetained(actor, query))

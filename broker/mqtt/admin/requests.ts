@@ -1,6 +1,6 @@
 // Reads the requests whose `about` is JSON. Each function throws a BrokerError. Pure.
 
-import { aboutItemsMax, type EndSessions } from '@samsa/proto/kafka/mqtt-admin'
+import { aboutItemsMax, type EndSessions, type ImportUsers } from '@samsa/proto/kafka/mqtt-admin'
 import { BrokerError } from '../../runtime/errors.ts'
 
 export function endSessionsOf(json: string): EndSessions {
@@ -9,6 +9,17 @@ export function endSessionsOf(json: string): EndSessions {
   demand(principal === undefined || isText(principal))
   demand(offlineMsMin === undefined || (typeof offlineMsMin === 'number' && offlineMsMin >= 0))
   return { clientIds, principal, offlineMsMin }
+}
+
+export function importUsersOf(json: string): ImportUsers {
+  const { users, unrestrictedUsers, execute } = fieldsOf(json)
+  demand(isListOf(users, isUser))
+  return { users, unrestrictedUsers: unrestrictedUsers === true, execute: execute === true }
+}
+
+function isUser(value: unknown): value is ImportUsers['users'][number] {
+  const { name, hash }: Record<string, unknown> = { ...(value as object) }
+  return isText(name) && (hash === null || isText(hash))
 }
 
 function fieldsOf(json: string): Record<string, unknown> {

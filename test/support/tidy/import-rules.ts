@@ -235,6 +235,11 @@ const cli: readonly Layer[] = [
     packages: ['node:buffer', 'node:util'],
   },
   {
+    path: 'cli/mosquitto',
+    values: ['cli/errors.ts', 'proto/mqtt/acl-filters.ts'],
+    packages: ['node:fs', 'node:path'],
+  },
+  {
     path: 'cli/commands',
     values: ['cli', 'kafka-client', 'proto/mqtt', 'proto/timers.ts'],
     packages: [

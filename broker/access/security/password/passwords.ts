@@ -5,6 +5,7 @@
 import { createHash, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { MetadataImage, PasswordHash, ScramCredential } from '@samsa/controller/image'
+import { iterationsOf, saltLastSha512 } from '@samsa/controller/mosquitto-hashes'
 import { scramKey } from '@samsa/controller/security'
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import { isLoopback } from '../../../config/checks.ts'
@@ -28,11 +29,14 @@ export interface PasswordAttempt {
 /** `busy`: too many others wait, so it was not checked. */
 export type Verdict = 'right' | 'wrong' | 'busy'
 
+/** What is slow to check. */
+type Derived = ScramCredential | PasswordHash
+
 export class Passwords {
   readonly #image: () => MetadataImage
   /** Salts the digests, so that the time of comparing them tells nothing. */
   readonly #secret = randomBytes(16).toString('base64')
-  readonly #remembered = new WeakMap<ScramCredential, string>()
+  readonly #remembered = new WeakMap<Derived, string>()
   /** By digest of the attempt. */
   readonly #waiting = new Map<string, Promise<Verdict>>()
   readonly #derivations = new FairTasks(derivationsAtOnceMax)
@@ -81,8 +85,10 @@ export class Passwords {
     return 'right'
   }
 
-  #credentialOf(name: string): ScramCredential | undefined {
-    const { scramCredentials } = this.#image()
+  #credentialOf(name: string): Derived | undefined {
+    const { scramCredentials, passwordHashes } = this.#image()
+    const imported = passwordHashes.get(name)
+    if (imported !== undefined && iterationsOf(imported.algorithm) !== null) return imported
     const ofMechanism = ({ number: mechanism }: { readonly number: number }) =>
       scramCredentials.get(scramKey({ name, mechanism }))
     return (
@@ -92,11 +98,20 @@ export class Passwords {
 }
 
 function matchesHash({ algorithm, salt, digest: stored }: PasswordHash, password: string): boolean {
-  const made = createHash(algorithm).update(salt).update(password).digest()
+  if (iterationsOf(algorithm) !== null) return false
+  const made =
+    algorithm === saltLastSha512
+      ? createHash('sha512').update(password).update(salt).digest()
+      : createHash(algorithm).update(salt).update(password).digest()
   return made.length === stored.length && timingSafeEqual(made, stored)
 }
 
-async function matchesKey(credential: ScramCredential, password: string): Promise<boolean> {
+async function matchesKey(credential: Derived, password: string): Promise<boolean> {
+  if ('digest' in credential) {
+    const { algorithm, salt, digest: stored } = credential
+    const iterations = iterationsOf(algorithm) ?? 1
+    return timingSafeEqual(await derive(password, salt, iterations, stored.length, 'sha512'), stored)
+  }
   const { salt, iterations, storedKey } = credential
   const mechanism = scramMechanismOf(credential.mechanism)
   if (mechanism === undefined) return false
