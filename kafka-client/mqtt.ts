@@ -3,7 +3,9 @@
 import {
   aboutBytesMax,
   aboutItemsMax,
-  type EndSessions, type ImportedUser, type ImportUsers,
+  type EndSessions,
+  type ImportedUser,
+  type ImportUsers,
   type MqttItems,
   type MqttPage,
 } from '@samsa/proto/kafka/mqtt-admin'
@@ -12,8 +14,8 @@ import {
   exchangeRulesConfig,
   formatExchangeRules,
   formatRules,
-  parseExchangeRules,
   lossOfQueued,
+  parseExchangeRules,
   parseRules,
   type Rule,
   RuleError,
@@ -21,7 +23,13 @@ import {
 } from '@samsa/proto/mqtt/rules'
 import { ClientError, InputError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
-import { type Config, type ConfigChange, changeConfigs, describeConfigs, type ListChange } from './configs.ts'
+import {
+  type Config,
+  type ConfigChange,
+  changeConfigs,
+  describeConfigs,
+  type ListChange,
+} from './configs.ts'
 import { IncompatibleError, KafkaError, throwIfError } from './errors.ts'
 
 export type { ImportedUser, RetainedInfo, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
@@ -123,7 +131,9 @@ export async function listExchangeRules(cluster: Cluster): Promise<ExchangeRule[
   if (ofCluster !== undefined) return parseExchangeRules(ofCluster.value ?? '')
   await cluster.retrying(() => cluster.refresh([]))
   const broker = { type: 'broker', name: String(cluster.brokers[0]?.id) } as const
-  return parseExchangeRules((await describeConfigs(cluster, broker, names)).find(isSet)?.value ?? '')
+  return parseExchangeRules(
+    (await describeConfigs(cluster, broker, names)).find(isSet)?.value ?? '',
+  )
 }
 
 /** Returns the rules that `change` has made of the present ones. */

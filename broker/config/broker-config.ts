@@ -2,8 +2,8 @@
 // a new one. Every broker key that is `effective` in tables/ is read here, by the files that this
 // one calls, or in topic-configs.ts.
 
-import { exchangeRulesConfig, parseExchangeRules } from '@samsa/proto/mqtt/rules'
 import type { Endpoint } from '@samsa/controller/image'
+import { exchangeRulesConfig, parseExchangeRules } from '@samsa/proto/mqtt/rules'
 import { plainAddress } from '../runtime/address.ts'
 import { bucketFields } from './bucket.ts'
 import { readFirstUsers } from './first-users.ts'

@@ -14,10 +14,19 @@ import { Owners, type OwnersServices } from './owners.ts'
 import { Rights, type RightsServices } from './rights.ts'
 import { Sessions, type SessionsOptions } from './sessions.ts'
 
-type OfParts = MqttLogOptions & RightsServices & OwnersServices & SessionsOptions & AdminOptions & FiguresOptions & ToExchangesOptions
+type OfParts = MqttLogOptions &
+  RightsServices &
+  OwnersServices &
+  SessionsOptions &
+  AdminOptions &
+  FiguresOptions &
+  ToExchangesOptions
 
 export interface MqttOptions
-  extends Omit<OfParts, 'exchanges' | 'figures' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'> {
+  extends Omit<
+    OfParts,
+    'exchanges' | 'figures' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'
+  > {
   readonly sessionsWriter: PartitionWriter
   readonly retainedWriter: PartitionWriter
 }

@@ -15,8 +15,10 @@ import type { GatewayService } from './gateway.ts'
 import type { OwnAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 
-type Services = Omit<BrokerServices, 'mirrors'> & { readonly ownAppends: OwnAppends
- readonly loadModel: () => Promise<Model> }
+type Services = Omit<BrokerServices, 'mirrors'> & {
+  readonly ownAppends: OwnAppends
+  readonly loadModel: () => Promise<Model>
+}
 
 /** A write ends when it is committed, or with the leadership. */
 const commitTimeoutMs = 2 ** 31
@@ -71,7 +73,11 @@ export class MqttService {
       budgetBytes: this.#services.config().memory.queuedRequestBytes / 4,
       isUsed: () => usesMqtt(this.#parts.image()),
       // It fails to open only while the node stops.
-      store: (...given) => this.open().then((mqtt) => mqtt.takeFromExchange(...given), () => false),
+      store: (...given) =>
+        this.open().then(
+          (mqtt) => mqtt.takeFromExchange(...given),
+          () => false,
+        ),
     })
   }
 

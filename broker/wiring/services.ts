@@ -202,7 +202,11 @@ function makeGatewayUsers(
   })
   const mqtt = new MqttService({ ...services, loadModel: () => messaging.load() }, parts, gateway)
   const withMqtt = mqtt.fromExchanges.bind(mqtt)
-  const messaging: MessagingService = new MessagingService({ ...services, withMqtt }, parts, gateway)
+  const messaging: MessagingService = new MessagingService(
+    { ...services, withMqtt },
+    parts,
+    gateway,
+  )
   const schemaService = makeSchemaService(services, parts, gateway)
   return { gateway, messaging, mqtt, schemaService }
 }

@@ -41,8 +41,9 @@ export async function importMosquitto(cluster: Cluster, options: Options, io: Io
   const imported = await importUsers(cluster, { users, unrestrictedUsers, execute })
   const accepted = imported.filter(({ outcome }) => outcome === 'new' || outcome === 'exists')
   const rights = planAcls(files, settings, new Set(accepted.map(({ name }) => name)), known)
-  for (let at = 0; execute && at < rights.added.length; at += aclsAtOnceMax) {
-    await addAcls(cluster, rights.added.slice(at, at + aclsAtOnceMax))
+  const added = execute ? rights.added : []
+  for (let at = 0; at < added.length; at += aclsAtOnceMax) {
+    await addAcls(cluster, added.slice(at, at + aclsAtOnceMax))
   }
   const items = [
     ...imported.map((user): Item => ({ kind: 'user', ...user })),
@@ -96,9 +97,15 @@ function planAcls(
   }
   const { acls, remarks } = convertAcls(lines ?? [], users)
   const items = remarks.map(
-    ({ where: name, isLeftOut, text: remark }): Item => ({ kind: 'acl', name, remark, outcome: isLeftOut ? 'left out' : 'note' }),
+    ({ where: name, isLeftOut, text: remark }): Item => ({
+      kind: 'acl',
+      name,
+      remark,
+      outcome: isLeftOut ? 'left out' : 'note',
+    }),
   )
-  const remark = (name: string, text: string) => items.push({ kind: 'acl', name, outcome: 'note', remark: text })
+  const remark = (name: string, text: string) =>
+    items.push({ kind: 'acl', name, outcome: 'note', remark: text })
   if (lines === null && !settings.hasPlugin) {
     const principals = [anonymous, ...Array.from(users, (name) => `User:${name}`)]
     for (const principal of principals) acls.push(aclOf(principal, 'readwrite', '#'))
@@ -122,7 +129,12 @@ function planAcls(
       continue
     }
     for (const [key, acl] of wanted) {
-      items.push({ kind: 'acl', name: key, outcome: present.has(key) ? 'exists' : 'new', remark: null })
+      items.push({
+        kind: 'acl',
+        name: key,
+        outcome: present.has(key) ? 'exists' : 'new',
+        remark: null,
+      })
       if (!present.has(key)) added.push(acl)
     }
   }
@@ -135,7 +147,11 @@ function keyOf({ permission, operation, host, resourceName }: Acl): string {
   return `${permission} ${operation} ${host} ${resourceName}`
 }
 
-async function importExpiry(cluster: Cluster, { expiryMs }: Settings, { execute }: Options): Promise<Item[]> {
+async function importExpiry(
+  cluster: Cluster,
+  { expiryMs }: Settings,
+  { execute }: Options,
+): Promise<Item[]> {
   if (expiryMs === null) return []
   const [name, value] = ['persistent_client_expiration', String(expiryMs)]
   const allBrokers = { type: 'broker', name: '' } as const
@@ -166,7 +182,10 @@ async function report(io: Io, items: readonly Item[], { properties }: Settings):
   const remarks = items.flatMap(({ kind, name, outcome, remark }) =>
     remark === null ? [] : `${outcome === 'new' ? 'note' : outcome}: ${kind} '${name}': ${remark}`,
   )
-  const heading = ['', "# For each broker's server.properties. Add to the lists that it has already."]
+  const heading = [
+    '',
+    "# For each broker's server.properties. Add to the lists that it has already.",
+  ]
   const lines = [...remarks, ...(properties.length > 0 ? heading : []), ...properties]
   await write(io.stdout, lines.map((line) => `${visible(line)}\n`).join(''))
 }

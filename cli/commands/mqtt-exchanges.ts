@@ -74,7 +74,9 @@ export const mqttRemoveExchange = defineClientCommand({
     const rules = await changeExchangeRules(cluster, (before) => {
       const others = before.filter((rule) => rule.filter !== filter)
       if (others.length < before.length) return others
-      throw new CommandError(`no rule has the filter '${filter}'; 'samsa mqtt exchanges' lists them`)
+      throw new CommandError(
+        `no rule has the filter '${filter}'; 'samsa mqtt exchanges' lists them`,
+      )
     })
     await printRules(io, json, rules)
   },

@@ -84,5 +84,9 @@ function addAcl({ acls, remarks }: Converted, wanted: Wanted, unclear: RegExp): 
   const problem = isWider && access !== 'deny' ? why : aclFilterProblem(filter, false)
   if (problem === null) acls.push(aclOf(principal, access, filter))
   if ((problem === null && !isWider) || remarks.at(-1)?.where === where) return
-  remarks.push({ where, isLeftOut: problem !== null, text: problem ?? `it denies ${filter}: ${why}` })
+  remarks.push({
+    where,
+    isLeftOut: problem !== null,
+    text: problem ?? `it denies ${filter}: ${why}`,
+  })
 }

@@ -26,11 +26,15 @@ const taken = /^(acl_file|per_listener_settings|persistent_client_expiration)$/
 /** These concern Mosquitto's process, or what Samsa always does. */
 const needless =
   /^(persistence.*|autosave_.*|log_.*|connection_messages|pid_file|user|set_tcp_nodelay|socket_domain|websockets_.*|max_inflight_.*)$/
-const ofBridge = /^(connection|address(es)?|topic|bridge_.*|(remote|local)_.*|notification.*|clean_?session|try_private|start_type|restart_timeout|round_robin|keepalive_interval|idle_timeout|threshold)$/
+const ofBridge =
+  /^(connection|address(es)?|topic|bridge_.*|(remote|local)_.*|notification.*|clean_?session|try_private|start_type|restart_timeout|round_robin|keepalive_interval|idle_timeout|threshold)$/
 const instead: readonly (readonly [RegExp, string])[] = [
   [/^max_queued_/, "sessions keep all that the topic's retention.ms and retention.bytes do"],
   [/^(max_packet_size|message_size_limit)$/, "set the topic's max.message.bytes"],
-  [/^(auth_)?plugin|^auth_opt_|^global_plugin$/, 'Samsa has no plugins; their users and rights are not imported'],
+  [
+    /^(auth_)?plugin|^auth_opt_|^global_plugin$/,
+    'Samsa has no plugins; their users and rights are not imported',
+  ],
   [/^mount_point$/, "clients' names get no prefix"],
   [/^sys_interval$/, '$SYS is sent every 10 s'],
   [/^capath$/, 'put the certificates into one file, as ssl.truststore.location'],
@@ -45,7 +49,10 @@ export function settingsOf(config: readonly Line[]): Settings {
       leftOut.set(`connection ${value}`, 'Samsa opens no bridges, but the other broker can connect')
     } else if (key === 'listener' && /^0\b/.test(value)) {
       leftOut.set(`listener ${value}`, 'Samsa has no listeners on Unix sockets')
-    } else if (key !== 'listener' && ![ofListener, ofSecurity, taken, needless, ofBridge].some((form) => form.test(key))) {
+    } else if (
+      key !== 'listener' &&
+      ![ofListener, ofSecurity, taken, needless, ofBridge].some((form) => form.test(key))
+    ) {
       leftOut.set(key, instead.find(([form]) => form.test(key))?.[1] ?? 'Samsa has no such option')
     }
   }
@@ -93,8 +100,14 @@ function propertiesOf(listeners: readonly Listener[]): string[] {
   return [
     ...list('listeners', (one, name) => `${name}://${addressOf(one)}`),
     ...list('samsa.listener.protocol.map', (_, name) => `${name}:mqtt`),
-    ...list('listener.security.protocol.map', (one, name) => `${name}:${one.has('certfile') ? 'SSL' : 'PLAINTEXT'}`),
-    ...list('samsa.mqtt.anonymous.listeners', (one, name) => one.get('allow_anonymous') === 'true' && name),
+    ...list(
+      'listener.security.protocol.map',
+      (one, name) => `${name}:${one.has('certfile') ? 'SSL' : 'PLAINTEXT'}`,
+    ),
+    ...list(
+      'samsa.mqtt.anonymous.listeners',
+      (one, name) => one.get('allow_anonymous') === 'true' && name,
+    ),
     ...(isExposed ? ['samsa.sasl.plain.without.tls.enable=true'] : []),
     ...named.flatMap(({ one, name }) => ownProperties(one, `listener.name.${name.toLowerCase()}.`)),
   ]
@@ -106,17 +119,29 @@ function addressOf(listener: Listener): string {
 }
 
 function ownProperties(listener: Listener, prefix: string): string[] {
-  const { certfile, keyfile, cafile, max_connections: most, ...flags } = Object.fromEntries(listener)
+  const {
+    certfile,
+    keyfile,
+    cafile,
+    max_connections: most,
+    ...flags
+  } = Object.fromEntries(listener)
   const lines: string[] = []
   const add = (...own: string[]) => lines.push(...own.map((line) => prefix + line))
   if (Number(most) > 0) add(`max.connections=${most}`)
-  if (flags.protocol === 'websockets') lines.push('# Web pages need samsa.websocket.allowed.origins.')
+  if (flags.protocol === 'websockets')
+    lines.push('# Web pages need samsa.websocket.allowed.origins.')
   if (certfile === undefined) return lines
   lines.push(`# First: cat ${keyfile} ${certfile} > ${keyfile}.store`)
   add('ssl.keystore.type=PEM', `ssl.keystore.location=${keyfile}.store`)
   if (flags.require_certificate !== 'true') return lines
-  add('ssl.client.auth=required', 'ssl.truststore.type=PEM', `ssl.truststore.location=${cafile ?? ''}`)
-  if (flags.use_identity_as_username === 'true') add('ssl.principal.mapping.rules=RULE:^(?:.*,)?CN=([^,]*).*$/$1/')
+  add(
+    'ssl.client.auth=required',
+    'ssl.truststore.type=PEM',
+    `ssl.truststore.location=${cafile ?? ''}`,
+  )
+  if (flags.use_identity_as_username === 'true')
+    add('ssl.principal.mapping.rules=RULE:^(?:.*,)?CN=([^,]*).*$/$1/')
   return lines
 }
 

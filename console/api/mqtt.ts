@@ -1,6 +1,12 @@
 // Routes for MQTT: sessions, retained messages and rules.
 
-import { endSession, lastRule, listExchangeRules, listRules, mqttPage } from '@samsa/kafka-client/mqtt'
+import {
+  endSession,
+  lastRule,
+  listExchangeRules,
+  listRules,
+  mqttPage,
+} from '@samsa/kafka-client/mqtt'
 import { HttpError } from '../http/errors.ts'
 import { textField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'

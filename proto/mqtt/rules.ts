@@ -78,7 +78,8 @@ export interface ExchangeRule {
 /** Throws a RuleError. */
 export function parseExchangeRules(text: string): ExchangeRule[] {
   return entriesOf(text).map((entry) => {
-    const [, filter, exchange, vhost = '/'] = /^(.+)=([^=@]+)(?:@([^=]+))?$/s.exec(entry.trim()) ?? []
+    const [, filter, exchange, vhost = '/'] =
+      /^(.+)=([^=@]+)(?:@([^=]+))?$/s.exec(entry.trim()) ?? []
     if (filter === undefined || exchange === undefined) {
       throw new RuleError(`Write the rule '${entry}' as FILTER=EXCHANGE or FILTER=EXCHANGE@VHOST`)
     }

@@ -67,7 +67,10 @@ export class Admin {
         case 'end-sessions':
           return await this.#endAll(caller, query)
         case 'import-users':
-          return { items: await importUsers(this.#options, caller, importUsersOf(query.about)), next: null }
+          return {
+            items: await importUsers(this.#options, caller, importUsersOf(query.about)),
+            next: null,
+          }
         case 'delete-retained': {
           const resource = `TOPIC:${mqttResourcePrefix}${query.about}`
           return await this.#audited(caller, action, resource, this.#deleteRetained(actor, query))

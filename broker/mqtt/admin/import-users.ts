@@ -58,7 +58,9 @@ export function importUsers(
     }
     return execute ? await store(options, caller, name, hash) : { outcome: 'new', remark: null }
   }
-  return Promise.all(users.map(async ({ name, hash }) => ({ name, ...(await outcomeOf(name, hash)) })))
+  return Promise.all(
+    users.map(async ({ name, hash }) => ({ name, ...(await outcomeOf(name, hash)) })),
+  )
 }
 
 /** The principals that some ACL allows something. */
@@ -84,10 +86,12 @@ async function store(
   name: string,
   hash: Hash,
 ): Promise<Outcome> {
-  const { error, message } = await controller.setPasswordHash({ name, hash }).catch((cause: unknown) => {
-    if (!(cause instanceof ControllerError)) throw cause
-    return { error: 'REQUEST_TIMED_OUT', message: cause.message }
-  })
+  const { error, message } = await controller
+    .setPasswordHash({ name, hash })
+    .catch((cause: unknown) => {
+      if (!(cause instanceof ControllerError)) throw cause
+      return { error: 'REQUEST_TIMED_OUT', message: cause.message }
+    })
   const change = { api: 'DescribeCluster', resource: `USER:${name}`, change: 'import-user' }
   audit.record({ event: 'change', ...caller, ...change, ...(error !== 'NONE' && { error }) })
   if (error === 'NONE') return { outcome: 'new', remark: null }

@@ -1,6 +1,6 @@
-// Stands before the publisher of RabbitMQ's model, and also gives MQTT the messages to the exchanges
-// of rules. Owns the budget of those that wait for MQTT's log. Every node loads it, so it imports
-// nothing else of MQTT.
+// Stands before the publisher of RabbitMQ's model, and also gives MQTT the messages to the
+// exchanges of rules. Owns the budget of those that wait for MQTT's log. Every node loads it, so it
+// imports nothing else of MQTT.
 
 import type { Message } from '@samsa/proto/amqp/message'
 import { isValidName, matches } from '@samsa/proto/mqtt/names'

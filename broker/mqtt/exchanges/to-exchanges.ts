@@ -1,5 +1,5 @@
-// Passes stored messages on to the exchanges of their rules, in the order of the calls. Owns the line
-// of those that wait for routes or room. Whoever calls limits the bytes that wait.
+// Passes stored messages on to the exchanges of their rules, in the order of the calls. Owns the
+// line of those that wait for routes or room. Whoever calls limits the bytes that wait.
 
 import type { Logger } from '@samsa/proto/logger'
 import type { Message } from '@samsa/proto/mqtt/message'

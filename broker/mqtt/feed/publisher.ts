@@ -86,7 +86,9 @@ export class Publisher implements Publishing {
     const refusal = exchanges.refusalOf(message.name)
     if (refusal !== null) return onDone(refusal)
     // The log first: its outcomes come in order, and those of queues do not.
-    this.store(message, clientId, (error) => (error ? onDone(error) : exchanges.pass(message, onDone)))
+    this.store(message, clientId, (error) =>
+      error ? onDone(error) : exchanges.pass(message, onDone),
+    )
   }
 
   passOn(message: Message): Promise<MqttError | null> {

@@ -88,7 +88,8 @@ export interface Publishing {
   topicsOf(filter: string): readonly string[]
   /**
    * Stores with acks=all, in the order of the calls for each partition, and then passes it on to
-   * its exchange. `onDone` may be called at once. The caller checks rights, and limits the bytes that wait.
+   * its exchange. `onDone` may be called at once. The caller checks rights, and limits the bytes
+   * that wait.
    */
   publish(message: Message, clientId: string, onDone: (error: MqttError | null) => void): void
   /** Where the message belongs, or why it cannot be stored: for wills and QoS 2. */

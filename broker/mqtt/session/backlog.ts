@@ -65,7 +65,7 @@ export function skipGaps(range: Range): void {
   }
 }
 
-/** Where a read from the start of `first` ends: at the first long run of other sessions' records. */
+/** Where a read from the start of `first` ends: at the first long run of others' records. */
 export function readEnd(backlog: Backlog, first: Range): number {
   let end = first.from
   for (const item of backlog) {

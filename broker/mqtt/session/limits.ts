@@ -8,7 +8,7 @@ export const sessionBytesMax = 16 * mebibyte
 export const exactRangesMax = 64
 /** Fewer records between two of a session's are read and skipped: a second read would cost more. */
 export const gapRecordsMin = 256
-/** Gaps that a session's ranges note, at about 8 bytes in its record. Then the smaller half goes. */
+/** Of a session, at about 8 bytes each in its record. Beyond it the shorter half is forgotten. */
 export const gapsMax = 1_024
 /** Sessions of a router that keep a page while their clients have no room. Others read it again. */
 export const keptPagesMax = 32

@@ -9,7 +9,16 @@ import { overlaps } from '@samsa/proto/mqtt/rules'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import { unexpired } from '../feed/records.ts'
-import type { Feed, IsWanted, LogMessage, Page, Positions, RetainedPage, RetainedQuery, SourceId } from '../feed/terms.ts'
+import type {
+  Feed,
+  IsWanted,
+  LogMessage,
+  Page,
+  Positions,
+  RetainedPage,
+  RetainedQuery,
+  SourceId,
+} from '../feed/terms.ts'
 import type { Figures } from '../figures.ts'
 import type { Actor, Rights } from '../rights.ts'
 import { FilterTrie } from './filter-trie.ts'

@@ -17,7 +17,10 @@ export interface MqttOptions {
     BrokerServices,
     'admissions' | 'audit' | 'clock' | 'config' | 'logIn' | 'passwordLogIn' | 'quotas' | 'timers'
   >
-  readonly mqtt: Pick<Mqtt, 'figures' | 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'>
+  readonly mqtt: Pick<
+    Mqtt,
+    'figures' | 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'
+  >
   readonly events: Logger
 }
 

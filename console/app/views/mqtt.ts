@@ -2,7 +2,13 @@
 // page the lists, as a fleet is too large to load.
 
 import { h, type JSX } from 'preact'
-import type { MqttExchangeRule, MqttPage, MqttRule, RetainedInfo, SessionInfo } from '../../model.ts'
+import type {
+  MqttExchangeRule,
+  MqttPage,
+  MqttRule,
+  RetainedInfo,
+  SessionInfo,
+} from '../../model.ts'
 import { setQuery } from '../address.ts'
 import { Dialog, useDialog } from '../parts/dialog.ts'
 import {

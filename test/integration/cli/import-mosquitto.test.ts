@@ -10,10 +10,13 @@ import { startMqttNode } from '../../support/mqtt-nodes.ts'
 import type { TestNode } from '../../support/node.ts'
 
 /** By mosquitto_passwd 2.0.20, of ann-secret, and with `-H sha512` of bob-secret. */
-const pbkdf2 = '$7$101$fQuJEP9CHKvcazSI$Hv0Gl1gFA8wvOgmG/vFLy2wiAh+V82OCJOupyEg40Mu2RERzqp2S2OvaEyhyKQmtGOyRloe2wb7ipRTLg2kA5g=='
-const sha512 = '$6$QcivsLZxz9OXyffS$acDzxv1jva38FlLHAXU5Z/U5J8au+2fGMjfaJXBrwyMH/RVkccCwKEKmv0uz7N8uEW1Pt2MZq9lckGi3k6kuuQ=='
+const pbkdf2 =
+  '$7$101$fQuJEP9CHKvcazSI$Hv0Gl1gFA8wvOgmG/vFLy2wiAh+V82OCJOupyEg40Mu2RERzqp2S2OvaEyhyKQmtGOyRloe2wb7ipRTLg2kA5g=='
+const sha512 =
+  '$6$QcivsLZxz9OXyffS$acDzxv1jva38FlLHAXU5Z/U5J8au+2fGMjfaJXBrwyMH/RVkccCwKEKmv0uz7N8uEW1Pt2MZq9lckGi3k6kuuQ=='
 const dir = mkdtempSync(join(tmpdir(), 'samsa-mosquitto-'))
-const file = (name: string, ...lines: string[]) => writeFileSync(join(dir, name), lines.join('\r\n'))
+const file = (name: string, ...lines: string[]) =>
+  writeFileSync(join(dir, name), lines.join('\r\n'))
 const command = ['import', '--mosquitto', join(dir, 'mosquitto.conf')]
 let node: TestNode
 
@@ -26,12 +29,25 @@ beforeAll(async () => {
   ])
   mkdirSync(join(dir, 'conf.d'))
   file('mosquitto.conf', 'listener 1883', 'include_dir /mosquitto/config/conf.d', 'mount_point a/')
-  file('conf.d/a.conf', 'password_file /absent/passwd', 'acl_file acl', 'persistent_client_expiration 2w')
+  file(
+    'conf.d/a.conf',
+    'password_file /absent/passwd',
+    'acl_file acl',
+    'persistent_client_expiration 2w',
+  )
   const same = ['ann', 'taken', 'root', '*'].map((name) => `${name}:${pbkdf2}`)
   file('passwd', ...same, `bob:${sha512}`, 'plain:visible')
   const ofOthers = ['taken', 'stranger'].flatMap((name) => [`user ${name}`, 'topic #'])
   const patterns = ['pattern write own/%u/#', 'pattern write dev-%u']
-  file('acl', '# rights', 'user ann', 'topic home/#', 'topic deny home/safe', ...ofOthers, ...patterns)
+  file(
+    'acl',
+    '# rights',
+    'user ann',
+    'topic home/#',
+    'topic deny home/safe',
+    ...ofOthers,
+    ...patterns,
+  )
 }, 120_000)
 
 afterAll(async () => {
@@ -49,7 +65,12 @@ async function connect(username: string, password: string) {
 async function writable(username: string, password: string): Promise<string[]> {
   const client = await connect(username, password)
   const names = ['home/hall', 'home/safe', 'own/ann/a', 'own/bob/a', 'dev-ann', 'dev-bob']
-  const tries = names.map((name) => client.publishAsync(name, '', { qos: 1 }).then(() => [name], () => []))
+  const tries = names.map((name) =>
+    client.publishAsync(name, '', { qos: 1 }).then(
+      () => [name],
+      () => [],
+    ),
+  )
   return (await Promise.all(tries)).flat()
 }
 
@@ -67,7 +88,9 @@ it('shows its plan with all that it leaves out, and changes nothing', async () =
 
 it('lets the users in with their passwords and rights, and can be repeated', async () => {
   await samsaOutput(node.port, [...command, '--execute'])
-  await expect.poll(() => writable('ann', 'ann-secret'), { timeout: 30_000 }).toEqual(['home/hall', 'own/ann/a', 'dev-ann'])
+  await expect
+    .poll(() => writable('ann', 'ann-secret'), { timeout: 30_000 })
+    .toEqual(['home/hall', 'own/ann/a', 'dev-ann'])
   expect(await writable('bob', 'bob-secret')).toEqual(['own/bob/a', 'dev-bob'])
   expect(await writable('taken', 'own')).toEqual([])
   for (const name of ['ann', 'bob', 'root']) {
@@ -90,5 +113,7 @@ it('imports users whom nothing limits only if that is accepted', async () => {
   onTestFinished(() => open.close())
   file('acl', 'user new', 'topic a')
   expect(await samsaOutput(open.port, command)).toMatch(/user +0 +0 +1\n.*no authorizer/s)
-  expect(await samsaOutput(open.port, [...command, '--unrestricted-users'])).toMatch(/user +1 +0 +0/)
+  expect(await samsaOutput(open.port, [...command, '--unrestricted-users'])).toMatch(
+    /user +1 +0 +0/,
+  )
 })

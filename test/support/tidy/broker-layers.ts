@@ -355,6 +355,7 @@ const mqtt = [
       'broker/queues/held/targets.ts',
       'broker/queues/share-partition',
       'controller',
+      'proto/kafka/mqtt-admin.ts',
       'proto/mqtt',
       'proto/record',
     ],

@@ -237,6 +237,7 @@ const cli: readonly Layer[] = [
   {
     path: 'cli/mosquitto',
     values: ['cli/errors.ts', 'proto/mqtt/acl-filters.ts'],
+    types: ['kafka-client/acls.ts'],
     packages: ['node:fs', 'node:path'],
   },
   {

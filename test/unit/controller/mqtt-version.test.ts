@@ -31,7 +31,9 @@ it("is raised by a password of Mosquitto's, which is refused beside an earlier b
   }
   expect(set('pbkdf2-sha512:101').records).toContainEqual(featureRecord(name, 2))
   expect(set('pbkdf2-sha512:99999').response.error).toBe('UNACCEPTABLE_CREDENTIAL')
-  const features = supportedFeatures.map((one) => (one.name === name ? { ...one, maxVersion: 1 } : one))
+  const features = supportedFeatures.map((one) =>
+    one.name === name ? { ...one, maxVersion: 1 } : one,
+  )
   cluster.apply([brokerRecordOf({ id: 2, features })])
   expect(set('pbkdf2-sha512:101').response.message).toContain(name)
 })

@@ -110,7 +110,10 @@ async function matchesKey(credential: Derived, password: string): Promise<boolea
   if ('digest' in credential) {
     const { algorithm, salt, digest: stored } = credential
     const iterations = iterationsOf(algorithm) ?? 1
-    return timingSafeEqual(await derive(password, salt, iterations, stored.length, 'sha512'), stored)
+    return timingSafeEqual(
+      await derive(password, salt, iterations, stored.length, 'sha512'),
+      stored,
+    )
   }
   const { salt, iterations, storedKey } = credential
   const mechanism = scramMechanismOf(credential.mechanism)

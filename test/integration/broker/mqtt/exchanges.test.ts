@@ -1,7 +1,7 @@
 // Rules that join MQTT's names to exchanges, with MQTT.js and amqplib on different nodes.
 
-import { connect as connectAmqp, type ConfirmChannel, type ConsumeMessage } from 'amqplib'
-import { connectAsync, type IClientOptions, type IPublishPacket } from 'mqtt'
+import { type ConfirmChannel, type ConsumeMessage, connect as connectAmqp } from 'amqplib'
+import { connect, type IClientOptions, type IPublishPacket } from 'mqtt'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsaAt, samsaOutput } from '../../../support/cli/run-cli.ts'
 import { startThreeNodes, type ThreeNodes } from '../../../support/replica/three-nodes.ts'
@@ -35,10 +35,11 @@ afterAll(async () => {
 async function device(filter?: string, options: IClientOptions = {}) {
   const url = `mqtt://127.0.0.1:${nodes.portOf(2, 'MQTT')}`
   const given = { protocolVersion: 5, reconnectPeriod: 0, ...options } as const
-  const client = await connectAsync(url, given, false)
+  const client = connect(url, given)
   onTestFinished(() => client.endAsync(true))
   const got: IPublishPacket[] = []
   client.on('message', (_name, _payload, packet) => got.push(packet))
+  await new Promise((resolve, reject) => client.on('connect', resolve).on('error', reject))
   if (filter !== undefined) await client.subscribeAsync(filter, { qos: 1 })
   return { client, got, texts: () => got.map(({ payload }) => String(payload)) }
 }
@@ -59,11 +60,18 @@ it('routes each publish and will once and in order, and no name outside the rule
   const all = await worker('#')
   const subscriber = await device('plant/#')
   const will = { topic: 'plant/state', payload: 'gone' }
-  const { client } = await device(undefined, { clientId: 'kept', clean: false, protocolVersion: 4, will })
+  const { client } = await device(undefined, {
+    clientId: 'kept',
+    clean: false,
+    protocolVersion: 4,
+    will,
+  })
   await client.publishAsync('office/lamp', 'other', { qos: 1 })
   const texts = Array.from({ length: 90 }, (_, at) => String(at))
   const qosOf = (at: number) => ([0, 1, 2] as const)[Math.floor(at / 10) % 3] ?? 0
-  await Promise.all(texts.map((text, at) => client.publishAsync('plant/v1.2', text, { qos: qosOf(at) })))
+  await Promise.all(
+    texts.map((text, at) => client.publishAsync('plant/v1.2', text, { qos: qosOf(at) })),
+  )
   client.stream.destroy()
   await expect.poll(all.texts, patience).toEqual([...texts, 'gone'])
   await expect.poll(subscriber.texts, patience).toEqual([...texts, 'gone'])
@@ -107,7 +115,9 @@ it('acknowledges nothing that a queue refuses', async () => {
   const { client } = await device(undefined, { clientId: 'full', clean: false, properties })
   await client.publishAsync('plant/full', 'fits', { qos: 1 })
   for (const qos of [1, 2] as const) {
-    await expect(client.publishAsync('plant/full', '', { qos })).rejects.toMatchObject({ code: 0x83 })
+    await expect(client.publishAsync('plant/full', '', { qos })).rejects.toMatchObject({
+      code: 0x83,
+    })
   }
   const long = client.publishAsync(`plant/${'x'.repeat(250)}`, '', { qos: 1 })
   await expect(long).rejects.toMatchObject({ code: 0x90 })
@@ -117,15 +127,22 @@ it("changes the rules by commands, beginning with those of the nodes' files", as
   const missing = await runSamsaAt(nodes.port(1), ['mqtt', 'add-exchange', 'a/#', 'events'])
   expect(missing.stderr).toContain('events')
   await channel.assertExchange('events', 'fanout')
-  expect(await samsa('mqtt add-exchange a/# events')).toMatch(/1 +plant\/# +amq.topic +\/\n +2 +a\/#/)
+  expect(await samsa('mqtt add-exchange a/# events')).toMatch(
+    /1 +plant\/# +amq.topic +\/\n +2 +a\/#/,
+  )
   const [queue, { client }] = [await bound('', {}, 'events'), await device()]
   const publish = () => client.publishAsync('a/b', '', { qos: 1 })
   await expect.poll(() => publish().then(() => channel.get(queue)), patience).not.toBe(false)
   await channel.deleteExchange('events')
   await expect(publish()).rejects.toMatchObject({ code: 0x90 })
-  for (const [filter, left] of [['a/#', 1], ['plant/#', 0]] as const) {
+  for (const [filter, left] of [
+    ['a/#', 1],
+    ['plant/#', 0],
+  ] as const) {
     await samsa(`mqtt remove-exchange ${filter}`)
-    await expect.poll(async () => JSON.parse(await samsa('mqtt exchanges --json')), patience).toHaveLength(left)
+    await expect
+      .poll(async () => JSON.parse(await samsa('mqtt exchanges --json')), patience)
+      .toHaveLength(left)
   }
   await vi.waitFor(publish, patience)
 })

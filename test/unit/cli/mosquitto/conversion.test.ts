@@ -14,13 +14,23 @@ const linesOf = (...lines: string[]) =>
 it('makes listeners that a node takes, each with its own security', () => {
   const { properties, leftOut, hasCertifiedUsers } = settingsOf(
     linesOf(
-      ...['per_listener_settings true', 'listener 1883 ::1', 'allow_anonymous true'],
-      ...['listener 8883', 'certfile /c.pem', 'keyfile /k.pem', 'cafile /ca.pem'],
-      ...['require_certificate true', 'use_identity_as_username true', 'max_connections 9'],
-      ...['listener 0 /run/socket', 'persistence true', 'connection cloud', 'remote_password x'],
+      'per_listener_settings true',
+      'listener 1883 ::1',
+      'allow_anonymous true',
+      'listener 8883',
+      'certfile /c.pem',
+      'keyfile /k.pem',
+      'cafile /ca.pem',
+      'require_certificate true',
+      'use_identity_as_username true',
+      'max_connections 9',
+      'listener 0 /run/socket',
+      'persistence true',
+      'connection cloud',
+      'remote_password x',
     ),
   )
-  const text = ['node.id=1', 'log.dirs=/data', ...properties]
+  const text = ['process.roles=broker,controller', 'node.id=1', 'log.dirs=/data', ...properties]
     .join('\n')
     .replace('\nlisteners=', '$&PLAINTEXT://:9092,')
     .replace('security.protocol.map=', '$&PLAINTEXT:PLAINTEXT,')
