@@ -21,7 +21,8 @@ export const mqttEndSession = defineClientCommand({
     yes: yesOption,
   },
   notes: `Its will is published. The client can connect again, unless its user is removed first.
-A session must fit all options that are given. Needs Alter on the cluster, and with options Describe.
+A session must fit all options that are given. Needs Alter on the cluster; with options also
+Describe.
 
 Examples:
   samsa mqtt end-session lamp-7

@@ -1,6 +1,7 @@
 // Imports the users of Mosquitto's password file. A name that is in use here may be somebody
 // else's, so it is left out, and the command gives it no rights.
 
+import { timingSafeEqual } from 'node:crypto'
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
 import type { MetadataImage, PasswordHash } from '@samsa/controller/image'
@@ -74,10 +75,10 @@ function grantedIn({ accessControlEntries }: MetadataImage) {
   return { any, beyondMqtt }
 }
 
-/** Not in constant time: whoever asks may set any password. */
+/** One algorithm has one length of digests. */
 function isSame(hash: Hash, known: Hash | undefined): boolean {
   if (known?.algorithm !== hash.algorithm) return false
-  return hash.salt.equals(known.salt) && hash.digest.equals(known.digest)
+  return timingSafeEqual(hash.digest, known.digest)
 }
 
 async function store(

@@ -140,6 +140,7 @@ const access = [
       'broker/config',
       'broker/network',
       'controller/scram-credentials.ts',
+      'controller/mosquitto-hashes.ts',
       'controller/security.ts',
       'proto/key-stores/read.ts',
     ],
@@ -359,7 +360,7 @@ const mqtt = [
       'proto/mqtt',
       'proto/record',
     ],
-    ['node:buffer', 'node:string_decoder'],
+    ['node:buffer', 'node:crypto', 'node:string_decoder'],
   ),
   part('mqtt/exchanges', ['proto/amqp', 'proto/mqtt'], ['node:buffer']),
 ]
