@@ -101,6 +101,13 @@ export class ToExchanges {
     if (refusal !== null || !isShort(message.name)) return onDone(refusal)
     const onOutcome = (isStored: boolean) => onDone(isStored ? null : refused)
     const waiter = { onOutcome, isFromMqtt: true } as const
-    if (!publisher.publish(rule.vhost, toAmqp(message, rule.exchange), waiter)) onDone(null)
+    try {
+      if (publisher.publish(rule.vhost, toAmqp(message, rule.exchange), waiter)) return
+    } catch (error) {
+      // Routing gives up among too many bindings.
+      this.#options.events.warn({ ...rule, error }, 'an MQTT message could not be routed')
+      return onDone(refused)
+    }
+    onDone(null)
   }
 }
