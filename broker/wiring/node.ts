@@ -2,6 +2,7 @@
 // to its roles, and closes them in reverse order.
 
 import type { Logger } from '@samsa/proto/logger'
+import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { nativeState, turnOffNative } from '@samsa/proto/record/native'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { registerClusterMetrics } from '../peer/cluster-metrics.ts'
@@ -218,8 +219,10 @@ class Node {
     return http
   }
 
-  #notReady(): string | null {
+  async #notReady(): Promise<string | null> {
+    const controller = this.#isStarting ? await this.#thread?.status() : null
     if (this.#closing !== null) return 'the node is stopping'
+    if (controller?.isLogEmpty === true) return emptyMetadataLog
     const notCaughtUp = this.#cluster?.client.follower.notCaughtUp() ?? null
     // A running broker serves by the metadata it has, until its session is fenced.
     if (this.#broker === null) return notCaughtUp ?? (this.#file.isBroker ? 'starting' : null)

@@ -20,6 +20,7 @@ export interface RecoverArguments extends NodeArguments {
   readonly from: readonly string[]
   readonly use: string | undefined
   readonly force: boolean
+  readonly members: string | undefined
   readonly execute: boolean
   readonly report: string | undefined
 }
@@ -27,6 +28,9 @@ export interface RecoverArguments extends NodeArguments {
 const isAddress = (source: string) => /^[^/]+:\d+$/.test(source)
 
 export function recoverQuorum(options: RecoverArguments, io: Io): Promise<void> {
+  if (options.members !== undefined && !/^\d+(,\d+)*$/.test(options.members)) {
+    throw new UsageError('--members takes node ids with commas between them, as 3,4,5')
+  }
   return onStoppedNode(options, io, (config, events) => {
     if (!config.isController) throw new UsageError('this node is no controller: run it on one')
     const sources = options.from.flatMap((list) => list.split(','))
@@ -107,8 +111,11 @@ function consequencesOf({ source, header, perils }: Founding): string[] {
   ]
 }
 
-function obstacleOf({ isStopped, unheard }: RecoveryPlan, { force }: RecoverArguments) {
-  if (!isStopped) return 'this node is running: stop it before --execute'
+function obstacleOf(plan: RecoveryPlan, { force, members }: RecoverArguments) {
+  if (!plan.isStopped) return 'this node is running: stop it before --execute'
+  // The metadata still names controllers that were removed.
+  const ids = members?.split(',').map(Number)
+  const unheard = plan.unheard.filter(({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true))
   if (unheard.length === 0 || force) return null
   return (
     'a node that does not answer may have newer metadata: start it, name its log directory by ' +

@@ -8,6 +8,7 @@ import type { Promotion } from '@samsa/kafka-client/mirror/promotion'
 import type { MirrorSettings } from '@samsa/kafka-client/mirror/requests'
 import type { MirrorStatus } from '@samsa/kafka-client/mirror/status'
 import type { ScramCredential, ScramName } from '@samsa/kafka-client/users'
+import type { Address } from '@samsa/proto/address'
 import type { PartitionFacts, QuorumFacts } from '../rollout/facts.ts'
 
 export class AdminError extends Error {
@@ -64,6 +65,8 @@ export type BrokerDisks = Pick<BrokerSizes, 'disks' | 'failedDirs'>
 
 export interface ClusterAdmin {
   describe(signal: AbortSignal): Promise<ClusterFacts>
+  /** What the node with this HTTP port says in /readyz; null if it does not answer. */
+  nodeReport(address: Address, signal: AbortSignal): Promise<string | null>
   /** Leaves out brokers that cannot be reached. */
   disks(brokers: readonly number[], signal: AbortSignal): Promise<ReadonlyMap<number, BrokerDisks>>
   /** Null if no broker has one. Brokers answer without asking the store. */

@@ -41,6 +41,7 @@ import {
   type TopicFacts,
 } from './admin.ts'
 import { Batch } from './batch.ts'
+import { nodeReport } from './node-report.ts'
 import { quorumFacts } from './quorum-facts.ts'
 import { TopicConfigs } from './topic-configs.ts'
 import { makeTopics, topicFacts } from './topic-facts.ts'
@@ -62,6 +63,7 @@ export interface KafkaAdminOptions {
 const keptMaxMs = 120_000
 
 export class KafkaAdmin implements ClusterAdmin {
+  readonly nodeReport = nodeReport
   readonly #options: KafkaAdminOptions
   readonly #minInsync = new TopicConfigs('min.insync.replicas')
   readonly #closing = new AbortController()

@@ -123,7 +123,8 @@ export function pod(facts: PodFacts): KubeObject {
   }
   const usual = withTemplate(built, node.pool.template?.pod) as Made
   const own = usual.spec.containers.find((one) => one.name === containerName) ?? {}
-  const made = facts.recovery ? (merged(usual, recoveryParts(facts.recovery, own)) as Made) : usual
+  const recovery = facts.recovery ? recoveryParts(facts.recovery, own, facts.image.name) : {}
+  const made = merged(usual, recovery) as Made
   // Only the operator's own image is known to hold leases in its data directories; the spec may
   // name an older version.
   if (own.image !== facts.image.name) return made

@@ -11,6 +11,8 @@ export interface Recovery {
   readonly request: 'true' | 'force'
   /** The gRPC addresses of the other brokers. */
   readonly brokers: readonly string[]
+  /** The ids of all nodes that the cluster still has. */
+  readonly members: readonly number[]
 }
 
 export function requestedRecovery({ metadata }: KafkaCluster): Recovery['request'] | null {
@@ -31,7 +33,8 @@ export function recoveryBy(
   const request = requestedRecovery(cluster)
   if (request === null || nodeId !== founderId(nodes)) return null
   const others = nodes.filter(({ id, pool }) => id !== nodeId && hasRole(pool, 'broker'))
-  return { request, brokers: others.map((node) => `${hostOf(cluster, node)}:${ports.grpc}`) }
+  const brokers = others.map((node) => `${hostOf(cluster, node)}:${ports.grpc}`)
+  return { request, brokers, members: nodes.map(({ id }) => id) }
 }
 
 /** Fields that an init container must not have. */
@@ -39,14 +42,17 @@ const ofServers = ['ports', 'livenessProbe', 'readinessProbe', 'startupProbe', '
 
 /** What to merge into the pod whose node runs in `container`. */
 export function recoveryParts(
-  { request, brokers }: Recovery,
-  container: { readonly args?: readonly string[] },
+  { request, brokers, members }: Recovery,
+  container: { readonly image?: string; readonly args?: readonly string[] },
+  ownImage: string,
 ): unknown {
   const [, ...configuration] = container.args ?? []
   const args = [
     'quorum',
     'recover',
     ...configuration,
+    // An earlier release lacks the option.
+    ...(container.image === ownImage ? ['--members', members.join()] : []),
     '--execute',
     '--report',
     '/dev/termination-log',

@@ -116,12 +116,17 @@ export class KubeClient {
   }
 
   /**
-   * Rejects as `create` would, and also for unknown fields, but stores nothing. An object of the
-   * same name is no obstacle: the API server looks for it after all other checks.
+   * Rejects as `create` would, and if strict also for unknown fields, but stores nothing. An object
+   * of the same name is no obstacle: the API server looks for it after all other checks.
    */
-  async tryOut(kind: Kind, object: KubeObject, signal?: AbortSignal): Promise<void> {
+  async tryOut(
+    kind: Kind,
+    object: KubeObject,
+    signal?: AbortSignal,
+    fieldValidation: 'Strict' | 'Ignore' = 'Strict',
+  ): Promise<void> {
     const path = pathOf(kind, object.metadata.namespace)
-    const query = { fieldManager, dryRun: 'All', fieldValidation: 'Strict' }
+    const query = { fieldManager, dryRun: 'All', fieldValidation }
     const response = await this.#send({ method: 'POST', path, query, body: object }, signal)
     if (response.status !== 409) accepted(response)
   }

@@ -38,6 +38,7 @@ export interface Pod extends KubeObject {
     readonly reason?: string
     /** IP address of its Kubernetes node. */
     readonly hostIP?: string
+    readonly podIP?: string
     readonly conditions?: readonly {
       readonly type: string
       readonly status: string

@@ -6,7 +6,7 @@
 import type { ClusterAdmin, ClusterFacts } from '../cluster/admin.ts'
 import { exposedAddresses } from '../desired/addresses.ts'
 import { imageOf, type NodeImage } from '../desired/image.ts'
-import { hasRole, isOwnedBy, labelKeys, releasedFrom } from '../desired/names.ts'
+import { hasRole, labelKeys, releasedFrom } from '../desired/names.ts'
 import { type KnownNode, planNodes } from '../desired/node-ids.ts'
 import { nodePorts } from '../desired/node-ports.ts'
 import { formerPrefix, newPrefix } from '../desired/object-prefix.ts'
@@ -41,7 +41,9 @@ import { rebalance } from '../steps/rebalance.ts'
 import type { Pass, Step, StepResult } from '../steps/step.ts'
 import { storage } from '../steps/storage.ts'
 import { topics } from '../steps/topics.ts'
+import { whyPodsCannotReturn } from '../steps/try-pods.ts'
 import { newerFields } from './hold.ts'
+import { ownPods } from './restored-pods.ts'
 import { takeScaleRequest } from './scale-request.ts'
 import { withPools } from './surplus-nodes.ts'
 import { isSame } from './write-status.ts'
@@ -115,7 +117,7 @@ export async function reconcileCluster(
     if (!isKept) cluster = named(former ?? name)
   }
   const pass = await look(options, cluster, signal)
-  return runSteps(options, pass)
+  return runSteps(options, { ...pass, noReturn: await whyPodsCannotReturn(pass) })
 }
 
 /**
@@ -160,7 +162,7 @@ async function look(
     client.list<VolumeClaim>(kinds.volumeClaim, kept, signal),
     client.list<ExposingService>(kinds.service, where, signal),
   ])
-  const ours = podList.items.filter((pod) => isOwnedBy(cluster, pod))
+  const ours = await ownPods({ cluster, client, events, signal }, podList.items)
   const podOf = new Map(ours.flatMap((pod) => pairOf(pod)))
   const known = knownNodes(cluster, ours, claimList.items)
   const released = nodesToldBy(releasedList.items)
@@ -180,6 +182,7 @@ async function look(
     surplus,
     reached,
     pods: podOf,
+    noReturn: [],
     claims: claimList.items,
     clusterId,
     bucket: await bucketFacts({ cluster, clusterId, pods: podOf, live, admin, client, signal }),

@@ -2,7 +2,8 @@
 // of Kubernetes). Pure. The budget counts ready pods, but a broker is ready long before its
 // replicas are in sync. So it allows none from before a pod is created or replaced until all
 // replicas and voters have caught up. Exceptions: a stuck pod, a cluster of one pod, and the
-// annotation samsa.io/allow-drain. None is allowed while a pod keeps the last copy of some data.
+// annotation samsa.io/allow-drain. None is allowed while a pod keeps the last copy of some data,
+// or could not be made again.
 
 import type { PartitionFacts, PodState, QuorumFacts } from './facts.ts'
 
@@ -16,7 +17,7 @@ export interface DisruptionFacts {
     /** Number of partitions being reassigned; these have extra replicas meanwhile. */
     readonly reassigning: number
   } | null
-  /** Why pods must stay: they keep deleted claims from being lost. */
+  /** Why pods must stay: they keep deleted claims from being lost, or would not return. */
   readonly staying?: readonly string[]
   /** The annotation samsa.io/allow-drain is 'true'. */
   readonly isForced: boolean

@@ -37,7 +37,15 @@ function reported(status: BucketStatus): Finding {
   if (problems.length > 0) return unknown('NotReported', firstOf(problems))
   if (lagMs === null) return unknown('NotReported', lagNotKnown)
   const within = `the backup in ${bucket} is within samsa.backup.max.lag.ms`
-  return good('BackedUp', [within, ...omissionsOf(status)].join('; '))
+  return good('BackedUp', [within, ...omissionsOf(status).map(forResources)].join('; '))
+}
+
+/** The operator would undo the command for a topic that a resource names. */
+function forResources(omission: string): string {
+  return omission.replace(
+    /'(samsa topic alter \S+ -c (\S+)=(\S+))' changes that$/,
+    `to change that, set $2: "$3" in the config of its KafkaTopic or in spec.topics, or else run '$1'`,
+  )
 }
 
 /** Without the names of objects, which differ in each attempt. */

@@ -35,7 +35,7 @@ export function disruptionOf(pass: Pass): Disruption {
       return { pod: pod?.metadata.name ?? `${name} ${id}`, state: viewOf(pod).state }
     }),
     live,
-    staying: [...pods.keys()].flatMap((id) => whyPodStays(pass, id) ?? []),
+    staying: [...[...pods.keys()].flatMap((id) => whyPodStays(pass, id) ?? []), ...pass.noReturn],
     isForced: isForced(cluster),
   })
 }
@@ -121,5 +121,6 @@ export function disruptionFinding(pass: Pass): Finding {
   const { blockedBy } = disruptionOf(pass)
   if (blockedBy.length === 0) return good('OnePodMayGo')
   const anyway = `to drain nodes all the same, annotate it ${annotationKeys.allowDrain}=true`
-  return bad('ClusterNotWhole', `${blockedBy.join('; ')}; ${anyway}`)
+  const reason = pass.noReturn.length > 0 ? 'PodCannotReturn' : 'ClusterNotWhole'
+  return bad(reason, `${blockedBy.join('; ')}; ${anyway}`)
 }

@@ -1,7 +1,7 @@
 // Finds volumes that are about to be lost or were lost, and words how to save or restore them.
 // Pure. A deleted claim lasts as long as its pod, so that pod may be all that keeps the records.
 
-import { annotationKeys, claimName } from '../desired/names.ts'
+import { annotationKeys, claimName, hasRole } from '../desired/names.ts'
 import { clusterIdsOf, isBeingDeleted, nodeIdOf, type VolumeClaim } from '../observe/volumes.ts'
 import { whyNeeded } from '../rollout/last-copies.ts'
 import { bad, type Finding } from '../status/conditions.ts'
@@ -36,9 +36,21 @@ export function whyNothingMoves(pass: Pass): Finding | null {
 const isDoomedOf = (id: number) => (claim: VolumeClaim) =>
   isBeingDeleted(claim) && nodeIdOf(claim) === id
 
-/** The worst danger to the cluster's data; null if there is none. */
-export function volumeLoss(pass: Pass): Finding | null {
-  return deletedClaims(pass) ?? anotherCluster(pass) ?? lostMajority(pass)
+/** The worst danger to the cluster's data, given the nodes that report an empty volume. */
+export function volumeLoss(pass: Pass, empty: ReadonlySet<number>): Finding | null {
+  return deletedClaims(pass) ?? anotherCluster(pass) ?? lostMajority(pass, empty)
+}
+
+/** Why the annotation that abandons the cluster's id has no effect; null if it is not set. */
+export function whyNotAbandoned({ cluster, claims, clusterId }: Pass): string | null {
+  if (clusterId !== cluster.metadata.annotations?.[annotationKeys.abandon]) return null
+  const marked = claims.filter((claim) => clusterIdsOf([claim]).includes(clusterId))
+  if (marked.length === 0) return null
+  const names = marked.map(({ metadata }) => metadata.name).join(', ')
+  return (
+    `${annotationKeys.abandon} has no effect while claims of cluster ${clusterId} exist: ` +
+    `to give up what they hold, delete ${names} and their pods`
+  )
 }
 
 /** Without the uid, a volume is reserved for the next claim of the same name. */
@@ -78,16 +90,23 @@ function anotherCluster({ cluster, live, clusterId }: Pass): Finding | null {
 }
 
 /** A claim without the cluster's id was made after the founding, and its node has not run since. */
-function lostMajority({ cluster, reached, claims, live, clusterId }: Pass): Finding | null {
+function lostMajority(pass: Pass, empty: ReadonlySet<number>): Finding | null {
+  const { cluster, reached, claims, live, clusterId } = pass
   if (live !== null || clusterId === null) return null
-  const voters = cluster.status?.voters ?? []
-  const lost = reached
-    .filter(({ id }) => voters.includes(id))
-    .map(({ id, pool }) => claimName(cluster.metadata.name, id, pool.volumes[0]?.id ?? 0))
-    .filter((name) => clusterIdsOf(claims.filter((one) => one.metadata.name === name)).length === 0)
+  // A resource that a backup tool has restored has no status, and its claims prove nothing.
+  const known = cluster.status?.voters
+  const voters = known ?? reached.flatMap(({ id, pool }) => (hasRole(pool, 'controller') ? id : []))
+  const isNew = (name: string) =>
+    clusterIdsOf(claims.filter((one) => one.metadata.name === name)).length === 0
+  const lost = reached.flatMap(({ id, pool }) => {
+    const name = claimName(cluster.metadata.name, id, pool.volumes[0]?.id ?? 0)
+    const isLost = empty.has(id) || (known !== undefined && isNew(name))
+    return voters.includes(id) && isLost ? [name] : []
+  })
   if (lost.length === 0 || 2 * lost.length < voters.length) return null
+  const what = lost.every(isNew) ? 'lost their claims' : 'have empty volumes'
   const cause =
-    `${lost.length} of ${voters.length} controllers lost their claims (${lost.join(', ')}), so ` +
+    `${lost.length} of ${voters.length} controllers ${what} (${lost.join(', ')}), so ` +
     `cluster ${clusterId} has no majority and waits`
   const restore =
     `If the old volumes still exist, run ${reserveCommand(['VOLUME'])} for each, then delete ` +

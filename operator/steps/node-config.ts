@@ -43,18 +43,23 @@ export interface ConfigVerdict {
   readonly ignored: readonly string[]
 }
 
+/** Another release has other tables, and needs other memory. */
+function checkedSamples(pass: Pass): ClusterNode[] {
+  return imageOf(pass.cluster, pass.image) === pass.image.name ? samplesOf(pass) : []
+}
+
+export const memoryProblemOf = (pass: Pass) => memoryProblem(checkedSamples(pass))
+
 export function checkConfig(pass: Pass): ConfigVerdict {
-  const { cluster, image, bucket } = pass
+  const { cluster, bucket } = pass
   if (bucket.problem !== null) return { problem: bucket.problem, ignored: [] }
   const ignored = new Set<string>()
-  // Another release has other tables, and needs other memory.
-  const samples = imageOf(cluster, image) === image.name ? samplesOf(pass) : []
-  const tooSmall = memoryProblem(samples)
+  const tooSmall = memoryProblemOf(pass)
   if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
   const isPlain =
     (cluster.spec.config ?? cluster.spec.bucket) === undefined &&
     listenersOf(cluster).every(isKafka)
-  for (const node of isPlain ? [] : samples) {
+  for (const node of isPlain ? [] : checkedSamples(pass)) {
     const { text, overrides: given } = nodeProperties(pass, node)
     const overrides = given.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
     try {

@@ -25,6 +25,8 @@ export interface Pass {
   /** Nodes that clients may connect to: `nodes`, and those of `surplus` whose pool is known. */
   readonly reached: readonly ClusterNode[]
   readonly pods: ReadonlyMap<number, Pod>
+  /** Why an evicted pod would not return; empty if all would. */
+  readonly noReturn: readonly string[]
   readonly claims: readonly VolumeClaim[]
   /** Null until the cluster has been founded. Another cluster that answers does not change it. */
   readonly clusterId: string | null

@@ -22,8 +22,9 @@ import {
   type VolumeClaim,
 } from '../observe/volumes.ts'
 import { bad, good } from '../status/conditions.ts'
+import { emptyControllers } from './empty-volumes.ts'
 import { followTemplate } from './given-metadata.ts'
-import { volumeLoss } from './lost-volumes.ts'
+import { volumeLoss, whyNotAbandoned } from './lost-volumes.ts'
 import type { Pass, Step } from './step.ts'
 import { grownSize, spaceFinding, type VolumeSpace, volumeSpace } from './volume-space.ts'
 
@@ -49,7 +50,9 @@ export const storage: Step = {
     }
     for (const node of pass.nodes) await keepVolumes(pass, node, outcome)
     await disownSurplus(pass)
-    const loss = volumeLoss(pass)
+    const kept = whyNotAbandoned(pass)
+    if (kept !== null) await warn(pass, 'NotAbandoned', kept)
+    const loss = volumeLoss(pass, await emptyControllers(pass))
     if (loss !== null) {
       await warn(pass, loss.reason, loss.message)
       return { finding: loss, againMs: problemAgainMs }

@@ -1,11 +1,12 @@
-// Tries new pods by dry runs, so that no pod is deleted whose successor would be refused, and no
-// field of a template is dropped in silence.
+// Tries new pods by dry runs, so that no pod is deleted or evicted whose successor would be refused,
+// and no field of a template is dropped in silence.
 
 import { type PodFacts, pod } from '../desired/pods.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
 import { fitsInPlaceOf, needsMore } from '../observe/quota.ts'
-import { samplesOf } from './node-config.ts'
+import { memoryProblemOf, samplesOf } from './node-config.ts'
+import { podFacts } from './pod-facts.ts'
 import type { Pass } from './step.ts'
 
 /** The nodes whose pods can be replaced now; adds the reasons for the others to `refused`. */
@@ -33,9 +34,7 @@ export async function replaceable(
 
 /** What Kubernetes does not know in the pools' templates. Not asked once the pods were ready. */
 export async function unknownFields(pass: Pass, all: readonly PodFacts[]): Promise<string[]> {
-  const { status, metadata } = pass.cluster
-  const before = status?.conditions?.find(({ type }) => type === 'PodsReady')
-  if (before?.status === 'True' && before.observedGeneration === metadata.generation) return []
+  if (isProven(pass)) return []
   const samples = samplesOf(pass).filter(({ pool }) => pool.template?.pod ?? pool.resources)
   const problems: string[] = []
   for (const facts of all.filter(({ node }) => samples.includes(node))) {
@@ -46,6 +45,42 @@ export async function unknownFields(pass: Pass, all: readonly PodFacts[]): Promi
     )
   }
   return problems
+}
+
+/** Short, because admission webhooks may hang, and the pass has not repaired anything yet. */
+const tryWithinMs = 5_000
+
+/** Why an evicted pod would not return; empty if all would. */
+export async function whyPodsCannotReturn(pass: Pass): Promise<string[]> {
+  if (isProven(pass) || pass.pods.size === 0) return []
+  const tooSmall = memoryProblemOf(pass)
+  if (tooSmall !== null) return [`an evicted pod would not start again: ${tooSmall}`]
+  const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(tryWithinMs)])
+  const tried = new Set<string>()
+  for (const node of pass.nodes) {
+    const present = pass.pods.get(node.id)
+    if (present === undefined) continue
+    // Pods of one pool differ only in the room that they would leave in a quota.
+    const sort = JSON.stringify([node.pool.name, present.spec?.containers?.[0]?.resources])
+    if (tried.has(sort)) continue
+    tried.add(sort)
+    const account = { name: present.spec?.serviceAccountName ?? '', pullSecrets: [] }
+    try {
+      await pass.client.tryOut(kinds.pod, pod(podFacts(pass, node, account)), signal, 'Ignore')
+    } catch (error) {
+      if (pass.signal.aborted) throw error
+      const { message } = error as Error
+      if (fitsInPlaceOf(present, message)) continue
+      return [`pod ${present.metadata.name} could not be made again: ${message}`]
+    }
+  }
+  return []
+}
+
+/** Whether all pods run as this generation of the spec says. */
+function isProven({ cluster: { status, metadata } }: Pass): boolean {
+  const before = status?.conditions?.find(({ type }) => type === 'PodsReady')
+  return before?.status === 'True' && before.observedGeneration === metadata.generation
 }
 
 async function refusalOf({ client, signal }: Pass, facts: PodFacts): Promise<KubeError | null> {

@@ -55,7 +55,7 @@ export interface HttpOptions {
   /** Further metrics as Prometheus text. */
   readonly moreMetrics?: () => string
   /** The reason why the node is not ready; null if it is. */
-  readonly notReady: () => string | null
+  readonly notReady: () => string | null | Promise<string | null>
 }
 
 export interface HttpServer {
@@ -149,7 +149,7 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
   const [path] = url.split('?', 1)
   if (path === '/healthz') return end(response, 200, 'ok\n')
   if (path === '/readyz') {
-    const reason = options.notReady()
+    const reason = await options.notReady()
     return end(response, reason === null ? 200 : 503, `${reason ?? 'ok'}\n`)
   }
   const { gate, tls } = options

@@ -284,6 +284,7 @@ export class ControllerNode {
       epoch,
       highWatermark,
       voterCount: voters.length,
+      isLogEmpty: this.#isStarted && voters.length === 0,
       connectedBrokers: this.#sessions.counts().connected,
       followers: this.#feed.followerCount,
       sessionTimeoutMs: this.#sessions.sessionTimeoutMs,

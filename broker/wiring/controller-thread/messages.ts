@@ -43,6 +43,8 @@ export interface ControllerStatus {
   readonly epoch: number
   readonly highWatermark: number
   readonly voterCount: number
+  /** The log has been read, and knows no quorum. */
+  readonly isLogEmpty: boolean
   readonly connectedBrokers: number
   readonly followers: number
   /** The timeouts in force, which grow after a live node was taken for dead. */

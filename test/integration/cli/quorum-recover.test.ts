@@ -147,6 +147,8 @@ it(
         code: 1,
         stderr: expect.stringContaining(`--force (${controller(2)}`),
       })
+    expect((await recover('--members', '1,2,3')).stderr).toContain('--force')
+    expect((await recover('--members', '1,3')).stderr).toContain('--execute founds')
     launch(2)
     await expect.poll(async () => (await recover()).stderr, patience).toContain('--execute founds')
     const { stdout, stderr } = succeeded(await recover('--execute'))

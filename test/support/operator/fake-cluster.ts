@@ -3,6 +3,7 @@
 
 import type { Acl } from '@samsa/kafka-client/acls'
 import type { BucketStatus } from '@samsa/kafka-client/bucket/status'
+import type { Address } from '@samsa/proto/address'
 import type {
   BrokerDisks,
   ClusterAdmin,
@@ -35,6 +36,8 @@ export class FakeCluster implements ClusterAdmin {
   readonly registered = new Set<number>()
   /** By broker. */
   readonly space = new Map<number, BrokerDisks>()
+  /** What nodes say in /readyz, by the address of their pod. */
+  readonly reports = new Map<string, string>()
   readonly calls: string[] = []
   /** Voters that are behind the leader. */
   readonly lagging = new Set<number>()
@@ -96,6 +99,10 @@ export class FakeCluster implements ClusterAdmin {
       ),
       reassigning: this.reassigning,
     }
+  }
+
+  async nodeReport({ host }: Address): Promise<string | null> {
+    return this.reports.get(host) ?? null
   }
 
   async disks(brokers: readonly number[]): Promise<Map<number, BrokerDisks>> {

@@ -73,10 +73,12 @@ export const operator: readonly Layer[] = [
     ],
     types: ['operator/rollout'],
   },
+  { path: 'operator/cluster/node-report.ts', packages: ['node:http'] },
   {
     path: 'operator/steps',
     values: [
       'proto/mqtt/rules.ts',
+      'proto/readiness.ts',
       'operator/cluster',
       'operator/desired',
       'operator/kube',

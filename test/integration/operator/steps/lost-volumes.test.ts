@@ -1,5 +1,6 @@
 // Deleted claims: the operator lets none go that holds the last copy, and founds no other cluster.
 
+import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
 
@@ -237,5 +238,45 @@ describe('a cluster that has an id', () => {
     await stage.passes(2)
     expect(mayFound('c-nodes-0')).toBe(false)
     expect(stage.podUids()).toEqual(pods)
+    expect(stage.events('NotAbandoned')[0]).toContain('delete data-0-c-2 and their pods')
+  })
+})
+
+describe('volumes that are empty under their claims', () => {
+  async function report(empty: readonly number[]): Promise<void> {
+    for (const [id, name] of stage.names('v1/pods').entries()) {
+      const status = { podIP: name, conditions: [{ type: 'Ready', status: 'False' }] }
+      stage.server.store.mergePatch(podPlace(name), { status }, 'status')
+      stage.cluster.reports.set(name, empty.includes(id) ? emptyMetadataLog : 'starting')
+    }
+    await stage.pass()
+  }
+
+  it('are lost once half of the controllers report them', async () => {
+    await running(3)
+    await report([1])
+    expect(stage.condition('StorageReady')?.status).toBe('True')
+    await report([0, 2])
+    const { reason, message } = stage.condition('StorageReady') ?? {}
+    expect(reason).toBe('VolumesLost')
+    expect(message).toContain('2 of 3 controllers have empty volumes (data-0-c-0, data-0-c-2)')
+    expect(message).toContain('kubectl samsa recover')
+    expect(stage.events('VolumesLost')).toEqual([message])
+  })
+
+  it('are lost for a cluster that was restored without its status', async () => {
+    await running(1)
+    stage.server.store.delete(clusterPlace)
+    stage.create(specOf({ nodePools: [poolOf(1)] }))
+    await stage.pass()
+    await report([0])
+    expect(stage.condition('StorageReady')?.reason).toBe('VolumesLost')
+  })
+
+  it('are as they should be before the founding', async () => {
+    stage.create()
+    await stage.pass()
+    await report([0, 1, 2])
+    expect(stage.condition('StorageReady')?.status).toBe('True')
   })
 })

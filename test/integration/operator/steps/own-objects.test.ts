@@ -99,6 +99,25 @@ describe('an object created for an earlier cluster of the same name', () => {
     expect(account?.metadata.ownerReferences).toHaveLength(1)
   })
 
+  it('is adopted without a restart if it is a pod, but not if it is a copy of one', async () => {
+    stage.create(spec)
+    await stage.settle()
+    const pods = stage.list('v1/pods')
+    stage.server.store.delete(clusterPlace)
+    const restore = (name: string, { metadata }: StoredObject) =>
+      put('v1/pods', 'Pod', name, { labels: metadata.labels, annotations: metadata['annotations'] })
+    for (const pod of pods) restore(pod.metadata.name, pod)
+    restore('debug', pods[0] as StoredObject)
+    const restored = stage.podUids()
+    stage.create(spec)
+    await stage.passes(2)
+    expect(stage.condition('PodsReady')?.reason).toBe('PodsNotReady')
+    expect(stage.podUids()).toEqual(restored)
+    expect(stage.events('PodAdopted')).toHaveLength(3)
+    stage.server.store.delete(clusterPlace)
+    expect(stage.names('v1/pods')).toEqual(['debug'])
+  })
+
   it('is waited for while it is being deleted with that cluster', async () => {
     const ownerReferences = [{ kind: 'KafkaCluster', name: 'c', uid: 'former' }]
     put('v1/serviceaccounts', 'ServiceAccount', 'c-kafka', { labels, ownerReferences })

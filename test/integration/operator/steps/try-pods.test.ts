@@ -20,6 +20,7 @@ afterEach(async () => {
 })
 
 const withPool = (over: object) => specOf({ nodePools: [poolOf(3, over)] })
+const budget = () => stage.list('policy/v1/poddisruptionbudgets')[0]?.['spec']
 const untouched = () => stage.podUids().filter((uid) => before.includes(uid))
 
 describe('an invalid config', () => {
@@ -73,6 +74,7 @@ describe('a memory limit', () => {
     expect(untouched()).toHaveLength(3)
     expect(stage.condition('Ready')).toMatchObject({ status: 'False', reason: 'InvalidConfig' })
     expect(stage.condition('Ready')?.message).toContain('resources.limits.memory to 128Mi or more')
+    expect(budget()).toMatchObject({ minAvailable: 3 })
   })
 
   it('at the minimum is applied', async () => {
@@ -106,6 +108,7 @@ describe('under a ResourceQuota', () => {
     expect(stage.podUids()).toHaveLength(3)
     expect(untouched()).toHaveLength(2)
     expect(stage.condition('Ready')?.message).toContain('its successor is refused: pods "c-nodes-')
+    expect(budget()).toMatchObject({ minAvailable: 3 })
   })
 
   it('pods that fill it exactly are replaced', async () => {
@@ -136,7 +139,29 @@ describe('a template', () => {
     await stage.passes(3)
     expect(untouched()).toHaveLength(3)
     expect(stage.condition('Ready')?.message).toContain('correct template.pod or resources of pool')
+    // Kubernetes drops the field, so an evicted pod returns.
+    expect(budget()).toMatchObject({ minAvailable: 2 })
   })
+
+  it.each([{}, { updatePolicy: { type: 'OnApproval' } }])(
+    'that Kubernetes refuses stops evictions from the first pass: %j',
+    async (policy) => {
+      stage.server.store.admit = (collection, object) => {
+        if (collection !== 'v1/pods' || !JSON.stringify(object).includes('nope')) return object
+        throw new ApiError(403, 'Forbidden', 'no PriorityClass with name nope was found')
+      }
+      stage.change({ ...withPool({ template: { pod: { priorityClassName: 'nope' } } }), ...policy })
+      await stage.pass()
+      expect(budget()).toMatchObject({ minAvailable: 3 })
+      expect(stage.condition('DisruptionAllowed')).toMatchObject({
+        reason: 'PodCannotReturn',
+        message: expect.stringContaining('could not be made again: no PriorityClass'),
+      })
+      stage.change(specOf())
+      await stage.pass()
+      expect(budget()).toMatchObject({ minAvailable: 2 })
+    },
+  )
 })
 
 it('fields and configs without effect are named, and warned of once', async () => {
