@@ -354,6 +354,15 @@ spec:
                             message: "only authentication by oauth has other fields than type"
                           - rule: "has(self.clientId) == (has(self.checkAudience) && self.checkAudience)"
                             message: "clientId is the audience of tokens: set it together with checkAudience: true"
+                      networkPolicyPeers:
+                        type: array
+                        items:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        maxItems: 50
+                        minItems: 1
+                        x-kubernetes-list-type: atomic
+                        description: "Who may connect to this port, as in `from` of a NetworkPolicy: podSelector, namespaceSelector or ipBlock. When absent: everyone, unless networkPolicy.defaultDeny is set."
                       certificate:
                         type: object
                         properties:
@@ -378,6 +387,12 @@ spec:
                             minimum: 1
                             maximum: 65535
                             description: "Port on Kubernetes' nodes, for listeners of type nodeport."
+                          port:
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 65535
+                            description: "Port of its load balancer, such as 443; the listener's when absent."
                           alternativeNames:
                             type: array
                             items:
@@ -444,7 +459,7 @@ spec:
                         type: string
                         maxLength: 253
                         minLength: 1
-                        description: "ingressClassName of its Ingresses."
+                        description: "ingressClassName of its Ingresses, or loadBalancerClass of its Services."
                       parentRefs:
                         type: array
                         items:
@@ -560,8 +575,10 @@ spec:
                         message: "host, hostTemplate and advertisedPortTemplate are for types ingress and tlsroute"
                       - rule: "(self.type == 'tlsroute') == has(self.parentRefs)"
                         message: "a listener of type tlsroute needs parentRefs, and no other has them"
-                      - rule: "self.type == 'ingress' || !has(self.class)"
-                        message: "class is for listeners of type ingress"
+                      - rule: "self.type in ['ingress', 'loadbalancer'] || !has(self.class)"
+                        message: "class is for listeners of type ingress or loadbalancer"
+                      - rule: "self.type == 'loadbalancer' || !has(self.bootstrap) || !has(self.bootstrap.port)"
+                        message: "bootstrap.port is for listeners of type loadbalancer"
                       - rule: "!has(self.certificate) || self.tls"
                         message: "certificate needs tls: true"
                       - rule: "self.type == 'nodeport' || !has(self.bootstrap) || !has(self.bootstrap.nodePort)"
@@ -644,7 +661,68 @@ spec:
                     maxLength: 63
                   maxItems: 100
                   x-kubernetes-list-type: set
-                  description: "Other namespaces whose KafkaTopics and KafkaUsers may name this cluster; '*': all."
+                  description: "Other namespaces whose KafkaTopics and KafkaUsers may do anything in this cluster; '*': all."
+                tenants:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      namespace:
+                        type: string
+                        maxLength: 63
+                        minLength: 1
+                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                        description: "Its KafkaTopics and KafkaUsers may name this cluster."
+                      prefix:
+                        type: string
+                        maxLength: 100
+                        pattern: "^[a-zA-Z0-9][a-zA-Z0-9._-]*$"
+                        description: "How the names of its topics, groups, transactional ids and users begin."
+                      quotas:
+                        type: object
+                        properties:
+                          producerByteRate:
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            description: "Bytes per second."
+                          consumerByteRate:
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            description: "Bytes per second."
+                          requestPercentage:
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 10000
+                            description: "Processor time, in percent of one core."
+                          controllerMutationRate:
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            description: "Partitions per second."
+                        description: "The most that each of its users may ask for, and what it gets unless it asks."
+                    required:
+                      - namespace
+                      - prefix
+                  maxItems: 500
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - namespace
+                  description: "Namespaces with limits. These also hold for one that topicNamespaces admits."
+                networkPolicy:
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: true
+                      description: "The operator keeps NetworkPolicies."
+                    defaultDeny:
+                      type: boolean
+                      default: false
+                      description: "Ports without networkPolicyPeers are open only to the cluster's own pods."
+                  description: "The NetworkPolicies of the nodes and the console."
                 mqtt:
                   type: object
                   properties:
@@ -775,6 +853,15 @@ spec:
                           message: "only authentication by oauth has other fields than type"
                         - rule: "has(self.clientId) == (has(self.checkAudience) && self.checkAudience)"
                           message: "clientId is the audience of tokens: set it together with checkAudience: true"
+                    networkPolicyPeers:
+                      type: array
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      maxItems: 50
+                      minItems: 1
+                      x-kubernetes-list-type: atomic
+                      description: "Who may connect to this port, as in `from` of a NetworkPolicy: podSelector, namespaceSelector or ipBlock. When absent: everyone, unless networkPolicy.defaultDeny is set."
                   description: "A Service for the brokers' schema registry, within Kubernetes. For outside clients, add a listener with protocol registry."
                   x-kubernetes-validations:
                     - rule: "!(self.port in [8080, 19092, 19093, 19094])"
@@ -981,6 +1068,15 @@ spec:
                         - None
                       default: Token
                       description: "Token: /metrics asks for the token in the Secret whose name ends in -metrics."
+                    networkPolicyPeers:
+                      type: array
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      maxItems: 50
+                      minItems: 1
+                      x-kubernetes-list-type: atomic
+                      description: "Who may connect to this port, as in `from` of a NetworkPolicy: podSelector, namespaceSelector or ipBlock. When absent: everyone, unless networkPolicy.defaultDeny is set."
                   description: "Access to the metrics of nodes."
                 console:
                   type: object
@@ -1005,6 +1101,15 @@ spec:
                       type: string
                       maxLength: 253
                       description: "Name of the listener that it connects to. When absent: one with names and passwords, internal ones and those with TLS first."
+                    networkPolicyPeers:
+                      type: array
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      maxItems: 50
+                      minItems: 1
+                      x-kubernetes-list-type: atomic
+                      description: "Who may connect to this port, as in `from` of a NetworkPolicy: podSelector, namespaceSelector or ipBlock. When absent: everyone, unless networkPolicy.defaultDeny is set."
                     resources:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -1112,6 +1217,180 @@ spec:
                                   message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
                           description: "Also for existing objects. What is taken out here is removed from them."
                       description: "For the nodes' ServiceAccount, as for a role by IRSA."
+                    pod:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the pods of all nodes, which are not replaced for it."
+                    service:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For all Services."
+                    route:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For all Ingresses and TLSRoutes."
+                    networkPolicy:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the NetworkPolicies."
+                    podDisruptionBudget:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the PodDisruptionBudget."
+                    deployment:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 63
+                                pattern: "^([a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?)?$"
+                              maxProperties: 64
+                              description: "Labels to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/') && key != 'app.kubernetes.io/name' && key != 'app.kubernetes.io/instance' && key != 'app.kubernetes.io/managed-by')"
+                                  message: "the operator sets the labels samsa.io/* and app.kubernetes.io/name, instance and managed-by: choose other keys"
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                              maxProperties: 64
+                              description: "Annotations to add."
+                              x-kubernetes-validations:
+                                - rule: "self.all(key, !key.startsWith('samsa.io/'))"
+                                  message: "the annotations samsa.io/* cannot be part of a template: choose other keys"
+                          description: "Also for existing objects. What is taken out here is removed from them."
+                      description: "For the console's Deployment."
                     podMonitor:
                       type: object
                       properties:
@@ -1220,6 +1499,9 @@ spec:
                   type: boolean
                   default: false
                   description: "Nothing is changed while this is true, also not for its topics, users and mirrors."
+                hibernated:
+                  type: boolean
+                  description: "All pods are stopped while this is true; the volumes stay."
               required:
                 - nodePools
                 - listeners

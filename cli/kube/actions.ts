@@ -1,6 +1,6 @@
 // Commands that request an action from the operator by a field or annotation of a resource:
-// restart, pause, resume, approve, reassign. The operator carries it out by its own rules, and
-// continues when the terminal is closed.
+// restart, pause, hibernate, approve, reassign, recover. The operator carries it out by its own
+// rules, and continues when the terminal is closed.
 
 import { annotationKeys, labelKeys } from '@samsa/operator/desired/names'
 import type { KubeClient } from '@samsa/operator/kube/client'
@@ -47,6 +47,26 @@ export const kubeResume = defineKubeCommand({
   async run({ client, cluster, io }) {
     await change(client, cluster, { spec: { paused: false } }, io.signal)
     await note(io, `${cluster.metadata.name} is managed by the operator again`)
+  },
+})
+
+export const kubeHibernate = defineKubeCommand({
+  options: {},
+  notes: "Clients get no service until 'kubectl samsa wake'. Volumes, Secrets and Services stay.",
+  async run({ client, cluster, io }) {
+    const { name } = cluster.metadata
+    if (cluster.spec.paused) throw new CommandError(`${name} is paused: resume it first`)
+    await change(client, cluster, { spec: { hibernated: true } }, io.signal)
+    await note(io, `the pods of ${name} are stopped; its volumes stay`)
+  },
+})
+
+export const kubeWake = defineKubeCommand({
+  options: {},
+  async run({ client, cluster, io }) {
+    // Removed, so that an earlier operator finds no field that it does not know.
+    await change(client, cluster, { spec: { hibernated: null } }, io.signal)
+    await note(io, `the pods of ${cluster.metadata.name} are started`)
   },
 })
 

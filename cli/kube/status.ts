@@ -41,6 +41,7 @@ function summary({ metadata, spec, status }: Cluster): string {
     ...(annotationKeys.recover in annotations ? ['a recovery is asked for'] : []),
     ...(recovery === undefined ? [] : [`last recovery: ${recovery}`]),
     ...(spec.paused ? ['paused: nothing is changed'] : []),
+    ...(spec.hibernated === true ? ['hibernated: the pods are stopped, and the volumes stay'] : []),
   ]
   return `${lines.join('\n')}\n`
 }

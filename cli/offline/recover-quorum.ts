@@ -115,7 +115,9 @@ function obstacleOf(plan: RecoveryPlan, { force, members }: RecoverArguments) {
   if (!plan.isStopped) return 'this node is running: stop it before --execute'
   // The metadata still names controllers that were removed.
   const ids = members?.split(',').map(Number)
-  const unheard = plan.unheard.filter(({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true))
+  const unheard = plan.unheard.filter(
+    ({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true),
+  )
   if (unheard.length === 0 || force) return null
   return (
     'a node that does not answer may have newer metadata: start it, name its log directory by ' +

@@ -8,8 +8,8 @@ import { type NodeImage, pullSecretsOf } from './image.ts'
 import { mechanismOf, protocolOf } from './listener-security.ts'
 import {
   annotationKeys,
+  bootstrapPortOf,
   bootstrapServiceName,
-  clusterLabels,
   consolePort,
   isKafka,
   type Listener,
@@ -35,7 +35,7 @@ const defaultResources = {
 export const consoleName = (cluster: KafkaCluster) => `${prefixOf(cluster)}-console`
 
 /** Omits `samsa.io/cluster`, which Services and policies use to select the nodes. */
-function labelsOf({ metadata }: KafkaCluster): Record<string, string> {
+export function consoleLabels({ metadata }: KafkaCluster): Record<string, string> {
   return { 'app.kubernetes.io/name': 'samsa-console', 'app.kubernetes.io/instance': metadata.name }
 }
 
@@ -103,7 +103,7 @@ export function consoleDeployment(facts: ConsoleFacts): KubeObject {
   const { replicas = 1, template } = cluster.spec.console ?? {}
   const pod = {
     metadata: {
-      labels: labelsOf(cluster),
+      labels: consoleLabels(cluster),
       annotations: { [annotationKeys.restartHash]: digest },
     },
     spec: podSpec(facts),
@@ -115,7 +115,7 @@ export function consoleDeployment(facts: ConsoleFacts): KubeObject {
     spec: {
       replicas,
       revisionHistoryLimit: 2,
-      selector: { matchLabels: labelsOf(cluster) },
+      selector: { matchLabels: consoleLabels(cluster) },
       template: withTemplate(pod, template?.pod),
     },
   }
@@ -163,11 +163,11 @@ function podSpec({ cluster, listener, image, account }: ConsoleFacts): Record<st
 
 function argsOf(cluster: KafkaCluster, listener: Listener): string[] {
   const { namespace } = cluster.metadata
-  const bootstrap = `${bootstrapServiceName(cluster, listener)}.${namespace}.svc:${listener.port}`
+  const host = `${bootstrapServiceName(cluster, listener)}.${namespace}.svc`
   const hasLogIn = mechanismOf(listener) !== null
   return [
     'console',
-    `--bootstrap-server=${bootstrap}`,
+    `--bootstrap-server=${host}:${bootstrapPortOf(listener)}`,
     `--command-config=${configDir}/${configFile}`,
     `--listen=${hasLogIn ? '0.0.0.0' : '127.0.0.1'}:${consolePort}`,
     ...(hasLogIn ? ['--log-in', `--url=${consoleUrl(cluster, listener)}`] : []),
@@ -183,27 +183,11 @@ export function consoleService(cluster: KafkaCluster): KubeObject {
     metadata: ownedMetadata(cluster, consoleName(cluster)),
     spec: {
       type: 'ClusterIP',
-      selector: labelsOf(cluster),
+      selector: consoleLabels(cluster),
       ports: [{ name: 'http', port: consolePort, targetPort: consolePort, protocol: 'TCP' }],
       // A log-in session is valid only at the pod that created it.
       ...(replicas > 1 && { sessionAffinity: 'ClientIP' }),
     },
   }
   return withTemplate(service, template?.service) as KubeObject
-}
-
-/** The console's NetworkPolicy; it does not affect `kubectl port-forward`. */
-export function consolePolicy(cluster: KafkaCluster, listener: Listener): KubeObject {
-  const hasLogIn = mechanismOf(listener) !== null
-  const policy = {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'NetworkPolicy',
-    metadata: ownedMetadata(cluster, consoleName(cluster), clusterLabels(cluster)),
-    spec: {
-      podSelector: { matchLabels: labelsOf(cluster) },
-      policyTypes: ['Ingress'],
-      ingress: hasLogIn ? [{ ports: [{ port: consolePort, protocol: 'TCP' }] }] : [],
-    },
-  }
-  return policy
 }

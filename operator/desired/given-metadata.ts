@@ -1,7 +1,9 @@
-// Labels and annotations that a spec gives to claims and Secrets. Pure. Each object lists the keys
-// that it got this way, so that they can be removed without touching those of other tools.
+// Labels and annotations that a spec gives to the operator's objects. Pure. Claims, Secrets and
+// pods list the keys that they got this way, so that these can be removed without touching those of
+// other tools. For the other kinds, server-side apply does that.
 
 import type { KubeObject, Metadata } from '../kube/objects.ts'
+import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { merged } from './template.ts'
 
 type Given = Pick<Metadata, 'labels' | 'annotations'>
@@ -29,6 +31,20 @@ function wantedOf({ metadata = {} }: MetadataTemplate = {}): Required<Given> {
 export function withGivenMetadata(object: KubeObject, template?: MetadataTemplate): KubeObject {
   if (template === undefined) return object
   return merged(object, { metadata: wantedOf(template) }) as KubeObject
+}
+
+/** For an object that is applied in each pass. What the spec says of this one object wins. */
+export function withKindMetadata({ spec }: KafkaCluster, object: KubeObject): KubeObject {
+  const { service, route, networkPolicy, podDisruptionBudget, deployment } = spec.template ?? {}
+  const byKind: Record<string, MetadataTemplate | undefined> = {
+    Service: service,
+    Ingress: route,
+    TLSRoute: route,
+    NetworkPolicy: networkPolicy,
+    PodDisruptionBudget: podDisruptionBudget,
+    Deployment: deployment,
+  }
+  return merged(byKind[object.kind] ?? {}, object) as KubeObject
 }
 
 /** The merge patch that makes an object follow the template; null if it does. */

@@ -5,6 +5,7 @@ import type { ExposingService } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { balancerOf, type Exposed, hostPlaceholder, isRouted, routePortOf } from './addresses.ts'
 import {
+  bootstrapPortOf,
   bootstrapServiceName,
   type ClusterNode,
   hostOf,
@@ -55,7 +56,8 @@ function bootstrapOf(
   service: ExposingService | undefined,
   addresses: readonly string[],
 ): string | null {
-  const { type, port } = listener
+  const { type } = listener
+  const port = bootstrapPortOf(listener)
   // Report no address until the cluster has its Service: the name may belong to a foreign one.
   if (service === undefined) return null
   if (type === 'internal' || type === 'cluster-ip') {

@@ -112,6 +112,7 @@ export const bootstrapServiceName = (cluster: KafkaCluster, { name, type }: List
   name === ofRegistry.name && cluster.spec.schemaRegistry
     ? `${prefixOf(cluster)}-registry`
     : `${prefixOf(cluster)}-${type === 'internal' ? '' : `${name}-`}bootstrap`
+export const bootstrapPortOf = ({ bootstrap, port }: Listener) => bootstrap?.port ?? port
 export const brokerServiceName = (cluster: KafkaCluster, listener: Listener, nodeId: number) =>
   `${prefixOf(cluster)}-${listener.name}-${nodeId}`
 

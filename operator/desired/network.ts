@@ -1,4 +1,4 @@
-// Services and network policies of a cluster, its disruption budget and its service account. Pure.
+// The Services of a cluster, its disruption budget and its service account. Pure.
 
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
@@ -11,6 +11,7 @@ import {
 } from './addresses.ts'
 import { consoleService } from './console.ts'
 import {
+  bootstrapPortOf,
   bootstrapServiceName,
   brokerServiceName,
   type ClusterNode,
@@ -103,9 +104,10 @@ function bootstrapServices(cluster: KafkaCluster, nodePorts: NodePorts): KubeObj
       {
         type,
         selector: { [labelKeys.cluster]: name, [labelKeys.isBroker]: 'true' },
-        ports: listeners.map(({ name: portName, port, bootstrap }) =>
-          servicePort(portName, port, bootstrap?.nodePort ?? nodePorts.get(serviceName)),
-        ),
+        ports: listeners.map((one) => ({
+          ...servicePort(one.name, one.port, one.bootstrap?.nodePort ?? nodePorts.get(serviceName)),
+          port: bootstrapPortOf(one),
+        })),
         ...familyFields(listeners),
         ...externalFields(first),
       },
@@ -163,6 +165,7 @@ function externalFields(listener: Listener | undefined): Record<string, unknown>
     ...(externalTrafficPolicy !== undefined && { externalTrafficPolicy }),
     ...(type === 'loadbalancer' &&
       sourceRanges !== undefined && { loadBalancerSourceRanges: sourceRanges }),
+    ...(listener.class !== undefined && { loadBalancerClass: listener.class }),
   }
 }
 
@@ -214,38 +217,4 @@ export function serviceAccount(cluster: KafkaCluster, name: string): KubeObject 
     automountServiceAccountToken: false,
   }
   return account
-}
-
-/**
- * Only nodes reach the gRPC and controller ports, and only the operator reaches its listener;
- * client listeners and the HTTP port are open. Outgoing connections, as to a bucket, are free.
- */
-export function networkPolicy(cluster: KafkaCluster, name: string): KubeObject {
-  const tcp = (port: number) => ({ port, protocol: 'TCP' })
-  // Not by the other labels, which a pod's template may change.
-  const nodes = { matchLabels: { [labelKeys.cluster]: cluster.metadata.name } }
-  const operator = {
-    namespaceSelector: {},
-    podSelector: { matchLabels: { 'app.kubernetes.io/name': 'samsa-operator' } },
-  }
-  const policy = {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'NetworkPolicy',
-    metadata: ownedMetadata(cluster, name),
-    spec: {
-      podSelector: nodes,
-      policyTypes: ['Ingress'],
-      ingress: [
-        {
-          from: [{ podSelector: nodes }],
-          ports: [tcp(ports.grpc), tcp(ports.controller)],
-        },
-        { from: [operator], ports: [tcp(ports.operator)] },
-        {
-          ports: [...listenersOf(cluster).map(({ port }) => tcp(port)), tcp(ports.http)],
-        },
-      ],
-    },
-  }
-  return policy
 }

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto'
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { encryptionVolumes } from './encryption.ts'
+import { withGivenMetadata } from './given-metadata.ts'
 import { imageOf, type NodeImage, pullSecretsOf } from './image.ts'
 import { identityPem, nodesAuthority, operatorAuthority } from './inner-security.ts'
 import { certificatesDir, clientsAuthority, givenFilesOf, nodePem } from './listener-security.ts'
@@ -25,6 +26,7 @@ import {
   ports,
 } from './names.ts'
 import { prefixAnnotation, prefixOf } from './object-prefix.ts'
+import { liveMetadata, restartingTemplate } from './pod-metadata.ts'
 import { type Recovery, recoveryParts } from './recovery.ts'
 import { restrictedContainer, restrictedPod } from './security-context.ts'
 import { dataRoot, type NodeProperties } from './server-properties.ts'
@@ -99,7 +101,7 @@ export function pod(facts: PodFacts): KubeObject {
   const { dynamic, restoreKey } = facts.properties
   const name = podName(cluster.metadata.name, node)
   const spec = podSpec(facts, name)
-  const hash = restartHash(facts, spec)
+  const hash = restartHash(facts, spec, restartingTemplate(node.pool))
   const metadata = ownedMetadata(cluster, name, nodeLabels(cluster, node))
   const annotations = {
     // A sidecar may be injected in first place.
@@ -121,7 +123,8 @@ export function pod(facts: PodFacts): KubeObject {
     metadata: { ...metadata, annotations },
     spec: whole,
   }
-  const usual = withTemplate(built, node.pool.template?.pod) as Made
+  const labelled = withGivenMetadata(built, liveMetadata(cluster, node.pool))
+  const usual = withTemplate(labelled, node.pool.template?.pod) as Made
   const own = usual.spec.containers.find((one) => one.name === containerName) ?? {}
   const recovery = facts.recovery ? recoveryParts(facts.recovery, own, facts.image.name) : {}
   const made = merged(usual, recovery) as Made
@@ -137,8 +140,20 @@ interface Made extends KubeObject {
   }
 }
 
-function restartHash({ node, properties, restartAt }: PodFacts, spec: unknown): string {
-  const parts = [spec, asObject(node.pool.template?.pod), properties.restartKey, restartAt]
+/** The restart hashes of a pod that is up to date. Up to 0.3.0 the whole template counted. */
+export function currentHashes(facts: PodFacts): string[] {
+  const { cluster, node } = facts
+  const spec = podSpec(facts, podName(cluster.metadata.name, node))
+  const templates = [restartingTemplate(node.pool), asObject(node.pool.template?.pod)]
+  return templates.map((template) => restartHash(facts, spec, template))
+}
+
+function restartHash(
+  { properties, restartAt }: PodFacts,
+  spec: unknown,
+  template: unknown,
+): string {
+  const parts = [spec, template, properties.restartKey, restartAt]
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 32)
 }
 
@@ -281,6 +296,15 @@ function container({ cluster, node, image, properties }: PodFacts): Record<strin
   }
 }
 
+/**
+ * Argo CD, where it tracks by the label app.kubernetes.io/instance, takes a claim without an owner
+ * for a leftover of the Application that has the cluster's name, and prunes it.
+ */
+export const unprunable: Readonly<Record<string, string>> = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+}
+
 /** Owned by the cluster, and so deleted with it, only if the deletion policy is Delete. */
 export function volumeClaims(
   cluster: KafkaCluster,
@@ -290,6 +314,7 @@ export function volumeClaims(
   const { name, namespace } = cluster.metadata
   const prefix = prefixOf(cluster)
   const annotations = {
+    ...unprunable,
     ...(clusterId !== null && { [annotationKeys.clusterId]: clusterId }),
     ...(prefix !== name && { [prefixAnnotation]: prefix }),
   }
@@ -302,7 +327,7 @@ export function volumeClaims(
         namespace,
         labels: { ...nodeLabels(cluster, node), [labelKeys.volume]: String(volume.id) },
         ...(cluster.spec.deletionPolicy === 'Delete' && { ownerReferences: [ownerOf(cluster)] }),
-        ...(Object.keys(annotations).length > 0 && { annotations }),
+        annotations,
       },
       spec: {
         // Resource definitions of version 0.1.0 have no default for it.

@@ -42,6 +42,6 @@ function mergedLists(base: readonly unknown[], extra: readonly unknown[]): unkno
   return [...result, ...left]
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
+export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -2,11 +2,13 @@
 // refused: released definitions admit them.
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { hasBrokerServices, hasRole, type Listener } from './names.ts'
+import { hasBrokerServices, hasRole, type Listener, listenersOf } from './names.ts'
 
 type Check = readonly [isIgnored: boolean, field: string, needs: string]
 
-export function withoutEffect({ spec }: KafkaCluster): string[] {
+export function withoutEffect(cluster: KafkaCluster): string[] {
+  const { spec } = cluster
+  const guarded = [...listenersOf(cluster), spec.metrics, spec.console]
   const { listeners, nodePools, updatePolicy } = spec
   const hasServices = listeners.some(hasBrokerServices)
   const firstInternal = listeners.find(({ type }) => type === 'internal')
@@ -30,6 +32,17 @@ export function withoutEffect({ spec }: KafkaCluster): string[] {
       spec.template?.podMonitor !== undefined && spec.metrics?.podMonitor !== true,
       'template.podMonitor',
       'metrics.podMonitor',
+    ],
+    [
+      spec.networkPolicy?.enabled === false &&
+        (spec.networkPolicy.defaultDeny || guarded.some((one) => one?.networkPolicyPeers)),
+      'networkPolicyPeers or defaultDeny',
+      'networkPolicy.enabled',
+    ],
+    [
+      (spec.mqtt?.rules ?? []).length > 0 && listeners.every(({ protocol }) => protocol !== 'mqtt'),
+      'mqtt.rules',
+      'a listener with protocol mqtt',
     ],
     [
       updatePolicy?.windows !== undefined && updatePolicy.type !== 'Window',

@@ -40,8 +40,10 @@ import { quorum } from '../steps/quorum.ts'
 import { rebalance } from '../steps/rebalance.ts'
 import type { Pass, Step, StepResult } from '../steps/step.ts'
 import { storage } from '../steps/storage.ts'
+import { tenantsCondition, tenantsFinding } from '../steps/tenants.ts'
 import { topics } from '../steps/topics.ts'
 import { whyPodsCannotReturn } from '../steps/try-pods.ts'
+import { hibernate } from './hibernation.ts'
 import { newerFields } from './hold.ts'
 import { ownPods } from './restored-pods.ts'
 import { takeScaleRequest } from './scale-request.ts'
@@ -103,6 +105,13 @@ export async function reconcileCluster(
   if (found.spec.paused) {
     const paused = new Map([['Ready', unknown('Paused', 'spec.paused is true')]])
     await writeStatus(options, found, paused, {}, signal)
+    await openIfForced({ cluster: found, client, signal })
+    return null
+  }
+  if (found.spec.hibernated === true) {
+    const { events } = options
+    const { findings, status } = await hibernate({ cluster: found, client, events, signal })
+    await writeStatus(options, found, findings, status, signal)
     await openIfForced({ cluster: found, client, signal })
     return null
   }
@@ -272,6 +281,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
   findings.set('ReplicasApart', machinesFinding(pass))
   findings.set('DisruptionAllowed', disruptionFinding(pass))
   findings.set('BackupReady', backupFinding(pass))
+  findings.set(tenantsCondition, await tenantsFinding(pass))
   const { clusterId } = pass
   const version = imageOf(pass.cluster, pass.image).split(':').at(-1)
   const { listeners, rebalance: balanced, voters, prefix } = pass.cluster.status ?? {}

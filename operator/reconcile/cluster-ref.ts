@@ -6,6 +6,7 @@ import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import { bad, type Finding } from '../status/conditions.ts'
+import { isOwnTopic, outsideTenant, tenantOf } from './tenant-limits.ts'
 
 export interface Referring {
   readonly metadata: KafkaTopic['metadata']
@@ -38,17 +39,28 @@ export async function recordWithCluster(
     await events.record(resource, event)
 }
 
-/** Null if the cluster accepts resources of that namespace. */
+/** Null if the cluster lets that namespace have the topic or user. */
 export function namespaceRefusal(
-  { metadata, spec }: KafkaCluster,
+  cluster: KafkaCluster,
   namespace: string,
+  { kind, name }: { readonly kind: 'topic' | 'user'; readonly name: string },
 ): Finding | null {
+  const { metadata, spec } = cluster
+  const tenant = tenantOf(cluster, namespace)
+  if (tenant !== undefined) {
+    const isSuper = [name, `CN=${name}`].some((one) =>
+      spec.authorization?.superUsers?.includes(`User:${one}`),
+    )
+    const isOwn =
+      kind === 'topic' ? isOwnTopic(tenant, name) : name.startsWith(tenant.prefix) && !isSuper
+    return isOwn ? null : outsideTenant(tenant, [`the ${kind} ${name}`])
+  }
   const allowed = spec.topicNamespaces ?? []
   if (namespace === metadata.namespace || allowed.includes(namespace) || allowed.includes('*')) {
     return null
   }
   const text = `KafkaCluster ${metadata.name} does not name ${namespace} in topicNamespaces`
-  return bad('NamespaceNotAllowed', text)
+  return bad('NamespaceNotAllowed', `${text} or tenants`)
 }
 
 /**

@@ -1,6 +1,6 @@
-// Why the operator leaves a resource alone: its cluster is paused, or it or its cluster has fields
-// of a newer release. Acting without such a field could undo it, as by removing the configs that it
-// protects. Pure.
+// Why the operator leaves a resource alone: its cluster is paused or hibernated, or it or its
+// cluster has fields of a newer release. Acting without such a field could undo it, as by removing
+// the configs that it protects. Pure.
 
 import { annotationKeys } from '../desired/names.ts'
 import { type KafkaCluster, kafkaCluster } from '../resources/kafka-cluster.ts'
@@ -18,6 +18,7 @@ export function holdOf(
   if (own !== null || cluster === undefined) return own
   const waits = `nothing is changed while KafkaCluster ${cluster.metadata.name}`
   if (cluster.spec.paused) return unknown('Paused', `${waits} has spec.paused`)
+  if (cluster.spec.hibernated === true) return unknown('Hibernated', `${waits} is hibernated`)
   if (newerFields(kafkaCluster, cluster) === null) return null
   return unknown('NewerFields', `${waits} has fields of a newer release: see its conditions`)
 }

@@ -7,6 +7,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import { bad, type Finding } from '../status/conditions.ts'
 import { clusterKeyOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
+import { foreignNames, outsideTenant, tenantOf } from './tenant-limits.ts'
 import { isSame } from './write-status.ts'
 
 export interface TopicIndex {
@@ -23,8 +24,11 @@ export function refusalOf(
   topic: KafkaTopic,
   cluster: KafkaCluster,
 ): Finding | null {
-  const refusal = namespaceRefusal(cluster, topic.metadata.namespace)
+  const refusal = nameRefusal(topic, cluster)
   if (refusal !== null) return refusal
+  const tenant = tenantOf(cluster, topic.metadata.namespace)
+  const foreign = tenant === undefined ? [] : foreignNames(tenant, topic.spec)
+  if (tenant !== undefined && foreign.length > 0) return outsideTenant(tenant, foreign)
   const name = nameInKafka(topic)
   const internal = internalRefusal(name)
   if (internal !== null) return bad('InternalTopic', internal)
@@ -53,12 +57,17 @@ export function successorOf(
   return isListed ? listOf(cluster) : null
 }
 
+function nameRefusal(topic: KafkaTopic, cluster: KafkaCluster): Finding | null {
+  const claim = { kind: 'topic', name: nameInKafka(topic) } as const
+  return namespaceRefusal(cluster, topic.metadata.namespace, claim)
+}
+
 function rivalsOf({ topicsNamed }: TopicIndex, topic: KafkaTopic, cluster: KafkaCluster) {
   return [...topicsNamed(nameInKafka(topic))].filter(
     (one) =>
       one.metadata.uid !== topic.metadata.uid &&
       clusterKeyOf(one) === clusterKeyOf(topic) &&
-      namespaceRefusal(cluster, one.metadata.namespace) === null,
+      nameRefusal(one, cluster) === null,
   )
 }
 

@@ -19,6 +19,7 @@ import { homeOf, recordWithCluster } from './cluster-ref.ts'
 import { isDeletionDue } from './deletion-delay.ts'
 import { holdOf } from './hold.ts'
 import type { Patience } from './patience.ts'
+import { limitedUser, tenantOf } from './tenant-limits.ts'
 import {
   hasFinalizer,
   isManaged,
@@ -70,6 +71,32 @@ export interface Access {
 }
 
 export async function keepAccess(options: UserReconcilerOptions, facts: Facts): Promise<Access> {
+  const { user, problem } = limitedUser(facts.user, facts.cluster)
+  const access = await keepAllowed(options, { ...facts, user })
+  // An unreachable cluster comes first: the limits are not in force then.
+  const isUnknown = access.problem?.status === 'Unknown'
+  return isUnknown ? access : { ...access, problem: problem ?? access.problem }
+}
+
+/** Before the Secret, with which a tenant could make the pass fail. Returns the problem, if any. */
+export async function keepLimits(
+  { adminOf }: UserReconcilerOptions,
+  user: KafkaUser,
+  cluster: KafkaCluster,
+  signal: AbortSignal,
+): Promise<Finding | null> {
+  if (tenantOf(cluster, user.metadata.namespace) === undefined || !isManaged(user)) return null
+  try {
+    const place = { admin: adminOf(cluster), cluster, signal }
+    await applyRights(place, limitedUser(user, cluster).user, new Set(user.status?.adopted))
+    return null
+  } catch (error) {
+    if (signal.aborted || isUnavailable(error)) throw error
+    return unreachable(error)
+  }
+}
+
+async function keepAllowed(options: UserReconcilerOptions, facts: Facts): Promise<Access> {
   const { user, cluster, signal } = facts
   const mechanism = mechanismOf(user)
   const knownWith = (adopted: readonly string[]) => ({

@@ -4,6 +4,7 @@
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
+import type { Finding } from '../status/conditions.ts'
 import { clusterKeyOf, namespaceRefusal } from './cluster-ref.ts'
 import { claimedName, usernameOf } from './user-rights.ts'
 
@@ -12,6 +13,12 @@ export const userFinalizer = 'samsa.io/user'
 export interface UserIndex {
   /** All KafkaUsers that claim that name, in all namespaces. */
   readonly usersNamed: (name: string) => Iterable<KafkaUser>
+}
+
+/** Null if the cluster lets the resource's namespace have that user. */
+export function nameRefusal(user: KafkaUser, cluster: KafkaCluster): Finding | null {
+  const claim = { kind: 'user', name: claimedName(user) } as const
+  return namespaceRefusal(cluster, user.metadata.namespace, claim)
 }
 
 export function hasFinalizer({ metadata }: KafkaUser): boolean {
@@ -47,6 +54,6 @@ export function successorsOf(
   cluster: KafkaCluster,
 ): KafkaUser[] {
   return [...usersNamed(claimedName(user))].filter(
-    (one) => passesTo(user, one) && namespaceRefusal(cluster, one.metadata.namespace) === null,
+    (one) => passesTo(user, one) && nameRefusal(one, cluster) === null,
   )
 }

@@ -23,17 +23,18 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type KafkaUser, kafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { followTemplate, templateRefused } from '../steps/given-metadata.ts'
-import { clusterKeyOf, homeOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
+import { clusterKeyOf, homeOf, olderRival } from './cluster-ref.ts'
 import { holdOf } from './hold.ts'
 import {
   type Access,
   dropAccess,
   isKnownOtherwise,
   keepAccess,
+  keepLimits,
   letGo,
   type UserReconcilerOptions,
 } from './user-access.ts'
-import { passesTo } from './user-handover.ts'
+import { nameRefusal, passesTo } from './user-handover.ts'
 import { claimedName } from './user-rights.ts'
 import { writeStatus } from './write-status.ts'
 
@@ -101,8 +102,7 @@ async function keep(
     const credentials = bad('ClusterNotFound', `there is no KafkaCluster ${home.name}`)
     return { credentials, againMs: checkMs }
   }
-  const refusal =
-    namespaceRefusal(cluster, user.metadata.namespace) ?? conflictOf(options, user, cluster)
+  const refusal = nameRefusal(user, cluster) ?? conflictOf(options, user, cluster)
   // Remove the user from the brokers if its name or credentials are outdated, its namespace is no
   // longer allowed, or its name belongs to another KafkaUser.
   const isOver = refusal !== null || isKnownOtherwise(user)
@@ -121,6 +121,7 @@ async function keep(
       status: access.known,
     }
   }
+  const unlimited = isOver ? null : await keepLimits(options, user, cluster, signal)
   const { name: ownName, namespace } = user.metadata
   const secretName = user.spec.secretName ?? ownName
   const present = await options.client.get<Secret>(kinds.secret, namespace, secretName, signal)
@@ -129,12 +130,12 @@ async function keep(
   if (!isOurs) {
     const text = `Secret ${secretName} is there and not of this KafkaUser: it is left alone`
     // Soon: it may be that of a KafkaUser that is about to be pruned.
-    return { credentials: bad('SecretConflict', text), againMs, status: known }
+    return { credentials: unlimited ?? bad('SecretConflict', text), againMs, status: known }
   }
   const make = authentication.type === 'tls' ? certificateOf : passwordSecret
   const made = await make(options, { user, cluster, present, signal })
   if (made.problem !== null) {
-    return { credentials: bad('NoCredentials', made.problem), againMs, status: known }
+    return { credentials: unlimited ?? bad('NoCredentials', made.problem), againMs, status: known }
   }
   const { client } = options
   const wanted = made.data === null ? null : secretOf(user, secretName, made.data)
@@ -168,9 +169,7 @@ function conflictOf(
   const rivals = [...usersNamed(name)].filter(
     (one) => clusterKeyOf(one) === key && one.metadata.uid !== uid && !passesTo(one, user),
   )
-  const allowed = rivals.filter(
-    ({ metadata }) => namespaceRefusal(cluster, metadata.namespace) === null,
-  )
+  const allowed = rivals.filter((one) => nameRefusal(one, cluster) === null)
   const hasName = ({ status }: KafkaUser) => status?.username !== undefined
   // A rival that the brokers still know keeps the name until it is removed from them, even if its
   // namespace is no longer allowed.

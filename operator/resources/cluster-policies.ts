@@ -1,5 +1,6 @@
 // Policies of a KafkaCluster: certificates, encryption, updates, metrics, rebalancing, deletion.
 
+import { networkPolicyPeers } from './network-policy.ts'
 import { flag, integer, list, object, oneOf, required, text } from './schema.ts'
 
 const authority = object(
@@ -106,6 +107,7 @@ export const metrics = object(
       description: 'Token: /metrics asks for the token in the Secret whose name ends in -metrics.',
       default: 'Token',
     }),
+    networkPolicyPeers,
   },
   { description: 'Access to the metrics of nodes.' },
 )

@@ -14,6 +14,7 @@ import {
 import { listeners } from './listeners.ts'
 import { clusterTemplates } from './metadata-template.ts'
 import { mqtt } from './mqtt.ts'
+import { networkPolicy } from './network-policy.ts'
 import { nodePools } from './node-pools.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
 import { scalePaths, scaleRules, scaleTo } from './scale.ts'
@@ -31,6 +32,7 @@ import {
   topicId,
   topicName,
 } from './shared.ts'
+import { tenants } from './tenants.ts'
 import { consoleRule, webConsole } from './web-console.ts'
 
 /** Set by the operator from other fields, so a second value could only contradict them. */
@@ -129,10 +131,12 @@ const spec = object(
     }),
     topicNamespaces: list(text({ maxLength: 63 }), {
       description:
-        "Other namespaces whose KafkaTopics and KafkaUsers may name this cluster; '*': all.",
+        "Other namespaces whose KafkaTopics and KafkaUsers may do anything in this cluster; '*': all.",
       maxItems: 100,
       identity: 'set',
     }),
+    tenants,
+    networkPolicy,
     mqtt,
     schemaRegistry,
     authorization,
@@ -159,6 +163,7 @@ const spec = object(
         'Nothing is changed while this is true, also not for its topics, users and mirrors.',
       default: false,
     }),
+    hibernated: flag({ description: 'All pods are stopped while this is true; the volumes stay.' }),
   },
   {
     rules: [

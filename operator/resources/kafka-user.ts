@@ -115,19 +115,18 @@ const acl = object(
   { description: 'One right, or its denial.' },
 )
 
-const quotas = object(
-  {
-    producerByteRate: integer({ bits: 64, minimum: 1, description: 'Bytes per second.' }),
-    consumerByteRate: integer({ bits: 64, minimum: 1, description: 'Bytes per second.' }),
-    requestPercentage: integer({
-      description: 'Processor time, in percent of one core.',
-      minimum: 1,
-      maximum: 10_000,
-    }),
-    controllerMutationRate: integer({ minimum: 1, description: 'Partitions per second.' }),
-  },
-  { description: 'Limits of the user on each broker.' },
-)
+export const quotaFields = {
+  producerByteRate: integer({ bits: 64, minimum: 1, description: 'Bytes per second.' }),
+  consumerByteRate: integer({ bits: 64, minimum: 1, description: 'Bytes per second.' }),
+  requestPercentage: integer({
+    description: 'Processor time, in percent of one core.',
+    minimum: 1,
+    maximum: 10_000,
+  }),
+  controllerMutationRate: integer({ minimum: 1, description: 'Partitions per second.' }),
+}
+
+const quotas = object(quotaFields, { description: 'Limits of the user on each broker.' })
 
 const spec = object(
   {

@@ -19,6 +19,7 @@ const oauthFields = {
   jwksEndpointUri: text({
     description: "oauth: https URL of the issuer's public keys.",
     pattern: httpsPattern,
+    shape: 'a URL such as https://id.example.org/keys, without commas',
     maxLength: 500,
   }),
   jwksRefreshSeconds: integer({

@@ -1,6 +1,7 @@
 // The client listeners of a KafkaCluster.
 
 import { listenerAuthentication } from './listener-authentication.ts'
+import { networkPolicyPeers } from './network-policy.ts'
 import { flag, integer, list, map, object, oneOf, required, text } from './schema.ts'
 
 /** A host name or IP address. Other characters would not survive in a certificate. */
@@ -92,6 +93,7 @@ const listener = object(
     ),
     tls: flag({ description: 'Connections are encrypted.', default: false }),
     authentication: listenerAuthentication,
+    networkPolicyPeers,
     certificate: object(
       {
         secretName: required(
@@ -108,6 +110,11 @@ const listener = object(
         }),
         nodePort: integer({
           description: "Port on Kubernetes' nodes, for listeners of type nodeport.",
+          minimum: 1,
+          maximum: 65_535,
+        }),
+        port: integer({
+          description: "Port of its load balancer, such as 443; the listener's when absent.",
           minimum: 1,
           maximum: 65_535,
         }),
@@ -132,7 +139,10 @@ const listener = object(
       description: 'Host of the Ingress or TLSRoute of each broker; {nodeId} is its node id.',
       pattern: '^[a-z0-9.-]*(\\{nodeId\\}[a-z0-9.-]*)+$',
     }),
-    class: text({ description: 'ingressClassName of its Ingresses.', minLength: 1 }),
+    class: text({
+      description: 'ingressClassName of its Ingresses, or loadBalancerClass of its Services.',
+      minLength: 1,
+    }),
     parentRefs: list(parentRef, {
       description: 'The Gateways of its TLSRoutes.',
       minItems: 1,
@@ -206,8 +216,12 @@ const listener = object(
         message: 'a listener of type tlsroute needs parentRefs, and no other has them',
       },
       {
-        cel: "self.type == 'ingress' || !has(self.class)",
-        message: 'class is for listeners of type ingress',
+        cel: "self.type in ['ingress', 'loadbalancer'] || !has(self.class)",
+        message: 'class is for listeners of type ingress or loadbalancer',
+      },
+      {
+        cel: "self.type == 'loadbalancer' || !has(self.bootstrap) || !has(self.bootstrap.port)",
+        message: 'bootstrap.port is for listeners of type loadbalancer',
       },
       {
         cel: '!has(self.certificate) || self.tls',

@@ -47,7 +47,9 @@ function textProblems(schema: StringSchema, value: unknown, path: string): strin
   if (value.length < minLength || value.length > maxLength) {
     return [`${path} must have ${minLength} to ${maxLength} characters`]
   }
-  return new RegExp(pattern).test(value) ? [] : [`${path} must match ${pattern}`]
+  if (new RegExp(pattern).test(value)) return []
+  if (/\$\{\w+\}/.test(value)) return [`${path} has a placeholder: put its value in its place`]
+  return [`${path} must ${schema.shape === undefined ? `match ${pattern}` : `be ${schema.shape}`}`]
 }
 
 function listProblems(schema: ListSchema, value: unknown, path: string): string[] {

@@ -2,6 +2,7 @@
 
 import { listenerAuthentication } from './listener-authentication.ts'
 import { listenerPort, portRules } from './listeners.ts'
+import { networkPolicyPeers } from './network-policy.ts'
 import { flag, integer, object } from './schema.ts'
 
 export const schemaRegistry = object(
@@ -9,6 +10,7 @@ export const schemaRegistry = object(
     port: integer({ ...listenerPort, default: 8081 }),
     tls: flag({ description: 'It is served by HTTPS.', default: false }),
     authentication: listenerAuthentication,
+    networkPolicyPeers,
   },
   {
     description:

@@ -21,6 +21,8 @@ export interface StringSchema extends Common {
   readonly type: 'string'
   readonly values?: readonly string[]
   readonly pattern?: string
+  /** The pattern in words, where it is too long to be read. */
+  readonly shape?: string
   readonly minLength?: number
   readonly maxLength?: number
   /** A format of Kubernetes: date and time, or a quantity such as 10Gi. */

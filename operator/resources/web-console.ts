@@ -1,5 +1,6 @@
 // The web console of a KafkaCluster.
 
+import { networkPolicyPeers } from './network-policy.ts'
 import { flag, integer, object, opaque, text } from './schema.ts'
 
 export const webConsole = object(
@@ -23,6 +24,7 @@ export const webConsole = object(
         'Name of the listener that it connects to. When absent: one with names and passwords, ' +
         'internal ones and those with TLS first.',
     }),
+    networkPolicyPeers,
     resources: opaque({ description: 'ResourceRequirements of its container.' }),
     template: object(
       {

@@ -132,6 +132,9 @@ function gauges({
     gauge('cluster_paused', '1 while a KafkaCluster is left alone.', ofCluster, () =>
       eachCluster(({ spec }) => spec.paused ?? false),
     ),
+    gauge('cluster_hibernated', '1 while a KafkaCluster is to have no pods.', ofCluster, () =>
+      eachCluster(({ spec }) => spec.hibernated ?? false),
+    ),
     gauge(
       'queue',
       'Resources that wait for a pass, and those in one.',

@@ -2,14 +2,16 @@
 // of the same name that does not belong to the cluster stays unchanged, and the condition names it.
 
 import { exposedAddresses } from '../desired/addresses.ts'
+import { withKindMetadata } from '../desired/given-metadata.ts'
 import { listenerStatuses } from '../desired/listener-status.ts'
 import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
-import { networkPolicy, services } from '../desired/network.ts'
+import { services } from '../desired/network.ts'
 import { isInvalid, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
 import { bad, good } from '../status/conditions.ts'
 import { keepBudget } from './disruption.ts'
-import { applyOwn, currentName, nameTaken, takenAgainMs } from './own-objects.ts'
+import { keepNodesPolicy } from './network-policies.ts'
+import { applyOwn, nameTaken, takenAgainMs } from './own-objects.ts'
 import { applyRoutes, deleteOtherRoutes } from './routes.ts'
 import type { Pass, Step } from './step.ts'
 
@@ -20,15 +22,14 @@ const portRefused = 'NodePortRefused'
 export const access: Step = {
   condition: 'ListenersReady',
   async run(pass) {
-    const { cluster, nodes } = pass
+    const { nodes } = pass
     const taken: string[] = []
     const budget = await keepBudget(pass, taken)
-    const policy = networkPolicy(cluster, await currentName(pass, kinds.networkPolicy))
-    await applyOwn(pass, kinds.networkPolicy, policy, taken)
+    const policyRefusal = await keepNodesPolicy(pass, taken)
     await deleteOtherRoutes(pass, (name) => isInUse(pass, pass.services.get(name)))
     const { made, withoutPort, refused } = await applyServices(pass, taken)
     const routed = await applyRoutes(pass, made)
-    if (budget.refusal !== null) refused.push(budget.refusal)
+    refused.push(...[budget.refusal, policyRefusal].filter((one) => one !== null))
     if (withoutPort.length > 0) {
       // Keep the listeners in the status: the next pass reads the node ports from there.
       const ports = `the node ports that ${withoutPort.join(', ')} had are taken`
@@ -103,7 +104,7 @@ async function applyService(
   if (known === undefined || !isOwnedBy(cluster, known)) {
     return applyOwn(pass, kinds.service, service, taken)
   }
-  return client.apply(kinds.service, service, signal)
+  return client.apply(kinds.service, withKindMetadata(cluster, service), signal)
 }
 
 /** Whether the previous pass had a taken port, too: then it is not about to become free. */

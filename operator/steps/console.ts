@@ -9,7 +9,6 @@ import {
   consoleDeployment,
   consoleListener,
   consoleName,
-  consolePolicy,
   consoleSettings,
   consoleUrl,
   consoleUser,
@@ -17,11 +16,13 @@ import {
 } from '../desired/console.ts'
 import { mechanismOf } from '../desired/listener-security.ts'
 import { consolePort, isOwnedBy, type Listener, ownedMetadata } from '../desired/names.ts'
+import { consolePolicy } from '../desired/network-policies.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds, type Secret } from '../kube/objects.ts'
 import { decoded, encoded } from '../pki/authority.ts'
 import { digestOf, randomSecret, scramCredential } from '../pki/password.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
+import { keepPolicy } from './network-policies.ts'
 import { applyOwn, isOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
 import { keepConsoleAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
@@ -151,8 +152,9 @@ async function keepPods(pass: Pass, listener: Listener, digest: string): Promise
   const { cluster, image } = pass
   const taken: string[] = []
   const account = await keepConsoleAccount(pass, taken)
-  await applyOwn(pass, kinds.networkPolicy, consolePolicy(cluster, listener), taken)
+  const refusal = await keepPolicy(pass, consolePolicy(cluster, listener), taken)
   const status = { console: { url: consoleUrl(cluster, listener) } }
+  if (refusal !== null) return { finding: bad('Refused', refusal), againMs: takenAgainMs, status }
   let finding: Finding | null = null
   if (account !== null) {
     const wanted = consoleDeployment({ cluster, listener, image, account, digest })

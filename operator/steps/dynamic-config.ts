@@ -39,7 +39,7 @@ export const dynamicConfig: Step = {
       const event = { type: 'Normal', reason: 'ConfigChanged', action: 'Configure', note } as const
       await pass.events.record(pass.cluster, event)
     }
-    const fields = [...withoutEffect(pass.cluster), ...ignoredRestore(pass)]
+    const fields = [...withoutEffect(pass.cluster), ...ignoredRestore(pass), ...idleRules(pass)]
     const finding = await applied(pass, [...fields, ...ignored])
     return { finding, againMs: null }
   },
@@ -52,6 +52,15 @@ async function applied({ cluster, events }: Pass, ignored: readonly string[]): P
     await events.record(cluster, { type: 'Warning', reason: 'NoEffect', action: 'Configure', note })
   }
   return good('NoEffect', note)
+}
+
+/** A rule creates no topic. Those of `spec.topics` are created later in the pass. */
+function idleRules({ cluster: { spec }, live }: Pass): string[] {
+  const wanted = new Set(spec.mqtt?.rules?.map(({ topic }) => topic))
+  if (wanted.size === 0) return []
+  for (const { topic } of live?.partitions ?? []) wanted.delete(topic)
+  for (const { name } of spec.topics ?? []) wanted.delete(name)
+  return [...wanted].map((topic) => `the MQTT rule for ${topic} has no effect: it needs that topic`)
 }
 
 function mqttRules({ cluster }: Pass): string | RuleError {

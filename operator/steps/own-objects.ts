@@ -1,6 +1,7 @@
 // Applies objects of a cluster. An object of the same name that does not belong to the cluster
 // stays unchanged, and is reported so that the user can rename one of them.
 
+import { withKindMetadata } from '../desired/given-metadata.ts'
 import { clusterLabels, isOwnedBy, isRestored } from '../desired/names.ts'
 import { prefixOf, suffixedName } from '../desired/object-prefix.ts'
 import type { Kind, KubeObject } from '../kube/objects.ts'
@@ -47,7 +48,7 @@ export async function applyOwn<T extends KubeObject>(
     taken.push(takenText(cluster, kind, present))
     return null
   }
-  return client.apply<T>(kind, object, signal)
+  return client.apply<T>(kind, withKindMetadata(cluster, object), signal)
 }
 
 /**

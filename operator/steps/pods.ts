@@ -3,7 +3,8 @@
 
 import { annotationKeys, hasRole, isOwnedBy, podName } from '../desired/names.ts'
 import { prefixOf } from '../desired/object-prefix.ts'
-import { configSecret, type PodFacts, pod } from '../desired/pods.ts'
+import { liveMetadata } from '../desired/pod-metadata.ts'
+import { configSecret, currentHashes, type PodFacts, pod } from '../desired/pods.ts'
 import { requestedRecovery } from '../desired/recovery.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { kinds } from '../kube/objects.ts'
@@ -14,6 +15,7 @@ import { bad, type Finding, good } from '../status/conditions.ts'
 import { announceFixedLoss } from './announce-loss.ts'
 import { closeBudget } from './disruption.ts'
 import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
+import { followTemplate } from './given-metadata.ts'
 import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
 import { doomedNodes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig } from './node-config.ts'
@@ -50,7 +52,7 @@ export const pods: Step = {
     // A node needs its ServiceAccount and configuration to start.
     const unconfigured = await keepConfigs(pass, facts, { isValid: problem === null, taken })
     if (account === null) for (const { node } of facts) unconfigured.add(node.id)
-    refused.push(...(await unknownFields(pass, facts)))
+    refused.push(...(await unknownFields(pass, facts)), ...(await keepMetadata(pass)))
     const wanted = new Set(pass.nodes.map(({ id }) => id))
     const nodes = facts
       .filter(({ node }) => wanted.has(node.id))
@@ -125,6 +127,28 @@ async function keepConfigs(
   return unconfigured
 }
 
+/** Returns why Kubernetes refuses the labels and annotations that need no restart. */
+async function keepMetadata(pass: Pass): Promise<string[]> {
+  for (const { id, pool } of pass.nodes) {
+    const present = pass.pods.get(id)
+    if (present === undefined) continue
+    try {
+      const problem = await followTemplate(
+        pass,
+        kinds.pod,
+        present,
+        liveMetadata(pass.cluster, pool),
+      )
+      if (problem !== null) return [problem]
+    } catch (error) {
+      // Lost pods are made again all the same.
+      if (!(error instanceof KubeError) || isUnavailable(error)) throw error
+      return [`Pod ${present.metadata.name} cannot follow its template: ${error.message}`]
+    }
+  }
+  return []
+}
+
 /** A pod that starts with the last valid configuration is outdated under any corrected one. */
 function withFormerConfig(facts: PodFacts): PodFacts {
   return { ...facts, properties: { ...facts.properties, restartKey: '' } }
@@ -185,8 +209,8 @@ function whyRecovered(pass: Pass, present: Pod): string | null {
 }
 
 function whyOutdated({ metadata: { annotations = {} } }: Pod, facts: PodFacts): string | null {
-  const wanted = pod(facts).metadata.annotations?.[annotationKeys.restartHash]
-  if (annotations[annotationKeys.restartHash] !== wanted) return 'the pod is not what the spec says'
+  const hash = annotations[annotationKeys.restartHash] ?? ''
+  if (!currentHashes(facts).includes(hash)) return 'the pod is not what the spec says'
   // Without the dynamic value, a node falls back on the one that it has read from its file.
   const started = annotations[annotationKeys.startConfigs]?.split(',') ?? []
   const removed = started.find((name) => !facts.properties.dynamic.includes(name))

@@ -9,7 +9,7 @@ import {
   labelKeys,
   ownerOf,
 } from '../desired/names.ts'
-import { volumeClaims } from '../desired/pods.ts'
+import { unprunable, volumeClaims } from '../desired/pods.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds } from '../kube/objects.ts'
 import { viewOf } from '../observe/pods.ts'
@@ -210,7 +210,7 @@ async function grow(
   }
 }
 
-/** Records the cluster id on the claim, and sets its owner by the deletion policy. */
+/** Adds the annotations that the claim lacks, and sets its owner by the deletion policy. */
 async function keepMetadata(
   client: Pass['client'],
   cluster: Pass['cluster'],
@@ -218,8 +218,11 @@ async function keepMetadata(
   { metadata }: VolumeClaim,
   signal: AbortSignal,
 ): Promise<void> {
-  const id = wanted.metadata.annotations?.[annotationKeys.clusterId]
-  const isNamed = id === undefined || metadata.annotations?.[annotationKeys.clusterId] !== undefined
+  const lacking = [annotationKeys.clusterId, ...Object.keys(unprunable)].flatMap((key) => {
+    const value = wanted.metadata.annotations?.[key]
+    return value === undefined || metadata.annotations?.[key] !== undefined ? [] : [[key, value]]
+  })
+  const isNamed = lacking.length === 0
   const { uid } = ownerOf(cluster)
   const owners = metadata.ownerReferences ?? []
   const others = owners.filter((owner) => owner.uid !== uid)
@@ -227,7 +230,7 @@ async function keepMetadata(
   const isOwned = wantedOwners.length === owners.length
   if (isNamed && isOwned) return
   const change = {
-    ...(!isNamed && { annotations: { [annotationKeys.clusterId]: id } }),
+    ...(!isNamed && { annotations: Object.fromEntries(lacking) }),
     ...(!isOwned && { ownerReferences: wantedOwners }),
   }
   await client.merge(kinds.volumeClaim, { metadata }, { metadata: change }, signal)

@@ -1,5 +1,5 @@
-// Tries new pods by dry runs, so that no pod is deleted or evicted whose successor would be refused,
-// and no field of a template is dropped in silence.
+// Tries new pods by dry runs, so that no pod is deleted or evicted whose successor would be
+// refused, and no field of a template is dropped in silence.
 
 import { type PodFacts, pod } from '../desired/pods.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'

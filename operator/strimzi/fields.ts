@@ -17,7 +17,6 @@ export interface Finding {
 
 /** Fields that restrict access or protect records, with what to do without them. */
 const protections: readonly (readonly [RegExp, string])[] = [
-  [/networkPolicyPeers$/, 'every pod can reach the listener: require a log-in on it'],
   [/oauth\.ssl\.truststore/, 'public authorities are trusted: set tlsTrustedCertificates'],
   [/\.auth/, 'check who can log in, and with which name and rights'],
   [/\.quotas\b/, 'set limits with samsa quota set'],

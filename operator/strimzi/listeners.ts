@@ -33,9 +33,10 @@ export function listenerOf(given: Fields, facts: ListenerFacts): Plain | undefin
   return compact({
     ...given.copy('name', 'port', 'type', 'tls'),
     authentication,
+    networkPolicyPeers: given.list('networkPolicyPeers'),
     certificate: certificateOf(configuration.part('brokerCertChainAndKey')),
     ...configuration.copy('ipFamilyPolicy', 'ipFamilies', 'externalTrafficPolicy'),
-    ...(type === 'ingress' && configuration.copy('class')),
+    ...((type === 'ingress' || type === 'loadbalancer') && configuration.copy('class')),
     ...(type === 'tlsroute' && configuration.copy('parentRefs')),
     sourceRanges: configuration.texts('loadBalancerSourceRanges'),
     ...addresses,

@@ -37,6 +37,16 @@ export const kubernetes: CommandGroup = {
       load: async () => (await import('../../kube/actions.ts')).kubeResume,
     },
     {
+      name: 'kube hibernate',
+      summary: 'Stop all pods of a cluster, and keep its volumes.',
+      load: async () => (await import('../../kube/actions.ts')).kubeHibernate,
+    },
+    {
+      name: 'kube wake',
+      summary: 'Start the pods of a hibernated cluster.',
+      load: async () => (await import('../../kube/actions.ts')).kubeWake,
+    },
+    {
       name: 'kube approve',
       summary: 'Approve a rolling restart that waits for approval.',
       load: async () => (await import('../../kube/actions.ts')).kubeApprove,

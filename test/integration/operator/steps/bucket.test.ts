@@ -185,6 +185,10 @@ describe('a bucket', { timeout: 120_000 }, () => {
       expect(await stage.settle()).toBe(1)
       expect([stage.condition('BackupReady')?.status, version()]).toEqual([status, written])
     }
+    report({ localTopics: ['orders'] })
+    await stage.pass()
+    const advice = 'set remote.storage.enable: "true" in the config of its KafkaTopic'
+    expect(stage.condition('BackupReady')?.message).toContain(advice)
   })
 })
 

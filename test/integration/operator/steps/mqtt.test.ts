@@ -20,6 +20,7 @@ it('admits anonymous clients only where asked, and sets rules without a restart'
   await stage.settle()
   expect(stage.properties('c-nodes-0')).toContain('samsa.mqtt.anonymous.listeners=OPEN\n')
   const pods = stage.podUids()
+  expect(stage.condition('ConfigApplied')?.message).toContain('MQTT rule for t has no effect')
 
   stage.change(specWith({ filter: 'a#', topic: 't' }))
   await stage.passes(1)
@@ -30,6 +31,16 @@ it('admits anonymous clients only where asked, and sets rules without a restart'
   await stage.settle()
   expect(stage.cluster.defaults['samsa.mqtt.rules']).toBeUndefined()
   expect(stage.podUids()).toEqual(pods)
+})
+
+it('warns of rules without a listener, and not of one whose topic the spec creates', async () => {
+  const stage = await Stage.open()
+  onTestFinished(() => stage.close())
+  const rules = [{ filter: 'a/#', topic: 't' }]
+  stage.create(specOf({ nodePools: [poolOf(1)], topics: [{ name: 't' }], mqtt: { rules } }))
+  await stage.settle()
+  const warning = 'mqtt.rules has no effect: it needs a listener with protocol mqtt'
+  expect(stage.events('NoEffect')).toEqual([warning])
 })
 
 it('starts no pod for a listener without TLS, and names the field to set', async () => {

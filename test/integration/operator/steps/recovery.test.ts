@@ -45,7 +45,9 @@ it('runs the command in one pod, reports its outcome, and leaves no pod that run
   const silent = vi.spyOn(stage.cluster, 'describe').mockRejectedValue(new Error('no leader'))
   stage.annotate({ 'samsa.io/recover': 'true' })
   await stage.passes(3)
-  expect(commands()).toEqual([expect.stringMatching(/^quorum recover --config .* --members 0,1,2 .* c-nodes-2\S+$/)])
+  expect(commands()).toEqual([
+    expect.stringMatching(/^quorum recover --config .* --members 0,1,2 .* c-nodes-2\S+$/),
+  ])
   stage.annotate({ 'samsa.io/recover': 'force' })
   await stage.passes(3)
   expect(commands()).toEqual([expect.stringMatching(/--force$/)])

@@ -53,9 +53,9 @@ it('writes Secrets only into a new private file', async () => {
 })
 
 it('writes a less safe cluster only if that is accepted, and an invalid one never', async () => {
-  const guarded = exported.replace('port: 9092,', '$& networkPolicyPeers: [{ podSelector: {} }],')
+  const guarded = exported.replace('port: 9092,', '$& configuration: { maxConnections: 5 },')
   expect(await convert(guarded)).toMatchObject({ code: 1, stdout: '' })
-  const stderr = expect.stringMatching(/less safe: .*networkPolicyPeers/)
+  const stderr = expect.stringMatching(/less safe: .*maxConnections/)
   expect(await convert(guarded, '--accept-less-safe')).toMatchObject({ code: 0, stderr })
   const even = exported.replace('replicas: 3', 'replicas: 4')
   expect(await convert(even, '--accept-less-safe')).toMatchObject({ code: 1, stdout: '' })

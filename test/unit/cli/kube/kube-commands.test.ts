@@ -132,6 +132,20 @@ describe('kubectl samsa pause and resume', () => {
   })
 })
 
+describe('kubectl samsa hibernate and wake', () => {
+  it('stop and start the pods', async () => {
+    stage.create()
+    await stage.settle()
+    await kubectl('hibernate')
+    await stage.pass()
+    expect(stage.names('v1/pods')).toEqual([])
+    expect((await kubectl('status')).stdout).toContain('hibernated')
+    await kubectl('wake')
+    await stage.settle()
+    expect(stage.names('v1/pods')).toHaveLength(3)
+  })
+})
+
 describe('kubectl samsa reassign', () => {
   it('spreads replicas evenly, once per call', async () => {
     stage.create(specOf({ topics: [{ name: 't', partitions: 6, replicas: 1 }] }))

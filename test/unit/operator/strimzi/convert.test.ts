@@ -185,7 +185,20 @@ describe('listeners', () => {
 
 describe('a Kafka', () => {
   const balanced = (configuration: object) => listening({ type: 'loadbalancer', configuration })
+  const keysAt = (jwksEndpointUri: string) => [
+    listening({ authentication: { type: 'oauth', validIssuerUri: 'id', jwksEndpointUri } }),
+    pool(),
+  ]
   const open = { 'allow.everyone.if.no.acl.found': true }
+
+  it('keeps the peers of a listener and the class of its load balancers', () => {
+    const networkPolicyPeers = [{ podSelector: { matchLabels: { app: 'shop' } } }]
+    const configuration = { class: 'private' }
+    const given = listening({ type: 'loadbalancer', networkPolicyPeers, configuration })
+    const { spec, report } = convert([given, pool()])
+    expect(spec.listeners).toMatchObject([{ networkPolicyPeers, class: 'private' }])
+    expect(report).not.toMatch(/less safe|error/)
+  })
 
   it.each([
     ['rack', kafka({ rack: { topologyKey: 'zone' } })],
@@ -195,7 +208,7 @@ describe('a Kafka', () => {
     ['no.acl.found', kafka({ authorization: { type: 'simple' }, config: open })],
     ['authorization.type', kafka({ authorization: { type: 'opa' } })],
     ['authentification', listening({ authentification: { type: 'tls' } })],
-    ['class', balanced({ class: 'private' })],
+    ['loadBalancerIP', balanced({ bootstrap: { loadBalancerIP: '10.0.0.1' } })],
     ['brokers', balanced({ brokers: [{ broker: 0, annotations: { private: 'true' } }] })],
     ['externalBootstrapService', kafka({ template: { externalBootstrapService: {} } })],
     ['entityOperator', kafka({}, { entityOperator: { topicOperator: { watchedNamespace: 'a' } } })],
@@ -205,6 +218,8 @@ describe('a Kafka', () => {
 
   it.each([
     ['no KafkaNodePool', [kafka()]],
+    ['has a placeholder', keysAt(`https://$\{SSO_HOST}/certs`)],
+    ['must be a URL such as', keysAt('https://id/a,b')],
     ['part of Kafka shop', [pool()]],
     ['port must be an integer from 1024', [listening({ port: 80 }), pool()]],
     ['tls must be true or false', [listening({ tls: 'true' }), pool()]],

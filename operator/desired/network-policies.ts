@@ -1,0 +1,88 @@
+// The NetworkPolicies of a cluster's nodes and console. Pure. Policies add up, so a port that these
+// open cannot be closed by another. Outgoing connections, as to a bucket, are free.
+
+import type { KubeObject } from '../kube/objects.ts'
+import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import { consoleLabels, consoleListener, consoleName } from './console.ts'
+import { mechanismOf } from './listener-security.ts'
+import {
+  consolePort,
+  type Listener,
+  labelKeys,
+  listenersOf,
+  ownedMetadata,
+  ports,
+} from './names.ts'
+
+type Peers = readonly object[]
+
+interface Door {
+  readonly port: number
+  /** The pods of Samsa that need it. */
+  readonly own: Peers
+  /** Those that the spec names. */
+  readonly given: Peers | undefined
+}
+
+const tcp = (port: number) => ({ port, protocol: 'TCP' })
+
+const operator = {
+  namespaceSelector: {},
+  podSelector: { matchLabels: { 'app.kubernetes.io/name': 'samsa-operator' } },
+}
+
+export const hasPolicies = ({ spec }: KafkaCluster) => spec.networkPolicy?.enabled !== false
+
+/** `isBare` leaves out the spec's peers, for when Kubernetes refuses them. */
+export function nodesPolicy(cluster: KafkaCluster, name: string, isBare = false): KubeObject {
+  // Not by the other labels, which a pod's template may change.
+  const podSelector = { matchLabels: { [labelKeys.cluster]: cluster.metadata.name } }
+  const nodes = { podSelector }
+  const browsing = { podSelector: { matchLabels: consoleLabels(cluster) } }
+  const ofConsole = cluster.spec.console && consoleListener(cluster)?.name
+  const doors: Door[] = [
+    // The nodes are clients, too, for commands that run by `kubectl exec`.
+    ...listenersOf(cluster).map((listener) => ({
+      port: listener.port,
+      own: listener.name === ofConsole ? [nodes, browsing] : [nodes],
+      given: listener.networkPolicyPeers,
+    })),
+    { port: ports.http, own: [operator], given: cluster.spec.metrics?.networkPolicyPeers },
+  ]
+  const bare = doors.map((door) => ({ ...door, given: door.given && [] }))
+  return policy(cluster, name, podSelector, [
+    { from: [nodes], ports: [tcp(ports.grpc), tcp(ports.controller)] },
+    { from: [operator], ports: [tcp(ports.operator)] },
+    ...rulesOf(cluster, isBare ? bare : doors),
+  ])
+}
+
+/** It does not affect `kubectl port-forward`. */
+export function consolePolicy(cluster: KafkaCluster, listener: Listener): KubeObject {
+  const door = { port: consolePort, own: [], given: cluster.spec.console?.networkPolicyPeers }
+  const rules = mechanismOf(listener) === null ? [] : rulesOf(cluster, [door])
+  return policy(cluster, consoleName(cluster), { matchLabels: consoleLabels(cluster) }, rules)
+}
+
+function rulesOf({ spec }: KafkaCluster, doors: readonly Door[]): object[] {
+  const isOpen = ({ given }: Door) =>
+    given === undefined && spec.networkPolicy?.defaultDeny !== true
+  const open = doors.filter(isOpen).map(({ port }) => tcp(port))
+  const guarded = doors
+    .filter((door) => !isOpen(door))
+    .map(({ port, own, given = [] }) => ({ from: [...own, ...given], ports: [tcp(port)] }))
+  // An empty list of peers or of ports would stand for all.
+  return [
+    ...guarded.filter(({ from }) => from.length > 0),
+    ...(open.length > 0 ? [{ ports: open }] : []),
+  ]
+}
+
+function policy(cluster: KafkaCluster, name: string, podSelector: object, ingress: object[]) {
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: ownedMetadata(cluster, name),
+    spec: { podSelector, policyTypes: ['Ingress'], ingress },
+  }
+}

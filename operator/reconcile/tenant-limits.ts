@@ -1,0 +1,96 @@
+// What the topics and users of a tenant's namespace may have. Pure. The operator acts with all
+// rights, so every name that it passes on for a tenant is checked here.
+
+import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import type { KafkaTopic } from '../resources/kafka-topic.ts'
+import type { KafkaUser } from '../resources/kafka-user.ts'
+import { bad, type Finding } from '../status/conditions.ts'
+
+export type Tenant = NonNullable<KafkaCluster['spec']['tenants']>[number]
+type Right = NonNullable<KafkaUser['spec']['acls']>[number]
+type Quotas = NonNullable<Tenant['quotas']>
+
+export function tenantOf({ spec }: KafkaCluster, namespace: string): Tenant | undefined {
+  return spec.tenants?.find((one) => one.namespace === namespace)
+}
+
+export function outsideTenant({ namespace, prefix }: Tenant, what: readonly string[]): Finding {
+  const limits = `spec.tenants of the cluster limits namespace ${namespace} to the prefix ${prefix}`
+  return bad('OutsideTenant', `${limits}, and does not allow ${what.join('; ')}`)
+}
+
+/** Dead-letter topics must begin with `dlq.` unless the cluster says otherwise. */
+export function isOwnTopic({ prefix }: Tenant, name: string): boolean {
+  return name.startsWith(prefix) || name.startsWith(`dlq.${prefix}`)
+}
+
+/** Configs by which brokers write to another topic. */
+const writingConfigs = [
+  'delivery.target',
+  'delivery.questions.topic',
+  'errors.deadletterqueue.topic.name',
+]
+
+/** The groups and other topics that a KafkaTopic names and its tenant does not have. */
+export function foreignNames(
+  tenant: Tenant,
+  { config, groups = [] }: KafkaTopic['spec'],
+): string[] {
+  const configs = [config, ...groups.map((group) => group.config)]
+  const written = writingConfigs.flatMap((key) =>
+    configs
+      .map((one) => String(one?.[key] ?? ''))
+      .filter((name) => name !== '' && !isOwnTopic(tenant, name))
+      .map((name) => `${key}=${name}`),
+  )
+  const foreign = groups.filter(({ name }) => !name.startsWith(tenant.prefix))
+  return [...foreign.map(({ name }) => `the group ${name}`), ...written]
+}
+
+/** What the names of exchanges, subjects and virtual hosts begin with in ACLs. */
+const aclSpaces = ['/exchange/', '/subject/', '_vhost.']
+
+function isWithin(tenant: Tenant, { resource, operations, type }: Right): boolean {
+  const { name = '' } = resource
+  if (type === 'deny') return true
+  // Producers of Kafka before 2.8 ask for it; it opens no topic.
+  if (resource.type === 'cluster') return operations.every((one) => one === 'IdempotentWrite')
+  if (resource.type === 'mqtt' || resource.type === 'transactionalId') {
+    return name.startsWith(tenant.prefix)
+  }
+  if (aclSpaces.some((space) => name.startsWith(space + tenant.prefix))) return true
+  return resource.type === 'topic' ? isOwnTopic(tenant, name) : name.startsWith(tenant.prefix)
+}
+
+export interface LimitedUser {
+  /** With what its spec may have. */
+  readonly user: KafkaUser
+  readonly problem: Finding | null
+}
+
+/** A user keeps what is allowed, so that one wrong line does not stop its application. */
+export function limitedUser(user: KafkaUser, cluster: KafkaCluster): LimitedUser {
+  const tenant = tenantOf(cluster, user.metadata.namespace)
+  if (tenant === undefined) return { user, problem: null }
+  const { superUser, acls = [], quotas: asked } = user.spec
+  const refused = acls
+    .filter((right) => !isWithin(tenant, right))
+    .map(({ resource }) => `rights on the ${resource.type} ${resource.name ?? ''}`.trim())
+  if (superUser) refused.unshift('superUser')
+  const quotas = { ...tenant.quotas, ...asked }
+  for (const [key, most] of Object.entries(tenant.quotas ?? {}) as [keyof Quotas, number][]) {
+    if ((quotas[key] ?? most) <= most) continue
+    quotas[key] = most
+    refused.push(`a ${key} above ${most}`)
+  }
+  const spec = {
+    ...user.spec,
+    superUser: false,
+    acls: acls.filter((right) => isWithin(tenant, right)),
+    ...(Object.keys(quotas).length > 0 && { quotas }),
+  }
+  return {
+    user: { ...user, spec },
+    problem: refused.length === 0 ? null : outsideTenant(tenant, refused),
+  }
+}
