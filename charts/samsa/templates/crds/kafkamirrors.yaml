@@ -179,9 +179,79 @@ spec:
                         - username
                         - password
                       description: "Logs in by a password."
+                    oauth:
+                      type: object
+                      properties:
+                        tokenEndpointUri:
+                          type: string
+                          maxLength: 2048
+                          minLength: 9
+                          description: "The issuer's https: URL for tokens."
+                        clientId:
+                          type: string
+                          maxLength: 1024
+                          minLength: 1
+                          description: "A client of the issuer."
+                        clientSecret:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "That client's secret."
+                        scope:
+                          type: string
+                          maxLength: 1024
+                          description: "Asked for with each token."
+                        trusted:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "The issuer's authorities in PEM; the public ones when absent."
+                        extensions:
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 1024
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "NAME=VALUE, sent with each token."
+                      required:
+                        - tokenEndpointUri
+                        - clientId
+                        - clientSecret
+                      description: "Logs in by OAUTHBEARER, with client credentials."
+                      x-kubernetes-validations:
+                        - rule: "self.tokenEndpointUri.startsWith('https://')"
+                          message: "the issuer needs https"
                   required:
                     - bootstrapServers
                   description: "The cluster to follow: any Kafka."
+                  x-kubernetes-validations:
+                    - rule: "!has(self.authentication) || !has(self.oauth)"
+                      message: "give authentication or oauth, not both"
                 topics:
                   type: string
                   maxLength: 4096
