@@ -1,4 +1,4 @@
-// The routes and fields without which rabbitmqadmin 2, Telegraf, Terraform, Ansible or AMQPStorm fail.
+// The routes and fields that rabbitmqadmin 2, Telegraf, Terraform, Ansible and AMQPStorm need.
 
 import { expect } from 'vitest'
 import { consume, type Scenario, unique } from '../../../support/rabbit/scene.ts'
