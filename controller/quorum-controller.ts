@@ -10,6 +10,7 @@ import { commitBackup, commitUploads, expireTopic } from './bucket/commits.ts'
 import type * as bucket from './bucket/fields.ts'
 import { nameCluster } from './bucket/name.ts'
 import { restorePart, restoreTopic } from './bucket/restore.ts'
+import { keepTopic, withVersions } from './bucket/undo.ts'
 import { alterClientQuotas } from './client-quota-changes.ts'
 import {
   beginControlledShutdown,
@@ -259,11 +260,17 @@ export class QuorumController implements Controller, MetadataLogListener {
   }
 
   incrementalAlterConfigs(request: IncrementalAlterConfigs): Promise<AlterConfigsResult[]> {
-    return this.#decideConfigs((image) => incrementalAlterConfigs(image, request, this.#context))
+    return this.#alter((image) => incrementalAlterConfigs(image, request, this.#context))
   }
 
   alterConfigs(request: AlterConfigs): Promise<AlterConfigsResult[]> {
-    return this.#decideConfigs((image) => alterConfigs(image, request, this.#context))
+    return this.#alter((image) => alterConfigs(image, request, this.#context))
+  }
+
+  #alter<T>(decide: (image: MetadataImage) => Decision<T>): Promise<T> {
+    return this.#decideConfigs((image) =>
+      withVersions(image, decide(image), this.#context, this.#nowMs()),
+    )
   }
 
   registerBroker(registration: BrokerRegistration): Promise<BrokerRegistered> {
@@ -404,6 +411,10 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   expireTopic(request: bucket.ExpireTopic): Promise<Outcome> {
     return this.#decide((image) => expireTopic(image, request, this.#nowMs()))
+  }
+
+  keepTopic(request: bucket.KeepTopic): Promise<Outcome> {
+    return this.#decide((image) => keepTopic(image, request, this.#context, this.#nowMs()))
   }
 
   restoreTopic(request: bucket.RestoreTopic): Promise<Outcome> {

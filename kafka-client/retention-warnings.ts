@@ -1,10 +1,13 @@
 // Warns before a change of configs by which retention would delete most of a topic. Only reads;
 // what cannot be read becomes a warning, too, and never stops the change.
 
+import { bucketStatusIfAny } from './bucket/requests.ts'
+import type { BucketTopic } from './bucket/status.ts'
 import { ClientError } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { plainChanges } from './config-units.ts'
 import { type ConfigChange, type ConfigResource, resourceTypes } from './configs.ts'
+import { counted } from './counted.ts'
 import { KafkaError, throwIfError } from './errors.ts'
 import { configResourcesMax } from './limits.ts'
 import { replicaSizes } from './log-dirs.ts'
@@ -31,8 +34,9 @@ export async function retentionWarnings(
   nowMs: number,
 ): Promise<string[]> {
   const changes = plainChanges(given).filter((change) => concernsRetention(resource, change))
-  if (changes.length === 0) return []
-  const warnings = missingUnitWarnings(given)
+  const untiered = await tieringWarnings(cluster, resource, given)
+  if (changes.length === 0) return untiered
+  const warnings = [...untiered, ...missingUnitWarnings(given)]
   try {
     const topics =
       resource.type === 'topic'
@@ -43,7 +47,9 @@ export async function retentionWarnings(
       const after = retentionAfter(settings, resource, changes)
       if (after.ms >= before.ms && after.bytes >= before.bytes) continue
       if (warnings.length >= warningsMax) return [...warnings, 'more topics may lose records']
-      const warning = lossWarning(topic, after, await contentOf(cluster, topic, after, nowMs))
+      const { stored, isKept } = await inBucket(cluster, topic)
+      const content = await contentOf(cluster, topic, { retention: after, nowMs, stored })
+      const warning = lossWarning(topic, after, content, isKept)
       if (warning !== undefined) warnings.push(warning)
     }
   } catch (error) {
@@ -53,6 +59,31 @@ export async function retentionWarnings(
     warnings.push(`it is not known how much the retention deletes: ${error.message}`)
   }
   return warnings
+}
+
+async function inBucket(cluster: Cluster, topic: string) {
+  const status = await bucketStatusIfAny(cluster, [topic])
+  const stored = status?.topics.find(({ name }) => name === topic)
+  return { stored, isKept: stored !== undefined && status?.needsLevel === false }
+}
+
+/** Turning tiering off drops what has left the disks. */
+async function tieringWarnings(
+  cluster: Cluster,
+  { type, name }: ConfigResource,
+  given: readonly ConfigChange[],
+): Promise<string[]> {
+  const change = given.findLast((one) => one.name === 'remote.storage.enable')
+  if (type !== 'topic' || change === undefined || /true/i.test(change.value ?? '')) return []
+  const { stored } = await inBucket(cluster, name)
+  const lost = (stored?.isTiered ? stored.partitions : []).reduce(
+    (sum, one) => sum + Math.max(0, one.localStartOffset - one.startOffset),
+    0,
+  )
+  if (lost === 0) return []
+  return [
+    `without tiering, topic ${name} loses up to ${counted(lost, 'record')} that only the bucket has`,
+  ]
 }
 
 async function settingsOf(
@@ -79,8 +110,11 @@ async function settingsOf(
 async function contentOf(
   cluster: Cluster,
   topic: string,
-  retention: Retention,
-  nowMs: number,
+  {
+    retention,
+    nowMs,
+    stored,
+  }: { retention: Retention; nowMs: number; stored: BucketTopic | undefined },
 ): Promise<PartitionContent[]> {
   const { partitions } = await cluster.topic(topic)
   const leaderless = partitions.find(({ leader }) => leader < 0)
@@ -104,10 +138,14 @@ async function contentOf(
     const start = starts[position] ?? 0
     const end = ends[position] ?? 0
     const kept = firstKept[position] ?? start
+    const tiers = stored?.isTiered
+      ? stored.partitions.find((one) => one.index === index)
+      : undefined
+    const localBytes = sizes.get(leader)?.sizes.get(`${topic}-${index}`) ?? 0
     return {
       records: end - start,
       expiredRecords: (kept < 0 ? end : Math.min(kept, end)) - start,
-      sizeBytes: sizes.get(leader)?.sizes.get(`${topic}-${index}`) ?? 0,
+      sizeBytes: tiers ? tiers.remoteBytes + tiers.pendingBytes : localBytes,
     }
   })
 }

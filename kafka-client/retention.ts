@@ -75,6 +75,7 @@ export function lossWarning(
   topic: string,
   retention: Retention,
   partitions: readonly PartitionContent[],
+  isKept = false,
 ): string | undefined {
   let total = 0
   let byTime = 0
@@ -90,9 +91,12 @@ export function lossWarning(
     byTime * 2 > total
       ? durationInWords(retention.ms)
       : `${counted(retention.bytes, 'byte')} a partition`
+  const fate = isKept
+    ? "'samsa backup status' then shows how long they can be restored"
+    : 'they cannot be restored'
   return (
     `a retention of ${limit} deletes up to ${formatCount(lost)} of the ` +
-    `${counted(total, 'record')} of topic ${topic}; they cannot be restored`
+    `${counted(total, 'record')} of topic ${topic}; ${fate}`
   )
 }
 

@@ -65,6 +65,8 @@ export function bucketFields(values: BrokerValues) {
       : Math.min(cacheBytes, limitBytes / 8),
     producerIdExpirationMs: values.number('producer.id.expiration.ms'),
     deletedTopicMs: values.number('samsa.bucket.deleted.topic.retention.ms'),
+    /** Null leaves it to the metadata. */
+    backsUpAll: values.get('samsa.backup.all.topics.enable') as boolean | null,
     backupLagMs: values.number('samsa.backup.max.lag.ms'),
     restoreFrom: values.string('samsa.restore.from') || null,
     restoreBrokers: values.numberOrNull('samsa.restore.brokers'),

@@ -23,6 +23,7 @@ import type {
   LogCheck,
   LogRange,
   LogRead,
+  LogUndo,
   Overdue,
   RangeOptions,
   ReadOptions,
@@ -176,6 +177,14 @@ export class DiskPartitionLog implements LocalLog {
 
   set onOverdue(listener: ((overdue: Overdue) => void) | null) {
     this.#upkeep.onOverdue = listener
+  }
+
+  get undo(): LogUndo | null {
+    return this.#state.undo
+  }
+
+  set undo(undo: LogUndo | null) {
+    this.#state.undo = undo
   }
 
   get keepFrom(): number {

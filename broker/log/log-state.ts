@@ -6,7 +6,7 @@ import { assert } from '../runtime/assert.ts'
 import type { LeaderEpochs } from './checkpoint/leader-epochs.ts'
 import type { LoadedLog } from './lifecycle/log-loader.ts'
 import type { LogConfig } from './log-config.ts'
-import type { TieredLog, TopicId } from './partition-log.ts'
+import type { LogUndo, TieredLog, TopicId } from './partition-log.ts'
 import type { ProducerState } from './producer/producer-state.ts'
 import type { SnapshotFiles } from './producer/snapshot-files.ts'
 import type { SegmentList } from './segment/segment-list.ts'
@@ -37,6 +37,7 @@ export class LogState {
    * deleted.
    */
   keepFrom = 0
+  undo: LogUndo | null = null
   /** Number of truncations. A read during one may have seen bytes that are gone. */
   cuts = 0
   /**

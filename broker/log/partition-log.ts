@@ -277,6 +277,8 @@ export interface PartitionLog {
   onStartMoved?: (() => void) | null
   /** With delivery.target or queue.enable: retention keeps the records from this offset on. */
   keepFrom?: number
+  /** Null without a bucket. */
+  undo?: LogUndo | null
   /** Called by each check of retention that `keepFrom` holds up. Null if unused. */
   onOverdue?: ((overdue: Overdue) => void) | null
   /** Null unless the topic is tiered. */
@@ -388,4 +390,12 @@ export function unfinishedFrom(
 
 export function wholeLog(log: PartitionLog): WholeLog {
   return log.tiered ?? log
+}
+
+/** Keeps removed records restorable (partition/tiering/undo.ts). */
+export interface LogUndo {
+  /** Whether retention must wait for an upload. */
+  holds(): boolean
+  beforeTrim(trim: { offset: number; waitMs: number }): Promise<void>
+  purged(): void
 }

@@ -1,7 +1,7 @@
 // Connects a broker with its bucket. The store's thread exists only if one is set.
 
 import { isTiered } from '@samsa/controller/bucket/state'
-import { type Bucket, BucketError } from '../disk/bucket/bucket.ts'
+import { type Bucket, BucketError, type Verifier } from '../disk/bucket/bucket.ts'
 import { BucketThread } from '../disk/bucket/bucket-thread.ts'
 import { RemoteStore } from '../log/remote/remote-store.ts'
 import { LookUps } from '../partition/io/look-up.ts'
@@ -13,9 +13,11 @@ import { randomUuid } from '../runtime/uuid.ts'
 import type { BrokerParts } from './parts.ts'
 
 const refuse = () => Promise.reject(new BucketError(withoutBucket))
-const noBucket: Bucket = {
+const noBucket: Bucket & Verifier = {
   put: refuse,
   get: refuse,
+  verify: refuse,
+  keyIds: refuse,
   list: refuse,
   remove: refuse,
   close: async () => {},
@@ -35,6 +37,7 @@ export function makeTiering(
     timers: systemTimers,
     free: freeBuffer,
   })
+  const topicConfig = (topic: string) => config.topic(topic)
   const lookUps = new LookUps(parts.largeBatches)
   const tiering = new Tiering({
     ...node,
@@ -45,14 +48,14 @@ export function makeTiering(
     url: file.bucket?.url ?? null,
     controller: parts.client,
     newId: randomUuid,
-    topicConfig: (topic) => config.topic(topic),
+    topicConfig,
     unpackerOf: (log) => lookUps.unpackerOf(log),
   })
   const start = (onFault: (error: Error) => void) => {
     const { rounds } = tiering
     const isUsed = file.bucket !== null
     const looks = { partitions: () => rounds.partitions(), problem: () => tiering.problem }
-    registerTieringMetrics(parts.registry, { store, image, isUsed, ...looks })
+    registerTieringMetrics(parts.registry, { store, image, topicConfig, isUsed, ...looks })
     if (isUsed) rounds.run().catch(onFault)
   }
   const close = () => {

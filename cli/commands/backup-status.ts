@@ -5,6 +5,7 @@ import {
   type BucketStatus,
   type BucketTopic,
   type DeletedTopic,
+  delayedLacked,
   lagNotKnown,
   omissionsOf,
   restoreNotesOf,
@@ -31,7 +32,8 @@ election, and during a first upload. Sizes count one replica. Paused topics
     const status = await requireBucket(cluster)
     if (json) await printJson(io, status)
     else await print(io, status)
-    const problem = status.problems[0] ?? (status.lagMs === null ? lagNotKnown : null)
+    const lack = status.lacksDelayed ? delayedLacked : null
+    const problem = status.problems[0] ?? (status.lagMs === null ? lagNotKnown : lack)
     if (options.check && problem !== null) throw new CommandError(problem)
   },
 })
@@ -56,6 +58,7 @@ function sizeOf(topic: BucketTopic, field: `${'local' | 'remote' | 'pending'}Byt
 export const deletedColumns: readonly Column<DeletedTopic>[] = [
   { title: 'DELETED TOPIC', value: ({ name }) => name },
   { title: 'ID', value: ({ topicId }) => topicId },
+  { title: 'BY', value: ({ cause }) => cause || 'deletion' },
   { title: 'REMOTE', value: ({ remoteBytes }) => formatSize(remoteBytes) },
   { title: 'DELETED', value: ({ deletedAtMs }) => formatTime(deletedAtMs) },
   { title: 'KEPT UNTIL', value: ({ expiresAtMs }) => formatTime(expiresAtMs) },
@@ -79,7 +82,9 @@ async function print(io: Io, status: BucketStatus): Promise<void> {
   if (deletedTopics.length > 0) {
     await lines([''])
     await printTable(io, deletedColumns, deletedTopics)
-    await lines(["'samsa topic restore NAME' brings one back"])
+    await lines([
+      "'samsa topic restore NAME' brings one back, and 'samsa backup erase NAME' gives it up",
+    ])
   }
   const notes = restoreNotesOf(status)
   if (notes.length > 0) await lines(['', ...notes.map((line) => visible(line))])

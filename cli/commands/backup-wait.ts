@@ -21,11 +21,12 @@ export async function waitWithProgress(
   io: Io,
   timeoutMs: number,
   step: () => Promise<readonly Wait[]>,
+  progress = () => '',
 ): Promise<readonly Wait[]> {
   const line = new StatusLine(io)
   const startMs = performance.now()
   const onWait = (waits: readonly Wait[]) => {
-    if (performance.now() - startMs >= quietMs) line.show(waitsText(waits))
+    if (performance.now() - startMs >= quietMs) line.show(progress() + waitsText(waits))
   }
   try {
     return await waitUntilDone(step, { timeoutMs, signal: io.signal, onWait })

@@ -20,17 +20,21 @@ export async function restorableTopics(
   // Brokers learn of a deletion a moment after its answer.
   await waitWithProgress(io, deletionPatienceMs, async () => {
     const { topics = [], deletedTopics = [] } = (await bucketStatusIfAny(cluster)) ?? {}
+    found.clear()
     for (const topic of deletedTopics) {
-      const isNew = deleted.has(topic.name) && !earlier.has(topic.topicId)
+      const isNew = deleted.has(topic.name) && !earlier.has(topic.topicId) && topic.cause === ''
       if (isNew && topic.expiresAtMs > topic.deletedAtMs) found.set(topic.name, topic)
     }
     const listed = topics.filter(({ name }) => deleted.has(name) && !found.has(name))
-    return listed.map(({ name }) => ({ text: `the deletion of topic ${name}` }))
+    const awaited =
+      before.status.needsLevel === false ? [...found.values()].filter((one) => !one.isWhole) : []
+    return [...listed, ...awaited].map(({ name }) => ({ text: `the deletion of topic ${name}` }))
   })
   return found
 }
 
-export function restoreHint({ name, expiresAtMs }: DeletedTopic, before: BeforeDeletion): string {
-  const lack = before.incomplete.has(name) ? '; its last records may be missing' : ''
+export function restoreHint(topic: DeletedTopic, before: BeforeDeletion): string {
+  const { name, expiresAtMs, isWhole } = topic
+  const lack = before.incomplete.has(name) && !isWhole ? '; its last records may be missing' : ''
   return `'samsa topic restore ${name}' brings it back until ${formatTime(expiresAtMs)}${lack}`
 }

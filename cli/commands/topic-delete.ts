@@ -21,8 +21,8 @@ export const topicDelete = defineClientCommand({
     yes: yesOption,
   },
   notes: `In a pattern, * is any text and ? one character. Topics that begin with __ match only a
-pattern that begins so. With a bucket, the last records of tiered and compacted topics are uploaded
-first, for up to 10 s, so that 'samsa topic restore' finds them.
+pattern that begins so. With a bucket, 'samsa topic restore' brings back a topic that was backed up,
+and 'samsa backup erase' removes it for good.
 
 Example:
   samsa topic delete 'test-*' --dry-run`,

@@ -1,4 +1,4 @@
-// `samsa topic restore`: brings a deleted topic back from the bucket.
+// `samsa topic restore`: brings back a deleted topic, or one as it was before it lost records.
 
 import { requireBucket, restoreTopic } from '@samsa/kafka-client/bucket/requests'
 import type { DeletedTopic } from '@samsa/kafka-client/bucket/status'
@@ -7,7 +7,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { logEnds } from '@samsa/kafka-client/log-ends'
 import { latestTimestamp } from '@samsa/kafka-client/offsets'
 import { defineClientCommand } from '../command/client-command.ts'
-import { write } from '../command/io.ts'
+import { type Io, write } from '../command/io.ts'
 import { flag, text } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
@@ -15,24 +15,28 @@ import { formatTime } from '../units.ts'
 import { deletedColumns } from './backup-status.ts'
 import { timeoutOption, waitsText, waitWithProgress } from './backup-wait.ts'
 
+/** Somewhat more than a round of the brokers. */
+const lastUploadMs = 45_000
+
 export const topicRestore = defineClientCommand({
   positionals: '<name>',
   positionalsMin: 1,
   positionalsMax: 1,
   options: {
     as: text('NAME', 'Give it this name instead of its former one.'),
-    id: text('ID', 'Which one, if several of this name were deleted; the last if left out.'),
+    id: text('ID', 'Which one, if the bucket keeps several of this name; the last if left out.'),
     execute: flag('Restore the topic, instead of showing the plan.'),
     timeout: timeoutOption,
   },
-  notes: `The bucket keeps tiered and compacted topics for samsa.bucket.deleted.topic.retention.ms;
-'samsa backup status' lists them. A topic comes back with its configs and a new id.
+  notes: `The bucket keeps a deleted topic for samsa.bucket.deleted.topic.retention.ms, and
+likewise a topic as it was before a trim, a purge, a lower retention, compaction or the end of its
+tiering; 'samsa backup status' lists them. A topic comes back with its former configs and a new id.
 
 Example:
   samsa topic restore orders --as orders-before --execute`,
   async run({ options, positionals: [former = ''], cluster, io, json }) {
     const { id, as: name = former, execute } = options
-    const named = (await requireBucket(cluster)).deletedTopics.filter((one) => one.name === former)
+    const named = await keptTopics(cluster, io, { name: former, id })
     const deleted = named.find(({ topicId }) => id === undefined || topicId === id)
     if (deleted === undefined) {
       const which = id === undefined ? former : `${former} with id ${id}`
@@ -65,7 +69,27 @@ Example:
   },
 })
 
-function lossesOf({ uploadedAtMs }: DeletedTopic): string[] {
+/** Right after a removal, its leaders are still uploading, and a restore would cut them off. */
+async function keptTopics(
+  cluster: Cluster,
+  io: Io,
+  { name, id }: { name: string; id: string | undefined },
+) {
+  const look = async () => {
+    const { deletedTopics, needsLevel } = await requireBucket(cluster)
+    const named = deletedTopics.filter((one) => one.name === name)
+    const topic = named.find(({ topicId }) => id === undefined || topicId === id)
+    const isRecent = topic !== undefined && Date.now() - topic.deletedAtMs < lastUploadMs
+    return { named, isOpen: isRecent && !topic.isWhole && !needsLevel }
+  }
+  await waitWithProgress(io, lastUploadMs, async () =>
+    (await look()).isOpen ? [{ text: `the last records of topic ${name}` }] : [],
+  )
+  return (await look()).named
+}
+
+function lossesOf({ uploadedAtMs, isWhole }: DeletedTopic): string[] {
+  if (isWhole) return ['the positions of its groups']
   const when = uploadedAtMs < 0 ? '' : `; the latest was at ${formatTime(uploadedAtMs)}`
   return [`any records after their partition's last upload${when}`, 'the positions of its groups']
 }

@@ -35,8 +35,8 @@ export const topicTrim = defineClientCommand({
     dryRun: flag('Only show what would be deleted.'),
     yes: yesOption,
   },
-  notes: `Deleted records cannot be restored. Consumers that had not read them
-go on at the new start.
+  notes: `Deleted records can be restored only from a bucket ('samsa topic restore'). Consumers that
+had not read them go on at the new start.
 
 Examples:
   samsa topic trim orders --before=-7d --dry-run

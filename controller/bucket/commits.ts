@@ -12,14 +12,16 @@ import type { Outcome } from '../requests.ts'
 import {
   type CommitBackup,
   type CommitUploads,
+  type DeletedTopic,
   type ExpireTopic,
   emptyUpload,
   type RemoteChange,
   type RemoteLog,
   remoteLogKey,
 } from './fields.ts'
-import { cleared, isTiered } from './state.ts'
+import { cleared, isTiered, remoteLogsOf } from './state.ts'
 
+type Change = Omit<RemoteChange, 'isLast'>
 type Context = Pick<DecideContext, 'topicDefaults'>
 
 export function commitUploads(
@@ -32,20 +34,54 @@ export function commitUploads(
   const { error } = feature.response
   if (error !== 'NONE') return { records: [], response: changes.map(() => error) }
   const changed = new Map<string, RemoteLog>()
-  const response = changes.map((change) => {
+  const finished = new Map<DeletedTopic, Set<number>>()
+  const response = changes.map(({ isLast, ...change }) => {
     const key = remoteLogKey(change)
     return outcomeOf(() => {
-      checkLeader(image, brokerId, change)
+      const kept = image.restorableTopics.get(change.topicId)
+      if (kept === undefined) checkLeader(image, brokerId, change)
+      else checkPending(image, kept, { ...change, brokerId })
+      if (kept !== undefined && isLast) {
+        finished.set(kept, (finished.get(kept) ?? new Set<number>()).add(change.partition))
+        return
+      }
       const before = changed.get(key) ?? image.remoteLogs.get(key)
       const after = changedLog(before, change, image.offset + 1)
       if (after !== before) changed.set(key, after)
     }).error
   })
   const records = [...changed.values()].map((log): NewRecord => ({ type: 'remoteLog', ...log }))
+  for (const [topic, partitions] of finished) {
+    const pending = topic.pending.filter(({ partition }) => !partitions.has(partition))
+    const hasLogs = [...changed.values(), ...remoteLogsOf(image, topic)].some(
+      ({ topicId }) => topicId === topic.topicId,
+    )
+    records.push({
+      type: 'deletedTopic',
+      ...topic,
+      pending,
+      isRemoved: !hasLogs && pending.length === 0,
+    })
+  }
   return { records: [...feature.records, ...records], response }
 }
 
-function checkLeader(image: MetadataImage, brokerId: BrokerId, change: RemoteChange): void {
+/** The last leader of a deleted topic counts, and the present one of a topic that lives on. */
+function checkPending(
+  image: MetadataImage,
+  kept: DeletedTopic,
+  change: Change & { brokerId: BrokerId },
+) {
+  const waiting = kept.pending.find(({ partition }) => partition === change.partition)
+  if (waiting === undefined || kept.expiredAtMs > 0) throw new Refusal('UNKNOWN_TOPIC_ID', null)
+  const led =
+    kept.cause === '' ? waiting : image.topicsById.get(kept.sourceId)?.partitions[change.partition]
+  if (led?.leader !== change.brokerId || led.leaderEpoch !== change.leaderEpoch) {
+    throw new Refusal('NOT_LEADER_OR_FOLLOWER', null)
+  }
+}
+
+function checkLeader(image: MetadataImage, brokerId: BrokerId, change: Change): void {
   const topic = image.topicsById.get(change.topicId)
   const partition = topic?.partitions[change.partition]
   if (topic === undefined || partition === undefined) throw new Refusal('UNKNOWN_TOPIC_ID', null)
@@ -59,7 +95,7 @@ const outdated = () => new Refusal('FENCED_STATE_EPOCH', 'The metadata has chang
 
 function changedLog(
   before: RemoteLog | undefined,
-  change: RemoteChange,
+  change: Change,
   committedOffset: number,
 ): RemoteLog {
   const { upload, leaderEpoch: _, ...given } = change
@@ -69,6 +105,7 @@ function changedLog(
       ...emptyUpload(0),
       folder: remoteLogKey(change),
       restoredEnd: 0,
+      sources: [],
       committedOffset,
     }
     const empty = before === undefined ? fresh : cleared(before, committedOffset)
@@ -113,6 +150,10 @@ export function expireTopic(
     const topic = image.restorableTopics.get(topicId)
     if (topic === undefined || isEmptied !== topic.expiredAtMs > 0) return []
     const expiredAtMs = Math.floor(nowMs)
-    return [{ type: 'deletedTopic', ...topic, expiredAtMs, isRemoved: isEmptied }]
+    // The sweeps of their sources wait until a backup of the metadata has this offset.
+    const borrowers = remoteLogsOf(image, topic)
+      .filter(({ sources }) => sources.length > 0 && !isEmptied)
+      .map((log): NewRecord => ({ type: 'remoteLog', ...log, committedOffset: image.offset + 1 }))
+    return [...borrowers, { type: 'deletedTopic', ...topic, expiredAtMs, isRemoved: isEmptied }]
   })
 }

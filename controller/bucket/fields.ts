@@ -40,6 +40,8 @@ const uploadFields = {
   epochs: epochStarts,
   /** Sequences that the metadata had forgotten. Their objects are unknown, and so they are kept. */
   forgotten: array({ from: int64, to: int64 }),
+  /** Keys of objects that were found unreadable, so that the next leader knows of them. */
+  flaws: tagged(0, array(string)),
 }
 
 const partitionFields = {
@@ -61,6 +63,8 @@ export const remoteLogFields = {
   committedOffset: int64,
   /** Where the log ended when it was restored, and positions are lowered to; else 0. */
   restoredEnd: int64,
+  /** The folders of other logs whose objects its manifest may name; see undo.ts. */
+  sources: tagged(1, array(string)),
 }
 
 const remoteChangeFields = {
@@ -68,6 +72,8 @@ const remoteChangeFields = {
   leaderEpoch: int32,
   /** Null only begins the remote log, or raises its start. */
   upload: nullable(struct({ afterSequence: int64, ...uploadFields })),
+  /** For a topic that can be restored: its leader has uploaded this partition to the end. */
+  isLast: tagged(0, boolean),
 }
 
 export const commitFields = {
@@ -92,6 +98,22 @@ export const deletedTopicFields = {
   deletedAtMs: int64,
   /** When its objects were given up; 0 while it can be restored. */
   expiredAtMs: int64,
+  /** Empty for a deletion. Otherwise this is the topic `sourceId` before it lost records. */
+  cause: tagged(0, string),
+  sourceId: tagged(1, string),
+  /** The partitions whose last records are not uploaded, with their leaders of that time. */
+  pending: tagged(2, array({ partition: int32, leader: int32, leaderEpoch: int32 })),
+  /** A later trim can move `deletedAtMs`, but not this. 0 if `pending` says nothing. */
+  beganAtMs: tagged(3, int64),
+}
+
+export const keepFields = {
+  topicId: uuid,
+  partition: int32,
+  brokerId: int32,
+  leaderEpoch: int32,
+  cause: string,
+  localStartOffset: int64,
 }
 
 /** The latest copy of the metadata in the bucket; sequence 0 if there is none. */
@@ -113,6 +135,8 @@ export const backupFields = {
   token: tagged(0, string),
   /** See name.ts. */
   name: tagged(1, string),
+  /** The default of samsa.backup.all.topics.enable; in the bucket's copy, its value. */
+  isOfAllTopics: tagged(2, boolean),
 }
 
 export const restoreFields = {
@@ -120,6 +144,7 @@ export const restoreFields = {
   topics: array({ ...storedTopicFields, logs: array(remoteLogFields) }),
   /** Encoded records of everything else. */
   records: array(bytes),
+  isOfAllTopics: tagged(0, boolean),
 }
 
 export type Span = Readonly<Infer<typeof spanFields>>
@@ -131,6 +156,7 @@ export type StoredTopic = Readonly<Infer<typeof storedTopicFields>>
 export type DeletedTopic = Readonly<Infer<typeof deletedTopicFields>>
 export type Backup = Readonly<Infer<typeof backupFields>>
 export type CommitBackup = Infer<typeof metadataBackupFields> & { afterSequence: number }
+export type KeepTopic = Readonly<Infer<typeof keepFields>>
 export type RestorePart = Infer<typeof restoreFields>
 
 export interface ExpireTopic {
@@ -159,11 +185,12 @@ export const noBackup: Backup = {
   restoreReport: [],
   token: '',
   name: '',
+  isOfAllTopics: false,
 }
 
 export function emptyUpload(sequence: number, endOffset = 0): Upload {
   const span = { endOffset, bytes: 0, objectCount: 0, maxTimestamp: -1, retainedMs: -1 }
-  return { sequence, manifest: '', ...span, first: null, epochs: [], forgotten: [] }
+  return { sequence, manifest: '', ...span, first: null, epochs: [], forgotten: [], flaws: [] }
 }
 
 export function remoteLogKey({ topicId, partition }: { topicId: string; partition: number }) {

@@ -9,6 +9,8 @@ import {
   type CommitUploads,
   commitFields,
   type ExpireTopic,
+  type KeepTopic,
+  keepFields,
   metadataBackupFields,
   type NameCluster,
   type RestorePart,
@@ -33,6 +35,7 @@ export const bucketMethods = {
     singleArgument(struct({ topicId: uuid, isEmptied: boolean })),
     struct(outcome),
   ),
+  keepTopic: method<[KeepTopic], Outcome>(singleArgument(struct(keepFields)), struct(outcome)),
   restoreTopic: method<[RestoreTopic], Outcome>(
     singleArgument(struct({ topicId: uuid, name: string })),
     struct(outcome),

@@ -7,9 +7,8 @@ import { bucketVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import type { Outcome } from '../requests.ts'
 import type { NameCluster } from './fields.ts'
-
-/** Nodes below this level would write under the cluster's id. */
-const ownNameLevel = 2
+import { firstLevel } from './level.ts'
+import { fullLevel } from './state.ts'
 
 export function nameInBucket({ clusterId, backup }: MetadataImage): string {
   return backup.name || clusterId
@@ -31,10 +30,12 @@ export function nameCluster(
   return decided(() => {
     const { backup, clusterId } = image
     if (isNamed(image) || (name === '' && backup.token !== '')) return []
-    const level = name === '' || name === clusterId ? 1 : ownNameLevel
+    const { records, isFull } = firstLevel(image, context)
+    const isOwn = name !== '' && name !== clusterId
+    const isOfAllTopics = backup.formerClusters.length > 0 ? backup.isOfAllTopics : isFull
     return [
-      ...finalized(image, bucketVersion.name, context, level),
-      { type: 'backup', ...backup, token: backup.token || token, name },
+      ...(isOwn ? finalized(image, bucketVersion.name, context, fullLevel) : records),
+      { type: 'backup', ...backup, token: backup.token || token, name, isOfAllTopics },
     ]
   })
 }

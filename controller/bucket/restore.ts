@@ -4,7 +4,7 @@
 import { configRecord } from '../configs.ts'
 import { type DecideContext, type Decision, decided, Refusal } from '../decision.ts'
 import { finalized } from '../feature-updates.ts'
-import { bucketVersion, mirrorVersion } from '../features.ts'
+import { mirrorVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
 import { newPartition, placeNew } from '../partitions.ts'
 import { skipUsedProducerIds, unusedProducerId } from '../producer-ids.ts'
@@ -15,7 +15,8 @@ import { scramKey } from '../security.ts'
 import { auditTopic } from '../topic-names.ts'
 import { checkName } from '../topics.ts'
 import type { RemoteLog, RestorePart, RestoreTopic, StoredTopic } from './fields.ts'
-import { remoteLogsOf } from './state.ts'
+import { firstLevel } from './level.ts'
+import { deletionOf, remoteLogsOf } from './state.ts'
 
 /** With a new id, because brokers that were down will still delete the logs of the old one. */
 export function restoreTopic(
@@ -62,16 +63,41 @@ export function restorePart(
     const hasMirror = records.some(({ type }) => type === 'mirror')
     const features = records.filter((one) => one.type === 'featureLevel')
     const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
+    const level = firstLevel(image, context)
+    const logs = [
+      ...records.filter((one) => one.type === 'remoteLog'),
+      ...topics.flatMap((one) => one.logs),
+    ]
+    if (!level.isFull && logs.some(({ sources }) => sources.length > 0)) {
+      throw new Refusal('INVALID_UPDATE_VERSION', 'Upgrade all nodes first.')
+    }
     return [
-      ...finalized(image, bucketVersion.name, context),
       ...(hasMirror ? finalized(image, mirrorVersion.name, context, mirrorVersion.max) : []),
+      ...level.records,
       ...features.flatMap(({ name }) => finalized(image, name, context)),
       skipUsedProducerIds(image, nowMs),
-      ...records,
+      // The offsets of the old cluster's metadata mean nothing here.
+      ...records.map((one) =>
+        one.type === 'remoteLog' ? { ...one, committedOffset: image.offset + 1 } : one,
+      ),
       ...missing.flatMap((topic) => topicRecords(image, topic, context)),
+      ...topics.flatMap((topic) => displacedRecords(image, topic, nowMs)),
       { type: 'backup', ...backup, ...outcome },
     ]
   })
+}
+
+/** The new cluster has begun an audit log of its own, so the old one returns as a deleted topic. */
+function displacedRecords(
+  image: MetadataImage,
+  { logs, ...topic }: RestorePart['topics'][number],
+  nowMs: number,
+): NewRecord[] {
+  const present = image.topicsByName.get(topic.name)
+  if (present === undefined || present.id === topic.topicId || logs.length === 0) return []
+  const committedOffset = image.offset + 1
+  const records = logs.map((log): NewRecord => ({ type: 'remoteLog', ...log, committedOffset }))
+  return [...records, { type: 'deletedTopic', ...deletionOf(topic, nowMs) }]
 }
 
 function isWanted(image: MetadataImage, record: MetadataRecord, nowMs: number): boolean {

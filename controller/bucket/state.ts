@@ -2,6 +2,7 @@
 // topic is deleted or its tiering is turned off. Pure.
 
 import { Refusal } from '../decision.ts'
+import { bucketVersion } from '../features.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import {
   type ConfigOverrides,
@@ -10,9 +11,35 @@ import {
   type TopicImage,
 } from '../image.ts'
 import type { NewRecord, RecordOf } from '../records/record.ts'
-import { emptyUpload, type RemoteLog, remoteLogKey, type StoredTopic } from './fields.ts'
+import {
+  type DeletedTopic,
+  emptyUpload,
+  type RemoteLog,
+  remoteLogKey,
+  type StoredTopic,
+} from './fields.ts'
 
-function isOn(overrides: ConfigOverrides, name: string): boolean {
+/** See level.ts. */
+export const fullLevel = 2
+
+export function hasFullLevel({ features }: MetadataImage): boolean {
+  return (features.get(bucketVersion.name) ?? 0) >= fullLevel
+}
+
+export function leadersOf({ partitions }: TopicImage): DeletedTopic['pending'] {
+  return partitions.map(({ index, leader, leaderEpoch }) => ({
+    partition: index,
+    leader,
+    leaderEpoch,
+  }))
+}
+
+export function deletionOf(topic: StoredTopic, nowMs: number): DeletedTopic {
+  const times = { deletedAtMs: Math.floor(nowMs), expiredAtMs: 0, beganAtMs: 0 }
+  return { ...topic, ...times, cause: '', sourceId: '', pending: [] }
+}
+
+export function isOn(overrides: ConfigOverrides, name: string): boolean {
   return overrides.get(name)?.trim().toLowerCase() === 'true'
 }
 
@@ -49,9 +76,10 @@ export function storedTopic(image: MetadataImage, topic: TopicImage): StoredTopi
 /** The record that keeps a deleted topic restorable, and later allows deleting its objects. */
 export function deletionRecords(image: MetadataImage, topic: TopicImage, nowMs: number) {
   const stored = storedTopic(image, topic)
-  if (remoteLogsOf(image, stored).length === 0) return []
-  const times = { deletedAtMs: Math.floor(nowMs), expiredAtMs: 0 }
-  return [{ type: 'deletedTopic', ...stored, ...times } satisfies NewRecord]
+  const record = { type: 'deletedTopic', ...deletionOf(stored, nowMs) } satisfies NewRecord
+  if (!hasFullLevel(image)) return remoteLogsOf(image, stored).length === 0 ? [] : [record]
+  // Its leaders go on until they have uploaded their last records.
+  return [{ ...record, pending: leadersOf(topic), beganAtMs: record.deletedAtMs }]
 }
 
 /** Gives up all objects. */

@@ -84,7 +84,12 @@ export class Backup {
       [...answers].every(([id, answer]) => this.#behind(id, answer, 'backedUpAtMs').length === 0)
     if (isDone) return []
     await this.#ask(keeper, 'metadata')
-    return [{ text: 'the backup of the metadata' }]
+    const stuck = [...answers]
+      .flatMap(([id, answer]) => this.#behind(id, answer, 'backedUpAtMs'))
+      .find(({ problem }) => problem !== null)
+    return [
+      { text: stuck ? `topic ${stuck.name}: ${stuck.problem}` : 'the backup of the metadata' },
+    ]
   }
 
   #behind(broker: number, { topics }: BucketAnswer, time: 'completeAtMs' | 'backedUpAtMs') {

@@ -1,13 +1,22 @@
 // Asks the brokers about the bucket (docs/TIERED.md). Apache Kafka and older releases ignore the
 // question, and so look like brokers without one.
 
-import type { BucketAnswer } from '@samsa/proto/kafka/bucket'
+import type { BucketAnswer, BucketChange } from '@samsa/proto/kafka/bucket'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaError, StoppedError, throwIfError } from '../errors.ts'
 import { bucketPatienceMs } from '../limits.ts'
 import { isSettledIn } from '../retry.ts'
 import { type BucketReports, type BucketStatus, statusOf } from './status.ts'
+
+type Action =
+  | 'positions'
+  | 'records'
+  | 'metadata'
+  | 'claim'
+  | 'verify'
+  | 'verify-metadata'
+  | 'erase'
 
 export const noBucket =
   "this cluster has no bucket: set samsa.bucket on all nodes, or run 'samsa dev --bucket DIR'"
@@ -77,7 +86,7 @@ export async function bucketReports(
 export async function changeBucket(
   cluster: Cluster,
   broker: number,
-  samsaBucket: { readonly action: 'positions' | 'records' | 'metadata' | 'claim' },
+  samsaBucket: Partial<BucketChange> & { readonly action: Action },
 ): Promise<BucketAnswer> {
   const body = { dirs: [], samsaBucket }
   // The answer waits for the store.

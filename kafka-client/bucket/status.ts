@@ -26,6 +26,8 @@ export interface BucketTopic {
   readonly pendingBytes: number
   readonly lagMs: number | null
   readonly problem: string | null
+  /** A broker reports the problem; otherwise the backup is only late, or not known. */
+  readonly isFailing?: boolean
   /** Empty unless they were asked for. */
   readonly partitions: readonly BucketPartition[]
 }
@@ -49,9 +51,13 @@ export interface BucketStatus
   readonly restoredFrom: string | null
   /** What the other clusters in the bucket mean for this one. */
   readonly notes?: readonly string[]
+  readonly needsLevel?: boolean
+  readonly lacksDelayed?: boolean
 }
 
 export const lagNotKnown = 'the age of the backup is not known yet'
+const raiseLevel = "'samsa cluster features samsa.bucket.version=2'"
+export const delayedLacked = `delayed messages are not backed up until ${raiseLevel}`
 const isLate = 'is further behind than samsa.backup.max.lag.ms'
 
 /** Null if no broker that has answered has a bucket. */
@@ -88,6 +94,8 @@ export function statusOf({ answers, silent }: BucketReports): BucketStatus | nul
     restoreReport,
     keptClusters,
     notes,
+    needsLevel: newest.needsLevel,
+    lacksDelayed: newest.lacksDelayed,
   }
 }
 
@@ -108,7 +116,10 @@ function topicStatus(name: string, rows: readonly Row[], maxLagMs: number): Buck
     rows.reduce((total, row) => total + row[field], 0)
   const isPaused = rows.every((row) => row.isPaused)
   const partitionCount = Math.max(...rows.map((row) => row.partitionCount))
-  const unreported = partitionCount - sum('ledCount')
+  // A deposed leader's report must not stand in for the missing one of another partition.
+  const indexes = rows.flatMap(({ ledIndexes }) => ledIndexes)
+  const twice = indexes.length - new Set(indexes).size
+  const unreported = partitionCount - sum('ledCount') + twice
   const lags = rows.filter((row) => row.ledCount > 0).map((row) => lagOf(row, row.backedUpAtMs))
   const problems = rows.flatMap(({ problem }) => problem ?? [])
   if (!isPaused) {
@@ -121,13 +132,14 @@ function topicStatus(name: string, rows: readonly Row[], maxLagMs: number): Buck
     isTiered: rows.some((row) => row.isTiered),
     isPaused,
     partitionCount,
-    reportedCount: sum('ledCount'),
+    reportedCount: sum('ledCount') - twice,
     localBytes: sum('localBytes'),
     remoteBytes: sum('remoteBytes'),
     pendingBytes: sum('pendingBytes'),
     // During an election, two brokers may report a partition.
-    lagMs: unreported === 0 ? largestOf(lags) : null,
+    lagMs: unreported === 0 && twice === 0 ? largestOf(lags) : null,
     problem: problems[0] ?? null,
+    isFailing: rows.some(({ problem }) => problem !== null),
     partitions: rows.flatMap((row) => row.partitions).toSorted((a, b) => a.index - b.index),
   }
 }
@@ -141,15 +153,21 @@ function topicProblems(topics: readonly BucketTopic[]): string[] {
 }
 
 /** What the topics' own configs keep out of the backup, with the fix. */
-export function omissionsOf({ localTopics, topics }: BucketStatus): string[] {
+export function omissionsOf(status: BucketStatus): string[] {
+  const { localTopics, topics, needsLevel, lacksDelayed } = status
   const paused = topics.filter(({ isPaused }) => isPaused).map(({ name }) => name)
-  const line = (names: readonly string[], what: string, config: string) => {
-    const fix = `samsa topic alter ${names.length === 1 ? names[0] : 'NAME'} -c ${config}`
-    return names.length === 0 ? [] : [`${namedTopics(names)}: ${what}; '${fix}' changes that`]
-  }
+  const line = (names: readonly string[], what: string, fix: string) =>
+    names.length === 0 ? [] : [`${namedTopics(names)}: ${what}; ${fix} changes that`]
+  const all = `the broker config samsa.backup.all.topics.enable=true`
+  const name = paused.length === 1 ? paused[0] : 'NAME'
+  const resume = `samsa topic alter ${name} -c remote.log.copy.disable=false`
   return [
-    ...line(localTopics, 'not backed up, so empty after a restore', 'remote.storage.enable=true'),
-    ...line(paused, 'uploads are paused', 'remote.log.copy.disable=false'),
+    ...line(localTopics, 'not backed up, so empty after a restore', all),
+    ...line(paused, 'uploads are paused', `'${resume}'`),
+    ...(lacksDelayed ? [delayedLacked] : []),
+    ...(needsLevel
+      ? [`backups of all topics, and the undo of trims and purges, need ${raiseLevel}`]
+      : []),
   ]
 }
 
@@ -171,7 +189,7 @@ export function restoreNotesOf(status: BucketStatus): string[] {
 const namesMax = 5
 
 /** 'topic a', 'topics a, b', or the first few and how many more. */
-function namedTopics(names: readonly string[]): string {
+export function namedTopics(names: readonly string[]): string {
   const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
   return `topic${names.length === 1 ? '' : 's'} ${names.slice(0, namesMax).join(', ')}${more}`
 }

@@ -13,6 +13,7 @@ import {
   int64,
   nullable,
   string,
+  struct,
   tagged,
   uuid,
 } from '../wire/types.ts'
@@ -30,10 +31,16 @@ export const bucketChange = {
    * all else. They are done when `completeAtMs` has reached the `nowMs` of their answer.
    * `metadata` uploads that before it answers. `claim`, sent to all, accepts a bucket that lacks
    * this cluster's objects. `restore-topic` brings back the deleted topic `topicId` as `name`.
+   * `verify` begins to read all objects of the led partitions that were not read since `sinceMs`
+   * (0 for now). `verify-metadata` is `metadata`, and reads the copy again. `erase` gives up the
+   * deleted topic `topicId` before its time.
    */
   action: string,
   topicId: field(uuid),
   name: field(string),
+  sinceMs: tagged(0, int64),
+  /** 0 for the default. */
+  bytesPerSecond: tagged(1, int64),
 }
 
 export type BucketChange = Infer<typeof bucketChange>
@@ -84,6 +91,13 @@ export const bucketAnswer = {
       ledCount: int32,
       ...usage,
       partitions: array(partitionReport),
+      /** Empty from 0.3.0. */
+      ledIndexes: tagged(0, array(int32)),
+      /** The latest reading of all objects. `atMs` is its beginning, and -1 until it has ended. */
+      verified: tagged(
+        1,
+        struct({ atMs: int64, bytes: int64, mendedCount: int32, keyIds: array(string) }),
+      ),
     }),
   ),
   /** Topics that a restore would bring back empty. */
@@ -98,6 +112,10 @@ export const bucketAnswer = {
       remoteBytes: int64,
       /** The time of its last upload: later records are lost. */
       uploadedAtMs: int64,
+      /** Empty for a deletion; otherwise what has removed records from a topic that lived on. */
+      cause: tagged(0, string),
+      /** Its leaders have uploaded their last records. */
+      isWhole: tagged(1, boolean),
     }),
   ),
   /** The cluster that this one was restored from; empty if none. */
@@ -108,6 +126,10 @@ export const bucketAnswer = {
   keptClusters: field(array(string)),
   /** What the other clusters in the bucket mean for this one, in sentences. */
   notes: tagged(0, array(errorText)),
+  /** samsa.bucket.version is below 2. */
+  needsLevel: tagged(1, boolean),
+  /** There are delayed exchanges, and their messages are not backed up. */
+  lacksDelayed: tagged(2, boolean),
 }
 
 export type BucketAnswer = Infer<typeof bucketAnswer>

@@ -45,7 +45,11 @@ export const bucketConfigs: readonly ConfigDefinition[] = [
   long('samsa.bucket.deleted.topic.retention.ms', 86_400_000, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
-    effective: 'Time for which a deleted topic stays in the bucket, and can be restored.',
+    effective: 'Time for which deleted topics and trimmed or purged records can be restored.',
+  }),
+  flag('samsa.backup.all.topics.enable', null, 'high', {
+    dynamic: 'cluster-wide',
+    effective: 'Whether all topics are backed up; by default yes, unless the bucket is from 0.3.0.',
   }),
   long('samsa.backup.max.lag.ms', 600_000, 'medium', {
     check: atLeast(1),

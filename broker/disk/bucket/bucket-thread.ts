@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads'
 import { setTimeout } from '@samsa/proto/timers'
 import type { BucketAccess } from '../../config/bucket.ts'
 import { threadEntry } from '../../runtime/thread-entry.ts'
-import { type Bucket, BucketError, type Listing } from './bucket.ts'
+import { type Bucket, BucketError, type Listing, ObjectError, type Verifier } from './bucket.ts'
 import {
   asBuffer,
   type Call,
@@ -30,7 +30,7 @@ interface Pending {
   reject(error: BucketError): void
 }
 
-export class BucketThread implements Bucket {
+export class BucketThread implements Bucket, Verifier {
   readonly #access: BucketAccess
   readonly #env: Variables | undefined
   readonly #pending = new Map<number, Pending>()
@@ -48,14 +48,22 @@ export class BucketThread implements Bucket {
     this.#env = env
   }
 
-  async put(key: string, given: readonly Buffer[]): Promise<void> {
+  async put(key: string, given: readonly Buffer[]): Promise<string | undefined> {
     const { parts, moved } = forTransfer(given)
-    await this.#ask({ type: 'put', key, parts }, moved)
+    return await this.#ask({ type: 'put', key, parts }, moved)
   }
 
   async get(key: string): Promise<Buffer | null> {
     const bytes = await this.#ask({ type: 'get', key })
     return bytes === null ? null : asBuffer(bytes)
+  }
+
+  verify(key: string): Promise<string | null> {
+    return this.#ask({ type: 'verify', key })
+  }
+
+  async keyIds(): Promise<readonly string[]> {
+    return this.#access.keyFile === null ? [] : await this.#ask({ type: 'keyIds' })
   }
 
   list(prefix: string, after: string): Promise<Listing> {
@@ -128,6 +136,7 @@ export class BucketThread implements Bucket {
     this.#hang = null
     this.#watch()
     if (answer.type === 'done') pending?.resolve(answer.result)
+    else if (answer.object !== null) pending?.reject(new ObjectError(answer.message, answer.object))
     else pending?.reject(new BucketError(answer.message))
   }
 

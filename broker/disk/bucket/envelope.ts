@@ -12,7 +12,7 @@ import {
   openFileKey,
 } from '../encryption/file-header.ts'
 import { MasterKeys } from '../encryption/master-keys.ts'
-import { BucketError } from './bucket.ts'
+import { BucketError, ObjectError } from './bucket.ts'
 import { messageOf } from './messages.ts'
 
 /**
@@ -39,12 +39,24 @@ export function checksumOf(parts: readonly Buffer[]): number {
   return parts.reduce((sum, part) => (part.length > 0 ? crc32c(part, 0, part.length, sum) : sum), 0)
 }
 
+/** Of a sound object; empty for a plain one. */
+export function keyIdOf(stored: Buffer): string {
+  if (!stored.subarray(0, startBytes).equals(encryptedStart)) return ''
+  return masterKeyId(stored.subarray(startBytes, tagAt)) ?? ''
+}
+
 export class Envelope {
   readonly #keyFile: string | null
   #keys: MasterKeys | undefined
 
   constructor(keyFile: string | null) {
     this.#keyFile = keyFile
+  }
+
+  /** Those that the key file has now. */
+  async keyIds(): Promise<string[]> {
+    if (this.#keyFile === null) return []
+    return (await readKeys(this.#keyFile)).known.keys.map(({ id }) => id)
   }
 
   /** Without encryption, the result includes the given parts themselves. */
@@ -100,15 +112,14 @@ export class Envelope {
     const id = masterKeyId(header)
     if (id === null) throw damaged(key, 'the checksum of its header differs')
     const path = this.#keyFile
-    const needs = `the object ${key} is encrypted with the key "${id}"`
-    if (path === null) throw new BucketError(`${needs}: set ${keyConfig} to a file with that key`)
+    if (path === null) throw lacksKey(key, id, `: set ${keyConfig} to a file with that key`)
     this.#keys ??= await readKeys(path)
     // MasterKeys ignores a file that has become invalid; reading it anew tells what is wrong.
     const master = (await this.#keys.get(id)) ?? (await (await readKeys(path)).get(id))
-    if (master === undefined) throw new BucketError(`${needs}: add that key to ${path}`)
+    if (master === undefined) throw lacksKey(key, id, `: add that key to ${path}`)
     const own = openFileKey(header, master)
     if (own !== null) return own
-    throw new BucketError(`${needs}, but ${path} has another of that id: restart with the original`)
+    throw lacksKey(key, id, `, but ${path} has another of that id: restart with the original`)
   }
 }
 
@@ -122,5 +133,10 @@ async function readKeys(path: string): Promise<MasterKeys> {
 }
 
 function damaged(key: string, reason: string): BucketError {
-  return new BucketError(`the object ${key} is damaged: ${reason}`)
+  return new ObjectError(`the object ${key} is damaged: ${reason}`, { key, defect: 'damaged' })
+}
+
+function lacksKey(key: string, id: string, fix: string): BucketError {
+  const message = `the object ${key} is encrypted with the key "${id}"${fix}`
+  return new ObjectError(message, { key, defect: 'key' })
 }

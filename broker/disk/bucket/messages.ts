@@ -1,18 +1,22 @@
 // The messages between BucketThread and its thread, and how bytes travel in them.
 
 import { isMarkedAsUntransferable } from 'node:worker_threads'
-import { BucketError, type Listing } from './bucket.ts'
+import { BucketError, type Listing, type ObjectError } from './bucket.ts'
 import type { Finding } from './store.ts'
 
 export type Call =
   | { readonly type: 'put'; readonly key: string; readonly parts: readonly Uint8Array[] }
   | { readonly type: 'get'; readonly key: string }
+  | { readonly type: 'verify'; readonly key: string }
+  | { readonly type: 'keyIds' }
   | { readonly type: 'list'; readonly prefix: string; readonly after: string }
   | { readonly type: 'remove'; readonly keys: readonly string[] }
   | { readonly type: 'inspect'; readonly key: string }
 
 export interface Results {
-  readonly put: unknown
+  readonly put: string | undefined
+  readonly verify: string | null
+  readonly keyIds: readonly string[]
   readonly get: Uint8Array | null
   readonly list: Listing
   readonly remove: unknown
@@ -26,7 +30,12 @@ export interface ToBucketThread {
 
 export type FromBucketThread =
   | { readonly id: number; readonly type: 'done'; readonly result: unknown }
-  | { readonly id: number; readonly type: 'failed'; readonly message: string }
+  | {
+      readonly id: number
+      readonly type: 'failed'
+      readonly message: string
+      readonly object: Pick<ObjectError, 'key' | 'defect'> | null
+    }
 
 const movedBytesMin = 256 * 1024
 /** A smaller view probably shares its memory with others that are still in use. */

@@ -6,7 +6,8 @@ import type { BucketAccess } from '../../config/bucket.ts'
 import { assertNever } from '../../runtime/assert.ts'
 import { freeBuffer } from '../../runtime/free-buffer.ts'
 import { lowerThreadPriority } from '../../runtime/thread-priority.ts'
-import { Envelope } from './envelope.ts'
+import { ObjectError } from './bucket.ts'
+import { Envelope, keyIdOf } from './envelope.ts'
 import { FolderStore } from './folder-store.ts'
 import { checkKey, checkPrefix } from './keys.ts'
 import {
@@ -33,13 +34,15 @@ async function openStore(): Promise<Store> {
   return new S3Store(s3Settings(access, location, process.env))
 }
 
-async function put(store: Store, key: string, parts: readonly Buffer[]): Promise<void> {
+async function put(store: Store, key: string, parts: readonly Buffer[]) {
   let sealed = parts
   try {
     checkKey(key)
     sealed = await envelope.seal(key, parts)
     if (access.keyFile !== null) parts.forEach(freeBuffer)
+    const keyId = keyIdOf(sealed[0] ?? Buffer.alloc(0))
     await store.put(key, sealed)
+    return keyId || undefined
   } finally {
     sealed.forEach(freeBuffer)
   }
@@ -54,12 +57,27 @@ async function get(store: Store, key: string): Promise<Buffer | null> {
   return content
 }
 
+async function verify(store: Store, key: string): Promise<string | null> {
+  checkKey(key)
+  const stored = await store.get(key)
+  if (stored === null) return null
+  const content = await new Envelope(access.keyFile).open(key, stored)
+  const keyId = keyIdOf(stored)
+  if (content.buffer !== stored.buffer) freeBuffer(content)
+  freeBuffer(stored)
+  return keyId
+}
+
 async function run(store: Store, call: Call): Promise<unknown> {
   switch (call.type) {
     case 'put':
       return put(store, call.key, call.parts.map(asBuffer))
     case 'get':
       return get(store, call.key)
+    case 'verify':
+      return verify(store, call.key)
+    case 'keyIds':
+      return envelope.keyIds()
     case 'list':
       checkPrefix(call.prefix)
       return store.list(call.prefix, call.after)
@@ -86,7 +104,8 @@ async function serve({ id, call }: ToBucketThread): Promise<void> {
     const { parts, moved } = forTransfer([result])
     send({ id, type: 'done', result: parts[0] }, moved)
   } catch (error) {
-    send({ id, type: 'failed', message: messageOf(error) })
+    const object = error instanceof ObjectError ? { key: error.key, defect: error.defect } : null
+    send({ id, type: 'failed', message: messageOf(error), object })
   }
 }
 

@@ -62,7 +62,7 @@ export async function copyRange(options: CopyOptions): Promise<Entry[]> {
       await store.copyRate.pay(entry.bytes)
       entries.push(entry)
       isRead.resolve()
-      await store.bucket.put(entry.key, encodeData(object))
+      entry.keyIds.push((await store.bucket.put(entry.key, encodeData(object))) ?? '')
     })
     uploads.push(upload.catch((error: unknown) => errors.push(error)).finally(isRead.resolve))
     await isRead.promise
@@ -97,7 +97,12 @@ async function readObject(
       : Math.min(Number(maxTimestamp), Number.MAX_SAFE_INTEGER)
   const span = { endOffset, bytes: records.length, objectCount: 1, maxTimestamp, retainedMs }
   return {
-    entry: { key: options.newKey(`data-${padded(offset)}`), baseOffset: offset, ...span },
+    entry: {
+      key: options.newKey(`data-${padded(offset)}`),
+      baseOffset: offset,
+      ...span,
+      keyIds: [],
+    },
     object: { records, positions, aborted: [...(read.aborted ?? [])] },
   }
 }

@@ -7,7 +7,7 @@
 import { epochStarts, type RemoteLog, type Span, spanFields } from '@samsa/controller/bucket/fields'
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { type Decoded, message } from '@samsa/proto/wire/message'
-import { array, bytes, int32, int64, string } from '@samsa/proto/wire/types'
+import { array, bytes, int32, int64, string, tagged } from '@samsa/proto/wire/types'
 
 const version = 0
 const versions = { versions: '0', flexible: '0+' }
@@ -16,9 +16,16 @@ const versions = { versions: '0', flexible: '0+' }
 export interface Entry extends Span {
   readonly key: string
   readonly baseOffset: number
+  /** The keys that it takes to read all of it; '' stands for plain objects. Empty if not known. */
+  readonly keyIds: string[]
 }
 
-const entries = array({ key: string, baseOffset: int64, ...spanFields })
+const entries = array({
+  key: string,
+  baseOffset: int64,
+  ...spanFields,
+  keyIds: tagged(0, array(string)),
+})
 
 const page = message({ name: 'RemotePage', ...versions }, { objects: entries })
 

@@ -14,25 +14,30 @@ import {
 import { epochsMax } from './limits.ts'
 import type { RemoteStore } from './remote-store.ts'
 
+export async function writePage(
+  { bucket }: RemoteStore,
+  key: string,
+  entries: readonly Entry[],
+): Promise<Entry> {
+  const own = (await bucket.put(key, encodePage(entries))) ?? ''
+  const keyIds = [...new Set([own, ...entries.flatMap((entry) => entry.keyIds)])]
+  return { key, baseOffset: entries[0]?.baseOffset ?? 0, ...spanOf(entries), keyIds }
+}
+
 /** Drops the objects below the start. Resolves with what the metadata keeps of it. */
 export async function writeManifest(
   store: RemoteStore,
   newKey: (name: string) => string,
   next: Manifest,
-): Promise<Omit<Upload, 'sequence' | 'forgotten'>> {
+): Promise<Omit<Upload, 'sequence' | 'forgotten' | 'flaws'>> {
   const { bucket, manifests, layout } = store
   const isKept = ({ endOffset }: Entry) => endOffset > next.startOffset
-  const writePage = async (entries: readonly Entry[]): Promise<Entry> => {
-    const key = newKey('page')
-    await bucket.put(key, encodePage(entries))
-    return { key, baseOffset: entries[0]?.baseOffset ?? 0, ...spanOf(entries) }
-  }
   const [pages, objects] = [next.pages.filter(isKept), next.objects.filter(isKept)]
   const oldest = pages[0] === undefined ? objects : await manifests.page(pages[0])
   const first = oldest.find(isKept)
-  if (first !== oldest[0]) pages[0] = await writePage(oldest.filter(isKept))
+  if (first !== oldest[0]) pages[0] = await writePage(store, newKey('page'), oldest.filter(isKept))
   while (objects.length > layout.pageObjects) {
-    pages.push(await writePage(objects.splice(0, layout.pageObjects)))
+    pages.push(await writePage(store, newKey('page'), objects.splice(0, layout.pageObjects)))
   }
   const epochs = next.epochs.slice(-epochsMax)
   const manifest = newKey('manifest')

@@ -1,7 +1,7 @@
 // Reads manifests and their pages, and keeps those that were used last.
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
-import { type Bucket, BucketError, keysOf } from '../../disk/bucket/bucket.ts'
+import { type Bucket, keysOf, ObjectError } from '../../disk/bucket/bucket.ts'
 import {
   type Contents,
   decodeManifest,
@@ -12,14 +12,14 @@ import {
 } from './formats.ts'
 import { cachedEntriesMax, downloadsAtOnce } from './limits.ts'
 
-export class MissingObjectError extends BucketError {}
+export class MissingObjectError extends ObjectError {}
 
-export function missing(key: string): BucketError {
+export function missing(key: string): ObjectError {
   const hint = 'is there a lifecycle rule that deletes objects?'
-  return new MissingObjectError(`the bucket lacks ${key}: ${hint}`)
+  return new MissingObjectError(`the bucket lacks ${key}: ${hint}`, { key, defect: 'missing' })
 }
 
-interface Listed {
+export interface Listed {
   readonly key: string
   readonly sequence: number
 }

@@ -3,7 +3,7 @@
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { TieringConfig } from '../../config/bucket.ts'
-import type { Bucket } from '../../disk/bucket/bucket.ts'
+import type { Bucket, Verifier } from '../../disk/bucket/bucket.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { Throttle } from '../upkeep/throttle.ts'
@@ -13,7 +13,7 @@ import { Manifests, missing } from './manifests.ts'
 import { ObjectCache } from './object-cache.ts'
 
 export interface RemoteStoreOptions {
-  readonly bucket: Bucket
+  readonly bucket: Bucket & Verifier
   readonly config: () => TieringConfig
   readonly clock: Clock
   readonly timers: Timers
@@ -30,7 +30,7 @@ export class RemoteStore {
   readonly clock: Clock
   readonly timers: Timers
   readonly layout: Layout
-  readonly bucket: Omit<Bucket, 'close'>
+  readonly bucket: Omit<Bucket, 'close'> & Verifier
   readonly manifests: Manifests
   readonly cache: ObjectCache
   /** Each holds one object in memory. */
@@ -48,6 +48,8 @@ export class RemoteStore {
   readonly #uncached: LimitedTasks
   readonly #free: (object: DataObject) => void
   readonly #pauses = new Set<() => void>()
+  /** Those of the key file at the last look. */
+  keyIds: readonly string[] = []
   aborted = false
 
   constructor(options: RemoteStoreOptions) {
@@ -73,19 +75,22 @@ export class RemoteStore {
     this.#fetchRate = new Throttle(this, () => config().fetchBytesPerSecond)
   }
 
-  #counting(bucket: Bucket): Omit<Bucket, 'close'> {
+  #counting(bucket: Bucket & Verifier): RemoteStore['bucket'] {
     const { copy, fetch } = this.counters
     return {
       put: async (key, parts) => {
         const bytes = parts.reduce((sum, { length }) => sum + length, 0)
-        await this.counted('copy', bucket.put(key, parts))
+        const keyId = await this.counted('copy', bucket.put(key, parts))
         copy.bytes += bytes
+        return keyId
       },
       get: async (key) => {
         const content = await this.counted('fetch', bucket.get(key))
         fetch.bytes += content?.length ?? 0
         return content
       },
+      verify: (key) => this.counted('fetch', bucket.verify(key)),
+      keyIds: () => bucket.keyIds(),
       list: (prefix, after) => this.counted('list', bucket.list(prefix, after)),
       remove: async (keys) => {
         if (keys.length > 0) await this.counted('delete', bucket.remove(keys))

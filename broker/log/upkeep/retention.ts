@@ -67,7 +67,8 @@ async function decideOld(
   const { segments } = state
   const name = limits.isLocal ? 'local.retention' : 'retention'
   const byStart = countWhile(state, (index) => endOf(state, index) <= state.logStartOffset)
-  if (limits.upTo < 0) return { count: byStart, reason: 'below the log start' }
+  if (limits.upTo < 0 || state.undo?.holds())
+    return { count: byStart, reason: 'below the log start' }
   const byTime = await countOlder(state, nowMs, isWanted, limits)
   const bySize = countOversize(state, limits)
   const count = Math.max(byStart, byTime, bySize)

@@ -28,10 +28,26 @@ export interface Election {
   readonly change: (work: () => Promise<unknown>) => Promise<void>
 }
 
+/** Of a leadership. */
+export interface Led {
+  readonly log: PartitionLog
+  readonly topicId: TopicId
+  readonly index: number
+  readonly leaderEpoch: number
+  readonly isCaughtUp: boolean
+}
+
 export interface PartitionTiering {
   opened(log: PartitionLog): void
   /** Null if the log has all that the bucket has. Rejects only when the node stops. */
   catchUp(log: PartitionLog, election: Election): Promise<void> | null
+  /** The topic of this leadership was deleted, and its last records may have to be uploaded. */
+  deleted(leading: Led): void
+  /** Puts off `work` while that goes on for a log of this name; `isUrgent` cuts it short. */
+  afterLeaving<T>(
+    place: { topic: string; index: number; isUrgent: boolean },
+    work: () => Promise<T>,
+  ): Promise<T>
 }
 
 export interface PartitionContext {

@@ -327,7 +327,11 @@ export class ReplicaManager {
       partition.open(Promise.reject(new BrokerError('KAFKA_STORAGE_ERROR', 'its disk is offline')))
     } else {
       const assignedEpoch = this.#mayBegin ? partition.leaderEpoch : -1
-      partition.open(logs.getOrCreate(topic, topicId, index, topicConfig(topic), assignedEpoch))
+      const create = () =>
+        logs.getOrCreate(topic, topicId, index, topicConfig(topic), assignedEpoch)
+      partition.open(
+        this.#options.tiering?.afterLeaving({ topic, index, isUrgent: true }, create) ?? create(),
+      )
     }
     void partition.opened.then(() => {
       this.#logChangeCount++
@@ -386,6 +390,7 @@ export class ReplicaManager {
 
   #dropTopic(topic: TopicImage, fateOf: FateOf): void {
     for (const partition of this.#partitions.get(topic.id) ?? []) {
+      if (partition?.leading) this.#options.tiering?.deleted(partition.leading)
       if (partition !== undefined) this.#drop(partition, fateOf)
     }
     this.#partitions.delete(topic.id)
@@ -418,7 +423,10 @@ export class ReplicaManager {
 
   /** Starts synchronously: a replica that is added again right away gets its log afterwards. */
   #release(topic: string, partition: number, fateOf: FateOf): void {
-    this.logs.release(topic, partition, fateOf).catch((error: unknown) => {
+    const release = () => this.logs.release(topic, partition, fateOf)
+    const place = { topic, index: partition, isUrgent: false }
+    const released = this.#options.tiering?.afterLeaving(place, release) ?? release()
+    released.catch((error: unknown) => {
       const fields = { topic, partition, error }
       this.#options.events.error(fields, 'a log could not be removed or set aside')
     })

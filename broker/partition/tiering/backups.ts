@@ -13,13 +13,14 @@ import { recordTypes } from '@samsa/controller/records/records'
 import { decodeCopyFile, type MetadataCopy } from '@samsa/controller/recovery/copy'
 import { auditTopic } from '@samsa/controller/topic-names'
 import { crc32c } from '@samsa/proto/record/crc32c'
-import { BucketError, keysOf } from '../../disk/bucket/bucket.ts'
+import { type Bucket, BucketError, keysOf, ObjectError } from '../../disk/bucket/bucket.ts'
 import { padded } from '../../log/remote/formats.ts'
 import { missing } from '../../log/remote/manifests.ts'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
-import type { TieringContext } from './context.ts'
 
-type Source = Pick<TieringContext, 'store'>
+export interface Source {
+  readonly store: { readonly bucket: Pick<Bucket, 'get' | 'list'> }
+}
 
 export interface Listed {
   readonly key: string
@@ -32,8 +33,8 @@ export interface Listed {
 export interface Summary extends Backup {
   /** Deleted ones, too. The audit log is left out, because a node writes it from its start on. */
   readonly topicIds: ReadonlySet<string>
-  /** By the folder of their log. */
-  readonly manifests: ReadonlyMap<string, string>
+  /** By the folders whose objects they may name. */
+  readonly manifests: ReadonlyMap<string, readonly string[]>
 }
 
 /** A cluster's latest copy. One that cannot be read has a problem instead of a summary. */
@@ -81,10 +82,31 @@ export async function readCopy({ store }: Source, { key }: Listed): Promise<Meta
   return decodeCopyFile(content)
 }
 
+/** The latest copy of a cluster that is neither damaged nor archived, and why it is not the last. */
+export async function soundCopy(source: Source, name: string) {
+  let flaw: ObjectError | null = null
+  for (const listed of (await listBackups(source, name)).toReversed()) {
+    try {
+      return { copy: await readCopy(source, listed), flaw }
+    } catch (error) {
+      // With the right key, the later copy can be had.
+      if (!(error instanceof ObjectError && ['damaged', 'archived'].includes(error.defect)))
+        throw error
+      flaw ??= error
+    }
+  }
+  throw flaw ?? new BucketError(`the bucket has no backup of cluster ${name}`)
+}
+
+/** For restores. Deletions must not go by an older copy, which needs other objects. */
+export async function readSoundCopy(source: Source, { name }: Listed): Promise<MetadataCopy> {
+  return (await soundCopy(source, name)).copy
+}
+
 /** Clusters that share a bucket may have other keys, or a newer release. */
-export async function examine(source: Source, listed: Listed): Promise<Found> {
+export async function examine(source: Source, listed: Listed, read = readCopy): Promise<Found> {
   try {
-    const summary = await inTimeSlices(summaryOf(await readCopy(source, listed)))
+    const summary = await inTimeSlices(summaryOf(await read(source, listed)))
     const line = lineFoundedBy(summary.formerClusters.at(-1) ?? listed.name)
     return { ...listed, line, summary, problem: null }
   } catch (error) {
@@ -96,7 +118,7 @@ export async function examine(source: Source, listed: Listed): Promise<Found> {
 /** One after the other, because copies can be large. */
 export async function examineAll(source: Source, listed: readonly Listed[]): Promise<Found[]> {
   const found: Found[] = []
-  for (const one of listed) found.push(await examine(source, one))
+  for (const one of listed) found.push(await examine(source, one, readSoundCopy))
   return found
 }
 
@@ -105,15 +127,18 @@ const summarized = new Set<number>(
 )
 
 function* summaryOf({ records }: MetadataCopy): Generator<void, Summary, void> {
-  const [topicIds, manifests] = [new Set<string>(), new Map<string, string>()]
+  const [topicIds, manifests] = [new Set<string>(), new Map<string, string[]>()]
   let backup = noBackup
   for (const bytes of records) {
     yield
     if (!summarized.has(recordTypeId(bytes))) continue
     const record = decodeRecord(bytes)
     if (record.type === 'backup') backup = record
-    else if (record.type === 'remoteLog') manifests.set(record.folder, record.manifest)
-    else if (record.type === 'deletedTopic') topicIds.add(record.topicId)
+    else if (record.type === 'remoteLog') {
+      for (const folder of [record.folder, ...record.sources]) {
+        manifests.set(folder, [...(manifests.get(folder) ?? []), record.manifest])
+      }
+    } else if (record.type === 'deletedTopic') topicIds.add(record.topicId)
     else if (record.type === 'topic' && record.name !== auditTopic) topicIds.add(record.topicId)
   }
   return { ...backup, topicIds, manifests }

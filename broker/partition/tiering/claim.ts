@@ -33,6 +33,8 @@ export class Claim {
   readonly #context: TieringContext
   /** The backups under the cluster's name are known to be its own. */
   #isVerified = false
+  /** The key with which this process has written the marker. */
+  #markedWith: string | undefined
 
   constructor(context: TieringContext) {
     this.#context = context
@@ -45,7 +47,11 @@ export class Claim {
     if (!isNamed(image())) throw notYet()
     await this.#verify()
     const [name, isFirst] = [nameInBucket(image()), image().backup.sequence === 0]
-    if ((await store.bucket.get(markerKey(name))) !== null) return
+    if ((await store.bucket.get(markerKey(name))) !== null) {
+      // So that the first key can leave the key file one day.
+      const isOld = this.#markedWith !== store.keyIds[0] && isKeeper(this.#context)
+      return isOld ? this.#mark() : undefined
+    }
     if (isFirst && isKeeper(this.#context)) return this.#mark()
     this.#isVerified = false
     if (isFirst) throw notYet()
@@ -65,7 +71,9 @@ export class Claim {
   async #mark(): Promise<void> {
     const { image, store } = this.#context
     const name = nameInBucket(image())
+    const [keyId] = store.keyIds
     await store.bucket.put(markerKey(name), [Buffer.from(name)])
+    this.#markedWith = keyId
     await store.bucket.remove([claimKey(image())])
   }
 

@@ -22,8 +22,8 @@ export class Commits {
   }
 
   /** Rejects with a BrokerError that clients retry. */
-  commit(change: RemoteChange): Promise<void> {
-    const waiting = { ...Promise.withResolvers<void>(), change }
+  commit(change: Omit<RemoteChange, 'isLast'>, { isLast = false } = {}): Promise<void> {
+    const waiting = { ...Promise.withResolvers<void>(), change: { ...change, isLast } }
     this.#waiting.push(waiting)
     // Its errors go to those who wait.
     if (!this.#isSending) void this.#sendAll()

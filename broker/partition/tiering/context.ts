@@ -9,10 +9,11 @@ import {
 } from '@samsa/controller/bucket/fields'
 import type { bucketMethods } from '@samsa/controller/bucket/methods'
 import { nameInBucket } from '@samsa/controller/bucket/name'
+import { hasFullLevel } from '@samsa/controller/bucket/state'
 import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import type { ControllerMethods } from '@samsa/controller/methods'
 import type { Outcome } from '@samsa/controller/requests'
-import { shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
+import { delayedTopic, shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { LogConfig } from '../../log/log-config.ts'
 import type { UnpackBatch } from '../../log/partition-log.ts'
@@ -34,7 +35,7 @@ export interface TieringContext {
   readonly silenceMs?: number
 }
 
-export type Change = Omit<RemoteChange, 'topicId' | 'partition' | 'leaderEpoch'>
+export type Change = Omit<RemoteChange, 'topicId' | 'partition' | 'leaderEpoch' | 'isLast'>
 
 /** One leadership of a partition. */
 export interface LedLog extends TieringContext {
@@ -52,11 +53,19 @@ export interface LedLog extends TieringContext {
 /** A backup stays whole on the disks. */
 export type Mode = 'tiered' | 'backup'
 
+type Cluster = Pick<TieringContext, 'image' | 'store'>
+
+export function backsUpAll({ image, store }: Cluster): boolean {
+  return hasFullLevel(image()) && (store.config().backsUpAll ?? image().backup.isOfAllTopics)
+}
+
 /** No transaction outlives a restore, so their states are left out. */
-export function modeOf(topic: string, config: LogConfig): Mode | null {
+export function modeOf(cluster: Cluster, topic: string, config: LogConfig): Mode | null {
   if (config.tiering !== null) return 'tiered'
   if (topic === transactionTopic) return null
-  return config.cleanupPolicy.compact || topic === shareStateTopic ? 'backup' : null
+  if (config.cleanupPolicy.compact || topic === shareStateTopic) return 'backup'
+  const isWanted = topic === delayedTopic ? hasFullLevel(cluster.image()) : backsUpAll(cluster)
+  return isWanted ? 'backup' : null
 }
 
 export function stateOf({ image, log }: Pick<LedLog, 'image' | 'log'>): RemoteLog | undefined {
@@ -83,17 +92,32 @@ export function keysFor(led: LedLog, state: RemoteLog, sequence: number) {
   return (name: string) => `${folder}${name}-${padded(sequence)}-${led.newId()}`
 }
 
+/** The prefixes below which a log may have objects. */
+export function foldersOf(image: MetadataImage, state: RemoteLog): string[] {
+  const clusters = [nameInBucket(image), ...image.backup.formerClusters]
+  const folders = [state.folder, ...state.sources]
+  return clusters.flatMap((cluster) => folders.map((folder) => folderOf(cluster, { folder })))
+}
+
 export function changeOf(state: RemoteLog, upload: Partial<Upload> | null): Change {
   const { isTiered, startOffset, completeAtMs, sequence, manifest, first, epochs } = state
-  const { endOffset, bytes, objectCount, maxTimestamp, retainedMs, forgotten } = state
+  const { endOffset, bytes, objectCount, maxTimestamp, retainedMs, forgotten, flaws } = state
   const span = { endOffset, bytes, objectCount, maxTimestamp, retainedMs }
   const next = { afterSequence: sequence, sequence: sequence + 1, manifest, first, epochs }
   return {
     isTiered,
     startOffset,
     completeAtMs,
-    upload: upload && { ...span, ...next, forgotten, ...upload },
+    upload: upload && { ...span, ...next, forgotten, flaws, ...upload },
   }
+}
+
+/**
+ * Whether records only join this log at its end and leave it at its start, so that a backup never
+ * has to be replaced. A restore changes the positions of share groups.
+ */
+export function isAppendOnly({ config, topic, cleanings }: LocalLog): boolean {
+  return !config.cleanupPolicy.compact && cleanings === 0 && topic !== shareStateTopic
 }
 
 /** The live broker with the lowest id does the work that belongs to no partition. */

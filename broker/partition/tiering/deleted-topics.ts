@@ -45,6 +45,10 @@ export class DeletedTopics {
     if (image().backup.offset < progress.offset) return
     const { topicId, name } = topic
     if (progress.emptiedMs === null) {
+      const borrowers = remoteLogsOf(image(), topic).flatMap((log) =>
+        this.#relatives.borrowersOf(log),
+      )
+      if (borrowers.some(({ committedOffset }) => committedOffset > image().backup.offset)) return
       await this.#empty(topic)
       progress.emptiedMs = store.monotonicMs()
       events.info({ topic: name, topicId }, 'a deleted topic is removed from the bucket')
@@ -63,7 +67,7 @@ export class DeletedTopics {
     return logs.some((log) => log.restoredEnd > 0 || isInherited(nameInBucket(image), log))
   }
 
-  /** Resolves with false if a relative needs some of its objects. */
+  /** Resolves with false if a relative or a borrower needs some of its objects. */
   async #empty(topic: DeletedTopic): Promise<boolean> {
     let isEmpty = true
     const { bucket } = this.#context.store
@@ -71,7 +75,8 @@ export class DeletedTopics {
       for (const cluster of this.#relatives.owned) {
         for await (const keys of pagesOf(bucket, folderOf(cluster, log))) {
           const known = keys.filter((key) => parseKey(key) !== null)
-          if (!(await this.#relatives.release(log, known))) isEmpty = false
+          const borrowers = this.#relatives.borrowersOf(log)
+          if (!(await this.#relatives.release(log, known, borrowers))) isEmpty = false
         }
       }
     }

@@ -1,18 +1,18 @@
-// The work on the bucket for one led partition: uploads, retention and sweeps, which run apart, so
-// that a slow one holds up no other. Owns their problems, and reports each once.
+// The work on the bucket for one led partition: uploads, retention, sweeps and inspections, which
+// run apart, so that a slow one holds up no other. Owns their problems, and reports each once.
 
 import type { BucketPartition } from '@samsa/proto/kafka/bucket'
 import { RecordError } from '@samsa/proto/record/record-error'
-import { BucketError } from '../../disk/bucket/bucket.ts'
 import { wholeLog } from '../../log/partition-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
 import { type Mode, stateOf } from './context.ts'
 import { retainedStart } from './expiry.ts'
+import { type InspectedLog, Inspector } from './inspector.ts'
 import { Sweeper, type SweptLog } from './sweeper.ts'
 import { Uploader } from './uploader.ts'
 
-export interface LedPartitionOptions extends SweptLog {
+export interface LedPartitionOptions extends SweptLog, InspectedLog {
   readonly leading: Pick<Leading, 'isCaughtUp' | 'logStartMoved'>
   readonly isLed: () => boolean
   /** Otherwise another leader may have records that this log lacks. */
@@ -22,23 +22,24 @@ export interface LedPartitionOptions extends SweptLog {
   readonly emptyAtMs: number
 }
 
-type Work = 'an upload' | 'retention' | 'a sweep'
+type Work = 'an upload' | 'retention' | 'a sweep' | 'an inspection'
 
 export class LedPartition {
   readonly led: LedPartitionOptions
   readonly uploader: Uploader
   readonly sweeper: Sweeper
+  readonly inspector: Inspector
   /** What is known of the bucket holds for one mode only. */
   readonly mode: Mode | null
   readonly #problems = new Map<Work, string>()
-  /** The last sweep has found that objects are missing. */
-  #isIncomplete = false
   /** From when it waits for its turn. */
   isUploading = false
+  isInspecting = false
 
   constructor(led: LedPartitionOptions) {
     this.led = led
-    this.uploader = new Uploader(led, led.emptyAtMs)
+    this.inspector = new Inspector(led)
+    this.uploader = new Uploader(led, led.emptyAtMs, this.inspector)
     this.sweeper = new Sweeper(led)
     this.mode = this.uploader.mode
   }
@@ -52,6 +53,7 @@ export class LedPartition {
   /** Returns whether an upload is due. */
   observe(): boolean {
     if (!this.#isReady || !this.led.inContact()) return false
+    this.inspector.observe()
     this.uploader.observe()
     if (this.uploader.isDue) return true
     this.#problems.delete('an upload')
@@ -66,13 +68,13 @@ export class LedPartition {
   /** A log with queue.groups expires only when their position is given. */
   async expire(hasStore: boolean, finished?: number): Promise<void> {
     const { log, leading } = this.led
-    if (!this.#isReady || !log.tiered) return
+    if (!this.#isReady || !log.tiered || log.undo?.holds()) return
     if (log.config.backlog !== null && finished === undefined) return
     await this.#attempt('retention', async () => {
       const start = await retainedStart(this.led, hasStore, finished)
       const { tiered, logStartOffset } = log
       if (!tiered || start <= Math.min(tiered.logStartOffset, logStartOffset)) return
-      if (!this.#isReady) return
+      if (!this.#isReady || log.undo?.holds()) return
       await tiered.deleteRecords(start)
       leading.logStartMoved()
     })
@@ -84,15 +86,35 @@ export class LedPartition {
       const { missing, sequence } = await this.sweeper.sweep()
       const isBeyond = sequence > (stateOf(this.led)?.sequence ?? 0)
       if (isBeyond && !this.isUploading) this.uploader.noteOrphans()
-      this.#isIncomplete = missing !== 0
-      if (missing === 0) return
-      // A backup is written anew. Only a manifest can be replaced for a tiered log.
-      if (this.mode === 'backup' || missing === null) this.uploader.noteLoss()
-      const what = missing === null ? 'the lists of its objects' : `${missing} of its objects`
-      const fix =
-        this.mode === 'tiered' ? ' Put them back, or delete the records that they had.' : ''
-      throw new BucketError(`the bucket lacks ${what}: is there a lifecycle rule?${fix}`)
+      if (missing !== 0) this.inspector.noteMiss()
     })
+  }
+
+  get needsInspection(): boolean {
+    return this.#isReady && this.inspector.isDue
+  }
+
+  /** Resolves with false after a failure. */
+  inspect(): Promise<boolean> {
+    const { log, events } = this.led
+    return this.#attempt('an inspection', async () => {
+      const wasSound = this.inspector.flaws.length === 0
+      await this.inspector.inspect()
+      const fields = { topic: log.topic, partition: log.partition, reason: this.inspector.problem }
+      if (wasSound && fields.reason !== null) events.error(fields, 'objects cannot be read')
+    })
+  }
+
+  /** A leader that may have been replaced knows nothing of the partition's present. */
+  get #problem(): string | null {
+    if (!this.led.inContact()) return 'its leader has no contact with the controller'
+    return this.inspector.problem ?? this.#problems.values().next().value ?? null
+  }
+
+  /** The latest reading of all objects. It counts once the repairs are done. */
+  get verified() {
+    const { verified, isInDoubt, mendable } = this.inspector
+    return { ...verified, atMs: isInDoubt || mendable.length > 0 ? -1 : verified.atMs }
   }
 
   /** `run` resolves with false if its success says nothing about the problem. */
@@ -127,8 +149,8 @@ export class LedPartition {
       remoteBytes: state?.bytes ?? 0,
       pendingBytes,
       completeAtMs,
-      backedUpAtMs: this.#isIncomplete ? -1 : backedUpAtMs,
-      problem: this.#problems.values().next().value ?? null,
+      backedUpAtMs: this.inspector.isInDoubt || this.inspector.flaws.length > 0 ? -1 : backedUpAtMs,
+      problem: this.#problem,
       startOffset: wholeLog(log).logStartOffset,
       localStartOffset: log.logStartOffset,
       uploadedEndOffset: pendingFrom,

@@ -50,3 +50,21 @@ export const restoredRecordsMax = 1_000
 export const reportedTopicsMax = 20
 /** How long a restored broker waits for its partitions before it serves clients. */
 export const restoreSettleMs = 5_000
+
+/** Unreadable objects of one log whose keys the metadata has. */
+export const flawsMax = 32
+/** The oldest object of a log is read this long after an election, and then daily. */
+export const firstProbeMs = hourMs
+export const inspectionsAtOnce = 4
+/** Of one broker, unless `samsa backup verify` names another. */
+export const inspectionBytesPerSecond = 64 * 1024 * 1024
+
+/** How long records that are about to be removed wait for their upload. */
+export const undoPatience = {
+  /** While a client waits: for a trim, or for a new topic with the name of a deleted one. */
+  clientMs: 10_000,
+  /** Without progress. */
+  stallMs: 60_000,
+  /** After a change of configs, which leaders notice only in their next round. */
+  retentionMs: 120_000,
+}

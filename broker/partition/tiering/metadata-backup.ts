@@ -5,9 +5,10 @@ import { nameInBucket } from '@samsa/controller/bucket/name'
 import { copyOf, encodeCopyFile } from '@samsa/controller/recovery/copy'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { BucketError } from '../../disk/bucket/bucket.ts'
+import { missing } from '../../log/remote/manifests.ts'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { backupKey, listBackups, stemOf } from './backups.ts'
-import { orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
+import { backsUpAll, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
 import {
   metadataAttemptsMax,
   metadataBackupsKept,
@@ -19,6 +20,7 @@ export class MetadataBackup {
   readonly #context: TieringContext
   readonly #tasks = new SerialTasks()
   #lastBytes = 0
+  #keyIds = ''
 
   constructor(context: TieringContext) {
     this.#context = context
@@ -28,9 +30,18 @@ export class MetadataBackup {
     const { image, store } = this.#context
     const { backup, offset } = image()
     const ageMs = Math.abs(store.clock.nowMs() - backup.atMs)
+    if (this.#keyIds !== store.keyIds.join()) return true
     // Also without a change, so that its age shows that the cluster was alive.
     if (ageMs >= Math.min(store.config().backupLagMs / 4, metadataPauseMsMax)) return true
     return offset > backup.offset && ageMs >= this.#lastBytes / metadataBytesPerMs
+  }
+
+  /** Writes a copy, and reads it as a restore would. */
+  async verify(): Promise<void> {
+    const { store, image } = this.#context
+    await this.upload()
+    const key = (await listBackups(this.#context, nameInBucket(image()))).at(-1)?.key ?? 'backups'
+    if ((await store.bucket.verify(key)) === null) throw missing(key)
   }
 
   /** Any broker may: the controller accepts one for each sequence. */
@@ -50,9 +61,11 @@ export class MetadataBackup {
     const { offset, backup } = image
     const next = { sequence: backup.sequence + 1, offset, atMs: Math.floor(store.clock.nowMs()) }
     const topicDefaults = topicDefaultsOf(this.#context)
-    const copy = copyOf({ ...image, backup: { ...backup, ...next, topicDefaults } }, { nodeId })
+    const wishes = { topicDefaults, isOfAllTopics: backsUpAll(this.#context) }
+    const copy = copyOf({ ...image, backup: { ...backup, ...next, ...wishes } }, { nodeId })
     const content = await inTimeSlices(encodeCopyFile(copy))
     this.#lastBytes = content.length
+    const keyIds = store.keyIds.join()
     await store.bucket.put(backupKey(image, next.sequence, newId()), [content])
     const all = await listBackups(this.#context, nameInBucket(image))
     // Metadata that has gone back in time finds later copies, which a restore would take. Its next
@@ -64,6 +77,7 @@ export class MetadataBackup {
     if (outcome.error === 'FENCED_STATE_EPOCH') return false
     orThrow(outcome)
     if (!isLast) return false
+    this.#keyIds = keyIds
     await store.bucket.remove(all.slice(0, -metadataBackupsKept).map((one) => one.key))
     return true
   }

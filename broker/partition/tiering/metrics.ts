@@ -6,8 +6,9 @@ import { Counter, Gauge, type MetricsRegistry } from '../../runtime/prometheus.t
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import type { TieringContext } from './context.ts'
 import type { LedPartition } from './led-partition.ts'
+import { lacksDelayed } from './report.ts'
 
-export interface Measured extends Pick<TieringContext, 'store' | 'image'> {
+export interface Measured extends Pick<TieringContext, 'store' | 'image' | 'topicConfig'> {
   readonly isUsed: boolean
   readonly partitions: () => readonly LedPartition[]
   readonly problem: () => string | null
@@ -58,7 +59,7 @@ function defineForStore(define: Define, { counters, reads, cache, config }: Remo
 
 function defineForPartitions(
   define: Define,
-  { store, image, partitions, problem }: Measured,
+  { store, image, topicConfig, partitions, problem }: Measured,
 ): void {
   type Row = BucketPartition & { readonly partition: LedPartition }
   // All metrics of one scrape share it.
@@ -109,6 +110,7 @@ function defineForPartitions(
     'of',
     async () => [
       ['bucket', Number(problem() !== null)],
+      ['delayed', Number(lacksDelayed({ store, image, topicConfig }))],
       ['partitions', (await rows()).filter((row) => row.problem !== null).length],
     ],
   )

@@ -4,9 +4,15 @@
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { nameInBucket } from '@samsa/controller/bucket/name'
-import { emptyManifest, folderOf, isInherited, type Manifest } from '../../log/remote/formats.ts'
+import {
+  emptyManifest,
+  folderOf,
+  isInherited,
+  type Manifest,
+  ownerOf,
+} from '../../log/remote/formats.ts'
 import { cutManifest, writeManifest } from '../../log/remote/manifest-writer.ts'
-import { missing } from '../../log/remote/manifests.ts'
+import { type Listed, missing } from '../../log/remote/manifests.ts'
 import {
   changeOf,
   hasGap,
@@ -47,7 +53,12 @@ export async function reconcile(
     const later =
       isInherited(cluster, state) && !isAhead
         ? await newestManifest(led, state)
-        : await store.manifests.newestOf(lacked)
+        : await reaching(
+            led,
+            lacked.filter(
+              (one) => one.sequence > state.sequence || isForgotten(state, one.sequence),
+            ),
+          )
     const isOfUse = later !== null && later.endOffset >= state.endOffset
     const upTo = Math.max(state.endOffset, log.logStartOffset)
     const repaired = joined(led, state, isOfUse ? await cutManifest(store, later, upTo) : manifest)
@@ -60,13 +71,33 @@ export async function reconcile(
   return true
 }
 
+/**
+ * The latest manifest that reaches the disk, or else the longest. The very latest may be the repair
+ * of an earlier leader, which is cut where that one's disk began.
+ */
+async function reaching(
+  { store, log }: LedLog,
+  listed: readonly Listed[],
+): Promise<Manifest | null> {
+  let longest: Manifest | null = null
+  for (const same of [...Map.groupBy(listed, ({ sequence }) => sequence).values()].toReversed()) {
+    const one = await store.manifests.newestOf(same)
+    if (one !== null && one.endOffset > (longest?.endOffset ?? -1)) longest = one
+    if (longest !== null && longest.endOffset >= log.logStartOffset) break
+  }
+  return longest
+}
+
 /** The latest one beside that of the metadata, which a cluster that went on has swept. */
 export async function newestManifest(
   { store }: TieringContext,
-  { manifest }: RemoteLog,
+  state: RemoteLog,
 ): Promise<Manifest | null> {
-  const listed = await store.manifests.listed(manifest.slice(0, manifest.lastIndexOf('/') + 1))
-  return store.manifests.newestOf(listed.filter(({ key }) => key >= manifest))
+  // Not the manifest's folder: that may be another topic's.
+  const folder = folderOf(ownerOf(state.manifest), state)
+  const least = folder + state.manifest.slice(state.manifest.lastIndexOf('/') + 1)
+  const listed = await store.manifests.listed(folder)
+  return store.manifests.newestOf(listed.filter(({ key }) => key >= least))
 }
 
 /** Makes the manifest reach the local log. */

@@ -1,12 +1,13 @@
 // Knows the other clusters of this one's line, and so which objects it may delete: its own and
 // those of retired ancestors, unless the latest backup of a relative needs them. A restored cluster
-// only drops inherited objects, so its backup names all of them that it still reads.
+// only drops inherited objects, so its backup names all of them that it still reads. The same
+// holds for borrowers: logs of this cluster that name objects in the folder of another.
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { nameInBucket } from '@samsa/controller/bucket/name'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
+import { ObjectError } from '../../disk/bucket/bucket.ts'
 import { ownerOf } from '../../log/remote/formats.ts'
-import { MissingObjectError } from '../../log/remote/manifests.ts'
 import { examine, type Found, latestBackups, lineOf, listBackups } from './backups.ts'
 import { hasId, markerKey } from './claim.ts'
 import type { TieringContext } from './context.ts'
@@ -18,6 +19,8 @@ interface Neighbour extends Found {
   readonly heardAtMs: number
 }
 
+export type Borrower = Pick<RemoteLog, 'topicId' | 'manifest' | 'committedOffset'>
+
 export class Relatives {
   readonly #context: TieringContext
   readonly #looks = new SerialTasks()
@@ -27,6 +30,7 @@ export class Relatives {
   #users: readonly Neighbour[] = []
   /** Retired ancestors whose backups are gone. */
   #gone: readonly string[] = []
+  #borrowers = { logs: null as unknown, byFolder: new Map<string, Borrower[]>() }
   /** Changes when other objects may have become free. */
   version = ''
 
@@ -37,6 +41,23 @@ export class Relatives {
   /** The clusters whose objects this one deletes. */
   get owned(): string[] {
     return [nameInBucket(this.#context.image()), ...this.#gone]
+  }
+
+  /** One that has expired needs nothing, but only once a backup of the metadata has that. */
+  borrowersOf({ folder }: Pick<RemoteLog, 'folder'>): readonly Borrower[] {
+    const { remoteLogs, restorableTopics } = this.#context.image()
+    if (this.#borrowers.logs !== remoteLogs) {
+      const byFolder = new Map<string, Borrower[]>()
+      for (const log of remoteLogs.values()) {
+        for (const source of log.sources) {
+          const isExpired = Boolean(restorableTopics.get(log.topicId)?.expiredAtMs)
+          const borrower = isExpired ? { ...log, manifest: '' } : log
+          byFolder.set(source, [...(byFolder.get(source) ?? []), borrower])
+        }
+      }
+      this.#borrowers = { logs: remoteLogs, byFolder }
+    }
+    return this.#borrowers.byFolder.get(folder) ?? []
   }
 
   /** Reads the bucket, unless a look has begun within that time. */
@@ -102,32 +123,43 @@ export class Relatives {
   }
 
   /** Deletes those of a log's objects that it may. Resolves with whether these were all. */
-  async release(log: Pick<RemoteLog, 'folder'>, keys: readonly string[]): Promise<boolean> {
+  async release(
+    log: Pick<RemoteLog, 'folder'>,
+    keys: readonly string[],
+    borrowers: readonly Borrower[],
+  ): Promise<boolean> {
     if (keys.length === 0) return true
+    const { offset } = this.#context.image().backup
+    if (borrowers.some(({ committedOffset }) => committedOffset > offset)) return false
     await this.look(relativesAgeMsMax)
     const { owned } = this
     const free = new Set(keys.filter((key) => owned.includes(ownerOf(key))))
     for (const user of this.#users) {
       const ancestors = this.#ancestorsOf(user)
       const inherited = [...free].filter((key) => ancestors.includes(ownerOf(key)))
-      for (const key of await this.#neededBy(user, log.folder, inherited)) free.delete(key)
+      if (user.summary === null) for (const key of inherited) free.delete(key)
+      for (const manifest of user.summary?.manifests.get(log.folder) ?? []) {
+        for (const key of await this.#neededBy(manifest, inherited)) free.delete(key)
+      }
+    }
+    for (const { manifest } of borrowers) {
+      for (const key of await this.#neededBy(manifest, [...free])) free.delete(key)
     }
     await this.#context.store.bucket.remove([...free])
     return free.size === keys.length
   }
 
-  async #neededBy({ summary }: Neighbour, folder: string, keys: string[]): Promise<string[]> {
-    if (summary === null || keys.length === 0) return keys
+  async #neededBy(manifest: string, keys: string[]): Promise<string[]> {
+    if (keys.length === 0) return keys
     const { manifests } = this.#context.store
-    const manifest = summary.manifests.get(folder) ?? ''
     try {
       const contents = await manifests.contents(manifest)
       const needed = keys.filter((key) => key === manifest)
       for (const key of keys) if (await manifests.has(contents, key)) needed.push(key)
       return needed
     } catch (error) {
-      // The relative has replaced that manifest, and its next backup names the new one.
-      if (error instanceof MissingObjectError) return keys
+      // Its owner has replaced that manifest, and a later look finds the new one.
+      if (error instanceof ObjectError) return keys
       throw error
     }
   }

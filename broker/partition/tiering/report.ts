@@ -1,7 +1,7 @@
 // What one broker reports of the bucket, from the metadata and the partitions that it leads.
 
-import { remoteLogsOf } from '@samsa/controller/bucket/state'
-import { isInternalTopic } from '@samsa/controller/topic-names'
+import { hasFullLevel, remoteLogsOf } from '@samsa/controller/bucket/state'
+import { delayedTopic, isInternalTopic } from '@samsa/controller/topic-names'
 import type { BucketAnswer, BucketPartition, BucketReport } from '@samsa/proto/kafka/bucket'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { modeOf, type TieringContext } from './context.ts'
@@ -21,8 +21,10 @@ export async function reportOf(source: Reported, asked: readonly string[]): Prom
   const localTopics: string[] = []
   await mapInTimeSlices([...image.topicsById.values()], async ({ name, partitions }) => {
     const config = source.topicConfig(name)
-    if (modeOf(name, config) === null) return isInternalTopic(name) || localTopics.push(name)
-    const led = await mapInTimeSlices(byTopic.get(name) ?? [], (one) => one.report())
+    if (modeOf(source, name, config) === null)
+      return isInternalTopic(name) || localTopics.push(name)
+    const own = byTopic.get(name) ?? []
+    const led = await mapInTimeSlices(own, (one) => one.report())
     return topics.push({
       name,
       isTiered: config.tiering !== null,
@@ -31,12 +33,14 @@ export async function reportOf(source: Reported, asked: readonly string[]): Prom
       ledCount: led.length,
       ...usageOf(led),
       partitions: detailed.has(name) ? led : [],
+      ledIndexes: led.map(({ index }) => index),
+      verified: verifiedOf(own),
     })
   })
   const restorable = [...restorableTopics.values()].filter(({ expiredAtMs }) => expiredAtMs === 0)
   const deletedTopics = restorable.map((topic) => {
     const logs = remoteLogsOf(image, topic)
-    const { name, topicId, deletedAtMs } = topic
+    const { name, topicId, deletedAtMs, cause, pending, beganAtMs } = topic
     return {
       name,
       topicId,
@@ -44,6 +48,8 @@ export async function reportOf(source: Reported, asked: readonly string[]): Prom
       expiresAtMs: Math.min(deletedAtMs + deletedTopicMs, Number.MAX_SAFE_INTEGER),
       remoteBytes: logs.reduce((sum, { bytes }) => sum + bytes, 0),
       uploadedAtMs: logs.reduce((latest, log) => Math.max(latest, log.completeAtMs), -1),
+      cause,
+      isWhole: beganAtMs > 0 && pending.length === 0,
     }
   })
   return {
@@ -51,10 +57,29 @@ export async function reportOf(source: Reported, asked: readonly string[]): Prom
     metadataAtMs: backup.atMs,
     topics,
     localTopics,
+    needsLevel: backup.sequence > 0 && !hasFullLevel(image),
+    lacksDelayed: lacksDelayed(source),
     deletedTopics,
     restoredFrom: backup.formerClusters[0] ?? '',
     restoreReport: backup.restoreReport,
     keptClusters: backup.formerClusters.filter((id) => !retiredClusters.includes(id)),
+  }
+}
+
+export function lacksDelayed(
+  source: Pick<TieringContext, 'image' | 'store' | 'topicConfig'>,
+): boolean {
+  if (!source.image().topicsByName.has(delayedTopic)) return false
+  return modeOf(source, delayedTopic, source.topicConfig(delayedTopic)) === null
+}
+
+function verifiedOf(partitions: readonly LedPartition[]) {
+  const all = partitions.map(({ verified }) => verified)
+  return {
+    atMs: all.reduce((ms, one) => Math.min(ms, one.atMs), Number.MAX_SAFE_INTEGER),
+    bytes: all.reduce((sum, one) => sum + one.bytes, 0),
+    mendedCount: all.reduce((sum, one) => sum + one.mendedCount, 0),
+    keyIds: [...new Set(all.flatMap(({ keyIds }) => [...keyIds]))],
   }
 }
 

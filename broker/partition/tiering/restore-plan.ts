@@ -35,6 +35,7 @@ export function* restoreParts(
     restoreReport: [],
     topics: [],
     records: [],
+    isOfAllTopics: backup.backup.isOfAllTopics,
   }
   yield empty
   // Rights come before topics, and positions after the logs whose ends they are lowered to.

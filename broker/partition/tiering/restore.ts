@@ -3,10 +3,9 @@
 
 import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import { isNewCluster } from '@samsa/controller/bucket/restore'
-import type { MetadataImage } from '@samsa/controller/image'
 import { imageOfCopy } from '@samsa/controller/recovery/copy'
 import { BucketError } from '../../disk/bucket/bucket.ts'
-import { examineAll, type Found, latestBackups, listBackups, readCopy } from './backups.ts'
+import { examineAll, type Found, latestBackups, soundCopy } from './backups.ts'
 import { takeName } from './claim.ts'
 import { isKeeper, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
 import { foundingLookMsMax, hurriedRoundMs } from './limits.ts'
@@ -21,8 +20,8 @@ export async function restoreCluster(
   onPhase('the bucket is being read')
   const origin = await chosenCluster(context)
   if (origin === null) return
-  let backup: MetadataImage | null = await latestOf(context, origin)
-  const wanted = store.config().restoreBrokers ?? backup.brokers.size
+  let backup: Origin | null = await latestOf(context, origin)
+  const wanted = store.config().restoreBrokers ?? backup.image.brokers.size
   for (let told = ''; image().backup.restoreReport.length === 0; ) {
     if (store.aborted) throw new Error('the node was closed during the restore')
     const count = [...image().brokers.values()].filter(({ fenced }) => !fenced).length
@@ -41,16 +40,21 @@ export async function restoreCluster(
   events.info({ report: image().backup.restoreReport }, 'the cluster is restored')
 }
 
-async function latestOf(context: TieringContext, name: string): Promise<MetadataImage> {
-  const latest = (await listBackups(context, name)).at(-1)
-  if (latest === undefined) throw new BucketError(`the bucket has no backup of cluster ${name}`)
-  return imageOfCopy(await readCopy(context, latest))
+type Origin = Awaited<ReturnType<typeof latestOf>>
+
+async function latestOf(context: TieringContext, name: string) {
+  const { copy, flaw } = await soundCopy(context, name)
+  const notes = flaw === null ? [] : [`An older copy of the metadata was used: ${flaw.message}.`]
+  return { image: imageOfCopy(copy), notes }
 }
 
-async function sendParts(context: TieringContext, backup: MetadataImage, brokerCount: number) {
+async function sendParts(context: TieringContext, backup: Origin, brokerCount: number) {
   const { image, controller } = context
-  for (const part of restoreParts(backup, brokerCount, topicDefaultsOf(context))) {
-    orThrow(await controller.restorePart(part))
+  for (const part of restoreParts(backup.image, brokerCount, topicDefaultsOf(context))) {
+    const restoreReport = part.restoreReport.concat(
+      part.restoreReport.length > 0 ? backup.notes : [],
+    )
+    orThrow(await controller.restorePart({ ...part, restoreReport }))
     // Before the topics, whose leaders tell inherited objects by the name in their keys.
     if (!part.formerClusters.includes(image().clusterId)) continue
     while (!isNamed(image())) await takeName(context)

@@ -6,6 +6,7 @@ import { offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
 import { forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { UnpackBatch } from '../../log/partition-log.ts'
 import type { LocalLog } from '../../log/remote/local-log.ts'
+import { Throttle } from '../../log/upkeep/throttle.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import type { Leading } from '../replica/leading.ts'
@@ -16,9 +17,17 @@ import type { Commits } from './commits.ts'
 import { isKeeper, modeOf, stateOf, type TieringContext } from './context.ts'
 import { DeletedTopics } from './deleted-topics.ts'
 import { LedPartition } from './led-partition.ts'
-import { hurriedRoundMs, partitionsAtOnce, retryMs, sweepsAtOnce } from './limits.ts'
+import {
+  hurriedRoundMs,
+  inspectionBytesPerSecond,
+  inspectionsAtOnce,
+  partitionsAtOnce,
+  retryMs,
+  sweepsAtOnce,
+} from './limits.ts'
 import { MetadataBackup } from './metadata-backup.ts'
 import { Relatives } from './relatives.ts'
+import { Undo } from './undo.ts'
 
 export interface RoundsOptions extends TieringContext {
   readonly replicas: () => Pick<ReplicaManager, 'all' | 'onDamage' | 'inContact'>
@@ -26,15 +35,21 @@ export interface RoundsOptions extends TieringContext {
   readonly unpackerOf: (log: LocalLog) => UnpackBatch
 }
 
-type Duty = 'bucket' | 'metadata' | 'deleted topics' | 'retired clusters'
+type Duty = 'bucket' | 'keys' | 'metadata' | 'deleted topics' | 'retired clusters'
 
 export class Rounds {
   readonly relatives: Relatives
+  readonly undo: Undo
   readonly #options: RoundsOptions
   readonly #claim: Claim
   readonly #metadata: MetadataBackup
   readonly #deletedTopics: DeletedTopics
   readonly #uploads = new LimitedTasks(partitionsAtOnce)
+  readonly #inspections = new LimitedTasks(inspectionsAtOnce)
+  /** Readings of all objects take hours, and must not hold up the others. */
+  readonly #verifications = new LimitedTasks(inspectionsAtOnce)
+  readonly #readRate: Throttle
+  #readBytesPerSecond = inspectionBytesPerSecond
   #led = new Map<Leading, LedPartition>()
   /** The topics at the last look, to know partitions that have had no records before it. */
   #seen: { readonly topics: MetadataImage['topicsById']; readonly atMs: number }[] = []
@@ -45,6 +60,8 @@ export class Rounds {
   constructor(options: RoundsOptions) {
     this.#options = options
     this.relatives = new Relatives(options)
+    this.#readRate = new Throttle(options.store, () => this.#readBytesPerSecond)
+    this.undo = new Undo(options, () => this.#hasStore)
     this.#claim = new Claim(options)
     this.#metadata = new MetadataBackup(options)
     this.#deletedTopics = new DeletedTopics(options, this.relatives)
@@ -90,6 +107,8 @@ export class Rounds {
     this.#seen = [...this.#seen.slice(-1), seen]
     await this.#check()
     await this.#startUploads()
+    for (const { leading } of this.#options.replicas().all())
+      if (leading) this.undo.observe(leading)
     await this.#asKeeper('metadata', async () => {
       if (this.#metadata.isDue) await this.#metadata.upload()
     })
@@ -97,6 +116,10 @@ export class Rounds {
   }
 
   async #check(): Promise<void> {
+    const { store } = this.#options
+    await this.#attempt('keys', async () => {
+      store.keyIds = await store.bucket.keyIds()
+    })
     this.#hasStore = await this.#attempt('bucket', () => this.#claim.check())
   }
 
@@ -134,9 +157,33 @@ export class Rounds {
 
   async #startUploads(): Promise<void> {
     await mapInTimeSlices(this.partitions(), (partition) => {
-      // It reports its own errors.
+      // They report their own errors.
       if (partition.observe() && !partition.isUploading) void this.#upload(partition)
+      if (partition.needsInspection && !partition.isInspecting) void this.#inspect(partition)
     })
+  }
+
+  async #inspect(partition: LedPartition): Promise<void> {
+    const { wantedMs, verified } = partition.inspector
+    const tasks = wantedMs > verified.atMs ? this.#verifications : this.#inspections
+    partition.isInspecting = true
+    await tasks.run(async () => this.#hasStore && partition.needsInspection && partition.inspect())
+    partition.isInspecting = false
+    if (partition.observe() && !partition.isUploading) await this.#upload(partition)
+  }
+
+  /** Begins to read all objects of the logs that have not been read since that time. */
+  async verify(sinceMs: number, bytesPerSecond: number): Promise<void> {
+    await this.#requireStore()
+    this.#readBytesPerSecond = bytesPerSecond > 0 ? bytesPerSecond : inspectionBytesPerSecond
+    for (const { inspector } of this.partitions()) {
+      inspector.wantedMs = Math.max(inspector.wantedMs, sinceMs)
+    }
+    await this.#startUploads()
+  }
+
+  suspect(leading: Leading, key: string): void {
+    this.#led.get(leading)?.inspector.suspect(key)
   }
 
   async #upload(partition: LedPartition): Promise<void> {
@@ -163,7 +210,7 @@ export class Rounds {
       const { leading } = partition
       if (leading === null) continue
       const log = leading.log as LocalLog
-      const mode = modeOf(log.topic, log.config)
+      const mode = modeOf(this.#options, log.topic, log.config)
       if (mode === null && stateOf({ image, log }) === undefined) continue
       const known = this.#led.get(leading)
       led.set(leading, known?.mode === mode ? known : this.#lead(partition, leading, log))
@@ -180,6 +227,7 @@ export class Rounds {
     return new LedPartition({
       ...this.#options,
       relatives: this.relatives,
+      readRate: this.#readRate,
       log,
       leading,
       isLed,
@@ -224,9 +272,10 @@ export class Rounds {
     }
   }
 
-  async backUpMetadata(): Promise<void> {
+  async backUpMetadata({ isVerified = false } = {}): Promise<void> {
     await this.#requireStore()
-    await this.#metadata.upload()
+    await this.#startUploads()
+    await (isVerified ? this.#metadata.verify() : this.#metadata.upload())
     this.#problems.delete('metadata')
   }
 

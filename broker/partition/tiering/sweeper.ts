@@ -4,13 +4,18 @@
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { nameInBucket } from '@samsa/controller/bucket/name'
-import { pagesOf } from '../../disk/bucket/bucket.ts'
-import { type Contents, folderOf, isInherited, parseKey } from '../../log/remote/formats.ts'
-import { MissingObjectError } from '../../log/remote/manifests.ts'
+import { ObjectError, pagesOf } from '../../disk/bucket/bucket.ts'
+import {
+  type Contents,
+  folderOf,
+  isInherited,
+  ownerOf,
+  parseKey,
+} from '../../log/remote/formats.ts'
 import { assert } from '../../runtime/assert.ts'
-import { isForgotten, type LedLog, stateOf } from './context.ts'
+import { foldersOf, isForgotten, type LedLog, stateOf } from './context.ts'
 import { sweepEveryMs, sweepPause } from './limits.ts'
-import type { Relatives } from './relatives.ts'
+import type { Borrower, Relatives } from './relatives.ts'
 
 export type SweptLog = LedLog & { readonly relatives: Relatives }
 
@@ -28,11 +33,12 @@ export class Sweeper {
   /** The state that the next sweep goes by, once nobody reads by an earlier one. */
   #next: {
     readonly state: RemoteLog
+    /** Of the same metadata: whoever borrows later takes nothing that these and the log lack. */
+    readonly borrowers: readonly Borrower[]
     sinceMs: number
     readonly dropped: LedLog['dropped']
   } | null = null
-  #last: { readonly state: RemoteLog; readonly atMs: number; readonly version: string } | null =
-    null
+  #last: ({ readonly atMs: number } & ReturnType<typeof stampOf>) | null = null
   #deleted = { bytes: 0, objects: 0 }
 
   constructor(led: SweptLog) {
@@ -46,15 +52,18 @@ export class Sweeper {
 
   /** Call in each round. */
   isDue(): boolean {
-    const { store, log, image } = this.#led
+    const { store, log, image, relatives } = this.#led
     const nowMs = store.monotonicMs()
     const state = stateOf(this.#led)
-    if (state && this.#hasWork(state, nowMs))
-      this.#next ??= { state, sinceMs: nowMs, dropped: { ...this.#led.dropped } }
+    if (state && this.#next === null && this.#hasWork(state, nowMs)) {
+      const borrowers = relatives.borrowersOf(state)
+      this.#next = { state, borrowers, sinceMs: nowMs, dropped: { ...this.#led.dropped } }
+    }
     if (this.#next === null) return false
     // A restore goes by the manifest that the last backup of the metadata names. The delay is its
     // time to write a backup of its own, which keeps what it needs.
-    if (image().backup.offset < this.#next.state.committedOffset) {
+    const logs = [this.#next.state, ...this.#next.borrowers]
+    if (logs.some(({ committedOffset }) => image().backup.offset < committedOffset)) {
       this.#next.sinceMs = nowMs
       return false
     }
@@ -63,14 +72,14 @@ export class Sweeper {
 
   async sweep(): Promise<Swept> {
     assert(this.#next !== null, 'a sweep is due')
-    const { state, dropped } = this.#next
+    const { state, borrowers, dropped } = this.#next
     this.#next = null
-    const { version } = this.#led.relatives
-    const swept = await sweep(this.#led, state).catch((error: unknown) => {
-      if (error instanceof MissingObjectError) return unlisted
+    const stamp = stampOf(this.#led.relatives, state, borrowers)
+    const swept = await sweep(this.#led, state, borrowers).catch((error: unknown) => {
+      if (error instanceof ObjectError) return unlisted
       throw error
     })
-    this.#last = { state, atMs: this.#led.store.monotonicMs(), version }
+    this.#last = { ...stamp, atMs: this.#led.store.monotonicMs() }
     this.#deleted = dropped
     return swept
   }
@@ -78,16 +87,31 @@ export class Sweeper {
   #hasWork(state: RemoteLog, nowMs: number): boolean {
     const last = this.#last
     if (isInherited(nameInBucket(this.#led.image()), state)) return false
-    if (last?.version !== this.#led.relatives.version) return true
+    const { relatives } = this.#led
+    const { users, commits } = stampOf(relatives, state, relatives.borrowersOf(state))
+    if (last?.users !== users) return true
     const { objectsMin, msPerObject, msMax } = sweepPause
     const pauseMs = Math.min((state.objectCount - objectsMin) * msPerObject, msMax)
-    return nowMs - last.atMs >= (state.sequence === last.state.sequence ? sweepEveryMs : pauseMs)
+    return nowMs - last.atMs >= (commits === last.commits ? sweepEveryMs : pauseMs)
   }
 }
 
-async function sweep(led: SweptLog, state: RemoteLog): Promise<Swept> {
+/** A change of `users` calls for a sweep at once, and one of `commits` after a pause. */
+function stampOf({ version }: Relatives, { sequence }: RemoteLog, borrowers: readonly Borrower[]) {
+  const active = borrowers.filter(({ manifest }) => manifest !== '')
+  return {
+    users: [version, ...active.map(({ topicId }) => topicId).sort()].join(),
+    commits: [sequence, ...active.map(({ manifest }) => manifest).sort()].join(),
+  }
+}
+
+async function sweep(
+  led: SweptLog,
+  state: RemoteLog,
+  borrowers: readonly Borrower[],
+): Promise<Swept> {
   const { bucket, manifests } = led.store
-  const [own, { backup }] = [nameInBucket(led.image()), led.image()]
+  const own = nameInBucket(led.image())
   const contents: Contents | null =
     state.manifest === '' ? { pages: [], objects: [] } : await manifests.download(state.manifest)
   if (contents === null) return unlisted
@@ -96,8 +120,11 @@ async function sweep(led: SweptLog, state: RemoteLog): Promise<Swept> {
   const unseen = new Set(contents.pages.map(({ key }) => key))
   const isUsedUp = (sequence: number) => sequence <= state.sequence && !isForgotten(state, sequence)
   const swept = { missing: state.objectCount, sequence: 0 }
-  for (const cluster of [own, ...backup.formerClusters]) {
-    for await (const keys of pagesOf(bucket, folderOf(cluster, state))) {
+  for (const folder of foldersOf(led.image(), state)) {
+    const cluster = ownerOf(folder)
+    // Those of its sources are only counted.
+    const isOwnFolder = folder === folderOf(cluster, state)
+    for await (const keys of pagesOf(bucket, folder)) {
       led.signal.throwIfAborted()
       const garbage: string[] = []
       for (const key of keys) {
@@ -105,12 +132,13 @@ async function sweep(led: SweptLog, state: RemoteLog): Promise<Swept> {
         unseen.delete(key)
         if (parsed === null || lists.has(key)) continue
         const { offset, sequence } = parsed
-        if (cluster === own) swept.sequence = Math.max(swept.sequence, sequence)
+        if (cluster === own && isOwnFolder) swept.sequence = Math.max(swept.sequence, sequence)
         const [entry] = offset === null ? [] : await manifests.from(contents, offset)
         if (entry?.key === key) swept.missing--
         else if (cluster !== own || isUsedUp(sequence)) garbage.push(key)
       }
-      if (led.relatives.owned.includes(cluster)) await led.relatives.release(state, garbage)
+      if (!isOwnFolder || !led.relatives.owned.includes(cluster)) continue
+      await led.relatives.release(state, garbage, borrowers)
     }
   }
   return unseen.size > 0 ? unlisted : swept

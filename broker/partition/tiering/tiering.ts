@@ -3,12 +3,12 @@
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import type { BucketChange, BucketReport } from '@samsa/proto/kafka/bucket'
-import { BucketError } from '../../disk/bucket/bucket.ts'
+import { BucketError, ObjectError } from '../../disk/bucket/bucket.ts'
 import type { PartitionLog, TieredLog } from '../../log/partition-log.ts'
 import type { LocalLog } from '../../log/remote/local-log.ts'
 import { TwoTiers } from '../../log/remote/tiered-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
-import type { Election, PartitionTiering } from '../replica/partition-context.ts'
+import type { Election, Led, PartitionTiering } from '../replica/partition-context.ts'
 import type { ReplicaManager } from '../replica/replica-manager.ts'
 import { catchUp, type Elected, mayBeBehind } from './catch-up.ts'
 import { Commits } from './commits.ts'
@@ -16,6 +16,7 @@ import { orThrow, stateOf } from './context.ts'
 import { catchUpRetryMsMax, commitGatherMs, restoreSettleMs, retryMs } from './limits.ts'
 import { reportOf } from './report.ts'
 import { Rounds, type RoundsOptions } from './rounds.ts'
+import type { Removal } from './undo.ts'
 
 export interface TieringOptions extends Omit<RoundsOptions, 'commits' | 'replicas'> {
   /** samsa.bucket; null without one. */
@@ -43,7 +44,32 @@ export class Tiering implements PartitionTiering {
 
   opened(log: PartitionLog): void {
     ;(log as LocalLog).tierBy(this.#tier)
+    const { url, replicas, events } = this.#options
+    if (url === null) return
+    const { undo } = this.rounds
+    const keep = async (removal: Removal) => {
+      const leading = replicas().find(log.topicId, log.partition)?.leading
+      if (leading) await undo.keep(leading, removal)
+    }
+    log.undo = {
+      holds: () => undo.holds(log as LocalLog),
+      beforeTrim: ({ offset, waitMs }) => keep({ cause: 'trim', waitMs, neededEnd: offset }),
+      purged: () => {
+        keep({ cause: 'purge', waitMs: Infinity, neededEnd: log.lastStableOffset }).catch(
+          (error: unknown) => {
+            events.warn({ topic: log.topic, error }, 'this purge cannot be undone')
+          },
+        )
+      },
+    }
   }
+
+  deleted(leading: Led): void {
+    if (this.#options.url !== null) this.rounds.undo.deleted(leading)
+  }
+
+  afterLeaving: PartitionTiering['afterLeaving'] = (place, work) =>
+    this.rounds.undo.afterLeaving(place, work)
 
   readonly #tier = (log: LocalLog): TieredLog => {
     const { store, image, replicas, isRegistered: isCurrent } = this.#options
@@ -63,7 +89,11 @@ export class Tiering implements PartitionTiering {
       replica()?.wakeReaders()
     }
     const wake = () => replica()?.wakeReaders()
-    const onError = (error: Error) => this.#onReadError(log, error)
+    const onError = (error: Error) => {
+      const leading = replica()?.leading
+      if (leading && error instanceof ObjectError) this.rounds.suspect(leading, error.key)
+      this.#onReadError(log, error)
+    }
     return new TwoTiers({ log, store, state, isCurrent, raiseStart, wake, onError })
   }
 
@@ -138,7 +168,8 @@ export class Tiering implements PartitionTiering {
   }
 
   /** Rejects with a BrokerError or a ControllerError. */
-  async change({ action, topicId, name }: BucketChange): Promise<BucketReport> {
+  async change(asked: BucketChange): Promise<BucketReport> {
+    const { action, topicId, name, sinceMs, bytesPerSecond } = asked
     const { url, store, controller } = this.#options
     if (url === null) throw new BrokerError('INVALID_REQUEST', withoutBucket)
     // Records of this very millisecond are wanted, too.
@@ -146,6 +177,11 @@ export class Tiering implements PartitionTiering {
     try {
       if (action === 'positions' || action === 'records') await this.rounds.hurry(action, nowMs)
       else if (action === 'metadata') await this.rounds.backUpMetadata()
+      else if (action === 'verify')
+        await this.rounds.verify(Math.min(sinceMs || nowMs, nowMs), bytesPerSecond)
+      else if (action === 'verify-metadata') await this.rounds.backUpMetadata({ isVerified: true })
+      else if (action === 'erase')
+        orThrow(await controller.expireTopic({ topicId, isEmptied: false }))
       else if (action === 'claim') await this.rounds.claim()
       else if (action === 'restore-topic') orThrow(await controller.restoreTopic({ topicId, name }))
       else throw new BrokerError('INVALID_REQUEST', 'the action on the bucket is unknown')

@@ -13,7 +13,7 @@ import {
   spanOf,
 } from '../../log/remote/formats.ts'
 import { writeManifest } from '../../log/remote/manifest-writer.ts'
-import { changeOf, floorOf, keysFor, type LedLog } from './context.ts'
+import { changeOf, floorOf, isAppendOnly, keysFor, type LedLog } from './context.ts'
 
 /**
  * The log at one moment. It holds for the bucket only once that reaches `endOffset`: the records
@@ -48,7 +48,9 @@ export async function upload(led: LedLog, plan: UploadPlan): Promise<void> {
   const producers = await producersAfter(base, led)
   const epochs = [...base.epochs]
   const newKey = keysFor(led, state, state.sequence + 1)
-  const objectsMax = isRewrite ? Number.POSITIVE_INFINITY : store.layout.commitObjects
+  // A backup that loses nothing by it may arrive in parts, however large the log is.
+  const mayBePart = isAppendOnly(log) && (state.manifest === '' || state.endOffset <= from)
+  const objectsMax = isRewrite && !mayBePart ? Number.POSITIVE_INFINITY : store.layout.commitObjects
   const range = { ...led, from, to, objectsMax, newKey, producers, epochs, onGap }
   const added = await (isRewrite ? copyCompacted(range, cleanings) : copyRange(range))
   const endOffset = added.at(-1)?.endOffset ?? from
@@ -67,7 +69,7 @@ export async function upload(led: LedLog, plan: UploadPlan): Promise<void> {
     pages: base.pages,
     objects: [...base.objects, ...added],
     epochs,
-    heldFrom: log.config.holdsRecords ? (mark ?? base).heldFrom : endOffset,
+    heldFrom: log.config.holdsRecords || marks.length === 0 ? (mark ?? base).heldFrom : endOffset,
     producers: startOffset < endOffset ? encodeSnapshot(producers.entries()) : Buffer.alloc(0),
     abortedProducers: abortedBeyond(endOffset, aborted),
   })

@@ -4,10 +4,23 @@
 import { emptyUpload, type RemoteLog } from '@samsa/controller/bucket/fields'
 import { nameInBucket } from '@samsa/controller/bucket/name'
 import { RecordError } from '@samsa/proto/record/record-error'
+import { ObjectError } from '../../disk/bucket/bucket.ts'
 import { isInherited, type Manifest } from '../../log/remote/formats.ts'
 import { heldFrom } from '../../log/remote/local-log.ts'
-import { changeOf, floorOf, hasGap, type LedLog, type Mode, modeOf, stateOf } from './context.ts'
+import {
+  changeOf,
+  floorOf,
+  hasGap,
+  isAppendOnly,
+  type LedLog,
+  type Mode,
+  modeOf,
+  stateOf,
+} from './context.ts'
+import { isMendable } from './inspection.ts'
+import type { Inspector } from './inspector.ts'
 import { backupGrowthMax } from './limits.ts'
+import { mend } from './mend.ts'
 import { reconcile } from './reconcile.ts'
 import { type Mark, upload } from './upload.ts'
 
@@ -15,6 +28,7 @@ const compacted = new Error('compaction has overtaken the backup')
 
 export class Uploader {
   readonly #led: LedLog
+  readonly #inspector: Inspector
   /** All that was committed before this time is uploaded; -1 if no such time is known. */
   completeAtMs: number
   /** The same for the manifest that the latest backup of the metadata names. */
@@ -33,16 +47,19 @@ export class Uploader {
   #losses = 0
   /** The log has no damage below this offset, so that its gaps are real. */
   #checkedEnd = -1
+  /** The flaws of the last commit for them. A controller of 0.3.0 does not record them. */
+  #toldFlaws: string | null = null
 
   /** `emptyAtMs` is a time at which the partition did not exist; -1 if none is known. */
-  constructor(led: LedLog, emptyAtMs: number) {
+  constructor(led: LedLog, emptyAtMs: number, inspector: Inspector) {
+    this.#inspector = inspector
     this.#led = led
     this.completeAtMs = this.state?.completeAtMs ?? emptyAtMs
     this.backedUpAtMs = emptyAtMs
   }
 
   get mode(): Mode | null {
-    return modeOf(this.#led.log.topic, this.#led.log.config)
+    return modeOf(this.#led, this.#led.log.topic, this.#led.log.config)
   }
 
   /** Undefined until the metadata has one for the present mode. */
@@ -72,6 +89,12 @@ export class Uploader {
     }
     this.#observed = state
     if (this.#mark === null || this.#mark.endOffset <= pendingFrom) this.#mark = now
+    if (this.#inspector.flaws.length > 0) {
+      // Nor does a repair count before the metadata's backup has it.
+      this.backedUpAtMs = -1
+      this.#unsaved = null
+      return
+    }
     // A busy log always has a commit that is later than the backup.
     const latest = { offset: state?.committedOffset ?? -1, atMs: this.completeAtMs }
     const { offset } = this.#led.image().backup
@@ -99,7 +122,7 @@ export class Uploader {
     this.#hasOrphans = true
   }
 
-  /** A sweep has found that the bucket lacks objects. */
+  /** The bucket lacks the manifest, or all objects. */
   noteLoss(): void {
     if (!this.state?.manifest) return
     this.#losses++
@@ -114,10 +137,16 @@ export class Uploader {
     if (this.#target() > this.pendingFrom) return true
     if (state === undefined) return false
     if (hasGap(state, log) || isInherited(nameInBucket(image()), state)) return true
-    if (this.#losses > 0) return true
+    if (this.#losses > 0 || this.#inspector.mendable.length > 0) return true
+    if (this.#untoldFlaws(state) !== null) return true
     if (state.isTiered) return state.first !== null && state.first.endOffset <= state.startOffset
     const isAtRest = state.manifest !== '' && state.endOffset >= log.highWatermark
     return isAtRest && (log.logStartOffset > state.startOffset || this.#isOutgrown(state))
+  }
+
+  #untoldFlaws({ flaws }: RemoteLog): string[] | null {
+    const { keys } = this.#inspector
+    return keys === null || [flaws.join(), this.#toldFlaws].includes(keys.join()) ? null : keys
   }
 
   /** Closed segments go at once, as in Kafka; the active one when it has waited long enough. */
@@ -147,7 +176,14 @@ export class Uploader {
       await led.commit({ isTiered: mode === 'tiered', ...first })
       return false
     }
-    const manifest = state.manifest ? await led.store.manifests.download(state.manifest) : null
+    const flaws = this.#untoldFlaws(state)
+    // It uses up a sequence, which may be a forgotten one until that is ruled out.
+    if (flaws !== null && this.#isReconciled) {
+      await led.commit(changeOf(state, { flaws }))
+      this.#toldFlaws = flaws.join()
+      return false
+    }
+    const manifest = await this.#download(state)
     const isSound = manifest !== null && !hasGap(state, led.log)
     if (!(isSound && this.#isReconciled) && (await reconcile(led, state, manifest))) return false
     this.#isReconciled = true
@@ -160,11 +196,33 @@ export class Uploader {
     } else {
       this.#hasOrphans = true
       const losses = this.#losses
-      await this.#upload(state, manifest)
+      const { mendable } = this.#inspector
+      const isKept = manifest !== null && (state.isTiered || this.#isMendableBackup(state))
+      const onGap = (offset: number) => this.#check(offset)
+      if (isKept && mendable.length > 0)
+        await mend(led, { state, manifest, flaws: mendable, onGap })
+      else await this.#upload(state, mendable.length > 0 ? null : manifest)
       this.#losses -= losses
+      this.#inspector.noteMended(mendable)
     }
     this.#hasOrphans = false
     return !hadOrphans
+  }
+
+  /** Null also for an unreadable one, if the disk can replace all that it has named. */
+  async #download({ manifest: key }: RemoteLog): Promise<Manifest | null> {
+    if (key === '') return null
+    const manifest = await this.#led.store.manifests.download(key).catch((error: unknown) => {
+      const flaw = { entry: null, isInMemory: false }
+      if (error instanceof ObjectError && isMendable(this.#led, flaw)) return null
+      throw error
+    })
+    if (manifest === null && this.#losses === 0) this.noteLoss()
+    return manifest
+  }
+
+  #isMendableBackup(state: RemoteLog): boolean {
+    return isAppendOnly(this.#led.log) && this.#continues(state)
   }
 
   async #upload(state: RemoteLog, manifest: Manifest | null): Promise<void> {
@@ -179,6 +237,7 @@ export class Uploader {
       return upload(led, { ...plan, base: null, to: led.log.lastStableOffset })
     }
     if (manifest === null || !this.#continues(state)) return rewrite()
+    if (isAppendOnly(led.log)) return upload(led, plan)
     // What compaction has removed may be the tombstone of a value that the backup has.
     await upload(led, { ...plan, onGap: () => Promise.reject(compacted) }).catch(
       (error: unknown) => {
@@ -192,13 +251,15 @@ export class Uploader {
   #continues(state: RemoteLog): boolean {
     const { log, image } = this.#led
     const { endOffset, epochs } = state
-    if (this.#losses > 0 || isInherited(nameInBucket(image()), state)) return false
+    if (this.#losses > 0) return false
+    if (isInherited(nameInBucket(image()), state) && !isAppendOnly(log)) return false
     if (endOffset <= log.logStartOffset || this.#isOutgrown(state)) return false
     return log.epochForOffset(endOffset - 1) === epochs.at(-1)?.epoch
   }
 
   #isOutgrown({ bytes, objectCount, endOffset }: RemoteLog): boolean {
     const { log, store } = this.#led
+    if (isAppendOnly(log)) return endOffset > log.logEndOffset
     const { objectBytes, pageObjects } = store.layout
     const bytesMax = log.sizeBytes * backupGrowthMax + objectBytes
     const objectsMax = (2 * bytesMax) / objectBytes + log.segmentCount + pageObjects

@@ -306,7 +306,9 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     const refused = this.#letters?.dropRefused?.() ?? []
     return this.change((core) => {
       if (refused.length > 0) core.endLetters(refused)
-      return refused.length + core.purge(this.reads.visibleEnd)
+      const count = refused.length + core.purge(this.reads.visibleEnd)
+      if (count > 0) this.#options.partition.leading?.log.undo?.purged()
+      return count
     })
   }
 

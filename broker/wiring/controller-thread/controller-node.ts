@@ -8,7 +8,7 @@ import type { QuorumLeader } from '@samsa/controller/metadata-log'
 import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import { QuorumController } from '@samsa/controller/quorum-controller'
 import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
-import type { QuorumIdentity } from '@samsa/controller/recovery/quorum-id'
+import { type QuorumIdentity, replaces } from '@samsa/controller/recovery/quorum-id'
 import { hasAllCopies, hasLostCopies } from '@samsa/controller/replication/internal-copies'
 import { schemasCopies } from '@samsa/controller/schemas-topic'
 import { BrokerSessions } from '@samsa/controller/service/broker-sessions'
@@ -49,6 +49,7 @@ import { type ControllerStatus, quorumReplaced } from './messages.ts'
 import { OwnBroker } from './own-broker.ts'
 import { makeQuorumLog, metadataLogPath } from './quorum-log.ts'
 import { Registrar } from './registrar.ts'
+import { askQuorums, watchQuorums } from './rivals.ts'
 import { Succession } from './succession.ts'
 import { checkVoterMark } from './voter-mark.ts'
 
@@ -188,6 +189,7 @@ export class ControllerNode {
     this.#lock = lock
     this.#lease = lease
     void lock.lost.then(onFault)
+    await this.#succession.giveWay(this.#options.directoryId, () => this.#askQuorums())
     await this.#succession.open()
     await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
     const [listener = ownListener] = this.#options.config.controllerListeners
@@ -216,6 +218,13 @@ export class ControllerNode {
     // A full collection pauses the thread for 50 to 80 ms: other nodes might think it has failed.
     if (config.isOnlyController) this.#cancelCollection = later(settledMs, collectAll)
     if (!(await this.#foundIfImported())) return
+    if (this.#quorum.recoveredAtMs > 0) {
+      await this.#leaveIfReplaced()
+      if (this.#isReplaced) return
+      watchQuorums(this.#closing.signal, async () => {
+        if (this.#isActive) await this.#leaveIfReplaced().catch(this.#options.onFault)
+      })
+    }
     await this.#controller.start()
     this.#isStarted = true
     this.#lock?.settled()
@@ -242,6 +251,16 @@ export class ControllerNode {
 
   get #quorum(): QuorumIdentity {
     return this.#succession.quorum ?? this.#controller.image()
+  }
+
+  #askQuorums(): Promise<QuorumIdentity[]> {
+    const { config, keys } = this.#options
+    return askQuorums({ config, credentials: keys.toControllers, signal: this.#closing.signal })
+  }
+
+  async #leaveIfReplaced(): Promise<void> {
+    const later = (await this.#askQuorums()).find((other) => replaces(other, this.#quorum))
+    if (later !== undefined) await this.#leaveFor(later)
   }
 
   async #leaveFor(quorum: QuorumIdentity): Promise<void> {

@@ -6,14 +6,26 @@ import { join } from 'node:path'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { seedLog } from '@samsa/controller/quorum/stored-log'
 import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
-import { parseQuorumId, type QuorumIdentity, quorumId } from '@samsa/controller/recovery/quorum-id'
+import {
+  parseQuorumId,
+  type QuorumIdentity,
+  quorumId,
+  replaces,
+} from '@samsa/controller/recovery/quorum-id'
 import type { Logger } from '@samsa/proto/logger'
 import type { VoterId } from '@samsa/raft/core/types'
 import { NodeRaftDirectory } from '@samsa/raft/driver/node-directory'
 import { readFileIfExists, replaceFile } from '../../disk/atomic-file.ts'
 import { nodeDisk as disk } from '../../disk/node-disk.ts'
 import { systemClock } from '../../runtime/system-time.ts'
-import { importedFile, nextQuorumFile, readCopyFile, writeCopyFile } from '../recovery/copy-file.ts'
+import {
+  importedFile,
+  nextQuorumFile,
+  readCopyFile,
+  replacedQuorumFile,
+  writeCopyFile,
+} from '../recovery/copy-file.ts'
+import { acceptEmptyLog } from './voter-mark.ts'
 
 /** Has the quorum's id, which an empty log could not tell. */
 const quorumFile = 'quorum'
@@ -40,6 +52,29 @@ export class Succession {
 
   get imported(): MetadataCopy | null {
     return this.#imported
+  }
+
+  /**
+   * Call before `open`. A recovery gives way to one that its plan has not seen and that runs
+   * already, because clients may have used that for long.
+   */
+  async giveWay(
+    directoryId: string,
+    askQuorums: () => Promise<readonly QuorumIdentity[]>,
+  ): Promise<void> {
+    const replaced = await readFileIfExists(disk, this.#path(replacedQuorumFile))
+    const next = replaced && (await readCopyFile(disk, this.#path(nextQuorumFile)))
+    if (next === null || next.header.offset < 0) return
+    const { clusterId, recoveredAtMs: own } = next.header
+    const rival = (await askQuorums()).find(
+      (one) =>
+        replaces(one, { clusterId, recoveredAtMs: Number(String(replaced)) }) &&
+        one.recoveredAtMs !== own,
+    )
+    if (rival === undefined) return
+    this.#events.warn(rival, 'another recovery has founded a quorum first, so this one is dropped')
+    await acceptEmptyLog(disk, this.#folder, directoryId)
+    await this.leaveFor(rival)
   }
 
   /** Call with the folder locked, before its log is opened. */

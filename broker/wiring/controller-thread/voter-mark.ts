@@ -9,12 +9,24 @@ import type { Disk } from '../../disk/disk.ts'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { metaPropertiesFile } from '../../log/file-names.ts'
 
+const markOf = (directoryId: string) => `voter.${encodeURIComponent(directoryId)}.mark`
+
+/** For a voter that joins another quorum, in which it has cast no vote. */
+export async function acceptEmptyLog(
+  disk: Disk,
+  folder: string,
+  directoryId: string,
+): Promise<void> {
+  if ((await disk.list(folder)).includes(markOf(directoryId))) return
+  await createEmpty(disk, join(folder, markOf(directoryId)))
+}
+
 /** Throws if this voter has had a log in `folder`, and it is gone. */
 export async function checkVoterMark(
   disk: Disk,
   { folder, directoryId }: { readonly folder: string; readonly directoryId: string },
 ): Promise<void> {
-  const mark = `voter.${encodeURIComponent(directoryId)}.mark`
+  const mark = markOf(directoryId)
   const parent = dirname(folder)
   const inside = await disk.list(folder)
   const isBeside = (await disk.list(parent)).includes(mark)

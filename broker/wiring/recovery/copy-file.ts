@@ -9,6 +9,8 @@ import { inTimeSlices } from '../../runtime/time-slices.ts'
 export const brokerCopyFile = 'metadata.copy'
 /** In the folder of the metadata log: what replaces that log at the next start. */
 export const nextQuorumFile = 'next-quorum'
+/** Beside it after a recovery: the `recoveredAtMs` of the latest quorum that its plan has seen. */
+export const replacedQuorumFile = 'replaced-quorum'
 /** In the folder of the metadata log, from an import until the controller is in a quorum. */
 export const importedFile = 'imported'
 

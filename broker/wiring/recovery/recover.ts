@@ -6,6 +6,7 @@ import { copyOf, imageOfCopy } from '@samsa/controller/recovery/copy'
 import { epochGap, type Refounded, refound } from '@samsa/controller/recovery/refound'
 import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
 import { voterId } from '@samsa/raft/core/types'
+import { replaceFile } from '../../disk/atomic-file.ts'
 import { DirectoryLockedError } from '../../disk/directory-lock.ts'
 import type { DirectoryLock } from '../../disk/disk.ts'
 import { lockAndLease, waitingForLease } from '../../disk/lease/leased-disk.ts'
@@ -15,7 +16,7 @@ import { systemClock } from '../../runtime/system-time.ts'
 import { metadataLogPath } from '../controller-thread/quorum-log.ts'
 import { type NodeIdentity, readIdentity } from '../identity.ts'
 import { openKeys } from '../node-keys.ts'
-import { nextQuorumFile, writeCopyFile } from './copy-file.ts'
+import { nextQuorumFile, replacedQuorumFile, writeCopyFile } from './copy-file.ts'
 import { copyAtPath, type Sighting, type Survey, type SurveyOptions, survey } from './survey.ts'
 import { directoriesOf, judge, unheard, type Verdict } from './verdict.ts'
 
@@ -112,6 +113,11 @@ function foundingOf(
   const { nodeId } = config
   const voter = voterId(nodeId, directoryId)
   const next = copyOf(image, { nodeId, epoch: highest('epoch') + epochGap, voter, voters: [voter] })
-  const path = join(metadataLogPath(config), nextQuorumFile)
-  return { source, header: copy.header, perils, execute: () => writeCopyFile(nodeDisk, path, next) }
+  const folder = metadataLogPath(config)
+  const execute = async () => {
+    const replaced = Buffer.from(String(highest('recoveredAtMs')))
+    await replaceFile(nodeDisk, join(folder, replacedQuorumFile), replaced, 'durable')
+    await writeCopyFile(nodeDisk, join(folder, nextQuorumFile), next)
+  }
+  return { source, header: copy.header, perils, execute }
 }

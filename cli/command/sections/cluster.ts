@@ -85,6 +85,12 @@ export const cluster: CommandGroup = {
       load: async () => (await import('../../commands/bucket-check.ts')).bucketCheck,
     },
     {
+      name: 'bucket clusters',
+      summary: 'List the clusters of a bucket, or remove one that is gone.',
+      outlivesReader: true,
+      load: async () => (await import('../../commands/bucket-clusters.ts')).bucketClusters,
+    },
+    {
       name: 'backup status',
       summary: 'Show how far the backup is behind, and what it lacks.',
       outlivesReader: true,
@@ -95,6 +101,17 @@ export const cluster: CommandGroup = {
       summary: 'Bring the backup up to date, and wait for that.',
       outlivesReader: true,
       load: async () => (await import('../../commands/backup-now.ts')).backupNow,
+    },
+    {
+      name: 'backup verify',
+      summary: 'Read all objects of the backup, and upload again what is unreadable.',
+      outlivesReader: true,
+      load: async () => (await import('../../commands/backup-verify.ts')).backupVerify,
+    },
+    {
+      name: 'backup erase',
+      summary: 'Give up the removed records that the bucket keeps of a topic.',
+      load: async () => (await import('../../commands/backup-erase.ts')).backupErase,
     },
   ],
 }

@@ -135,6 +135,7 @@ const topicColumns: readonly Column<BucketTopic>[] = [
 const deletedColumns: readonly Column<DeletedTopic>[] = [
   { title: 'Topic', cell: ({ name }) => nameOf(name), class: 'wide' },
   { title: 'Id', isExtra: true, cell: ({ topicId }) => topicId },
+  { title: 'By', cell: ({ cause }) => cause || 'deletion' },
   { title: 'Remote', isNumber: true, cell: ({ remoteBytes }) => size(remoteBytes) },
   { title: 'Deleted', isExtra: true, cell: ({ deletedAtMs }) => time(deletedAtMs, Date.now()) },
   {

@@ -1,7 +1,7 @@
 // `samsa backup`, `samsa topic restore`, and what other commands and the console say of a bucket.
 
 import { execFile } from 'node:child_process'
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { problemsIn } from '@samsa/console/history/problems'
@@ -11,16 +11,22 @@ import { routes } from '@samsa/console/routes'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { readRecord } from '@samsa/kafka-client/record-pages'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
+import { runSamsa, runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { propertiesText } from '../../support/conformance/server.ts'
 import { callOf } from '../../support/console/call.ts'
+import { keyFile } from '../../support/disk/encryption.ts'
 import { checkout, codeBlocksOf } from '../../support/docs/code-blocks.ts'
 import { notExplainedOnce } from '../../support/docs/metrics.ts'
 import { startShellSamsa } from '../../support/docs/shell-samsa.ts'
 import { startTestNode } from '../../support/node.ts'
-import { eventually, makeBucket, startTieredNode } from '../../support/tiering/tiered-node.ts'
+import {
+  eventually,
+  keysIn,
+  makeBucket,
+  startTieredNode,
+} from '../../support/tiering/tiered-node.ts'
 
 vi.setConfig({ testTimeout: 240_000 })
 
@@ -65,7 +71,10 @@ it('runs the first block of TIERED.md', async () => {
 it('backs up records and positions, and names what it leaves out', async () => {
   const bucket = makeBucket()
   // Rounds are so rare that only the command can have uploaded anything.
-  const old = await startTieredNode(bucket, ['remote.log.manager.task.interval.ms=60000'])
+  const old = await startTieredNode(bucket, [
+    'remote.log.manager.task.interval.ms=60000',
+    'samsa.backup.all.topics.enable=false',
+  ])
   const { ok, out } = commandsAt(old.node.port)
   await ok(`topic create events ${tiered}`)
   await ok(`topic create frozen ${tiered} -c remote.log.copy.disable=true`)
@@ -113,6 +122,91 @@ it('restores deleted topics with their last records', async () => {
   await expect.poll(() => out('topic restore jobs'), { timeout: 60_000 }).toContain('jobs')
   await ok('topic restore jobs --execute')
   expect(await out('consume jobs -e')).toBe('last\n')
+})
+
+it('undoes a trim, a purge and a deletion of plain topics, and erases on demand', async () => {
+  const bucket = makeBucket()
+  const { node, client } = await startTieredNode(bucket)
+  const { run, ok, out } = commandsAt(node.port)
+  await ok('topic create events')
+  await ok('produce events', 'a\nb\n')
+  await ok('topic trim events --before end')
+  await ok('topic restore events --as trimmed --execute')
+  expect(await out('consume trimmed -e')).toBe('a\nb\n')
+
+  await ok('produce events', 'last\n')
+  await client.send('deleteTopics', 1, { topicNames: ['events'], timeoutMs: 30_000 })
+  await ok('topic create events')
+  await ok('produce events', 'new\n')
+  await ok('topic restore events --as deleted --execute')
+  expect([await out('consume deleted -e'), await out('consume events -e')]).toEqual([
+    'last\n',
+    'new\n',
+  ])
+
+  const definitions = join(makeBucket(), 'definitions.json')
+  writeFileSync(definitions, JSON.stringify({ queues: [{ vhost: '/', name: 'jobs' }] }))
+  await ok(`import --rabbitmq ${definitions} --execute --request-timeout 180s`)
+  await ok('produce jobs', 'secret\n')
+  await eventually(async () => {
+    await ok('queue purge jobs')
+    expect(await out('backup status')).toMatch(/^jobs +\S+ +purge /m)
+  })
+  await ok('queue delete jobs')
+  const hasSecret = () =>
+    keysIn(bucket).some((key) => readFileSync(join(bucket, key)).includes('secret'))
+  await eventually(() => expect(hasSecret()).toBe(true))
+  await ok('backup erase jobs')
+  await eventually(() => expect(hasSecret()).toBe(false))
+  expect(await run('topic restore jobs')).toMatchObject(failed('no deleted topic'))
+})
+
+it('verifies and mends objects, and removes a cluster that is gone', async () => {
+  const [bucket, keys] = [makeBucket(), join(makeBucket(), 'keys')]
+  writeFileSync(keys, keyFile('one'), { mode: 0o600 })
+  const encrypted = `samsa.bucket.encryption.key.file=${keys}`
+  const old = await startTieredNode(bucket, [encrypted])
+  const { run, ok } = commandsAt(old.node.port)
+  await ok('topic create plain')
+  await ok(`topic create events ${tiered} -c local.retention.ms=1`)
+  for (const topic of ['plain', 'events']) await ok(`produce ${topic}`, 'a\n')
+  await old.offDisk('events')
+  await ok('backup now')
+  const objects = keysIn(bucket).filter((key) => key.includes('/data-'))
+  for (const key of objects) writeFileSync(join(bucket, key), 'damaged')
+  expect(await run('backup verify --rate 1MiB')).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(
+      /1 object uploaded again\nkey one: [^]*topic events: .*is damaged/,
+    ),
+  })
+  expect(await run('backup status --check')).toMatchObject(failed('before offset 1'))
+  await ok('topic trim events --before 1')
+  await eventually(() => ok('backup status --check'))
+  await ok('backup now')
+  await old.close()
+
+  const next = await startTieredNode(bucket, [encrypted, 'samsa.restore.from=latest'])
+  expect(await commandsAt(next.node.port).out('consume plain -e')).toBe('a\n')
+  await commandsAt(next.node.port).ok('backup now')
+  await next.close()
+  const clusters = (more: string) =>
+    runSamsa(`bucket clusters ${bucket} --override ${encrypted} ${more}`.split(' '))
+  const rows = JSON.parse(succeeded(await clusters('--json')).stdout) as {
+    name: string
+    neededBy: string[]
+  }[]
+  const [first, second] = rows.toSorted((a, b) => b.neededBy.length - a.neededBy.length)
+  expect(first?.neededBy).toEqual([second?.name])
+  const data = () => keysIn(bucket).filter((key) => key.includes('/data-'))
+  const before = data()
+  expect(await clusters(`--remove=${first?.name} --execute`)).toMatchObject(failed('--force'))
+  succeeded(await clusters(`--remove=${first?.name} --force --execute`))
+  succeeded(await clusters(`--remove=${second?.name} --force`))
+  expect(data()).toEqual(before)
+  for (const one of [second, first])
+    succeeded(await clusters(`--remove=${one?.name} --force --execute`))
+  expect(keysIn(bucket)).toEqual([])
 })
 
 it('shows both tiers, and reads a record that only the bucket has', async () => {
@@ -206,7 +300,7 @@ it('describes and deletes topics for users without rights on the cluster', async
   await admin.ok('acl add --principal User:alice --on-cluster --operation Describe')
   await eventually(() => alice.ok('backup status'))
   expect(await alice.run('backup now')).toMatchObject(denied)
-  expect((await alice.ok('topic delete two')).stderr).toContain('last records may be missing')
+  expect((await alice.ok('topic delete two')).stderr).toMatch(/brings it back until \S+Z\n$/)
   expect(await alice.run('topic restore two --execute')).toMatchObject(denied)
 })
 

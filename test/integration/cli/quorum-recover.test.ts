@@ -252,6 +252,35 @@ it(
 )
 
 it(
+  'makes one quorum of three forced recoveries, whether they start together or later',
+  async () => {
+    const all = [1, 2, 3]
+    configure(all, all)
+    await start(...all)
+    await fill(1)
+    await Promise.all(all.map(untilCopied))
+    await stop('SIGKILL', ...all)
+    for (const id of all) {
+      rmSync(join(data(id), '__cluster_metadata-0'), { recursive: true })
+      succeeded(await runSamsa(['quorum', 'recover', '--config', file(id), '--force', '--execute']))
+    }
+    // The second does not see the first, as behind a broken network.
+    await start(1)
+    const first = running.get(1)?.child
+    first?.kill('SIGSTOP')
+    await start(2)
+    first?.kill('SIGCONT')
+    const leaderOf = async (id: number) =>
+      /^leader \d+/m.exec(await samsa(id, 'quorum status'))?.[0]
+    await expect.poll(() => leaderOf(1), patience).toBe('leader 2')
+    await start(3)
+    await expect.poll(() => leaderOf(3), patience).toBe('leader 2')
+    await expect.poll(() => read(3), patience).toEqual(numbers(0, 300))
+  },
+  timeoutMs,
+)
+
+it(
   'restores a cluster from copies of stopped nodes, and of one moment',
   async () => {
     const all = [1, 2, 3]

@@ -373,6 +373,7 @@ const cases: {
   commitUploads: [only(bucketRequests.commitUploads), list(outcome.error)],
   commitBackup: [only(bucketRequests.commitBackup), fc.record(outcome)],
   expireTopic: [only(bucketRequests.expireTopic), fc.record(outcome)],
+  keepTopic: [only(bucketRequests.keepTopic), fc.record(outcome)],
   restoreTopic: [only(bucketRequests.restoreTopic), fc.record(outcome)],
   nameCluster: [only(bucketRequests.nameCluster), fc.record(outcome)],
   restorePart: [only(bucketRequests.restorePart), fc.record(outcome)],

@@ -32,7 +32,7 @@ export const mistakes: readonly [name: string, seed: number, plant: () => unknow
         MemoryBucket.prototype,
         'put',
         (put) => (key, parts) =>
-          key.includes('/data-') ? put(key, parts).catch(() => {}) : put(key, parts),
+          key.includes('/data-') ? put(key, parts).catch(() => undefined) : put(key, parts),
       ),
   ],
   [

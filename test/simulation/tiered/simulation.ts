@@ -88,6 +88,8 @@ export class TieredSimulation {
     const [random, cluster] = [this.#random, this.#cluster]
     cluster.config.followersSkip = random.chance(0.8)
     cluster.config.cacheBytes = random.pick([1, 3, 30]) * 65_536
+    cluster.config.deletedTopicMs = this.#kind === 'recoveries' ? 0 : 15_000
+    cluster.metadata.keepsVersions = this.#kind !== 'recoveries'
     cluster.logConfig = { holdsRecords: this.#kind === 'held', minCleanableDirtyRatio: 0 }
     if (this.#kind === 'compacted') {
       cluster.metadata.createTopic({ 'cleanup.policy': 'compact', 'delete.retention.ms': 2000 })
@@ -127,6 +129,7 @@ export class TieredSimulation {
       ['crash', 6, () => this.#crash()],
       ['try a restore', 3, () => this.#tryRestore()],
       ['delete records', 2 - only('compacted', 2), () => this.#deleteRecords()],
+      ['keep a version', 2, () => this.#cluster.leader.log.undo?.purged()],
       ['elect uncleanly', this.#mayLose ? 2 : 0, () => this.#electUncleanly()],
       ['restore the cluster', Number(this.#mayLose), () => this.#restoreCluster()],
       ['restore the topic', Number(this.#mayLose), () => this.#restoreTopic()],
@@ -350,7 +353,9 @@ export class TieredSimulation {
     this.#cluster = await old.restored(ids, old.bucket)
     this.#cluster.config.retiredClusters = [clusterId, ...backup.formerClusters]
     // Objects in a folder that the backup does not know stay, as all unknown ones do.
-    if (this.#cluster.metadata.state === undefined) await old.bucket.remove(old.bucket.keys('/0/'))
+    const known = [...this.#cluster.metadata.image.remoteLogs.values()]
+    const isKnown = (key: string) => known.some(({ folder }) => key.includes(`/${folder}/`))
+    await old.bucket.remove(old.bucket.keys('/0/').filter((key) => !isKnown(key)))
     await this.#cluster.start()
     await this.#takeOverAfterLoss(false)
   }
@@ -370,6 +375,7 @@ export class TieredSimulation {
     const { metadata, bucket } = this.#cluster
     this.#note('heal')
     this.#changeWeather({ isCalm: true })
+    this.#cluster.config.deletedTopicMs = 0
     metadata.configure({ 'retention.ms': -1, 'retention.bytes': -1 })
     await this.#producers.replace()
     await this.#commit(ids)

@@ -23,6 +23,7 @@ const upload = {
   first: fc.option(fc.record(span)),
   epochs: list(fc.record({ epoch: int32, startOffset: int64 })),
   forgotten: list(fc.record({ from: int64, to: int64 })),
+  flaws: list(text),
 }
 const partition = {
   topicId,
@@ -37,6 +38,7 @@ const remoteLog = {
   folder: text,
   committedOffset: int64,
   restoredEnd: int64,
+  sources: list(text),
 }
 const topic = {
   topicId,
@@ -48,7 +50,15 @@ const topic = {
 }
 const backup = { sequence: int64, offset: int64, atMs: int64 }
 const restored = { formerClusters: list(text), restoreReport: list(text) }
-const deletion = { deletedAtMs: int64, expiredAtMs: int64, isRemoved: fc.boolean() }
+const deletion = {
+  deletedAtMs: int64,
+  expiredAtMs: int64,
+  isRemoved: fc.boolean(),
+  cause: text,
+  sourceId: text,
+  beganAtMs: int64,
+  pending: list(fc.record({ partition: int32, leader: int32, leaderEpoch: int32 })),
+}
 
 export const bucketRecords = [
   fc.record({ type: fc.constant('remoteLog' as const), ...remoteLog }),
@@ -60,12 +70,14 @@ export const bucketRecords = [
     topicDefaults: topic.configs,
     token: text,
     name: text,
+    isOfAllTopics: fc.boolean(),
   }),
 ]
 
 const change = fc.record({
   ...partition,
   leaderEpoch: int32,
+  isLast: fc.boolean(),
   upload: fc.option(fc.record({ afterSequence: int64, ...upload })),
 })
 
@@ -74,10 +86,19 @@ export const bucketRequests = {
   commitBackup: fc.record({ afterSequence: int64, ...backup }),
   nameCluster: fc.record({ token: text, name: text }),
   expireTopic: fc.record({ topicId, isEmptied: fc.boolean() }),
+  keepTopic: fc.record({
+    topicId,
+    partition: int32,
+    brokerId: int32,
+    leaderEpoch: int32,
+    cause: text,
+    localStartOffset: int64,
+  }),
   restoreTopic: fc.record({ topicId, name: text }),
   restorePart: fc.record({
     ...restored,
     topics: list(fc.record({ ...topic, logs: list(fc.record(remoteLog)) })),
     records: list(bytes),
+    isOfAllTopics: fc.boolean(),
   }),
 }

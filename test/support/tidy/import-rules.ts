@@ -302,7 +302,10 @@ const cli: readonly Layer[] = [
     values: ['broker/config/memory-budgets.ts', 'cli/errors.ts', 'kafka-client/size.ts'],
     packages: ['node:v8'],
   },
-  { path: 'cli/serve/node-bucket.ts', values: ['cli', 'broker/disk/bucket'] },
+  {
+    path: 'cli/serve/node-bucket.ts',
+    values: ['cli', 'broker/disk/bucket', 'broker/partition/tiering/clusters.ts'],
+  },
   { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8'] },
   {
     path: 'cli/serve/serve-console.ts',

@@ -78,17 +78,29 @@ export function tableOf(rows: readonly Row[]): string[] {
 }
 
 export function inventory({ bucket, metadata }: ModelCluster) {
-  return inventoryOf(bucket, metadata.state)
+  const { remoteLogs, restorableTopics } = metadata.image
+  const kept = [...remoteLogs.values()].filter(({ topicId }) => restorableTopics.has(topicId))
+  const unexpired = kept.filter(({ topicId }) => !restorableTopics.get(topicId)?.expiredAtMs)
+  const { orphans, missing } = inventoryOf(bucket, metadata.state, unexpired)
+  // Their folders are not swept, but emptied.
+  const isKept = (key: string) => kept.some(({ folder }) => key.includes(`/${folder}/`))
+  return { orphans: orphans.filter((key) => !isKept(key)), missing }
 }
 
-export function inventoryOf(bucket: MemoryBucket, state: RemoteLog | undefined) {
+export function inventoryOf(
+  bucket: MemoryBucket,
+  state: RemoteLog | undefined,
+  others: readonly RemoteLog[] = [],
+) {
   const named = (key: string): string[] => {
     const content = bucket.objects.get(key)
     if (content === undefined || key.includes('/data-')) return [key]
     const { pages, objects } = (key.includes('/page-') ? decodePage : decodeManifest)(content)
     return [key, ...[...pages, ...objects].flatMap((entry) => named(entry.key))]
   }
-  const needed = new Set(state?.manifest ? named(state.manifest) : [])
+  const needed = new Set(
+    [state, ...others].flatMap((log) => (log?.manifest ? named(log.manifest) : [])),
+  )
   const orphans = bucket.keys().filter((key) => {
     const sequence = parseKey(key)?.sequence
     if (sequence === undefined || needed.has(key)) return false

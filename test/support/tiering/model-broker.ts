@@ -61,6 +61,8 @@ export class ModelBroker {
       bucket: {
         put: (key, parts) => alive(() => bucket.put(key, parts)),
         get: (key) => alive(() => bucket.get(key)),
+        verify: (key) => alive(() => bucket.verify(key)),
+        keyIds: () => bucket.keyIds(),
         list: (prefix, after) => alive(() => bucket.list(prefix, after)),
         remove: (keys) => alive(() => bucket.remove(keys)),
         close: () => bucket.close(),
@@ -158,6 +160,7 @@ export class ModelBroker {
     if (partition && isChanged) this.log.setConfig(this.#logConfig())
     if (this.#leaderEpoch === partition?.leaderEpoch) return
     this.#leaderEpoch = partition?.leaderEpoch ?? -1
+    if (partition === undefined && this.leading !== null) this.tiering.deleted(this.leading)
     this.leading = null
     if (partition?.leader === this.id) this.#around.world.spawn(this.#lead(partition.recovering))
   }

@@ -5,6 +5,7 @@ import type { TieringContext } from '@samsa/broker/partition/tiering/context'
 import { commitBackup, commitUploads, expireTopic } from '@samsa/controller/bucket/commits'
 import { nameCluster } from '@samsa/controller/bucket/name'
 import { restorePart, restoreTopic } from '@samsa/controller/bucket/restore'
+import { keepTopic, withVersions } from '@samsa/controller/bucket/undo'
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
 import type { DecideContext, Decision } from '@samsa/controller/decision'
 import { ControllerError } from '@samsa/controller/errors'
@@ -26,6 +27,8 @@ interface Asker {
 export class Metadata {
   image: MetadataImage
   lossChance = 0
+  /** For changes of configs. */
+  keepsVersions = false
   onChange = () => {}
   readonly context: DecideContext
   readonly #world: World
@@ -64,7 +67,10 @@ export class Metadata {
     )
     const resources = [{ type: 'topic', name: topic, changes } as const]
     const request = { resources, validateOnly: false }
-    return this.apply(incrementalAlterConfigs(this.image, request, this.context))[0]
+    const { image, context, keepsVersions } = this
+    const decision = incrementalAlterConfigs(image, request, context)
+    const nowMs = this.#world.nowMs()
+    return this.apply(keepsVersions ? withVersions(image, decision, context, nowMs) : decision)[0]
   }
 
   deleteTopic(): void {
@@ -99,6 +105,7 @@ export class Metadata {
       commitBackup: (request) => ask((image) => commitBackup(image, request, context)),
       nameCluster: (request) => ask((image) => nameCluster(image, request, context)),
       expireTopic: (request) => ask((image) => expireTopic(image, request, nowMs())),
+      keepTopic: (request) => ask((image) => keepTopic(image, request, context, nowMs())),
       restoreTopic: (request) => ask((image) => restoreTopic(image, request, context)),
       restorePart: (request) => ask((image) => restorePart(image, request, context, nowMs())),
     }

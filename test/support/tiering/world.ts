@@ -1,6 +1,12 @@
 // Simulated time for tests of tiering, and a disk and a bucket in memory whose delays pass in it.
 
-import { type Bucket, BucketError } from '@samsa/broker/disk/bucket/bucket'
+import {
+  type Bucket,
+  BucketError,
+  type Defect,
+  ObjectError,
+  type Verifier,
+} from '@samsa/broker/disk/bucket/bucket'
 import { EventQueue } from '../../simulation/shared/event-queue.ts'
 import { Random } from '../../simulation/shared/random.ts'
 import { uuidCounter } from '../controller/controllers.ts'
@@ -90,7 +96,7 @@ export function detach({ buffer }: Buffer): void {
 export type Request = 'put' | 'get' | 'list' | 'remove'
 const pageKeys = 7
 
-export class MemoryBucket implements Bucket {
+export class MemoryBucket implements Bucket, Verifier {
   readonly objects: Map<string, Buffer>
   readonly #world: World
   /** Such a request has no effect, loses its answer, or takes effect up to `lateMsMax` later. */
@@ -98,6 +104,11 @@ export class MemoryBucket implements Bucket {
   readonly lateMsMax = 10_000
   delayMsMax = 2
   isDown = false
+  /** Objects that are there, but cannot be read. */
+  readonly defects = new Map<string, Defect>()
+  /** The key file. `get` remembers all keys, as a running broker does. */
+  keyFile: string[] = []
+  readonly #keyIds = new Map<string, string>()
   /** May hold a request back, or fail it. */
   before: (request: Request, key: string) => unknown = () => undefined
 
@@ -110,17 +121,32 @@ export class MemoryBucket implements Bucket {
     return [...this.objects.keys()].filter((key) => key.includes(part)).sort()
   }
 
-  async put(key: string, parts: readonly Buffer[]): Promise<void> {
+  async put(key: string, parts: readonly Buffer[]): Promise<string | undefined> {
+    const [keyId] = this.keyFile
+    this.#keyIds.set(key, keyId ?? '')
     const content = Buffer.concat(parts)
     for (const part of parts) detach(part)
     await this.#request('put', key, () => this.objects.set(key, content))
+    return keyId
   }
 
-  get(key: string): Promise<Buffer | null> {
-    return this.#request('get', key, () => {
-      const content = this.objects.get(key)
-      return content === undefined ? null : Buffer.from(new Uint8Array(content).buffer)
-    })
+  async verify(key: string): Promise<string | null> {
+    if ((await this.get(key)) === null) return null
+    const id = this.#keyIds.get(key) ?? ''
+    if (id === '' || this.keyFile.includes(id)) return id
+    throw new ObjectError(`${key} needs the key ${id}`, { key, defect: 'key' })
+  }
+
+  async keyIds(): Promise<string[]> {
+    return this.keyFile
+  }
+
+  async get(key: string): Promise<Buffer | null> {
+    const content = await this.#request('get', key, () => this.objects.get(key))
+    if (content === undefined) return null
+    const defect = this.defects.get(key)
+    if (defect !== undefined) throw new ObjectError(`${key} is ${defect}`, { key, defect })
+    return Buffer.from(new Uint8Array(content).buffer)
   }
 
   list(prefix: string, after: string): ReturnType<Bucket['list']> {

@@ -1,6 +1,6 @@
 // What a failed request to S3 means: whether it is worth repeating, and what fixes it. Pure.
 
-import { BucketError } from '../bucket.ts'
+import { BucketError, type Defect } from '../bucket.ts'
 
 /** The fields of errors of the SDK and of sockets. */
 interface Failure extends Error {
@@ -22,6 +22,9 @@ export interface Purpose {
 
 const quotedCharactersMax = 300
 const transient = /^(?:RequestTimeout|IncompleteBody|OperationAborted|IDPCommunicationError)/
+const throttled = /^(?:KMS\.)?Throttl/
+/** Of a key of KMS that is disabled, deleted, or waits for its deletion. */
+const unusableKey = /^KMS\.(?:Disabled|NotFound|KMSInvalidState|InvalidState|InvalidKeyUsage)/
 const untrusted = /CERT|UNABLE_TO_VERIFY/
 export const notS3 = 'check that samsa.bucket.endpoint names the S3 port of the server'
 
@@ -39,6 +42,8 @@ const fixes: readonly (readonly [RegExp, string])[] = [
   [/Token|^IDP/, 'renew the credentials, or check that the role trusts this ServiceAccount'],
   [/^RequestTimeTooSkewed$/, "set this machine's clock"],
   [/^InvalidObjectState$/, 'restore the object, and remove the lifecycle rule that archives'],
+  [throttled, 'turn on S3 Bucket Keys, or raise the request quota of KMS, if this lasts'],
+  [unusableKey, "enable the KMS key, or correct the bucket's default encryption"],
   [/^SlowDown/, 'lower remote.log.manager.copy.max.bytes.per.second if this lasts'],
   [/StorageFull|QuotaExceeded/, 'give the bucket more space'],
   [/ALTNAME/, "use a host of the server's certificate in samsa.bucket.endpoint"],
@@ -76,10 +81,17 @@ export class S3Error extends BucketError {
     const isRepaired = notes.clockSkewCorrected === true || notes.credentialsInvalidated === true
     this.isTransient = !isOwn && (isRepaired || isTransient(code, status))
   }
+
+  /** What a failed read says about its object; null if nothing. */
+  get defect(): Defect | null {
+    if (this.code === 'InvalidObjectState') return 'archived'
+    return unusableKey.test(this.code) ? 'key' : null
+  }
 }
 
 function isTransient(code: string, status: number | null): boolean {
   if (status === null) return code !== 'CredentialsProviderError' && !untrusted.test(code)
+  if (throttled.test(code)) return true
   // With 200, the body broke off.
   return [200, 408, 429, 500, 502, 503, 504].includes(status) || transient.test(code)
 }
@@ -93,6 +105,11 @@ function fixFor({ message, $metadata, $response }: Failure, code: string, right:
     return `set samsa.bucket.region to ${region}`
   }
   if (/sts:AssumeRole/.test(message)) return 'let the role trust this ServiceAccount'
+  if (/\bkms\b/i.test(`${code} ${message}`) && (status === 400 || status === 403)) {
+    const usual = right.includes('Put') ? 'kms:GenerateDataKey' : 'kms:Decrypt'
+    const lacked = /perform: (kms:\w+)/.exec(message)?.[1] ?? usual
+    return `allow ${lacked} on the bucket's KMS key for these credentials, also in the key's policy`
+  }
   if (status === 413) return 'raise the limit for bodies in the proxy before the server'
   if (status === 401 || status === 403) return `allow ${right} for these credentials`
   if (right === 's3:PutObject' && (status === 501 || /checksum|crc32|md5/i.test(message))) {

@@ -2,7 +2,7 @@
 // expressly: that an object is stored, absent or deleted, or that a listing is complete.
 
 import { forEachLimited } from '@samsa/proto/limited-tasks'
-import { BucketError, type Listing } from '../bucket.ts'
+import { BucketError, type Listing, ObjectError } from '../bucket.ts'
 import { isKey, pageKeysMax } from '../keys.ts'
 import type { Finding, Store } from '../store.ts'
 import { checksumFor, requireConfirmed } from './checksum.ts'
@@ -41,7 +41,10 @@ export class S3Store implements Store {
       const { chunks, sizeBytes } = await client.get(this.#whole(key), signal)
       return await collect(chunks, sizeBytes)
     })
-    return read.catch(nullIfAbsent)
+    return read.catch(nullIfAbsent).catch((error: unknown) => {
+      const defect = error instanceof S3Error ? error.defect : null
+      throw defect === null ? error : new ObjectError((error as Error).message, { key, defect })
+    })
   }
 
   async list(prefix: string, after: string): Promise<Listing> {

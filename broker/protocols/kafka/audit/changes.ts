@@ -321,6 +321,8 @@ function changesOfBucket(
   asked: RequestOf<'alterReplicaLogDirs'>['samsaBucket'],
   errorCode: number,
 ): Change[] {
+  if (asked?.action === 'erase')
+    return [{ resource: cluster, change: `erase ${asked.topicId}`, errorCode }]
   if (asked?.action !== 'claim' && asked?.action !== 'restore-topic') return []
   const change =
     asked.action === 'claim' ? 'use a new bucket' : `restore ${asked.topicId} as ${asked.name}`

@@ -54,6 +54,10 @@ async function deleteBefore(services: Services, deletion: Deletion): Promise<num
   if (target < 0 || target > log.highWatermark) {
     throw new BrokerError('OFFSET_OUT_OF_RANGE', `offset ${offset} is not in ${name}-${index}`)
   }
+  if (target > wholeLog(log).logStartOffset && log.undo) {
+    await log.undo.beforeTrim({ offset: target, waitMs: timeoutMs / 2 })
+    if (partition.leading !== leading) throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'deposed')
+  }
   const logStartOffset = await wholeLog(log).deleteRecords(target)
   leading.logStartMoved()
   const error = await leading.deletedByFollowers(target, timeoutMs)

@@ -16,7 +16,7 @@ function uploaded() {
   const { topicId, context } = metadata
   const { leaderEpoch } = partition(metadata.image)
   const commit = (change: Partial<RemoteChange>, brokerId = 1, brokerEpoch = brokerId) => {
-    const plain = { isTiered: true, startOffset: 0, completeAtMs: -1, upload: null }
+    const plain = { isTiered: true, startOffset: 0, completeAtMs: -1, upload: null, isLast: false }
     const changes = [{ topicId, partition: 0, leaderEpoch, ...plain, ...change }]
     return metadata.apply(
       commitUploads(metadata.image, { brokerId, brokerEpoch, changes }, context),

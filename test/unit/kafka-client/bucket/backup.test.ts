@@ -13,7 +13,14 @@ type Topic = BucketAnswer['topics'][number]
 
 function topic(atMs: number, given: Partial<Topic> = {}): Topic {
   const kind = { name: 'a', isTiered: true, isPaused: false, partitionCount: 2, ledCount: 1 }
-  const sizes = { localBytes: 1, remoteBytes: 2, pendingBytes: 3, partitions: [] }
+  const sizes = {
+    localBytes: 1,
+    remoteBytes: 2,
+    pendingBytes: 3,
+    partitions: [],
+    ledIndexes: [],
+    verified: { atMs: -1, bytes: 0, mendedCount: 0, keyIds: [] },
+  }
   return { ...kind, ...sizes, completeAtMs: atMs, backedUpAtMs: atMs, problem: null, ...given }
 }
 
@@ -25,6 +32,8 @@ function answer(nowMs: number, ...topics: Topic[]): BucketAnswer {
     restoreReport: [],
     keptClusters: [],
     notes: [],
+    needsLevel: false,
+    lacksDelayed: false,
   }
   return { ...ok, ...lists, bucket: '/b', nowMs, maxLagMs: 100, metadataAtMs: nowMs - 5, topics }
 }
@@ -42,6 +51,14 @@ function clusterOf(answers: (BucketAnswer | null | 'silent')[], asked: string[] 
     },
   } as unknown as Cluster
 }
+
+it("lets no deposed leader's report stand in for another partition's", async () => {
+  const same = answer(1000, topic(1000, { ledIndexes: [0] }))
+  expect(await bucketStatus(clusterOf([same, same]))).toMatchObject({
+    lagMs: null,
+    problems: [expect.stringContaining('no broker reports 1 partition')],
+  })
+})
 
 describe('the status', () => {
   const first = answer(1000, topic(980))

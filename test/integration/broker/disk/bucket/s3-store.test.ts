@@ -104,6 +104,9 @@ describe('downloads', () => {
     ['S3 port', 1, answer(404)],
     ['S3 port', 1, answer(404, '<html><hr>Not Found</html>')],
     ['allow s3:GetObject and s3:ListBucket', 1, failure(403, 'AccessDenied')],
+    ['allow kms:Decrypt on', 1, failure(403, 'KMS.AccessDeniedException')],
+    ['enable the KMS key', 1, failure(400, 'KMS.DisabledException')],
+    ['quota of KMS', 4, failure(400, 'ThrottlingException')],
     ['region to eu-1', 1, failure(301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-1' })],
     ['health of the server', 4, answer(502, 'Bad Gateway')],
     ['that the server runs', 4, reset],
@@ -111,6 +114,11 @@ describe('downloads', () => {
     const { store, seen } = await storeWith([given])
     await expect(store.get('a')).rejects.toThrow(fix)
     expect(seen).toHaveLength(count)
+  })
+
+  it('tell an archived object from a store that fails', async () => {
+    const { store } = await storeWith([failure(403, 'InvalidObjectState')])
+    await expect(store.get('a')).rejects.toMatchObject({ key: 'a', defect: 'archived' })
   })
 
   it('are repeated after a short body, and need no announced size', async () => {

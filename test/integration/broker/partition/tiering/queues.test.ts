@@ -59,6 +59,35 @@ describe('a tiered queue', { timeout: 180_000 }, () => {
     await connection.close()
   })
 
+  it.each([true, false])(
+    'restores what waits in a delayed exchange (all topics: %s)',
+    async (all) => {
+      const settings = [...shareNodeSettings, ...messagingSettings]
+      const bucket = makeBucket()
+      const old = await startTieredNode(bucket, [
+        ...settings,
+        `samsa.backup.all.topics.enable=${all}`,
+      ])
+      const connection = await connect(amqpUrl(old.node.portOf('AMQP')))
+      const channel = await connection.createConfirmChannel()
+      const options = { arguments: { 'x-delayed-type': 'direct' } }
+      await channel.assertExchange('later', 'x-delayed-message', options)
+      await channel.assertQueue('jobs')
+      channel.publish('later', 'k', Buffer.from('a'), { headers: { 'x-delay': 3_600_000 } })
+      channel.sendToQueue('jobs', Buffer.from('ready'))
+      await channel.waitForConfirms()
+      await connection.close()
+      await old.backUp()
+      await old.close()
+
+      const { node, values, report } = await startTieredNode(bucket, [...settings, ...restoring])
+      const held = () => samsaOutput(node.port, ['topic', 'held', '__delayed_messages', '--json'])
+      expect(JSON.parse(await eventually(held)).records).toHaveLength(1)
+      expect(await eventually(() => values('jobs'))).toEqual(all ? ['ready'] : [])
+      expect((await report()).localTopics).toEqual(all ? [] : ['jobs'])
+    },
+  )
+
   it('keeps a waiting record on the disk and hidden, and has it after a restore', async () => {
     const bucket = makeBucket()
     const old = await startTieredNode(bucket, shareNodeSettings)

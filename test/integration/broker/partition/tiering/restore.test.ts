@@ -37,7 +37,7 @@ async function committed(client: KafkaClient) {
 describe('a restore', { timeout: 180_000 }, () => {
   it('brings back records and positions, says what it lost, and leaves the old objects', async () => {
     const bucket = makeBucket()
-    const old = await startTieredNode(bucket)
+    const old = await startTieredNode(bucket, ['samsa.backup.all.topics.enable=false'])
     await createTopic(old.client, 'events', tiered)
     await createTopic(old.client, 'table', { configs: { 'cleanup.policy': 'compact' } })
     await createTopic(old.client, 'local')

@@ -41,6 +41,11 @@ async function filled(overrides: string[] = []) {
   return { ...started, bucket, topicId, alter, keys }
 }
 
+const withoutUndo = [
+  'samsa.bucket.deleted.topic.retention.ms=0',
+  'samsa.backup.all.topics.enable=false',
+]
+
 describe('a tiered topic', { timeout: 180_000 }, () => {
   it('serves records, offsets and times from the bucket, also after a restart', async () => {
     const { node } = await filled()
@@ -59,7 +64,7 @@ describe('a tiered topic', { timeout: 180_000 }, () => {
   })
 
   it('deletes objects after DeleteRecords and by retention', async () => {
-    const { client, values, keys, alter, fetch, offsetOf } = await filled()
+    const { client, values, keys, alter, fetch, offsetOf } = await filled(withoutUndo)
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 2 }] }]
     await client.send('deleteRecords', 2, { topics, timeoutMs: 30_000 })
     expect(await values('t')).toEqual(['c', 'd'])
@@ -71,7 +76,7 @@ describe('a tiered topic', { timeout: 180_000 }, () => {
   })
 
   it('is turned off only together with the deletion of its objects', async () => {
-    const { alter, offsetOf, keys, produce, offDisk, values } = await filled()
+    const { alter, offsetOf, keys, produce, offDisk, values } = await filled(withoutUndo)
     const off = { 'remote.storage.enable': 'false' }
     expect(await alter(off)).toMatch(/remote.log.delete.on.disable=true/)
     expect(await alter({ ...off, 'remote.log.delete.on.disable': 'true' })).toBeNull()

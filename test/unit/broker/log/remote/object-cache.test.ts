@@ -11,7 +11,13 @@ import { inTransaction, range, scene, tiered } from '../../../../support/tiering
 import { turns } from '../../../../support/turns.ts'
 
 const MiB = 1024 * 1024
-const entryOf = (key: string, bytes = MiB) => ({ ...spanOf([]), key, baseOffset: 0, bytes })
+const entryOf = (key: string, bytes = MiB) => ({
+  ...spanOf([]),
+  key,
+  baseOffset: 0,
+  bytes,
+  keyIds: [],
+})
 
 function cacheOf(bytesMax: number) {
   const time = new FakeTime()

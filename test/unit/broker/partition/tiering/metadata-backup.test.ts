@@ -52,3 +52,24 @@ it(
     expect(s.leader.tiering.problem).toBeNull()
   }),
 )
+
+it(
+  'gives way to an older copy if it is damaged, but not if its key is missing',
+  scene(tiered, async (s) => {
+    await s.produce(6)
+    await s.settle()
+    await s.produce(3)
+    await s.settle()
+    s.metadata.createTopic({}, 'new')
+    await backUp(s, 1)
+    s.stop()
+    const latest = s.bucket.keys('backups/').at(-1) ?? ''
+    s.bucket.defects.set(latest, 'key')
+    await expect(restoredTopics(s)).rejects.toThrow(latest)
+    s.bucket.defects.set(latest, 'damaged')
+    const { metadata, leader } = await s.trial(s.bucket)
+    expect([...metadata.image.topicsByName.keys()]).toEqual(['t'])
+    expect(metadata.image.backup.restoreReport.at(-1)).toContain(`${latest} is damaged`)
+    expect(await s.offsets(leader.log)).toEqual(range(0, 9))
+  }),
+)

@@ -1,6 +1,7 @@
 // Metadata that has gone back in time meets a bucket that has not.
 
 import { BucketError } from '@samsa/broker/disk/bucket/bucket'
+import { padded } from '@samsa/broker/log/remote/formats'
 import { expect, it } from 'vitest'
 import { keptLocally, range, type Scene, scene, tiered } from '../../../../support/tiering/scene.ts'
 
@@ -14,18 +15,18 @@ async function uploadTwice(s: Scene) {
   return copy
 }
 
-it(
-  'takes back the longest of the manifests that two leaders wrote for one sequence',
+it.each([0, 1])('takes back the longest manifest, though a shorter one is %i later', (later) =>
   scene(tiered, async (s) => {
     const copy = await uploadTwice(s)
     const shorter = s.bucket.objects.get(s.bucket.keys('/manifest-')[0] ?? '') ?? Buffer.alloc(0)
     await s.settle()
-    s.bucket.objects.set(`${s.state.manifest}z`, shorter)
+    const key = s.state.manifest.replace(/\d{16}/, padded(s.state.sequence + later))
+    s.bucket.objects.set(`${key}z`, shorter)
     s.metadata.recoverFrom(copy)
     await s.commit()
     await s.settle()
     expect(await s.offsets()).toEqual(range(0, 8))
-  }),
+  })(),
 )
 
 it(

@@ -113,7 +113,6 @@ describe('a cluster with the id of another', () => {
       expect(bucket.keys(`${clusterId}/`)).toEqual(before)
       expect(await notesOf(empty)).toContain(`samsa.restore.from=${clusterId}`)
       expect(empty.metadata.image.features.get('samsa.bucket.version')).toBe(2)
-      expect(a.metadata.image.features.get('samsa.bucket.version')).toBe(1)
     }),
   )
 

@@ -152,6 +152,7 @@ it(
     const cutOffMs = s.world.nowMs()
     await s.world.sleep(s.config.backupLagMs)
     expect((await s.status())?.backedUpAtMs).toBeLessThanOrEqual(cutOffMs)
+    expect((await s.status())?.problem).toContain('no contact')
     s.leader.inContact = true
     expect((await s.status())?.backedUpAtMs).toBeGreaterThan(cutOffMs)
   }),

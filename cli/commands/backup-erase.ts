@@ -1,0 +1,45 @@
+// `samsa backup erase`: gives up what the bucket keeps of a topic for an undo.
+
+import { changeBucket, requireBucket } from '@samsa/kafka-client/bucket/requests'
+import { counted } from '@samsa/kafka-client/counted'
+import { defineClientCommand } from '../command/client-command.ts'
+import { confirm, yesOption } from '../command/confirm.ts'
+import { text } from '../command/options.ts'
+import { CommandError } from '../errors.ts'
+import { note, printJson, printTable } from '../format/print.ts'
+import { deletedColumns } from './backup-status.ts'
+
+export const backupErase = defineClientCommand({
+  positionals: '<topic>',
+  positionalsMin: 1,
+  positionalsMax: 1,
+  options: { id: text('ID', 'Only this one of those that have the name.'), yes: yesOption },
+  notes: `Delete or trim the topic first: what it still has stays. The brokers delete the objects in
+their next rounds, except those that a restored topic or another cluster's backup needs.
+
+Example:
+  samsa topic trim users --before end && samsa backup erase users`,
+  async run(invocation) {
+    const { options, positionals, cluster, io, json } = invocation
+    const [name = ''] = positionals
+    const erased = (await requireBucket(cluster)).deletedTopics.filter(
+      (one) => one.name === name && one.topicId === (options.id ?? one.topicId),
+    )
+    if (erased.length === 0) {
+      throw new CommandError(
+        `the bucket keeps no such removed records of topic ${name}; 'samsa backup status' lists all`,
+      )
+    }
+    const what = `${counted(erased.length, 'version')} of topic ${name}`
+    await confirm(invocation, () => [`This erases ${what}; no restore can bring them back.`])
+    const ask = (change: Parameters<typeof changeBucket>[2]) =>
+      cluster.retrying(() =>
+        changeBucket(cluster, Math.min(...cluster.brokers.map(({ id }) => id)), change),
+      )
+    for (const { topicId } of erased) await ask({ action: 'erase', topicId })
+    // Objects go only once the backup of the metadata no longer needs them.
+    await ask({ action: 'metadata' })
+    await (json ? printJson(io, erased) : printTable(io, deletedColumns, erased))
+    await note(io, `${what} erased; the brokers now delete the objects`)
+  },
+})
