@@ -608,6 +608,22 @@ spec:
                         maxItems: 50
                         x-kubernetes-list-type: set
                         description: "Networks that a load balancer accepts clients from, as 10.0.0.0/8."
+                      proxyProtocol:
+                        type: object
+                        properties:
+                          trustedAddresses:
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 64
+                              pattern: "^[0-9a-fA-F.:]+(/[0-9]{1,3})?$"
+                            maxItems: 50
+                            minItems: 1
+                            x-kubernetes-list-type: set
+                            description: "Addresses or networks from which the balancer connects, as pods see them."
+                        required:
+                          - trustedAddresses
+                        description: "Only a load balancer may connect, and names each client by the PROXY protocol."
                     required:
                       - name
                       - port
@@ -660,7 +676,7 @@ spec:
                   maxProperties: 200
                   description: "Broker configs under Kafka's names."
                   x-kubernetes-validations:
-                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.listener.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine') || key.startsWith('samsa.mqtt.anonymous.') || key.startsWith('samsa.mqtt.rules'))"
+                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.listener.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine') || key.startsWith('samsa.mqtt.anonymous.') || key.startsWith('samsa.mqtt.rules') || key.startsWith('samsa.proxy.'))"
                       message: "config may not hold settings that other fields of the spec decide: listeners, node and controller identity, log directories, MQTT rules, ssl, sasl and authorization"
                     - rule: "!('min.insync.replicas' in self) || !('default.replication.factor' in self) || int(self['min.insync.replicas']) <= int(self['default.replication.factor'])"
                       message: "min.insync.replicas cannot be above default.replication.factor"
@@ -1574,8 +1590,8 @@ spec:
                   message: "there must be one broker at least"
                 - rule: "!has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
                   message: "default.replication.factor cannot be above the number of brokers"
-                - rule: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
-                  message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and protocol kafka; console.listener can only name one of these"
+                - rule: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && !has(one.proxyProtocol) && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
+                  message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and protocol kafka, without proxyProtocol; console.listener can only name one of these"
                 - rule: "!has(self.schemaRegistry) || !self.listeners.exists(one, one.name == 'registry' || one.port == self.schemaRegistry.port)"
                   message: "beside schemaRegistry no listener can have its port, or the name registry"
                 - rule: "!has(self.schemaRegistry) || has(self.schemaRegistry.authentication) || self.listeners.all(one, !has(one.authentication) || one.authentication.type == 'none')"

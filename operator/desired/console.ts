@@ -43,7 +43,7 @@ export function consoleLabels({ metadata }: KafkaCluster): Record<string, string
 export function consoleListener({ spec }: KafkaCluster): Listener | null {
   const named = spec.console?.listener
   const usable = spec.listeners
-    .filter(isKafka)
+    .filter((one) => isKafka(one) && one.proxyProtocol === undefined)
     .filter(
       ({ name, authentication }) =>
         !['tls', 'oauth'].includes(authentication?.type ?? 'none') &&

@@ -137,9 +137,16 @@ function protocolSettings(listeners: readonly Listener[]): [string, string][] {
   const anonymous = listeners.filter(
     (one) => one.protocol === 'mqtt' && (one.authentication?.type ?? 'none') === 'none',
   )
+  const proxied = listeners.filter((one) => one.proxyProtocol !== undefined)
+  const trusted = proxied.map(({ name, proxyProtocol }): [string, string] => [
+    `listener.name.${name}.samsa.proxy.protocol.trusted.addresses`,
+    proxyProtocol?.trustedAddresses.join(',') ?? '',
+  ])
   return Object.entries({
     'samsa.listener.protocol.map': map.join(','),
     'samsa.mqtt.anonymous.listeners': anonymous.map(nameOf).join(','),
+    'samsa.proxy.protocol.listeners': proxied.map(nameOf).join(','),
+    ...Object.fromEntries(trusted),
   }).filter(([, value]) => value !== '')
 }
 

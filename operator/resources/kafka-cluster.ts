@@ -61,6 +61,7 @@ export const forbiddenPrefixes = [
   'samsa.machine',
   'samsa.mqtt.anonymous.',
   'samsa.mqtt.rules',
+  'samsa.proxy.',
 ]
 
 const config = kafkaConfig("Broker configs under Kafka's names.", [

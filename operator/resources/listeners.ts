@@ -182,6 +182,23 @@ const listener = object(
       maxItems: 50,
       identity: 'set',
     }),
+    proxyProtocol: object(
+      {
+        trustedAddresses: required(
+          list(text({ pattern: '^[0-9a-fA-F.:]+(/[0-9]{1,3})?$', maxLength: 64 }), {
+            description:
+              'Addresses or networks from which the balancer connects, as pods see them.',
+            minItems: 1,
+            maxItems: 50,
+            identity: 'set',
+          }),
+        ),
+      },
+      {
+        description:
+          'Only a load balancer may connect, and names each client by the PROXY protocol.',
+      },
+    ),
   },
   {
     rules: [

@@ -47,8 +47,8 @@ export const webConsole = object(
 
 /** A rule for the cluster's spec: console users cannot log in with a certificate or a token. */
 export const consoleRule = {
-  cel: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))",
+  cel: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && !has(one.proxyProtocol) && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))",
   message:
     'the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and ' +
-    'protocol kafka; console.listener can only name one of these',
+    'protocol kafka, without proxyProtocol; console.listener can only name one of these',
 }

@@ -53,7 +53,8 @@ export const webConsole: Step = {
     }
     const listener = consoleListener(cluster)
     if (listener === null) {
-      const text = 'no listener has authentication scram-sha-512, scram-sha-256 or none'
+      const text =
+        'no listener has authentication scram-sha-512, scram-sha-256 or none, and no proxyProtocol'
       return { finding: bad('NoListener', text), againMs: null }
     }
     const trusted = await trustedOf(pass, listener)

@@ -58,7 +58,7 @@ export function checkConfig(pass: Pass): ConfigVerdict {
   if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
   const isPlain =
     (cluster.spec.config ?? cluster.spec.bucket) === undefined &&
-    listenersOf(cluster).every(isKafka)
+    listenersOf(cluster).every((one) => isKafka(one) && one.proxyProtocol === undefined)
   for (const node of isPlain ? [] : checkedSamples(pass)) {
     const { text, overrides: given } = nodeProperties(pass, node)
     const overrides = given.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
@@ -78,7 +78,8 @@ const tlsAdvice = /set listener\.security\.protocol\.map=\S+:SASL_SSL, or (?=sam
 
 function problemOf({ cluster }: Pass, { message }: ConfigError): string {
   const advised = message.replace(tlsAdvice, 'give it tls: true, or set in spec.config ')
-  if (advised !== message) return `the spec is not applied: ${advised}`
+  const isOfListener = advised !== message || message.includes('samsa.proxy.protocol.')
+  if (isOfListener) return `the spec is not applied: ${advised}`
   const field = cluster.spec.bucket === undefined ? 'spec.config' : 'spec.config or spec.bucket'
   return `${field} is not applied: ${message}`
 }

@@ -1,5 +1,6 @@
 // External listeners: the names requested from external DNS, and the status of large clusters.
 
+import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { expect, it } from 'vitest'
 import {
   type Exposed,
@@ -110,4 +111,20 @@ it.each([
     expect(text).toContain('samsa.listener.protocol.map=OUT:amqp\n')
     expect(text).not.toMatch(/^advertised.listeners=.*OUT:/m)
   }
+})
+
+it('a listener with proxyProtocol trusts its balancers, and is not for the console', () => {
+  const proxyProtocol = { trustedAddresses: ['10.0.4.0/24', 'fd00::7'] }
+  const { cluster, nodes } = clusterWith({ type: 'loadbalancer', proxyProtocol }, 1)
+  expect(consoleListener(cluster)).toBeNull()
+  const facts = { cluster, controllers: nodes, clusterId: null, addresses: new Map() }
+  const trusted = nodes.map((node) => {
+    const { text } = serverProperties({ ...facts, node, isDynamic: () => false })
+    return Object.fromEntries(loadBrokerConfig({ text }).config.proxyListeners)
+  })
+  const networks = [
+    { address: '10.0.4.0', prefixBits: 24 },
+    { address: 'fd00::7', prefixBits: 128 },
+  ]
+  expect(trusted).toEqual([{ OUT: networks }])
 })
