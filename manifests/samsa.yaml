@@ -2331,6 +2331,10 @@ spec:
         - name: Reason
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: "Topic ID"
+          type: string
+          priority: 1
+          jsonPath: ".status.topicId"
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"

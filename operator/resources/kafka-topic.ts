@@ -116,11 +116,9 @@ export const kafkaTopic = defineResource({
     { name: 'Partitions', type: 'integer', path: '.status.partitions' },
     { name: 'Replicas', type: 'integer', path: '.status.replicas' },
     { name: 'Ready', type: 'string', path: '.status.conditions[?(@.type=="Ready")].status' },
-    {
-      name: 'Reason',
-      type: 'string',
-      path: '.status.conditions[?(@.type=="Ready")].reason',
-    },
+    { name: 'Reason', type: 'string', path: '.status.conditions[?(@.type=="Ready")].reason' },
+    // The annotation samsa.io/recreate-topic asks for it.
+    { name: 'Topic ID', type: 'string', path: '.status.topicId', priority: 1 },
     { name: 'Age', type: 'date', path: '.metadata.creationTimestamp' },
   ],
 })
