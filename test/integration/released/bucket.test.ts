@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 import { releasedDataDir } from '../../support/released/data-directory.ts'
 import { eventually, makeBucket, startTieredNode } from '../../support/tiering/tiered-node.ts'
 
-const [first, second] = ['3TWOfLKeQGKSwbE6LXpxsw', 'xhCA1bnSTISt0u4D5kxjzQ']
+const [first, second] = ['skbCLIEjRx6ueMFQXlF5sA', 'o-S4ZrYfQHqzeFYptI8w3Q']
 
 it('restores the newest cluster, also under the id of a former one', async () => {
   const bucket = makeBucket()
