@@ -46,7 +46,7 @@ export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as con
  */
 export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 2 } as const
 
-/** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors; 2: bucket/name.ts. */
+/** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors; 2: bucket/level.ts. */
 export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as const
 
 /**
