@@ -42,10 +42,12 @@ function reported(status: BucketStatus): Finding {
 
 /** The operator would undo the command for a topic that a resource names. */
 function forResources(omission: string): string {
-  return omission.replace(
-    /'(samsa topic alter \S+ -c (\S+)=(\S+))' changes that$/,
-    `to change that, set $2: "$3" in the config of its KafkaTopic or in spec.topics, or else run '$1'`,
-  )
+  return omission
+    .replace(/the broker config (\S+)=(\S+)/, '$1: "$2" in spec.config')
+    .replace(
+      /'(samsa topic alter \S+ -c (\S+)=(\S+))' changes that$/,
+      `to change that, set $2: "$3" in the config of its KafkaTopic or in spec.topics, or else run '$1'`,
+    )
 }
 
 /** Without the names of objects, which differ in each attempt. */

@@ -187,7 +187,7 @@ describe('a bucket', { timeout: 120_000 }, () => {
     }
     report({ localTopics: ['orders'] })
     await stage.pass()
-    const advice = 'set remote.storage.enable: "true" in the config of its KafkaTopic'
+    const advice = 'samsa.backup.all.topics.enable: "true" in spec.config'
     expect(stage.condition('BackupReady')?.message).toContain(advice)
   })
 })
