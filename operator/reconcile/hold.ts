@@ -19,8 +19,16 @@ export function holdOf(
   const waits = `nothing is changed while KafkaCluster ${cluster.metadata.name}`
   if (cluster.spec.paused) return unknown('Paused', `${waits} has spec.paused`)
   if (cluster.spec.hibernated === true) return unknown('Hibernated', `${waits} is hibernated`)
-  if (newerFields(kafkaCluster, cluster) === null) return null
+  if (newerFields(kafkaCluster, cluster) === null && !reportsNewerFields(cluster)) return null
   return unknown('NewerFields', `${waits} has fields of a newer release: see its conditions`)
+}
+
+/**
+ * A watch that began before the definition changed drops the new fields, so the cached cluster may
+ * lack them. The cluster's own pass reads it afresh.
+ */
+export function reportsNewerFields(cluster: KafkaCluster | null): boolean {
+  return cluster?.status?.conditions?.some(({ reason }) => reason === 'NewerFields') ?? false
 }
 
 export function newerFields(

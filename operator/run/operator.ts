@@ -17,6 +17,7 @@ import { LeaderLease } from '../kube/leader-lease.ts'
 import { kinds } from '../kube/objects.ts'
 import type { KubeTransport } from '../kube/transport.ts'
 import { prepareIssuing } from '../pki/issue.ts'
+import { reportsNewerFields } from '../reconcile/hold.ts'
 import { Patience } from '../reconcile/patience.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Timers } from '../timers.ts'
@@ -200,7 +201,8 @@ class RunningOperator implements Operator {
     return {
       cluster: (key, now, before) => {
         if (now === null && before !== null) onGone(before.metadata.uid)
-        this.#term?.cluster(key, now, isOtherSpec(now, before))
+        const isOtherHold = reportsNewerFields(now) !== reportsNewerFields(before)
+        this.#term?.cluster(key, now, isOtherSpec(now, before) || isOtherHold)
       },
       topic: (key, now, before) => {
         if (isOtherSpec(now, before)) this.#term?.topic(key, now, before)

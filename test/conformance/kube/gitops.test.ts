@@ -157,6 +157,8 @@ conformanceSuite('a cluster that Git runs', ['minio'], () => {
     const before = await version()
     await expect(rollBack('1')).rejects.toThrow('operators before 0.3.0')
     expect(await version()).toBe(before)
+    // Helm would compare the next rollback with the one that has failed.
+    await helmInstall({ values: ['replicas=1'] })
     await expect(rollBack('2')).rejects.toThrow("Samsa's definitions stay")
     await helmInstall({ from: chartOf('9b81077'), values: ['replicas=1', 'crds.install=false'] })
     expect(await topicOf('keep')).toMatchObject({

@@ -471,10 +471,20 @@ describe('a KafkaTopic that is held', () => {
       metadata: { annotations: { 'samsa.io/ignore-fields': paths } },
     })
   const resume = () => changeCluster({})
+  const reporting = (reason: string) => () => {
+    const status = { ...owner?.status, conditions: [{ type: 'Ready', reason }] }
+    owner = { ...owner, status } as unknown as KafkaCluster
+  }
 
   it.each([
     ['a pause', 'Paused', () => changeCluster({ paused: true }), resume],
     ['a newer cluster', 'NewerFields', () => changeCluster({ later: 1 }), resume],
+    [
+      'newer fields that the watch has dropped',
+      'NewerFields',
+      reporting('NewerFields'),
+      reporting('Ready'),
+    ],
     ['a newer spec', 'NewerFields', newer(), ignore('spec.later')],
     ['a newer status', 'NewerFields', newer('status'), ignore('spec.other,status.later')],
   ])('by %s neither changes nor deletes its topic', async (_by, reason, hold, release) => {
