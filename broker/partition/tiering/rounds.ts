@@ -55,13 +55,18 @@ export class Rounds {
   #seen: { readonly topics: MetadataImage['topicsById']; readonly atMs: number }[] = []
   readonly #problems = new Map<Duty, string>()
   #hasStore = false
+  #unusableSinceMs: number | null = null
   #hurriedUntilMs = -1
 
   constructor(options: RoundsOptions) {
     this.#options = options
     this.relatives = new Relatives(options)
     this.#readRate = new Throttle(options.store, () => this.#readBytesPerSecond)
-    this.undo = new Undo(options, () => this.#hasStore)
+    this.undo = new Undo(options, {
+      isUsable: () => this.#hasStore,
+      unusableMs: () =>
+        this.#unusableSinceMs === null ? 0 : options.store.monotonicMs() - this.#unusableSinceMs,
+    })
     this.#claim = new Claim(options)
     this.#metadata = new MetadataBackup(options)
     this.#deletedTopics = new DeletedTopics(options, this.relatives)
@@ -121,6 +126,7 @@ export class Rounds {
       store.keyIds = await store.bucket.keyIds()
     })
     this.#hasStore = await this.#attempt('bucket', () => this.#claim.check())
+    this.#unusableSinceMs = this.#hasStore ? null : (this.#unusableSinceMs ?? store.monotonicMs())
   }
 
   async #lookAround(): Promise<void> {

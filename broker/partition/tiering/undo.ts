@@ -19,6 +19,12 @@ interface UndoOptions extends TieringContext {
   readonly unpackerOf: (log: LocalLog) => LedLog['unpack']
 }
 
+interface StoreHealth {
+  isUsable(): boolean
+  /** For how long it has not been. */
+  unusableMs(): number
+}
+
 interface Goal {
   /** The end of the records that are removed; by default that is all. */
   readonly neededEnd?: number
@@ -41,7 +47,7 @@ interface Leaving {
 
 export class Undo {
   readonly #options: UndoOptions
-  readonly #hasStore: () => boolean
+  readonly #health: StoreHealth
   readonly #uploads = new LimitedTasks(partitionsAtOnce)
   /** The latest upload of each log that has one; it never rejects. */
   readonly #busy = new Map<LocalLog, Promise<void>>()
@@ -49,9 +55,9 @@ export class Undo {
   readonly #leaving = new Map<string, Leaving>()
   #waiting = { topics: null as unknown, bySource: new Map<string, DeletedTopic[]>() }
 
-  constructor(options: UndoOptions, hasStore: () => boolean) {
+  constructor(options: UndoOptions, health: StoreHealth) {
     this.#options = options
-    this.#hasStore = hasStore
+    this.#health = health
   }
 
   /** Whether retention must wait. */
@@ -112,7 +118,10 @@ export class Undo {
       const topic = versionsOf(image(), topicId).find(
         (one) => one.cause === cause && one.pending.some((own) => own.partition === partition),
       )
-      if (topic && this.#hasStore() && !store.aborted) await this.#complete(leading, topic, goal)
+      if (topic === undefined || store.aborted) return
+      // After a start or one failed request the store may answer any moment.
+      if (this.#health.unusableMs() < undoPatience.stallMs)
+        await this.#complete(leading, topic, goal)
     })
   }
 
@@ -211,7 +220,7 @@ export class Undo {
     const isWhole = leading.isCaughtUp && range.to >= (goal.neededEnd ?? log.highWatermark)
     const step = async () => {
       led.signal.throwIfAborted()
-      if (!this.#hasStore()) throw new Error('the bucket cannot be used')
+      if (!this.#health.isUsable()) throw new Error('the bucket cannot be used')
       return uploadRest(led, topic, range)
     }
     let end = has('remote.log.copy.disable', /true/i) ? 'its uploads are paused' : null

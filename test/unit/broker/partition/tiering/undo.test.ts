@@ -114,6 +114,33 @@ describe.each([
   )
 
   it(
+    'waits with a trim for a store that has not answered since the start',
+    scene(configs, async (s) => {
+      await fill(s)
+      s.bucket.isDown = true
+      await s.restart(1, 'process', () => s.metadata.elect(1))
+      await s.commit()
+      const trimming = trim(s, 15)
+      await s.world.sleep(1000)
+      s.bucket.isDown = false
+      await trimming
+      expect(await restore(s)).toEqual(range(0, 15))
+    }),
+  )
+
+  it(
+    'is trimmed without a wait during a long outage of the store',
+    scene(configs, async (s) => {
+      await fill(s)
+      s.bucket.isDown = true
+      await s.world.sleep(2 * undoPatience.stallMs)
+      const beganMs = s.world.nowMs()
+      await trim(s, 15)
+      expect(s.world.nowMs() - beganMs).toBeLessThan(undoPatience.clientMs / 2)
+    }),
+  )
+
+  it(
     'keeps what only a version of a trial still needs',
     scene(configs, async (s) => {
       await fill(s)
