@@ -23,7 +23,9 @@ const stream = { 'x-queue-type': 'stream' }
 
 async function channelAt(id: number) {
   const connection = await connect(amqpUrl(nodes.portOf(id, 'AMQP')))
-  onTestFinished(() => connection.close())
+  // The node may be stopped first.
+  connection.on('error', () => {})
+  onTestFinished(() => connection.close().catch(() => {}))
   return (await connection.createConfirmChannel()).on('error', () => {})
 }
 

@@ -129,12 +129,12 @@ describe('a cluster', () => {
       })
     options = { ...options, adminOf: () => Object.assign(cluster, { describe: never }) }
     await reconcileCluster(
-      { ...options, stepTimeoutMs: 500 },
+      { ...options, stepTimeoutMs: 2_000 },
       'ns',
       'c',
       new AbortController().signal,
     )
-    expect(condition('QuorumHealthy')?.message).toContain('within 500 ms')
+    expect(condition('QuorumHealthy')?.message).toContain('within 2000 ms')
     expect(condition('PodsReady')?.status).toBe('True')
   })
 
