@@ -25,7 +25,13 @@ describe('three brokers by helm install and kubectl apply', () => {
     const startMs = performance.now()
     await kubectl('-n', namespace, 'apply', '-f', example)
     const asked = ['kafkacluster/samsa', 'kafkatopic/orders', '--for=condition=Ready']
-    await kubectl('-n', namespace, 'wait', ...asked, '--timeout=90s')
+    await kubectl('-n', namespace, 'wait', ...asked, '--timeout=90s').catch(async (error) => {
+      const { conditions = [] } = await cluster.status()
+      const unmet = conditions.filter(({ status }) => status !== 'True')
+      const told = unmet.map(({ type, message }) => `${type}: ${message}`).join('; ')
+      const objects = await kubectl('-n', namespace, 'get', 'pods,pvc', '--no-headers')
+      throw new Error(`not Ready: ${objects.replaceAll(/\s+/g, ' ')}; ${told}`, { cause: error })
+    })
     const seconds = (performance.now() - startMs) / 1000
     console.log(`Ready after ${seconds.toFixed(1)} s`)
     const pods = await kubectl('-n', namespace, 'get', 'pods', '-o', 'json')
