@@ -5,11 +5,11 @@ data:
     -- These last until a person acts. Any other reason may pass by itself, and must not fail a sync.
     local degraded = {
       AnotherCluster = true, BrokersNotEmpty = true, CannotDrain = true, ClaimDeleted = true,
-      GatewayApiMissing = true, InternalTopic = true, InvalidConfig = true, InvalidHost = true,
-      NamespaceNotAllowed = true, NewerFields = true, NoAuthorization = true, NoListener = true,
-      OutsideTenant = true, PodMonitorRefused = true, Refused = true, SecretTaken = true,
-      TemplateRefused = true, TooFewBrokers = true, TopicVanished = true, VolumeFailed = true,
-      VolumeFull = true, VolumeProblem = true, VolumesLost = true,
+      GatewayApiMissing = true, Incompatible = true, InternalTopic = true, InvalidConfig = true,
+      InvalidHost = true, NamespaceNotAllowed = true, NewerFields = true, NoAuthorization = true,
+      NoListener = true, OutsideTenant = true, PodMonitorRefused = true, Refused = true,
+      SecretTaken = true, TemplateRefused = true, TooFewBrokers = true, TopicVanished = true,
+      VolumeFailed = true, VolumeFull = true, VolumeProblem = true, VolumesLost = true,
     }
     local conditions = {}
     for _, condition in ipairs(obj.status and obj.status.conditions or {}) do
@@ -35,3 +35,7 @@ data:
   resource.customizations.health.samsa.io_KafkaTopic: *health
   resource.customizations.health.samsa.io_KafkaUser: *health
   resource.customizations.health.samsa.io_KafkaMirror: *health
+  resource.customizations.health.samsa.io_KafkaQueue: *health
+  resource.customizations.health.samsa.io_KafkaExchange: *health
+  resource.customizations.health.samsa.io_KafkaPolicy: *health
+  resource.customizations.health.samsa.io_KafkaSchema: *health

@@ -1915,6 +1915,261 @@ spec:
             - rule: "self.spec.listeners.all(one, self.metadata.name.size() + (one.type == 'internal' ? 10 : one.name.size() + 11) <= 63 || oldSelf.spec.listeners.exists(old, old.name == one.name && old.type == one.type))"
               message: "the names of services, cluster-listener-bootstrap, have 63 characters at most"
 ---
+# Source: samsa/templates/crds/kafkaexchanges.yaml
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: kafkaexchanges.samsa.io
+spec:
+  group: samsa.io
+  scope: Namespaced
+  names:
+    kind: KafkaExchange
+    listKind: KafkaExchangeList
+    plural: kafkaexchanges
+    singular: kafkaexchange
+    shortNames:
+      - kex
+    categories:
+      - samsa
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: ".spec.clusterRef.name"
+        - name: Vhost
+          type: string
+          jsonPath: ".spec.vhost"
+        - name: Type
+          type: string
+          jsonPath: ".status.type"
+        - name: Ready
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Age
+          type: date
+          jsonPath: ".metadata.creationTimestamp"
+      schema:
+        openAPIV3Schema:
+          title: Samsa 0.4.0
+          type: object
+          description: "An exchange for RabbitMQ's clients in a Samsa cluster, with its bindings."
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      minLength: 1
+                      description: "Name of the KafkaCluster."
+                    namespace:
+                      type: string
+                      maxLength: 253
+                      description: "Its namespace; that of this resource when absent. The cluster must allow it."
+                  required:
+                    - name
+                  description: "The cluster that the exchange is in."
+                  x-kubernetes-validations:
+                    - rule: "self == oldSelf"
+                      message: "the exchange cannot move to another cluster"
+                name:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  description: "The name of the exchange; that of this resource when absent."
+                vhost:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  default: "/"
+                  description: "Its virtual host, which is created if it does not exist, and never deleted."
+                type:
+                  type: string
+                  enum:
+                    - direct
+                    - fanout
+                    - topic
+                    - headers
+                    - x-consistent-hash
+                    - x-delayed-message
+                  description: "When absent: that of the existing exchange, or else direct."
+                durable:
+                  type: boolean
+                  description: "When absent: that of the existing exchange, or else true."
+                autoDelete:
+                  type: boolean
+                  description: "The exchange goes with its last binding, and is declared again. When absent: that of the existing exchange, or else false."
+                internal:
+                  type: boolean
+                  description: "Only exchanges can send to it. When absent: that of the existing exchange, or else false."
+                arguments:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Such as alternate-exchange. They cannot change."
+                bindings:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      destination:
+                        type: string
+                        maxLength: 255
+                        minLength: 1
+                        description: "A queue or exchange of the vhost."
+                      destinationType:
+                        type: string
+                        enum:
+                          - queue
+                          - exchange
+                        description: "A queue when absent."
+                      routingKey:
+                        type: string
+                        maxLength: 255
+                        description: "Empty when absent."
+                      arguments:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: "For an exchange of the type headers."
+                    required:
+                      - destination
+                  maxItems: 1000
+                  x-kubernetes-list-type: atomic
+                  description: "Where its messages go. A binding that is removed from here is deleted; those that were never here stay."
+                deletionPolicy:
+                  type: string
+                  enum:
+                    - Retain
+                    - Delete
+                  default: Retain
+                  description: "Whether the exchange and its bindings are kept when this resource is deleted."
+                deletionDelaySeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: "With Delete: how long the deleted resource waits for another one to take over; 20 when absent."
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)"
+                  message: "name cannot change: create another KafkaExchange instead"
+                - rule: "has(self.vhost) == has(oldSelf.vhost) && (!has(self.vhost) || self.vhost == oldSelf.vhost)"
+                  message: "vhost cannot change: create another KafkaExchange instead"
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  description: "Generation of the spec that the status describes."
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 60
+                        description: "Name of the condition, as Ready."
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: "Whether the condition holds."
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        description: "Generation of the spec that it was determined for."
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 253
+                        format: date-time
+                        description: "Time of the last change of status."
+                      reason:
+                        type: string
+                        maxLength: 100
+                        description: "Cause as one word, for programs."
+                      message:
+                        type: string
+                        maxLength: 4096
+                        description: "Cause and remedy as a sentence, for people."
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  maxItems: 20
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: "State of the resource, in the form that `kubectl wait` understands."
+                name:
+                  type: string
+                  maxLength: 1024
+                  description: "The name of the exchange, once this resource has created or adopted it."
+                type:
+                  type: string
+                  maxLength: 253
+                  description: "The exchange's type."
+                adoptedArguments:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Arguments that it had before, and that the spec does not name. They stay."
+                bindings:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      destination:
+                        type: string
+                        maxLength: 255
+                        minLength: 1
+                        description: "A queue or exchange of the vhost."
+                      destinationType:
+                        type: string
+                        enum:
+                          - queue
+                          - exchange
+                        description: "A queue when absent."
+                      routingKey:
+                        type: string
+                        maxLength: 255
+                        description: "Empty when absent."
+                      arguments:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: "For an exchange of the type headers."
+                    required:
+                      - destination
+                  maxItems: 1000
+                  x-kubernetes-list-type: atomic
+                  description: "The bindings that this resource has created or adopted."
+              default:
+                observedGeneration: -1
+---
 # Source: samsa/templates/crds/kafkamirrors.yaml
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -2286,6 +2541,693 @@ spec:
                   type: string
                   maxLength: 253
                   description: "Of the spec and the versions of its Secrets, as last applied."
+              default:
+                observedGeneration: -1
+---
+# Source: samsa/templates/crds/kafkapolicies.yaml
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: kafkapolicies.samsa.io
+spec:
+  group: samsa.io
+  scope: Namespaced
+  names:
+    kind: KafkaPolicy
+    listKind: KafkaPolicyList
+    plural: kafkapolicies
+    singular: kafkapolicy
+    shortNames:
+      - kpo
+    categories:
+      - samsa
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: ".spec.clusterRef.name"
+        - name: Vhost
+          type: string
+          jsonPath: ".spec.vhost"
+        - name: Pattern
+          type: string
+          jsonPath: ".spec.pattern"
+        - name: Priority
+          type: integer
+          jsonPath: ".spec.priority"
+        - name: Ready
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Age
+          type: date
+          jsonPath: ".metadata.creationTimestamp"
+      schema:
+        openAPIV3Schema:
+          title: Samsa 0.4.0
+          type: object
+          description: "A policy for the queues and exchanges of a Samsa cluster."
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      minLength: 1
+                      description: "Name of the KafkaCluster."
+                    namespace:
+                      type: string
+                      maxLength: 253
+                      description: "Its namespace; that of this resource when absent. The cluster must allow it."
+                  required:
+                    - name
+                  description: "The cluster that the policy is in."
+                  x-kubernetes-validations:
+                    - rule: "self == oldSelf"
+                      message: "the policy cannot move to another cluster"
+                name:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  description: "The name of the policy; that of this resource when absent."
+                vhost:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  default: "/"
+                  description: "Its virtual host, which is created if it does not exist, and never deleted."
+                operatorPolicy:
+                  type: boolean
+                  default: false
+                  description: "It holds beside a queue's policy, and of two limits the lower counts."
+                pattern:
+                  type: string
+                  maxLength: 1000
+                  description: "A regular expression that is searched in names."
+                applyTo:
+                  type: string
+                  enum:
+                    - all
+                    - exchanges
+                    - queues
+                    - classic_queues
+                    - quorum_queues
+                    - streams
+                  default: all
+                  description: "What it is for."
+                priority:
+                  type: integer
+                  format: int32
+                  default: 0
+                  description: "Of the matching policies the highest applies."
+                definition:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Its settings, such as max-length."
+                deletionPolicy:
+                  type: string
+                  enum:
+                    - Retain
+                    - Delete
+                  default: Retain
+                  description: "Whether the policy is kept when this resource is deleted."
+                deletionDelaySeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: "With Delete: how long the deleted resource waits for another one to take over; 20 when absent."
+              required:
+                - clusterRef
+                - pattern
+                - definition
+              x-kubernetes-validations:
+                - rule: "has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)"
+                  message: "name cannot change: create another KafkaPolicy instead"
+                - rule: "has(self.vhost) == has(oldSelf.vhost) && (!has(self.vhost) || self.vhost == oldSelf.vhost)"
+                  message: "vhost cannot change: create another KafkaPolicy instead"
+                - rule: "has(self.operatorPolicy) == has(oldSelf.operatorPolicy) && (!has(self.operatorPolicy) || self.operatorPolicy == oldSelf.operatorPolicy)"
+                  message: "operatorPolicy cannot change: create another KafkaPolicy instead"
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  description: "Generation of the spec that the status describes."
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 60
+                        description: "Name of the condition, as Ready."
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: "Whether the condition holds."
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        description: "Generation of the spec that it was determined for."
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 253
+                        format: date-time
+                        description: "Time of the last change of status."
+                      reason:
+                        type: string
+                        maxLength: 100
+                        description: "Cause as one word, for programs."
+                      message:
+                        type: string
+                        maxLength: 4096
+                        description: "Cause and remedy as a sentence, for people."
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  maxItems: 20
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: "State of the resource, in the form that `kubectl wait` understands."
+                name:
+                  type: string
+                  maxLength: 1024
+                  description: "The name of the policy, once this resource has created or adopted it."
+              default:
+                observedGeneration: -1
+---
+# Source: samsa/templates/crds/kafkaqueues.yaml
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: kafkaqueues.samsa.io
+spec:
+  group: samsa.io
+  scope: Namespaced
+  names:
+    kind: KafkaQueue
+    listKind: KafkaQueueList
+    plural: kafkaqueues
+    singular: kafkaqueue
+    shortNames:
+      - kqu
+    categories:
+      - samsa
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: ".spec.clusterRef.name"
+        - name: Vhost
+          type: string
+          jsonPath: ".spec.vhost"
+        - name: Type
+          type: string
+          jsonPath: ".status.type"
+        - name: Topic
+          type: string
+          priority: 1
+          jsonPath: ".status.topicName"
+        - name: "Topic ID"
+          type: string
+          priority: 1
+          jsonPath: ".status.topicId"
+        - name: Ready
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Age
+          type: date
+          jsonPath: ".metadata.creationTimestamp"
+      schema:
+        openAPIV3Schema:
+          title: Samsa 0.4.0
+          type: object
+          description: "A queue or a stream for RabbitMQ's clients in a Samsa cluster."
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      minLength: 1
+                      description: "Name of the KafkaCluster."
+                    namespace:
+                      type: string
+                      maxLength: 253
+                      description: "Its namespace; that of this resource when absent. The cluster must allow it."
+                  required:
+                    - name
+                  description: "The cluster that the queue is in."
+                  x-kubernetes-validations:
+                    - rule: "self == oldSelf"
+                      message: "the queue cannot move to another cluster"
+                name:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  description: "The name of the queue; that of this resource when absent."
+                vhost:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  default: "/"
+                  description: "Its virtual host, which is created if it does not exist, and never deleted."
+                type:
+                  type: string
+                  enum:
+                    - classic
+                    - quorum
+                    - stream
+                  description: "When absent: that of the existing queue, or else the vhost's default."
+                durable:
+                  type: boolean
+                  description: "When absent: that of the existing queue, or else true."
+                autoDelete:
+                  type: boolean
+                  description: "The queue goes with its last consumer, and is declared again. When absent: that of the existing queue, or else false."
+                arguments:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Such as x-dead-letter-exchange. They cannot change: a KafkaPolicy can."
+                topicConfig:
+                  type: object
+                  additionalProperties:
+                    anyOf:
+                      - type: integer
+                      - type: string
+                    x-kubernetes-int-or-string: true
+                  maxProperties: 200
+                  description: "Configs of the queue's own topic, such as remote.storage.enable. Others stay as they are, as do these when they are removed from here."
+                groupConfig:
+                  type: object
+                  additionalProperties:
+                    anyOf:
+                      - type: integer
+                      - type: string
+                    x-kubernetes-int-or-string: true
+                  maxProperties: 200
+                  description: "Configs of the queue's share group, such as share.retry.delays. They stay in the same way."
+                deletionPolicy:
+                  type: string
+                  enum:
+                    - Retain
+                    - Delete
+                  default: Retain
+                  description: "Whether the queue and its messages are kept when this resource is deleted."
+                deletionDelaySeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: "With Delete: how long the deleted resource waits for another one to take over; 20 when absent."
+                deleteIfEmpty:
+                  type: boolean
+                  description: "With Delete: waits until the queue has no messages."
+                deleteIfUnused:
+                  type: boolean
+                  description: "With Delete: waits until the queue has no consumers."
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)"
+                  message: "name cannot change: create another KafkaQueue instead"
+                - rule: "has(self.vhost) == has(oldSelf.vhost) && (!has(self.vhost) || self.vhost == oldSelf.vhost)"
+                  message: "vhost cannot change: create another KafkaQueue instead"
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  description: "Generation of the spec that the status describes."
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 60
+                        description: "Name of the condition, as Ready."
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: "Whether the condition holds."
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        description: "Generation of the spec that it was determined for."
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 253
+                        format: date-time
+                        description: "Time of the last change of status."
+                      reason:
+                        type: string
+                        maxLength: 100
+                        description: "Cause as one word, for programs."
+                      message:
+                        type: string
+                        maxLength: 4096
+                        description: "Cause and remedy as a sentence, for people."
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  maxItems: 20
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: "State of the resource, in the form that `kubectl wait` understands."
+                name:
+                  type: string
+                  maxLength: 1024
+                  description: "The name of the queue, once this resource has created or adopted it."
+                type:
+                  type: string
+                  maxLength: 253
+                  description: "The queue's type."
+                adoptedArguments:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Arguments that it had before, and that the spec does not name. They stay."
+                topicName:
+                  type: string
+                  maxLength: 253
+                  description: "The topic that has its messages; absent if memory has them."
+                topicId:
+                  type: string
+                  maxLength: 22
+                  description: "The topic's id in Kafka."
+              default:
+                observedGeneration: -1
+---
+# Source: samsa/templates/crds/kafkaschemas.yaml
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: kafkaschemas.samsa.io
+spec:
+  group: samsa.io
+  scope: Namespaced
+  names:
+    kind: KafkaSchema
+    listKind: KafkaSchemaList
+    plural: kafkaschemas
+    singular: kafkaschema
+    shortNames:
+      - ksc
+    categories:
+      - samsa
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: ".spec.clusterRef.name"
+        - name: Subject
+          type: string
+          priority: 1
+          jsonPath: ".status.name"
+        - name: Type
+          type: string
+          jsonPath: ".spec.type"
+        - name: Version
+          type: integer
+          jsonPath: ".status.version"
+        - name: ID
+          type: integer
+          jsonPath: ".status.id"
+        - name: Ready
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Age
+          type: date
+          jsonPath: ".metadata.creationTimestamp"
+      schema:
+        openAPIV3Schema:
+          title: Samsa 0.4.0
+          type: object
+          description: "A subject in the schema registry of a Samsa cluster."
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      minLength: 1
+                      description: "Name of the KafkaCluster."
+                    namespace:
+                      type: string
+                      maxLength: 253
+                      description: "Its namespace; that of this resource when absent. The cluster must allow it."
+                  required:
+                    - name
+                  description: "The cluster that the schema is in."
+                  x-kubernetes-validations:
+                    - rule: "self == oldSelf"
+                      message: "the schema cannot move to another cluster"
+                subject:
+                  type: string
+                  maxLength: 1024
+                  minLength: 1
+                  description: "Such as orders-value; the name of this resource when absent."
+                type:
+                  type: string
+                  enum:
+                    - avro
+                    - protobuf
+                    - json
+                  default: avro
+                  description: "The format."
+                schema:
+                  type: string
+                  maxLength: 1048576
+                  minLength: 1
+                  description: "Its text."
+                references:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 1024
+                        minLength: 1
+                        description: "The type, import or $ref, as the schema names it."
+                      subject:
+                        type: string
+                        maxLength: 1024
+                        minLength: 1
+                        description: "The subject that has it."
+                      version:
+                        type: integer
+                        format: int32
+                        minimum: 1
+                        description: "When absent, it follows the latest version."
+                    required:
+                      - name
+                      - subject
+                  maxItems: 1000
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  description: "The schemas that it refers to."
+                metadata:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "The version's metadata, as in Confluent's API."
+                ruleSet:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "The version's rules, as in Confluent's API."
+                normalize:
+                  type: boolean
+                  description: "Stores the text in its normalized form."
+                compatibility:
+                  type: string
+                  enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                  description: "The subject's level. When absent, a level that it had before stays; one that is removed from here gives way to the registry's."
+                compatibilityPolicy:
+                  type: string
+                  enum:
+                    - STRICT
+                    - LENIENT
+                  description: "How JSON schemas are compared. It stays and goes like compatibility."
+                deletionPolicy:
+                  type: string
+                  enum:
+                    - Retain
+                    - Delete
+                  default: Retain
+                  description: "Whether the subject is kept when this resource is deleted. A deletion is soft, so records stay readable."
+                deletionDelaySeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: "With Delete: how long the deleted resource waits for another one to take over; 20 when absent."
+              required:
+                - clusterRef
+                - schema
+              x-kubernetes-validations:
+                - rule: "has(self.subject) == has(oldSelf.subject) && (!has(self.subject) || self.subject == oldSelf.subject)"
+                  message: "subject cannot change: create another KafkaSchema instead"
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  description: "Generation of the spec that the status describes."
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 60
+                        description: "Name of the condition, as Ready."
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: "Whether the condition holds."
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        description: "Generation of the spec that it was determined for."
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 253
+                        format: date-time
+                        description: "Time of the last change of status."
+                      reason:
+                        type: string
+                        maxLength: 100
+                        description: "Cause as one word, for programs."
+                      message:
+                        type: string
+                        maxLength: 4096
+                        description: "Cause and remedy as a sentence, for people."
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  maxItems: 20
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: "State of the resource, in the form that `kubectl wait` understands."
+                name:
+                  type: string
+                  maxLength: 1024
+                  description: "The name of the subject, once this resource has created or adopted it."
+                id:
+                  type: integer
+                  format: int32
+                  description: "The id of the schema that was last accepted."
+                version:
+                  type: integer
+                  format: int32
+                  description: "Its version in the subject."
+                latestVersion:
+                  type: integer
+                  format: int32
+                  description: "The subject's latest version."
+                settings:
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 253
+                  maxItems: 20
+                  x-kubernetes-list-type: atomic
+                  description: "The fields of the subject's config that this resource has set."
               default:
                 observedGeneration: -1
 ---
@@ -2920,13 +3862,13 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters, kafkatopics, kafkausers, kafkamirrors]
+    resources: [kafkaclusters, kafkatopics, kafkausers, kafkamirrors, kafkaqueues, kafkaexchanges, kafkapolicies, kafkaschemas]
     verbs: [get, list, watch, patch, update]
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters/status, kafkatopics/status, kafkausers/status, kafkamirrors/status]
+    resources: [kafkaclusters/status, kafkatopics/status, kafkausers/status, kafkamirrors/status, kafkaqueues/status, kafkaexchanges/status, kafkapolicies/status, kafkaschemas/status]
     verbs: [get, patch, update]
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters/finalizers, kafkatopics/finalizers, kafkausers/finalizers, kafkamirrors/finalizers]
+    resources: [kafkaclusters/finalizers, kafkatopics/finalizers, kafkausers/finalizers, kafkamirrors/finalizers, kafkaqueues/finalizers, kafkaexchanges/finalizers, kafkapolicies/finalizers, kafkaschemas/finalizers]
     verbs: [update]
   - apiGroups: [""]
     resources: [pods, services, secrets, serviceaccounts, persistentvolumeclaims]

@@ -4,7 +4,11 @@
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { kafkaCluster } from '@samsa/operator/resources/kafka-cluster'
+import { kafkaExchange } from '@samsa/operator/resources/kafka-exchange'
 import { kafkaMirror } from '@samsa/operator/resources/kafka-mirror'
+import { kafkaPolicy } from '@samsa/operator/resources/kafka-policy'
+import { kafkaQueue } from '@samsa/operator/resources/kafka-queue'
+import { kafkaSchema } from '@samsa/operator/resources/kafka-schema'
 import { kafkaTopic } from '@samsa/operator/resources/kafka-topic'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'
 import { openApi } from '@samsa/operator/resources/openapi'
@@ -15,7 +19,16 @@ import {
 import { yaml } from './yaml.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
-const resources: readonly ResourceDefinition[] = [kafkaCluster, kafkaTopic, kafkaUser, kafkaMirror]
+const resources: readonly ResourceDefinition[] = [
+  kafkaCluster,
+  kafkaTopic,
+  kafkaUser,
+  kafkaMirror,
+  kafkaQueue,
+  kafkaExchange,
+  kafkaPolicy,
+  kafkaSchema,
+]
 
 export interface MadeFile {
   readonly path: string

@@ -91,6 +91,10 @@ export const kinds = {
   kafkaTopic: { apiVersion: 'samsa.io/v1', kind: 'KafkaTopic', plural: 'kafkatopics' },
   kafkaUser: { apiVersion: 'samsa.io/v1', kind: 'KafkaUser', plural: 'kafkausers' },
   kafkaMirror: { apiVersion: 'samsa.io/v1', kind: 'KafkaMirror', plural: 'kafkamirrors' },
+  kafkaQueue: { apiVersion: 'samsa.io/v1', kind: 'KafkaQueue', plural: 'kafkaqueues' },
+  kafkaExchange: { apiVersion: 'samsa.io/v1', kind: 'KafkaExchange', plural: 'kafkaexchanges' },
+  kafkaPolicy: { apiVersion: 'samsa.io/v1', kind: 'KafkaPolicy', plural: 'kafkapolicies' },
+  kafkaSchema: { apiVersion: 'samsa.io/v1', kind: 'KafkaSchema', plural: 'kafkaschemas' },
 } as const satisfies Record<string, Kind>
 
 /** Identifies an object among those of its kind. */

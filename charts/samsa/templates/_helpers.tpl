@@ -96,16 +96,22 @@ it has been granted a constraint such as anyuid, which would assign none.
 {{- toYaml $context }}
 {{- end }}
 
+{{/* Samsa's resources as a list for RBAC. The argument names a subresource, or is empty. */}}
+{{- define "samsa.resources" -}}
+{{- $all := list "kafkaclusters" "kafkatopics" "kafkausers" "kafkamirrors" "kafkaqueues" "kafkaexchanges" "kafkapolicies" "kafkaschemas" -}}
+[{{ join (printf "%s, " .) $all }}{{ . }}]
+{{- end }}
+
 {{/* The operator's RBAC rules for the namespaces that it watches. */}}
 {{- define "samsa.rules" -}}
 - apiGroups: [samsa.io]
-  resources: [kafkaclusters, kafkatopics, kafkausers, kafkamirrors]
+  resources: {{ include "samsa.resources" "" }}
   verbs: [get, list, watch, patch, update]
 - apiGroups: [samsa.io]
-  resources: [kafkaclusters/status, kafkatopics/status, kafkausers/status, kafkamirrors/status]
+  resources: {{ include "samsa.resources" "/status" }}
   verbs: [get, patch, update]
 - apiGroups: [samsa.io]
-  resources: [kafkaclusters/finalizers, kafkatopics/finalizers, kafkausers/finalizers, kafkamirrors/finalizers]
+  resources: {{ include "samsa.resources" "/finalizers" }}
   verbs: [update]
 - apiGroups: [""]
   resources: [pods, services, secrets, serviceaccounts, persistentvolumeclaims]

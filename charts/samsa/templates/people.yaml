@@ -9,7 +9,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters, kafkatopics, kafkausers, kafkamirrors]
+    resources: {{ include "samsa.resources" "" }}
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -21,7 +21,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups: [samsa.io]
-    resources: [kafkaclusters, kafkatopics, kafkausers, kafkamirrors]
+    resources: {{ include "samsa.resources" "" }}
     verbs: [create, patch, update, delete, deletecollection]
   - apiGroups: [samsa.io]
     resources: [kafkaclusters/scale]

@@ -44,7 +44,7 @@ describe('the chart', () => {
 
   it('renders a cluster-wide install: CRDs, a ClusterRole and two replicas', () => {
     const { stdout } = render()
-    expect(kindsOf(stdout, 'CustomResourceDefinition')).toHaveLength(4)
+    expect(kindsOf(stdout, 'CustomResourceDefinition')).toHaveLength(8)
     expect(kindsOf(stdout, 'CustomResourceDefinition')[0]).toContain(
       'helm.sh/resource-policy: keep',
     )
@@ -127,7 +127,7 @@ describe('the chart', () => {
 
   it('renders the CRDs even if they are installed, so that Argo CD does not prune them', () => {
     for (const set of [[], ['clusterWide=false']]) {
-      expect(kindsOf(renderAgain(...set).stdout, 'CustomResourceDefinition')).toHaveLength(4)
+      expect(kindsOf(renderAgain(...set).stdout, 'CustomResourceDefinition')).toHaveLength(8)
     }
     const others = renderAgain('clusterWide=false', 'crds.install=false')
     expect(kindsOf(others.stdout, 'CustomResourceDefinition')).toEqual([])

@@ -10,7 +10,16 @@ import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { repositoryDir } from '../../support/conformance/target.ts'
 import { clusterPlace, poolOf, Stage, specOf } from '../../support/operator/stage.ts'
 
-const kinds = ['KafkaCluster', 'KafkaTopic', 'KafkaUser', 'KafkaMirror']
+const kinds = [
+  'KafkaCluster',
+  'KafkaTopic',
+  'KafkaUser',
+  'KafkaMirror',
+  'KafkaQueue',
+  'KafkaExchange',
+  'KafkaPolicy',
+  'KafkaSchema',
+]
 
 async function judge(objects: readonly object[]): Promise<Record<string, string>[]> {
   const patch = readFileSync(join(repositoryDir, 'manifests/argocd-health.yaml'), 'utf8')

@@ -43,7 +43,16 @@ export async function helmUninstall(): Promise<void> {
 /** Leaves a Kubernetes that has never had Samsa, which an earlier release can be installed in. */
 export async function removeSamsa(): Promise<void> {
   await helmUninstall()
-  const plurals = ['kafkaclusters', 'kafkatopics', 'kafkausers', 'kafkamirrors']
+  const plurals = [
+    'kafkaclusters',
+    'kafkatopics',
+    'kafkausers',
+    'kafkamirrors',
+    'kafkaqueues',
+    'kafkaexchanges',
+    'kafkapolicies',
+    'kafkaschemas',
+  ]
   await kubectl('delete', 'crd', '--ignore-not-found', ...plurals.map((one) => `${one}.samsa.io`))
 }
 

@@ -1,0 +1,236 @@
+{{- /* Made by npm run gen from operator/resources: change it there. */}}
+{{- if eq (include "samsa.definitions" . | trim) "true" }}
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  {{- if .Values.crds.keep }}
+  annotations:
+    helm.sh/resource-policy: keep
+  {{- end }}
+  name: kafkaqueues.samsa.io
+spec:
+  group: samsa.io
+  scope: Namespaced
+  names:
+    kind: KafkaQueue
+    listKind: KafkaQueueList
+    plural: kafkaqueues
+    singular: kafkaqueue
+    shortNames:
+      - kqu
+    categories:
+      - samsa
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: ".spec.clusterRef.name"
+        - name: Vhost
+          type: string
+          jsonPath: ".spec.vhost"
+        - name: Type
+          type: string
+          jsonPath: ".status.type"
+        - name: Topic
+          type: string
+          priority: 1
+          jsonPath: ".status.topicName"
+        - name: "Topic ID"
+          type: string
+          priority: 1
+          jsonPath: ".status.topicId"
+        - name: Ready
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+        - name: Age
+          type: date
+          jsonPath: ".metadata.creationTimestamp"
+      schema:
+        openAPIV3Schema:
+          title: Samsa {{ .Chart.AppVersion }}
+          type: object
+          description: "A queue or a stream for RabbitMQ's clients in a Samsa cluster."
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      minLength: 1
+                      description: "Name of the KafkaCluster."
+                    namespace:
+                      type: string
+                      maxLength: 253
+                      description: "Its namespace; that of this resource when absent. The cluster must allow it."
+                  required:
+                    - name
+                  description: "The cluster that the queue is in."
+                  x-kubernetes-validations:
+                    - rule: "self == oldSelf"
+                      message: "the queue cannot move to another cluster"
+                name:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  description: "The name of the queue; that of this resource when absent."
+                vhost:
+                  type: string
+                  maxLength: 255
+                  minLength: 1
+                  default: "/"
+                  description: "Its virtual host, which is created if it does not exist, and never deleted."
+                type:
+                  type: string
+                  enum:
+                    - classic
+                    - quorum
+                    - stream
+                  description: "When absent: that of the existing queue, or else the vhost's default."
+                durable:
+                  type: boolean
+                  description: "When absent: that of the existing queue, or else true."
+                autoDelete:
+                  type: boolean
+                  description: "The queue goes with its last consumer, and is declared again. When absent: that of the existing queue, or else false."
+                arguments:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Such as x-dead-letter-exchange. They cannot change: a KafkaPolicy can."
+                topicConfig:
+                  type: object
+                  additionalProperties:
+                    anyOf:
+                      - type: integer
+                      - type: string
+                    x-kubernetes-int-or-string: true
+                  maxProperties: 200
+                  description: "Configs of the queue's own topic, such as remote.storage.enable. Others stay as they are, as do these when they are removed from here."
+                groupConfig:
+                  type: object
+                  additionalProperties:
+                    anyOf:
+                      - type: integer
+                      - type: string
+                    x-kubernetes-int-or-string: true
+                  maxProperties: 200
+                  description: "Configs of the queue's share group, such as share.retry.delays. They stay in the same way."
+                deletionPolicy:
+                  type: string
+                  enum:
+                    - Retain
+                    - Delete
+                  default: Retain
+                  description: "Whether the queue and its messages are kept when this resource is deleted."
+                deletionDelaySeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: "With Delete: how long the deleted resource waits for another one to take over; 20 when absent."
+                deleteIfEmpty:
+                  type: boolean
+                  description: "With Delete: waits until the queue has no messages."
+                deleteIfUnused:
+                  type: boolean
+                  description: "With Delete: waits until the queue has no consumers."
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)"
+                  message: "name cannot change: create another KafkaQueue instead"
+                - rule: "has(self.vhost) == has(oldSelf.vhost) && (!has(self.vhost) || self.vhost == oldSelf.vhost)"
+                  message: "vhost cannot change: create another KafkaQueue instead"
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  description: "Generation of the spec that the status describes."
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 60
+                        description: "Name of the condition, as Ready."
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: "Whether the condition holds."
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        description: "Generation of the spec that it was determined for."
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 253
+                        format: date-time
+                        description: "Time of the last change of status."
+                      reason:
+                        type: string
+                        maxLength: 100
+                        description: "Cause as one word, for programs."
+                      message:
+                        type: string
+                        maxLength: 4096
+                        description: "Cause and remedy as a sentence, for people."
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  maxItems: 20
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: "State of the resource, in the form that `kubectl wait` understands."
+                name:
+                  type: string
+                  maxLength: 1024
+                  description: "The name of the queue, once this resource has created or adopted it."
+                type:
+                  type: string
+                  maxLength: 253
+                  description: "The queue's type."
+                adoptedArguments:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Arguments that it had before, and that the spec does not name. They stay."
+                topicName:
+                  type: string
+                  maxLength: 253
+                  description: "The topic that has its messages; absent if memory has them."
+                topicId:
+                  type: string
+                  maxLength: 22
+                  description: "The topic's id in Kafka."
+              default:
+                observedGeneration: -1
+{{- end }}

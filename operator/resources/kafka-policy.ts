@@ -1,0 +1,50 @@
+// KafkaPolicy: a policy or an operator policy, which gives settings to the queues and exchanges
+// whose names match.
+
+import {
+  columns,
+  commonStatus,
+  deletion,
+  placeInVhost,
+  unchanging,
+  vhostColumn,
+} from './definition.ts'
+import { defineResource, type ResourceOf } from './resource.ts'
+import { flag, integer, object, oneOf, opaque, required, text } from './schema.ts'
+
+const spec = object(
+  {
+    ...placeInVhost('policy'),
+    operatorPolicy: flag({
+      description: "It holds beside a queue's policy, and of two limits the lower counts.",
+      default: false,
+    }),
+    pattern: required(
+      text({ description: 'A regular expression that is searched in names.', maxLength: 1000 }),
+    ),
+    applyTo: oneOf(['all', 'exchanges', 'queues', 'classic_queues', 'quorum_queues', 'streams'], {
+      description: 'What it is for.',
+      default: 'all',
+    }),
+    priority: integer({ description: 'Of the matching policies the highest applies.', default: 0 }),
+    definition: required(opaque({ description: 'Its settings, such as max-length.' })),
+    ...deletion('Whether the policy is kept when this resource is deleted.'),
+  },
+  { rules: unchanging('KafkaPolicy', 'name', 'vhost', 'operatorPolicy') },
+)
+
+export const kafkaPolicy = defineResource({
+  kind: 'KafkaPolicy',
+  plural: 'kafkapolicies',
+  shortNames: ['kpo'],
+  description: 'A policy for the queues and exchanges of a Samsa cluster.',
+  spec,
+  status: object(commonStatus('policy')),
+  columns: columns(
+    vhostColumn,
+    { name: 'Pattern', type: 'string', path: '.spec.pattern' },
+    { name: 'Priority', type: 'integer', path: '.spec.priority' },
+  ),
+})
+
+export type KafkaPolicy = ResourceOf<typeof kafkaPolicy>

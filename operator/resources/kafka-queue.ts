@@ -1,0 +1,70 @@
+// KafkaQueue: a queue or a stream for the clients of AMQP and STOMP. Admission cannot compare
+// arguments, and a spec that was refused must be open to correction, so the operator is the one to
+// refuse a change of what a queue was declared with.
+
+import {
+  adoptedArguments,
+  columns,
+  commonStatus,
+  deletion,
+  placeInVhost,
+  unchanging,
+  vhostColumn,
+} from './definition.ts'
+import { defineResource, type ResourceOf } from './resource.ts'
+import { flag, object, oneOf, opaque, text } from './schema.ts'
+import { kafkaConfig, topicId } from './shared.ts'
+
+const spec = object(
+  {
+    ...placeInVhost('queue'),
+    type: oneOf(['classic', 'quorum', 'stream'], {
+      description: "When absent: that of the existing queue, or else the vhost's default.",
+    }),
+    durable: flag({ description: 'When absent: that of the existing queue, or else true.' }),
+    autoDelete: flag({
+      description:
+        'The queue goes with its last consumer, and is declared again. When absent: that of ' +
+        'the existing queue, or else false.',
+    }),
+    arguments: opaque({
+      description: 'Such as x-dead-letter-exchange. They cannot change: a KafkaPolicy can.',
+    }),
+    topicConfig: kafkaConfig(
+      "Configs of the queue's own topic, such as remote.storage.enable. Others stay as they " +
+        'are, as do these when they are removed from here.',
+    ),
+    groupConfig: kafkaConfig(
+      "Configs of the queue's share group, such as share.retry.delays. They stay in the same way.",
+    ),
+    ...deletion('Whether the queue and its messages are kept when this resource is deleted.'),
+    deleteIfEmpty: flag({ description: 'With Delete: waits until the queue has no messages.' }),
+    deleteIfUnused: flag({ description: 'With Delete: waits until the queue has no consumers.' }),
+  },
+  { rules: unchanging('KafkaQueue', 'name', 'vhost') },
+)
+
+const status = object({
+  ...commonStatus('queue'),
+  type: text({ description: "The queue's type." }),
+  adoptedArguments,
+  topicName: text({ description: 'The topic that has its messages; absent if memory has them.' }),
+  topicId,
+})
+
+export const kafkaQueue = defineResource({
+  kind: 'KafkaQueue',
+  plural: 'kafkaqueues',
+  shortNames: ['kqu'],
+  description: "A queue or a stream for RabbitMQ's clients in a Samsa cluster.",
+  spec,
+  status,
+  columns: columns(
+    vhostColumn,
+    { name: 'Type', type: 'string', path: '.status.type' },
+    { name: 'Topic', type: 'string', path: '.status.topicName', priority: 1 },
+    { name: 'Topic ID', type: 'string', path: '.status.topicId', priority: 1 },
+  ),
+})
+
+export type KafkaQueue = ResourceOf<typeof kafkaQueue>
