@@ -20,11 +20,14 @@ interface ConnectorStatus {
 export class ConnectWorker {
   readonly #dir: string
   readonly #port: number
+  readonly #env: Readonly<Record<string, string>>
   #process: ServerProcess | undefined
 
-  private constructor(dir: string, port: number) {
+  /** `dir` has its worker.properties, whose listener has that port. */
+  constructor(dir: string, port: number, env: Readonly<Record<string, string>> = {}) {
     this.#dir = dir
     this.#port = port
+    this.#env = env
   }
 
   /** Creates a worker with its configuration in `dir`, and the default replication factor. */
@@ -64,7 +67,7 @@ export class ConnectWorker {
       [join(this.#dir, 'worker.properties')],
       { flags, logLevel: 'warn' },
     )
-    this.#process = new ServerProcess('java', args, join(this.#dir, 'connect.log'), {})
+    this.#process = new ServerProcess('java', args, join(this.#dir, 'connect.log'), this.#env)
     await this.#process.ready(() => this.#isReady(), {
       what: 'a worker of Kafka Connect',
       timeoutMs: readyTimeoutMs,
