@@ -122,7 +122,7 @@ function wordOf<T extends Readonly<Record<string, number>>>(numbers: T, number: 
   return found?.[0] ?? String(number)
 }
 
-function aclOf(row: {
+export function aclOf(row: {
   readonly resourceType: number
   readonly resourceName: string
   readonly patternType: number

@@ -1,45 +1,63 @@
-// `samsa kube convert`: prints Strimzi's resources as ours, and lists what differs. Calls no API
-// server. Secrets go only into a file that the user names.
+// `samsa kube convert`: prints the resources of Strimzi and of RabbitMQ's topology operator as
+// ours, and lists what differs. Calls no API server. Secrets go only into a file that the user
+// names.
 
 import { writeFileSync } from 'node:fs'
 import { convertStrimzi } from '@samsa/operator/strimzi/convert'
-import type { Finding, Level } from '@samsa/operator/strimzi/fields'
-import { visible } from '@samsa/proto/text'
+import type { Finding, Level, Plain } from '@samsa/operator/strimzi/fields'
 import { defineCommand } from '../command/command.ts'
 import { isTerminal, write } from '../command/io.ts'
 import { flag, text } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
-import { manifestText, readManifests } from './manifests.ts'
+import { manifestText, readManifests, reportOf } from './manifests.ts'
+import { convertRabbitMq } from './rabbitmq/convert.ts'
+import { isOfRabbitMq } from './rabbitmq/originals.ts'
+import { clusterRefOf, titleOf } from './resource-parts.ts'
 
 export const kubeConvert = defineCommand({
   positionals: '[file...]',
   positionalsMax: Number.POSITIVE_INFINITY,
   options: {
     secrets: text('FILE', 'Copy the Secrets of users and authorities into this new file.'),
-    suffix: text('WORD', "Append -WORD to names of clusters and Secrets, to run beside Strimzi's."),
+    suffix: text('WORD', 'Append -WORD to names of clusters and Secrets, to run beside the old.'),
     zones: text('A,B,C', 'The zones to spread nodes and replicas over.'),
+    cluster: text('[NAMESPACE/]NAME', "The KafkaCluster for RabbitMQ's resources."),
     acceptLessSafe: flag('Convert even if a protection has no counterpart.'),
     json: flag('Write JSON instead of YAML.'),
   },
-  notes: `Reads Kafka, KafkaNodePool, KafkaTopic and KafkaUser, and their Secrets, from files or
-standard input. What has no counterpart is listed on standard error. No records are moved.
+  notes: `Reads Strimzi's Kafka, KafkaNodePool, KafkaTopic and KafkaUser, and RabbitMQ's Queue,
+Exchange, Binding, Policy, OperatorPolicy, Vhost, User, Permission and TopicPermission, with their
+Secrets, from files or standard input. What has no counterpart is listed on standard error. No
+records are moved.
 
-Example:
+Examples:
   kubectl get strimzi,secrets -o yaml |
-    samsa kube convert --suffix samsa --secrets secrets.yaml > samsa.yaml`,
+    samsa kube convert --suffix samsa --secrets secrets.yaml > samsa.yaml
+  kubectl get rabbitmq,secrets -o yaml | samsa kube convert --cluster shop > samsa.yaml`,
   async run({ options, positionals, io }) {
     if (positionals.length === 0 && isTerminal(io.stdin)) {
-      throw new UsageError("name the files with Strimzi's resources, or pipe them in")
+      throw new UsageError('name the files with the resources, or pipe them in')
     }
     if (options.suffix !== undefined && !/^[a-z0-9]{1,20}$/.test(options.suffix)) {
       throw new UsageError('--suffix has up to 20 lower-case letters and digits')
     }
+    const cluster = clusterRefOf(options.cluster)
     const objects = await readManifests(positionals.length === 0 ? ['-'] : positionals, io)
-    const { resources, secrets, findings } = convertStrimzi(objects, {
-      suffix: options.suffix === undefined ? '' : `-${options.suffix}`,
-      zones: options.zones?.match(/[^\s,]+/g) ?? [],
-      keepsSecrets: options.secrets !== undefined,
-    })
+    const suffix = options.suffix === undefined ? '' : `-${options.suffix}`
+    if (cluster !== undefined && !objects.some(isOfRabbitMq)) {
+      throw new UsageError("--cluster is for RabbitMQ's resources, and the input has none")
+    }
+    const ofRabbitMq = convertRabbitMq(objects, { suffix, cluster })
+    const { secrets, ...ofStrimzi } = convertStrimzi(
+      objects.filter((one) => !isOfRabbitMq(one)),
+      {
+        suffix,
+        zones: options.zones?.match(/[^\s,]+/g) ?? [],
+        keepsSecrets: options.secrets !== undefined,
+      },
+    )
+    const resources = [...ofStrimzi.resources, ...ofRabbitMq.resources]
+    const findings = [...ofStrimzi.findings, ...ofRabbitMq.findings, ...twinsIn(resources)]
     await write(io.stderr, reportOf(findings))
     const has = (level: Level) => findings.some((one) => one.level === level)
     if (has('error')) throw new CommandError('nothing is written: correct the errors in the input')
@@ -54,14 +72,11 @@ Example:
   },
 })
 
-/** The gravest come last, where a terminal still shows them. */
-function reportOf(findings: readonly Finding[]): string {
-  const levels: readonly Level[] = ['left out', 'note', 'less safe', 'error']
-  return levels
-    .flatMap((level) => findings.filter((one) => one.level === level))
-    .map((one) => [one.level, one.resource, one.field, one.text].filter(Boolean).join(': '))
-    .map((line) => `${visible(line)}\n`)
-    .join('')
+/** Users of Strimzi and of RabbitMQ may have one name, and kubectl would keep only the second. */
+function twinsIn(resources: readonly Plain[]): Finding[] {
+  return [...Map.groupBy(resources, titleOf)]
+    .filter(([, same]) => same.length > 1)
+    .map(([resource]) => ({ level: 'error', resource, field: '', text: 'is in the result twice' }))
 }
 
 /** An existing file may be readable by others, or be the only copy of the originals. */

@@ -1,10 +1,10 @@
 // Reads and writes Kubernetes objects as YAML or JSON: single ones, several documents and lists.
-// Errors never quote the input, which may have Secrets.
+// Also writes what a conversion has found. Errors never quote the input, which may have Secrets.
 
 import { createReadStream } from 'node:fs'
 import { addAbortSignal } from 'node:stream'
-import { isPlain, type Plain } from '@samsa/operator/strimzi/fields'
-import { fileText } from '@samsa/proto/text'
+import { type Finding, isPlain, type Level, type Plain } from '@samsa/operator/strimzi/fields'
+import { fileText, visible } from '@samsa/proto/text'
 import {
   boolYaml11Tag,
   CORE_SCHEMA,
@@ -97,4 +97,14 @@ export function manifestText(objects: readonly Plain[], { json }: { json: boolea
     return `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }, null, 2)}\n`
   }
   return objects.map((one) => `---\n${dump(one, { noRefs: true, lineWidth: -1 })}`).join('')
+}
+
+/** The gravest come last, where a terminal still shows them. */
+export function reportOf(findings: readonly Finding[]): string {
+  const levels: readonly Level[] = ['left out', 'note', 'less safe', 'error']
+  const lines = levels
+    .flatMap((level) => findings.filter((one) => one.level === level))
+    .map((one) => [one.level, one.resource, one.field, one.text].filter(Boolean).join(': '))
+    .map((line) => `${visible(line)}\n`)
+  return [...new Set(lines)].join('')
 }

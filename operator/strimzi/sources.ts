@@ -102,7 +102,7 @@ function isConverted(root: Fields): boolean {
   const [group, version = ''] = (root.text('apiVersion') ?? '').split('/')
   if (kind === 'Secret' && group === 'v1') return true
   if (group !== 'kafka.strimzi.io' || !kinds.includes(kind)) {
-    root.leaveAll(`only Strimzi's ${kinds.join(', ')} are converted`)
+    root.leaveAll(`only Strimzi's ${kinds.join(', ')} and RabbitMQ's topology are converted`)
   } else if (!['v1', 'v1beta2'].includes(version)) {
     root.tell('error', 'apiVersion', 'must be v1 or v1beta2: export it with kubectl get -o yaml')
   } else if (root.part('metadata').has('deletionTimestamp')) root.leaveAll('it is being deleted')

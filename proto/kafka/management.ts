@@ -39,7 +39,12 @@ export interface QueueInfo {
   readonly consumers?: number
   readonly message_stats?: MessageStats
   /** Null for a queue in memory. */
-  readonly samsa_store: { readonly topic: string; readonly group: string } | null
+  readonly samsa_store: {
+    readonly topic: string
+    readonly group: string
+    /** Whether the topic was there before the queue, and outlives it. Absent before 0.4.0. */
+    readonly is_adopted?: boolean
+  } | null
 }
 
 export interface BindingInfo {

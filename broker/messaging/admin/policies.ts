@@ -1,22 +1,11 @@
 // The routes of policies and operator policies.
 
+import { operatorKeys } from '../topology/arguments.ts'
 import type { Policy } from '../topology/model.ts'
 import { operatorPrefix, type PolicyRole, roleOf } from '../topology/policies.ts'
 import { type Call, needing, putAnswer, type Routes, vhostsOf } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { policyJson, policyOf } from './json.ts'
-
-const operatorKeys = [
-  'delivery-limit',
-  'expires',
-  'max-in-memory-bytes',
-  'max-in-memory-length',
-  'max-length',
-  'max-length-bytes',
-  'message-ttl',
-  'overflow',
-  'queue-version',
-]
 
 export const policyRoutes: Routes = {
   ...routesOf('policies', 'policy'),

@@ -111,7 +111,8 @@ function view({ services }: Call, queue: Queue): QueueInfo {
     exclusive: queue.isExclusive,
     policy: policy?.name ?? null,
     effective_policy_definition: effectiveDefinition(queue),
-    samsa_store: store.kind === 'topic' ? { topic, group: store.groupId } : null,
+    samsa_store:
+      store.kind === 'topic' ? { topic, group: store.groupId, is_adopted: queue.isAdopted } : null,
   }
 }
 

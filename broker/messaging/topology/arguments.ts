@@ -104,6 +104,19 @@ export const policyRules: ReadonlyMap<string, Rule> = new Map([
   ...exchangeRules,
 ])
 
+/** All that an operator policy may have. */
+export const operatorKeys = [
+  'delivery-limit',
+  'expires',
+  'max-in-memory-bytes',
+  'max-in-memory-length',
+  'max-length',
+  'max-length-bytes',
+  'message-ttl',
+  'overflow',
+  'queue-version',
+]
+
 /** `owner` describes what has the arguments. */
 export function checkArguments(table: FieldTable, rules: ReadonlyMap<string, Rule>, owner: string) {
   if (encodeTable(table).length > argumentsBytesMax) {

@@ -85,6 +85,16 @@ export function ownTopic(
     Math.max(queueReplicas, defaults.defaultReplicationFactor, asked),
     image,
   )
+  const configs = {
+    ...ownTopicConfigs(groupId, table, defaults.minInsyncReplicas),
+    ...(replicationFactor === 1 && isDurable ? { 'flush.messages': 1 } : {}),
+  }
+  const entries = Object.entries(configs).map(([name, value]) => ({ name, value: String(value) }))
+  return { replicationFactor, configs: entries }
+}
+
+export function ownTopicConfigs(groupId: string, table: FieldTable, minInsyncReplicas: number) {
+  const isStream = queueType(table) === 'stream'
   const ofQueue = {
     'queue.enable': true,
     'queue.groups': groupId,
@@ -93,19 +103,16 @@ export function ownTopic(
     'retention.bytes': 256 * mebibyte,
     'segment.bytes': 64 * mebibyte,
   }
-  const configs = {
+  return {
     ...(isStream ? retentionOf({ arguments: table, policy: null, operatorPolicy: null }) : ofQueue),
     'cleanup.policy': 'delete',
     'compression.type': 'producer',
     // RabbitMQ's largest message, and its properties.
     'max.message.bytes': 17 * mebibyte,
     // A confirm means two replicas, or with only one its disk.
-    'min.insync.replicas': Math.max(2, defaults.minInsyncReplicas),
+    'min.insync.replicas': Math.max(2, minInsyncReplicas),
     'unclean.leader.election.enable': false,
-    ...(replicationFactor === 1 && isDurable ? { 'flush.messages': 1 } : {}),
   }
-  const entries = Object.entries(configs).map(([name, value]) => ({ name, value: String(value) }))
-  return { replicationFactor, configs: entries }
 }
 
 export function bindingRecord(

@@ -68,8 +68,13 @@ export const kubernetes: CommandGroup = {
     },
     {
       name: 'kube convert',
-      summary: "Turn Strimzi's resources into Samsa's.",
+      summary: "Turn Strimzi's and RabbitMQ's resources into Samsa's.",
       load: async () => (await import('../../kube/convert.ts')).kubeConvert,
+    },
+    {
+      name: 'kube export',
+      summary: 'Write resources for what a running cluster has.',
+      load: async () => (await import('../../kube/export/export.ts')).kubeExport,
     },
   ],
 }

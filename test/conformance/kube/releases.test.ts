@@ -38,9 +38,16 @@ afterAll(async () => {
   await helmInstall()
 })
 
-const crds = ['kafkaclusters', 'kafkatopics', 'kafkausers', 'kafkamirrors'].map(
-  (kind) => `${kind}.samsa.io`,
-)
+const crds = [
+  'kafkaclusters',
+  'kafkatopics',
+  'kafkausers',
+  'kafkamirrors',
+  'kafkaqueues',
+  'kafkaexchanges',
+  'kafkapolicies',
+  'kafkaschemas',
+].map((kind) => `${kind}.samsa.io`)
 const uidOf = (...what: string[]) => kubectl('get', ...what, '-o', 'jsonpath={..metadata.uid}')
 
 /** Builds the chart as in 0.1.0: a value alone controls the CRDs, and nothing records them. */

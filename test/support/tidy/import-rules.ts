@@ -275,9 +275,23 @@ const cli: readonly Layer[] = [
   // Commands on Kubernetes resources; the operator carries them out.
   {
     path: 'cli/kube',
-    values: ['cli', 'operator/kube', 'operator/desired', 'operator/strimzi'],
-    types: ['operator/resources'],
-    packages: ['node:fs', 'node:path', 'node:stream', 'js-yaml'],
+    values: [
+      'cli',
+      'kafka-client',
+      'operator/kube',
+      'operator/desired',
+      'operator/resources',
+      'operator/strimzi',
+      'operator/cluster/topic-facts.ts',
+      // Converted and exported resources follow the brokers' own rules, which are pure.
+      'broker/messaging/admin',
+      'broker/messaging/errors.ts',
+      'broker/messaging/topology',
+      'controller',
+      'proto',
+    ],
+    types: ['operator/cluster/admin.ts'],
+    packages: ['node:crypto', 'node:fs', 'node:path', 'node:stream', 'js-yaml'],
   },
   {
     path: 'cli/serve',

@@ -1,0 +1,189 @@
+// The resources of RabbitMQ's operators that are to be converted. Owns findings and results.
+
+import { MessagingError } from '@samsa/broker/messaging/errors'
+import type { Schema } from '@samsa/operator/resources/schema'
+import { schemaProblems } from '@samsa/operator/resources/schema-problems'
+import { compact, Fields, type Finding, isPlain, type Plain } from '@samsa/operator/strimzi/fields'
+import { resourceOf } from '@samsa/operator/strimzi/metadata'
+import type { Source } from '@samsa/operator/strimzi/sources'
+import { DecodeError } from '@samsa/proto/wire/errors'
+import {
+  type ClusterRef,
+  derivedName,
+  isObjectName,
+  placeOf,
+  textIn,
+  titleOf,
+} from '../resource-parts.ts'
+
+export interface Choices {
+  /** For the names of clusters and Secrets, with its hyphen; may be empty. */
+  readonly suffix: string
+  /** Without it, a KafkaCluster has the name of the RabbitmqCluster. */
+  readonly cluster: ClusterRef | undefined
+}
+
+export interface Original extends Source {
+  /** Its KafkaCluster. */
+  readonly home: ClusterRef
+}
+
+const kinds = [
+  'Vhost',
+  'Queue',
+  'Exchange',
+  'Binding',
+  'Policy',
+  'OperatorPolicy',
+  'User',
+  'Permission',
+  'TopicPermission',
+]
+
+const advice = new Map([
+  ['RabbitmqCluster', 'write a KafkaCluster with a listener of protocol amqp, and authorization'],
+  ['Shovel', 'Samsa has no shovels: run it in a RabbitMQ'],
+  ['Federation', 'Samsa has no federation: a KafkaMirror copies topics of another cluster'],
+  ['SchemaReplication', 'a KafkaMirror keeps a second cluster ready'],
+  ['SuperStream', 'Samsa has no super streams: use a KafkaTopic with partitions'],
+])
+
+export const isOfRabbitMq = ({ apiVersion }: Plain) =>
+  String(apiVersion).startsWith('rabbitmq.com/')
+
+/** Two resources with the same key mean the same thing in one cluster. */
+export function keyOf({ home }: Original, ...names: readonly string[]): string {
+  return JSON.stringify([home.namespace, home.name, ...names])
+}
+
+export class Originals {
+  readonly choices: Choices
+  readonly resources: Plain[] = []
+  readonly #findings: Finding[] = []
+  readonly #all: Original[] = []
+  readonly #secrets: readonly Plain[]
+  readonly #owners = new Map<string, Original>()
+  readonly #names = new Set<string>()
+  #firstReference: string | undefined
+
+  constructor(objects: readonly Plain[], choices: Choices) {
+    this.choices = choices
+    this.#secrets = objects.filter(({ kind }) => kind === 'Secret')
+    for (const object of objects.filter(isOfRabbitMq)) this.#add(object)
+  }
+
+  #add(object: Plain): void {
+    const kind = String(object['kind'])
+    const { name = '', namespace } = placeOf(object)
+    const resource = titleOf(object)
+    const root = new Fields(object, (told) => this.#findings.push({ resource, ...told }))
+    root.take('kind')
+    const instead = advice.get(kind)
+    if (instead !== undefined) return root.leaveAll(instead)
+    if (!kinds.includes(kind))
+      return root.tell('error', 'kind', `must be one of ${kinds.join(', ')}`)
+    if (root.text('apiVersion') !== 'rabbitmq.com/v1beta1') {
+      return root.tell('error', 'apiVersion', 'must be rabbitmq.com/v1beta1')
+    }
+    if (root.part('metadata').has('deletionTimestamp')) return root.leaveAll('it is being deleted')
+    if (!isObjectName(name)) return root.tell('error', 'metadata.name', 'must be a valid name')
+    const spec = root.part('spec')
+    const home = this.#homeOf(spec.part('rabbitmqClusterReference'), namespace)
+    if (home === undefined) return
+    const original = { kind, name, namespace, cluster: home.name, home, root, spec }
+    if (this.claim(original, JSON.stringify([resource]))) this.#all.push(original)
+  }
+
+  #homeOf(reference: Fields, own: string | undefined): ClusterRef | undefined {
+    const [name, namespace = own] = [reference.text('name'), reference.text('namespace')]
+    const secret = reference.part('connectionSecret').text('name')
+    const { cluster, suffix } = this.choices
+    if (cluster === undefined) {
+      if (name) return { name: name + suffix, namespace }
+      return reference.tell('error', '', 'names no cluster: name the KafkaCluster by --cluster')
+    }
+    const given = JSON.stringify([name, secret, namespace])
+    this.#firstReference ??= given
+    if (given === this.#firstReference)
+      return { ...cluster, namespace: cluster.namespace ?? namespace }
+    return reference.tell(
+      'error',
+      '',
+      'names a second cluster: with --cluster, convert one at a time',
+    )
+  }
+
+  ofKind(kind: string): Original[] {
+    return this.#all.filter((one) => one.kind === kind)
+  }
+
+  /** Decoded; null if the input lacks it. */
+  secret({ namespace }: Original, name: string): ReadonlyMap<string, string> | null {
+    const found = this.#secrets.find((one) => {
+      const place = placeOf(one)
+      const namespaces = [place.namespace, namespace]
+      return (
+        place.name === name && (place.namespace === namespace || namespaces.includes(undefined))
+      )
+    })
+    if (found === undefined) return null
+    const entries = (field: string, encoding: BufferEncoding) =>
+      Object.entries(isPlain(found[field]) ? found[field] : {}).map(
+        ([key, value]) => [key, Buffer.from(textIn(value) ?? '', encoding).toString()] as const,
+      )
+    return new Map([...entries('data', 'base64'), ...entries('stringData', 'utf8')])
+  }
+
+  /** False, with an error, if another original has the key. */
+  claim(original: Original, key: string): boolean {
+    const owner = this.#owners.get(key)
+    if (owner === undefined) this.#owners.set(key, original)
+    else
+      original.root.tell(
+        'error',
+        '',
+        `declares the same as ${owner.kind} ${owner.name}: remove one`,
+      )
+    return owner === undefined
+  }
+
+  /** The original's name, unless a result of that kind has it. */
+  freeName(original: Original, kind: string, wanted = original.name): string {
+    const isFree = !this.#names.has(JSON.stringify([kind, original.namespace, wanted]))
+    return isFree && isObjectName(wanted) ? wanted : derivedName(original.kind, original.name)
+  }
+
+  add(original: Original, as: { kind: string; spec: Schema }, name: string, fields: Plain): void {
+    const { home, namespace, root } = original
+    const clusterRef = compact({
+      name: home.name,
+      namespace: home.namespace === namespace ? undefined : home.namespace,
+    })
+    const resource = resourceOf(original, as.kind, name, { clusterRef, ...fields })
+    for (const problem of schemaProblems(as.spec, resource['spec'], 'spec')) {
+      root.tell('error', '', `in the result, ${problem}`)
+    }
+    this.#names.add(JSON.stringify([as.kind, namespace, name]))
+    this.resources.push(resource)
+  }
+
+  /** Call it last: it adds the fields that were not read. */
+  findings(): Finding[] {
+    for (const { root } of this.#all) {
+      root.part('metadata').dismiss()
+      root.part('status').dismiss()
+      root.tellUnread()
+    }
+    return this.#findings
+  }
+}
+
+/** Runs a check of the brokers, and reports their refusal as an error. */
+export function checked({ root }: Original, check: () => void): void {
+  try {
+    check()
+  } catch (error) {
+    if (!(error instanceof MessagingError || error instanceof DecodeError)) throw error
+    root.tell('error', '', `Samsa would refuse it: ${error.message.replace(/^\w+ - /, '')}`)
+  }
+}

@@ -1,0 +1,144 @@
+// Turns RabbitMQ's Users with their Permissions and TopicPermissions into KafkaUsers. The ACLs are
+// those of `samsa import --rabbitmq`, and never allow more than the original. Pure.
+
+import { ApiError } from '@samsa/broker/messaging/admin/errors'
+import { Fields as Json } from '@samsa/broker/messaging/admin/fields'
+import { denialsOf, grantsOf, limitedKeys } from '@samsa/broker/messaging/admin/grants'
+import { scopesOf } from '@samsa/broker/messaging/admin/patterns'
+import type { AclBinding } from '@samsa/controller/requests'
+import { aclOf } from '@samsa/kafka-client/acls'
+import { kafkaUser } from '@samsa/operator/resources/kafka-user'
+import type { Plain } from '@samsa/operator/strimzi/fields'
+import { aclEntries, isObjectName } from '../resource-parts.ts'
+import { keyOf, type Original, type Originals } from './originals.ts'
+import { requiredText } from './topology.ts'
+
+interface Account {
+  /** A User, or else the first permission that names the user. */
+  readonly original: Original
+  /** Of the KafkaUser. */
+  readonly name: string
+  readonly fields: Plain
+  readonly acls: AclBinding[]
+}
+
+/** In ACLs and log-ins these stand for others. */
+const reserved = /^(ANONYMOUS$|CN=|samsa:)|\*|^\s|\s$/
+
+export function convertUsers(originals: Originals): void {
+  const accounts = new Map<string, Account>()
+  const referenceTo = (from: Original, name: string) =>
+    keyOf(from, 'User', from.namespace ?? '', name)
+  for (const user of originals.ofKind('User')) {
+    const { username, account } = accountOf(user, originals)
+    accounts.set(referenceTo(user, user.name), account)
+    if (username !== undefined) accounts.set(keyOf(user, 'user', username), account)
+  }
+  for (const one of [...originals.ofKind('Permission'), ...originals.ofKind('TopicPermission')]) {
+    const [username, reference] = [
+      one.spec.text('user'),
+      one.spec.part('userReference').text('name'),
+    ]
+    const key = username ? keyOf(one, 'user', username) : referenceTo(one, reference ?? '')
+    const account =
+      accounts.get(key) ?? (username ? strangerOf(one, username, originals) : undefined)
+    const acls = aclsOf(one)
+    if (account === undefined) {
+      one.spec.tell('error', 'userReference', 'must name a User of the input')
+      continue
+    }
+    accounts.set(key, account)
+    account.acls.push(...acls)
+  }
+  for (const { original, name, fields, acls } of new Set(accounts.values())) {
+    const claimed = typeof fields['username'] === 'string' ? fields['username'] : name
+    if (reserved.test(claimed)) original.root.tell('error', '', 'the name of its user is reserved')
+    originals.claim(original, keyOf(original, 'user', claimed))
+    originals.add(original, kafkaUser, name, { ...fields, acls: aclEntries(acls.map(aclOf)) })
+  }
+}
+
+/** `username` is its name in RabbitMQ, if that is known. */
+function accountOf(user: Original, originals: Originals) {
+  const { root, spec } = user
+  const given = spec.part('importCredentialsSecret').text('name')
+  const secret = given === undefined ? null : originals.secret(user, given)
+  const username = secret?.get('username') ?? root.part('status').text('username')
+  if (spec.list('tags').length > 0) {
+    spec.leave('tags', 'Describe on the cluster is like monitoring, and Alter like administrator')
+  }
+  if (spec.has('limits')) spec.tell('less safe', 'limits', 'have no counterpart: set quotas')
+  if (given !== undefined && username === undefined) {
+    spec.tell('error', 'importCredentialsSecret', "has the user's name: add it to the input")
+  }
+  const accountWith = (name: string, fields: Plain) => ({
+    username,
+    account: { original: user, name, fields, acls: [] } satisfies Account,
+  })
+  if (secret?.get('passwordHash') === '') {
+    root.tell('note', '', 'has no password; for a certificate, give it authentication of type tls')
+    return accountWith(user.name, { username: username === user.name ? undefined : username })
+  }
+  // A KafkaUser with a password has the name of its resource.
+  const name = given !== undefined && isObjectName(username ?? '') ? (username ?? '') : user.name
+  const former = `${user.name}-user-credentials`
+  const wanted = former + originals.choices.suffix
+  const secretName = wanted === given ? `${wanted}-samsa` : wanted
+  const hasPassword = secret === null || (!!secret.get('password') && !secret.has('passwordHash'))
+  const password = given !== undefined && hasPassword ? { name: given, key: 'password' } : null
+  const changes = [
+    ...(name === username ? [] : [`the name ${name}`]),
+    ...(password === null ? ['a new password'] : []),
+  ]
+  if (changes.length > 0) {
+    root.tell('note', '', `gets ${changes.join(' and ')}, in Secret ${secretName}`)
+  }
+  if (password !== null && secret === null) {
+    root.tell('note', '', `check that Secret ${given} has a password, and no passwordHash`)
+  }
+  const authentication = {
+    type: 'scram-sha-512',
+    ...(password !== null && { password: { valueFrom: password } }),
+  }
+  return accountWith(name, { authentication, secretName })
+}
+
+function strangerOf(permission: Original, username: string, originals: Originals): Account {
+  const text = 'is no User of the input: it gets rights, and its password from samsa user add'
+  permission.spec.tell('note', 'user', text)
+  const name = originals.freeName(permission, kafkaUser.kind, username)
+  const fields = { username: name === username ? undefined : username }
+  return { original: permission, name, fields, acls: [] }
+}
+
+function aclsOf({ kind, spec }: Original): AclBinding[] {
+  const [vhost, part] = [requiredText(spec, 'vhost'), spec.part('permissions')]
+  const isOfTopics = kind === 'TopicPermission'
+  const keys = [isOfTopics ? 'exchange' : 'configure', 'write', 'read']
+  const patterns = Object.fromEntries(keys.map((key) => [key, part.text(key) ?? '']))
+  const fields = new Json(patterns, 'permissions')
+  // The KafkaUser gives the principal.
+  const grantee = { user: 'any', vhost, kafkaTopics: [] }
+  try {
+    if (isOfTopics) {
+      for (const key of limitedKeys(fields)) {
+        part.tell(
+          'note',
+          key,
+          'ACLs know no routing keys, so this is denied for the whole exchange',
+        )
+      }
+      return denialsOf(grantee, fields)
+    }
+    // Any name may be that of a topic of Kafka's, so in the vhost / all rights are for queues only.
+    const scopes = Object.values(patterns).flatMap((pattern) => scopesOf(pattern).scopes)
+    const kafkaTopics = vhost === '/' ? scopes.map(({ name }) => name) : []
+    const { acls, remarks } = grantsOf({ ...grantee, kafkaTopics }, fields)
+    for (const remark of remarks) part.tell('note', '', remark)
+    return acls
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error
+    const text = error.message.replace('use samsa acl add', 'write acls instead')
+    return part.tell(isOfTopics ? 'error' : 'left out', '', text) ?? []
+  }
+}
