@@ -14,6 +14,7 @@ import { slowTargetMs } from './limits.ts'
 import { type Miss, missesOf, type Offers } from './offers.ts'
 import { type Routed, storedMessage } from './stored.ts'
 import { targetsOfStored } from './targets.ts'
+import { TurnLines } from './turn-lines.ts'
 import { deadLetterOf } from './x-death.ts'
 
 export interface DeadLettersOptions {
@@ -36,6 +37,7 @@ interface Letter {
 
 export class DeadLetters {
   readonly #options: DeadLettersOptions
+  readonly #turns = new TurnLines()
 
   constructor(options: DeadLettersOptions) {
     this.#options = options
@@ -59,24 +61,30 @@ export class DeadLetters {
         why,
       }))
     const late = Promise.withResolvers<null>()
-    const timer = timers.schedule(slowTargetMs, () => late.resolve(null))
-    const writes = messages.map(async (dead) => {
+    let timer: { cancel(): void } | undefined
+    const writeOne = async (dead: DeadMessage) => {
+      // Only now, because the wait for turns says nothing about a target.
+      if (dead === messages.at(-1)) timer = timers.schedule(slowTargetMs, () => late.resolve(null))
       const letter = this.#letterOf(queue, dead)
       const [miss] =
         dead.copies === undefined
           ? await missesOf(this.#options.copies, letter.message, letter.targets)
           : await this.#offer(letter, dead.copies, { blocked, late: late.promise })
       return miss === undefined ? [] : [this.#refusalOf(dead.record.offset, miss)]
-    })
-    return (await Promise.all(writes).finally(() => timer.cancel())).flat()
+    }
+    const writes = messages.map((dead) => this.#turns.run(id, () => writeOne(dead)))
+    return (await Promise.all(writes).finally(() => timer?.cancel())).flat()
   }
 
   /** For a record that the queue has not taken. Resolves with whether its letter is stored. */
   async divert(queue: Queue, refused: MessageRecord, reason: DeadMessage['reason']) {
     if (this.#options.declarers.whyLettersWait(queue) !== null) return false
     const record = { ...refused, offset: -1 }
-    const { message, targets } = this.#letterOf(queue, { record, partition: 0, reason })
-    return (await missesOf(this.#options.copies, message, targets)).length === 0
+    const misses = await this.#turns.run(queue.id, () => {
+      const { message, targets } = this.#letterOf(queue, { record, partition: 0, reason })
+      return missesOf(this.#options.copies, message, targets)
+    })
+    return misses.length === 0
   }
 
   /** As in RabbitMQ, a dead letter without a route is dropped. */

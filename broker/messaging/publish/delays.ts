@@ -44,7 +44,8 @@ export interface DelaysOptions {
   readonly events: Logger
 }
 
-type PassOn = (targetId: string, message: Routed) => Promise<readonly Miss[]>
+/** Calls `onOffer` when the message has got its turn. */
+type PassOn = (targetId: string, message: Routed, onOffer: () => void) => Promise<readonly Miss[]>
 
 interface Wait {
   /** An exchange, or a queue that has not taken the message when it was due. */
@@ -166,9 +167,12 @@ export class Delays {
       this.#receiver.onRoom()
     }
     this.#dueBytes += bytes
+    let timer: { cancel(): void } | undefined
     // A slow target gets no further message, so what waits for it is bounded.
-    const timer = timers.schedule(slowTargetMs, makeRoom)
-    const results = await this.#offer(due).catch((error: unknown) => {
+    const onOffer = () => {
+      timer = timers.schedule(slowTargetMs, makeRoom)
+    }
+    const results = await this.#offer(due, onOffer).catch((error: unknown) => {
       this.#warn(error)
       return ['failed']
     })
@@ -176,12 +180,12 @@ export class Delays {
     else if (results.includes('invalid')) {
       this.#warn(new Error(`${delayedTopic} refuses a message, which stays until its next leader`))
     } else timers.schedule(offerAgainMsMin, () => lock.settle('requeue'))
-    timer.cancel()
+    timer?.cancel()
     makeRoom()
   }
 
   /** Holds the message again for each target that has not taken it, and returns those results. */
-  async #offer(due: QueueMessage): Promise<AppendResult[]> {
+  async #offer(due: QueueMessage, onOffer: () => void): Promise<AppendResult[]> {
     const stored = storedMessage(due, { ...due, queue: delayedTopic })
     // A node that failed may have passed it on.
     const message = due.deliveryCount > 1 ? { ...stored, isRepeat: true } : stored
@@ -196,7 +200,7 @@ export class Delays {
       if (fate === 'invalid') this.#warnOfRefusal(target.name)
       return new Promise<AppendResult>((resolve) => this.#hold(again, wait, resolve))
     }
-    const misses = await this.#passOn(headerText(due, targetHeader), message)
+    const misses = await this.#passOn(headerText(due, targetHeader), message, onOffer)
     return await Promise.all(misses.map(holdFor))
   }
 

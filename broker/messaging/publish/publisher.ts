@@ -13,6 +13,7 @@ import { type Miss, Offers } from './offers.ts'
 import type { Publishing, PublishWaiter } from './publishing.ts'
 import { type Routed, storedRecord } from './stored.ts'
 import { targetsOf, targetsOfStored } from './targets.ts'
+import { TurnLines } from './turn-lines.ts'
 
 export interface PublisherOptions extends DelaysOptions, Pick<DeadLettersOptions, 'declarers'> {
   readonly catalog: Catalog
@@ -28,6 +29,7 @@ export class Publisher implements Publishing {
   readonly #copies: Copies
   readonly #offers: Offers
   readonly #delays: Delays
+  readonly #dueTurns = new TurnLines()
 
   constructor(options: PublisherOptions) {
     const copies = (share: number, { isPatient }: { isPatient: boolean }) =>
@@ -46,7 +48,7 @@ export class Publisher implements Publishing {
       offers: this.#offers,
       copies: copies(ownBudgetShare, { isPatient: true }),
     })
-    this.#delays = new Delays(options, (targetId, message) => this.#passOn(targetId, message))
+    this.#delays = new Delays(options, (...due) => this.#passOn(...due))
   }
 
   get hasRoom(): boolean {
@@ -74,14 +76,18 @@ export class Publisher implements Publishing {
     return true
   }
 
-  async #passOn(targetId: string, message: Routed): Promise<Miss[]> {
+  async #passOn(targetId: string, message: Routed, onOffer: () => void): Promise<Miss[]> {
     const { catalog, ready } = this.#options
     await ready()
-    const queue = catalog.queueById(targetId)
-    const exchange = catalog.exchangeById(targetId)
-    const targets = queue ? [queue] : targetsOfStored(catalog, exchange, message)
+    const misses = await this.#dueTurns.run(targetId, () => {
+      const queue = catalog.queueById(targetId)
+      const exchange = catalog.exchangeById(targetId)
+      const targets = queue ? [queue] : targetsOfStored(catalog, exchange, message)
+      onOffer()
+      return this.#offers.offer(message, targets)
+    })
     const left: Miss[] = []
-    for (const miss of await this.#offers.offer(message, targets)) {
+    for (const miss of misses) {
       if (!(await this.#giveUp(miss, message))) left.push(miss)
     }
     return left
