@@ -88,6 +88,7 @@ export function replay(draft: MetadataDraft, record: MetadataRecord): void {
     case 'queue':
     case 'binding':
     case 'policy':
+    case 'userSetting':
       return replayDefinition(draft, record)
     case 'noOp':
       draft.removals.push(...record.removals)

@@ -13,6 +13,7 @@ import {
   type Definition,
   defaultVhost,
   definitionKey,
+  isReplaceable,
   ownsTopic,
   reservedPrefix,
 } from './definitions.ts'
@@ -35,7 +36,7 @@ export function define(
     if (known?.type === 'queue' && wanted.type === 'queue' && known.id === wanted.id) {
       return [{ ...known, declarer: wanted.declarer, declarerHost: wanted.declarerHost }]
     }
-    if (known !== undefined && wanted.type !== 'policy') return []
+    if (known !== undefined && !isReplaceable(wanted)) return []
     if (known === undefined && image.definitions.size >= definitionsMax) {
       const why = `The cluster has ${definitionsMax} queues, exchanges and bindings: delete some.`
       throw new Refusal('POLICY_VIOLATION', why)
@@ -101,7 +102,7 @@ export function undefine(
     const known = image.definitions.get(definitionKey(definition))
     if (known?.id !== definition.id) return []
     const { type, vhost, name, id } = known
-    if (type === 'binding' || type === 'policy') return [removalOf(known)]
+    if (type === 'binding' || isReplaceable(known)) return [removalOf(known)]
     const contents = () => [...image.definitions.values()].filter((one) => one.vhost === vhost)
     const removals = removalRecords(image, type === 'vhost' ? contents() : [known])
     if (ifUnused && removals.some((one) => one.type === 'binding' && one.sourceId === id)) {

@@ -1,10 +1,10 @@
-// Definitions, as RabbitMQ calls vhosts, exchanges, queues, bindings and policies. The image keeps
-// them as their records.
+// Definitions, as RabbitMQ calls vhosts, exchanges, queues, bindings, policies and the settings of
+// users. The image keeps them as their records.
 
 import { MetadataRecordError } from '../errors.ts'
 import { decodeRecord, type MetadataRecord, type RecordOf } from '../records/record.ts'
 
-const definitionTypes = ['vhost', 'exchange', 'queue', 'binding', 'policy'] as const
+const definitionTypes = ['vhost', 'exchange', 'queue', 'binding', 'policy', 'userSetting'] as const
 
 export type Definition = Extract<MetadataRecord, { type: (typeof definitionTypes)[number] }>
 
@@ -31,6 +31,11 @@ export function decodeDefinition(bytes: Buffer): Definition {
 /** A view would keep its whole batch or snapshot in memory, and a pooled copy its pool. */
 export function detached(definition: Definition): Definition {
   return { ...definition, arguments: Buffer.from(new Uint8Array(definition.arguments).buffer) }
+}
+
+/** Nothing refers to it, so a new one takes its place. */
+export function isReplaceable({ type }: Definition): boolean {
+  return type === 'policy' || type === 'userSetting'
 }
 
 export function ownsTopic(definition: Definition): definition is RecordOf<'queue'> {

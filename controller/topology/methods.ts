@@ -52,8 +52,8 @@ const hash = struct({ algorithm: string, salt: bytes, digest: bytes })
 
 export const topologyMethods = {
   /**
-   * Replaces only a policy, a vhost's arguments, or the declarer of a queue with the same id. The
-   * caller finds what else has the name.
+   * Replaces only a policy, a user's setting, a vhost's arguments, or the declarer of a queue with
+   * the same id. The caller finds what else has the name.
    */
   define: repeatable<[Define], Outcome>(
     singleArgument<Define>(struct({ definition, topic: nullable(topic) })),

@@ -72,6 +72,12 @@ const policy = message(
   },
 )
 
+/** Only with samsa.queue.version 2. Its name is made of the other three fields. */
+const userSetting = message(
+  { name: 'UserSettingRecord', ...versions },
+  { ...common, user: string, kind: string, key: string },
+)
+
 const passwordHash = message(
   { name: 'PasswordHashRecord', ...versions },
   { name: string, algorithm: string, salt: bytes, digest: bytes, isRemoved: field(boolean) },
@@ -84,4 +90,5 @@ export const topologyRecordTypes = {
   binding: { id: 1010, schema: binding },
   policy: { id: 1011, schema: policy },
   passwordHash: { id: 1012, schema: passwordHash },
+  userSetting: { id: 1013, schema: userSetting },
 } as const

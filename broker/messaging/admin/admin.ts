@@ -26,6 +26,7 @@ import { parameterRoutes } from './parameters.ts'
 import { permissionRoutes } from './permissions.ts'
 import { policyRoutes } from './policies.ts'
 import { queueRoutes } from './queues.ts'
+import { userSettingRoutes } from './user-settings.ts'
 import { userRoutes } from './users.ts'
 import { vhostRoutes } from './vhosts.ts'
 
@@ -41,6 +42,7 @@ const routes = Object.entries({
   ...connectionRoutes,
   ...userRoutes,
   ...permissionRoutes,
+  ...userSettingRoutes,
   ...definitionRoutes,
 }).flatMap(([route, handle]) => {
   const [method, path = ''] = route.split(' ')

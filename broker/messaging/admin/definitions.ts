@@ -14,6 +14,7 @@ import { definitionsBytesMax } from './limits.ts'
 import { parameterViews } from './parameters.ts'
 import { permissionViews } from './permissions.ts'
 import { policyViews } from './policies.ts'
+import { topicPermissionViews } from './user-settings.ts'
 import { hashJson, userViews } from './users.ts'
 import { metadataOf } from './vhosts.ts'
 
@@ -73,10 +74,11 @@ function exported(call: Call) {
   return {
     ...topology,
     vhosts: vhosts.map((name) => ({ name, metadata: metadataOf(inVhost(call, name)) })),
-    users: userViews(call).map((user) => {
+    users: userViews(call).map(({ effective_tags: _, ...user }) => {
       const hash = passwordHashes.get(user.name)
       return { ...user, ...(hash && hashJson(hash)) }
     }),
     permissions: permissionViews(call).filter(({ user }) => !denied.has(user) && !denied.has('*')),
+    topic_permissions: topicPermissionViews(call),
   }
 }

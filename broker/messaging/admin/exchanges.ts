@@ -6,7 +6,7 @@ import { described } from '../errors.ts'
 import type { BindingDeclaration, Exchange } from '../topology/model.ts'
 import { digestOf } from '../topology/names.ts'
 import { Answer, api, type Call, isSet, putAnswer, type Routes, vhostsOf } from './call.ts'
-import { found } from './errors.ts'
+import { ApiError, found } from './errors.ts'
 import { type BindingEnds, bindingJson, bindingOf, exchangeJson, exchangeOf } from './json.ts'
 import { listed } from './lists.ts'
 import { visibleQueue } from './queues.ts'
@@ -53,6 +53,12 @@ function bindingRoutes(destinationKind: BindingEnds['destinationKind']): Routes 
       table.size === 0 && routingKey === unescaped(key)
     return found(all.find((binding) => keyOf(binding) === key) ?? all.find(isNamed), 'such binding')
   }
+  const unbind = async (call: Call, source = '', destination = '', inPath = '') => {
+    // AMQPStorm escapes no key, so its path ends at a `#`. Its body has the whole key.
+    const key = call.body().text('properties_key', inPath)
+    if (key === '') throw new ApiError(400, "the path must end with the binding's properties_key")
+    await call.messaging.topology.unbind(call.actor, one(call, [source, destination, key]))
+  }
   return {
     [`GET ${path}`]: (call, ...names) => bindings(call, endsOf(names)).map(bindingView),
     [`POST ${path}`]: async (call, ...names) => {
@@ -62,9 +68,8 @@ function bindingRoutes(destinationKind: BindingEnds['destinationKind']): Routes 
       return new Answer(201, undefined, location)
     },
     [`GET ${path}/:key`]: (call, ...names) => bindingView(one(call, names)),
-    [`DELETE ${path}/:key`]: async (call, ...names) => {
-      await call.messaging.topology.unbind(call.actor, one(call, names))
-    },
+    [`DELETE ${path}`]: unbind,
+    [`DELETE ${path}/:key`]: unbind,
   }
 }
 

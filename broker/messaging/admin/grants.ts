@@ -18,7 +18,7 @@ import {
 } from '../topology/names.ts'
 import { ApiError } from './errors.ts'
 import type { Fields } from './fields.ts'
-import { covers, isAll, patternOf, type Scope, scopesOf } from './patterns.ts'
+import { covers, isAll, patternOf, type Reading, type Scope, scopesOf } from './patterns.ts'
 
 const operationsOf = {
   configure: [operations.CREATE, operations.DELETE],
@@ -41,14 +41,19 @@ export function principalOf(user: string): string {
   return `User:${user}`
 }
 
-export function grantsOf(grantee: Grantee, fields: Fields) {
+export function grantsOf(
+  grantee: Grantee,
+  fields: Fields,
+  read: (pattern: string) => Reading = scopesOf,
+) {
   const { user, vhost } = grantee
   const acls: AclBinding[] = []
   const remarks = new Set<string>()
   for (const permission of ['configure', 'write', 'read'] as const) {
     const pattern = fields.text(permission)
-    const { scopes, isExact } = scopesOf(pattern)
-    if (!isExact) remarks.add(`'${pattern}' is narrowed to '${patternOf(scopes)}'`)
+    const reading = read(pattern)
+    const scopes = [...reading.scopes, ...(reading.listed ?? [])]
+    if (!reading.isExact) remarks.add(narrowing(pattern, reading))
     if (
       permission === 'write' &&
       !scopes.some(isAll) &&
@@ -72,14 +77,23 @@ export function grantsOf(grantee: Grantee, fields: Fields) {
   return { acls, remarks: [...remarks] }
 }
 
+function narrowing(pattern: string, { scopes, listed }: Reading): string {
+  if (listed === undefined) return `'${pattern}' is narrowed to '${patternOf(scopes)}'`
+  const simple = scopes.length > 0 ? `'${patternOf(scopes)}' and ` : ''
+  return (
+    `'${pattern}' is narrowed to ${simple}the names in the file that it matches ` +
+    `(${listed.length}${simple && ' more'}): allow other names by samsa acl add`
+  )
+}
+
 /** The rights for which a topic permission does not allow all routing keys. */
-export function limitedKeys(topicPermission: Fields): Permission[] {
+function limitedKeys(topicPermission: Fields): Permission[] {
   return (['write', 'read'] as const).filter(
     (one) => !/^\^?\.\*\$?$/.test(topicPermission.text(one)),
   )
 }
 
-/** ACLs know no routing keys, so a topic permission that limits them closes its exchange. */
+/** A topic permission that cannot be stored closes its exchange, if it limits routing keys. */
 export function denialsOf({ user, vhost }: Grantee, topicPermission: Fields): AclBinding[] {
   const name = resourceName({ kind: 'exchange', vhost, name: topicPermission.name('exchange') })
   return limitedKeys(topicPermission)

@@ -10,7 +10,9 @@ export interface Item {
   readonly fields: Fields
   readonly file: Fields
   /** Earlier items that exist by now, or would after a real run: by name, in the same vhost. */
-  readonly accepted: (kind: 'user' | 'exchange' | 'queue') => ReadonlyMap<string, Fields>
+  readonly accepted: (
+    kind: 'user' | 'exchange' | 'queue' | 'topic-permission',
+  ) => ReadonlyMap<string, Fields>
 }
 
 export interface Plan {

@@ -7,8 +7,7 @@ import { TimeSlices } from '../../runtime/time-slices.ts'
 import { type Call, inVhost } from './call.ts'
 import { ApiError, apiErrorOf } from './errors.ts'
 import { Fields } from './fields.ts'
-import { limitedKeys } from './grants.ts'
-import { planPermission, planUser } from './import-access.ts'
+import { planPermission, planTopicPermission, planUser } from './import-access.ts'
 import type { Planner } from './import-plan.ts'
 import {
   bindingPlanner,
@@ -29,10 +28,6 @@ const leftOut = (why: string) => () => {
 
 function stepsOf(call: Call): Step[] {
   const unsupported = leftOut('not supported')
-  const denied: Planner = ({ fields }) => {
-    if (limitedKeys(fields).length === 0) return { create: null }
-    throw new ApiError(400, 'ACLs know no routing keys: new permissions deny a limited exchange')
-  }
   return [
     ['vhosts', 'vhost', ['name'], planVhost],
     ['exchanges', 'exchange', ['name'], planExchange],
@@ -41,8 +36,9 @@ function stepsOf(call: Call): Step[] {
     // After the bindings, so that what a policy makes expire finds its dead-letter queue.
     ['policies', 'policy', ['name'], planPolicy],
     ['users', 'user', ['name'], planUser],
+    // Before the permissions that they limit.
+    ['topic_permissions', 'topic-permission', ['user', 'exchange'], planTopicPermission],
     ['permissions', 'permission', ['user'], planPermission],
-    ['topic_permissions', 'topic-permission', ['user', 'exchange'], denied],
     ['parameters', 'parameter', ['component', 'name'], planParameter],
     ['global_parameters', 'global-parameter', ['name'], unsupported],
   ]

@@ -11,8 +11,6 @@ const unsupported = {
   'parameters/:component/:vhost/:name':
     'shovels, federation and other parameters are not supported',
   'global-parameters/:name': 'global parameters are not supported',
-  'topic-permissions/:vhost/:user': 'ACLs know no routing keys: use an exchange for each right',
-  'user-limits/:user/:name': 'users have no limits of their own: see samsa quota',
 }
 const alwaysEmpty = [
   'deprecated-features',
@@ -23,11 +21,6 @@ const alwaysEmpty = [
   'stream/connections/:vhost?',
   'stream/consumers/:vhost?',
   'stream/publishers/:vhost?',
-  'topic-permissions',
-  'user-limits',
-  'user-limits/:user',
-  'users/:user/topic-permissions',
-  'vhosts/:vhost/topic-permissions',
 ]
 
 const ofComponent = (call: Call, wanted: string) =>
@@ -43,7 +36,6 @@ export const parameterRoutes: Routes = {
     ),
   ),
   'GET global-parameters/:name': (_, name) => found(undefined, `global parameter '${name}'`),
-  'GET topic-permissions/:vhost/:user': () => found(undefined, 'topic permission'),
   ...Object.fromEntries(alwaysEmpty.map((path) => [`GET ${path}`, () => []])),
   ...Object.fromEntries(
     Object.entries(unsupported).map(([path, why]) => [

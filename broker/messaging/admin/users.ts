@@ -1,5 +1,6 @@
 // The routes of users. A password becomes SCRAM keys, so that Kafka's clients can use it, too; a
-// hash of RabbitMQ's is stored as it is. Tags show rights on the cluster, and never grant any.
+// hash of RabbitMQ's is stored as it is. Tags never grant anything: they are shown as they
+// were given, and otherwise follow from the rights on the cluster.
 
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
@@ -13,6 +14,7 @@ import type { Fields } from './fields.ts'
 import { principalOf } from './grants.ts'
 import { listed } from './lists.ts'
 import { allowedTo, audited, revoke, shownPermissions } from './permissions.ts'
+import { change, changeIfPossible, limitsOf, settingOf } from './user-settings.ts'
 
 export const userRoutes: Routes = {
   'GET whoami': (call) => view(call, userOf(call.actor)),
@@ -25,11 +27,13 @@ export const userRoutes: Routes = {
   'PUT users/:name': needing('ALTER', async (call, name) => {
     principalOf(name)
     const fields = call.body()
+    const tags = fields.has('tags') ? fields.words('tags') : null
     const hasExisted = userNames(call).includes(name)
     if (fields.has('password') || fields.has('password_hash')) {
       await setSecret(call, name, secretOf(fields))
     } else if (!hasExisted) throw new ApiError(400, 'password or password_hash is missing')
-    return putAnswer(hasExisted, tagRemarks(call, name, fields))
+    const lost = tags === null ? [] : await setTags(call, name, tags)
+    return putAnswer(hasExisted, [...tagRemarks(call, name, fields), ...lost])
   }),
   'DELETE users/:name': needing('ALTER', (call, name) =>
     deleteUser(call, existing(call, name).name),
@@ -46,6 +50,8 @@ async function deleteUser(call: Call, name: string): Promise<void> {
   }
   await revoke(call, allowedTo(call, name), `user '${name}'`)
   await setSecret(call, name, null)
+  // Last, because they limit the user.
+  for (const place of call.messaging.catalog.users.all(name)) await change(call, place, undefined)
   const closeReason = `user '${name}' is deleted`
   await call.messaging.connections.find({ principal: principalOf(name), closeReason })
 }
@@ -80,15 +86,15 @@ export function hashJson({ algorithm, salt, digest }: PasswordHash) {
 
 export async function setSecret(call: Call, name: string, secret: Secret): Promise<void> {
   const { controller } = call.services
-  const change = `${secret === null ? 'delete' : 'set'} the password of user '${name}'`
+  const what = `${secret === null ? 'delete' : 'set'} the password of user '${name}'`
   const scram = scramMechanismsOf(call.services.metadata(), name)
   if (typeof secret === 'string') {
     const upsertions = await scramCredentials(name, secret)
-    await audited(call, change, controller.alterScramCredentials({ upsertions, deletions: [] }))
+    await audited(call, what, controller.alterScramCredentials({ upsertions, deletions: [] }))
   } else if (secret === null && scram.length > 0) {
     const deletions = scram.map((mechanism) => ({ name, mechanism }))
-    await audited(call, change, controller.alterScramCredentials({ upsertions: [], deletions }))
-  } else await audited(call, change, controller.setPasswordHash({ name, hash: secret }))
+    await audited(call, what, controller.alterScramCredentials({ upsertions: [], deletions }))
+  } else await audited(call, what, controller.setPasswordHash({ name, hash: secret }))
 }
 
 /** For both mechanisms, so that no earlier password stays valid. */
@@ -102,14 +108,14 @@ function scramCredentials(name: string, password: string) {
   return Promise.all(all)
 }
 
-/** A list, or before RabbitMQ 3.9 text with commas. */
-export function tagsOf(fields: Fields): unknown[] {
-  const { tags } = fields.json
-  return Array.isArray(tags) ? tags : fields.text('tags', '').split(/[, ]+/)
+/** Returns remarks. */
+export function setTags(call: Call, user: string, tags: readonly string[]): Promise<string[]> {
+  const isUsual = tags.join() === view(call, user).tags.join()
+  return changeIfPossible(call, { kind: 'tags', user }, isUsual ? undefined : { tags })
 }
 
 export function tagRemarks(call: Call, name: string, fields: Fields): string[] {
-  const asked = tagsOf(fields)
+  const asked = fields.words('tags')
   const isPrivileged = ['administrator', 'policymaker', 'monitoring'].some((tag) =>
     asked.includes(tag),
   )
@@ -119,7 +125,17 @@ export function tagRemarks(call: Call, name: string, fields: Fields): string[] {
 
 /** Only an export shows hashes. */
 export function userViews(call: Call) {
-  return userNames(call).map((name) => ({ ...view(call, name), password_hash: '', limits: {} }))
+  return userNames(call).map((name) => {
+    const effective = view(call, name).tags
+    const tags = settingOf(call, { kind: 'tags', user: name })?.tags ?? effective
+    return {
+      name,
+      tags,
+      effective_tags: effective,
+      password_hash: '',
+      limits: limitsOf(call, name),
+    }
+  })
 }
 
 function existing(call: Call, name: string) {

@@ -62,8 +62,8 @@ export class Session {
 
   channel(number: number, events: ChannelEvents): Channel {
     if (!this.isOpen) throw new MessagingError('CHANNEL_ERROR', 'the connection has closed')
-    const { channels } = this.#context.node
-    channels.add(this.actor)
+    const { channels, catalog } = this.#context.node
+    channels.add(this.actor, catalog.users.limit(this.actor.principal, 'max-channels'))
     const channel = new Channel(this.#context, number, events, () => {
       this.#channels.delete(channel)
       channels.remove(this.actor)

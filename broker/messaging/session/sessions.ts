@@ -7,6 +7,7 @@ import { YoungMemory } from '../../runtime/young-memory.ts'
 import { MessagingError } from '../errors.ts'
 import { SetMap } from '../routing/set-map.ts'
 import type { Actor } from '../topology/model.ts'
+import { nameOf } from '../topology/user-settings.ts'
 import { settingsIn } from '../topology/vhost-settings.ts'
 import type { NodeContext, SessionServices } from './context.ts'
 import { DirectReplies, type DirectRepliesOptions } from './direct-replies.ts'
@@ -30,6 +31,7 @@ export class Sessions {
   /** Also those that are closing. */
   readonly #sessions = new Set<Session>()
   readonly #byVhost = new SetMap<Session>()
+  readonly #byUser = new SetMap<Session>()
   #opened = 0
   #isClosed = false
 
@@ -70,14 +72,32 @@ export class Sessions {
       const why = `access to vhost '${vhost}' refused: connection limit (${limit}) is reached`
       throw new MessagingError('NOT_ALLOWED', why)
     }
+    this.#checkUser(client, { isCounted })
     const session: Session = new Session(this.#node, client, wire, () => {
       this.#sessions.delete(session)
       this.#byVhost.delete(vhost, session)
+      this.#byUser.delete(client.principal, session)
     })
     this.#sessions.add(session)
     this.#opened++
     if (isCounted) this.#byVhost.add(vhost, session)
+    if (isCounted) this.#byUser.add(client.principal, session)
     return session
+  }
+
+  #checkUser(client: Client, { isCounted }: { readonly isCounted: boolean }): void {
+    const { users } = this.#node.catalog
+    const { vhost, principal } = client
+    const refusal = (why: string) =>
+      new MessagingError(
+        'NOT_ALLOWED',
+        `access to vhost '${vhost}' refused for user '${nameOf(principal)}': ${why}`,
+      )
+    if (users.isBanned(client)) throw refusal('its permission was deleted')
+    const limit = users.limit(principal, 'max-connections') ?? Number.POSITIVE_INFINITY
+    if (isCounted && this.#byUser.get(principal).size >= limit) {
+      throw refusal(`user connection limit (${limit}) is reached`)
+    }
   }
 
   /** Why publishers are blocked until somebody acts. */

@@ -4,6 +4,7 @@ import { UserShares } from '../../runtime/user-shares.ts'
 import { MessagingError } from '../errors.ts'
 import { type Rights, withoutRights } from '../rights.ts'
 import type { Actor } from '../topology/model.ts'
+import { nameOf } from '../topology/user-settings.ts'
 import { channelsWithoutRightsMax } from './limits.ts'
 
 export class VhostCounts {
@@ -21,8 +22,16 @@ export class VhostCounts {
     this.#rights = rights
   }
 
-  add(actor: Actor): void {
+  /** `userMax` counts for all vhosts together. */
+  add(actor: Actor, userMax?: number): void {
     const { vhost, principal } = actor
+    if (userMax !== undefined && this.#heldBy(principal) >= userMax) {
+      throw new MessagingError(
+        'NOT_ALLOWED',
+        `number of ${this.#what} opened for user '${nameOf(principal)}' has reached the maximum ` +
+          `allowed user limit of (${userMax})`,
+      )
+    }
     const shares = this.#byVhost.get(vhost) ?? new UserShares(this.#countMax)
     if (shares.heldBy(principal) >= channelsWithoutRightsMax && !this.#rights.hasAny(actor)) {
       throw withoutRights(actor, `more than ${channelsWithoutRightsMax} ${this.#what}`)
@@ -44,5 +53,9 @@ export class VhostCounts {
     shares?.give(principal, 1)
     if (shares?.total === 0) this.#byVhost.delete(vhost)
     this.total--
+  }
+
+  #heldBy(principal: string): number {
+    return [...this.#byVhost.values()].reduce((sum, shares) => sum + shares.heldBy(principal), 0)
   }
 }

@@ -15,6 +15,10 @@ export function auditFields(definition: Definition): { resource: string; change:
       change: `policy '${name}' for '${definition.pattern}' ${table}`,
     }
   }
+  if (type === 'userSetting') {
+    const { kind, key, user } = definition
+    return { resource: `VHOST:${vhost}`, change: `${kind} '${key}' of user '${user}' ${table}` }
+  }
   if (type !== 'binding') {
     return { resource: `TOPIC:${resourceName({ kind: type, vhost, name })}`, change: table }
   }

@@ -25,6 +25,7 @@ import {
 import { clusterBytesMax, perVhostMax, vhostBytesMax, vhostsMax } from './limits.ts'
 import type { Binding, Exchange, Policy, Queue } from './model.ts'
 import { type PolicyRole, roleOf, winnerFor, winnersAfter } from './policies.ts'
+import { UserSettings } from './user-settings.ts'
 import { settingsIn } from './vhost-settings.ts'
 
 export interface QueueFollower {
@@ -67,6 +68,7 @@ function under(
 }
 
 export class Catalog {
+  readonly users = new UserSettings()
   readonly #followers: readonly QueueFollower[]
   readonly #definitions = new Map<string, Definition>()
   readonly #scopes = new Map<string, Scope>()
@@ -166,7 +168,8 @@ export class Catalog {
         throw preconditionFailed(`cannot declare ${type}: ${limit} (${max}) is reached`)
     }
     if (type === 'vhost') check(this.#scopes.size, vhostsMax, 'vhost limit')
-    else check(scope[type].size, perVhostMax[type], `${type} limit in vhost '${vhost}'`)
+    else if (type !== 'userSetting')
+      check(scope[type].size, perVhostMax[type], `${type} limit in vhost '${vhost}'`)
     if (type === 'queue') {
       const own = settingsIn(this.definition('vhost', vhost))['max-queues'] ?? Infinity
       check(scope.queue.size, own, `queue limit in vhost '${vhost}'`)
@@ -209,6 +212,7 @@ export class Catalog {
 
   #add(scope: Scope, record: Definition, nodeId: number | null): void {
     if (record.type === 'policy') scope.policy.set(record.name, policyOf(record))
+    else if (record.type === 'userSetting') this.users.add(record)
     else if (record.type === 'binding') {
       const binding = bindingOf(record)
       scope.binding.set(binding.name, binding)
@@ -220,8 +224,10 @@ export class Catalog {
     }
   }
 
-  #remove(scope: Scope, { type, name, id }: Definition): void {
+  #remove(scope: Scope, record: Definition): void {
+    const { type, name, id } = record
     if (type === 'vhost') return
+    if (type === 'userSetting') return this.users.remove(record)
     const binding = type === 'binding' ? scope.binding.get(name) : undefined
     const queue = this.#queues.get(id)
     scope[type].delete(name)

@@ -4,6 +4,7 @@
 import type { Definition } from '@samsa/controller/topology/definitions'
 import { decodeTable } from '@samsa/proto/amqp/field-table'
 import { bindingOf, exchangeOf, policyOf, queueOf } from './effective.ts'
+import { keyMatchersOf } from './user-settings.ts'
 
 /** Throws for one that this release cannot read. */
 export function checkForeign(definition: Definition): void {
@@ -11,5 +12,6 @@ export function checkForeign(definition: Definition): void {
   else if (definition.type === 'exchange') exchangeOf(definition)
   else if (definition.type === 'binding') bindingOf(definition)
   else if (definition.type === 'policy') policyOf(definition)
+  else if (definition.type === 'userSetting') keyMatchersOf(definition)
   else decodeTable(definition.arguments)
 }

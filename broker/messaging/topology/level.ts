@@ -1,5 +1,6 @@
 // The definitions that need samsa.queue.version 2. An earlier broker would take a stream for a
-// queue and a consistent hash for a direct exchange, and apply a policy to other queues. Pure.
+// queue and a consistent hash for a direct exchange, apply a policy to other queues, and
+// cannot read a user's settings. Pure.
 
 import type { Definition } from '@samsa/controller/topology/definitions'
 import { decodeTable } from '@samsa/proto/amqp/field-table'
@@ -15,6 +16,7 @@ export function levelOf(definition: Definition): 1 | 2 {
 
 function isOfSecondLevel(definition: Definition): boolean {
   if (definition.type === 'binding') return false
+  if (definition.type === 'userSetting') return true
   const table = decodeTable(definition.arguments)
   if (definition.type === 'queue') return queueType(table) === 'stream'
   if (definition.type === 'exchange') return routingOf(definition.exchangeType, table) === hashType

@@ -59,14 +59,23 @@ export function checkPolicy({ name, pattern, applyTo, priority, definition }: Po
   checkArguments(definition, policyRules, `policy '${name}'`)
   const unknown = [...definition.keys()].filter((key) => !policyRules.has(key))
   if (unknown.length > 0) throw refusal(`not supported: ${unknown.join(', ')}`)
+  const problem = patternProblem(pattern)
+  if (problem === null) return
+  const fix = problem === tooLarge ? ': divide it among several policies' : ''
+  throw refusal(`the pattern ${problem}${fix}`)
+}
+
+const tooLarge = 'is too large'
+
+/** Null if `matcherOf` takes it. */
+export function patternProblem(pattern: string): string | null {
   try {
     const isLarge = (part: RE2JS | null) => part !== null && part.programSize() > patternSizeMax
-    if (pattern.length > patternSizeMax || compiled(pattern.toWellFormed()).some(isLarge)) {
-      throw refusal('the pattern is too large: divide it among several policies')
-    }
+    const fits = pattern.length <= patternSizeMax && !compiled(pattern.toWellFormed()).some(isLarge)
+    return fits ? null : tooLarge
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error
-    throw refusal(`the pattern must have the syntax of RE2: ${error.message}`)
+    return `must have the syntax of RE2: ${error.message}`
   }
 }
 

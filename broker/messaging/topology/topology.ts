@@ -30,6 +30,13 @@ import { checkPolicy } from './policies.ts'
 import { policyRecords } from './policy-changes.ts'
 import { QueueChanges, type TopologyOptions } from './queue-changes.ts'
 import type { Asker } from './store.ts'
+import {
+  type Place,
+  type SettingKind,
+  type SettingValues,
+  settingName,
+  settingRecord,
+} from './user-settings.ts'
 import { settingsIn, settingsTable, type VhostSettings } from './vhost-settings.ts'
 
 export class Topology {
@@ -101,6 +108,7 @@ export class Topology {
     if (keys.length > 1) for (const key of keys.slice(1)) checkText('routing key', key)
     if (name !== '') {
       const exchange = this.#exchange(actor, name, 'write', 'basic.publish') ?? missing(actor, name)
+      catalog.users.checkKeys(actor, 'write', exchange, keys)
       if (!exchange.isInternal) return exchange
       throw new MessagingError(
         'ACCESS_REFUSED',
@@ -219,6 +227,19 @@ export class Topology {
     await store.remove(catalog.definition('policy', actor.vhost, name), asker)
   }
 
+  /** `undefined` removes it. */
+  async setUserSetting<Kind extends SettingKind>(
+    actor: Actor,
+    place: Place<Kind>,
+    value: SettingValues[Kind] | undefined,
+  ): Promise<void> {
+    const { catalog, store } = this.#options
+    const asker = this.#administrator(actor, value === undefined ? 'user.clear' : 'user.set')
+    if (value !== undefined) return await store.put(settingRecord(place, value), asker)
+    const vhost = place.vhost ?? defaultVhost
+    await store.remove(catalog.definition('userSetting', vhost, settingName(place)), asker)
+  }
+
   async #putPolicies(asker: Asker, name: string, wanted: PolicyDeclaration | null): Promise<void> {
     const { catalog, store, clock } = this.#options
     const change = { vhost: asker.actor.vhost, name, wanted, nowMs: clock.nowMs() }
@@ -244,6 +265,7 @@ export class Topology {
         ? this.#queues.find(actor, wanted.destination, 'write', api)
         : this.#exchange(actor, wanted.destination, 'write', api)
     const source = this.#exchange(actor, wanted.source, 'read', api)
+    if (source) this.#options.catalog.users.checkKeys(actor, 'read', source, [wanted.routingKey])
     checkBinding(wanted, source?.routing)
     return [source, destination] as const
   }

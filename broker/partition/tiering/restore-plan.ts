@@ -113,6 +113,7 @@ const takenTypes: ReadonlySet<NewRecord['type']> = new Set([
   'queue',
   'binding',
   'policy',
+  'userSetting',
   'passwordHash',
 ])
 

@@ -7,6 +7,7 @@ import {
   type Definition,
   defaultVhost,
   definitionKey,
+  isReplaceable,
   reservedPrefix,
 } from '@samsa/controller/topology/definitions'
 import { removalOf } from '@samsa/controller/topology/state'
@@ -28,7 +29,7 @@ export interface DefinitionChanges {
 }
 
 /** Each refers only to earlier ones. Policies come first, so that no queue begins without its own. */
-const types = ['vhost', 'policy', 'exchange', 'queue', 'binding'] as const
+const types = ['vhost', 'userSetting', 'policy', 'exchange', 'queue', 'binding'] as const
 
 export function definitionChanges(comparison: Comparison): DefinitionChanges {
   const { theirs, ours } = comparison
@@ -43,7 +44,7 @@ export function definitionChanges(comparison: Comparison): DefinitionChanges {
   const { wanted, fixed } = choice
   const gone = [...ours].flatMap(([key, one]) => {
     const next = wanted.get(key)
-    const stays = fixed.has(key) || next?.id === one.id || (next && one.type === 'policy')
+    const stays = fixed.has(key) || next?.id === one.id || (next && isReplaceable(one))
     return stays ? [] : removalOf(one)
   })
   const changed = [...wanted].flatMap(([key, one]) => (isSame(one, ours.get(key)) ? [] : one))

@@ -21,6 +21,7 @@ import { routing } from './scenarios/routing.ts'
 import { stomp } from './scenarios/stomp.ts'
 import { streams } from './scenarios/streams.ts'
 import { tools } from './scenarios/tools.ts'
+import { users } from './scenarios/users.ts'
 
 let broker: Broker
 beforeAll(async () => {
@@ -49,4 +50,5 @@ describe('the patterns of frameworks', () => frameworks(scenario))
 describe('STOMP', () => stomp(scenario))
 describe('the management API', () => management(scenario))
 describe('tools', () => tools(scenario))
+describe('users', () => users(scenario))
 if (!targetIsRabbitMq()) describe('unlike RabbitMQ 4.2, Samsa', () => differences(scenario))

@@ -46,6 +46,7 @@ export const definitions = [
     priority: fc.integer(),
     ttlSinceMs: fc.nat(),
   }),
+  fc.record({ ...common('userSetting'), user: text, kind: text, key: text }),
 ]
 
 export const hashFields = { algorithm: text, salt: bytes, digest: bytes }

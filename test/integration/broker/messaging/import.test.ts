@@ -38,9 +38,7 @@ it('does what its plan says, and nothing when it is repeated', async () => {
   expect(plan).toMatch(/^queue +4 +0 +0$/m)
   expect(plan).toMatch(/^binding +3 +0 +0$/m)
   expect(plan).toMatch(/^parameter +2 +0 +0$/m)
-  for (const what of ["permission 'bob'", "topic-permission 'alice"]) {
-    expect(plan).toContain(`left out: ${what}`)
-  }
+  expect(plan).not.toContain('left out')
   expect(await samsa(...importing, '--execute')).toBe(plan)
   const after = await exported()
   expect(after.policies).toMatchObject([{ name: 'ttl', definition: { 'message-ttl': 600_000 } }])
@@ -65,6 +63,9 @@ it('gives a user its password and no more than its rights', async () => {
   ])
   expect((await alice('GET vhosts')).json).toMatchObject([{ name: 'shop' }])
   expect((await alice('GET bindings/%2F')).json).toEqual([])
+  expect((await alice('POST exchanges/shop/amq.topic/publish', publication('a', ''))).status).toBe(
+    200,
+  )
   for (const to of ['shop/amq.topic', '%2F/events'])
     expect((await publish(to)).status, to).toBe(401)
   const refused = [
@@ -144,6 +145,47 @@ it('asks before it imports users whom no authorizer would limit', async () => {
   expect(await samsaOutput(open.port, [...importing, '--unrestricted-users'])).toMatch(
     /^user +2 +2 +0$/m,
   )
+})
+
+it('imports any pattern for the names in the file, and limits, and names the rest', async () => {
+  const vhost = 'logs'
+  const patterns = { configure: '^$', write: '^amq\\.topic$', read: '^(tmp\\..*|.*\\.log)$' }
+  const fileWith = (...queues: string[]) => ({
+    vhosts: [{ name: vhost }],
+    queues: queues.map((name) => ({ name, vhost })),
+    users: ['eve', 'odd'].map((name) => ({ name, password: 's', limits: { 'max-channels': 9 } })),
+    permissions: [
+      { user: 'eve', vhost, ...patterns },
+      { user: 'odd', vhost, ...all, read: '^(a)\\1' },
+    ],
+    topic_permissions: [{ user: 'eve', vhost, exchange: 'amq.topic', write: '(?<=a)b', read: '' }],
+  })
+  const run = async (...queues: string[]) => {
+    const { json } = await admin('POST definitions?partial=true', fileWith(...queues))
+    return (json as { remark: string | null }[]).filter(({ remark }) => remark !== null)
+  }
+  const eve = as('eve:s')
+  const reads = async (queue: string) =>
+    (await eve(`DELETE queues/logs/${queue}/contents`)).status === 204
+  expect(await run('a.log', 'secret')).toMatchObject([
+    { outcome: 'left out', remark: expect.stringContaining('denies the whole exchange') },
+    { outcome: 'new', remark: expect.stringContaining('(1 more): allow other names by samsa acl') },
+    { outcome: 'left out', remark: expect.stringContaining('rewrite it in the file') },
+  ])
+  await admin('PUT queues/logs/b.log')
+  expect(await Promise.all(['a.log', 'b.log', 'secret'].map(reads))).toEqual([true, false, false])
+  expect((await eve('POST exchanges/logs/amq.topic/publish', publication('ab', ''))).status).toBe(
+    401,
+  )
+  expect((await admin('GET permissions/logs/eve')).json).toMatchObject(patterns)
+  expect((await admin('GET users/eve')).json.limits).toEqual({ 'max-channels': 9 })
+
+  await run('a.log', 'b.log')
+  expect(await reads('b.log')).toBe(true)
+  await samsa('acl', 'remove', '--principal', 'User:eve', '--topic', '_vhost.logs.a.log')
+  expect((await run('a.log', 'b.log'))[1]?.remark).toContain('other ACLs')
+  expect(await reads('a.log')).toBe(false)
+  expect((await admin('GET permissions/logs/eve')).json.read).not.toBe(patterns.read)
 })
 
 it("passes over RabbitMQ's own exchanges", async () => {

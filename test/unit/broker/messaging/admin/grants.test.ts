@@ -4,7 +4,8 @@ import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
 import { ApiError } from '@samsa/broker/messaging/admin/errors'
 import { Fields } from '@samsa/broker/messaging/admin/fields'
 import { grantsOf, patternsIn } from '@samsa/broker/messaging/admin/grants'
-import { patternOf, scopesOf } from '@samsa/broker/messaging/admin/patterns'
+import { importedReading } from '@samsa/broker/messaging/admin/import-patterns'
+import { covers, patternOf, scopesOf } from '@samsa/broker/messaging/admin/patterns'
 import { Rights } from '@samsa/broker/messaging/rights'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -49,6 +50,51 @@ it.each(['.*\\.log$', '^a\\.*', '^(a)?', '^(?!amq)', '\\d', '(a', '(a|b)'.repeat
     expect(() => scopesOf(pattern)).toThrow('samsa acl add')
   },
 )
+
+const imported = (pattern: string, known: readonly string[]) =>
+  importedReading(pattern, new Set(known), { isOver: false, next: async () => {} })
+
+it.each([
+  ['.*\\.log$', '', ['a.log']],
+  ['^(amq\\.gen.*|.*\\.log)$', '^amq\\.gen.*', ['a.log']],
+  ['^a[|(]b|^q\\d+$|^x', '^x.*', ['q12']],
+  ['^(?!amq\\.).*', '', ['a.log', 'q12']],
+  ['(?i)^Q|^x', '', ['q12']],
+  ['12', '^12.*', ['q12']],
+])('imports %s as %s and %j', async (pattern, simple, names) => {
+  const { scopes, listed } = await imported(pattern, ['a.log', 'q12', 'amq.topic'])
+  expect([patternOf(scopes), listed?.map(({ name }) => name)]).toEqual([simple, names])
+})
+
+it('imports all known names that any pattern matches, and no name that it does not', async () => {
+  const pieces =
+    'a b . \\. .* * + ? {2} ^ $ | ( ) (?: (a|b) (|a) [a|b] [^a] [(] \\| \\( \\w \\b ^(?!a)'
+  const patterns = fc.array(fc.constantFrom(...pieces.split(' ')), { minLength: 1, maxLength: 6 })
+  const name = fc.string({ unit: fc.constantFrom(...'ab.|(x'), minLength: 1, maxLength: 3 })
+  const some = fc.array(name, { size: 'medium' })
+  const property = fc.asyncProperty(patterns, some, some, async (parts, known, later) => {
+    const reading = await imported(parts.join(''), known).catch((error: unknown) => {
+      if (!(error instanceof ApiError)) throw error
+      return null
+    })
+    fc.pre(reading !== null)
+    const scopes = [...reading.scopes, ...(reading.listed ?? [])]
+    const isAllowed = (one: string) => scopes.some((scope) => covers(scope, one))
+    const source = sourceOf(parts.join(''))
+    expect(known.filter(isAllowed)).toEqual(known.filter((one) => source.test(one)))
+    expect(later.filter((one) => isAllowed(one) && !source.test(one))).toEqual([])
+  })
+  await fc.assert(property, { numRuns: 500 })
+})
+
+/** Passes over the few that only JavaScript refuses, such as `^*`. */
+function sourceOf(pattern: string): RegExp {
+  try {
+    return new RegExp(pattern)
+  } catch {
+    throw new fc.PreconditionFailure()
+  }
+}
 
 it("allows no other name, vhost or topic of Kafka's", () => {
   const piece = fc.constantFrom(

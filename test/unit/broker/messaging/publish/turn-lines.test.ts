@@ -95,7 +95,7 @@ it.each(['a batch', 'single letters', 'refused', 'due'])('routes in turns: %s', 
   expect(await allTurns()).toEqual(['abc', 'def', 'g'])
 })
 
-it("keeps a queue's order, lets other queues in between, and takes no wait for a slow target", async () => {
+it("keeps the order of a queue, lets others in between, and calls no target slow", async () => {
   const { write, time } = await stage()
   const writes = [write('one', 'abcdefg'), write('other', '123')]
   const written = await allTurns(() => {

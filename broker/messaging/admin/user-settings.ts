@@ -1,0 +1,137 @@
+// The routes of topic permissions and of users' limits, and the changes of all settings of users
+// (topology/user-settings.ts).
+
+import { isDeepStrictEqual } from 'node:util'
+import { MessagingError } from '../errors.ts'
+import { patternProblem } from '../topology/policies.ts'
+import {
+  type KeyPatterns,
+  keyPattern,
+  type Place,
+  type SettingKind,
+  type SettingValues,
+  userLimitNames,
+} from '../topology/user-settings.ts'
+import { type Call, needing, putAnswer, type Routes, vhostsOf } from './call.ts'
+import { ApiError, found } from './errors.ts'
+import { Fields } from './fields.ts'
+import { principalOf } from './grants.ts'
+
+export const userSettingRoutes: Routes = {
+  'GET topic-permissions': needing('DESCRIBE', topicPermissionViews),
+  'GET vhosts/:vhost/topic-permissions': needing('DESCRIBE', topicPermissionViews),
+  'GET users/:user/topic-permissions': needing('DESCRIBE', topicPermissionViews),
+  'GET topic-permissions/:vhost/:user': needing('DESCRIBE', existing),
+  'GET topic-permissions/:vhost/:user/:exchange': needing(
+    'DESCRIBE',
+    (call, user, exchange) => existing(call, user, exchange)[0],
+  ),
+  'PUT topic-permissions/:vhost/:user': needing('ALTER', async (call, user) => {
+    const { place, patterns } = topicPermissionIn(call, user, call.body())
+    const hasExisted = settingOf(call, place) !== undefined
+    await change(call, place, patterns)
+    return putAnswer(hasExisted)
+  }),
+  'DELETE topic-permissions/:vhost/:user': needing('ALTER', deleteTopicPermissions),
+  'DELETE topic-permissions/:vhost/:user/:exchange': needing('ALTER', deleteTopicPermissions),
+  'GET user-limits': needing('DESCRIBE', limitViews),
+  'GET user-limits/:user': needing('DESCRIBE', limitViews),
+  'PUT user-limits/:user/:name': needing('ALTER', (call, user, name) =>
+    setLimits(call, user, new Fields({ [name]: call.body().json.value ?? '' }, 'the body')),
+  ),
+  'DELETE user-limits/:user/:name': needing('ALTER', (call, user, name) =>
+    setLimits(call, user, new Fields({ [name]: -1 }, 'the body')),
+  ),
+}
+
+export function settingOf<Kind extends SettingKind>({ messaging }: Call, place: Place<Kind>) {
+  return messaging.catalog.users.get(place)
+}
+
+/** `undefined` removes it. */
+export async function change<Kind extends SettingKind>(
+  call: Call,
+  place: Place<Kind>,
+  value: SettingValues[Kind] | undefined,
+): Promise<void> {
+  if (isDeepStrictEqual(settingOf(call, place), value)) return
+  await call.messaging.topology.setUserSetting(call.actor, place, value)
+}
+
+/**
+ * For a setting that is only shown: its request also works while earlier nodes are in the cluster.
+ * Returns remarks.
+ */
+export async function changeIfPossible<Kind extends 'tags' | 'wording'>(
+  call: Call,
+  place: Place<Kind>,
+  value: SettingValues[Kind] | undefined,
+): Promise<string[]> {
+  try {
+    await change(call, place, value)
+    return []
+  } catch (error) {
+    if (!(error instanceof MessagingError) || error.reply !== 'PRECONDITION_FAILED') throw error
+    await change(call, place, undefined)
+    return [`its ${place.kind} cannot be stored: ${error.reason}`]
+  }
+}
+
+export function topicPermissionIn({ actor: { vhost } }: Call, user: string, fields: Fields) {
+  principalOf(user)
+  const place = { kind: 'topicPermission', user, vhost, key: fields.name('exchange') } as const
+  const patterns: KeyPatterns = { write: fields.text('write'), read: fields.text('read') }
+  for (const pattern of Object.values(patterns)) {
+    const problem = patternProblem(keyPattern(pattern, place))
+    if (problem !== null) throw new ApiError(400, `'${pattern}' ${problem}`)
+  }
+  return { place, patterns }
+}
+
+export function topicPermissionViews(call: Call, only?: string) {
+  const vhosts = new Set(vhostsOf(call))
+  return call.messaging.catalog.users
+    .ofKind('topicPermission', only)
+    .filter(({ vhost }) => vhosts.has(vhost))
+    .map(({ user, vhost, key, value }) => ({ user, vhost, exchange: key, ...value }))
+}
+
+function existing(call: Call, user: string, only?: string) {
+  const all = topicPermissionViews(call, user).filter(
+    ({ exchange }) => exchange === (only ?? exchange),
+  )
+  found(all[0], `topic permission of '${user}'`)
+  return all
+}
+
+async function deleteTopicPermissions(call: Call, user: string, only?: string): Promise<void> {
+  for (const { vhost, exchange: key } of existing(call, user, only)) {
+    await change(call, { kind: 'topicPermission', user, vhost, key }, undefined)
+  }
+}
+
+/** A negative one is no limit. */
+export function userLimitsIn(user: string, fields: Fields) {
+  principalOf(user)
+  return Object.keys(fields.json).map((key) => {
+    if (!userLimitNames.some((known) => known === key)) {
+      throw new ApiError(400, `a limit must be ${userLimitNames.join(' or ')}`)
+    }
+    const value = fields.integer(key, { min: Number.MIN_SAFE_INTEGER })
+    return [{ kind: 'limit', user, key }, value < 0 ? undefined : { value }] as const
+  })
+}
+
+async function setLimits(call: Call, user: string, fields: Fields): Promise<void> {
+  for (const [place, limit] of userLimitsIn(user, fields)) await change(call, place, limit)
+}
+
+export function limitsOf({ messaging }: Call, user: string): Record<string, number> {
+  const limits = messaging.catalog.users.ofKind('limit', user)
+  return Object.fromEntries(limits.map(({ key, value }) => [key, value.value]))
+}
+
+function limitViews(call: Call, only?: string) {
+  const users = new Set(call.messaging.catalog.users.ofKind('limit', only).map(({ user }) => user))
+  return Array.from(users, (user) => ({ user, value: limitsOf(call, user) }))
+}
