@@ -49,10 +49,9 @@ export const planUser: Planner = async ({ call, name, fields }) => {
   const limiting = limits.length > 0 ? setLimits : null
   if (await hasSecret(call, name, secret)) return { create: limiting, remarks }
   const config = services.config()
-  const isPlainUser = config.listeners.some(({ listener }) =>
-    config.listenerSecurity(listener).sasl?.plainUsers.has(name),
-  )
-  if (isPlainUser || hasPassword(services.metadata(), name)) {
+  if (hasPasswordHere(call, name)) {
+    // As in our own exports, which lack SCRAM's passwords. It gets nothing new: see `checkOwn`.
+    if (secret === null && limiting === null) return { create: null, remarks }
     throw new ApiError(400, 'a user of this name has another password here')
   }
   if (secret === null) return { create: limiting, remarks: ['it has no password', ...remarks] }
@@ -69,6 +68,14 @@ export const planUser: Planner = async ({ call, name, fields }) => {
     if (fields.has('tags')) remarks.push(...(await setTags(call, name, tags)))
   }
   return { create, remarks }
+}
+
+function hasPasswordHere({ services }: Call, name: string): boolean {
+  const config = services.config()
+  const isPlainUser = config.listeners.some(({ listener }) =>
+    config.listenerSecurity(listener).sasl?.plainUsers.has(name),
+  )
+  return isPlainUser || hasPassword(services.metadata(), name)
 }
 
 /** Our own exports list guest without a password. */
@@ -98,6 +105,14 @@ function checkUser({ accepted }: Item, user: string): void {
   }
 }
 
+/** Before a change: without a password in the file, the name here may be somebody else's. */
+function checkOwn({ call, accepted }: Item, user: string): void {
+  const fields = accepted('user').get(user)
+  if (fields === undefined || secretOf(fields) !== null || !hasPasswordHere(call, user)) return
+  const fix = 'if it is the same user, set this by the management API'
+  throw new ApiError(400, `its user has a password here, and none in the file: ${fix}`)
+}
+
 export const planTopicPermission: Planner = (item) => {
   const { call, fields } = item
   const user = fields.name('user')
@@ -107,6 +122,7 @@ export const planTopicPermission: Planner = (item) => {
   if (known !== undefined && (known.write !== patterns.write || known.read !== patterns.read)) {
     throw new ApiError(400, 'the user has another topic permission for this exchange, which stays')
   }
+  if (known === undefined) checkOwn(item, user)
   const denials = new Set(denialsOf(granteeOf(call, user), fields).map(aclKey))
   const isDenied = [...call.services.metadata().accessControlEntries.values()].some(
     (acl) => acl.permissionType === permissionTypes.DENY && denials.has(aclKey(acl)),
@@ -148,6 +164,7 @@ export const planPermission: Planner = async (item) => {
   // One that allows nothing is only its wording.
   const isThere = known.size > 0 || wordingOf(call, user) !== undefined
   if (isThere && acls.every((acl) => known.has(aclKey(acl)))) return { create: null, remarks }
+  checkOwn(item, user)
   // Somebody may have narrowed them since an earlier import.
   if (known.size > 0 && !isUntouched(item, grantee, known)) {
     throw new ApiError(400, 'the user has other ACLs in this vhost, which stay')

@@ -33,7 +33,8 @@ export const userRoutes: Routes = {
       await setSecret(call, name, secretOf(fields))
     } else if (!hasExisted) throw new ApiError(400, 'password or password_hash is missing')
     const lost = tags === null ? [] : await setTags(call, name, tags)
-    return putAnswer(hasExisted, [...tagRemarks(call, name, fields), ...lost])
+    // Ansible takes only 204 for a change, and that has no body.
+    return putAnswer(hasExisted, hasExisted ? [] : [...tagRemarks(call, name, fields), ...lost])
   }),
   'DELETE users/:name': needing('ALTER', (call, name) =>
     deleteUser(call, existing(call, name).name),
