@@ -74,9 +74,9 @@ function exported(call: Call) {
   return {
     ...topology,
     vhosts: vhosts.map((name) => ({ name, metadata: metadataOf(inVhost(call, name)) })),
-    users: userViews(call).map(({ effective_tags: _, ...user }) => {
+    users: userViews(call).map((user) => {
       const hash = passwordHashes.get(user.name)
-      return { ...user, ...(hash && hashJson(hash)) }
+      return { ...user, effective_tags: undefined, ...(hash && hashJson(hash)) }
     }),
     permissions: permissionViews(call).filter(({ user }) => !denied.has(user) && !denied.has('*')),
     topic_permissions: topicPermissionViews(call),

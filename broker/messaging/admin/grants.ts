@@ -87,7 +87,7 @@ function narrowing(pattern: string, { scopes, listed }: Reading): string {
 }
 
 /** The rights for which a topic permission does not allow all routing keys. */
-function limitedKeys(topicPermission: Fields): Permission[] {
+export function limitedKeys(topicPermission: Fields): Permission[] {
   return (['write', 'read'] as const).filter(
     (one) => !/^\^?\.\*\$?$/.test(topicPermission.text(one)),
   )

@@ -70,7 +70,8 @@ it('imports all known names that any pattern matches, and no name that it does n
   const pieces =
     'a b . \\. .* * + ? {2} ^ $ | ( ) (?: (a|b) (|a) [a|b] [^a] [(] \\| \\( \\w \\b ^(?!a)'
   const patterns = fc.array(fc.constantFrom(...pieces.split(' ')), { minLength: 1, maxLength: 6 })
-  const name = fc.string({ unit: fc.constantFrom(...'ab.|(x'), minLength: 1, maxLength: 3 })
+  const unit = fc.constantFrom('a', 'b', '.', '|', '(', 'x')
+  const name = fc.string({ unit, minLength: 1, maxLength: 3 })
   const some = fc.array(name, { size: 'medium' })
   const property = fc.asyncProperty(patterns, some, some, async (parts, known, later) => {
     const reading = await imported(parts.join(''), known).catch((error: unknown) => {

@@ -53,7 +53,7 @@ async function stage() {
   const recordOf = (body: string) =>
     storedRecord({ exchange: '', routingKey: '', properties: {}, body: Buffer.from(body) })
   const write = (source: string, bodies: string) => {
-    const letters = [...bodies].map((body, offset) => {
+    const letters = bodies.split('').map((body, offset) => {
       const record = { ...recordOf(body), offset }
       return { record, partition: 0, reason: 'expired', copies: new Map() } as const
     })
@@ -95,7 +95,7 @@ it.each(['a batch', 'single letters', 'refused', 'due'])('routes in turns: %s', 
   expect(await allTurns()).toEqual(['abc', 'def', 'g'])
 })
 
-it("keeps the order of a queue, lets others in between, and calls no target slow", async () => {
+it('keeps the order of a queue, lets others in between, and calls no target slow', async () => {
   const { write, time } = await stage()
   const writes = [write('one', 'abcdefg'), write('other', '123')]
   const written = await allTurns(() => {
