@@ -746,12 +746,12 @@ spec:
                         maxLength: 63
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
-                        description: "Its KafkaTopics and KafkaUsers may name this cluster."
+                        description: "Its resources may name this cluster."
                       prefix:
                         type: string
                         maxLength: 100
                         pattern: "^[a-zA-Z0-9][a-zA-Z0-9._-]*$"
-                        description: "How the names of its topics, groups, transactional ids and users begin."
+                        description: "How the names of its topics, groups, users, queues, vhosts and subjects begin."
                       quotas:
                         type: object
                         properties:
@@ -2164,7 +2164,7 @@ spec:
                         description: "For an exchange of the type headers."
                     required:
                       - destination
-                  maxItems: 1000
+                  maxItems: 2000
                   x-kubernetes-list-type: atomic
                   description: "The bindings that this resource has created or adopted."
               default:
@@ -2663,6 +2663,9 @@ spec:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   description: "Its settings, such as max-length."
+                pruneAdopted:
+                  type: boolean
+                  description: "Removes the settings that the policy had before and `definition` does not name."
                 deletionPolicy:
                   type: string
                   enum:
@@ -2742,6 +2745,10 @@ spec:
                   type: string
                   maxLength: 1024
                   description: "The name of the policy, once this resource has created or adopted it."
+                adoptedDefinition:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Settings that it had before. They stay until the spec names or prunes them."
               default:
                 observedGeneration: -1
 ---

@@ -15,7 +15,8 @@ export class AdminError extends Error {
   override readonly name = 'AdminError'
   /**
    * Kafka's name of the error; 'UNREACHABLE' for a retriable one, and for any failure that is not a
-   * broker's error response, such as a timeout.
+   * broker's error response, such as a timeout. For an ApiRequest: NOT_FOUND, INCOMPATIBLE,
+   * REFUSED, or UNSUPPORTED if the cluster does not serve that API.
    */
   readonly code: string
 
@@ -62,6 +63,14 @@ export interface ScramChange {
 }
 
 export type BrokerDisks = Pick<BrokerSizes, 'disks' | 'failedDirs'>
+
+export interface ApiRequest {
+  /** RabbitMQ's management API, or Confluent's for schemas. */
+  readonly api: 'management' | 'registry'
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
+  readonly url: string
+  readonly json?: object | undefined
+}
 
 export interface ClusterAdmin {
   describe(signal: AbortSignal): Promise<ClusterFacts>
@@ -148,4 +157,7 @@ export interface ClusterAdmin {
   /** One attempt; resolves with what the next waits for. */
   promoteMirror(promotion: Promotion, signal: AbortSignal): Promise<string[]>
   deleteMirror(name: string, signal: AbortSignal): Promise<void>
+
+  /** Resolves with the JSON of the answer. */
+  request<T>(request: ApiRequest, signal: AbortSignal): Promise<T>
 }

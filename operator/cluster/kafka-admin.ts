@@ -33,6 +33,7 @@ import { addPartitions, deleteTopics, type NewTopic } from '@samsa/kafka-client/
 import { alterScram, describeScram, type ScramName } from '@samsa/kafka-client/users'
 import {
   AdminError,
+  type ApiRequest,
   type BrokerDisks,
   type ClusterAdmin,
   type ClusterFacts,
@@ -40,6 +41,7 @@ import {
   type ScramChange,
   type TopicFacts,
 } from './admin.ts'
+import { askApi } from './api-requests.ts'
 import { Batch } from './batch.ts'
 import { nodeReport } from './node-report.ts'
 import { quorumFacts } from './quorum-facts.ts'
@@ -313,6 +315,10 @@ export class KafkaAdmin implements ClusterAdmin {
     )
   }
 
+  request<T>(request: ApiRequest, signal: AbortSignal): Promise<T> {
+    return this.#ask(signal, (cluster) => askApi<T>(cluster, request))
+  }
+
   async #ask<T>(signal: AbortSignal, action: (cluster: Cluster) => Promise<T>): Promise<T> {
     signal.throwIfAborted()
     const isOld = performance.now() - this.#openedMs > keptMaxMs
@@ -322,7 +328,7 @@ export class KafkaAdmin implements ClusterAdmin {
     try {
       return await unlessAborted(opening.then(action), signal)
     } catch (error) {
-      const isAnswer = error instanceof KafkaError
+      const isAnswer = error instanceof KafkaError || error instanceof AdminError
       if (!isAnswer && this.#cluster === opening) this.#drop()
       if (signal.aborted) throw signal.reason
       throw adminError(error)
@@ -376,6 +382,7 @@ function unless(name: KafkaError['kafkaError']): (error: unknown) => void {
 }
 
 function adminError(error: unknown): AdminError {
+  if (error instanceof AdminError) return error
   const text = error instanceof Error ? error.message : String(error)
   // The client's advice is for users of the command, who can start a node or name another.
   const message = text.replace(/(nothing listens at \S+); .*/, '$1: no broker is ready')

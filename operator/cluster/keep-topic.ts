@@ -158,7 +158,7 @@ function knownOf(
   return { topicId, adoptedConfigs: Object.fromEntries(adopted) }
 }
 
-async function keepConfig(
+export async function keepConfig(
   { admin, brokerConfig: broker, announce, signal }: TopicKeeper,
   name: string,
   present: Configs,

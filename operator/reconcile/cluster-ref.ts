@@ -13,6 +13,7 @@ export interface Referring {
   readonly spec: Pick<KafkaTopic['spec'], 'clusterRef'>
   readonly status?: Pick<NonNullable<KafkaTopic['status']>, 'conditions' | 'topicId'> & {
     readonly username?: string
+    readonly name?: string
   }
 }
 
@@ -25,6 +26,10 @@ export function homeOf({ spec, metadata }: Referring): { namespace: string; name
 export function clusterKeyOf(resource: Referring): string {
   const { namespace, name } = homeOf(resource)
   return `${namespace}/${name}`
+}
+
+export function isStaying({ metadata }: Referring): boolean {
+  return metadata.deletionTimestamp === undefined
 }
 
 /** The event is on the cluster, which outlives the resource, and in the resource's namespace. */
@@ -45,7 +50,7 @@ export function namespaceRefusal(
   namespace: string,
   { kind, name }: { readonly kind: 'topic' | 'user'; readonly name: string },
 ): Finding | null {
-  const { metadata, spec } = cluster
+  const { spec } = cluster
   const tenant = tenantOf(cluster, namespace)
   if (tenant !== undefined) {
     const isSuper = [name, `CN=${name}`].some((one) =>
@@ -55,6 +60,14 @@ export function namespaceRefusal(
       kind === 'topic' ? isOwnTopic(tenant, name) : name.startsWith(tenant.prefix) && !isSuper
     return isOwn ? null : outsideTenant(tenant, [`the ${kind} ${name}`])
   }
+  return strangerRefusal(cluster, namespace)
+}
+
+/** For a namespace that is no tenant: null if the cluster admits it. */
+export function strangerRefusal(
+  { metadata, spec }: KafkaCluster,
+  namespace: string,
+): Finding | null {
   const allowed = spec.topicNamespaces ?? []
   if (namespace === metadata.namespace || allowed.includes(namespace) || allowed.includes('*')) {
     return null
@@ -85,5 +98,5 @@ function isOlder(a: Referring, b: Referring): boolean {
 /** Readiness alone would not do: none is ready while the cluster is paused. */
 function standingOf({ status }: Referring): number {
   if (status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True')) return 2
-  return (status?.topicId ?? status?.username) === undefined ? 0 : 1
+  return (status?.topicId ?? status?.username ?? status?.name) === undefined ? 0 : 1
 }

@@ -26,7 +26,7 @@ const lagCheckMs = 15_000
 const againMs = 3_000
 const linesMax = 100
 
-export type MirrorReconcilerOptions = Omit<TopicReconcilerOptions, 'topicsNamed'>
+export type MirrorReconcilerOptions = Omit<TopicReconcilerOptions, 'topicsNamed' | 'queuesOn'>
 
 interface Pass extends MirrorReconcilerOptions {
   readonly mirror: KafkaMirror

@@ -1,5 +1,5 @@
 // What the topics and users of a tenant's namespace may have. Pure. The operator acts with all
-// rights, so every name that it passes on for a tenant is checked here.
+// rights, so every name that it passes on for a tenant is checked here, or in definitions/.
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
@@ -34,7 +34,7 @@ const writingConfigs = [
 /** The groups and other topics that a KafkaTopic names and its tenant does not have. */
 export function foreignNames(
   tenant: Tenant,
-  { config, groups = [] }: KafkaTopic['spec'],
+  { config, groups = [] }: Pick<KafkaTopic['spec'], 'config' | 'groups'>,
 ): string[] {
   const configs = [config, ...groups.map((group) => group.config)]
   const written = writingConfigs.flatMap((key) =>

@@ -4,15 +4,18 @@
 import { asText, internalRefusal } from '../cluster/keep-topic.ts'
 import { keyOf } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
+import type { KafkaQueue } from '../resources/kafka-queue.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import { bad, type Finding } from '../status/conditions.ts'
-import { clusterKeyOf, namespaceRefusal, olderRival } from './cluster-ref.ts'
+import { clusterKeyOf, isStaying, namespaceRefusal, olderRival } from './cluster-ref.ts'
 import { foreignNames, outsideTenant, tenantOf } from './tenant-limits.ts'
 import { isSame } from './write-status.ts'
 
 export interface TopicIndex {
   /** All KafkaTopics with that topic name, of all clusters. */
   readonly topicsNamed: (name: string) => Iterable<KafkaTopic>
+  /** All KafkaQueues whose status has that topic name, of all clusters. */
+  readonly queuesOn?: (name: string) => Iterable<KafkaQueue>
 }
 
 export function nameInKafka({ spec, metadata }: KafkaTopic): string {
@@ -38,7 +41,7 @@ export function refusalOf(
     const text = `topic ${name} has other configs in ${listOf(cluster)}: remove it there`
     return bad('ResourceConflict', text)
   }
-  const older = olderRival(topic, rivalsOf(index, topic, cluster))
+  const older = olderRival(topic, claimsOn(index, cluster, name))
   if (older === null) return null
   const owner = `KafkaTopic ${keyOf(older)}`
   return bad('ResourceConflict', `topic ${name} belongs to ${owner}, which is older`)
@@ -50,11 +53,26 @@ export function successorOf(
   topic: KafkaTopic,
   cluster: KafkaCluster,
 ): string | null {
-  const rivals = rivalsOf(index, topic, cluster)
-  const staying = rivals.find(({ metadata }) => metadata.deletionTimestamp === undefined)
+  // The index may not know of the deletion yet.
+  const topicsNamed = (name: string) =>
+    [...index.topicsNamed(name)].filter((one) => one.metadata.uid !== topic.metadata.uid)
+  const name = nameInKafka(topic)
+  return namerOf({ ...index, topicsNamed }, cluster, name) ?? readerOf(index, cluster, name)
+}
+
+/** The KafkaTopic or list that names the topic and is not being deleted, in words. */
+export function namerOf(index: TopicIndex, cluster: KafkaCluster, name: string): string | null {
+  const staying = claimsOn(index, cluster, name).find(isStaying)
   if (staying !== undefined) return `KafkaTopic ${keyOf(staying)}`
-  const isListed = cluster.spec.topics?.some(({ name }) => name === nameInKafka(topic)) === true
-  return isListed ? listOf(cluster) : null
+  return cluster.spec.topics?.some((one) => one.name === name) === true ? listOf(cluster) : null
+}
+
+/** The same for a KafkaQueue, which a deletion of the topic would take with it. */
+export function readerOf(index: TopicIndex, cluster: KafkaCluster, name: string): string | null {
+  const staying = [...(index.queuesOn?.(name) ?? [])].find(
+    (one) => clusterKeyOf(one) === keyOf(cluster) && isStaying(one),
+  )
+  return staying === undefined ? null : `KafkaQueue ${keyOf(staying)}`
 }
 
 function nameRefusal(topic: KafkaTopic, cluster: KafkaCluster): Finding | null {
@@ -62,12 +80,9 @@ function nameRefusal(topic: KafkaTopic, cluster: KafkaCluster): Finding | null {
   return namespaceRefusal(cluster, topic.metadata.namespace, claim)
 }
 
-function rivalsOf({ topicsNamed }: TopicIndex, topic: KafkaTopic, cluster: KafkaCluster) {
-  return [...topicsNamed(nameInKafka(topic))].filter(
-    (one) =>
-      one.metadata.uid !== topic.metadata.uid &&
-      clusterKeyOf(one) === clusterKeyOf(topic) &&
-      nameRefusal(one, cluster) === null,
+function claimsOn({ topicsNamed }: TopicIndex, cluster: KafkaCluster, name: string): KafkaTopic[] {
+  return [...topicsNamed(name)].filter(
+    (one) => clusterKeyOf(one) === keyOf(cluster) && nameRefusal(one, cluster) === null,
   )
 }
 

@@ -1,5 +1,5 @@
 // Reconciles a KafkaTopic: creates the topic, adds partitions, moves replicas and sets configs.
-// topic-claims.ts decides whether it may, and topic-deletion.ts handles its end.
+// topic-claims.ts decides whether it may, and deletion.ts handles its end.
 
 import { AdminError, type ClusterAdmin } from '../cluster/admin.ts'
 import { asText, type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
@@ -13,21 +13,23 @@ import { nodeIdOf } from '../observe/volumes.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type KafkaTopic, kafkaTopic } from '../resources/kafka-topic.ts'
 import { planReplicas } from '../rollout/replica-moves.ts'
-import { bad, type Finding, good, unknown } from '../status/conditions.ts'
+import { bad, type Finding, good, unknown, withReplaced } from '../status/conditions.ts'
 import { withMachines } from '../steps/machines.ts'
 import type { Pass } from '../steps/step.ts'
 import { homeOf, recordWithCluster } from './cluster-ref.ts'
+import { type DeletionOptions, finalize, type Holding, keepFinalizer } from './deletion.ts'
 import { holdOf } from './hold.ts'
-import { nameInKafka, refusalOf } from './topic-claims.ts'
-import { finalize, keepFinalizer, type TopicDeletionOptions } from './topic-deletion.ts'
+import { nameInKafka, refusalOf, successorOf, type TopicIndex } from './topic-claims.ts'
 import { writeStatus } from './write-status.ts'
+
+export const topicFinalizer = 'samsa.io/topic'
 
 /** How often to check for changes made directly in the cluster. */
 const driftCheckMs = 120_000
 const restoreCheckMs = 15_000
 const againMs = 2_000
 
-export interface TopicReconcilerOptions extends TopicDeletionOptions {
+export interface TopicReconcilerOptions extends DeletionOptions, TopicIndex {
   readonly clusterOf: (namespace: string, name: string) => KafkaCluster | undefined
 }
 
@@ -60,14 +62,28 @@ export async function reconcileTopic(
   return outcome.againMs
 }
 
-/** The condition Replaced stays, because events expire within an hour. */
 function findingsOf({ status }: KafkaTopic, { finding, loss }: Outcome): Map<string, Finding> {
-  const findings = new Map([['Ready', finding]])
-  const replaced =
-    loss && loss.reason !== 'TopicVanished'
-      ? good(loss.reason, loss.note)
-      : status?.conditions?.find(({ type }) => type === 'Replaced')
-  return replaced === undefined ? findings : findings.set('Replaced', replaced)
+  return withReplaced(finding, loss?.reason === 'TopicVanished' ? null : loss, status?.conditions)
+}
+
+function holdingOf(index: TopicIndex, topic: KafkaTopic, signal: AbortSignal): Holding {
+  const name = nameInKafka(topic)
+  return {
+    resource: topic,
+    kind: kinds.kafkaTopic,
+    definition: kafkaTopic,
+    finalizer: topicFinalizer,
+    what: `topic ${name}`,
+    successor: (cluster) => successorOf(index, topic, cluster),
+    isOwn: (cluster) => refusalOf(index, topic, cluster) === null,
+    async remove({ admin, announce }) {
+      const present = await admin.topic(name, signal)
+      if (present === null) return null
+      await announce(`topic ${name} (${present.topicId})`)
+      await admin.deleteTopic(name, signal)
+      return null
+    },
+  }
 }
 
 function clusterOf(options: TopicReconcilerOptions, topic: KafkaTopic): KafkaCluster | undefined {
@@ -81,7 +97,7 @@ async function leave(
   cluster: KafkaCluster | undefined,
   signal: AbortSignal,
 ): Promise<Outcome | null> {
-  const finding = await finalize(options, topic, cluster, signal)
+  const finding = await finalize(options, holdingOf(options, topic, signal), cluster, signal)
   return finding && { finding, againMs }
 }
 
@@ -102,7 +118,7 @@ async function keep(
   }
   const refusal = refusalOf(options, topic, cluster)
   if (refusal !== null) return { finding: refusal, againMs: driftCheckMs }
-  await keepFinalizer(options, topic, signal)
+  await keepFinalizer(options, holdingOf(options, topic, signal), signal)
   const admin = options.adminOf(cluster)
   try {
     const announce = (note: string) => options.events.record(topic, deletingRecords(note))

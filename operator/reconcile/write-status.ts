@@ -37,7 +37,11 @@ export async function writeStatus<Spec, S extends StatusBase>(
 
 /** Ignores the order of fields, which the API server changes. */
 export function isSame(one: unknown, other: unknown): boolean {
-  return JSON.stringify(sorted(one)) === JSON.stringify(sorted(other))
+  return canonical(one) === canonical(other)
+}
+
+export function canonical(value: unknown): string {
+  return JSON.stringify(sorted(value))
 }
 
 function sorted(value: unknown): unknown {

@@ -28,7 +28,9 @@ const binding = object({
   arguments: opaque({ description: 'For an exchange of the type headers.' }),
 })
 
-const bindings = (description: string) => list(binding, { description, maxItems: 1000 })
+const bindingsMax = 1000
+/** While one list replaces another, the resource has the bindings of both. */
+export const ownBindingsMax = 2 * bindingsMax
 
 const ofExisting = 'When absent: that of the existing exchange, or else'
 
@@ -45,10 +47,12 @@ const spec = object(
     }),
     internal: flag({ description: `Only exchanges can send to it. ${ofExisting} false.` }),
     arguments: opaque({ description: 'Such as alternate-exchange. They cannot change.' }),
-    bindings: bindings(
-      'Where its messages go. A binding that is removed from here is deleted; those that were ' +
+    bindings: list(binding, {
+      description:
+        'Where its messages go. A binding that is removed from here is deleted; those that were ' +
         'never here stay.',
-    ),
+      maxItems: bindingsMax,
+    }),
     ...deletion('Whether the exchange and its bindings are kept when this resource is deleted.'),
   },
   { rules: unchanging('KafkaExchange', 'name', 'vhost') },
@@ -58,7 +62,10 @@ const status = object({
   ...commonStatus('exchange'),
   type: text({ description: "The exchange's type." }),
   adoptedArguments,
-  bindings: bindings('The bindings that this resource has created or adopted.'),
+  bindings: list(binding, {
+    description: 'The bindings that this resource has created or adopted.',
+    maxItems: ownBindingsMax,
+  }),
 })
 
 export const kafkaExchange = defineResource({

@@ -28,10 +28,21 @@ const spec = object(
     }),
     priority: integer({ description: 'Of the matching policies the highest applies.', default: 0 }),
     definition: required(opaque({ description: 'Its settings, such as max-length.' })),
+    pruneAdopted: flag({
+      description:
+        'Removes the settings that the policy had before and `definition` does not name.',
+    }),
     ...deletion('Whether the policy is kept when this resource is deleted.'),
   },
   { rules: unchanging('KafkaPolicy', 'name', 'vhost', 'operatorPolicy') },
 )
+
+const status = object({
+  ...commonStatus('policy'),
+  adoptedDefinition: opaque({
+    description: 'Settings that it had before. They stay until the spec names or prunes them.',
+  }),
+})
 
 export const kafkaPolicy = defineResource({
   kind: 'KafkaPolicy',
@@ -39,7 +50,7 @@ export const kafkaPolicy = defineResource({
   shortNames: ['kpo'],
   description: 'A policy for the queues and exchanges of a Samsa cluster.',
   spec,
-  status: object(commonStatus('policy')),
+  status,
   columns: columns(
     vhostColumn,
     { name: 'Pattern', type: 'string', path: '.spec.pattern' },

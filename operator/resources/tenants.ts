@@ -5,10 +5,10 @@ import { list, object, required, text } from './schema.ts'
 import { dnsLabel } from './shared.ts'
 
 const tenant = object({
-  namespace: required(dnsLabel('Its KafkaTopics and KafkaUsers may name this cluster.', 63)),
+  namespace: required(dnsLabel('Its resources may name this cluster.', 63)),
   prefix: required(
     text({
-      description: 'How the names of its topics, groups, transactional ids and users begin.',
+      description: 'How the names of its topics, groups, users, queues, vhosts and subjects begin.',
       // Internal topics, and those of queues and virtual hosts, begin with an underscore.
       pattern: '^[a-zA-Z0-9][a-zA-Z0-9._-]*$',
       maxLength: 100,

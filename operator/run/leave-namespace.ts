@@ -6,9 +6,15 @@ import type { Logger } from '@samsa/proto/logger'
 import { isNotFound, KubeError } from '../kube/errors.ts'
 import { type Kind, kinds } from '../kube/objects.ts'
 import { homeOf } from '../reconcile/cluster-ref.ts'
+import {
+  type DefinitionOptions,
+  definitionFinalizer,
+  reconcileDefinition,
+} from '../reconcile/definitions/reconciler.ts'
+import type { DefinitionResource } from '../reconcile/definitions/row.ts'
+import { rows } from '../reconcile/definitions/rows.ts'
 import { mirrorFinalizer, reconcileMirror } from '../reconcile/mirror-reconciler.ts'
-import { topicFinalizer } from '../reconcile/topic-deletion.ts'
-import { reconcileTopic, type TopicReconcilerOptions } from '../reconcile/topic-reconciler.ts'
+import { reconcileTopic, topicFinalizer } from '../reconcile/topic-reconciler.ts'
 import type { UserReconcilerOptions } from '../reconcile/user-access.ts'
 import { userFinalizer } from '../reconcile/user-handover.ts'
 import { reconcileUser } from '../reconcile/user-reconciler.ts'
@@ -20,8 +26,7 @@ import type { KafkaUser } from '../resources/kafka-user.ts'
 const cleanUpWithinMs = 10_000
 const parallelMax = 16
 
-export type LeavingOptions = TopicReconcilerOptions &
-  UserReconcilerOptions & { readonly log: Logger }
+export type LeavingOptions = DefinitionOptions & UserReconcilerOptions & { readonly log: Logger }
 
 /** Does nothing unless the namespace is being deleted. */
 export async function leaveNamespace(options: LeavingOptions, namespace: string): Promise<void> {
@@ -44,6 +49,13 @@ export async function leaveNamespace(options: LeavingOptions, namespace: string)
     release(of, kinds.kafkaMirror, mirrors.items, mirrorFinalizer, (mirror) =>
       reconcileMirror(options, mirror, signal),
     ),
+    ...rows.map(async (row) => {
+      const listed = options.client.list<DefinitionResource>(row.kind, { namespace })
+      const { items } = await listed.catch(() => ({ items: [] }))
+      await release(of, row.kind, items, definitionFinalizer, (one: DefinitionResource) =>
+        reconcileDefinition(options, row, one, signal),
+      )
+    }),
   ])
 }
 
@@ -59,7 +71,7 @@ async function isTerminating({ client }: LeavingOptions, namespace: string): Pro
   }
 }
 
-async function release<T extends KafkaTopic | KafkaUser | KafkaMirror>(
+async function release<T extends KafkaTopic | KafkaUser | KafkaMirror | DefinitionResource>(
   { client, log, namespace }: LeavingOptions & { readonly namespace: string },
   kind: Kind,
   items: readonly T[],

@@ -13,12 +13,14 @@ import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import { PreemptedError } from '../watch/work-queue.ts'
+import type { Declared } from './definition-index.ts'
 
 export interface MetricsSources {
   readonly clusters: () => Iterable<KafkaCluster>
   readonly topics: () => Iterable<KafkaTopic>
   readonly users: () => Iterable<KafkaUser>
   readonly mirrors: () => Iterable<KafkaMirror>
+  readonly definitions: () => Iterable<Declared>
   readonly isLeader: () => boolean
   readonly depths: () => ReadonlyMap<string, { readonly queued: number; readonly running: number }>
 }
@@ -83,6 +85,7 @@ function gauges({
   topics,
   users,
   mirrors,
+  definitions,
   isLeader,
   depths,
 }: MetricsSources): GaugeSpec[] {
@@ -91,6 +94,7 @@ function gauges({
     for (const resource of topics()) yield ['KafkaTopic', resource] as const
     for (const resource of users()) yield ['KafkaUser', resource] as const
     for (const resource of mirrors()) yield ['KafkaMirror', resource] as const
+    for (const { row, resource } of definitions()) yield [row.kind.kind, resource] as const
   }
   const eachResource = function* (value: (resource: Resource) => number) {
     for (const [kind, resource] of resources()) {
@@ -157,7 +161,7 @@ function register(registry: MetricsRegistry, { name, help, labelNames, read }: G
   })
 }
 
-type Resource = KafkaCluster | KafkaTopic | KafkaUser | KafkaMirror
+type Resource = KafkaCluster | KafkaTopic | KafkaUser | KafkaMirror | Declared['resource']
 
 function isReady({ status }: Resource): boolean {
   return status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false

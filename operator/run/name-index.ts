@@ -1,26 +1,21 @@
-// An index of resources by the name of their topic or user, which several may share. Searching
-// thousands of resources for each of them would take minutes.
+// An index of resources by the names of their topics, users or definitions, which several may
+// share. Searching thousands of resources for each of them would take minutes.
 
-interface Named {
-  readonly metadata: { readonly name: string; readonly namespace: string }
-}
-
-export class NameIndex<T extends Named> {
-  readonly #nameOf: (resource: T) => string
+export class NameIndex<T> {
+  readonly #namesOf: (resource: T) => string[]
   readonly #byName = new Map<string, Map<string, T>>()
 
-  constructor(nameOf: (resource: T) => string) {
-    this.#nameOf = nameOf
+  constructor(namesOf: (resource: T) => string | string[]) {
+    this.#namesOf = (resource) => [namesOf(resource)].flat()
   }
 
   /** `key` identifies the resource. */
   change(key: string, now: T | null, before: T | null): void {
-    if (before !== null) this.#remove(this.#nameOf(before), key)
+    if (before !== null) for (const name of this.#namesOf(before)) this.#remove(name, key)
     if (now === null) return
-    const name = this.#nameOf(now)
-    const known = this.#byName.get(name)
-    if (known === undefined) this.#byName.set(name, new Map([[key, now]]))
-    else known.set(key, now)
+    for (const name of this.#namesOf(now)) {
+      this.#byName.set(name, (this.#byName.get(name) ?? new Map<string, T>()).set(key, now))
+    }
   }
 
   of(name: string): Iterable<T> {

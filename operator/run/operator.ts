@@ -17,6 +17,7 @@ import { LeaderLease } from '../kube/leader-lease.ts'
 import { kinds } from '../kube/objects.ts'
 import type { KubeTransport } from '../kube/transport.ts'
 import { prepareIssuing } from '../pki/issue.ts'
+import { rows } from '../reconcile/definitions/rows.ts'
 import { reportsNewerFields } from '../reconcile/hold.ts'
 import { Patience } from '../reconcile/patience.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
@@ -63,6 +64,8 @@ export interface Operator {
 /** Timeout of a request; watches have their own. */
 export const requestTimeoutMs = 15_000
 
+const laterKinds = [kinds.kafkaMirror, ...rows.map(({ kind }) => kind)]
+
 export async function startOperator(options: OperatorOptions): Promise<Operator> {
   const running = new RunningOperator(options)
   await running.start()
@@ -90,6 +93,7 @@ class RunningOperator implements Operator {
       topics: () => this.#watches.topics(),
       users: () => this.#watches.users(),
       mirrors: () => this.#watches.mirrors(),
+      definitions: () => this.#watches.definitions.all(),
       isLeader: () => this.isLeader,
       depths: () => this.#term?.depths ?? new Map(),
     })
@@ -152,9 +156,7 @@ class RunningOperator implements Operator {
       client,
       events: new EventRecorder({ client, instance, wallMs, onTrouble }),
       patience: new Patience(),
-      clusterOf: (namespace, name) => watches.cluster(`${namespace}/${name}`),
-      topicsNamed: (name) => watches.topicsNamed(name),
-      usersNamed: (name) => watches.usersNamed(name),
+      ...watches.index,
       adminOf,
       wallMs,
       log,
@@ -213,11 +215,12 @@ class RunningOperator implements Operator {
       mirror: (key, now, before) => {
         if (isOtherSpec(now, before)) this.#term?.mirror(key, now)
       },
+      definition: (row, now, before) => this.#term?.definition(row, now, before),
       owned: (clusterKey) => this.#term?.owned(clusterKey),
       ownedByUser: (userKey) => this.#term?.ownedByUser(userKey),
       trouble: (kind, error) => {
-        // The definitions of earlier releases lack it; the watch begins once it is there.
-        if (kind === kinds.kafkaMirror.kind && isNotFound(error)) return
+        // The definitions of earlier releases lack them; a watch begins once its kind is there.
+        if (laterKinds.some((one) => one.kind === kind) && isNotFound(error)) return
         this.#metrics.watchTrouble(kind)
         log.warn({ kind, error }, 'a watch had to begin anew')
       },

@@ -9,7 +9,10 @@ import { KubeClient } from '../kube/client.ts'
 import { EventRecorder } from '../kube/event-recorder.ts'
 import { keyOf } from '../kube/objects.ts'
 import { reconcileCluster } from '../reconcile/cluster-reconciler.ts'
-import { clusterKeyOf } from '../reconcile/cluster-ref.ts'
+import { clusterKeyOf, type Referring } from '../reconcile/cluster-ref.ts'
+import { reconcileDefinition } from '../reconcile/definitions/reconciler.ts'
+import type { DefinitionResource, Row } from '../reconcile/definitions/row.ts'
+import { claimKey, rows } from '../reconcile/definitions/rows.ts'
 import { reconcileMirror } from '../reconcile/mirror-reconciler.ts'
 import { Patience } from '../reconcile/patience.ts'
 import { nameInKafka } from '../reconcile/topic-claims.ts'
@@ -23,7 +26,7 @@ import type { KafkaUser } from '../resources/kafka-user.ts'
 import type { Timers } from '../timers.ts'
 import { WorkQueue, type WorkQueueOptions } from '../watch/work-queue.ts'
 import type { OperatorMetrics } from './metrics.ts'
-import type { Watches } from './watches.ts'
+import { isOtherSpec, type Watches } from './watches.ts'
 
 export interface TermOptions {
   readonly client: KubeClient
@@ -53,6 +56,8 @@ const clustersAtOnce = 4
 const topicsAtOnce = 64
 const usersAtOnce = 8
 const mirrorsAtOnce = 4
+/** Of each kind. */
+const definitionsAtOnce = 8
 
 /** Whether the cluster did not answer in its last pass. */
 function isUnreachable(cluster: KafkaCluster | undefined): boolean {
@@ -68,6 +73,7 @@ export class Term {
   readonly #topics: WorkQueue
   readonly #users: WorkQueue
   readonly #mirrors: WorkQueue
+  readonly #definitions = new Map<Row, WorkQueue>()
 
   constructor(options: TermOptions) {
     this.#options = options
@@ -100,6 +106,16 @@ export class Term {
       passTimeoutMs: clusterPassTimeoutMs,
       work: (key, signal) => this.#reconcileMirror(key, signal),
     })
+    for (const row of rows) {
+      const queue = this.#queue(row.kind.kind, {
+        concurrency: definitionsAtOnce,
+        isSlow: (key) => this.#isOfUnreachable(watches.definitions.get(row, key)),
+        // An exchange may have a thousand bindings to make.
+        passTimeoutMs: clusterPassTimeoutMs,
+        work: (key, signal) => this.#reconcileDefinition(row, key, signal),
+      })
+      this.#definitions.set(row, queue)
+    }
   }
 
   get depths(): ReadonlyMap<string, { readonly queued: number; readonly running: number }> {
@@ -108,6 +124,7 @@ export class Term {
       ['KafkaTopic', this.#topics.counts],
       ['KafkaUser', this.#users.counts],
       ['KafkaMirror', this.#mirrors.counts],
+      ...[...this.#definitions].map(([row, { counts }]) => [row.kind.kind, counts] as const),
     ])
   }
 
@@ -117,6 +134,7 @@ export class Term {
     for (const topic of watches.topics()) this.#topics.add(keyOf(topic))
     for (const user of watches.users()) this.#users.add(keyOf(user))
     for (const mirror of watches.mirrors()) this.#mirrors.add(keyOf(mirror))
+    for (const { row, resource } of watches.definitions.all()) this.#add(row, resource)
   }
 
   cluster(key: string, now: KafkaCluster | null, isSpec: boolean): void {
@@ -132,6 +150,9 @@ export class Term {
     }
     for (const mirror of watches.mirrors()) {
       if (clusterKeyOf(mirror) === key) this.#mirrors.add(keyOf(mirror))
+    }
+    for (const { row, resource } of watches.definitions.all()) {
+      if (clusterKeyOf(resource) === key) this.#add(row, resource)
     }
   }
 
@@ -169,12 +190,36 @@ export class Term {
     else this.#mirrors.add(key)
   }
 
+  /** No pass is cut short: its status is the only record of what it has adopted and bound. */
+  definition(row: Row, now: DefinitionResource | null, before: DefinitionResource | null): void {
+    const resource = now ?? before
+    if (resource === null) return
+    const [{ definitions }, claim] = [this.#options.watches, claimKey(row, resource)]
+    if (now === null) {
+      this.#definitions.get(row)?.forget(keyOf(resource))
+      // Another resource may have waited for this one to give up.
+      for (const other of definitions.claiming(claim)) this.#add(row, other)
+    } else if (isOtherSpec(now, before)) this.#add(row, now)
+    // Also for a new status: a binding's queue, or a schema's reference, may be there now.
+    for (const other of definitions.needing(claim)) this.#add(other.row, other.resource)
+  }
+
   async close(): Promise<void> {
-    const queues = [this.#clusters, this.#topics, this.#users, this.#mirrors]
+    const queues = [
+      this.#clusters,
+      this.#topics,
+      this.#users,
+      this.#mirrors,
+      ...this.#definitions.values(),
+    ]
     await Promise.all(queues.map((queue) => queue.close()))
   }
 
-  #isOfUnreachable(resource: KafkaTopic | KafkaUser | KafkaMirror | undefined): boolean {
+  #add(row: Row, resource: DefinitionResource): void {
+    this.#definitions.get(row)?.add(keyOf(resource))
+  }
+
+  #isOfUnreachable(resource: Referring | undefined): boolean {
     const { watches } = this.#options
     return resource !== undefined && isUnreachable(watches.cluster(clusterKeyOf(resource)))
   }
@@ -228,6 +273,19 @@ export class Term {
     return mirror === undefined ? null : reconcileMirror(this.#ofResources(), mirror, signal)
   }
 
+  async #reconcileDefinition(row: Row, key: string, signal: AbortSignal): Promise<number | null> {
+    const cached = this.#options.watches.definitions.get(row, key)
+    if (cached === undefined) return null
+    const { namespace, name, generation } = cached.metadata
+    const options = this.#ofResources()
+    // After an edit during a pass, the cache may lack the status that this pass has written.
+    const resource =
+      cached.status?.observedGeneration === generation
+        ? cached
+        : await options.client.get<DefinitionResource>(row.kind, namespace, name, signal)
+    return resource && (await reconcileDefinition(options, row, resource, signal))
+  }
+
   #ofResources() {
     const { bulkClient: client, watches, adminOf, wallMs } = this.#options
     return {
@@ -236,9 +294,7 @@ export class Term {
       wallMs,
       events: this.#events,
       patience: this.#patience,
-      clusterOf: (namespace: string, name: string) => watches.cluster(`${namespace}/${name}`),
-      topicsNamed: (name: string) => watches.topicsNamed(name),
-      usersNamed: (name: string) => watches.usersNamed(name),
+      ...watches.index,
     }
   }
 }

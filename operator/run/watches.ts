@@ -5,6 +5,8 @@ import { labelKeys, userLabel } from '../desired/names.ts'
 import type { KubeClient } from '../kube/client.ts'
 import { Informer } from '../kube/informer.ts'
 import { type Kind, type KubeObject, kinds } from '../kube/objects.ts'
+import type { DefinitionResource, Row } from '../reconcile/definitions/row.ts'
+import { rows } from '../reconcile/definitions/rows.ts'
 import { nameInKafka } from '../reconcile/topic-claims.ts'
 import { claimedName } from '../reconcile/user-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
@@ -12,6 +14,7 @@ import type { KafkaMirror } from '../resources/kafka-mirror.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import type { Timers } from '../timers.ts'
+import { DefinitionIndex } from './definition-index.ts'
 import { NameIndex } from './name-index.ts'
 
 export interface News {
@@ -19,6 +22,11 @@ export interface News {
   readonly topic: (key: string, now: KafkaTopic | null, before: KafkaTopic | null) => void
   readonly user: (key: string, now: KafkaUser | null, before: KafkaUser | null) => void
   readonly mirror: (key: string, now: KafkaMirror | null, before: KafkaMirror | null) => void
+  readonly definition: (
+    row: Row,
+    now: DefinitionResource | null,
+    before: DefinitionResource | null,
+  ) => void
   /** An object created for this cluster has changed. */
   readonly owned: (clusterKey: string) => void
   /** An object created for this user has changed. */
@@ -49,6 +57,8 @@ const ownedKinds: readonly Kind[] = [
 const furtherKinds: readonly Kind[] = [kinds.deployment]
 
 export class Watches {
+  readonly definitions = new DefinitionIndex()
+  readonly #definitions: Informer<DefinitionResource & KubeObject>[]
   readonly #clusters: Informer<KafkaCluster & KubeObject>[]
   readonly #topics: Informer<KafkaTopic & KubeObject>[]
   readonly #users: Informer<KafkaUser & KubeObject>[]
@@ -89,7 +99,13 @@ export class Watches {
     this.#owned = ownedKinds.flatMap(ofCluster)
     // start() does not wait for these: the definitions may be those of an earlier release.
     this.#mirrors = make(kinds.kafkaMirror, news.mirror)
-    this.#further = [...furtherKinds.flatMap(ofCluster), ...this.#mirrors]
+    this.#definitions = rows.flatMap((row) =>
+      make<DefinitionResource & KubeObject>(row.kind, (key, now, before) => {
+        this.definitions.change(row, key, now)
+        news.definition(row, now, before)
+      }),
+    )
+    this.#further = [...furtherKinds.flatMap(ofCluster), ...this.#mirrors, ...this.#definitions]
     const ofUser = make<KubeObject>(
       kinds.secret,
       (_key, now, before) => {
@@ -111,6 +127,8 @@ export class Watches {
     const all = [...this.#clusters, ...this.#topics, ...this.#users, ...this.#owned]
     for (const one of [...all, ...this.#further]) one.start()
     await Promise.all(all.map(({ synced }) => synced))
+    // Before anything is deleted, all that could take it over must be known.
+    await Promise.all(this.#definitions.map(({ settled }) => settled))
     this.#isSynced = true
   }
 
@@ -137,6 +155,17 @@ export class Watches {
 
   usersNamed(name: string): Iterable<KafkaUser> {
     return this.#userNames.of(name)
+  }
+
+  /** What reconcilers look up. */
+  get index() {
+    return {
+      clusterOf: (namespace: string, name: string) => this.cluster(`${namespace}/${name}`),
+      topicsNamed: (name: string) => this.topicsNamed(name),
+      usersNamed: (name: string) => this.usersNamed(name),
+      queuesOn: (topic: string) => this.definitions.queuesOn(topic),
+      claiming: (key: string) => this.definitions.claiming(key),
+    }
   }
 
   *clusters(): Generator<KafkaCluster> {

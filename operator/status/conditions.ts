@@ -26,6 +26,18 @@ export const unknown = (reason: string, message: string): Finding => ({
   message,
 })
 
+/** Ready, and Replaced after a loss. That condition stays, because events expire within an hour. */
+export function withReplaced(
+  ready: Finding,
+  loss: { readonly reason: string; readonly note: string } | null | undefined,
+  before: readonly Condition[] = [],
+): Map<string, Finding> {
+  const findings = new Map([['Ready', ready]])
+  const known = before.find(({ type }) => type === 'Replaced')
+  const replaced = loss ? good(loss.reason, loss.note) : known
+  return replaced === undefined ? findings : findings.set('Replaced', replaced)
+}
+
 const messageMax = 4_000
 
 export function conditionsOf(

@@ -14,6 +14,11 @@ export interface Reference extends SubjectVersion {
 /** The schemas that one schema needs, also through others. */
 export const referencesMax = 1000
 
+/** By Confluent's TopicNameStrategy and TopicRecordNameStrategy; the name has no context. */
+export function topicOfSubject(name: string): string | undefined {
+  return /^([\w.-]{1,249})-(?:key|value|(?:\w+\.)*[A-Z]\w*)$/.exec(name)?.[1]
+}
+
 export function prefixOf(subject: string): string {
   return subject.startsWith(':.') ? subject.slice(0, subject.indexOf(':', 1) + 1) : ''
 }

@@ -2,7 +2,7 @@
 // and any other those of the topic resource `/subject/NAME`, which no topic can be called.
 // Who may read a version may also read the versions that it refers to, as records need them.
 
-import type { SubjectVersion } from '@samsa/proto/schema/subjects'
+import { type SubjectVersion, topicOfSubject } from '@samsa/proto/schema/subjects'
 import type { Operation } from '../../access/authorization/acl.ts'
 import type { Rights } from '../../access/authorization/authorizer.ts'
 import { refuse } from '../errors.ts'
@@ -10,15 +10,12 @@ import type { Version } from '../terms.ts'
 import { bareName } from './names.ts'
 import type { State } from './state.ts'
 
-/** Confluent's TopicNameStrategy and TopicRecordNameStrategy. */
-const ofTopic = /^([\w.-]{1,249})-(?:key|value|(?:\w+\.)*[A-Z]\w*)$/
-
 export function isOfTopic(subject: string): boolean {
-  return ofTopic.test(bareName(subject))
+  return topicOfSubject(bareName(subject)) !== undefined
 }
 
 function resourceOf(subject: string): string {
-  return ofTopic.exec(bareName(subject))?.[1] ?? `/subject/${subject}`
+  return topicOfSubject(bareName(subject)) ?? `/subject/${subject}`
 }
 
 export interface RightsBasis {

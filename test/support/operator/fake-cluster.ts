@@ -29,6 +29,7 @@ export class FakeCluster implements ClusterAdmin {
   readonly putMirror = withoutMirrors
   readonly promoteMirror = withoutMirrors
   readonly deleteMirror = withoutMirrors
+  readonly request = () => Promise.reject(new Error('definitions are tested with real nodes'))
   clusterId = 'cluster-id'
   readonly topics = new Map<string, FakeTopic>()
   readonly groups = new Map<string, Record<string, string>>()

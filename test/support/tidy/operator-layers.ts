@@ -115,7 +115,10 @@ export const operator: readonly Layer[] = [
     path: 'operator/reconcile',
     values: [
       'proto/mqtt/acl-filters.ts',
+      'proto/schema/subjects.ts',
       'kafka-client/mirror',
+      'kafka-client/schema-registry',
+      'broker/messaging/topology/names.ts',
       'operator/cluster',
       'operator/desired',
       'operator/kube',
@@ -126,7 +129,7 @@ export const operator: readonly Layer[] = [
       'operator/resources',
       'operator/steps',
     ],
-    types: ['kafka-client/acls.ts'],
+    types: ['kafka-client/acls.ts', 'proto/kafka/management.ts'],
     packages: ['node:crypto'],
   },
 ]

@@ -35,7 +35,11 @@ it('DEPENDENCIES.md has every package once', () => {
 it('KUBERNETES.md explains every metric of the operator, once', async () => {
   const none = () => []
   const sources = { clusters: none, topics: none, users: none, mirrors: none, isLeader: () => true }
-  const { registry } = new OperatorMetrics({ ...sources, depths: () => new Map() })
+  const { registry } = new OperatorMetrics({
+    ...sources,
+    definitions: none,
+    depths: () => new Map(),
+  })
   const served = await registry.metrics()
   expect(served).toContain('samsa_operator_leader 1')
   expect(notExplainedOnce(served, 'docs/KUBERNETES.md')).toEqual([])

@@ -690,12 +690,12 @@ spec:
                         maxLength: 63
                         minLength: 1
                         pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
-                        description: "Its KafkaTopics and KafkaUsers may name this cluster."
+                        description: "Its resources may name this cluster."
                       prefix:
                         type: string
                         maxLength: 100
                         pattern: "^[a-zA-Z0-9][a-zA-Z0-9._-]*$"
-                        description: "How the names of its topics, groups, transactional ids and users begin."
+                        description: "How the names of its topics, groups, users, queues, vhosts and subjects begin."
                       quotas:
                         type: object
                         properties:

@@ -252,7 +252,7 @@ spec:
                         description: "For an exchange of the type headers."
                     required:
                       - destination
-                  maxItems: 1000
+                  maxItems: 2000
                   x-kubernetes-list-type: atomic
                   description: "The bindings that this resource has created or adopted."
               default:

@@ -122,6 +122,9 @@ spec:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   description: "Its settings, such as max-length."
+                pruneAdopted:
+                  type: boolean
+                  description: "Removes the settings that the policy had before and `definition` does not name."
                 deletionPolicy:
                   type: string
                   enum:
@@ -201,6 +204,10 @@ spec:
                   type: string
                   maxLength: 1024
                   description: "The name of the policy, once this resource has created or adopted it."
+                adoptedDefinition:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  description: "Settings that it had before. They stay until the spec names or prunes them."
               default:
                 observedGeneration: -1
 {{- end }}

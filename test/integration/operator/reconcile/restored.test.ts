@@ -6,6 +6,14 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { KafkaAdmin } from '../../../../operator/cluster/kafka-admin.ts'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
+import { exchangeRow } from '../../../../operator/reconcile/definitions/exchange.ts'
+import { queueRow } from '../../../../operator/reconcile/definitions/queue.ts'
+import {
+  type DefinitionOptions,
+  reconcileDefinition,
+} from '../../../../operator/reconcile/definitions/reconciler.ts'
+import type { Row } from '../../../../operator/reconcile/definitions/row.ts'
+import { schemaRow } from '../../../../operator/reconcile/definitions/schema.ts'
 import { reconcileMirror } from '../../../../operator/reconcile/mirror-reconciler.ts'
 import { Patience } from '../../../../operator/reconcile/patience.ts'
 import { reconcileTopic } from '../../../../operator/reconcile/topic-reconciler.ts'
@@ -17,7 +25,12 @@ import { clusterPlace, Stage, specOf } from '../../../support/operator/stage.ts'
 
 const { signal } = new AbortController()
 const patiently = { timeout: 120_000, interval: 500 }
+const by = (row: Row) => (options: DefinitionOptions, resource: never) =>
+  reconcileDefinition(options, row, resource, signal)
 const reconcilers = {
+  KafkaQueue: by(queueRow),
+  KafkaExchange: by(exchangeRow),
+  KafkaSchema: by(schemaRow),
   KafkaTopic: reconcileTopic,
   KafkaUser: reconcileUser,
   KafkaMirror: reconcileMirror,
@@ -32,13 +45,15 @@ async function start(settings: readonly string[]) {
     for (const one of [node, stage]) await one.close()
   })
   stage.create(specOf({ authorization: {} }))
-  const [{ client }, { store }, wallMs] = [stage, stage.server, Date.now]
+  const [{ client }, { store }, wallMs] = [stage, stage.server, () => Date.now() + 5_000]
   const options = {
     client,
     wallMs,
     adminOf: () => admin,
     clusterOf: () => store.get(clusterPlace) as unknown as KafkaCluster,
+    queuesOn: () => [],
     topicsNamed: () => [],
+    claiming: () => [],
     usersNamed: () => [],
     events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble() {} }),
     patience: new Patience(),
@@ -58,7 +73,7 @@ async function start(settings: readonly string[]) {
   return { port: node.port, admin, apply, samsa }
 }
 
-it('topics keep their records, users their rights, and mirrors go on', async () => {
+it('topics and queues keep their records, schemas their ids, users their rights, and mirrors go on', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-bucket-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const settings = [
@@ -76,7 +91,15 @@ it('topics keep their records, users their rights, and mirrors go on', async () 
   }
   const config = { 'remote.storage.enable': 'true' }
 
+  const shop = async (apply: (typeof source)['apply']) => [
+    await apply('KafkaQueue', 'jobs', { vhost: 'shop', type: 'quorum', topicConfig: config }),
+    await apply('KafkaExchange', 'work', { vhost: 'shop', bindings: [{ destination: 'jobs' }] }),
+    await apply('KafkaSchema', 'jobs-value', { type: 'avro', schema: '"long"' }),
+  ]
+
   const old = await start(settings)
+  await shop(old.apply)
+  await old.samsa('produce -t _vhost.shop.jobs', 'job\n')
   await old.apply('KafkaTopic', 'events', { config })
   await old.apply('KafkaMirror', 'east', mirror)
   await old.samsa('acl add --principal User:alice --topic events --operation Read')
@@ -89,6 +112,10 @@ it('topics keep their records, users their rights, and mirrors go on', async () 
   expect(await admin.bucket(signal)).toMatchObject({ restoredFrom: clusterId })
   expect(await apply('KafkaTopic', 'events', {})).toMatchObject({ adoptedConfigs: config })
   expect(await samsa('consume events -e')).toBe('one\ntwo\n')
+  expect(await shop(apply)).toMatchObject([{}, {}, { id: 1, version: 1 }])
+  const url = '/api/queues/shop/jobs?partial=true'
+  const counted = () => admin.request({ api: 'management', method: 'GET', url }, signal)
+  await expect.poll(counted, patiently).toMatchObject({ messages: 1, type: 'quorum' })
   const user = await apply('KafkaUser', 'alice', { quotas: { producerByteRate: 1_000 } })
   expect(user).toMatchObject({ adopted: [expect.stringContaining('events')] })
   await apply('KafkaMirror', 'east', mirror)

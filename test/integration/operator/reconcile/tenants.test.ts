@@ -55,6 +55,7 @@ async function pass(kind: Kind, name: string, spec?: object, namespace?: string)
     wallMs,
     adminOf: () => stage.cluster,
     clusterOf: () => store.get(clusterPlace) as never,
+    queuesOn: () => [],
     topicsNamed: (one: string) =>
       all<KafkaTopic>('KafkaTopic').filter((topic) => nameInKafka(topic) === one),
     usersNamed: (one: string) =>

@@ -73,6 +73,7 @@ beforeEach(async () => {
     client,
     clusterOf: (namespace, name) => (namespace === 'ns' && name === 'c' ? owner : undefined),
     adminOf: () => cluster,
+    queuesOn: () => [],
     topicsNamed: (name) =>
       (server.store.list(collection) as unknown as KafkaTopic[]).filter(
         (one) => nameInKafka(one) === name,

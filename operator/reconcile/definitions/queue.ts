@@ -1,0 +1,205 @@
+// The row of KafkaQueue. A queue's messages are a topic's records, so a queue that has vanished is
+// treated as a topic is: it is not declared again while the bucket can bring them back.
+
+import { topicName } from '@samsa/broker/messaging/topology/names'
+import { path } from '@samsa/kafka-client/schema-registry/registry'
+import type { QueueInfo } from '@samsa/proto/kafka/management'
+import { asText, keepConfig } from '../../cluster/keep-topic.ts'
+import { awaitedRestore, replaced } from '../../cluster/lost-topic.ts'
+import { deletingRecords } from '../../kube/event-recorder.ts'
+import { kinds } from '../../kube/objects.ts'
+import { type KafkaQueue, kafkaQueue } from '../../resources/kafka-queue.ts'
+import { bad, type Finding, good } from '../../status/conditions.ts'
+import { foreignNames, isOwnTopic, type Tenant } from '../tenant-limits.ts'
+import { namerOf, readerOf } from '../topic-claims.ts'
+import { adoptedOf, created, differenceOf, isEmpty, recreated, type Table } from './declaration.ts'
+import { attempt, keepVhost, management } from './requests.ts'
+import type { Outcome, Pass, Row } from './row.ts'
+
+/** For a KafkaTopic of the same `kubectl apply` to arrive. Creation times have whole seconds. */
+const settleMs = 3_000
+/** The brokers derive them from the arguments and the policy of a stream. */
+const streamConfigs = ['retention.ms', 'retention.bytes', 'segment.bytes']
+
+const nameOf = ({ spec, metadata }: KafkaQueue) => spec.name ?? metadata.name
+const urlOf = (queue: KafkaQueue) => path`/api/queues/${queue.spec.vhost}/${nameOf(queue)}`
+
+export const queueRow: Row<KafkaQueue> = {
+  kind: kinds.kafkaQueue,
+  definition: kafkaQueue,
+  identity: (queue) => ({ noun: 'queue', vhost: queue.spec.vhost, name: nameOf(queue) }),
+  needs: () => [],
+  isWithin: (tenant, queue) =>
+    queue.spec.vhost === '/'
+      ? isOwnTopic(tenant, nameOf(queue))
+      : queue.spec.vhost.startsWith(tenant.prefix),
+  foreign,
+  keep,
+
+  async remove(pass, queue) {
+    const { deleteIfEmpty = false, deleteIfUnused = false } = queue.spec
+    // Without the counts, so that a queue without a leader can be deleted.
+    const query = `?disable_stats=true&enable_queue_totals=${deleteIfEmpty || deleteIfUnused}`
+    const present = await management.find<QueueInfo>(pass, urlOf(queue) + query)
+    if (present === null) return null
+    const { samsa_store: store, messages, consumers } = present
+    const doomed = store === null || store.is_adopted === true ? null : store.topic
+    const queuesOn = (topic: string) =>
+      [...pass.queuesOn(topic)].filter((one) => one.metadata.uid !== queue.metadata.uid)
+    const user =
+      doomed &&
+      (namerOf(pass, pass.cluster, doomed) ?? readerOf({ ...pass, queuesOn }, pass.cluster, doomed))
+    if (user) return await pass.handOver(`${user}, which needs its topic`)
+    if ((deleteIfEmpty && messages !== 0) || (deleteIfUnused && consumers !== 0)) {
+      const has = `${pass.what} has ${messages} messages and ${consumers} consumers`
+      return bad('DeletionBlocked', `${has}: it waits by deleteIfEmpty or deleteIfUnused`)
+    }
+    await pass.announce(doomed === null ? pass.what : `${pass.what} with its topic ${doomed}`)
+    const conditions = `?if-empty=${deleteIfEmpty}&if-unused=${deleteIfUnused}`
+    await management.remove(pass, urlOf(queue) + conditions)
+    return null
+  },
+}
+
+function foreign(tenant: Tenant, { spec }: KafkaQueue): string[] {
+  const { vhost, arguments: table = {}, topicConfig = {}, groupConfig = {} } = spec
+  const unless = (key: string, isOwn: (name: string) => boolean) => {
+    const value = table[key]
+    const isAllowed = value === undefined || (typeof value === 'string' && isOwn(value))
+    return isAllowed ? [] : [`${key}=${JSON.stringify(value)}`]
+  }
+  const key = table['x-dead-letter-routing-key']
+  // The default exchange reaches every queue of the vhost.
+  const isOwnTarget = (exchange: string) =>
+    exchange === ''
+      ? typeof key === 'string' && isOwnTopic(tenant, key)
+      : exchange.startsWith(tenant.prefix)
+  return [
+    ...unless(
+      'x-topic',
+      (topic) => isOwnTopic(tenant, topic) || topic.startsWith(`_vhost.${tenant.prefix}`),
+    ),
+    ...(vhost === '/' ? unless('x-dead-letter-exchange', isOwnTarget) : []),
+    ...[topicConfig, groupConfig].flatMap((config) => foreignNames(tenant, { config })),
+  ]
+}
+
+async function keep(pass: Pass, queue: KafkaQueue): Promise<Outcome<KafkaQueue>> {
+  const { spec, status: before = {} } = queue
+  const { 'x-queue-type': typeArgument, ...named } = spec.arguments ?? {}
+  const type = spec.type ?? typeArgument
+  if (type !== (typeArgument ?? type)) {
+    return { finding: bad('Refused', 'type and the argument x-queue-type differ') }
+  }
+  const url = `${urlOf(queue)}?disable_stats=true`
+  const found = await management.find<QueueInfo>(pass, url)
+  const table = { ...before.adoptedArguments, ...named }
+  const waitsFor = found === null ? await declare(pass, queue, type, table) : null
+  if (waitsFor !== null) return { finding: waitsFor }
+  const present = found ?? (await management.ask<QueueInfo>(pass, 'GET', url))
+  const { 'x-queue-type': _type, ...has } = present.arguments
+  const known = { isKnown: before.name !== undefined, adopted: before.adoptedArguments }
+  const adopted = adoptedOf(has, named, known)
+  const { durable, auto_delete: autoDelete, exclusive, samsa_store: store } = present
+  const difference = differenceOf(
+    pass.what,
+    { ...has, type: present.type, durable, autoDelete, exclusive },
+    {
+      ...adopted,
+      ...named,
+      type: type ?? present.type,
+      durable: spec.durable ?? durable,
+      autoDelete: spec.autoDelete ?? autoDelete,
+      exclusive: false,
+    },
+  )
+  if (difference !== null) return { finding: difference }
+  const topic = store && (await pass.admin.topic(store.topic, pass.signal))
+  // The broker that was asked is behind.
+  if (store !== null && topic === null) return { finding: topicNotFound(store.topic) }
+  const status = {
+    name: present.name,
+    type: present.type,
+    ...(!isEmpty(adopted) && { adoptedArguments: adopted }),
+    ...(store && topic && { topicName: store.topic, topicId: topic.topicId }),
+  }
+  const finding = await attempt(pass, configure(pass, queue, present, topic?.config ?? {}))
+  return { finding, status, loss: lossOf(pass, queue, status.topicId, found === null) }
+}
+
+/** Such a queue is meant to go by itself. */
+function isShortLived({ spec }: KafkaQueue): boolean {
+  return spec.autoDelete === true || spec.arguments?.['x-expires'] !== undefined
+}
+
+function lossOf({ what }: Pass, queue: KafkaQueue, newId: string | undefined, isNew: boolean) {
+  const { name, topicName: topic = '', topicId } = queue.status ?? {}
+  if (name === undefined || isShortLived(queue)) return null
+  const isOtherTopic = topicId !== undefined && newId !== undefined && topicId !== newId
+  if (!isNew) return isOtherTopic ? replaced({ name: topic, topicId }, newId) : null
+  const { reason, note } = recreated('Queue', what)
+  const rest = isOtherTopic ? `, on a restored or empty topic ${topic} in place of ${topicId}` : ''
+  return { reason, note: note + rest }
+}
+
+function topicNotFound(topic: string): Finding {
+  return bad('TopicNotFound', `the queue waits for its topic ${topic}`)
+}
+
+/** Returns what it has to wait for instead; null when done. */
+async function declare(pass: Pass, queue: KafkaQueue, type: unknown, table: Table) {
+  const { admin, cluster, signal } = pass
+  const { metadata, spec, status = {} } = queue
+  const given = table['x-topic']
+  const usual = status.topicName ?? topicName({ vhost: spec.vhost, name: nameOf(queue) })
+  const topic = typeof given === 'string' ? given : usual
+  if ((await admin.topic(topic, signal)) === null) {
+    const { topicId } = status
+    const lost = topicId === undefined || isShortLived(queue) ? null : { name: topic, topicId }
+    const awaited = lost && (await awaitedRestore(admin, lost, metadata.annotations, signal))
+    if (awaited !== null) return bad(awaited.reason, `${pass.what} is gone: ${awaited.note}`)
+    // Or the queue would create that topic as its own, with a retention of minutes.
+    if (given !== undefined || namerOf(pass, cluster, topic) !== null) return topicNotFound(topic)
+    if (Math.abs(pass.nowMs - Date.parse(metadata.creationTimestamp)) < settleMs) {
+      return bad('Settling', `the queue waits a moment for a KafkaTopic that may name ${topic}`)
+    }
+  }
+  const queueType = type ?? status.type
+  await keepVhost(pass, spec.vhost)
+  await management.ask(pass, 'PUT', urlOf(queue), {
+    durable: spec.durable ?? true,
+    auto_delete: spec.autoDelete ?? false,
+    arguments: { ...table, ...(queueType !== undefined && { 'x-queue-type': queueType }) },
+  })
+  await pass.record(created('Queue', pass.what))
+  return null
+}
+
+async function configure(
+  pass: Pass,
+  { spec }: KafkaQueue,
+  { type, samsa_store: store }: QueueInfo,
+  present: Readonly<Record<string, string>>,
+): Promise<Finding> {
+  const { admin, cluster, signal } = pass
+  const [ofTopic, ofGroup] = [asText(spec.topicConfig), asText(spec.groupConfig)]
+  if (isEmpty(ofTopic) && isEmpty(ofGroup)) return good('Ready')
+  if (store === null) return bad('Refused', 'a queue in memory has no topic or group to configure')
+  if (!isEmpty(ofTopic)) {
+    // Each would revert the other's configs.
+    const namer = namerOf(pass, cluster, store.topic)
+    if (namer !== null || spec.arguments?.['x-topic'] !== undefined) {
+      const place = namer ?? 'a KafkaTopic'
+      return bad('Refused', `move topicConfig to ${place}, which is for topic ${store.topic}`)
+    }
+    const derived = streamConfigs.find((key) => key in ofTopic)
+    if (type === 'stream' && store.is_adopted !== true && derived !== undefined) {
+      return bad('Refused', `${derived} of a stream follows from its arguments and its policy`)
+    }
+    const announce = (note: string) => pass.record(deletingRecords(note))
+    const keeper = { admin, brokerConfig: cluster.spec.config ?? {}, announce, signal }
+    await keepConfig(keeper, store.topic, present, { ...present, ...ofTopic })
+  }
+  if (!isEmpty(ofGroup)) await admin.setGroupConfig(store.group, ofGroup, signal)
+  return good('Ready')
+}

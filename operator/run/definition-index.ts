@@ -1,0 +1,52 @@
+// The cached KafkaQueues, KafkaExchanges, KafkaPolicies and KafkaSchemas, indexed by what they
+// declare and by what they need. watches.ts feeds it.
+
+import type { DefinitionResource, Row } from '../reconcile/definitions/row.ts'
+import { claimKey, neededKeys } from '../reconcile/definitions/rows.ts'
+import type { KafkaQueue } from '../resources/kafka-queue.ts'
+import { NameIndex } from './name-index.ts'
+
+export interface Declared {
+  readonly row: Row
+  readonly resource: DefinitionResource
+}
+
+const topicOf = ({ status }: DefinitionResource) =>
+  status !== undefined && 'topicName' in status ? status.topicName : undefined
+
+export class DefinitionIndex {
+  readonly #all = new Map<string, Declared>()
+  readonly #byClaim = new NameIndex<Declared>(({ row, resource }) => claimKey(row, resource))
+  readonly #byNeed = new NameIndex<Declared>(({ row, resource }) => neededKeys(row, resource))
+  readonly #byTopic = new NameIndex<Declared>(({ resource }) => topicOf(resource) ?? [])
+
+  /** `key` is that of `keyOf`. */
+  change(row: Row, key: string, resource: DefinitionResource | null): void {
+    const id = `${row.kind.kind} ${key}`
+    const [now, before] = [resource && { row, resource }, this.#all.get(id) ?? null]
+    if (now === null) this.#all.delete(id)
+    else this.#all.set(id, now)
+    for (const index of [this.#byClaim, this.#byNeed, this.#byTopic]) index.change(id, now, before)
+  }
+
+  get(row: Row, key: string): DefinitionResource | undefined {
+    return this.#all.get(`${row.kind.kind} ${key}`)?.resource
+  }
+
+  all(): Iterable<Declared> {
+    return this.#all.values()
+  }
+
+  claiming(key: string): DefinitionResource[] {
+    return [...this.#byClaim.of(key)].map(({ resource }) => resource)
+  }
+
+  needing(key: string): Iterable<Declared> {
+    return this.#byNeed.of(key)
+  }
+
+  queuesOn(topic: string): KafkaQueue[] {
+    // No other kind has a topic in its status.
+    return [...this.#byTopic.of(topic)].map(({ resource }) => resource as KafkaQueue)
+  }
+}
