@@ -40,6 +40,8 @@ interface Policy {
 /** The parts of a definitions.json, and the queues with their topics. */
 export interface Topology {
   readonly vhosts: readonly { readonly name: string; readonly metadata: Plain }[]
+  readonly users: readonly { readonly name: string; readonly limits?: Plain }[]
+  readonly topic_permissions?: readonly { readonly user: string }[]
   readonly queues: readonly QueueInfo[]
   readonly exchanges: readonly Exchange[]
   readonly bindings: readonly BindingInfo[]
@@ -93,12 +95,20 @@ export function exportTopology(topology: Topology, topics: Topics, exported: Exp
     if (component === 'operator_policy') exportPolicy({ ...value, ...place }, true, exported)
     else exported.leave(`vhost ${place.vhost}`, 'its limits stay in the cluster')
   }
+  tellSettings(topology, exported)
+}
+
+function tellSettings(topology: Topology, exported: Exported): void {
   for (const { name, metadata } of topology.vhosts) {
-    const settings = Object.keys(
-      compact({ ...metadata, description: metadata['description'] || undefined }) ?? {},
-    )
-    if (settings.length > 0)
-      exported.leave(`vhost ${name}`, `its ${settings.join(', ')} stay in the cluster`)
+    const set = compact({ ...metadata, description: metadata['description'] || undefined })
+    if (set === undefined) continue
+    exported.leave(`vhost ${name}`, `its ${Object.keys(set).join(', ')} stay in the cluster`)
+  }
+  for (const { name, limits = {} } of topology.users) {
+    if (unlessEmpty(limits)) exported.leave(`user ${name}`, 'its limits stay in the cluster')
+  }
+  for (const { user } of topology.topic_permissions ?? []) {
+    exported.leave(`user ${user}`, 'its topic permissions stay in the cluster')
   }
 }
 

@@ -25,6 +25,10 @@ interface Account {
 /** In ACLs and log-ins these stand for others. */
 const reserved = /^(ANONYMOUS$|CN=|samsa:)|\*|^\s|\s$/
 
+const withoutKeys =
+  'a KafkaUser knows no routing keys, so it denies this for the whole exchange: remove that ' +
+  'denial after PUT /api/topic-permissions'
+
 export function convertUsers(originals: Originals): void {
   const accounts = new Map<string, Account>()
   const referenceTo = (from: Original, name: string) =>
@@ -67,7 +71,7 @@ function accountOf(user: Original, originals: Originals) {
   if (spec.list('tags').length > 0) {
     spec.leave('tags', 'Describe on the cluster is like monitoring, and Alter like administrator')
   }
-  if (spec.has('limits')) spec.tell('less safe', 'limits', 'have no counterpart: set quotas')
+  if (spec.has('limits')) spec.tell('less safe', 'limits', 'set them by PUT /api/user-limits')
   if (given !== undefined && username === undefined) {
     spec.tell('error', 'importCredentialsSecret', "has the user's name: add it to the input")
   }
@@ -122,11 +126,7 @@ function aclsOf({ kind, spec }: Original): AclBinding[] {
   try {
     if (isOfTopics) {
       for (const key of limitedKeys(fields)) {
-        part.tell(
-          'note',
-          key,
-          'ACLs know no routing keys, so this is denied for the whole exchange',
-        )
+        part.tell('note', key, withoutKeys)
       }
       return denialsOf(grantee, fields)
     }

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { KafkaAdmin } from '@samsa/operator/cluster/kafka-admin'
 import { loadAll } from 'js-yaml'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import { runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
-import { managementAt } from '../../support/management.ts'
+import { runSamsa, runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
+import { getting, managementAt, publication } from '../../support/management.ts'
 import { startMessagingNode } from '../../support/messaging-nodes.ts'
 import type { TestNode } from '../../support/node.ts'
 import { applyToStage, type Manifest } from '../../support/operator/apply.ts'
@@ -16,6 +16,7 @@ import { poolOf, Stage, specOf } from '../../support/operator/stage.ts'
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
 
 const dir = mkdtempSync(join(tmpdir(), 'samsa-export-'))
+const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 let node: TestNode
 const samsa = (line: string, input = '') => samsaOutput(node.port, line.split(' '), { input })
 const manage = managementAt(() => node.portOf('MANAGEMENT'))
@@ -34,7 +35,12 @@ const mutual = {
   tls: true,
   authentication: { type: 'tls' },
 }
-const clusterSpec = specOf({ nodePools: [poolOf(1)], listeners: [mutual], authorization: {} })
+const secure = { ...mutual, name: 'secure', port: 9094, authentication: { type: 'scram-sha-512' } }
+const clusterSpec = specOf({
+  nodePools: [poolOf(1)],
+  listeners: [mutual, secure],
+  authorization: {},
+})
 const cluster = manifest('KafkaCluster', 'c', clusterSpec)
 const clusterRef = { name: 'c' }
 
@@ -49,16 +55,22 @@ async function exported(known: readonly object[]) {
   return { resources, specs, stderr }
 }
 
+async function applyTo({ port }: TestNode, objects: readonly object[]): Promise<void> {
+  const stage = await Stage.open()
+  onTestFinished(() => stage.close())
+  const admin = new KafkaAdmin({ bootstrap: `127.0.0.1:${port}`, timeoutMs: 30_000 })
+  onTestFinished(() => admin.close())
+  await applyToStage(stage, objects, admin)
+  expect(stage.failures).toEqual([])
+}
+
 async function register(subject: string, file: string, text: string, more = ''): Promise<void> {
   writeFileSync(join(dir, file), text)
   await samsa(`schema register ${subject} ${join(dir, file)}${more}`)
 }
 
 beforeAll(async () => {
-  node = await startMessagingNode([
-    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users=User:ANONYMOUS;User:guest',
-  ])
+  node = await startMessagingNode([authorizer, 'super.users=User:ANONYMOUS;User:guest'])
   for (const line of [
     'topic create Big_Orders -p 3 -c retention.ms=365d -c min.cleanable.dirty.ratio=0.25',
     'topic create jobs -p 1 -c queue.groups=workers',
@@ -110,6 +122,12 @@ beforeAll(async () => {
     ],
   ]
   for (const [route, body] of definitions) expect((await manage(route, body)).status).toBe(201)
+  await manage('PUT user-limits/alice/max-channels', { value: 5 })
+  await manage('PUT topic-permissions/%2F/alice', {
+    exchange: 'amq.topic',
+    write: '^a',
+    read: '.*',
+  })
   await samsa('topic alter invoices -c retention.ms=1h')
   await samsa('config set --group invoices.queue share.retry.delays=1m')
 })
@@ -170,6 +188,8 @@ it('writes what people have set, and names what no resource can say', async () =
     'user alice:',
     'queue passing:',
     'vhost eu:',
+    'user alice:',
+    'user alice:',
     'group stray:',
   ])
 })
@@ -178,20 +198,36 @@ it('writes resources that the operator adopts without a change', async () => {
   const metadataEnd = async () => JSON.parse(await samsa('quorum status --json')).highWatermark
   const state = async () => [await metadataEnd(), await samsa('consume _schemas -e')]
   const { resources } = await exported([cluster])
-  const stage = await Stage.open()
-  onTestFinished(() => stage.close())
-  const admin = new KafkaAdmin({ bootstrap: `127.0.0.1:${node.port}`, timeoutMs: 30_000 })
-  onTestFinished(() => admin.close())
   const before = await state()
   expect(before[0]).toBeGreaterThan(0)
-  await applyToStage(
-    stage,
-    [cluster, ...resources.filter(({ kind }) => /Topic|User/.test(kind))],
-    admin,
-  )
+  await applyTo(node, [cluster, ...resources])
   expect(await state()).toEqual(before)
-  expect(stage.failures).toEqual([])
   expect((await exported([cluster, ...resources])).resources).toEqual([])
+})
+
+it("finds nothing to add to what the operator has made of RabbitMQ's converted resources", async () => {
+  const empty = await startMessagingNode([authorizer, 'super.users=User:ANONYMOUS'])
+  onTestFinished(() => empty.close())
+  const path = join(import.meta.dirname, '../../support/operator/rabbitmq.yaml')
+  const { stdout } = succeeded(await runSamsa(['kube', 'convert', path, '--cluster', 'c']))
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'billing-login' },
+    data: { password: btoa('of billing') },
+  }
+  const all = [secret, cluster, ...(loadAll(stdout) as Manifest[])]
+  await applyTo(empty, all)
+  const input = JSON.stringify(all)
+  const rest = await runSamsaAt(empty.port, ['kube', 'export', '--json'], { input })
+  expect([JSON.parse(rest.stdout).items, rest.stderr]).toEqual([[], ''])
+
+  const billing = managementAt(() => empty.portOf('MANAGEMENT'), 'billing:of billing')
+  const paid = publication('order.paid', 'one')
+  expect((await billing('POST exchanges/%2F/orders/publish', paid)).json).toEqual({ routed: true })
+  const got = await billing('POST queues/%2F/shop.Invoices/get', getting('ack_requeue_false'))
+  expect(got.json).toMatchObject([{ payload: 'one' }])
+  expect((await billing('POST exchanges/%2F/amq.topic/publish', paid)).status).toBeGreaterThan(399)
 })
 
 it('neither replaces a resource that exists, nor contests what it declares', async () => {

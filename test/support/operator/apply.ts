@@ -2,6 +2,8 @@
 
 import type { ClusterAdmin } from '@samsa/operator/cluster/admin'
 import { EventRecorder } from '@samsa/operator/kube/event-recorder'
+import { reconcileDefinition } from '@samsa/operator/reconcile/definitions/reconciler'
+import { rows } from '@samsa/operator/reconcile/definitions/rows'
 import { Patience } from '@samsa/operator/reconcile/patience'
 import { reconcileTopic } from '@samsa/operator/reconcile/topic-reconciler'
 import { reconcileUser } from '@samsa/operator/reconcile/user-reconciler'
@@ -25,7 +27,8 @@ export async function applyToStage(
   admin: ClusterAdmin = stage.cluster,
 ): Promise<void> {
   const { client, server } = stage
-  const wallMs = () => stage.nowMs
+  // Ahead, so that new queues need not settle.
+  const wallMs = () => Date.now() + 10_000
   const onTrouble = (error: unknown) => stage.failures.push(error)
   const options = {
     client,
@@ -35,24 +38,29 @@ export async function applyToStage(
     clusterOf: () => server.store.get(clusterPlace) as never,
     usersNamed: () => [],
     topicsNamed: () => [],
+    queuesOn: () => [],
+    claiming: () => [],
     patience: new Patience(),
   }
   for (const object of objects as readonly Manifest[]) {
     const { apiVersion, kind, metadata, spec } = object
     const { name } = metadata
-    const place = { collection: `${apiVersion}/${kind}s`.toLowerCase(), namespace: 'ns', name }
+    const row = rows.find(({ definition }) => definition.kind === kind)
+    const plural = row?.definition.plural ?? `${kind.toLowerCase()}s`
+    const place = { collection: `${apiVersion}/${plural}`, namespace: 'ns', name }
     if (kind === 'Secret') server.store.create(place, object as never)
     else if (kind === 'KafkaCluster') {
       stage.create(spec as object)
       await stage.settle()
     } else {
       const isUser = kind === 'KafkaUser'
-      const filled = withDefaults((isUser ? kafkaUser : kafkaTopic).spec, spec)
+      const filled = withDefaults((row?.definition ?? (isUser ? kafkaUser : kafkaTopic)).spec, spec)
       server.store.create(place, { ...object, spec: filled } as never)
-      const reconcile = isUser ? reconcileUser : reconcileTopic
-      await reconcile(options, server.store.get(place) as never, new AbortController().signal)
+      const [stored, { signal }] = [server.store.get(place) as never, new AbortController()]
+      if (row !== undefined) await reconcileDefinition(options, row, stored, signal)
+      else await (isUser ? reconcileUser : reconcileTopic)(options, stored, signal)
       const ready = expect.objectContaining({ type: 'Ready', status: 'True' })
-      expect(server.store.get(place)['status']).toMatchObject({
+      expect(server.store.get(place)['status'], `${kind} ${name}`).toMatchObject({
         conditions: expect.arrayContaining([ready]),
       })
     }
