@@ -22,8 +22,8 @@ export interface InFlightOwner {
 }
 
 export class InFlight implements Receiver {
-  /** QoS 2 from the client, until its PUBREL. */
-  #received: Set<number> | null = null
+  /** The checksums of QoS 2 from the client, by packet id, until its PUBREL. */
+  #received: Map<number, number | null> | null = null
   readonly #owner: InFlightOwner
   readonly #session: Session
   readonly #host: SessionHost
@@ -53,34 +53,47 @@ export class InFlight implements Receiver {
     return this.#owner.state.connection !== null
   }
 
+  get qosMax(): Qos | undefined {
+    return this.#owner.state.share?.qos
+  }
+
   get count(): number {
     return this.#sent.size
   }
 
   /** Estimated. */
   get bytes(): number {
-    return 150 * this.#sent.size + 30 * (this.#received?.size ?? 0)
+    return 150 * this.#sent.size + 50 * (this.#received?.size ?? 0)
   }
 
-  load({ sent, retainedAt, received }: Values['inFlight']): void {
+  load({ sent, retainedAt, received, checksums }: Values['inFlight']): void {
     for (const unacked of sent) this.#sent.set(unacked.packetId, unacked)
     this.#retainedAt = retainedAt
-    if (received.length > 0) this.#received = new Set(received)
+    if (received.length === 0) return
+    this.#received = new Map(received.map((packetId, at) => [packetId, checksums?.[at] ?? null]))
   }
 
   toStored(): Values['inFlight'] {
     const sent = [...this.#sent.values()]
     if (!sent.some(({ at }) => typeof at === 'string')) this.#retainedAt = {}
-    return { sent, retainedAt: this.#retainedAt, received: [...(this.#received ?? [])] }
+    const stored = { sent, retainedAt: this.#retainedAt, received: [] }
+    if (!this.#received?.size) return stored
+    const [received, checksums] = [[...this.#received.keys()], [...this.#received.values()]]
+    return { ...stored, received, checksums }
   }
 
-  hasReceived(packetId: number): boolean {
-    return this.#received?.has(packetId) === true
+  /**
+   * A device that restarts before its PUBREL uses the id again for another message. As in
+   * Mosquitto, that is no repetition: it would be acknowledged and lost.
+   */
+  hasReceived(packetId: number, checksum: number): boolean {
+    const known = this.#received?.get(packetId)
+    return known === null || known === checksum
   }
 
-  holdReceived(packetId: number): void {
-    this.#received ??= new Set()
-    this.#received.add(packetId)
+  holdReceived(packetId: number, checksum: number): void {
+    this.#received ??= new Map()
+    this.#received.set(packetId, checksum)
     this.#owner.saveInFlight('now')
   }
 

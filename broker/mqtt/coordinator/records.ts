@@ -54,7 +54,13 @@ export interface Values {
   readonly subscription: Subscribed
   /** These two by key and client id. */
   readonly member: MemberState
-  readonly inFlight: { sent: Unacked[]; retainedAt: Positions; received: readonly number[] }
+  readonly inFlight: {
+    readonly sent: Unacked[]
+    readonly retainedAt: Positions
+    readonly received: readonly number[]
+    /** Of the messages in `received`. Samsa 0.3.0 stores none, and then the id alone counts. */
+    readonly checksums?: readonly (number | null)[]
+  }
   /** The membership of a session that has ended, until the share's shard has ended it, too. */
   readonly leaving: EndMembership
   /** By serial: a will (packet id 0), an event (-1) or a message of QoS 2 on its way to a topic. */

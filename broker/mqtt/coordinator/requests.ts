@@ -4,6 +4,7 @@
 import type { Message } from '@samsa/proto/mqtt/message'
 import { sharedOf } from '@samsa/proto/mqtt/names'
 import { isFailure, MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import { crc32c } from '@samsa/proto/record/crc32c'
 import { assert, assertNever } from '../../runtime/assert.ts'
 import type { Positions } from '../feed/terms.ts'
 import type { Request } from '../session/protocol.ts'
@@ -91,7 +92,9 @@ function publish({ host, member, answer }: Asked, packetId: number, message: Mes
   const { entry, inFlight, state, route } = member
   const { clientId } = state.actor
   assert(inFlight !== null, 'only a stored session takes publishes')
-  if (inFlight.hasReceived(packetId)) {
+  const { name, payload } = message
+  const checksum = crc32c(payload, 0, payload.length, crc32c(Buffer.from(name)))
+  if (inFlight.hasReceived(packetId, checksum)) {
     const items = [...(host.outbox.itemsOf(clientId) ?? [])]
     const item = items.findLast((one) => one.packetId === packetId)
     if (item === undefined) answer([reasons.success])
@@ -108,5 +111,5 @@ function publish({ host, member, answer }: Asked, packetId: number, message: Mes
     return answer([item.reason], item.message)
   }
   item.waiting.push(answer)
-  inFlight.holdReceived(packetId)
+  inFlight.holdReceived(packetId, checksum)
 }

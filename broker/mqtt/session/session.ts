@@ -49,6 +49,8 @@ export interface Receiver {
   /** See `holderOf`. */
   readonly holder: string
   readonly isOnline: boolean
+  /** That of a member in a shared subscription, whose session takes every QoS. */
+  readonly qosMax?: Qos | undefined
   hasRoom(qos: Qos): boolean
   send(message: LogMessage, terms: Terms, origin: Origin): void
 }
@@ -164,7 +166,7 @@ export class Session {
     const terms = this.#termsOf(message, matching)
     if (terms === null || (this.backlog.length === 0 && this.#dispatch(message, terms, source)))
       return
-    if (terms.qos === 0 && !this.#owner.receivers.some(isOnline)) {
+    if (!this.#owner.receivers.some((one) => isKeptFor(one, terms))) {
       if (passOver(this.backlog, source)) this.#owner.onBacklogChanged?.()
       return
     }
@@ -313,5 +315,6 @@ export class Session {
   }
 }
 
-const isOnline = (receiver: Receiver) => receiver.isOnline
+const isKeptFor = ({ isOnline, qosMax }: Receiver, { qos }: Terms) =>
+  isOnline || (qos > 0 && qosMax !== 0)
 const hasRoom = (receiver: Receiver) => receiver.hasRoom(1)

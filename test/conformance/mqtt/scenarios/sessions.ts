@@ -108,6 +108,19 @@ export function sessions(scenario: Scenario): void {
   )
 
   scenario(
+    'takes another message with an unreleased packet id as new, from a device that has restarted',
+    { 4: '', 5: '' },
+    async (scene) => {
+      const [watcher, first] = [await scene.subscriber(), await scene.resume()]
+      const packet = first.message('unheard/~', 'a', { qos: 2 })
+      first.send(packet)
+      await first.accepted('pubrec', packet)
+      await (await scene.resume()).publish('~', 'b', { qos: 2, messageId: packet.messageId })
+      await scene.receives(watcher, ['b'])
+    },
+  )
+
+  scenario(
     'sends again within the new Receive Maximum',
     { 5: '4.9.0-1', mosquitto: 'sends all at once' },
     async (scene) => {

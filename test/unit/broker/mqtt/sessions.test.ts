@@ -364,6 +364,38 @@ it('holds a shared message for a member that may read it; ends with the last one
   expect(listed(cluster)).toEqual(['allowed'])
 })
 
+it('queues nothing for a shared subscription whose members are away and want QoS 0', async () => {
+  const cluster = new Cluster(1)
+  const device = await subscriber(cluster, 'one', '$share/g/a')
+  device.socket.subscribe('$share/g/a', { qos: 0 })
+  await cluster.run(500)
+  device.socket.close()
+  await cluster.run(500)
+  publish(cluster, 'a', 'stale')
+  await cluster.run(500)
+  device.connect(2)
+  await cluster.run(500)
+  publish(cluster, 'a', 'live')
+  await cluster.run(500)
+  expect(device.texts).toEqual(['live'])
+})
+
+it('tells a repetition from another message with its packet id, also after a restart', async () => {
+  const cluster = new Cluster(1)
+  for (const text of ['first', 'first', 'second']) {
+    const device = new Device(cluster, 'one')
+    device.connect(0)
+    await cluster.run(500)
+    device.publish(message('a', text, 2))
+    // It never sends the PUBREL.
+    device.socket.transmit = () => {}
+    await cluster.run(1_000)
+    device.socket.close()
+    await restartAll(cluster)
+  }
+  expect(logged(cluster)).toEqual(['first', 'second'])
+})
+
 it('keeps its clients, and says that it is unavailable, while it cannot write', async () => {
   const cluster = new Cluster(1)
   const device = await subscriber(cluster, 'one', 'a')
