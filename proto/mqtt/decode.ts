@@ -46,8 +46,11 @@ export function readConnect(reader: FieldReader, { version, isBridge }: Protocol
   const flags = reader.uint8()
   const cleanStart = (flags & 0x02) !== 0
   const [hasWill, hasPassword, hasUser] = [flags & 0x04, flags & 0x40, flags & 0x80]
-  if (flags & 0x01) throw malformed('the reserved flag of CONNECT is set')
-  if (!hasWill && flags & 0x38) throw malformed('QoS and retain of a will need a will')
+  // In MQTT 3.1 these flags are merely unused.
+  if (version > 3 && flags & 0x01) throw malformed('the reserved flag of CONNECT is set')
+  if (version > 3 && !hasWill && flags & 0x38) {
+    throw malformed('QoS and retain of a will need a will')
+  }
   if (version < 5 && hasPassword && !hasUser) throw malformed('a password needs a user name')
   const keepAliveSeconds = reader.uint16()
   const properties = propertiesOf(reader, version, 'connect')

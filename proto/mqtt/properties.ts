@@ -61,6 +61,11 @@ export function readProperties(reader: FieldReader, place: Place): Properties {
       if (found.userProperties.push([reader.utf8(), reader.utf8()]) <= userPropertiesMax) continue
       throw malformed(`a packet may have ${userPropertiesMax} user properties`)
     }
+    // A client that passes a message on often leaves them in. Mosquitto ignores them, too.
+    if (id === subscriptionIdentifierId && place === 'publish') {
+      reader.variableInteger()
+      continue
+    }
     const row = rowsById.get(id)
     if (row === undefined) throw malformed(`a client cannot send the property ${id}`)
     const { name, type, places } = row

@@ -94,12 +94,12 @@ function logIn(
   peer: Peer,
 ): Promise<LogInOutcome> {
   const { passwordLogIn } = services
-  if (password === '') {
-    if (passwordLogIn.takesCertificate(peer)) return passwordLogIn.byCertificate(peer)
-    if (user === '') return passwordLogIn.anonymously(peer)
-  }
   const verify = tokenForm.test(password) ? services.logIn.tokenVerifierOf(peer.listener) : null
   if (verify !== null) return passwordLogIn.byToken(peer, password, verify)
-  if (passwordLogIn.ignoresName(peer, user)) return passwordLogIn.anonymously(peer)
+  // As in Mosquitto, a password without a name counts as none.
+  if ((user === '' || password === '') && passwordLogIn.takesCertificate(peer)) {
+    return passwordLogIn.byCertificate(peer)
+  }
+  if (user === '' || passwordLogIn.ignoresName(peer, user)) return passwordLogIn.anonymously(peer)
   return passwordLogIn.byPassword(peer, { mechanism: 'PLAIN', user, password })
 }

@@ -137,11 +137,6 @@ const packets: Row<Fields | Buffer>[] = [
   ],
   ['a wildcard in a response topic', { 5: '3.3.2-14' }, [0x30, 'a', 4, 0x08, '#']],
   [
-    'a subscription identifier in PUBLISH',
-    { 5: '3.3.4-6', mosquitto: 'accepts it' },
-    [0x30, 'a', 2, 0x0b, 1],
-  ],
-  [
     'an alias out of range',
     { 5: '3.2.2-17 3.3.2-8..9' },
     [0x30, 'a', 3, 0x23, 0, 0],

@@ -62,6 +62,26 @@ export function refusals(scenario: Scenario): void {
     },
   )
 
+  scenario('takes a password without a name for none', { 4: '', 5: '' }, async (scene) => {
+    const client = scene.open()
+    const none = scene.version === 5 ? [0] : []
+    client.send(frame(0x10, 'MQTT', scene.version, 0xc2, 0, 0, ...none, '', '', 'any'))
+    const { reasonCode, returnCode } = await client.next('connack')
+    expect(reasonCode ?? returnCode).toBe(0)
+  })
+
+  scenario('ignores the unused flags of CONNECT', { 3: '' }, async (scene) => {
+    const client = scene.open()
+    client.send(frame(0x10, 'MQIsdp', 3, 0x2b, 0, 0, scene.root))
+    expect(await client.next('connack')).toMatchObject({ returnCode: 0 })
+  })
+
+  scenario('ignores subscription identifiers in a PUBLISH', { 5: '' }, async (scene) => {
+    const client = await scene.subscriber('~', { id: 1 })
+    await scene.publish('~', 'a', { properties: { subscriptionIdentifier: 2 } })
+    expect((await client.hold()).properties).toEqual({ subscriptionIdentifier: 1 })
+  })
+
   scenario(
     'refuses an unknown authentication method',
     { 5: '4.12.0-1 4.12.0-4' },

@@ -120,7 +120,7 @@ it.each([
   ['a surrogate', '30 06 0003eda080 00', 0x81],
   ['U+0000', '30 04 000100 00', 0x81],
   ['a repeated property', '30 08 000161 04 0100 0100', 0x82],
-  ['a misplaced property', '30 06 000161 02 0b01', 0x82],
+  ['a misplaced property', '30 06 000161 02 1701', 0x82],
   ['a property that reaches into the payload', '30 06 000161 01 0100', 0x81],
   ['bytes after the last field', 'c0 01 00', 0x81],
 ])('refuses %s', (_, hex, reason) => {
