@@ -12,9 +12,10 @@ import { type Broker, deniedName, host, user } from './broker.ts'
 
 export async function startMosquitto({
   hasRights = true,
+  rights = [`topic deny ${deniedName}`, 'pattern #', 'pattern $own/#'] as readonly string[],
   users = [user],
   lines: more = [] as readonly string[],
-} = {}): Promise<Broker> {
+} = {}): Promise<Broker & { readonly config: string }> {
   if (!isInstalled('mosquitto')) throw new Error('Mosquitto is missing: npm run setup:mqtt')
   const port = await freePort()
   const dir = mkdtempSync(join(tmpdir(), 'mosquitto-'))
@@ -27,7 +28,6 @@ export async function startMosquitto({
     users.map((one) => `${one.username}:${one.password}`),
   )
   await run(installed('mosquitto', 'bin/mosquitto_passwd'), ['-U', passwords])
-  const rights = [`topic deny ${deniedName}`, 'pattern #', 'pattern $own/#']
   const config = write('mosquitto.conf', [
     `listener ${port} ${host}`,
     `user ${userInfo().username}`,
@@ -54,6 +54,7 @@ export async function startMosquitto({
   let server = await start()
   return {
     isMosquitto: true,
+    config,
     ports: [port],
     pids: () => [server.pid],
     async restart() {
