@@ -57,6 +57,8 @@ export interface ShareGroupSettings {
   readonly hasPriorities: boolean
   /** A queue's highest priority, if none may be overtaken; otherwise 0. */
   readonly strictPriorityMax: number
+  /** Set for a quorum queue, which knows only high and normal priority. */
+  readonly highPriorityFrom?: number | undefined
   /** share.retry.delays; the last one repeats. They replace `releaseBackoff`. */
   readonly retryDelaysMs: readonly number[] | null
   /** share.delivery.order=key */

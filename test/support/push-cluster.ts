@@ -48,6 +48,8 @@ export interface TestQueue extends Partial<QueueSettings> {
 interface Publishing extends Pick<BatchOptions, 'compression'> {
   readonly partition?: number
   readonly headers?: Record<string, string>
+  /** How long its write has taken. */
+  readonly ageMs?: number
 }
 
 interface TestNode {
@@ -219,7 +221,7 @@ export class PushCluster {
       key,
       value: Buffer.from(text),
     }))
-    const timestampMs = this.time.nowMs()
+    const timestampMs = this.time.nowMs() - (options.ageMs ?? 0)
     const records = [...values].map((text) => ({
       key: null,
       value: Buffer.from(text),

@@ -109,15 +109,16 @@ export async function consumers(call: Call, query: ConnectionQuery = {}): Promis
   const all = shown.some(isSingle)
     ? (await messaging.connections.find(query)).flatMap(consumersOf)
     : []
-  const activeRanks = new Map<unknown, number>()
-  for (const one of all.filter(isSingle)) {
-    const id = queueOf(one)?.id
-    activeRanks.set(id, Math.min(one.rank ?? Infinity, activeRanks.get(id) ?? Infinity))
-  }
+  const weight = (one: Found) =>
+    queueOf(one)?.settings.activatesByPriority ? (one.priority ?? 0) : 0
+  const ranked = all.filter((one) => isSingle(one) && one.rank !== undefined)
+  ranked.sort((a, b) => weight(a) - weight(b) || (b.rank ?? 0) - (a.rank ?? 0))
+  // The last of a queue stays in the map.
+  const activeRanks = new Map(ranked.map((one) => [queueOf(one)?.id, one.rank]))
   return shown.map((one) => {
     const { connection, number, queue, tag, noAck, exclusive, prefetch, priority } = one
     const { name, vhost } = connection
-    const active = !isSingle(one) || one.rank === activeRanks.get(queueOf(one)?.id)
+    const active = !isSingle(one) || one.rank === (activeRanks.get(queueOf(one)?.id) ?? -1)
     const details = { ...detailsOf(connection), connection_name: name }
     return {
       consumer_tag: tag,

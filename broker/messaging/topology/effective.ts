@@ -11,6 +11,8 @@ import { matcherOf } from './policies.ts'
 
 /** Returns of a message to a quorum queue, as in RabbitMQ. */
 const quorumDeliveryLimit = 20
+/** Lower ones are all normal in a quorum queue, as in RabbitMQ. */
+const quorumHighPriority = 5
 
 const builtIn = [
   ['', 'direct'],
@@ -107,7 +109,10 @@ export function queueUnder(
   const length = (key: string) => (queue.isAdopted ? null : limit(key)) ?? Infinity
   const exchange = text('dead-letter-exchange')
   const overflow = text('overflow') ?? 'drop-head'
-  const returnsMax = queue.type === 'quorum' ? quorumDeliveryLimit : Infinity
+  const isQuorum = queue.type === 'quorum'
+  const isSingleActive = given('single-active-consumer')[0]?.value === true
+  const priorityMax = limit('max-priority')
+  const returnsMax = isQuorum ? quorumDeliveryLimit : Infinity
   const takesRefused = overflow === 'reject-publish-dlx'
   const routingKey = text('dead-letter-routing-key')
   const ttlMs = limit('message-ttl') ?? Infinity
@@ -123,9 +128,11 @@ export function queueUnder(
       earlierTtl: ttlMs < ownTtlMs ? earlier : undefined,
       expiresMs: limit('expires') ?? Infinity,
       isAutoDelete: queue.isAutoDelete,
-      isSingleActive: given('single-active-consumer')[0]?.value === true,
+      isSingleActive,
+      activatesByPriority: isSingleActive && isQuorum,
       deliveriesMax: (limit('delivery-limit') ?? returnsMax) + 1,
-      priorityMax: limit('max-priority') ?? 0,
+      priorityMax: priorityMax ?? 0,
+      highPriorityFrom: isQuorum && priorityMax === null ? quorumHighPriority : undefined,
       lengthMax: length('max-length'),
       bytesMax: length('max-length-bytes'),
       overflow: overflow === 'drop-head' ? overflow : 'reject',

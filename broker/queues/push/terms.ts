@@ -29,10 +29,14 @@ export interface QueueSettings {
   /** The queue is reported as unused when its last consumer has gone. */
   readonly isAutoDelete: boolean
   readonly isSingleActive: boolean
+  /** The single active consumer is the oldest of the highest priority, and not the oldest of all. */
+  readonly activatesByPriority?: boolean
   /** Deliveries of a message, including the first. */
   readonly deliveriesMax: number
   /** 0: priorities are ignored. */
   readonly priorityMax: number
+  /** Instead of `priorityMax`, on a topic: these go first, but do not starve the others. */
+  readonly highPriorityFrom?: number | undefined
   /** Of ready messages, like `bytesMax`. */
   readonly lengthMax: number
   readonly bytesMax: number

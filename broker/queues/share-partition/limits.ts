@@ -72,6 +72,11 @@ export const urgentRecordsMax = 10_000
 
 /** Consecutive reads in which urgent records may overtake the oldest ones. */
 export const urgentInRowMax = 15
+/** The same in a quorum queue, as in RabbitMQ. */
+export const highInRowMax = 2
+
+/** How long after its time to live a new record still reaches a consumer that waits for it. */
+export const freshGraceMs = 1_000
 
 /**
  * Attempts to find a deliverable urgent record for one response, two for each priority. Each

@@ -14,6 +14,8 @@ export interface QueueRules {
   readonly earlierTtl?: EarlierTtl | undefined
   /** 0: no priorities. */
   readonly priorityMax: number
+  /** Instead of `priorityMax`: these go first, but do not starve the others. */
+  readonly highPriorityFrom?: number | undefined
   readonly hasDeadLetters: boolean
 }
 

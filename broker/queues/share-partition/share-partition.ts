@@ -156,8 +156,9 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   /** Whether records go out in the order of their offsets. */
   get isFifo(): boolean {
-    const { hasPriorities, isOrdered } = this.#options.settings()
-    return !hasPriorities && !isOrdered
+    const { hasPriorities, highPriorityFrom, isOrdered } = this.#options.settings()
+    const isUnused = highPriorityFrom !== undefined && !this.reads.queueReads.hasSeenPriorities
+    return (!hasPriorities || isUnused) && !isOrdered
   }
 
   /** Marks it as unused. It ends once its dead letters are written: nothing else writes them. */

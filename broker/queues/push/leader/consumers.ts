@@ -4,6 +4,7 @@
 import { takenBytesMax, takenMax } from '../limits.ts'
 import type { ConsumerInfo, Grant, Progress } from '../messages.ts'
 import type { Item } from '../parcel.ts'
+import type { QueueSettings } from '../terms.ts'
 import type { Wanted } from './source.ts'
 
 export interface Consumer<Node> extends ConsumerInfo {
@@ -21,18 +22,27 @@ function hasCredit({ credit, creditBytes }: Consumer<unknown>): boolean {
   return credit > 0 && creditBytes > 0
 }
 
-export class Consumers<Node extends { readonly hasRoom: boolean }> {
+type Settings = Pick<QueueSettings, 'isSingleActive' | 'activatesByPriority'>
+
+interface Holder {
+  readonly hasRoom: boolean
+  readonly held: { readonly size: number }
+}
+
+export class Consumers<Node extends Holder> {
   readonly #all = new Set<Consumer<Node>>()
   readonly #sharing = new Set<Consumer<Node>>()
   /** Those with credit, in the order of their turns. */
   readonly #line: Consumer<Node>[] = []
-  readonly #isSingleActive: () => boolean
-  /** The one with the lowest rank. */
+  readonly #settings: () => Settings
+  /** The one with the lowest rank; if priorities choose the active one, among the highest. */
   #first: Consumer<Node> | null = null
+  /** The one that got the last message. */
+  #served: Consumer<Node> | null = null
   #rankMax = 0
 
-  constructor(isSingleActive: () => boolean) {
-    this.#isSingleActive = isSingleActive
+  constructor(settings: () => Settings) {
+    this.#settings = settings
   }
 
   get count(): number {
@@ -56,13 +66,16 @@ export class Consumers<Node extends { readonly hasRoom: boolean }> {
   }
 
   #rank(consumer: Consumer<Node>): void {
-    if (this.#first === null || consumer.rank <= this.#first.rank) this.#first = consumer
+    const first = this.#first ?? consumer
+    const lead = this.#settings().activatesByPriority ? consumer.priority - first.priority : 0
+    if (lead > 0 || (lead === 0 && consumer.rank <= first.rank)) this.#first = consumer
   }
 
   remove(consumers: Iterable<Consumer<Node>>): void {
     for (const consumer of consumers) {
       this.#all.delete(consumer)
       this.#sharing.delete(consumer)
+      if (consumer === this.#served) this.#served = null
       if (hasCredit(consumer)) this.#line.splice(this.#line.indexOf(consumer), 1)
     }
     if (this.#first === null || this.#all.has(this.#first)) return
@@ -93,7 +106,11 @@ export class Consumers<Node extends { readonly hasRoom: boolean }> {
   }
 
   #isActive(consumer: Consumer<Node>): boolean {
-    return consumer === this.#first || !(this.#first?.isExclusive || this.#isSingleActive())
+    const { isSingleActive, activatesByPriority } = this.#settings()
+    if (consumer !== this.#first) return !(this.#first?.isExclusive || isSingleActive)
+    // It takes over once the former one has settled all, or two would work at the same time.
+    const former = activatesByPriority && this.#served !== consumer ? this.#served : null
+    return former === null || former.node.held.size === 0
   }
 
   readonly #mayReceive = (consumer: Consumer<Node>) =>
@@ -117,6 +134,7 @@ export class Consumers<Node extends { readonly hasRoom: boolean }> {
     if (index < 0) return undefined
     const consumer = index === 0 ? this.#line.shift() : this.#line.splice(index, 1)[0]
     if (consumer === undefined) return undefined
+    this.#served = consumer
     consumer.credit--
     consumer.creditBytes -= end - start
     consumer.sent.push(offset)

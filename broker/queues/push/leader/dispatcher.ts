@@ -37,7 +37,7 @@ export class Dispatcher {
   constructor(options: DispatcherOptions) {
     this.#options = options
     this.source = options.source
-    this.#consumers = new Consumers(() => options.settings().isSingleActive)
+    this.#consumers = new Consumers(() => options.settings())
     this.#usage = options.address.partition === 0 ? new Usage(options, () => this.wake()) : null
   }
 
@@ -169,6 +169,8 @@ export class Dispatcher {
     const isGet = request.type === 'get'
     const count = request.type === 'peek' ? Math.min(request.count, takenMax) : Number(isGet)
     const items = await this.#takeAll({ count, sizeBytes: takenBytesMax })
+    // Clients get until the count is 0, so it must not include an expired message at the head.
+    if (isGet && items.length > 0 && this.#consumers.credit().count === 0) await this.source.trim()
     if (this.#isClosed || this.source.hasEnded) return
     this.#isWoken = true
     // Meanwhile it may have been cancelled, or its session may have ended.

@@ -9,7 +9,7 @@ import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { latestTimestampWithin, recordTimestamp } from '@samsa/proto/record/records'
 import type { Filter } from '../../filter/compile.ts'
 import { hasGaps } from '../found-records.ts'
-import { filteredBytesMax } from '../limits.ts'
+import { filteredBytesMax, freshGraceMs } from '../limits.ts'
 import type { FoundBatch, FoundRange, GiveUpReason } from '../terms.ts'
 import { type EarlierTtl, expiryMs, isExpired, ttlOf } from './expiry.ts'
 import type { BatchReader } from './read-batches.ts'
@@ -23,7 +23,10 @@ export interface SelectionRules {
   readonly earlierTtl?: EarlierTtl | undefined
   /** The group's share.filter. */
   readonly filter: Filter | null
-  /** If set, a time to live of 0 is over for the records before this offset, and only for those. */
+  /**
+   * If set, a time to live of 0 is over for the records before this offset, and only for those. The
+   * others go to a consumer that has waited for them, so their time to live spares their write.
+   */
   readonly freshFrom?: number | undefined
 }
 
@@ -55,7 +58,8 @@ export class Judge implements BatchReader {
    * has no offset gaps, and the group has no filter.
    */
   isKnown(batch: FoundBatch): boolean {
-    const { nowMs, filter, earlierTtl } = this.#rules
+    const { filter, earlierTtl } = this.#rules
+    const nowMs = this.#nowMsAt(batch.last)
     const ttlMs = earlierTtl?.ttlMs ?? this.#rules.ttlMs
     const { at } = batch
     this.#countBefore = this.ranges.length
@@ -109,22 +113,28 @@ export class Judge implements BatchReader {
   }
 
   #fateOf(cursor: RecordCursor, at: number): GiveUpReason | undefined {
-    const { nowMs, ttlMs, earlierTtl, filter, freshFrom } = this.#rules
+    const { ttlMs, earlierTtl, filter, freshFrom } = this.#rules
     const headers = this.#headers
     headers.read(cursor)
     if (filter?.accepts(this.#filterText) === false) return 'unfiltered'
     const timestamp = recordTimestamp(cursor, this.#records, at)
     const isEarlier = earlierTtl !== undefined && timestamp <= earlierTtl.untilMs
     const lifeMs = Math.min(isEarlier ? earlierTtl.ttlMs : ttlMs, ttlOf(headers.text(0)))
+    const offset = baseOffset(this.#records, at) + cursor.offsetDelta
     if (lifeMs === 0 && freshFrom !== undefined) {
-      if (baseOffset(this.#records, at) + cursor.offsetDelta < freshFrom) return 'expired'
+      if (offset < freshFrom) return 'expired'
       this.nextExpiryMs = 0
       return undefined
     }
     const endMs = expiryMs(timestamp, lifeMs)
-    if (endMs < nowMs) return 'expired'
+    if (endMs < this.#nowMsAt(offset)) return 'expired'
     this.nextExpiryMs = Math.min(this.nextExpiryMs, endMs)
     return undefined
+  }
+
+  #nowMsAt(offset: number): number {
+    const { nowMs, freshFrom = Infinity } = this.#rules
+    return offset < freshFrom ? nowMs : nowMs - freshGraceMs
   }
 
   #add({ first, last, fate }: FoundRange): void {

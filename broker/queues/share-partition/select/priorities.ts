@@ -16,10 +16,12 @@ export class PriorityReader implements BatchReader {
   readonly #records: Buffer
   readonly #from: number
   readonly #urgent: Urgent
+  readonly #highFrom: number | undefined
   readonly #headers = new RecordHeaders([priorityHeader, exactPriorityHeader])
 
-  /** Offsets before `from` were already scanned. */
-  constructor(records: Buffer, from: number, urgent: Urgent) {
+  /** Offsets before `from` were already scanned. With `highFrom`, all priorities are 0 or 1. */
+  constructor(records: Buffer, from: number, urgent: Urgent, highFrom?: number) {
+    this.#highFrom = highFrom
     this.#records = records
     this.#from = from
     this.#urgent = urgent
@@ -40,8 +42,9 @@ export class PriorityReader implements BatchReader {
       if (offset >= this.#from) {
         this.#headers.read(cursor)
         const text = this.#headers.text(0)
-        this.#urgent.isUsed ||= text !== null
-        this.#urgent.add(offset, this.#exact(priorityOf(text)))
+        const priority = this.#exact(priorityOf(text))
+        this.#urgent.isUsed ||= this.#highFrom === undefined ? text !== null : priority > 0
+        this.#urgent.add(offset, priority)
       }
       headerBytes += cursor.recordEnd - cursor.headersStart
       if (cursor.count % stepRecords !== 0 && headerBytes < stepHeaderBytes) continue
@@ -51,6 +54,7 @@ export class PriorityReader implements BatchReader {
   }
 
   #exact(priority: number): number {
+    if (this.#highFrom !== undefined) return Number(priority >= this.#highFrom)
     if (priority < 9 || this.#urgent.priorityMax === undefined) return priority
     return Math.max(priority, Math.trunc(Number(this.#headers.text(1, 3))) || 0)
   }

@@ -21,6 +21,7 @@ import { foundRecords } from '../found-records.ts'
 import {
   aheadReadBytes,
   aheadReadsMax,
+  highInRowMax,
   readBytesMin,
   readKeptMs,
   urgentInRowMax,
@@ -143,16 +144,18 @@ export class QueueReads {
    */
   async readUrgent(log: PartitionLog, read: UrgentRead): Promise<ReadRecords | null> {
     const end = visibleEnd(log, read.committed)
-    const { hasPriorities, strictPriorityMax } = this.#options.settings()
+    const { hasPriorities, strictPriorityMax, highPriorityFrom } = this.#options.settings()
     if (hasPriorities && strictPriorityMax > 0)
       return this.#readStrictly(log, read, strictPriorityMax)
-    // Priorities do not matter if the whole backlog fits into one response.
-    if (!hasPriorities || end - read.offset <= read.recordsMax) return null
+    // Priorities do not matter if the whole backlog fits into one response. A dispatcher's consumer
+    // works in the order of delivery, so there they matter for records that have waited.
+    const haveWaited = read.offset < (read.freshFrom ?? 0) && end - read.offset > 1
+    if (!hasPriorities || (end - read.offset <= read.recordsMax && !haveWaited)) return null
     const ahead = { ...read, allocate: reusing(read.allocate) }
     for (let count = 0; count < aheadReadsMax && this.#urgent.end < end; count++) {
       if (!(await this.scan(log, ahead))) break
     }
-    if (this.#inRow >= urgentInRowMax) {
+    if (this.#inRow >= (highPriorityFrom === undefined ? urgentInRowMax : highInRowMax)) {
       this.#inRow = 0
       return null
     }
@@ -209,10 +212,12 @@ export class QueueReads {
     const offset = Math.max(urgent.end, startOffset, logStartOffset)
     if (offset >= visibleEnd(log, committed) || !urgent.hasRoom) return false
     const part = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed, allocate }
-    const { records, ...rest } = await readForConsumer(log, part)
+    const { highPriorityFrom } = this.#options.settings()
+    const tail = highPriorityFrom === undefined ? null : readTail(log, part)
+    const { records, ...rest } = tail ?? (await readForConsumer(log, part))
     const { batches, end } = foundRecords(offset, { records, ...rest })
     if (end <= offset) return false
-    const reader = new PriorityReader(records, offset, urgent)
+    const reader = new PriorityReader(records, offset, urgent, highPriorityFrom)
     await readBatches(batches, records, reader, this.#options.lookUps.unpackerOf(log))
     urgent.lookedUpTo(end)
     return true

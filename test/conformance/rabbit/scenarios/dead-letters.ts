@@ -140,6 +140,13 @@ export function deadLetters(scenario: Scenario, kind: Options.AssertQueue): void
 export function deliveryLimits(scenario: Scenario): void {
   const unlimited = { arguments: { ...quorum, 'x-delivery-limit': -1 } }
 
+  scenario('a quorum queue delivers a priority of 5 before lower ones', async (scene) => {
+    const queue = await scene.queue({ arguments: quorum }, 'a')
+    await scene.send(queue, 'b', { priority: 4 })
+    await scene.send(queue, 'c', { priority: 5 })
+    expect(await scene.drain(queue)).toBe('cab')
+  })
+
   scenario('a quorum queue without a limit requeues at its end', async (scene) => {
     const queue = await scene.queue(unlimited, 'abcd')
     await scene.consumer.prefetch(1)

@@ -46,6 +46,30 @@ describe.each(['topic', 'memory'] as const)('a queue of the kind %s', (kind) => 
     expect(next.seen.join('')).toBe('ba*')
   })
 
+  it('activates a consumer of higher priority once the former has settled all', async () => {
+    const cluster = await open({ isSingleActive: true, activatesByPriority: true })
+    const former = await cluster.consume(2)
+    await cluster.publish('a')
+    const [higher, later] = [await cluster.consume(3, { priority: 1 }), await cluster.consume(1)]
+    await cluster.publish('b')
+    expect([former.seen, higher.seen]).toEqual([['a'], []])
+    former.locks[0]?.settle('accept')
+    await cluster.pass()
+    higher.consumer.cancel()
+    await cluster.pass()
+    await cluster.publish('c')
+    expect([former.seen, higher.seen, later.seen]).toEqual([['a', 'c'], ['b'], []])
+  })
+
+  it('leaves an expired head out of the count of a get', async () => {
+    const cluster = await open()
+    await cluster.publish('a')
+    await cluster.publish('b', { headers: { 'x-ttl-ms': '10' } })
+    await cluster.pass(100)
+    const receiver = cluster.node(2).receiver(() => 1)
+    expect(await cluster.until(receiver.get(queueId))).toMatchObject({ ready: 0 })
+  })
+
   it('does not mark what was on its way to a cancelled consumer', async () => {
     const cluster = await open({ isSingleActive: true })
     const first = await cluster.consume(2, {
@@ -198,6 +222,30 @@ describe('a deferred message', () => {
     locks[0]?.settle('defer')
     await cluster.pass(10_000)
     expect(cluster.dead).toEqual(['b:expired', 'a:expired'])
+  })
+})
+
+describe('a queue on a topic', () => {
+  it('gives a waiting consumer a message that has expired while it was written', async () => {
+    const cluster = await PushCluster.open({ ttlMs: 1 })
+    const { seen } = await cluster.consume(2, { prefetch: 1 })
+    await cluster.publish('ab', { ageMs: 50 })
+    await cluster.pass(100)
+    expect([seen, cluster.dead]).toEqual([['a'], ['b:expired']])
+  })
+
+  it.each([
+    [0, /^956701234$/],
+    [1, /^9[056]{3}[17]{2}234$/],
+  ])('with two priorities starves neither, at a prefetch of %i', async (prefetch, order) => {
+    const cluster = await PushCluster.open({ highPriorityFrom: 5 })
+    for (const text of '019253647') await cluster.publish(text, { headers: { 'x-priority': text } })
+    const { seen, locks } = await cluster.consume(2, { prefetch })
+    for (const lock of locks) {
+      lock.settle('accept')
+      await cluster.pass()
+    }
+    expect(seen.join('')).toMatch(order)
   })
 })
 
