@@ -14,6 +14,7 @@ import { AmqpWriter } from '@samsa/proto/amqp/writer'
 import type { Redriven } from '@samsa/proto/kafka/management'
 import type { QueueMessage } from '../../queues/push/terms.ts'
 import { described } from '../errors.ts'
+import { messageOf as deliveredAs } from '../session/consumers.ts'
 import type { Queue } from '../topology/model.ts'
 import { api, type Call, type Routes, userOf } from './call.ts'
 import { ApiError, apiErrorOf } from './errors.ts'
@@ -72,6 +73,11 @@ async function publish({ actor, messaging }: Call, message: Message) {
   )
   try {
     if (!messaging.publisher.hasRoom) throw new ApiError(503, 'the broker is busy: try again')
+    // The 401 of other refused accesses would make tools ask for another password.
+    const exchange = messaging.catalog.exchange(vhost, message.exchange)
+    if (exchange?.isInternal && messaging.rights.may(actor, 'write', exchange)) {
+      throw new ApiError(400, `cannot publish to internal ${described(exchange)}`)
+    }
     let routed = true
     const onReturn = () => {
       routed = false
@@ -137,7 +143,7 @@ function viewer(queue: Queue, fields: Fields) {
   const mayBeText = fields.word('encoding', ['auto', 'base64']) === 'auto'
   const bytesMax = fields.integer('truncate', { byDefault: Number.MAX_SAFE_INTEGER })
   return (record: QueueMessage, left: number) => {
-    const { exchange, routingKey, properties, body } = messageIn(queue, record)
+    const { exchange, routingKey, properties, body } = deliveredAs(queue, record)
     const { headers, timestamp } = properties
     const payload = body.subarray(0, bytesMax)
     const isText = mayBeText && isUtf8(payload)

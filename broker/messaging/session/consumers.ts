@@ -241,7 +241,8 @@ function lockIn({ type, settings }: Queue, lock: Lock): Lock {
   return { settle: (outcome) => lock.settle(outcome === 'requeue' ? 'defer' : outcome) }
 }
 
-function messageOf(queue: Queue, record: QueueMessage): Message {
+/** As a client gets it. */
+export function messageOf(queue: Queue, record: QueueMessage): Message {
   const { partition, offset, deliveryCount } = record
   const message = recordToMessage(record, { queue: queue.name, partition, offset })
   if (queue.type === 'stream') return withHeader(message, offsetKey, longField(offset))

@@ -4,6 +4,7 @@ import { expirationMs, type Message } from '@samsa/proto/amqp/message'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { preconditionFailed } from '../errors.ts'
 import { routingKeysOf } from '../publish/routing-keys.ts'
+import { withHeader } from '../publish/stored.ts'
 import type { SessionContext } from './context.ts'
 import { isReplyAddress, replyQueue } from './direct-replies.ts'
 import { expirationMaxMs, messageBytesMax } from './limits.ts'
@@ -33,10 +34,10 @@ export class Publishes {
   checked(message: Message): Message {
     const { node, actor, client } = this.#session
     checkBodySize(message.body.length, node.config())
-    checkProperties(message, client.user)
     if (!isReply(message)) {
       node.topology.exchangeToPublish(actor, message.exchange, routingKeysOf(message))
     }
+    checkProperties(message, client.user)
     if (message.properties.replyTo !== replyQueue) return message
     const replyTo = this.#replyAddress()
     if (replyTo === null) throw preconditionFailed('fast reply consumer does not exist')
@@ -63,7 +64,7 @@ export class Publishes {
     try {
       if (target.publish(actor.vhost, message, waiter)) return
       node.totals.unroutable++
-      if (isMandatory) this.#events.onReturn(message)
+      if (isMandatory) this.#events.onReturn(withoutBcc(message))
     } catch (error) {
       // Or the channel would wait for this message when it closes.
       waiter.onOutcome(false)
@@ -78,6 +79,10 @@ export class Publishes {
     this.#stored ??= Promise.withResolvers()
     await this.#stored.promise
   }
+}
+
+function withoutBcc(message: Message): Message {
+  return message.properties.headers?.has('BCC') ? withHeader(message, 'BCC', null) : message
 }
 
 function isReply({ exchange, routingKey }: Message): boolean {

@@ -64,16 +64,32 @@ function fitsType(key: string, type: Queue['type']): boolean {
   return type !== 'stream' || alsoOfStreams.includes(key) || !queueRules.has(key)
 }
 
+const onlyOfQuorum = [
+  'x-dead-letter-strategy',
+  'x-max-in-memory-bytes',
+  'x-max-in-memory-length',
+  'x-quorum-initial-group-size',
+]
+const onlyOfClassic = ['x-queue-master-locator', 'x-queue-mode', 'x-queue-version']
+
+/** As in RabbitMQ, a queue is declared again whatever its other arguments say. */
+function isCompared(key: string, type: Queue['type']): boolean {
+  if (key === 'x-queue-type' || key === 'x-consumer-timeout' || !fitsType(key, type)) return false
+  return !(type === 'classic' ? onlyOfQuorum : onlyOfClassic).includes(key)
+}
+
+const typeRules = new Map([['x-queue-type', oneOf(...queueTypes)]])
+
 export function checkQueue(vhost: string, wanted: QueueDeclaration, known?: QueueDeclaration) {
   const { name, arguments: table, isDurable, isExclusive, isAutoDelete } = wanted
   const owner = described({ kind: 'queue', vhost, name })
-  checkArguments(table, queueRules, owner)
+  checkArguments(table, known === undefined ? queueRules : typeRules, owner)
   if (known !== undefined) {
     // An exclusive queue ends with its connection, whatever it was declared as.
     if (!isExclusive) checkSame('durable', owner, isDurable, known.isDurable)
     checkSame('auto_delete', owner, isAutoDelete, known.isAutoDelete)
     checkSame('x-queue-type', owner, queueType(table), queueType(known.arguments))
-    const keys = [...queueRules.keys()].filter((key) => key !== 'x-queue-type')
+    const keys = [...queueRules.keys()].filter((key) => isCompared(key, queueType(table)))
     checkSameArguments(keys, owner, table, known.arguments)
     return
   }

@@ -1,7 +1,14 @@
 // The lives of queues, exchanges and bindings.
 
 import { expect } from 'vitest'
-import { consume, type Scenario, Scene, unique, until } from '../../../support/rabbit/scene.ts'
+import {
+  consume,
+  quorum,
+  type Scenario,
+  Scene,
+  unique,
+  until,
+} from '../../../support/rabbit/scene.ts'
 
 async function onlyIdleExpires(scene: Scene, options: { durable: boolean; expires: number }) {
   const { publisher, consumer } = scene
@@ -23,6 +30,17 @@ async function onlyIdleExpires(scene: Scene, options: { durable: boolean; expire
 }
 
 export function declarations(scenario: Scenario): void {
+  scenario("a redeclaration compares only the arguments of the queue's type", async (scene) => {
+    for (const [own, foreign] of [
+      [{}, { 'x-quorum-initial-group-size': 3, 'x-max-age': '1h' }],
+      [quorum, { 'x-queue-mode': 'lazy' }],
+    ]) {
+      const queue = await scene.queue({ arguments: own }, 'a')
+      const again = { arguments: { ...own, ...foreign, 'x-consumer-timeout': 600_000 } }
+      expect(await scene.consumer.assertQueue(queue, again)).toMatchObject({ messageCount: 1 })
+    }
+  })
+
   scenario('deleting what is missing succeeds', async (scene) => {
     const { consumer } = scene
     expect(await consumer.deleteQueue('missing')).toEqual({ messageCount: 0 })

@@ -5,6 +5,7 @@ import { manage, nodeAt } from '../../../support/rabbit/broker.ts'
 import {
   consume,
   patienceMs,
+  quorum,
   type Scenario,
   type Scene,
   unique,
@@ -114,6 +115,36 @@ export function management(scenario: Scenario): void {
     ] as const) {
       await shows(scene, 'consumers/%2F', listWith({ consumer_tag: consumerTag, ...fields }))
     }
+  })
+
+  scenario('a quorum queue activates the consumer of the highest priority', async (scene) => {
+    const queue = await scene.queue({ arguments: { ...quorum, 'x-single-active-consumer': true } })
+    await consume(scene.publisher, queue)
+    const higher = await consume(scene.consumer, queue, { priority: 3 })
+    await shows(
+      scene,
+      'consumers/%2F',
+      listWith({ consumer_tag: higher.consumerTag, active: true }),
+    )
+    // A round trip to the leader, which then knows the priority.
+    await scene.ready(queue)
+    await scene.send(queue, 'a')
+    await higher.has(1)
+  })
+
+  scenario('a get from a quorum queue shows the earlier deliveries', async (scene) => {
+    const queue = await scene.queue({ arguments: quorum }, 'a')
+    scene.consumer.reject(await scene.get(queue))
+    await scene.untilReady(queue, 1)
+    const get = { count: 1, ackmode: 'ack_requeue_false', encoding: 'auto' }
+    const { body } = await ask(scene, `POST queues/%2F/${queue}/get`, get)
+    expect(body).toMatchObject([{ properties: { headers: { 'x-delivery-count': 1 } } }])
+  })
+
+  scenario('a publish to an internal exchange is a bad request', async (scene) => {
+    const path = `exchanges/%2F/${await scene.exchange('direct', { internal: true })}/publish`
+    const message = { routing_key: '', properties: {}, payload: 'a', payload_encoding: 'string' }
+    expect(await ask(scene, `POST ${path}`, message)).toMatchObject({ status: 400 })
   })
 
   scenario('an operator closes a connection', async (scene) => {

@@ -1,5 +1,6 @@
 // Which queues get a message, and what its publisher hears.
 
+import type { Message } from 'amqplib'
 import { expect } from 'vitest'
 import { call } from '../../../support/rabbit/amqplib-internals.ts'
 import type { Scenario } from '../../../support/rabbit/scene.ts'
@@ -25,6 +26,18 @@ export function routing(scenario: Scenario): void {
     const got: Record<string, string> = {}
     for (const [key, queue] of queues) got[key] = await scene.drain(queue)
     expect(got).toEqual(wanted)
+  })
+
+  scenario('a returned message has no BCC', async (scene) => {
+    const returned = new Promise<Message>((resolve) => scene.publisher.once('return', resolve))
+    await scene.send([await scene.exchange('direct'), ''], 'a', { mandatory: true, BCC: ['b'] })
+    expect((await returned).properties.headers).toEqual({})
+  })
+
+  scenario('a missing exchange is named before a bad property', async (scene) => {
+    scene.consumer.publish('missing', '', Buffer.from('a'), { expiration: 'soon' })
+    await expect(scene.consumer.checkExchange('amq.direct')).rejects.toThrow()
+    expect(scene.errors).toMatchObject([{ code: 404 }])
   })
 
   scenario('a headers exchange matches all or any, and x- only if asked', async (scene) => {
