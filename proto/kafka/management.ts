@@ -27,9 +27,10 @@ export interface QueueInfo {
   readonly durable: boolean
   readonly auto_delete: boolean
   readonly exclusive: boolean
+  readonly internal?: boolean
   readonly arguments: Arguments
   readonly policy: string | null
-  readonly operator_policy?: string
+  readonly operator_policy?: string | null
   readonly effective_policy_definition: Arguments
   readonly messages?: number
   readonly messages_ready?: number

@@ -102,12 +102,16 @@ function view({ services }: Call, queue: Queue): QueueInfo {
   const leader = store.kind === 'memory' ? store.nodeId : (partition?.leader ?? -1)
   return {
     ...declarationJson(queue),
+    // Tools compare these with what RabbitMQ would show.
+    arguments: { ...tableToJson(queue.arguments), 'x-queue-type': queue.type },
+    durable: queue.isDurable && !queue.isExclusive,
+    internal: false,
     ...(leader >= 0 && { node: nodeName(leader), leader: nodeName(leader) }),
     ...(partition && {
       members: partition.replicas.map(nodeName),
       online: partition.isr.map(nodeName),
     }),
-    ...(operatorPolicy && { operator_policy: shownName(operatorPolicy) }),
+    operator_policy: operatorPolicy && shownName(operatorPolicy),
     exclusive: queue.isExclusive,
     policy: policy?.name ?? null,
     effective_policy_definition: effectiveDefinition(queue),

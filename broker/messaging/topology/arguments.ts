@@ -46,7 +46,7 @@ const streamPolicy: Record<string, Rule> = {
   'stream-max-segment-size-bytes': integer(0, 3_000_000_000),
   // A hint: filters are exact.
   'stream-filter-size-bytes': integer(16, 255),
-  'initial-cluster-size': integer(1),
+  'initial-cluster-size': integer(0),
 }
 export const streamKeys = Object.keys(streamPolicy)
 

@@ -141,6 +141,12 @@ export function management(scenario: Scenario): void {
     expect(body).toMatchObject([{ properties: { headers: { 'x-delivery-count': 1 } } }])
   })
 
+  scenario('a queue shows its type, and is not durable if it is exclusive', async (scene) => {
+    const queue = await scene.queue({ exclusive: true })
+    const shown = { arguments: { 'x-queue-type': 'classic' }, durable: false, internal: false }
+    await shows(scene, `queues/%2F/${queue}?disable_stats=true`, shown)
+  })
+
   scenario('a publish to an internal exchange is a bad request', async (scene) => {
     const path = `exchanges/%2F/${await scene.exchange('direct', { internal: true })}/publish`
     const message = { routing_key: '', properties: {}, payload: 'a', payload_encoding: 'string' }
