@@ -29,7 +29,7 @@ export type Tool =
   | 'grpcurl'
   | 'minio'
   | 'apt-cache'
-  | Exclude<Part, 'rabbitmq' | 'perf-test'>
+  | Exclude<Part, 'perf-test'>
 
 const installedPart = (part: Part) => ({
   isThere: () => isInstalled(part),
@@ -53,6 +53,7 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
     isThere: packageIndexIsThere,
     howToGet: 'run on Debian or Ubuntu after apt-get update',
   },
+  rabbitmq: installedPart('rabbitmq'),
   redis: installedPart('redis'),
   amqplib: installedPart('amqplib'),
   'amqp091-go': installedPart('amqp091-go'),

@@ -16,7 +16,13 @@ const offsets = { amqp: 0, stomp: 10, webStomp: 20, management: 30, erlang: 40 }
 const plugins = ['management', 'stomp', 'web_stomp', 'consistent_hash_exchange']
 const readyTimeoutMs = 280_000
 
-export async function startRabbitMq(count: number): Promise<Broker> {
+/** Saves processor time where neither speed nor figures matter. */
+const frugal = {
+  env: { RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '+S 1:1 +SDcpu 1:1 +SDio 2' },
+  settings: { 'management_agent.disable_metrics_collector': 'true', 'log.file.level': 'critical' },
+}
+
+export async function startRabbitMq(count: number, { isFrugal = false } = {}): Promise<Broker> {
   if (!isInstalled('rabbitmq')) throw new Error('RabbitMQ is missing: npm run setup:rabbit')
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   const base = await freePort(ids.flatMap((id) => Object.values(offsets).map((at) => at + id)))
@@ -26,6 +32,7 @@ export async function startRabbitMq(count: number): Promise<Broker> {
     HOME: dir,
     ERL_EPMD_ADDRESS: host,
     ERL_EPMD_PORT: String(base),
+    ...(isFrugal && frugal.env),
   }
   // Otherwise the first node starts the port mapper as a daemon, which outlives it.
   const processes = [new ServerProcess('epmd', [], join(dir, 'epmd.log'), env)]
@@ -37,7 +44,8 @@ export async function startRabbitMq(count: number): Promise<Broker> {
     const nodes = []
     for (const id of ids) {
       const port = base + id
-      const own = { ...env, ...configure(join(dir, String(id)), { id, port }) }
+      const more = isFrugal ? frugal.settings : {}
+      const own = { ...env, ...configure(join(dir, String(id)), { id, port }, more) }
       const server = new ServerProcess('rabbitmq-server', [], join(dir, `${id}.log`), own)
       processes.push(server)
       const isReady = () => /completed with \d+ plugins/.test(server.stdout)
@@ -58,8 +66,9 @@ export async function startRabbitMq(count: number): Promise<Broker> {
 }
 
 /** Writes the files of a node, and returns its environment. */
-function configure(dir: string, { id, port }: { id: number; port: number }) {
+function configure(dir: string, { id, port }: { id: number; port: number }, more: object) {
   const settings = {
+    ...more,
     'listeners.tcp.1': `${host}:${port}`,
     'stomp.listeners.tcp.1': `${host}:${port + offsets.stomp}`,
     'web_stomp.tcp.ip': host,

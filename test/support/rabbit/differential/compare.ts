@@ -1,0 +1,125 @@
+// Plays a sequence at Samsa and at RabbitMQ in lockstep, up to the first step after which their
+// clients have seen something different.
+// Dead letters and deliveries follow a step by themselves, so the clients look until both brokers
+// agree and are at rest. Only time to live needs a pause.
+
+import { randomBytes } from 'node:crypto'
+import { setTimeout as pause } from 'node:timers/promises'
+import { type Broker, manage, nodeAt } from '../broker.ts'
+import { isRefusal } from './amqp-player.ts'
+import { withoutHarmless } from './differences.ts'
+import { Player } from './player.ts'
+import { isSame, type Played, type Seen, type Situation } from './situation.ts'
+import { queueNames, type Step, shortTtlMs, withOwnNames, withPlainNames } from './steps.ts'
+
+export interface Brokers {
+  readonly ours: Broker
+  readonly theirs: Broker
+}
+
+/** How long brokers that differ may take to agree, and how long they rest after each step. */
+export interface Pace {
+  readonly patienceMs: number
+  readonly restMs: number
+}
+
+const answerTimeoutMs = 90_000
+
+/** One vhost of both brokers, which plays one sequence at a time. */
+export class Lane {
+  readonly #ours: Player
+  readonly #theirs: Player
+
+  private constructor({ ours, theirs }: Brokers, vhost: string) {
+    this.#ours = new Player(ours, vhost)
+    this.#theirs = new Player(theirs, vhost)
+  }
+
+  static async open(brokers: Brokers, vhost: string): Promise<Lane> {
+    for (const broker of [brokers.ours, brokers.theirs]) {
+      await manage(nodeAt(broker, 0), `PUT vhosts/${encodeURIComponent(vhost)}`, {})
+    }
+    return new Lane(brokers, vhost)
+  }
+
+  /** Returns the first situation that differs, or null. */
+  async compare(steps: readonly Step[], pace: Pace): Promise<Situation | null> {
+    const suffix = randomBytes(5).toString('hex')
+    const played: Played[] = []
+    let { restMs } = pace
+    try {
+      for (const step of this.#withEnd(steps, played, suffix)) {
+        if (hasShortTtl(step)) restMs = pace.restMs + 2 * shortTtlMs
+        const situation = await this.#play(step, played, suffix, { ...pace, restMs })
+        if (!isSame(situation.ours, situation.theirs)) return situation
+        played.push({ step, ...situation.theirs })
+      }
+      return null
+    } finally {
+      await this.#both((player) => player.tidy())
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#both((player) => player.destroy())
+  }
+
+  /** At the end all clients close, and all queues are read. */
+  *#withEnd(steps: readonly Step[], played: readonly Played[], suffix: string): Iterable<Step> {
+    yield* steps
+    yield* this.#theirs.closings()
+    for (const queue of queueNames) {
+      const by = this.#theirs.sideOf(withOwnNames(queue, suffix))
+      while (played.at(-1)?.queues[queue]?.ready) {
+        yield { do: 'get', by, queue, options: { noAck: true } }
+        if (!played.at(-1)?.answer?.body) break
+      }
+    }
+  }
+
+  async #play(step: Step, played: readonly Played[], suffix: string, pace: Pace) {
+    const answers = await this.#both((player) => player.play(withOwnNames(step, suffix)))
+    const before = played.at(-1)
+    if (before && isQuiet(step, answers)) {
+      const seen = answers.map((answer) => ({ answer, queues: before.queues, heard: {} }))
+      const [ours, theirs] = withPlainNames(seen, suffix) as [Seen, Seen]
+      return withoutHarmless({ played, step, ours, theirs })
+    }
+    if (pace.restMs > 0) await pause(pace.restMs)
+    const deadlineMs = Date.now() + pace.patienceMs
+    let earlier: unknown = [before?.queues, {}]
+    for (let waitMs = 2; ; waitMs *= 3) {
+      const looks = await this.#both((player) => player.look())
+      const seen = looks.map((look, side) => ({ answer: answers[side], ...look }))
+      const [ours, theirs] = withPlainNames(seen, suffix) as [Seen, Seen]
+      const situation = withoutHarmless({ played, step, ours, theirs })
+      if (!isSame(ours.answer, theirs.answer)) return situation
+      const now = [theirs.queues, theirs.heard]
+      const agree = isSame(ours, theirs)
+      if (agree ? isSame(now, earlier) : Date.now() >= deadlineMs) return situation
+      earlier = now
+      if (!agree) await pause(Math.min(waitMs, pace.patienceMs / 3))
+    }
+  }
+
+  #both<T>(ask: (player: Player) => Promise<T>): Promise<[T, T]> {
+    return Promise.all([inTime(ask(this.#ours), 'Samsa'), inTime(ask(this.#theirs), 'RabbitMQ')])
+  }
+}
+
+/** It has moved no message, so looking would only take time. */
+function isQuiet(step: Step, answers: readonly unknown[]): boolean {
+  if (answers.every((answer) => answer === 'nothing to settle')) return true
+  if (step.do === 'http') return step.request.startsWith('GET')
+  return /^(exchange|checkExchange|bind|unbind)$/.test(step.do) && !answers.some(isRefusal)
+}
+
+function hasShortTtl(step: Step): boolean {
+  return new RegExp(`\\b${shortTtlMs}\\b`).test(JSON.stringify(step))
+}
+
+function inTime<T>(answer: Promise<T>, broker: string): Promise<T> {
+  const { promise, reject } = Promise.withResolvers<never>()
+  const timer = setTimeout(() => reject(new Error(`${broker} does not answer`)), answerTimeoutMs)
+  return Promise.race([answer, promise]).finally(() => clearTimeout(timer))
+}

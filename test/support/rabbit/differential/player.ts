@@ -1,0 +1,127 @@
+// The clients of one broker in one vhost: they play a step, look at its effects, and tidy up.
+
+import { type Broker, manage, nodeAt } from '../broker.ts'
+import { AmqpPlayer, isRefusal } from './amqp-player.ts'
+import { Heard } from './heard.ts'
+import { type HttpStep, isStomp, type Step } from './steps.ts'
+import { StompPlayer } from './stomp-player.ts'
+
+/** The fields of queues, exchanges, bindings and policies that are no figures of a machine. */
+const comparedFields = [
+  ['name', 'vhost', 'type', 'durable', 'auto_delete', 'exclusive', 'internal', 'arguments'],
+  ['policy', 'operator_policy', 'effective_policy_definition'],
+  ['source', 'destination', 'destination_type', 'routing_key', 'properties_key'],
+  ['pattern', 'apply-to', 'priority', 'definition'],
+].flat()
+
+export class Player {
+  readonly #broker: Broker
+  readonly #vhost: string
+  readonly #heard = new Heard()
+  readonly #amqp: AmqpPlayer
+  readonly #stomp: StompPlayer
+  /** The queues that may exist, with the connection that may see them. */
+  readonly #queues = new Map<string, 'a' | 'b'>()
+  /** The paths of the exchanges and policies that were made. */
+  readonly #made = new Set<string>()
+
+  constructor(broker: Broker, vhost: string) {
+    this.#broker = broker
+    this.#vhost = vhost
+    this.#amqp = new AmqpPlayer(broker, vhost, this.#heard)
+    this.#stomp = new StompPlayer(nodeAt(broker, 2), vhost, this.#heard)
+  }
+
+  async play(step: Step): Promise<unknown> {
+    this.#heard.nextStep()
+    if (step.do === 'http') return await this.#request(step)
+    const answer = await (isStomp(step) ? this.#stomp.play(step) : this.#amqp.play(step))
+    if (isRefusal(answer)) return answer
+    if (step.do === 'queue') {
+      this.#queues.set(step.queue, step.options?.exclusive && step.by !== undefined ? 'b' : 'a')
+    }
+    if (step.do === 'exchange') this.#made.add(`exchanges/V/${step.exchange}`)
+    if ('destination' in step && step.destination.startsWith('/queue/')) {
+      this.#queues.set(step.destination.slice('/queue/'.length), 'a')
+    }
+    return answer
+  }
+
+  /** The counts of all queues, and what has arrived since the step began. */
+  async look() {
+    const queues: Record<string, { ready: number; consumers: number }> = {}
+    for (const [name, side] of this.#queues) {
+      const answer = await this.#amqp.aside(side, (channel) => channel.checkQueue(name))
+      if (!isRefusal(answer)) {
+        queues[name] = { ready: answer.messageCount, consumers: answer.consumerCount }
+      } else if (answer.refused === 404) this.#queues.delete(name)
+    }
+    return { queues, hasStomp: this.#stomp.isConnected, heard: { ...this.#heard.bySource } }
+  }
+
+  /** The steps that end all clients, one at a time so that what they return has an order. */
+  closings(): Step[] {
+    const channels = this.#amqp.clients.map((by): Step => ({ do: 'close', by }))
+    return this.#stomp.isConnected ? [{ do: 'DISCONNECT' }, ...channels] : channels
+  }
+
+  /** The connection from which a queue can be read. */
+  sideOf(queue: string): 'a' | 'b' {
+    return this.#queues.get(queue) ?? 'a'
+  }
+
+  async tidy(): Promise<void> {
+    for (const step of this.closings()) await this.play(step)
+    for (const [name, side] of this.#queues) {
+      await this.#amqp.aside(side, (channel) => channel.deleteQueue(name))
+    }
+    for (const path of this.#made) {
+      const [kind, , name = ''] = path.split('/')
+      if (kind !== 'exchanges') await this.#request({ do: 'http', request: `DELETE ${path}` })
+      else if (name.startsWith('x')) await this.#amqp.aside('a', (one) => one.deleteExchange(name))
+    }
+    this.#queues.clear()
+    this.#made.clear()
+  }
+
+  async destroy(): Promise<void> {
+    this.#amqp.destroy()
+    await this.#stomp.play({ do: 'DISCONNECT' })
+  }
+
+  async #request({ request, body }: HttpStep) {
+    const [method, path = ''] = request.split(' ')
+    // Counts come from AMQP: RabbitMQ's API has them only after seconds.
+    const query = /^GET (queues|exchanges)\/V\/[^/]+$/.test(request) ? '?disable_stats=true' : ''
+    const whole = request.replace('/V/', `/${encodeURIComponent(this.#vhost)}/`) + query
+    const answer = await manage(nodeAt(this.#broker, 2), whole, body)
+    if (answer.status >= 400) return { refused: answer.status, text: JSON.stringify(answer.body) }
+    if (method === 'PUT') {
+      if (path.startsWith('queues')) this.#queues.set(path.slice('queues/V/'.length), 'a')
+      else this.#made.add(path)
+    }
+    return { status: answer.status, json: method === 'GET' ? shown(answer.body) : answer.body }
+  }
+}
+
+function shown(json: unknown): unknown {
+  if (!Array.isArray(json)) {
+    return Object.fromEntries(comparedFields.map((key) => [key, (json as never)[key]]))
+  }
+  const keyOf = (one: Record<string, unknown>) =>
+    JSON.stringify([
+      one['source'],
+      one['destination'],
+      one['routing_key'],
+      sorted(one['arguments']),
+    ])
+  // The queues of STOMP's subscribers have generated names.
+  const named = json.filter(({ destination }) => /^[qx]\d/.test(destination))
+  return named.toSorted((a, b) => keyOf(a).localeCompare(keyOf(b))).map(shown)
+}
+
+function sorted(table: unknown): string[] {
+  return Object.entries(table as object)
+    .map((entry) => JSON.stringify(entry))
+    .sort()
+}

@@ -1,0 +1,230 @@
+// How the listed differences show. A function that takes a `Seen` removes from it what may differ
+// without consequences, so that the sequence goes on. One that takes only a `Situation` says
+// whether that is the difference, which ends the sequence.
+
+import {
+  doneSteps,
+  hasDone,
+  isAboutMessages,
+  isQuorum,
+  isSame,
+  jsonListIn,
+  messagesIn,
+  queueAt,
+  queuesOf,
+  type Reply,
+  type Seen,
+  type Situation,
+  someQueue,
+} from './situation.ts'
+import { isStomp, type Table } from './steps.ts'
+
+const shortLife = /"expiration":"(0|150)"|message-ttl":(0|150)\b/
+
+const textOf = ({ answer }: Seen) => String(answer?.['text'])
+
+function onlyTheyRefuse({ ours, theirs }: Situation, words: RegExp): boolean {
+  return ours.answer?.refused === undefined && words.test(textOf(theirs))
+}
+
+function onlyWeRefuse({ ours, theirs }: Situation, words: RegExp): boolean {
+  return theirs.answer?.refused === undefined && words.test(textOf(ours))
+}
+
+function bodiesIn(seen: Seen): string[] {
+  const all = [...messagesIn(seen), ...jsonListIn(seen)]
+  return all.flatMap(({ body, payload }) => (body ?? payload ?? []) as string)
+}
+
+/** Its properties are beside the body, but for the management API; its headers only in STOMP. */
+function headersOf(message: Reply): Table {
+  return message.headers ?? (message['properties'] as Reply | undefined)?.headers ?? message
+}
+
+export function marksOfDeadLetters(seen: Seen, situation: Situation): void {
+  for (const message of [...jsonListIn(seen), ...messagesIn(seen)]) {
+    const headers = headersOf(message)
+    if (headers['x-first-death-queue'] === undefined) continue
+    delete headers['CC']
+    if (!someQueue(situation, isQuorum)) continue
+    delete message['redelivered']
+    delete headers['x-delivery-count']
+  }
+}
+
+export function isCountOfDeadLetter(situation: Situation): boolean {
+  const hasLetters = hasDone(situation, /dead-letter-exchange/)
+  const isLimited = hasDone(situation, /delivery-limit":\d/)
+  const wasRejected = hasDone(situation, /"reject"|reject_requeue_false|"requeue":"false"/)
+  return isAboutMessages(situation) && hasLetters && isLimited && wasRejected
+}
+
+/** One step has sent messages to a queue by two ways, and neither broker promises their order. */
+export function isOrderOfDeadLetters(situation: Situation): boolean {
+  const origins = (seen: Seen) =>
+    messagesIn(seen).map((message) => headersOf(message)['x-last-death-queue'])
+  const [ours, theirs] = [origins(situation.ours), origins(situation.theirs)]
+  const isOther = ours.length === theirs.length && !isSame(ours, theirs)
+  const haveSameCounts = isSame(situation.ours.queues, situation.theirs.queues)
+  return isAboutMessages(situation) && isOther && haveSameCounts && hasGainedTwo(situation)
+}
+
+function hasGainedTwo({ played }: Situation): boolean {
+  return played.some(({ queues }, index) =>
+    Object.entries(queues).some(
+      ([name, now]) => (now?.ready ?? 0) - (played[index - 1]?.queues[name]?.ready ?? 0) > 1,
+    ),
+  )
+}
+
+export function isOtherTurn(situation: Situation): boolean {
+  const [ours, theirs] = [situation.ours, situation.theirs].map((seen) => bodiesIn(seen).sort())
+  const turns = ({ heard }: Seen) =>
+    Object.keys(heard)
+      .sort()
+      .map((tag) => [tag, heard[tag]?.map(({ body }) => body)])
+  const isOther = !isSame(turns(situation.ours), turns(situation.theirs))
+  const consumers = doneSteps(situation).filter((step) => /consume|SUBSCRIBE/.test(step.do))
+  const hasLimit = hasDone(situation, /prefetch/)
+  return isOther && consumers.length > 1 && hasLimit && String(ours) === String(theirs)
+}
+
+export function isOrderOfHighPriority(situation: Situation): boolean {
+  const hasHigh = hasDone(
+    situation,
+    /"(body|payload)".*"priority":"?([5-9]|\d\d)|"priority":([5-9]|\d\d).*"payload"/,
+  )
+  return isAboutMessages(situation) && someQueue(situation, isQuorum) && hasHigh
+}
+
+export function isLimitOfPriorityQueue(situation: Situation): boolean {
+  const hasPriorities = someQueue(situation, (table) => table['x-max-priority'])
+  const isLimited = hasDone(situation, shortLife) || hasDone(situation, /max-length/)
+  return isAboutMessages(situation) && hasPriorities && isLimited
+}
+
+export function isFullQueue(situation: Situation): boolean {
+  const { step } = situation
+  const isPolicy = step.do === 'http' && step.request.includes('policies')
+  const refuses = hasDone(situation, /reject-publish/) && hasDone(situation, /max-length/)
+  return refuses && (isPolicy || someQueue(situation, isQuorum))
+}
+
+/** RabbitMQ shortens a queue before it offers what has come back to a consumer. */
+export function isRequeueToFullQueue(situation: Situation): boolean {
+  const { ours, theirs } = situation
+  const again = ({ heard }: Seen) =>
+    Object.values(heard).flatMap((all) =>
+      all.filter((one) => /true/.test(String(one['redelivered']))),
+    )
+  const wasSaved = again(ours).length > 0 && String(bodiesIn(ours)) !== String(bodiesIn(theirs))
+  return wasSaved && hasDone(situation, /max-length/)
+}
+
+export function countsOfQuorumQueues(seen: Seen, situation: Situation): void {
+  for (const [name, table] of queuesOf(situation)) {
+    if (isQuorum(table)) delete seen.queues[name]?.consumers
+  }
+  if (!isQuorum(queueAt(situation))) return
+  delete seen.answer?.consumerCount
+  if (!hasDone(situation, shortLife)) return
+  for (const message of messagesIn(seen)) delete message['messageCount']
+  for (const message of jsonListIn(seen)) delete message['message_count']
+}
+
+export function isMissingInQuorumQueue(situation: Situation): boolean {
+  const isExclusive = isQuorum(queueAt(situation)) && onlyWeRefuse(situation, /in exclusive use/)
+  return isExclusive || /not supported by .*quorum/.test(textOf(situation.theirs))
+}
+
+export function isOrderOfRequeues(situation: Situation): boolean {
+  const { ours, theirs } = situation
+  const isOther = String(bodiesIn(ours)) !== String(bodiesIn(theirs))
+  const hasCome = [ours, theirs].some((seen) => JSON.stringify(seen).includes('x-delivery-count'))
+  // Which message is at the head decides what a limit or a time to live removes.
+  const isLimited = hasDone(situation, shortLife) || hasDone(situation, /max-length/)
+  const mayHaveCome = hasDone(situation, /requeue|recover|close|disconnect|NACK|DISCONNECT/)
+  if (!isAboutMessages(situation) || !someQueue(situation, isQuorum)) return false
+  const isLetter = JSON.stringify(theirs).includes('x-first-death')
+  return (
+    (isOther && (hasCome || (isLetter && mayHaveCome))) || (isLimited && mayHaveCome && isOther)
+  )
+}
+
+export function isArgumentOfOtherType(situation: Situation): boolean {
+  const isSingle = queueAt(situation)?.['x-single-active-consumer'] === true
+  return (
+    onlyTheyRefuse(situation, /invalid arg .* of queue type/) ||
+    onlyWeRefuse(situation, /inequivalent arg 'x-(delivery-limit|max-priority)'/) ||
+    onlyWeRefuse(situation, /invalid arg 'x-consumer-timeout'/) ||
+    (isSingle && onlyTheyRefuse(situation, /in exclusive use/))
+  )
+}
+
+export function isExpiredBehindBacklog(situation: Situation): boolean {
+  const ready = ({ queues }: Seen) => Object.values(queues).reduce((a, b) => a + (b?.ready ?? 0), 0)
+  const isLonger = ready(situation.ours) > ready(situation.theirs)
+  return isAboutMessages(situation) && isLonger && hasDone(situation, /"message-ttl":0/)
+}
+
+export function isCommitWithoutQueue(situation: Situation): boolean {
+  return situation.step.do === 'commit' && onlyTheyRefuse(situation, /failed to deliver/)
+}
+
+export function rewrittenProperties(seen: Seen): void {
+  for (const message of messagesIn(seen)) {
+    if (message.expiration) message.expiration = String(Number(message.expiration))
+    const headers = headersOf(message)
+    for (const name of ['receipt', 'content-length', 'transaction']) delete headers[name]
+    if (message.headers && Object.keys(headers).length === 0) delete message.headers
+  }
+}
+
+export function errorsAndHeadersOfStomp(seen: Seen, { step, theirs }: Situation): void {
+  if (isStomp(step) && seen.answer?.refused === 0) seen.answer.refused = 1
+  for (const [id, messages] of Object.entries(seen.heard)) {
+    for (const [index, message] of id.startsWith('s') ? messages.entries() : []) {
+      for (const [name, value] of Object.entries(message)) {
+        const isOwn = /^(h|i|x-h|x-delay-ms|x-ttl-ms|amqp.types|content-type)$/.test(name)
+        const isLeftOut = isOwn && theirs.heard[id]?.[index]?.[name] === undefined
+        if (isLeftOut && /^(true|false|[-\d.]+)$/.test(String(value))) delete message[name]
+      }
+    }
+  }
+}
+
+export function isStrictStomp(situation: Situation): boolean {
+  if (situation.step.do === 'UNSUBSCRIBE') return isAboutMessages(situation)
+  return onlyWeRefuse(situation, /has begun already/)
+}
+
+/** Erlang's words for nothing, and the keys of bindings. */
+export function spellingOfJson({ answer }: Seen): void {
+  if (answer?.json === undefined) return
+  const plain = (key: string, value: unknown) => {
+    const isEmpty = typeof value === 'object' && value !== null && Object.keys(value).length === 0
+    if (isEmpty && key !== '') return undefined
+    if (key === 'properties_key') return decodeURIComponent(String(value).replace(/~.+/, '~'))
+    return value === 'undefined' ? null : value
+  }
+  answer.json = JSON.parse(JSON.stringify(answer.json, plain))
+}
+
+export function isOtherAnswerOfApi(situation: Situation): boolean {
+  const { step, ours, theirs } = situation
+  if (isAboutMessages(situation) && hasDone(situation, /requeue_true/)) return true
+  const isList = step.do === 'http' && /^GET .*bindings/.test(step.request)
+  return (
+    (isList && ours.answer?.refused === 404 && theirs.answer?.refused === undefined) ||
+    (ours.answer?.refused === 503 && /Check queue limits/.test(textOf(theirs))) ||
+    onlyTheyRefuse(situation, /null_not_allowed/)
+  )
+}
+
+export function isOtherRefusal(situation: Situation): boolean {
+  const [ours = 0, theirs = 0] = [situation.ours.answer?.refused, situation.theirs.answer?.refused]
+  const failures = [500, 541]
+  if (failures.includes(theirs)) return !failures.includes(ours)
+  const isLocked = /exclusive access/.test(textOf(situation.ours))
+  return (isLocked && theirs === 404) || onlyWeRefuse(situation, /invalid arg 'x-match'/)
+}

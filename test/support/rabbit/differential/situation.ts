@@ -1,0 +1,104 @@
+// What the clients of both brokers have seen at a step, and questions about what led there. Pure.
+
+import { isDeepStrictEqual } from 'node:util'
+import type { Step, Table } from './steps.ts'
+
+/** An answer or a message, of which only the fields that the list of differences asks are typed. */
+export interface Reply {
+  refused?: number
+  body?: string
+  expiration?: string
+  headers?: Table
+  consumerCount?: number
+  json?: unknown
+  [field: string]: unknown
+}
+
+export interface Seen {
+  answer?: Reply
+  readonly hasStomp?: boolean
+  readonly queues: Record<string, { ready: number; consumers?: number } | undefined>
+  readonly heard: Record<string, Reply[]>
+}
+
+/** A step on which both agreed. */
+export interface Played extends Seen {
+  readonly step: Step
+}
+
+export interface Situation {
+  readonly played: readonly Played[]
+  readonly step: Step
+  readonly ours: Seen
+  readonly theirs: Seen
+}
+
+/** But for the words of refusals, and the times in `x-death`. */
+export function isSame(ours: unknown, theirs: unknown): boolean {
+  const comparable = (value: unknown): unknown =>
+    JSON.parse(JSON.stringify([value], (key, one) => (/^(text|time)$/.test(key) ? undefined : one)))
+  return isDeepStrictEqual(comparable(ours), comparable(theirs))
+}
+
+/** Those that RabbitMQ has carried out, with the last. */
+export function doneSteps({ played, step, theirs }: Situation): Step[] {
+  const all = [...played, { step, ...theirs }]
+  return all.filter(({ answer }) => answer?.refused === undefined).map((one) => one.step)
+}
+
+/** Whether the JSON of one of them matches. */
+export function hasDone(situation: Situation, pattern: RegExp): boolean {
+  return doneSteps(situation).some((step) => pattern.test(JSON.stringify(step)))
+}
+
+/** The arguments of the queues that exist or have just gone, and `exclusive`. */
+export function queuesOf(situation: Situation): Map<string, Table> {
+  const queues = new Map<string, Table>()
+  for (const { step, answer, queues: after } of situation.played) {
+    for (const name of queues.keys()) if (after[name] === undefined) queues.delete(name)
+    const [name, table] = declaredBy(step) ?? []
+    if (name && table && answer?.refused === undefined && !queues.has(name)) queues.set(name, table)
+  }
+  return queues
+}
+
+function declaredBy(step: Step): [name: string, table: Table] | null {
+  if (step.do === 'queue') {
+    return [
+      step.queue,
+      { ...(step.options?.['arguments'] as Table), exclusive: step.options?.exclusive },
+    ]
+  }
+  const [, name] = (step.do === 'http' && /^PUT queues\/V\/(.+)/.exec(step.request)) || []
+  return name && step.do === 'http' ? [name, { ...(step.body?.['arguments'] as Table) }] : null
+}
+
+export function isQuorum(table: Table | undefined): boolean {
+  return table?.['x-queue-type'] === 'quorum'
+}
+
+/** The arguments of the queue that the step names. */
+export function queueAt(situation: Situation): Table | undefined {
+  const [name = ''] = /\bq\d\b/.exec(JSON.stringify(situation.step)) ?? []
+  return queuesOf(situation).get(name)
+}
+
+export function someQueue(situation: Situation, isWanted: (table: Table) => unknown): boolean {
+  return [...queuesOf(situation).values()].some(isWanted)
+}
+
+/** All messages that one side has got in this step. */
+export function messagesIn(seen: Seen): Reply[] {
+  const fromApi = jsonListIn(seen).map((one) => one['properties'])
+  const all = [seen.answer, ...fromApi, ...Object.values(seen.heard).flat()]
+  return all.filter((one) => typeof one === 'object' && one !== null) as Reply[]
+}
+
+export function jsonListIn({ answer }: Seen): Reply[] {
+  return Array.isArray(answer?.json) ? (answer.json as Reply[]) : []
+}
+
+/** Both gave the same kind of answer, so only messages or their counts differ. */
+export function isAboutMessages({ ours, theirs }: Situation): boolean {
+  return ours.answer?.refused === theirs.answer?.refused
+}

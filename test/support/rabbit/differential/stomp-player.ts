@@ -1,0 +1,121 @@
+// Plays the steps of STOMP by stompjs, over WebSocket. Each frame asks for a receipt.
+
+import { Client, type IMessage } from '@stomp/stompjs'
+import type { BrokerNode } from '../broker.ts'
+import type { Refusal } from './amqp-player.ts'
+import type { Heard } from './heard.ts'
+import type { StompStep } from './steps.ts'
+
+interface Connection {
+  readonly client: Client
+  /** With the first ERROR. */
+  readonly ended: Promise<Refusal>
+  readonly subscriptions: Map<string, string | undefined>
+  isInTransaction: boolean
+}
+
+export class StompPlayer {
+  readonly #node: BrokerNode
+  readonly #vhost: string
+  readonly #heard: Heard
+  #connection: Connection | null = null
+  #receipts = 0
+
+  constructor(node: BrokerNode, vhost: string, heard: Heard) {
+    this.#node = node
+    this.#vhost = vhost
+    this.#heard = heard
+  }
+
+  get isConnected(): boolean {
+    return this.#connection !== null
+  }
+
+  async play(step: StompStep): Promise<unknown> {
+    if (step.do === 'DISCONNECT') return await this.#disconnect()
+    this.#connection ??= await this.#connect()
+    const { client, ended } = this.#connection
+    const receipt = `r${this.#receipts++}`
+    const answered = new Promise((done) => client.watchForReceipt(receipt, () => done('RECEIPT')))
+    const instead = this.#send(step, receipt, this.#connection)
+    if (instead !== null) return instead
+    return await Promise.race([answered, ended])
+  }
+
+  /** Returns what stands for the answer, if no receipt will come. */
+  #send(step: StompStep, receipt: string, connection: Connection): string | null {
+    const { client, subscriptions } = connection
+    const { transaction, ...given } = ('headers' in step && step.headers) || {}
+    const isDeferred = transaction !== undefined && connection.isInTransaction
+    // RabbitMQ sends the receipts of a transaction's frames only at its commit.
+    const headers = isDeferred ? { ...given, transaction } : { ...given, receipt }
+    if (step.do === 'SEND') {
+      client.publish({ destination: step.destination, body: step.body, headers })
+    } else if (step.do === 'SUBSCRIBE') {
+      const { id } = step
+      subscriptions.set(id, given['ack'])
+      const take = (message: IMessage) => {
+        const { 'message-id': _, ack, ...rest } = message.headers
+        this.#heard.add(id, { body: message.body, needsAck: ack !== undefined, ...rest })
+        if (ack !== undefined) this.#heard.hold(`stomp ${id}`, id, message)
+      }
+      client.subscribe(step.destination, take, { ...headers, id })
+    } else if (step.do === 'UNSUBSCRIBE') {
+      client.unsubscribe(step.id, headers)
+      subscriptions.delete(step.id)
+      this.#heard.release(`stomp ${step.id}`)
+    } else if (step.do === 'ACK' || step.do === 'NACK') {
+      const message = this.#take(step.index, connection)
+      if (message === undefined) return 'nothing to settle'
+      message[step.do === 'ACK' ? 'ack' : 'nack'](headers)
+    } else {
+      // stompjs has no way to ask for the receipt of these.
+      client.webSocket?.send(`${step.do}\ntransaction:t\nreceipt:${receipt}\n\n\0`)
+      connection.isInTransaction = step.do === 'BEGIN'
+    }
+    return isDeferred ? 'deferred' : null
+  }
+
+  #take(index: number, { subscriptions }: Connection): IMessage | undefined {
+    for (const [id, ack] of subscriptions) {
+      const message = this.#heard.take(`stomp ${id}`, index, ack === 'client')
+      if (message !== undefined) return message as IMessage
+    }
+    return undefined
+  }
+
+  async #connect(): Promise<Connection> {
+    const connected = Promise.withResolvers<unknown>()
+    const ended = Promise.withResolvers<Refusal>()
+    const client = new Client({
+      brokerURL: this.#node.stompWebSocketUrl,
+      connectHeaders: { login: 'guest', passcode: 'guest', host: this.#vhost },
+      heartbeatIncoming: 0,
+      heartbeatOutgoing: 0,
+      reconnectDelay: 0,
+      onConnect: connected.resolve,
+      onStompError: ({ headers, body }) => {
+        ended.resolve({ refused: 1, text: `${headers['message']}: ${body}` })
+      },
+      onWebSocketClose: () => {
+        connected.reject(new Error('the connection of STOMP was closed at once'))
+        ended.resolve({ refused: 0, text: 'closed without an ERROR' })
+      },
+    })
+    client.activate()
+    await connected.promise
+    // RabbitMQ keeps the connection after some errors. The promise never rejects.
+    const refusal = ended.promise.then(async (why) => {
+      if (this.#connection?.client === client) await this.#disconnect()
+      return why
+    })
+    return { client, ended: refusal, subscriptions: new Map(), isInTransaction: false }
+  }
+
+  async #disconnect(): Promise<void> {
+    const connection = this.#connection
+    this.#connection = null
+    for (const id of connection?.subscriptions.keys() ?? []) this.#heard.release(`stomp ${id}`)
+    await connection?.client.deactivate()
+  }
+}
