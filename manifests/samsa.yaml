@@ -668,17 +668,22 @@ spec:
                       message: "two listeners cannot have the same port"
                 config:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
-                  description: "Broker configs under Kafka's names."
+                  properties:
+                    min.insync.replicas:
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      x-kubernetes-int-or-string: true
+                    default.replication.factor:
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      x-kubernetes-int-or-string: true
+                  description: "Broker configs under Kafka's names. The operator refuses those that other fields decide: listeners, node and controller identity, log directories, MQTT rules, ssl, sasl and authorization."
                   x-kubernetes-validations:
-                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.listener.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine') || key.startsWith('samsa.mqtt.anonymous.') || key.startsWith('samsa.mqtt.rules') || key.startsWith('samsa.proxy.'))"
-                      message: "config may not hold settings that other fields of the spec decide: listeners, node and controller identity, log directories, MQTT rules, ssl, sasl and authorization"
-                    - rule: "!('min.insync.replicas' in self) || !('default.replication.factor' in self) || int(self['min.insync.replicas']) <= int(self['default.replication.factor'])"
+                    - rule: "!has(self.min__dot__insync__dot__replicas) || !has(self.default__dot__replication__dot__factor) || int(self.min__dot__insync__dot__replicas) <= int(self.default__dot__replication__dot__factor)"
                       message: "min.insync.replicas cannot be above default.replication.factor"
                 topics:
                   type: array
@@ -708,12 +713,14 @@ spec:
                         description: "Replicas of each partition; the cluster's default when absent."
                       config:
                         type: object
-                        additionalProperties:
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                        x-kubernetes-preserve-unknown-fields: true
                         maxProperties: 200
+                        properties:
+                          min.insync.replicas:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
                         description: "Topic configs under Kafka's names."
                       pruneAdopted:
                         type: boolean
@@ -1588,7 +1595,7 @@ spec:
                   message: "the controllers of all pools together must be 1, 3, 5 or 7: an even number adds risk and no strength"
                 - rule: "self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum() >= 1"
                   message: "there must be one broker at least"
-                - rule: "!has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
+                - rule: "!has(self.config) || !has(self.config.default__dot__replication__dot__factor) || int(self.config.default__dot__replication__dot__factor) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
                   message: "default.replication.factor cannot be above the number of brokers"
                 - rule: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && !has(one.proxyProtocol) && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
                   message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and protocol kafka, without proxyProtocol; console.listener can only name one of these"
@@ -1609,7 +1616,7 @@ spec:
                   message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
                 - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.map(pool, !('controller' in pool.roles) ? 0 : 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]"
                   message: "these brokers are controllers too, of which there must be 1, 3, 5 or 7: scale to such a number, or add a pool with the role broker alone"
-                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.scaleTo"
+                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !has(self.config.default__dot__replication__dot__factor) || int(self.config.default__dot__replication__dot__factor) <= self.scaleTo"
                   message: "there cannot be fewer brokers than default.replication.factor: lower it first"
             status:
               type: object
@@ -2867,20 +2874,12 @@ spec:
                   description: "Such as x-dead-letter-exchange. They cannot change: a KafkaPolicy can."
                 topicConfig:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
                   description: "Configs of the queue's own topic, such as remote.storage.enable. Others stay as they are, as do these when they are removed from here."
                 groupConfig:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
                   description: "Configs of the queue's share group, such as share.retry.delays. They stay in the same way."
                 deletionPolicy:
@@ -3345,12 +3344,14 @@ spec:
                   description: "Replicas of each partition; the cluster's default when absent."
                 config:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
+                  properties:
+                    min.insync.replicas:
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      x-kubernetes-int-or-string: true
                   description: "Topic configs under Kafka's names."
                 pruneAdopted:
                   type: boolean
@@ -3367,11 +3368,7 @@ spec:
                         description: "The group's name."
                       config:
                         type: object
-                        additionalProperties:
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                        x-kubernetes-preserve-unknown-fields: true
                         maxProperties: 200
                         description: "Group configs under Kafka's names."
                     required:
@@ -3401,7 +3398,7 @@ spec:
               x-kubernetes-validations:
                 - rule: "has(self.topicName) == has(oldSelf.topicName) && (!has(self.topicName) || self.topicName == oldSelf.topicName)"
                   message: "topicName cannot change: create another KafkaTopic instead"
-                - rule: "!has(self.config) || !has(self.replicas) || !('min.insync.replicas' in self.config) || int(self.config['min.insync.replicas']) <= self.replicas"
+                - rule: "!has(self.config) || !has(self.replicas) || !has(self.config.min__dot__insync__dot__replicas) || int(self.config.min__dot__insync__dot__replicas) <= self.replicas"
                   message: "min.insync.replicas cannot be above replicas: nothing could be produced"
             status:
               type: object

@@ -72,7 +72,7 @@ interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>
   readonly required?: readonly string[]
   readonly items?: Schema
-  readonly additionalProperties?: Schema
+  readonly maxProperties?: number
   readonly enum?: readonly string[]
   readonly default?: string | number | boolean
   readonly minimum?: number
@@ -123,6 +123,7 @@ function* rows(schema: Schema, path: string): Generator<string> {
     const byDefault = field.default === undefined ? '' : String(field.default)
     const cells = [`\`${own}\``, `${typeText(field)}${mark}`, byDefault, field.description ?? '']
     yield `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
+    if (field.maxProperties !== undefined) continue
     yield* rows(field.items ?? field, field.items === undefined ? own : `${own}[]`)
   }
 }
@@ -130,7 +131,7 @@ function* rows(schema: Schema, path: string): Generator<string> {
 function typeText(schema: Schema): string {
   if (schema.enum !== undefined) return schema.enum.join(', ')
   if (schema.items !== undefined) return `list of ${typeText(schema.items)}`
-  if (schema.additionalProperties !== undefined) return 'map'
+  if (schema.maxProperties !== undefined) return 'map'
   const { type = 'integer or string', minimum, maximum } = schema
   if (minimum === undefined) return type
   return maximum === undefined ? `${type} from ${minimum}` : `${type} ${minimum} to ${maximum}`

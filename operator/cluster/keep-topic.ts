@@ -7,12 +7,12 @@ import { claimConfig, claimedConfigs } from '@samsa/controller/schemas-topic'
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import { InputError } from '@samsa/kafka-client/client-error'
 import { plainValue } from '@samsa/kafka-client/config-units'
+import { configTexts, type GivenConfigs } from '../config-texts.ts'
 import { AdminError, type ClusterAdmin, type TopicFacts } from './admin.ts'
 import { awaitedRestore, recreated, replaced, type TopicLoss } from './lost-topic.ts'
 import { recordLoss } from './record-loss.ts'
 
 type Configs = Readonly<Record<string, string>>
-type GivenConfigs = Readonly<Record<string, number | string>>
 
 export interface WantedTopic {
   readonly name: string
@@ -53,7 +53,7 @@ export interface KeptTopic {
 /** As brokers take and report them: without units such as `7d`. */
 export function asText(config: GivenConfigs = {}): Configs {
   return Object.fromEntries(
-    Object.entries(config).map(([key, value]) => [key, textOf(key, String(value))]),
+    Object.entries(configTexts(config)).map(([key, value]) => [key, textOf(key, value)]),
   )
 }
 
@@ -149,9 +149,10 @@ function claimedOf(config: Configs): Configs {
 
 function knownOf(
   { topicId, config }: TopicFacts,
-  { config: named = {}, pruneAdopted = false }: WantedTopic,
+  { config: given, pruneAdopted = false }: WantedTopic,
   before: KnownTopic,
 ): KnownTopic {
+  const named = configTexts(given)
   const found = before.topicId === topicId ? (before.adoptedConfigs ?? {}) : config
   const adopted = Object.entries(config).filter(([key]) => key in found && !(key in named))
   if (pruneAdopted || adopted.length === 0) return { topicId }
@@ -159,7 +160,7 @@ function knownOf(
 }
 
 export async function keepConfig(
-  { admin, brokerConfig: broker, announce, signal }: TopicKeeper,
+  { admin, brokerConfig, announce, signal }: TopicKeeper,
   name: string,
   present: Configs,
   wanted: Configs,
@@ -168,6 +169,7 @@ export async function keepConfig(
     .filter((key) => present[key] !== wanted[key])
     .map((key) => [key, wanted[key] ?? null] as const)
   if (changes.length === 0) return
+  const broker = configTexts(brokerConfig)
   const loss = recordLoss({ topic: present, broker }, { topic: wanted, broker })
   if (loss !== null) await announce(`topic ${name}: ${loss}`)
   await admin.setTopicConfig(name, Object.fromEntries(changes), signal)

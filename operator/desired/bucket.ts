@@ -1,6 +1,7 @@
 // What nodes get of spec.bucket and spec.restore. Pure. The user's Secrets are copied into the
 // Secret with a broker's configuration, so that a lost pod can always return with its last one.
 
+import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type ClusterNode, configDir, hasRole } from './names.ts'
 
@@ -42,7 +43,7 @@ function isEarlyRelease({ version = '' }: KafkaCluster['spec']): boolean {
 
 /** Why spec.config cannot be used; null if it can. */
 export function configConflict({ spec }: KafkaCluster, isFounding: boolean): string | null {
-  const { config = {}, restore } = spec
+  const [config, { restore }] = [configTexts(spec.config), spec]
   for (const [name, field] of ownedConfigs) {
     if (name in config) return `spec.config may not have ${name}: set spec.${field} instead`
   }

@@ -3,6 +3,7 @@
 // start, and later learn the voters from the quorum.
 
 import type { Address } from '@samsa/proto/address'
+import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { hostPlaceholder } from './addresses.ts'
 import { type BucketInputs, bucketProperties } from './bucket.ts'
@@ -58,9 +59,9 @@ export function serverProperties(facts: NodeFacts): NodeProperties {
   const isPlaced = ([, value]: readonly [string, string]) => value.includes(hostPlaceholder)
   const overrides = own.filter(isPlaced).map(([name, value]) => `${name}=${value}`)
   const identity = own.filter((setting) => !isPlaced(setting))
-  const given = Object.entries(facts.cluster.spec.config ?? {})
-    .map(([name, value]) => [name, String(value)] as const)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+  const given = Object.entries(configTexts(facts.cluster.spec.config)).sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  )
   const quorum = quorumSettings(facts)
   const fixed = [...identity, ...given.filter(([name]) => !facts.isDynamic(name))]
   const { cluster, node, bucket = { credentials: null, files: {}, isFounding: false } } = facts

@@ -1,6 +1,7 @@
 // What the topics and users of a tenant's namespace may have. Pure. The operator acts with all
 // rights, so every name that it passes on for a tenant is checked here, or in definitions/.
 
+import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
@@ -36,10 +37,10 @@ export function foreignNames(
   tenant: Tenant,
   { config, groups = [] }: Pick<KafkaTopic['spec'], 'config' | 'groups'>,
 ): string[] {
-  const configs = [config, ...groups.map((group) => group.config)]
+  const configs = [config, ...groups.map((group) => group.config)].map((one) => configTexts(one))
   const written = writingConfigs.flatMap((key) =>
     configs
-      .map((one) => String(one?.[key] ?? ''))
+      .map((one) => one[key] ?? '')
       .filter((name) => name !== '' && !isOwnTopic(tenant, name))
       .map((name) => `${key}=${name}`),
   )

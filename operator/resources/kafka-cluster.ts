@@ -23,7 +23,9 @@ import { schemaRegistry, schemaRegistryRules } from './schema-registry.ts'
 import {
   adoptedConfigs,
   conditions,
+  defaultReplicas,
   kafkaConfig,
+  minInsync,
   observedGeneration,
   partitionCount,
   pruneAdoptedConfigs,
@@ -64,18 +66,17 @@ export const forbiddenPrefixes = [
   'samsa.proxy.',
 ]
 
-const config = kafkaConfig("Broker configs under Kafka's names.", [
-  {
-    cel: `!self.exists(key, ${forbiddenPrefixes.map((prefix) => `key.startsWith('${prefix}')`).join(' || ')})`,
-    message:
-      'config may not hold settings that other fields of the spec decide: listeners, node and ' +
-      'controller identity, log directories, MQTT rules, ssl, sasl and authorization',
-  },
-  {
-    cel: "!('min.insync.replicas' in self) || !('default.replication.factor' in self) || int(self['min.insync.replicas']) <= int(self['default.replication.factor'])",
-    message: 'min.insync.replicas cannot be above default.replication.factor',
-  },
-])
+const config = kafkaConfig(
+  "Broker configs under Kafka's names. The operator refuses those that other fields decide: " +
+    'listeners, node and controller identity, log directories, MQTT rules, ssl, sasl and authorization.',
+  ['min.insync.replicas', 'default.replication.factor'],
+  [
+    {
+      cel: `!has(self.${minInsync}) || !has(self.${defaultReplicas}) || int(self.${minInsync}) <= int(self.${defaultReplicas})`,
+      message: 'min.insync.replicas cannot be above default.replication.factor',
+    },
+  ],
+)
 
 const inlineTopic = object(
   {
@@ -186,7 +187,7 @@ const spec = object(
         message: 'there must be one broker at least',
       },
       {
-        cel: "!has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()",
+        cel: `!has(self.config) || !has(self.config.${defaultReplicas}) || int(self.config.${defaultReplicas}) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()`,
         message: 'default.replication.factor cannot be above the number of brokers',
       },
       consoleRule,

@@ -8,6 +8,7 @@ import {
   conditions,
   deletionDelaySeconds,
   groupConfig,
+  minInsync,
   observedGeneration,
   partitionCount,
   pruneAdoptedConfigs,
@@ -72,7 +73,7 @@ const spec = object(
         message: 'topicName cannot change: create another KafkaTopic instead',
       },
       {
-        cel: "!has(self.config) || !has(self.replicas) || !('min.insync.replicas' in self.config) || int(self.config['min.insync.replicas']) <= self.replicas",
+        cel: `!has(self.config) || !has(self.replicas) || !has(self.config.${minInsync}) || int(self.config.${minInsync}) <= self.replicas`,
         message: 'min.insync.replicas cannot be above replicas: nothing could be produced',
       },
     ],

@@ -3,6 +3,7 @@
 // the cost of CEL rules, and refuses definitions that are too expensive.
 
 import {
+  type ConfigsSchema,
   type Fields,
   isRequired,
   type ObjectSchema,
@@ -47,11 +48,8 @@ function bodyOf(schema: Schema): OpenApi {
         type: 'boolean',
         ...(schema.default !== undefined && { default: schema.default }),
       }
-    case 'intOrString':
-      return {
-        anyOf: [{ type: 'integer' }, { type: 'string' }],
-        'x-kubernetes-int-or-string': true,
-      }
+    case 'configs':
+      return configsBody(schema)
     case 'opaque':
       return { type: 'object', 'x-kubernetes-preserve-unknown-fields': true }
     case 'list':
@@ -82,6 +80,19 @@ const quantity: OpenApi = {
   type: 'string',
   maxLength: 20,
   pattern: '^[0-9]+(\\.[0-9]+)?([KMGTPE]i?)?$',
+}
+
+function configsBody({ counts, maxEntries }: ConfigsSchema): OpenApi {
+  const count = {
+    anyOf: [{ type: 'integer' }, { type: 'string' }],
+    'x-kubernetes-int-or-string': true,
+  }
+  return {
+    type: 'object',
+    'x-kubernetes-preserve-unknown-fields': true,
+    maxProperties: maxEntries,
+    ...(counts.length > 0 && { properties: Object.fromEntries(counts.map((key) => [key, count])) }),
+  }
 }
 
 function objectBody({ fields }: ObjectSchema): OpenApi {

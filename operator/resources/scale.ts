@@ -3,6 +3,7 @@
 // refuse at once what the rules of the spec would refuse then.
 
 import { integer, type Rule } from './schema.ts'
+import { defaultReplicas } from './shared.ts'
 
 export const scalePaths = { spec: '.spec.scaleTo', status: '.status.brokers' } as const
 
@@ -45,7 +46,7 @@ export const scaleRules: readonly Rule[] = [
   },
   {
     cel: ofRequest(
-      "!has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.scaleTo",
+      `!has(self.config) || !has(self.config.${defaultReplicas}) || int(self.config.${defaultReplicas}) <= self.scaleTo`,
     ),
     message: 'there cannot be fewer brokers than default.replication.factor: lower it first',
   },

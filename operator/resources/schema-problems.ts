@@ -9,9 +9,6 @@ export function schemaProblems(schema: Schema, value: unknown, path: string): st
   if (schema.type === 'string') return textProblems(schema, value, path)
   if (schema.type === 'list') return listProblems(schema, value, path)
   if (schema.type === 'boolean') return unless(typeof value === 'boolean', 'true or false')
-  if (schema.type === 'intOrString') {
-    return unless(typeof value === 'string' || Number.isInteger(value), 'an integer or a string')
-  }
   if (schema.type === 'integer') {
     const largest = schema.bits === 64 ? Number.MAX_SAFE_INTEGER : 2 ** 31 - 1
     const { minimum = -largest, maximum = largest } = schema
@@ -23,8 +20,15 @@ export function schemaProblems(schema: Schema, value: unknown, path: string): st
   }
   if (schema.type === 'opaque') return []
   const given = new Map<string, unknown>(Object.entries(value))
+  if ('maxEntries' in schema && given.size > schema.maxEntries) {
+    return [`${path} has over ${schema.maxEntries} entries`]
+  }
+  if (schema.type === 'configs') {
+    const isCount = (one: unknown) => typeof one === 'string' || Number.isInteger(one)
+    const others = schema.counts.filter((key) => !isCount(given.get(key) ?? 0))
+    return others.map((key) => `${path}.${key} must be an integer or a string`)
+  }
   if (schema.type === 'map') {
-    if (given.size > schema.maxEntries) return [`${path} has over ${schema.maxEntries} entries`]
     return [...given].flatMap(([key, one]) => schemaProblems(schema.values, one, `${path}.${key}`))
   }
   const unknown = [...given.keys()].filter((key) => !Object.hasOwn(schema.fields, key))

@@ -64,9 +64,12 @@ export interface ObjectSchema<F extends Fields = Fields> extends Common {
   readonly fields: F
 }
 
-/** A config value: a number or a string. */
-export interface IntOrStringSchema extends Common {
-  readonly type: 'intOrString'
+/** Kafka's configs. Their values can be anything (config-texts.ts), so rules cannot list the keys. */
+export interface ConfigsSchema extends Common {
+  readonly type: 'configs'
+  readonly maxEntries: number
+  /** The keys that rules read, by `configField`. Each is an integer or a string. */
+  readonly counts: readonly string[]
 }
 
 /** Kubernetes' own schema applies, and is checked when the value is used. */
@@ -81,7 +84,7 @@ export type Schema =
   | ListSchema
   | MapSchema
   | ObjectSchema
-  | IntOrStringSchema
+  | ConfigsSchema
   | OpaqueSchema
 
 /** Marks a required field. */
@@ -116,21 +119,19 @@ export type Infer<S extends Schema> = S extends StringSchema
     ? number
     : S extends BooleanSchema
       ? boolean
-      : S extends IntOrStringSchema
-        ? number | string
-        : S extends OpaqueSchema
-          ? Readonly<Record<string, unknown>>
-          : S extends ListSchema<infer I>
-            ? readonly Infer<I>[]
-            : S extends MapSchema<infer V>
-              ? Readonly<Record<string, Infer<V>>>
-              : S extends ObjectSchema<infer F>
-                ? Simplify<
-                    { readonly [K in RequiredNames<F>]: FieldType<F[K]> } & {
-                      readonly [K in Exclude<keyof F, RequiredNames<F>>]?: FieldType<F[K]>
-                    }
-                  >
-                : never
+      : S extends ConfigsSchema | OpaqueSchema
+        ? Readonly<Record<string, unknown>>
+        : S extends ListSchema<infer I>
+          ? readonly Infer<I>[]
+          : S extends MapSchema<infer V>
+            ? Readonly<Record<string, Infer<V>>>
+            : S extends ObjectSchema<infer F>
+              ? Simplify<
+                  { readonly [K in RequiredNames<F>]: FieldType<F[K]> } & {
+                    readonly [K in Exclude<keyof F, RequiredNames<F>>]?: FieldType<F[K]>
+                  }
+                >
+              : never
 
 export function required<const S extends Schema>(schema: S): Required<S> {
   return { required: schema }
@@ -187,8 +188,13 @@ export function object<const F extends Fields>(fields: F, options: Common = {}):
   return { type: 'object', fields, ...options }
 }
 
-export function intOrString(options: Common = {}): IntOrStringSchema {
-  return { type: 'intOrString', ...options }
+export function configs(options: Omit<ConfigsSchema, 'type'>): ConfigsSchema {
+  return { type: 'configs', ...options }
+}
+
+/** A key of `counts` as a field in CEL. */
+export function configField(key: string): string {
+  return key.replaceAll('.', '__dot__')
 }
 
 export function opaque(options: Common = {}): OpaqueSchema {

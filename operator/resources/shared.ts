@@ -1,6 +1,18 @@
 // Parts used by several resources: names, conditions, Kafka configs.
 
-import { flag, integer, intOrString, list, map, object, oneOf, required, text } from './schema.ts'
+import {
+  configField,
+  configs,
+  flag,
+  integer,
+  list,
+  map,
+  object,
+  oneOf,
+  type Rule,
+  required,
+  text,
+} from './schema.ts'
 
 /** A name that is valid for Kubernetes objects, host names and labels. */
 export const dnsLabel = (description: string, maxLength = 40) =>
@@ -15,9 +27,13 @@ export const secretKey = (description: string) =>
     { description },
   )
 
-/** Kafka's own names and values; numbers may be written as numbers. */
-export const kafkaConfig = (description: string, rules: { cel: string; message: string }[] = []) =>
-  map(intOrString(), { description, maxEntries: 200, rules })
+/** Kafka's own names and values; numbers, booleans and lists may be written as such. */
+export const kafkaConfig = (description: string, counts: string[] = [], rules: Rule[] = []) =>
+  configs({ description, maxEntries: 200, counts, rules })
+
+/** Configs as fields in CEL. */
+export const minInsync = configField('min.insync.replicas')
+export const defaultReplicas = configField('default.replication.factor')
 
 /**
  * meta/v1 Condition. One that does not hold is False or Unknown, not left out, so that
@@ -53,7 +69,9 @@ export const observedGeneration = integer({
   description: 'Generation of the spec that the status describes.',
 })
 
-export const topicConfig = kafkaConfig("Topic configs under Kafka's names.")
+export const topicConfig = kafkaConfig("Topic configs under Kafka's names.", [
+  'min.insync.replicas',
+])
 export const groupConfig = kafkaConfig("Group configs under Kafka's names.")
 
 export const pruneAdoptedConfigs = flag({

@@ -2,6 +2,7 @@
 
 import { parseProperties } from '@samsa/broker/config/properties'
 import { recordLoss } from '../cluster/record-loss.ts'
+import { configTexts } from '../config-texts.ts'
 import { podName } from '../desired/names.ts'
 import { deletingRecords } from '../kube/event-recorder.ts'
 import { kinds, type Secret } from '../kube/objects.ts'
@@ -35,13 +36,13 @@ export async function announceFixedLoss(pass: Pass): Promise<void> {
   await announce(pass, Object.fromEntries([...fixed, ...dynamic]))
 }
 
-const givenConfigs = ({ cluster }: Pass) => Object.entries(cluster.spec.config ?? {})
+const givenConfigs = ({ cluster }: Pass) => Object.entries(configTexts(cluster.spec.config))
 
 async function announce(
   { cluster, events }: Pass,
   before: Readonly<Record<string, number | string>>,
 ): Promise<void> {
-  const after = cluster.spec.config ?? {}
+  const after = configTexts(cluster.spec.config)
   const loss = recordLoss({ topic: {}, broker: before }, { topic: {}, broker: after })
   if (loss === null) return
   await events.record(cluster, deletingRecords(`topics without a setting of their own: ${loss}`))

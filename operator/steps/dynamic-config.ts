@@ -2,6 +2,7 @@
 // removes those that the spec no longer has. Reports what in the spec is invalid or has no effect.
 
 import { formatRules, RuleError, rulesConfig } from '@samsa/proto/mqtt/rules'
+import { configTexts } from '../config-texts.ts'
 import { withoutEffect } from '../desired/without-effect.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { announceDynamicLoss } from './announce-loss.ts'
@@ -74,8 +75,6 @@ function mqttRules({ cluster }: Pass): string | RuleError {
 }
 
 function wantedDefaults({ cluster }: Pass): Record<string, string> {
-  const given = Object.entries(cluster.spec.config ?? {})
-  return Object.fromEntries(
-    given.flatMap(([name, value]) => (isDynamicConfig(name) ? [[name, String(value)]] : [])),
-  )
+  const given = Object.entries(configTexts(cluster.spec.config))
+  return Object.fromEntries(given.filter(([name]) => isDynamicConfig(name)))
 }

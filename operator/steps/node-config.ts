@@ -3,10 +3,12 @@
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { configTexts } from '../config-texts.ts'
 import { addressesOf, hostPlaceholder } from '../desired/addresses.ts'
 import { imageOf } from '../desired/image.ts'
 import { type ClusterNode, hasRole, isKafka, listenersOf } from '../desired/names.ts'
 import { type NodeProperties, serverProperties } from '../desired/server-properties.ts'
+import { forbiddenPrefixes } from '../resources/kafka-cluster.ts'
 import { memoryProblem } from './memory-limit.ts'
 import type { Pass } from './step.ts'
 
@@ -52,6 +54,8 @@ export const memoryProblemOf = (pass: Pass) => memoryProblem(checkedSamples(pass
 
 export function checkConfig(pass: Pass): ConfigVerdict {
   const { cluster, bucket } = pass
+  const forbidden = forbiddenConfig(pass)
+  if (forbidden !== null) return { problem: forbidden, ignored: [] }
   if (bucket.problem !== null) return { problem: bucket.problem, ignored: [] }
   const ignored = new Set<string>()
   const tooSmall = memoryProblemOf(pass)
@@ -71,6 +75,16 @@ export function checkConfig(pass: Pass): ConfigVerdict {
     }
   }
   return { problem: null, ignored: [...ignored] }
+}
+
+/** For any release of the nodes. Other characters could begin a line of their file. */
+function forbiddenConfig({ cluster }: Pass): string | null {
+  const names = Object.keys(configTexts(cluster.spec.config))
+  const odd = names.find((name) => !/^[\w.-]+$/.test(name))
+  if (odd !== undefined) return `spec.config is not applied: ${JSON.stringify(odd)} is no config`
+  const own = names.filter((name) => forbiddenPrefixes.some((prefix) => name.startsWith(prefix)))
+  if (own.length === 0) return null
+  return `spec.config is not applied: remove ${own.join(', ')}, which other fields of the spec decide`
 }
 
 /** A node's advice for a listener without TLS names a config that only the operator may set. */

@@ -6,6 +6,7 @@
 import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { internalTopicCopies } from '@samsa/broker/config/internal-topics'
 import type { ClusterFacts } from '../cluster/admin.ts'
+import { configTexts } from '../config-texts.ts'
 import { annotationKeys, hasRole } from '../desired/names.ts'
 import { planBalance, type ReplicaMoves } from '../rollout/replica-moves.ts'
 import { bad, good } from '../status/conditions.ts'
@@ -62,7 +63,7 @@ function absentOf(live: ClusterFacts, added: readonly number[]): number[] {
 
 function planOf(pass: Pass, live: ClusterFacts): ReplicaMoves {
   const leaving = pass.surplus.map(({ id }) => id)
-  const copies = internalCopies(pass.cluster.spec.config)
+  const copies = internalCopies(configTexts(pass.cluster.spec.config))
   return planBalance(withMachines(pass, live), demandOf(pass).brokers, leaving, copies)
 }
 

@@ -65,8 +65,12 @@ function make(schema: Schema, source: Source): unknown {
     }
     case 'object':
       return fieldsOf(schema, source)
-    case 'intOrString':
-      return random.chance(0.5) ? random.pick([0, 1, -1, 2 ** 31]) : random.pick(texts)
+    case 'configs': {
+      const others = [0, 1, -1, 2 ** 31, 0.1, false, null, ['a', 1], { toString: 1 }]
+      const value = () => random.pick<unknown>(random.chance(0.5) ? others : texts)
+      const keys = random.some(names).slice(0, random.integer(0, 3))
+      return Object.fromEntries(keys.map((key) => [key, schema.counts.includes(key) ? 1 : value()]))
+    }
     case 'opaque':
       return random.pick<unknown>([{}, { a: { b: [] } }, { metadata: { labels: { a: 'b' } } }])
     default:
@@ -114,8 +118,7 @@ export function follows(schema: Schema, value: unknown): boolean {
       return isObject(value) && Object.values(value).every((item) => follows(schema.values, item))
     case 'object':
       return isObject(value) && hasFields(schema, value)
-    case 'intOrString':
-      return typeof value === 'string' || Number.isInteger(value)
+    case 'configs':
     case 'opaque':
       return isObject(value)
     default:

@@ -28,6 +28,7 @@ export const operator: readonly Layer[] = [
   // Pure: desired state, observed state, rollout decisions and status.
   {
     path: 'operator/desired',
+    values: ['operator/config-texts.ts'],
     types: ['operator/kube/objects.ts', 'operator/resources'],
     packages: ['node:crypto'],
   },
@@ -65,6 +66,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/cluster',
     values: [
+      'operator/config-texts.ts',
       'kafka-client',
       'proto/kafka',
       'proto/timers.ts',
@@ -79,6 +81,8 @@ export const operator: readonly Layer[] = [
     values: [
       'proto/mqtt/rules.ts',
       'proto/readiness.ts',
+      'operator/config-texts.ts',
+      'operator/resources/kafka-cluster.ts',
       'operator/cluster',
       'operator/desired',
       'operator/kube',
@@ -116,6 +120,7 @@ export const operator: readonly Layer[] = [
     values: [
       'proto/mqtt/acl-filters.ts',
       'proto/schema/subjects.ts',
+      'operator/config-texts.ts',
       'kafka-client/mirror',
       'kafka-client/schema-registry',
       'broker/messaging/topology/names.ts',

@@ -612,17 +612,22 @@ spec:
                       message: "two listeners cannot have the same port"
                 config:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
-                  description: "Broker configs under Kafka's names."
+                  properties:
+                    min.insync.replicas:
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      x-kubernetes-int-or-string: true
+                    default.replication.factor:
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      x-kubernetes-int-or-string: true
+                  description: "Broker configs under Kafka's names. The operator refuses those that other fields decide: listeners, node and controller identity, log directories, MQTT rules, ssl, sasl and authorization."
                   x-kubernetes-validations:
-                    - rule: "!self.exists(key, key.startsWith('listeners') || key.startsWith('advertised.listeners') || key.startsWith('listener.') || key.startsWith('inter.broker.') || key.startsWith('security.inter.broker.') || key.startsWith('node.id') || key.startsWith('broker.id') || key.startsWith('broker.rack') || key.startsWith('process.roles') || key.startsWith('controller.') || key.startsWith('log.dir') || key.startsWith('metadata.log.dir') || key.startsWith('zookeeper.') || key.startsWith('ssl.') || key.startsWith('sasl.') || key.startsWith('authorizer.') || key.startsWith('super.users') || key.startsWith('samsa.grpc.') || key.startsWith('samsa.http.') || key.startsWith('samsa.listener.') || key.startsWith('samsa.log.encryption.') || key.startsWith('samsa.machine') || key.startsWith('samsa.mqtt.anonymous.') || key.startsWith('samsa.mqtt.rules') || key.startsWith('samsa.proxy.'))"
-                      message: "config may not hold settings that other fields of the spec decide: listeners, node and controller identity, log directories, MQTT rules, ssl, sasl and authorization"
-                    - rule: "!('min.insync.replicas' in self) || !('default.replication.factor' in self) || int(self['min.insync.replicas']) <= int(self['default.replication.factor'])"
+                    - rule: "!has(self.min__dot__insync__dot__replicas) || !has(self.default__dot__replication__dot__factor) || int(self.min__dot__insync__dot__replicas) <= int(self.default__dot__replication__dot__factor)"
                       message: "min.insync.replicas cannot be above default.replication.factor"
                 topics:
                   type: array
@@ -652,12 +657,14 @@ spec:
                         description: "Replicas of each partition; the cluster's default when absent."
                       config:
                         type: object
-                        additionalProperties:
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                        x-kubernetes-preserve-unknown-fields: true
                         maxProperties: 200
+                        properties:
+                          min.insync.replicas:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
                         description: "Topic configs under Kafka's names."
                       pruneAdopted:
                         type: boolean
@@ -1532,7 +1539,7 @@ spec:
                   message: "the controllers of all pools together must be 1, 3, 5 or 7: an even number adds risk and no strength"
                 - rule: "self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum() >= 1"
                   message: "there must be one broker at least"
-                - rule: "!has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
+                - rule: "!has(self.config) || !has(self.config.default__dot__replication__dot__factor) || int(self.config.default__dot__replication__dot__factor) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
                   message: "default.replication.factor cannot be above the number of brokers"
                 - rule: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && !has(one.proxyProtocol) && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
                   message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and protocol kafka, without proxyProtocol; console.listener can only name one of these"
@@ -1553,7 +1560,7 @@ spec:
                   message: "scaleTo, which kubectl scale sets, cannot go with new replicas of the pool: remove it, or wait until the operator has done so"
                 - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || self.nodePools.map(pool, !('controller' in pool.roles) ? 0 : 'broker' in pool.roles ? self.scaleTo : pool.replicas).sum() in [1, 3, 5, 7]"
                   message: "these brokers are controllers too, of which there must be 1, 3, 5 or 7: scale to such a number, or add a pool with the role broker alone"
-                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !('default.replication.factor' in self.config) || int(self.config['default.replication.factor']) <= self.scaleTo"
+                - rule: "!has(self.scaleTo) || !self.nodePools.exists_one(pool, 'broker' in pool.roles) || !has(self.config) || !has(self.config.default__dot__replication__dot__factor) || int(self.config.default__dot__replication__dot__factor) <= self.scaleTo"
                   message: "there cannot be fewer brokers than default.replication.factor: lower it first"
             status:
               type: object

@@ -118,20 +118,12 @@ spec:
                   description: "Such as x-dead-letter-exchange. They cannot change: a KafkaPolicy can."
                 topicConfig:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
                   description: "Configs of the queue's own topic, such as remote.storage.enable. Others stay as they are, as do these when they are removed from here."
                 groupConfig:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
                   description: "Configs of the queue's share group, such as share.retry.delays. They stay in the same way."
                 deletionPolicy:

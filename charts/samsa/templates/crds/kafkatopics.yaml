@@ -110,12 +110,14 @@ spec:
                   description: "Replicas of each partition; the cluster's default when absent."
                 config:
                   type: object
-                  additionalProperties:
-                    anyOf:
-                      - type: integer
-                      - type: string
-                    x-kubernetes-int-or-string: true
+                  x-kubernetes-preserve-unknown-fields: true
                   maxProperties: 200
+                  properties:
+                    min.insync.replicas:
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      x-kubernetes-int-or-string: true
                   description: "Topic configs under Kafka's names."
                 pruneAdopted:
                   type: boolean
@@ -132,11 +134,7 @@ spec:
                         description: "The group's name."
                       config:
                         type: object
-                        additionalProperties:
-                          anyOf:
-                            - type: integer
-                            - type: string
-                          x-kubernetes-int-or-string: true
+                        x-kubernetes-preserve-unknown-fields: true
                         maxProperties: 200
                         description: "Group configs under Kafka's names."
                     required:
@@ -166,7 +164,7 @@ spec:
               x-kubernetes-validations:
                 - rule: "has(self.topicName) == has(oldSelf.topicName) && (!has(self.topicName) || self.topicName == oldSelf.topicName)"
                   message: "topicName cannot change: create another KafkaTopic instead"
-                - rule: "!has(self.config) || !has(self.replicas) || !('min.insync.replicas' in self.config) || int(self.config['min.insync.replicas']) <= self.replicas"
+                - rule: "!has(self.config) || !has(self.replicas) || !has(self.config.min__dot__insync__dot__replicas) || int(self.config.min__dot__insync__dot__replicas) <= self.replicas"
                   message: "min.insync.replicas cannot be above replicas: nothing could be produced"
             status:
               type: object

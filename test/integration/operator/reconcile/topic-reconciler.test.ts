@@ -90,9 +90,10 @@ const clusterRef = { name: 'c' }
 
 describe('a KafkaTopic', () => {
   it('is created, gains partitions, and has exactly the configs in its spec', async () => {
-    create('t', { clusterRef, partitions: 2, replicas: 3, config: { 'retention.ms': 5 } })
+    const config = { 'retention.ms': 5, preallocate: false, 'segment.ms': null }
+    create('t', { clusterRef, partitions: 2, replicas: 3, config })
     expect(await pass('t')).toBe('Ready')
-    expect(cluster.topics.get('t')?.config).toEqual({ 'retention.ms': '5' })
+    expect(cluster.topics.get('t')?.config).toEqual({ 'retention.ms': '5', preallocate: 'false' })
     server.store.mergePatch(place('t'), { spec: { partitions: 6, config: null } })
     expect(await pass('t')).toBe('Ready')
     expect(topic('t').status).toMatchObject({ partitions: 6, replicas: 3, observedGeneration: 2 })

@@ -28,6 +28,9 @@ describe('an invalid config', () => {
     [{ 'log.retension.ms': 5_000 }, 'the nearest one is log.retention.ms'],
     [{ 'log.retention.ms': 'long' }, 'log.retention.ms'],
     [{ 'broker.heartbeat.interval.ms': 9_000 }, 'broker.session.timeout.ms'],
+    [{ 'log.retention.ms': 5, 'super.users': 'User:eve' }, 'remove super.users, which other'],
+    [{ 'log.retention.ms=5\nsuper.users': 'User:eve' }, 'is no config'],
+    [{ 'log.retention.ms': { toString: 1 } }, 'log.retention.ms'],
   ])('%j reaches no node, and the conditions say why', async (config, why) => {
     const properties = stage.properties('c-nodes-1')
     stage.change(specOf({ config }))
@@ -57,6 +60,27 @@ describe('an invalid config', () => {
     stage.change(specOf({ version: '9.0.0', config: { 'samsa.of.the.future': 1 } }))
     await stage.settle()
     expect(stage.properties('c-nodes-1')).toContain('samsa.of.the.future=1')
+    stage.change(specOf({ version: '9.0.0', config: { 'listener.name.operator.x': 1 } }))
+    await stage.pass()
+    expect(stage.condition('Ready')?.reason).toBe('InvalidConfig')
+  })
+})
+
+it('a config takes booleans, fractions and lists, and passes over a key without a value', async () => {
+  const config = {
+    'unclean.leader.election.enable': false,
+    'log.cleaner.min.cleanable.ratio': 0.1,
+    'log.cleanup.policy': ['compact', 'delete'],
+    'log.flush.interval.messages': 2 ** 63,
+    'log.retention.ms': null,
+  }
+  stage.change(specOf({ config }))
+  await stage.settle()
+  expect(stage.cluster.defaults).toEqual({
+    'unclean.leader.election.enable': 'false',
+    'log.cleaner.min.cleanable.ratio': '0.1',
+    'log.cleanup.policy': 'compact,delete',
+    'log.flush.interval.messages': '9223372036854775807',
   })
 })
 
