@@ -14,11 +14,21 @@ export interface Declared {
 const topicOf = ({ status }: DefinitionResource) =>
   status !== undefined && 'topicName' in status ? status.topicName : undefined
 
+/** Between the pruning and the applying of a rename. Without the memory, a successor adopts. */
+const rememberedMs = 600_000
+
 export class DefinitionIndex {
+  readonly #nowMs: () => number
+  /** Deleted resources by their claims, oldest first. */
+  readonly #deleted = new Map<string, { resource: DefinitionResource; untilMs: number }>()
   readonly #all = new Map<string, Declared>()
   readonly #byClaim = new NameIndex<Declared>(({ row, resource }) => claimKey(row, resource))
   readonly #byNeed = new NameIndex<Declared>(({ row, resource }) => neededKeys(row, resource))
   readonly #byTopic = new NameIndex<Declared>(({ resource }) => topicOf(resource) ?? [])
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
+  }
 
   /** `key` is that of `keyOf`. */
   change(row: Row, key: string, resource: DefinitionResource | null): void {
@@ -27,6 +37,20 @@ export class DefinitionIndex {
     if (now === null) this.#all.delete(id)
     else this.#all.set(id, now)
     for (const index of [this.#byClaim, this.#byNeed, this.#byTopic]) index.change(id, now, before)
+    for (const [claim, { untilMs }] of this.#deleted) {
+      if (untilMs > this.#nowMs()) break
+      this.#deleted.delete(claim)
+    }
+    const isGone = resource?.metadata.uid !== before?.resource.metadata.uid
+    if (!isGone || before?.resource.status?.name === undefined) return
+    const claim = claimKey(row, before.resource)
+    this.#deleted.delete(claim)
+    this.#deleted.set(claim, { resource: before.resource, untilMs: this.#nowMs() + rememberedMs })
+  }
+
+  predecessor(claim: string): DefinitionResource | undefined {
+    const found = this.#deleted.get(claim)
+    return found !== undefined && found.untilMs > this.#nowMs() ? found.resource : undefined
   }
 
   get(row: Row, key: string): DefinitionResource | undefined {

@@ -57,7 +57,7 @@ const ownedKinds: readonly Kind[] = [
 const furtherKinds: readonly Kind[] = [kinds.deployment]
 
 export class Watches {
-  readonly definitions = new DefinitionIndex()
+  readonly definitions: DefinitionIndex
   readonly #definitions: Informer<DefinitionResource & KubeObject>[]
   readonly #clusters: Informer<KafkaCluster & KubeObject>[]
   readonly #topics: Informer<KafkaTopic & KubeObject>[]
@@ -71,6 +71,7 @@ export class Watches {
 
   constructor(options: WatchesOptions) {
     const { namespaces, news } = options
+    this.definitions = new DefinitionIndex(() => options.timers.nowMs())
     const places = namespaces.length === 0 ? [undefined] : namespaces
     const make = <T extends KubeObject>(
       kind: Kind,
@@ -164,6 +165,7 @@ export class Watches {
       topicsNamed: (name: string) => this.topicsNamed(name),
       usersNamed: (name: string) => this.usersNamed(name),
       queuesOn: (topic: string) => this.definitions.queuesOn(topic),
+      predecessor: (key: string) => this.definitions.predecessor(key),
       claiming: (key: string) => this.definitions.claiming(key),
     }
   }

@@ -73,7 +73,11 @@ function foreign(tenant: Tenant, { spec }: KafkaExchange): string[] {
   ]
 }
 
-async function keep(pass: Pass, exchange: KafkaExchange): Promise<Outcome<KafkaExchange>> {
+async function keep(
+  pass: Pass,
+  exchange: KafkaExchange,
+  predecessor: KafkaExchange | undefined,
+): Promise<Outcome<KafkaExchange>> {
   const { spec, status: before = {} } = exchange
   const { arguments: named = {} } = spec
   const isKnown = before.name !== undefined
@@ -94,7 +98,7 @@ async function keep(pass: Pass, exchange: KafkaExchange): Promise<Outcome<KafkaE
     },
   )
   if (difference !== null) return { finding: difference }
-  const own = new Map(before.bindings?.map((one) => [keyOf(one), one]))
+  const own = new Map((predecessor?.status ?? before).bindings?.map((one) => [keyOf(one), one]))
   const finding = await attempt(pass, keepBindings(pass, exchange, own))
   const status = {
     name: nameOf(exchange),

@@ -43,13 +43,18 @@ export const policyRow: Row<KafkaPolicy> = {
   },
 }
 
-async function keep(pass: Pass, policy: KafkaPolicy): Promise<Outcome<KafkaPolicy>> {
+async function keep(
+  pass: Pass,
+  policy: KafkaPolicy,
+  predecessor: KafkaPolicy | undefined,
+): Promise<Outcome<KafkaPolicy>> {
   const { spec, status: before = {} } = policy
   const { vhost, pattern, applyTo, priority, pruneAdopted = false } = spec
   const [name, isKnown] = [nameOf(policy), before.name !== undefined]
   const present = await management.find<{ definition: Table }>(pass, urlOf(policy))
   const has = present?.definition ?? before.adoptedDefinition ?? {}
-  const known = { isKnown, adopted: before.adoptedDefinition }
+  const former = predecessor?.status ?? before
+  const known = { isKnown: former.name !== undefined, adopted: former.adoptedDefinition }
   const adopted = pruneAdopted ? {} : adoptedOf(has, spec.definition, known)
   const definition = { ...adopted, ...spec.definition }
   const wanted = { pattern, 'apply-to': applyTo, priority, definition }

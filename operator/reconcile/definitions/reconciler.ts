@@ -40,6 +40,8 @@ const againMs = new Map([
 
 export interface DefinitionOptions extends TopicReconcilerOptions {
   readonly queuesOn: Pass['queuesOn']
+  /** The resource that had that `claimKey` until it was deleted a short while ago. */
+  readonly predecessor?: (key: string) => DefinitionResource | undefined
   /** The resources with that `claimKey`. */
   readonly claiming: (key: string) => Iterable<DefinitionResource>
 }
@@ -93,8 +95,10 @@ async function keep(job: Job, cluster: KafkaCluster | undefined): Promise<Outcom
   const refusal = refusalOf(job, cluster)
   if (refusal !== null) return { finding: refusal }
   await keepFinalizer(job, holdingOf(job), signal)
+  const isNew = resource.status?.name === undefined
+  const predecessor = isNew ? job.predecessor?.(claimKey(row, resource)) : undefined
   const outcome = await row
-    .keep(passOf(job, cluster), resource)
+    .keep(passOf(job, cluster), resource, predecessor)
     .catch((error: unknown): Outcome => {
       if (signal.aborted || isUnavailable(error)) throw error
       return { finding: findingOf(error) }

@@ -52,8 +52,11 @@ export interface Row<R extends DefinitionResource = DefinitionResource> {
   isWithin(tenant: Tenant, resource: R): boolean
   /** What else the spec names, and the tenant does not have. */
   foreign(tenant: Tenant, resource: R): string[]
-  /** Changes nothing that is as the spec says. The cluster's refusals may be thrown. */
-  keep(pass: Pass, resource: R): Promise<Outcome<R>>
+  /**
+   * Changes nothing that is as the spec says. The cluster's refusals may be thrown. What only the
+   * spec of a `predecessor` has named is removed, as after an edit, and not adopted.
+   */
+  keep(pass: Pass, resource: R, predecessor: R | undefined): Promise<Outcome<R>>
   /** Returns what it has to wait for; null when done. */
   remove(pass: Pass & Removal, resource: R): Promise<Finding | null>
 }

@@ -48,13 +48,21 @@ async function versionsOf(pass: Pass, subject: string): Promise<number[]> {
   return (await registry.find<number[]>(pass, path`/subjects/${subject}/versions`)) ?? []
 }
 
-async function keep(pass: Pass, schema: KafkaSchema): Promise<Outcome<KafkaSchema>> {
+async function keep(
+  pass: Pass,
+  schema: KafkaSchema,
+  predecessor: KafkaSchema | undefined,
+): Promise<Outcome<KafkaSchema>> {
   // The config of such a name would be that of all subjects of the context.
   if (/^(:\.[^:]*:)?$/.test(subjectOf(schema))) {
     return { finding: bad('Refused', 'the subject names only a context') }
   }
   // First, because the level decides whether the schema is accepted.
-  const settings = await keepSettings(pass, schema)
+  const settings = await keepSettings(
+    pass,
+    schema,
+    schema.status?.settings ?? predecessor?.status?.settings,
+  )
   const outcome = await register(pass, schema).catch((error: unknown): Outcome<KafkaSchema> => {
     if (pass.signal.aborted) throw error
     return { finding: findingOf(error) }
@@ -64,12 +72,14 @@ async function keep(pass: Pass, schema: KafkaSchema): Promise<Outcome<KafkaSchem
 }
 
 /** Returns the names of the settings that the spec has. */
-async function keepSettings(pass: Pass, schema: KafkaSchema): Promise<string[]> {
-  const { spec, status } = schema
+async function keepSettings(
+  pass: Pass,
+  schema: KafkaSchema,
+  before: readonly string[] = [],
+): Promise<string[]> {
+  const { spec } = schema
   const named = settingNames.filter((name) => spec[name] !== undefined)
-  const left = settingNames.filter(
-    (name) => status?.settings?.includes(name) && !named.includes(name),
-  )
+  const left = settingNames.filter((name) => before.includes(name) && !named.includes(name))
   if (named.length + left.length === 0) return []
   const url = path`/config/${subjectOf(schema)}`
   const own = await registry.find<Table>(pass, `${url}?defaultToGlobal=false`)

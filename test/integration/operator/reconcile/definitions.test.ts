@@ -348,6 +348,36 @@ describe('each of them', { timeout }, () => {
   const toOthers = { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'jobs' }
   const schema = '"long"'
 
+  it('drops in a rename what only its predecessor has named', async () => {
+    await declare('KafkaQueue', 'target', { vhost: 'r' }).is('Ready')
+    await ask('PUT', '/api/policies/r/moved', { pattern: '.', definition: { 'max-length': 7 } })
+    const place = { vhost: 'r', name: 'moved' }
+    const subject = { subject: 'moved', schema }
+    const [kept, dropped] = ['kept', 'dropped'].map((routingKey) => ({
+      destination: 'target',
+      routingKey,
+    }))
+    const renames: [kind: string, before: object, after: object][] = [
+      ['KafkaExchange', { ...place, bindings: [kept, dropped] }, { ...place, bindings: [kept] }],
+      ['KafkaPolicy', { ...place, ...policy }, { ...place, pattern: '.', definition: {} }],
+      ['KafkaSchema', { ...subject, compatibility: 'NONE' }, subject],
+    ]
+    for (const [kind, before, after] of renames) {
+      const old = declare(kind, 'before', before)
+      await old.is('Ready')
+      const next = declare(kind, 'after', after)
+      await next.is('ResourceConflict')
+      old.delete()
+      await next.is('Ready')
+    }
+    const bindings = await ask('GET', '/api/exchanges/r/moved/bindings/source')
+    expect(bindings).toMatchObject([{ routing_key: 'kept' }])
+    expect(await ask('GET', '/api/policies/r/moved')).toHaveProperty('definition', {
+      'max-length': 7,
+    })
+    expect(await exists('/config/moved')).toBe(false)
+  })
+
   it('of the example becomes ready, and routes as it says', async () => {
     type Manifest = { kind: string; metadata: { name: string }; spec: object }
     const example = readFileSync('examples/queues-and-schemas.yaml', 'utf8')
