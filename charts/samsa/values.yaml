@@ -18,8 +18,8 @@ namespaces: []
 # Lets an operator without clusterWide keep TLSRoutes, for listeners of type tlsroute. Whoever
 # installs it needs that right, too.
 tlsRoutes: false
-# Creates ClusterRoles that extend the view, edit and admin roles to KafkaClusters, KafkaTopics and
-# KafkaUsers. If clusterWide is false, a namespace's admins may also install an operator for it.
+# Creates ClusterRoles that extend the view, edit and admin roles to Samsa's resources.
+# If clusterWide is false, a namespace's admins may also install an operator for it.
 createAggregateRoles: false
 
 crds:

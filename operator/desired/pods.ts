@@ -79,11 +79,19 @@ export interface PodFacts {
  */
 export const poolKey = 'pool.json'
 
-export function configSecret({ cluster, node, properties }: PodFacts): KubeObject {
+export function configSecret(
+  { cluster, node, properties }: PodFacts,
+  more: Readonly<Record<string, string>> = {},
+): KubeObject {
   const name = podName(cluster.metadata.name, node)
   // Without its size, so that scaling does not rewrite the Secrets of the other nodes.
   const pool = JSON.stringify({ ...node.pool, replicas: 0 })
-  const files = { 'server.properties': properties.text, [poolKey]: pool, ...properties.files }
+  const files = {
+    'server.properties': properties.text,
+    [poolKey]: pool,
+    ...properties.files,
+    ...more,
+  }
   const secret = {
     apiVersion: 'v1',
     kind: 'Secret',

@@ -12,13 +12,14 @@ import { isOverdue, type Pod, viewOf } from '../observe/pods.ts'
 import { decideRollout } from '../rollout/decide.ts'
 import type { RolloutDecision, RolloutNode } from '../rollout/facts.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
+import { acceptedFile, asLastAccepted } from './accepted-pods.ts'
 import { announceFixedLoss } from './announce-loss.ts'
 import { closeBudget } from './disruption.ts'
 import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { followTemplate } from './given-metadata.ts'
 import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
 import { doomedNodes, whyPodStays } from './lost-volumes.ts'
-import { checkConfig } from './node-config.ts'
+import { checkConfig, memoryProblemOf } from './node-config.ts'
 import { applyOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
 import { recoverIfAsked } from './recovery.ts'
@@ -87,7 +88,7 @@ export const pods: Step = {
     const restart = isSound ? await replaceable(pass, dueFacts, refused) : []
     const isAlone = create.length + restart.length === 0 || (await closeBudget(pass))
     for (const one of facts.filter(({ node }) => create.includes(node.id))) {
-      await createPod(pass, problem === null ? one : withFormerConfig(one), { taken, refused })
+      await bringBack(pass, problem === null ? one : withFormerConfig(one), { taken, refused })
     }
     if (decision.blockedBy.length > 0) await tellBlocked(pass, decision)
     if (isAlone) for (const id of restart) await replacePod(pass, nodes, id)
@@ -117,7 +118,7 @@ async function keepConfigs(
   if (isValid) await announceFixedLoss(pass)
   const unconfigured = new Set<number>()
   for (const one of facts) {
-    const wanted = configSecret(one)
+    const wanted = configSecret(one, isValid ? await acceptedFile(pass, one) : {})
     const { namespace, name } = wanted.metadata
     const secret = await (isValid
       ? applyOwn(pass, kinds.secret, wanted, taken)
@@ -218,29 +219,49 @@ function whyOutdated({ metadata: { annotations = {} } }: Pod, facts: PodFacts): 
   return annotations[annotationKeys.restartAt] === undefined ? null : 'asked for'
 }
 
-/** Continues with the other pods if the API server rejects one (quota, pod template). */
+interface Problems {
+  readonly taken: string[]
+  readonly refused: string[]
+}
+
+/** A node is better off with its former pod than with none. */
+async function bringBack(pass: Pass, facts: PodFacts, problems: Problems): Promise<void> {
+  const isTooSmall = memoryProblemOf(pass) !== null
+  if (!isTooSmall && (await createPod(pass, facts, problems))) return
+  const former = await asLastAccepted(pass, facts)
+  if (former !== null)
+    await createPod(pass, former, problems, ', with its former template and resources')
+  else if (isTooSmall) await createPod(pass, facts, problems)
+}
+
+/**
+ * False if the API server rejects it for good; the other pods go on. A quota may still count the
+ * pod that is being replaced, and falling back then would replace the node again and again.
+ */
 async function createPod(
   pass: Pass,
   facts: PodFacts,
-  problems: { readonly taken: string[]; readonly refused: string[] },
-): Promise<void> {
+  problems: Problems,
+  how = '',
+): Promise<boolean> {
   const { cluster, client, signal } = pass
   const wanted = pod(facts)
   const { namespace, name } = wanted.metadata
   try {
     await client.create(kinds.pod, wanted, signal)
-    await tell(pass, 'PodCreated', `made the pod of node ${facts.node.id}`)
+    await tell(pass, 'PodCreated', `made the pod of node ${facts.node.id}${how}`)
   } catch (error) {
     if (!(error instanceof KubeError) || isUnavailable(error)) throw error
     if (!isConflict(error)) {
-      problems.refused.push(`Pod ${name} is refused: ${error.message}`)
-      return
+      problems.refused.push(`Pod ${name} is refused${how}: ${error.message}`)
+      return error.message.includes('exceeded quota')
     }
     const present = await client.get(kinds.pod, namespace, name, signal)
     // The conflicting pod is ours, or gone already; the next pass handles it.
-    if (present === null || isOwnedBy(cluster, present)) return
+    if (present === null || isOwnedBy(cluster, present)) return true
     problems.taken.push(takenText(cluster, kinds.pod, present))
   }
+  return true
 }
 
 async function replacePod(pass: Pass, nodes: readonly RolloutNode[], id: number): Promise<void> {

@@ -135,6 +135,14 @@ describe('under a ResourceQuota', () => {
     expect(budget()).toMatchObject({ minAvailable: 3 })
   })
 
+  it('a pod that is being replaced waits until its predecessor no longer counts', async () => {
+    stage.change(withPool({ resources: { limits: { memory: '1024Mi' } } }))
+    stage.deletePod('c-nodes-1')
+    limitMemory(3 * 768)
+    await stage.passes(2)
+    expect(stage.podUids()).toHaveLength(2)
+  })
+
   it('pods that fill it exactly are replaced', async () => {
     limitMemory(3 * 768)
     stage.annotate({ 'samsa.io/restart-at': 'now' })
@@ -186,6 +194,29 @@ describe('a template', () => {
       expect(budget()).toMatchObject({ minAvailable: 2 })
     },
   )
+})
+
+it.each([
+  [{ template: { pod: { priorityClassName: 'nope' } } }, 'Refused'],
+  [{ resources: { limits: { memory: '64Mi' } } }, 'InvalidConfig'],
+])('a lost pod returns as it was under %j, and follows the fix', async (pool, reason) => {
+  const specAt = (name: string) =>
+    stage.list('v1/pods').find((one) => one.metadata.name === name)?.['spec']
+  const former = specAt('c-nodes-1')
+  stage.server.store.admit = (collection, object) => {
+    if (collection !== 'v1/pods' || !JSON.stringify(object).includes('nope')) return object
+    throw new ApiError(403, 'Forbidden', 'no PriorityClass with name nope was found')
+  }
+  stage.change(withPool(pool))
+  await stage.pass()
+  stage.deletePod('c-nodes-1')
+  await stage.passes(3)
+  expect(specAt('c-nodes-1')).toEqual(former)
+  expect(untouched()).toHaveLength(2)
+  expect(stage.condition('Ready')).toMatchObject({ status: 'False', reason })
+  stage.change(withPool({ template: { pod: { priorityClassName: 'high' } } }))
+  await stage.settle()
+  expect(specAt('c-nodes-1')).toMatchObject({ priorityClassName: 'high' })
 })
 
 it('fields and configs without effect are named, and warned of once', async () => {
