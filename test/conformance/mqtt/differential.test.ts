@@ -12,8 +12,8 @@ import { differences } from './differential/differences.ts'
 import { type Sequence, sequences } from './differential/steps.ts'
 
 const count = Number(process.env['SAMSA_MQTT_SEQUENCES'] ?? 300)
-/** Sequences that run side by side share the broker's writes. */
-const sideBySide = 150
+/** Sequences that run side by side share the broker's writes, but each step waits longer. */
+const sideBySide = 60
 const foundMax = 10
 const shrinkingMs = 240_000
 

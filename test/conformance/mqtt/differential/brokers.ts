@@ -15,7 +15,12 @@ export async function startBrokers(onClose: (close: () => unknown) => void) {
   const mosquitto = await startMosquitto({ users, rights, lines: ['max_inflight_messages 1000'] })
   onClose(() => mosquitto.close())
   const cluster = await startMqttCluster({
-    configs: { ...accessConfigs, 'allow.everyone.if.no.acl.found': 'true' },
+    configs: {
+      ...accessConfigs,
+      'allow.everyone.if.no.acl.found': 'true',
+      // A node that is fenced on a busy machine repeats requests, which clients can see.
+      'broker.session.timeout.ms': '60000',
+    },
   })
   onClose(() => cluster.close())
   await samsaAt(cluster, `import --mosquitto ${mosquitto.config} --unrestricted-users --execute`)
