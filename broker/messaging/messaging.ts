@@ -22,6 +22,8 @@ import { listenersOf, type NodeFigures, type ProcessFigures } from './admin/figu
 import { MessagingError } from './errors.ts'
 import { Publisher } from './publish/publisher.ts'
 import type { Publishing } from './publish/publishing.ts'
+import type { Routed } from './publish/stored.ts'
+import { exchangesOf } from './publish/targets.ts'
 import { Rights, type RightsOptions } from './rights.ts'
 import { PublishGate } from './routing/publish-gate.ts'
 import { Sessions } from './session/sessions.ts'
@@ -49,7 +51,11 @@ export interface MessagingOptions extends RightsOptions, Pick<StreamsOptions, 'r
   readonly isDiskFull: () => boolean
   readonly figures: () => Promise<ProcessFigures>
   /** Adds MQTT's subscribers to the queues that a publish reaches. */
-  readonly withMqtt: (queues: Publishing, catalog: Catalog) => Publishing
+  readonly withMqtt: (
+    queues: Publishing,
+    catalog: Catalog,
+    exchangesOf: (vhost: string, message: Routed) => readonly { readonly name: string }[],
+  ) => Publishing
   readonly quotas: ClientQuotas
   readonly registry: MetricsRegistry
   readonly clock: Clock
@@ -140,7 +146,9 @@ export class Messaging {
       replicationFactor: Math.max(queueReplicas, config().defaultReplicationFactor),
       budgetBytes: config().memory.grpcAppendBytes,
     })
-    const publishing = options.withMqtt(this.#publisher, catalog)
+    const publishing = options.withMqtt(this.#publisher, catalog, (...given) =>
+      exchangesOf(catalog, ...given),
+    )
     this.publisher = new PublishGate(publishing, this.#store, () => this.#sendAway(() => true))
     this.sessions = new Sessions({ ...shared, topology: this.topology, publishing: this.publisher })
     const figures = () => this.#figures(options)

@@ -5,7 +5,7 @@ import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-na
 import { version } from '@samsa/kafka-client/version'
 import { usesMqtt } from '../config/mqtt.ts'
 import type { MqttAdmin } from '../mqtt/admin/terms.ts'
-import { FromExchanges } from '../mqtt/exchanges/from-exchanges.ts'
+import { FromExchanges, type FromExchangesOptions } from '../mqtt/exchanges/from-exchanges.ts'
 import type { ExchangeCatalog, ExchangePublishing, Model } from '../mqtt/exchanges/terms.ts'
 import type { Mqtt } from '../mqtt/mqtt.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
@@ -67,8 +67,13 @@ export class MqttService {
   }
 
   /** The publisher of RabbitMQ's model, with the rules that lead from its exchanges to MQTT. */
-  fromExchanges(queues: ExchangePublishing, catalog: ExchangeCatalog): ExchangePublishing {
+  fromExchanges(
+    queues: ExchangePublishing,
+    catalog: ExchangeCatalog,
+    exchangesOf: FromExchangesOptions['exchangesOf'],
+  ): ExchangePublishing {
     return new FromExchanges(queues, catalog, {
+      exchangesOf,
       config: () => this.#services.config(),
       budgetBytes: this.#services.config().memory.queuedRequestBytes / 4,
       isUsed: () => usesMqtt(this.#parts.image()),

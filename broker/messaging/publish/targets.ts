@@ -2,7 +2,7 @@
 
 import { emptyTable } from '@samsa/proto/amqp/field-table'
 import { MessagingError } from '../errors.ts'
-import { route } from '../routing/route.ts'
+import { passedExchanges, route } from '../routing/route.ts'
 import type { Catalog } from '../topology/catalog.ts'
 import type { Exchange } from '../topology/model.ts'
 import type { Target } from './copies.ts'
@@ -25,6 +25,15 @@ export function targetsOf(
   return path
     ? targets.filter(({ kind, name }) => kind !== 'queue' || !path.includes(name))
     : targets
+}
+
+/** The exchanges that a publish passes at once. Throws like `targetsOf`. */
+export function exchangesOf(catalog: Catalog, vhost: string, message: Routed): Exchange[] {
+  const exchange = catalog.exchange(vhost, message.exchange)
+  if (exchange === undefined) return []
+  const { properties } = message
+  const [keys, headers] = [routingKeysOf(message), properties.headers ?? emptyTable]
+  return passedExchanges(catalog, exchange, keys, headers, delayMsOf(message) > 0, properties)
 }
 
 /** It cannot be refused any more, so with too many keys in CC and BCC only its own counts. */

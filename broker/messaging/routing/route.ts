@@ -48,6 +48,21 @@ export function route(
   return ends
 }
 
+/** The exchanges that `route` leads the message through, with the first. */
+export function passedExchanges(
+  ...[catalog, exchange, keys, headers, delays = false, properties = {}]: Parameters<typeof route>
+): Exchange[] {
+  const search = { catalog, keys, headers, properties, steps: 0 }
+  const passed: Exchange[] = []
+  const reached = new Set<Target>([exchange])
+  for (const target of reached) {
+    if (target.kind === 'queue' || (delays && target.isDelayed)) continue
+    passed.push(target)
+    for (const next of targetsOf(target, search)) reached.add(next)
+  }
+  return passed
+}
+
 function targetsOf(exchange: Exchange, search: Search): Target[] {
   const { catalog, keys } = search
   const targets: Target[] = []

@@ -14,6 +14,8 @@ export interface FromExchangesOptions {
   readonly isUsed: () => boolean
   /** Resolves with whether it is stored, keeps the order of the calls, and never rejects. */
   readonly store: (message: Message, name: string) => Promise<boolean>
+  /** Those that a publish passes, by bindings between exchanges and by alternate ones. */
+  readonly exchangesOf: (vhost: string, message: Message) => readonly { readonly name: string }[]
   readonly budgetBytes: number
 }
 
@@ -66,13 +68,19 @@ export class FromExchanges implements ExchangePublishing {
   }
 
   /** Null if the message is not for MQTT. */
-  #nameOf(vhost: string, { exchange, routingKey }: Message): string | null {
-    for (const rule of this.#options.config().mqttExchangeRules) {
-      if (rule.exchange !== exchange || rule.vhost !== vhost) continue
+  #nameOf(vhost: string, message: Message): string | null {
+    const { config, isUsed, exchangesOf } = this.#options
+    const { exchange, routingKey } = message
+    let passed: readonly { readonly name: string }[] | undefined
+    for (const rule of config().mqttExchangeRules) {
+      // The default exchange leads only to queues.
+      if (rule.vhost !== vhost || exchange === '' || !isUsed()) continue
       const name = swapSeparators(routingKey)
       if (!isValidName(name) || !matches(rule.filter, name)) continue
-      const isPlain = this.#catalog.exchange(vhost, exchange)?.isDelayed === false
-      return isPlain && this.#options.isUsed() ? name : null
+      if (this.#catalog.exchange(vhost, rule.exchange)?.isDelayed !== false) continue
+      if (rule.exchange === exchange) return name
+      passed ??= exchangesOf(vhost, message)
+      if (passed.some((one) => one.name === rule.exchange)) return name
     }
     return null
   }

@@ -109,6 +109,20 @@ it('keeps for an offline session what was confirmed, and gives queues one copy',
   expect((await channel.checkQueue(queue)).messageCount).toBe(1)
 })
 
+it('takes what reaches the exchange from other exchanges, once', async () => {
+  await channel.assertExchange('front', 'topic', { alternateExchange: 'spare' })
+  await channel.assertExchange('spare', 'direct')
+  await channel.bindExchange('amq.topic', 'front', '*.bound')
+  await channel.bindExchange('amq.topic', 'front', 'plant.bound')
+  await channel.bindExchange('amq.topic', 'spare', 'plant.spare')
+  const { texts } = await device('#')
+  for (const key of ['plant.unbound', 'office.bound', 'plant.bound', 'plant.spare']) {
+    channel.publish('front', key, Buffer.from(key))
+  }
+  await channel.waitForConfirms()
+  await expect.poll(texts, patience).toEqual(['plant.bound', 'plant.spare'])
+})
+
 it('acknowledges nothing that a queue refuses', async () => {
   await bound('plant.full', { maxLength: 1, arguments: { 'x-overflow': 'reject-publish' } })
   const properties = { sessionExpiryInterval: 60 }
