@@ -291,6 +291,12 @@ const declared = {
       partitionIndex: int32,
     }),
   ),
+  raiseLeaderEpoch: repeatable<[requests.RaiseLeaderEpoch], requests.Outcome>(
+    singleArgument(
+      struct({ topicId: uuid, partitionIndex: int32, leaderEpoch: int32, logEpoch: int32 }),
+    ),
+    struct(outcome),
+  ),
   electLeaders: repeatable<[requests.ElectLeaders], requests.ElectLeadersResult[]>(
     singleArgument(
       struct({

@@ -57,6 +57,7 @@ import { rejoinTopic, takeOverSettings } from './mirrors/rejoin.ts'
 import { createPartitions } from './partitions.ts'
 import { allocateProducerIds, skipUsedProducerIds } from './producer-ids.ts'
 import { decodeRecord, encodeRecord } from './records/record.ts'
+import { raiseLeaderEpoch } from './recovery/epochs.ts'
 import { replay } from './replay.ts'
 import { alterPartition } from './replication/alter-partition.ts'
 import { withPartitionChanges } from './replication/config-effects.ts'
@@ -105,6 +106,7 @@ import type {
   Outcome,
   ProducerIdBlock,
   PutMirror,
+  RaiseLeaderEpoch,
   RenewDelegationToken,
   SetMirrorState,
   UpdateFeatureResult,
@@ -307,6 +309,10 @@ export class QuorumController implements Controller, MetadataLogListener {
 
   assignDirectories(request: AssignDirectories): Promise<AssignDirectoriesResult[]> {
     return this.#decide((image) => assignDirectories(image, request, this.#context))
+  }
+
+  raiseLeaderEpoch(request: RaiseLeaderEpoch): Promise<Outcome> {
+    return this.#decide((image) => raiseLeaderEpoch(image, request))
   }
 
   alterPartition(request: AlterPartition): Promise<AlterPartitionResult[]> {

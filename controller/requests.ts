@@ -409,3 +409,11 @@ export interface FollowRights {
     readonly values: readonly { readonly key: string; readonly value: number }[]
   }[]
 }
+
+export interface RaiseLeaderEpoch {
+  readonly topicId: string
+  readonly partitionIndex: number
+  readonly leaderEpoch: number
+  /** The latest epoch in the leader's log. */
+  readonly logEpoch: number
+}

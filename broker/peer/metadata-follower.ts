@@ -8,6 +8,7 @@ import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import { diffImages } from '@samsa/controller/image/delta'
 import { emptyImage, MetadataDraft } from '@samsa/controller/image/draft'
 import { decodeRecord } from '@samsa/controller/records/record'
+import { quorumReplaced } from '@samsa/controller/recovery/quorum-id'
 import { replay } from '@samsa/controller/replay'
 import { type Address, addressText } from '@samsa/proto/address'
 import type {
@@ -240,6 +241,12 @@ export class MetadataFollower {
     if (update.update === 'leader' && update.leader.recoveredAtMs < this.#recoveredAtMs) {
       return this.#disconnect('it is not in the quorum that was recovered')
     }
+    if (update.update === 'leader' && this.#hasOvertaken(update.leader)) {
+      this.close()
+      const replaced = new Error('another recovery has replaced the quorum of this broker')
+      this.#options.events.warn({}, `${replaced.message}: the node starts again to join it`)
+      return this.#options.onFault(Object.assign(replaced, { code: quorumReplaced }))
+    }
     this.#warnings.worked('controllers')
     this.#lastUpdateMs = this.#options.clock.monotonicMs()
     try {
@@ -260,6 +267,14 @@ export class MetadataFollower {
       this.close()
       this.#options.onFault(error)
     }
+  }
+
+  /**
+   * The offsets of a recovered quorum begin at its time. An earlier one that went on unseen may
+   * have passed that, and the later one's records would then be replayed onto its metadata.
+   */
+  #hasOvertaken({ recoveredAtMs }: QuorumLeader): boolean {
+    return this.#image.recoveredAtMs < recoveredAtMs && this.#image.offset >= recoveredAtMs
   }
 
   #learnLeader({ leaderId, epoch, host, port, recoveredAtMs }: QuorumLeader): void {

@@ -236,6 +236,7 @@ export class BrokerRole {
       tiering,
       alterPartition: (request) => client.alterPartition(request),
       assignDirectories: (request) => client.assignDirectories(request),
+      raiseLeaderEpoch: (request) => client.raiseLeaderEpoch(request),
       inContact: () => this.#inContact(),
       leadership: coordinators,
       grpc,

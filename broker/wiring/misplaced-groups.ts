@@ -2,7 +2,7 @@
 
 import { isPlacedAsKafka } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
-import { epochGap } from '@samsa/controller/recovery/refound'
+import { epochGap } from '@samsa/controller/recovery/epochs'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'

@@ -1,6 +1,7 @@
 // A node: starts its controller's thread, its connections to the cluster and its broker, according
 // to its roles, and closes them in reverse order.
 
+import { quorumReplaced } from '@samsa/controller/recovery/quorum-id'
 import type { Logger } from '@samsa/proto/logger'
 import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { nativeState, turnOffNative } from '@samsa/proto/record/native'
@@ -14,7 +15,6 @@ import type { BrokerRole } from './broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './cluster-link.ts'
 import { startControllerThread } from './controller.ts'
 import type { ControllerThread } from './controller-thread/controller-thread.ts'
-import { quorumReplaced } from './controller-thread/messages.ts'
 import { checkGivenCluster, requireImport } from './given-cluster.ts'
 import { heapBytesMax } from './heap-limit.ts'
 import { openHttp } from './http.ts'

@@ -10,6 +10,7 @@ import {
   DirectoryAssignments,
   type DirectoryAssignmentsOptions,
 } from '../partition/replica/directory-assignments.ts'
+import { type EpochRaiserOptions, epochRaiser } from '../partition/replica/other-recovery.ts'
 import { ReplicaManager, type ReplicaManagerOptions } from '../partition/replica/replica-manager.ts'
 import { Scrubber } from '../partition/replica/scrubber.ts'
 import { GrpcJsCall } from '../peer/grpc-js-call.ts'
@@ -37,6 +38,7 @@ export interface ReplicationOptions extends Pick<ReplicaManagerOptions, FromNode
   readonly secure: ReplicationClientOptions['secure']
   readonly credentials: NodeCredentials
   readonly assignDirectories: DirectoryAssignmentsOptions['assign']
+  readonly raiseLeaderEpoch: EpochRaiserOptions['raiseLeaderEpoch']
 }
 
 export class Replication {
@@ -71,6 +73,7 @@ export class Replication {
       inContact: options.inContact,
       leadership: options.leadership,
       tiering: options.tiering,
+      raiseEpoch: epochRaiser({ ...shared, raiseLeaderEpoch: options.raiseLeaderEpoch }),
       links: this.#links,
     })
     this.#service = new ReplicationServer({

@@ -12,6 +12,7 @@ export const quorumRecover = defineCommand({
     from: repeated('SOURCE', "A broker's port for replication as HOST:PORT, or its log directory."),
     use: text('FILE', 'Take this copy instead of the newest, even if the voters have their logs.'),
     force: flag('Go on without the nodes that do not answer.'),
+    ignoreBucket: flag('Go on even if the bucket knows another recovery, or cannot be asked.'),
     members: text('IDS', 'The ids of all nodes that exist: no other is waited for.'),
     execute: flag('Found the quorum, instead of showing the plan.'),
     report: text('FILE', 'Also write the outcome to this file.'),

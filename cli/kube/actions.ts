@@ -98,12 +98,17 @@ of your own use samsa partition reassign.`,
 })
 
 export const kubeRecover = defineKubeCommand({
-  options: { force: flag('Go on without the nodes that do not answer.') },
+  options: {
+    force: flag('Go on without the nodes that do not answer.'),
+    ignoreBucket: flag('As --force, even if the bucket knows another recovery, or is silent.'),
+  },
   notes: `For when half or more of the controllers have lost their volumes for good. The first
 controller restarts, and founds a new quorum from the newest metadata that any node has. If a
 majority still has its volumes, nothing is changed. 'kubectl samsa status' shows the outcome.`,
   async run({ options, client, cluster, io }) {
-    const annotations = { [annotationKeys.recover]: options.force ? 'force' : 'true' }
+    const heeding = options.force ? 'force' : 'true'
+    const request = options.ignoreBucket ? 'ignore-bucket' : heeding
+    const annotations = { [annotationKeys.recover]: request }
     await change(client, cluster, { metadata: { annotations } }, io.signal)
     await note(io, `the quorum of ${cluster.metadata.name} is founded again, if it has no majority`)
   },

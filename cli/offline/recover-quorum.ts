@@ -6,6 +6,7 @@ import {
   type RecoveryPlan,
   withRecoveryPlan,
 } from '@samsa/broker/wiring/recovery/recover'
+import type { Ruling } from '@samsa/broker/wiring/recovery/referee'
 import type { Sighting } from '@samsa/broker/wiring/recovery/survey'
 import type { Verdict } from '@samsa/broker/wiring/recovery/verdict'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
@@ -20,6 +21,7 @@ export interface RecoverArguments extends NodeArguments {
   readonly from: readonly string[]
   readonly use: string | undefined
   readonly force: boolean
+  readonly ignoreBucket: boolean
   readonly members: string | undefined
   readonly execute: boolean
   readonly report: string | undefined
@@ -64,9 +66,12 @@ async function carryOut(plan: RecoveryPlan, options: RecoverArguments, io: Io): 
   const outcome = founding === null ? [whyNot(plan.verdict)] : consequencesOf(founding)
   for (const line of outcome) await note(io, line)
   if (founding !== null) {
-    const obstacle = obstacleOf(plan, options)
+    const objection = (ruling: Ruling) => objectionOf(ruling, plan, options)
+    const obstacle = obstacleOf(plan, options) ?? objection(founding.ruling)
     if (!options.execute) return note(io, obstacle ?? '--execute founds the quorum')
-    if (obstacle !== null) throw new CommandError(`nothing was changed: ${obstacle}`)
+    const insists = options.ignoreBucket || unheardOf(plan, options).length === 0
+    const refusal = obstacle ?? objection(await founding.claim(insists))
+    if (refusal !== null) throw new CommandError(`nothing was changed: ${refusal}`)
     await founding.execute()
     await note(io, 'done: start this node, and then make the others voters by samsa quorum add')
   }
@@ -111,14 +116,28 @@ function consequencesOf({ source, header, perils }: Founding): string[] {
   ]
 }
 
-function obstacleOf(plan: RecoveryPlan, { force, members }: RecoverArguments) {
-  if (!plan.isStopped) return 'this node is running: stop it before --execute'
-  // The metadata still names controllers that were removed.
+/** The metadata still names controllers that were removed. */
+function unheardOf({ unheard }: RecoveryPlan, { members }: RecoverArguments): Sighting[] {
   const ids = members?.split(',').map(Number)
-  const unheard = plan.unheard.filter(
-    ({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true),
-  )
-  if (unheard.length === 0 || force) return null
+  return unheard.filter(({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true))
+}
+
+function objectionOf(ruling: Ruling, plan: RecoveryPlan, options: RecoverArguments) {
+  // Another quorum could only run on a node that has not answered.
+  if (options.ignoreBucket || unheardOf(plan, options).length === 0) return null
+  if (ruling.kind === 'free') return null
+  const risk = 'if you are sure that no other quorum runs or will start, go on by --ignore-bucket'
+  if (ruling.kind === 'unknown') {
+    return `the bucket cannot be asked about other recoveries (${ruling.reason}): ${risk}`
+  }
+  const at = new Date(ruling.atMs).toISOString()
+  return `the bucket knows another recovery, of ${at}: join its controller, or ${risk}`
+}
+
+function obstacleOf(plan: RecoveryPlan, options: RecoverArguments) {
+  if (!plan.isStopped) return 'this node is running: stop it before --execute'
+  const unheard = unheardOf(plan, options)
+  if (unheard.length === 0 || options.force) return null
   return (
     'a node that does not answer may have newer metadata: start it, name its log directory by ' +
     `--from, or go on without it by --force (${someOf(unheard.map(({ source }) => source))})`

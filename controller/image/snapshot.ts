@@ -72,7 +72,7 @@ export function imageOfSnapshot(
   return draft.finish(offset, controllerId).image
 }
 
-function partitionRecord(topicId: string, partition: PartitionImage): NewRecord {
+export function partitionRecord(topicId: string, partition: PartitionImage): NewRecord {
   return {
     type: 'partition',
     topicId,

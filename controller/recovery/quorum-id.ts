@@ -7,6 +7,9 @@ export interface QuorumIdentity {
   readonly recoveredAtMs: number
 }
 
+/** The code of the error after which a node only has to start again, to join a later quorum. */
+export const quorumReplaced = 'QUORUM_REPLACED'
+
 export function quorumId({ clusterId, recoveredAtMs }: QuorumIdentity): string {
   return recoveredAtMs === 0 ? clusterId : `${clusterId}/${recoveredAtMs}`
 }

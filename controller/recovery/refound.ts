@@ -11,14 +11,14 @@ import {
 } from '../image.ts'
 import { unusedProducerId } from '../producer-ids.ts'
 import { noLeader } from '../replication/partition-change.ts'
-
-/** Far more elections or registrations than a copy is ever behind. */
-export const epochGap = 10_000
+import { epochGap, leaderEpochJump } from './epochs.ts'
 
 export interface Refounding {
   readonly nowMs: number
   /** 0 for an import: its quorum replaces none of ours. */
   readonly recoveredAtMs: number
+  /** The newest metadata that is known, if the copy is older: logs have its epochs. */
+  readonly newest?: MetadataImage | undefined
   /** The ids of the log directories that brokers have now; left out where that is not known. */
   readonly directories: ReadonlyMap<BrokerId, readonly string[]>
 }
@@ -50,13 +50,15 @@ export function refound(copy: MetadataImage, options: Refounding): Refounded {
     for (const partition of topic.partitions) {
       const { isr, peril } = electable(partition, (id) => fateOf(id, partition, copy, options))
       if (peril !== null) perils[peril].push(`${topic.name}:${partition.index}`)
+      const known = options.newest?.topicsById.get(topic.id)?.partitions[partition.index]
+      const leaderEpoch = Math.max(partition.leaderEpoch, known?.leaderEpoch ?? 0)
       draft.setPartition(topic, {
         ...partition,
         isr,
         elr: [],
         lastKnownElr: [],
         leader: noLeader,
-        leaderEpoch: partition.leaderEpoch + epochGap,
+        leaderEpoch: leaderEpoch + leaderEpochJump(options.recoveredAtMs),
         partitionEpoch: partition.partitionEpoch + epochGap,
       })
     }

@@ -7,8 +7,8 @@ import { annotationKeys, type ClusterNode, hasRole, hostOf, ports } from './name
 export const recoveryContainerName = 'recover'
 
 export interface Recovery {
-  /** `force` goes on without the nodes that do not answer. */
-  readonly request: 'true' | 'force'
+  /** `force` goes on without the nodes that do not answer; `ignore-bucket` without that, too. */
+  readonly request: 'true' | 'force' | 'ignore-bucket'
   /** The gRPC addresses of the other brokers. */
   readonly brokers: readonly string[]
   /** The ids of all nodes that the cluster still has. */
@@ -17,7 +17,7 @@ export interface Recovery {
 
 export function requestedRecovery({ metadata }: KafkaCluster): Recovery['request'] | null {
   const value = metadata.annotations?.[annotationKeys.recover]
-  return value === 'true' || value === 'force' ? value : null
+  return value === 'true' || value === 'force' || value === 'ignore-bucket' ? value : null
 }
 
 export function founderId(nodes: readonly ClusterNode[]): number {
@@ -57,7 +57,8 @@ export function recoveryParts(
     '--report',
     '/dev/termination-log',
     ...brokers.flatMap((address) => ['--from', address]),
-    ...(request === 'force' ? ['--force'] : []),
+    ...(request === 'true' ? [] : ['--force']),
+    ...(request === 'ignore-bucket' ? ['--ignore-bucket'] : []),
   ]
   const shared = Object.entries(container).filter(([field]) => !ofServers.includes(field))
   const first = { ...Object.fromEntries(shared), name: recoveryContainerName, args }

@@ -20,7 +20,7 @@ export async function recoverIfAsked(pass: Pass): Promise<void> {
   if (cluster.metadata.annotations?.[annotationKeys.recover] === undefined) return
   const request = requestedRecovery(cluster)
   if (request === null) {
-    return finish(pass, `refused: ${annotationKeys.recover} must be true or force`)
+    return finish(pass, `refused: ${annotationKeys.recover} must be true, force or ignore-bucket`)
   }
   const id = founderId(reached)
   const pod = pass.pods.get(id)

@@ -8,6 +8,7 @@ import type { PartitionLog, TopicId } from '../../log/partition-log.ts'
 import { assertNever } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { type FollowerEffect, type FollowerInput, FollowerState } from './follower-state.ts'
+import { dropsOtherRecovery } from './other-recovery.ts'
 import type { PartitionContext } from './partition-context.ts'
 import type { FollowRefusal, LeaderUpdate, LinkSubscriber, PeerLink } from './peer-link.ts'
 
@@ -220,6 +221,10 @@ export class Following implements LinkSubscriber {
     const fields = { topic, partition, leaderEpoch, from: logEndOffset, to: offset, highWatermark }
     context.metrics.truncations++
     const firstDropped = type === 'restart' ? logStartOffset : Math.max(offset, logStartOffset)
+    if (dropsOtherRecovery(log, { leaderEpoch, firstDropped })) {
+      context.events.warn(fields, 'the log is kept as a stray: it has records of another recovery')
+      return context.setAside(this.topicId, this.index)
+    }
     if (firstDropped === logStartOffset && Math.max(offset, logStartOffset) < highWatermark) {
       // The leader has lost its log, or the metadata is older than the logs: this may be the only
       // copy, and keeping it costs no more fetching than cutting it.

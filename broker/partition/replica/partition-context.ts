@@ -71,6 +71,10 @@ export interface PartitionContext {
   isMirrored(topic: string): boolean
   /** Where a failing back has cut the partition, and in which leader epoch. */
   cutOf?(topic: string, index: number): { offset: number; leaderEpoch: number } | undefined
+  /** Whether the log has later epochs, of another recovery. A new election then follows. */
+  readonly raiseEpoch?:
+    | ((log: PartitionLog, election: Pick<Election, 'leaderEpoch' | 'isOver'>) => boolean)
+    | undefined
   /** Keeps the replica's log as a stray, and gives it a new one; ends its present role. */
   setAside(topicId: TopicId, index: number): void
   /** Sends an ISR change to the controller; the answer goes to the leader. */

@@ -253,6 +253,10 @@ export class Partition implements PartitionIdentity {
 
   #catchUpAndLead(log: PartitionLog, roleChange: number): void {
     const isOver = () => roleChange !== this.#roleChanges
+    if (this.#context.raiseEpoch?.(log, { leaderEpoch: this.leaderEpoch, isOver })) {
+      this.#isCatchingUp = true
+      return
+    }
     const catchingUp = this.#context.tiering?.catchUp(log, {
       leaderEpoch: this.leaderEpoch,
       isUnclean: this.#image.recovering,

@@ -53,6 +53,7 @@ export interface ReplicaManagerOptions {
   readonly links: PeerLinks
   readonly leadership: LeadershipListener
   readonly tiering?: PartitionContext['tiering']
+  readonly raiseEpoch?: PartitionContext['raiseEpoch']
   /**
    * Whether the controller still counts this broker as alive, as far as it can know. If not, its
    * partitions may have new leaders.
@@ -129,6 +130,7 @@ export class ReplicaManager {
       isRegistered: this.#options.isRegistered,
       timeouts: this.#timeouts,
       tiering: this.#options.tiering,
+      raiseEpoch: this.#options.raiseEpoch,
       metrics: this.metrics,
       minInsyncReplicas: (topic) => topicConfig(topic).minInsyncReplicas,
       isMirrored: (topic) => isMirrored(image(), topic),

@@ -1,11 +1,12 @@
 // Lists the clusters that have written to a bucket, and removes one. Needs no running cluster.
 // Never deletes an object that another cluster's backup may name, or a key of another form.
 
-import { type Bucket, BucketError, pagesOf } from '../../disk/bucket/bucket.ts'
+import { type Bucket, BucketError, keysOf, pagesOf } from '../../disk/bucket/bucket.ts'
 import { ownerOf, parseKey } from '../../log/remote/formats.ts'
 import { examineAll, latestBackups, lineFoundedBy, listBackups } from './backups.ts'
 import { markerKey } from './claim.ts'
 import { retiredSilenceMs } from './limits.ts'
+import { recoveryPrefix } from './recoveries.ts'
 import { timeText } from './restore-plan.ts'
 
 export interface BucketCluster {
@@ -76,6 +77,7 @@ export async function removeCluster(bucket: Bucket, name: string): Promise<numbe
   await bucket.remove((await backups()).map(({ key }) => key))
   const cluster = (await clustersOf(bucket)).find((one) => one.name === name)
   if (cluster?.hasBackup) throw new BucketError(`cluster ${name} has written another backup`)
+  await bucket.remove(await keysOf(bucket, recoveryPrefix(name)))
   if (cluster === undefined || cluster.neededBy.length > 0) return 0
   let count = 0
   for await (const keys of pagesOf(bucket, `${name}/`)) {

@@ -15,7 +15,7 @@ import {
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
 import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
-import { epochGap } from '@samsa/controller/recovery/refound'
+import { epochGap } from '@samsa/controller/recovery/epochs'
 import { isInternalTopic, offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
 import { isInherited } from '../../log/remote/formats.ts'
 import { reportedTopicsMax, restoredRecordsMax } from './limits.ts'

@@ -80,6 +80,3 @@ interface SystemError extends Error {
   readonly address: string
   readonly port: number
 }
-
-/** The `code` of the fault after which a node only has to start again. */
-export const quorumReplaced = 'QUORUM_REPLACED'

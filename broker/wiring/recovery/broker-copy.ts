@@ -8,6 +8,7 @@ import { gaugesIn } from '../../runtime/prometheus.ts'
 import { systemClock, systemTimers } from '../../runtime/system-time.ts'
 import type { BrokerParts } from '../parts.ts'
 import { CopyKeeper } from './copy-keeper.ts'
+import { serveClaims } from './referee.ts'
 
 function currentCopy({ nodeId, client }: BrokerParts, logs: LogManager): MetadataCopy {
   const { epoch } = client.follower.leader()
@@ -16,6 +17,7 @@ function currentCopy({ nodeId, client }: BrokerParts, logs: LogManager): Metadat
 
 export function serveCurrentCopy(parts: BrokerParts, logs: LogManager): void {
   serveMetadataCopy(parts.grpc, async () => currentCopy(parts, logs))
+  serveClaims(parts.grpc, parts.file)
 }
 
 /** Call once the broker is registered: earlier metadata may be older than the copy. */

@@ -2,8 +2,10 @@
 // controller founds it at its next start (controller-thread/succession.ts).
 
 import { join } from 'node:path'
+import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import { copyOf, imageOfCopy } from '@samsa/controller/recovery/copy'
-import { epochGap, type Refounded, refound } from '@samsa/controller/recovery/refound'
+import { epochGap, foundingTime } from '@samsa/controller/recovery/epochs'
+import { type Refounded, refound } from '@samsa/controller/recovery/refound'
 import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
 import { voterId } from '@samsa/raft/core/types'
 import { replaceFile } from '../../disk/atomic-file.ts'
@@ -17,6 +19,7 @@ import { metadataLogPath } from '../controller-thread/quorum-log.ts'
 import { type NodeIdentity, readIdentity } from '../identity.ts'
 import { openKeys } from '../node-keys.ts'
 import { nextQuorumFile, replacedQuorumFile, writeCopyFile } from './copy-file.ts'
+import { askBucket, type Ruling } from './referee.ts'
 import { copyAtPath, type Sighting, type Survey, type SurveyOptions, survey } from './survey.ts'
 import { directoriesOf, judge, unheard, type Verdict } from './verdict.ts'
 
@@ -38,6 +41,10 @@ export interface Founding {
   readonly source: string
   readonly header: CopyHeader
   readonly perils: Refounded['perils']
+  /** What the bucket knows of other recoveries. */
+  readonly ruling: Ruling
+  /** Records this recovery in the bucket, unless another was first and this does not insist. */
+  claim(insists: boolean): Promise<Ruling>
   /** Only for a stopped node. */
   execute(): Promise<void>
 }
@@ -55,14 +62,15 @@ export async function withRecoveryPlan(
     lock = await lockIfStopped(options)
     const isStopped = lock !== null
     const paths = options.paths.concat(chosen ?? [])
-    const { sightings, newest } = await survey({ ...options, paths, keys, isStopped })
+    const found = await survey({ ...options, paths, keys, isStopped })
+    const { sightings, newest } = found
     const judged = judge(sightings)
     const isOverruled = chosen !== undefined && judged.kind === 'whole'
     const verdict: Verdict = isOverruled ? { kind: 'lost' } : judged
     const base =
       chosen === undefined ? newest : { source: chosen, copy: await copyAtPath(chosen, events) }
     const isNeeded = verdict.kind === 'lost' && base !== null
-    const founding = isNeeded ? foundingOf(base, sightings, identity, options) : null
+    const founding = isNeeded ? await foundingOf(base, found, identity, { ...options, keys }) : null
     await use({
       sightings,
       unheard: unheard(sightings, config.nodeId),
@@ -88,12 +96,12 @@ async function lockIfStopped({ config, events }: RecoveryOptions): Promise<Direc
   }
 }
 
-function foundingOf(
+async function foundingOf(
   { source, copy }: NonNullable<Survey['newest']>,
-  sightings: readonly Sighting[],
+  { sightings, newest, brokers }: Survey,
   { clusterId, directoryId }: NodeIdentity,
-  { config, chosen }: RecoveryOptions,
-): Founding {
+  { config, chosen, keys }: RecoveryOptions & Pick<SurveyOptions, 'keys'>,
+): Promise<Founding> {
   if (clusterId !== null && clusterId !== copy.header.clusterId) {
     throw new ForeignDirectoryError(
       `${config.metadataLogDir} belongs to cluster ${clusterId}, ${source} to ${copy.header.clusterId}`,
@@ -102,22 +110,36 @@ function foundingOf(
   const headers = sightings.flatMap(({ header }) => header ?? [])
   const highest = (field: 'recoveredAtMs' | 'epoch' | 'offset') =>
     Math.max(...headers.map((header) => header[field]))
+  const base = imageOfCopy(copy)
+  const seenAtMs = highest('recoveredAtMs')
+  const ask = async (recoveredAtMs: number, insists: boolean): Promise<Ruling> => {
+    if (!isNamed(base)) return { kind: 'free' }
+    const claim = { name: nameInBucket(base), seenAtMs, recoveredAtMs, insists }
+    return askBucket({ config, brokers, credentials: keys.toBrokers }, claim)
+  }
+  const ruling = await ask(0, false)
   const nowMs = Math.floor(systemClock.nowMs())
+  const rivalAtMs = ruling.kind === 'taken' ? ruling.atMs : 0
+  const { nodeId } = config
+  const leastMs = Math.max(nowMs, seenAtMs + 1, rivalAtMs + 1, highest('offset') + 1)
+  const recoveredAtMs = foundingTime(nodeId, leastMs)
   // A chosen file may be old, and its disks gone.
   const current = sightings.flatMap((one) => (one.source === chosen ? [] : (one.header ?? [])))
-  const { image, perils } = refound(imageOfCopy(copy), {
+  const { image, perils } = refound(base, {
     nowMs,
-    recoveredAtMs: Math.max(nowMs, highest('recoveredAtMs') + 1, highest('offset') + 1),
+    recoveredAtMs,
+    newest: chosen === undefined || newest === null ? undefined : imageOfCopy(newest.copy),
     directories: directoriesOf(current),
   })
-  const { nodeId } = config
   const voter = voterId(nodeId, directoryId)
   const next = copyOf(image, { nodeId, epoch: highest('epoch') + epochGap, voter, voters: [voter] })
   const folder = metadataLogPath(config)
   const execute = async () => {
-    const replaced = Buffer.from(String(highest('recoveredAtMs')))
+    const replaced = Buffer.from(String(seenAtMs))
     await replaceFile(nodeDisk, join(folder, replacedQuorumFile), replaced, 'durable')
     await writeCopyFile(nodeDisk, join(folder, nextQuorumFile), next)
   }
-  return { source, header: copy.header, perils, execute }
+  const claim = async (insists: boolean) =>
+    ruling.kind === 'unknown' ? ruling : ask(recoveredAtMs, insists)
+  return { source, header: copy.header, perils, ruling, claim, execute }
 }

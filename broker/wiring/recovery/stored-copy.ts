@@ -17,6 +17,7 @@ import { serveMetadataCopy } from '../../peer/metadata-copies.ts'
 import { systemTimers } from '../../runtime/system-time.ts'
 import type { OpenedKeys } from '../node-keys.ts'
 import { brokerCopyFile, readCopyFile } from './copy-file.ts'
+import { serveClaims } from './referee.ts'
 
 /** Longer than an ordinary start waits, in which a closed port tells peers that it is not back. */
 const serveAfterMs = 3_000
@@ -57,6 +58,7 @@ export async function serveCopyUntil(
   if (!isBroker || grpcListener === null) return quorum
   const server = new GrpcServer()
   serveMetadataCopy(server, () => storedCopy(config, events))
+  serveClaims(server, config)
   let opening: Promise<unknown> = Promise.resolve()
   const timer = systemTimers.schedule(serveAfterMs, () => {
     opening = server

@@ -54,6 +54,8 @@ export interface SurveyOptions {
 
 export interface Survey {
   readonly sightings: readonly Sighting[]
+  /** The addresses at which brokers have answered. */
+  readonly brokers: readonly Address[]
   /** Null if no source has metadata. */
   readonly newest: { readonly source: string; readonly copy: MetadataCopy } | null
 }
@@ -71,6 +73,7 @@ export function survey(options: SurveyOptions): Promise<Survey> {
 class Surveyor {
   readonly #options: SurveyOptions
   readonly #sightings = new Map<string, Sighting>()
+  readonly #brokers: Address[] = []
   #newest: Survey['newest'] = null
 
   constructor(options: SurveyOptions) {
@@ -87,11 +90,18 @@ class Surveyor {
       await this.#look(path, { nodeId: null }, () => copyAtPath(path, events))
     // A newer copy may name more nodes.
     for (let targets = this.#unasked(); targets.length > 0; targets = this.#unasked()) {
-      await forEachLimited(targets, fetchesAtOnce, (target) =>
-        this.#look(addressText(target.address), target, () => this.#fetch(target.address)),
-      )
+      await forEachLimited(targets, fetchesAtOnce, async (target) => {
+        const { address } = target
+        await this.#look(addressText(address), target, () => this.#fetch(address))
+        const { header } = this.#sightings.get(addressText(address)) ?? {}
+        if (header?.directoryIds.length) this.#brokers.push(address)
+      })
     }
-    return { sightings: [...this.#sightings.values()], newest: this.#newest }
+    return {
+      sightings: [...this.#sightings.values()],
+      brokers: this.#brokers,
+      newest: this.#newest,
+    }
   }
 
   #unasked(): Target[] {

@@ -2,6 +2,28 @@
 import type * as grpc from '@grpc/grpc-js'
 import type { Codec, Method } from '../service.ts'
 
+export type ClaimRequest = {
+  name: string
+  seenAtMs: number
+  recoveredAtMs: number
+  insists: boolean
+}
+export interface ClaimRequestInit {
+  readonly name?: string | null
+  readonly seenAtMs?: number | null
+  readonly recoveredAtMs?: number | null
+  readonly insists?: boolean | null
+}
+export const ClaimRequest: Codec<ClaimRequestInit, ClaimRequest>
+
+export type ClaimAnswer = {
+  rivalAtMs: number
+}
+export interface ClaimAnswerInit {
+  readonly rivalAtMs?: number | null
+}
+export const ClaimAnswer: Codec<ClaimAnswerInit, ClaimAnswer>
+
 export type ReadRequest = {
 }
 export interface ReadRequestInit {
@@ -53,4 +75,11 @@ export const MetadataCopies: {
 }
 export type MetadataCopiesHandlers = {
   read: grpc.handleServerStreamingCall<ReadRequest, CopyPartInit>
+}
+
+export const Recoveries: {
+  readonly claim: Method<ClaimRequestInit, ClaimRequest, ClaimAnswerInit, ClaimAnswer>
+}
+export type RecoveriesHandlers = {
+  claim: grpc.handleUnaryCall<ClaimRequest, ClaimAnswerInit>
 }

@@ -15,6 +15,206 @@ const samsa = $root.samsa = (() => {
 
         const copies = {};
 
+        copies.ClaimRequest = (function() {
+
+            const ClaimRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClaimRequest.prototype.name = "";
+            ClaimRequest.prototype.seenAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            ClaimRequest.prototype.recoveredAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            ClaimRequest.prototype.insists = false;
+
+            ClaimRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.seenAtMs != null && $Object.hasOwnProperty.call(message, "seenAtMs") && (typeof message.seenAtMs === "object" ? message.seenAtMs.low || message.seenAtMs.high : message.seenAtMs !== 0))
+                    writer.uint32(16).int64(message.seenAtMs);
+                if (message.recoveredAtMs != null && $Object.hasOwnProperty.call(message, "recoveredAtMs") && (typeof message.recoveredAtMs === "object" ? message.recoveredAtMs.low || message.recoveredAtMs.high : message.recoveredAtMs !== 0))
+                    writer.uint32(24).int64(message.recoveredAtMs);
+                if (message.insists != null && $Object.hasOwnProperty.call(message, "insists") && message.insists !== false)
+                    writer.uint32(32).bool(message.insists);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClaimRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.copies.ClaimRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.seenAtMs = value;
+                            else
+                                delete message.seenAtMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.recoveredAtMs = value;
+                            else
+                                delete message.recoveredAtMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.insists = value;
+                            else
+                                delete message.insists;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ClaimRequest;
+        })();
+
+        copies.ClaimAnswer = (function() {
+
+            const ClaimAnswer = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ClaimAnswer.prototype.rivalAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            ClaimAnswer.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.rivalAtMs != null && $Object.hasOwnProperty.call(message, "rivalAtMs") && (typeof message.rivalAtMs === "object" ? message.rivalAtMs.low || message.rivalAtMs.high : message.rivalAtMs !== 0))
+                    writer.uint32(8).int64(message.rivalAtMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ClaimAnswer.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.samsa.copies.ClaimAnswer();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.rivalAtMs = value;
+                            else
+                                delete message.rivalAtMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ClaimAnswer;
+        })();
+
         copies.ReadRequest = (function() {
 
             const ReadRequest = function (properties) {
@@ -396,9 +596,14 @@ const samsa = $root.samsa = (() => {
 })();
 
 
+export const ClaimRequest = $root.samsa.copies.ClaimRequest
+export const ClaimAnswer = $root.samsa.copies.ClaimAnswer
 export const ReadRequest = $root.samsa.copies.ReadRequest
 export const CopyPart = $root.samsa.copies.CopyPart
 export const CopyHeader = $root.samsa.copies.CopyHeader
 export const MetadataCopies = {
   read: defineMethod({ path: '/samsa.copies.MetadataCopies/Read', request: ReadRequest, response: CopyPart, requestStream: false, responseStream: true }),
+}
+export const Recoveries = {
+  claim: defineMethod({ path: '/samsa.copies.Recoveries/Claim', request: ClaimRequest, response: ClaimAnswer, requestStream: false, responseStream: false }),
 }

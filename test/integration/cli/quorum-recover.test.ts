@@ -3,134 +3,44 @@
 import {
   cpSync,
   existsSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
-import { runSamsa, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
-import { SamsaProcess } from '../../support/cli/samsa-process.ts'
-import { freePort } from '../../support/conformance/ports.ts'
-import { propertiesText } from '../../support/conformance/server.ts'
+import { expect, it } from 'vitest'
+import {
+  configure,
+  controller,
+  data,
+  expectWhole,
+  file,
+  fill,
+  grpc,
+  launch,
+  loseDisks,
+  numbers,
+  pathOf,
+  patience,
+  read,
+  recover,
+  running,
+  samsa,
+  start,
+  stop,
+  timeoutMs,
+  untilCopied,
+  untilDone,
+  untilVoter,
+  untilWell,
+  useRecoveryNodes,
+} from '../../support/cli/recovery-nodes.ts'
+import { runSamsa, succeeded } from '../../support/cli/run-cli.ts'
 import { pageCommand } from '../../support/docs/page-command.ts'
 
-let root: string
-let base: number
-const running = new Map<number, SamsaProcess>()
-const patience = { timeout: 90_000, interval: 300 }
-const timeoutMs = 400_000
-
-beforeEach(async () => {
-  root = mkdtempSync(join(tmpdir(), 'samsa-recover-'))
-  base = await freePort(Array.from({ length: 15 }, (_, index) => index + 1))
-})
-afterEach(async ({ task }) => {
-  for (const [id, node] of running) if (task.result?.state === 'fail') console.log(id, node.stderr)
-  await stop('SIGKILL', ...running.keys())
-  rmSync(root, { recursive: true, force: true })
-})
-
-const at = (offset: number) => (id: number) => `127.0.0.1:${base + offset + id}`
-const [client, controller, grpc] = [at(0), at(5), at(10)]
-const data = (id: number) => join(root, `data-${id}`)
-const file = (id: number) => join(root, `${id}.properties`)
-const samsa = (id: number, line: string, input = '') =>
-  samsaOutput(client(id), line.split(' '), { input })
-const recover = (...more: string[]) => runSamsa(['quorum', 'recover', '--config', file(1), ...more])
-const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i)
-const write = (id: number, values: number[]) =>
-  samsa(id, 'produce -t orders', `${values.join('\n')}\n`)
-
-async function read(id: number): Promise<number[]> {
-  const text = await samsa(id, 'consume -t orders --from-beginning --until-end --quiet')
-  return text
-    .trim()
-    .split('\n')
-    .map(Number)
-    .sort((a, b) => a - b)
-}
-
-function configure(controllers: number[], brokers: number[]): void {
-  for (const id of new Set([...controllers, ...brokers])) {
-    const roles = [
-      ...(brokers.includes(id) ? [['broker', `PLAINTEXT://${client(id)}`]] : []),
-      ...(controllers.includes(id) ? [['controller', `CONTROLLER://${controller(id)}`]] : []),
-    ]
-    const settings = {
-      'node.id': String(id),
-      'process.roles': roles.map(([role]) => role).join(),
-      listeners: roles.map(([, listener]) => listener).join(),
-      'controller.listener.names': 'CONTROLLER',
-      'controller.quorum.voters': controllers.map((one) => `${one}@${controller(one)}`).join(),
-      'samsa.grpc.listener': grpc(id),
-      'log.dirs': data(id),
-      'default.replication.factor': String(brokers.length),
-      'min.insync.replicas': String(Math.min(2, brokers.length)),
-      'offsets.topic.num.partitions': '1',
-      'group.initial.rebalance.delay.ms': '0',
-    }
-    writeFileSync(file(id), propertiesText(settings))
-  }
-}
-
-function launch(...ids: number[]): void {
-  for (const id of ids) running.set(id, SamsaProcess.fromSource('node', '--config', file(id)))
-}
-
-async function start(...ids: number[]): Promise<void> {
-  launch(...ids)
-  for (const node of running.values()) await node.ready()
-}
-
-async function stop(signal: NodeJS.Signals, ...ids: number[]): Promise<void> {
-  await Promise.all(ids.map(async (id) => running.get(id)?.stop(signal)))
-  for (const id of ids) running.delete(id)
-}
-
-async function loseDisks(...ids: number[]): Promise<void> {
-  await stop('SIGKILL', ...ids)
-  for (const id of ids) renameSync(data(id), `${data(id)}.lost`)
-}
-
-const untilDone = (id: number, args: string[]) =>
-  expect.poll(() => samsaOutput(client(id), args), patience).toBeDefined()
-const untilWell = (id: number) => untilDone(id, pageCommand('RECOVERY.md', /cluster status/))
-
-/** A broker's copy is up to a second behind, and may not even name the other brokers before. */
-function untilCopied(id: number): Promise<void> {
-  const saved = () => readFileSync(join(data(id), 'metadata.copy'), 'latin1')
-  return expect.poll(saved, patience).toContain('orders')
-}
-
-/** The founder may have added it. */
-async function untilVoter(broker: number, id: string): Promise<void> {
-  const args = pageCommand('RECOVERY.md', /add/, { 2: id })
-  const add = async () => {
-    const { stdout, stderr } = await runSamsa([...args, '-b', client(broker)])
-    return stdout + stderr
-  }
-  await expect.poll(add, patience).toMatch(/is a voter(,| already)/)
-}
-
-async function fill(id: number): Promise<void> {
-  await samsa(id, 'topic create orders --partitions 6 --config retention.ms=-1')
-  await write(id, numbers(0, 300))
-  await samsa(id, 'consume -t orders --group billing --from-beginning --max-messages 300')
-  await untilWell(id)
-}
-
-async function expectWhole(id: number): Promise<void> {
-  await untilWell(id)
-  await write(id, [300])
-  expect(await read(id)).toEqual(numbers(0, 301))
-  expect(await samsa(id, 'consume -t orders --group billing --max-messages 1')).toBe('300\n')
-  expect(await samsa(id, 'config get --topic orders')).toMatch(/retention.ms +-1/)
-}
+useRecoveryNodes()
 
 it(
   'goes on from the one of three nodes that has kept its disk',
@@ -232,7 +142,7 @@ it(
     await fill(1)
     await stop('SIGTERM', 1)
     expect((await recover('--execute')).stderr).toContain('a majority has its logs')
-    const old = join(root, 'old.copy')
+    const old = pathOf('old.copy')
     cpSync(join(data(1), 'metadata.copy'), old)
     rmSync(join(data(1), '__cluster_metadata-0'), { recursive: true })
     succeeded(await recover('--execute'))

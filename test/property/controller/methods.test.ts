@@ -430,6 +430,10 @@ const cases: {
     ),
     list(text),
   ],
+  raiseLeaderEpoch: [
+    only(fc.record({ topicId: uuid, partitionIndex: int32, leaderEpoch: int32, logEpoch: int32 })),
+    fc.record(outcome),
+  ],
   rejoinTopic: [
     only(
       fc.record({

@@ -195,6 +195,7 @@ const partition = [
     'broker/log',
     'controller/errors.ts',
     'controller/image.ts',
+    'controller/recovery/epochs.ts',
     'proto/record',
   ]),
   part(

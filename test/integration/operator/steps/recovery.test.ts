@@ -35,7 +35,7 @@ it('refuses another value, and names those that it takes', async () => {
   const pods = stage.podUids()
   stage.annotate({ 'samsa.io/recover': 'yes' })
   await stage.passes(3)
-  const refusal = 'refused: samsa.io/recover must be true or force'
+  const refusal = 'refused: samsa.io/recover must be true, force or ignore-bucket'
   expect(annotations()).toEqual({ 'samsa.io/last-recovery': refusal })
   expect(stage.events('RecoveryEnded')).toEqual([refusal])
   expect(stage.podUids()).toEqual(pods)

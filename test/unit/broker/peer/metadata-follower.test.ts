@@ -20,6 +20,7 @@ const other = { host: 'other', port: 2 }
 function follower() {
   const time = new FakeTime()
   const followed: string[] = []
+  const faults: Error[] = []
   let stream = new Stream()
   const made = new MetadataFollower({
     nodeId: 1,
@@ -38,7 +39,7 @@ function follower() {
     clock: time,
     timers: time,
     events: { debug: () => {}, info: () => {}, warn: () => {} },
-    onFault: () => {},
+    onFault: (error: Error) => faults.push(error),
   } as unknown as MetadataFollowerOptions)
   made.start()
   const leader = { leaderId: 1, epoch: 1, host: '', port: 0, committedOffset: 0 }
@@ -49,7 +50,8 @@ function follower() {
       time.advance(250)
     }
   }
-  return { time, followed, speak, made, send: (update: object) => stream.emit('data', update) }
+  const send = (update: object) => stream.emit('data', update)
+  return { time, followed, speak, made, faults, send }
 }
 
 it('follows its own controller until that falls silent, then another', () => {
@@ -132,4 +134,15 @@ it('leaves a controller that falls silent within a snapshot', () => {
   send({ update: 'snapshot', snapshot: { offset: 7, records: [], isFirst: true, isLast: false } })
   time.advance(1_300)
   expect(followed).toEqual(['own', 'other'])
+})
+
+it.each([
+  [1030, [{ code: 'QUORUM_REPLACED' }]],
+  [1031, []],
+])('at offset 1030 of one recovery, meets that of %i: %j', (recoveredAtMs, expected) => {
+  const { send, faults } = follower()
+  const records = [encodeRecord({ type: 'cluster', clusterId: 'ours', recoveredAtMs: 1000 })]
+  send({ update: 'snapshot', snapshot: { offset: 1030, records, isFirst: true, isLast: true } })
+  send({ update: 'leader', leader: { leaderId: 2, epoch: 1, host: '', port: 0, recoveredAtMs } })
+  expect(faults).toMatchObject(expected)
 })

@@ -11,6 +11,7 @@ import {
   encodeCopyFile,
   imageOfCopy,
 } from '../../../../controller/recovery/copy.ts'
+import { epochGap, foundingTime, leaderEpochJump } from '../../../../controller/recovery/epochs.ts'
 import { KraftReplay } from '../../../../controller/recovery/kraft-replay.ts'
 import { refound } from '../../../../controller/recovery/refound.ts'
 
@@ -53,6 +54,17 @@ it.each([
   expect(image.topicsById.get(topicId)?.partitions).toMatchObject([{ isr, leader: -1, elr: [] }])
   const named = Object.entries(perils).find(([, names]) => names.includes('orders:0'))
   expect(named?.[0]).toBe(peril)
+})
+
+it('gives the recoveries of different controllers different epochs, whenever they run', () => {
+  const founders = new Map<number, number>()
+  for (const id of [0, 1, 2, 100, 200, 300]) {
+    for (let nowMs = 1e12; nowMs < 1e12 + 2000; nowMs += 7) {
+      const range = leaderEpochJump(foundingTime(id, nowMs)) / epochGap
+      expect(founders.get(range) ?? id).toBe(id)
+      founders.set(range, id)
+    }
+  }
 })
 
 describe('a file with the recovered metadata', () => {
