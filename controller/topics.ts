@@ -41,6 +41,7 @@ import {
   topicNameProblem,
   unifiedName,
 } from './topic-names.ts'
+import { ownsTopic } from './topology/definitions.ts'
 import { removalRecords } from './topology/state.ts'
 
 export function createTopics(
@@ -278,8 +279,9 @@ export function deleteTopics(
   // No queue outlives its topic.
   const queues = [...image.queuesByGroup.values()].filter(({ topicId }) => doomed.has(topicId))
   const records: NewRecord[] = removalRecords(image, queues)
+  const owners = new Map(queues.filter(ownsTopic).map((queue) => [queue.topicId, queue]))
   for (const topic of doomed.values()) {
-    records.push(...topicRemovalRecords(image, topic, nowMs))
+    records.push(...topicRemovalRecords(image, topic, nowMs, owners.get(topic.id)))
     response.push({ name: topic.name, topicId: topic.id, ...noError })
   }
   return { records, response }
@@ -289,8 +291,12 @@ export function topicRemovalRecords(
   image: MetadataImage,
   topic: TopicImage,
   nowMs: number,
+  owner?: RecordOf<'queue'>,
 ): NewRecord[] {
-  return [...deletionRecords(image, topic, nowMs), { type: 'removeTopic', topicId: topic.id }]
+  return [
+    ...deletionRecords(image, topic, nowMs, owner),
+    { type: 'removeTopic', topicId: topic.id },
+  ]
 }
 
 function idsFirst(a: TopicReference, b: TopicReference): number {

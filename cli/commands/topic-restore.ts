@@ -6,6 +6,7 @@ import type { Wait } from '@samsa/kafka-client/bucket/wait'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { logEnds } from '@samsa/kafka-client/log-ends'
 import { latestTimestamp } from '@samsa/kafka-client/offsets'
+import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag, text } from '../command/options.ts'
@@ -54,6 +55,9 @@ Example:
     }
     const losses = lossesOf(deleted)
     for (const loss of losses) await note(io, `lost: ${loss}`)
+    if (deleted.queue !== '' && name === former) {
+      await note(io, `queue ${visible(deleted.queue)} returns with it, without its bindings`)
+    }
     if (execute) {
       await restoreTopic(cluster, { topicId: deleted.topicId, name })
       const left = await waitWithProgress(io, options.timeout, () => notServed(cluster, name))

@@ -105,6 +105,8 @@ export const deletedTopicFields = {
   pending: tagged(2, array({ partition: int32, leader: int32, leaderEpoch: int32 })),
   /** A later trim can move `deletedAtMs`, but not this. 0 if `pending` says nothing. */
   beganAtMs: tagged(3, int64),
+  /** The encoded record of the queue that was deleted with its topic; else empty. */
+  queue: tagged(4, bytes),
 }
 
 export const keepFields = {

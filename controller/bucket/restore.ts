@@ -6,6 +6,7 @@ import { type DecideContext, type Decision, decided, Refusal } from '../decision
 import { finalized } from '../feature-updates.ts'
 import { mirrorVersion } from '../features.ts'
 import type { MetadataImage } from '../image.ts'
+import { definitionsMax } from '../limits.ts'
 import { newPartition, placeNew } from '../partitions.ts'
 import { skipUsedProducerIds, unusedProducerId } from '../producer-ids.ts'
 import { decodeRecord, type MetadataRecord, type NewRecord } from '../records/record.ts'
@@ -14,7 +15,8 @@ import { scramMechanismsOf } from '../scram-credentials.ts'
 import { scramKey } from '../security.ts'
 import { auditTopic } from '../topic-names.ts'
 import { checkName } from '../topics.ts'
-import type { RemoteLog, RestorePart, RestoreTopic, StoredTopic } from './fields.ts'
+import { decodeDefinition, defaultVhost, definitionKey } from '../topology/definitions.ts'
+import type { DeletedTopic, RemoteLog, RestorePart, RestoreTopic, StoredTopic } from './fields.ts'
 import { firstLevel } from './level.ts'
 import { deletionOf, remoteLogsOf } from './state.ts'
 
@@ -34,11 +36,25 @@ export function restoreTopic(
       ...log,
       restoredEnd: restoredEndOf(log),
     }))
+    const queue = name === deleted.name ? returningQueue(image, deleted) : null
     return [
       ...topicRecords(image, { ...topic, logs }, context),
+      ...(queue ? [{ ...queue, id: context.newUuid(), topicId: topic.topicId, mirrorId: '' }] : []),
       { type: 'deletedTopic', ...deleted, isRemoved: true },
     ]
   })
+}
+
+/** The queue that was deleted with the topic; null if its vhost is gone, or its name is taken. */
+export function returningQueue(image: MetadataImage, deleted: DeletedTopic) {
+  const queue = deleted.queue.length === 0 ? null : decodeDefinition(deleted.queue)
+  if (queue?.type !== 'queue') return null
+  const { definitions, queuesByGroup } = image
+  const { vhost } = queue
+  const hasVhost =
+    vhost === defaultVhost || definitions.has(definitionKey({ type: 'vhost', vhost, name: '' }))
+  const isTaken = definitions.has(definitionKey(queue)) || queuesByGroup.has(queue.groupId)
+  return hasVhost && !isTaken && definitions.size < definitionsMax ? queue : null
 }
 
 /** Whether a restore may begin. The audit log is written from a node's start on. */

@@ -10,7 +10,7 @@ import {
   type MetadataImage,
   type TopicImage,
 } from '../image.ts'
-import type { NewRecord, RecordOf } from '../records/record.ts'
+import { encodeRecord, type NewRecord, type RecordOf } from '../records/record.ts'
 import {
   type DeletedTopic,
   emptyUpload,
@@ -36,7 +36,7 @@ export function leadersOf({ partitions }: TopicImage): DeletedTopic['pending'] {
 
 export function deletionOf(topic: StoredTopic, nowMs: number): DeletedTopic {
   const times = { deletedAtMs: Math.floor(nowMs), expiredAtMs: 0, beganAtMs: 0 }
-  return { ...topic, ...times, cause: '', sourceId: '', pending: [] }
+  return { ...topic, ...times, cause: '', sourceId: '', pending: [], queue: Buffer.alloc(0) }
 }
 
 export function isOn(overrides: ConfigOverrides, name: string): boolean {
@@ -74,12 +74,18 @@ export function storedTopic(image: MetadataImage, topic: TopicImage): StoredTopi
 }
 
 /** The record that keeps a deleted topic restorable, and later allows deleting its objects. */
-export function deletionRecords(image: MetadataImage, topic: TopicImage, nowMs: number) {
+export function deletionRecords(
+  image: MetadataImage,
+  topic: TopicImage,
+  nowMs: number,
+  queue?: RecordOf<'queue'>,
+) {
   const stored = storedTopic(image, topic)
   const record = { type: 'deletedTopic', ...deletionOf(stored, nowMs) } satisfies NewRecord
   if (!hasFullLevel(image)) return remoteLogsOf(image, stored).length === 0 ? [] : [record]
   // Its leaders go on until they have uploaded their last records.
-  return [{ ...record, pending: leadersOf(topic), beganAtMs: record.deletedAtMs }]
+  const last = { pending: leadersOf(topic), beganAtMs: record.deletedAtMs }
+  return [{ ...record, ...last, ...(queue && { queue: encodeRecord(queue) }) }]
 }
 
 /** Gives up all objects. */
@@ -119,7 +125,9 @@ export function replayRemoteLog(draft: MetadataDraft, record: RecordOf<'remoteLo
 export function replayDeletedTopic(draft: MetadataDraft, record: RecordOf<'deletedTopic'>): void {
   const { type: _, isRemoved, ...topic } = record
   const { topicId, partitionCount } = topic
-  if (!isRemoved) return draft.restorableTopics.set(topicId, topic)
+  // A view would keep its whole batch or snapshot in memory.
+  const queue = Buffer.from(new Uint8Array(topic.queue).buffer)
+  if (!isRemoved) return draft.restorableTopics.set(topicId, { ...topic, queue })
   draft.restorableTopics.delete(topicId)
   for (let partition = 0; partition < partitionCount; partition++) {
     draft.remoteLogs.delete(remoteLogKey({ topicId, partition }))

@@ -108,9 +108,10 @@ export function undefine(
     if (ifUnused && removals.some((one) => one.type === 'binding' && one.sourceId === id)) {
       throw new Refusal('POLICY_VIOLATION', `exchange '${name}' in vhost '${vhost}' in use`)
     }
-    const topics = removals
-      .filter(ownsTopic)
-      .flatMap(({ topicId }) => image.topicsById.get(topicId) ?? [])
-    return [...removals, ...topics.flatMap((topic) => topicRemovalRecords(image, topic, nowMs))]
+    const ofTopics = removals.filter(ownsTopic).flatMap(({ topicId, groupId }) => {
+      const topic = image.topicsById.get(topicId)
+      return topic ? topicRemovalRecords(image, topic, nowMs, image.queuesByGroup.get(groupId)) : []
+    })
+    return [...removals, ...ofTopics]
   })
 }

@@ -116,6 +116,8 @@ export const bucketAnswer = {
       cause: tagged(0, string),
       /** Its leaders have uploaded their last records. */
       isWhole: tagged(1, boolean),
+      /** The queue that returns with it, if it gets its former name; else empty. */
+      queue: tagged(2, string),
     }),
   ),
   /** The cluster that this one was restored from; empty if none. */

@@ -1,5 +1,6 @@
 // What one broker reports of the bucket, from the metadata and the partitions that it leads.
 
+import { returningQueue } from '@samsa/controller/bucket/restore'
 import { hasFullLevel, remoteLogsOf } from '@samsa/controller/bucket/state'
 import { delayedTopic, isInternalTopic } from '@samsa/controller/topic-names'
 import type { BucketAnswer, BucketPartition, BucketReport } from '@samsa/proto/kafka/bucket'
@@ -50,6 +51,7 @@ export async function reportOf(source: Reported, asked: readonly string[]): Prom
       uploadedAtMs: logs.reduce((latest, log) => Math.max(latest, log.completeAtMs), -1),
       cause,
       isWhole: beganAtMs > 0 && pending.length === 0,
+      queue: returningQueue(image, topic)?.name ?? '',
     }
   })
   return {

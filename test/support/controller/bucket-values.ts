@@ -57,6 +57,7 @@ const deletion = {
   cause: text,
   sourceId: text,
   beganAtMs: int64,
+  queue: bytes,
   pending: list(fc.record({ partition: int32, leader: int32, leaderEpoch: int32 })),
 }
 
