@@ -66,11 +66,9 @@ async function carryOut(plan: RecoveryPlan, options: RecoverArguments, io: Io): 
   const outcome = founding === null ? [whyNot(plan.verdict)] : consequencesOf(founding)
   for (const line of outcome) await note(io, line)
   if (founding !== null) {
-    const objection = (ruling: Ruling) => objectionOf(ruling, plan, options)
-    const obstacle = obstacleOf(plan, options) ?? objection(founding.ruling)
+    const obstacle = obstacleOf(plan, options) ?? objectionOf(founding.ruling, options)
     if (!options.execute) return note(io, obstacle ?? '--execute founds the quorum')
-    const insists = options.ignoreBucket || unheardOf(plan, options).length === 0
-    const refusal = obstacle ?? objection(await founding.claim(insists))
+    const refusal = obstacle ?? objectionOf(await founding.claim(options.ignoreBucket), options)
     if (refusal !== null) throw new CommandError(`nothing was changed: ${refusal}`)
     await founding.execute()
     await note(io, 'done: start this node, and then make the others voters by samsa quorum add')
@@ -116,16 +114,10 @@ function consequencesOf({ source, header, perils }: Founding): string[] {
   ]
 }
 
-/** The metadata still names controllers that were removed. */
-function unheardOf({ unheard }: RecoveryPlan, { members }: RecoverArguments): Sighting[] {
-  const ids = members?.split(',').map(Number)
-  return unheard.filter(({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true))
-}
-
-function objectionOf(ruling: Ruling, plan: RecoveryPlan, options: RecoverArguments) {
-  // Another quorum could only run on a node that has not answered.
-  if (options.ignoreBucket || unheardOf(plan, options).length === 0) return null
-  if (ruling.kind === 'free') return null
+function objectionOf(ruling: Ruling, { force, ignoreBucket }: RecoverArguments) {
+  if (ignoreBucket || ruling.kind === 'free') return null
+  // A recovery that has heard every node does not wait for the store.
+  if (ruling.kind === 'unknown' && !force) return null
   const risk = 'if you are sure that no other quorum runs or will start, go on by --ignore-bucket'
   if (ruling.kind === 'unknown') {
     return `the bucket cannot be asked about other recoveries (${ruling.reason}): ${risk}`
@@ -134,10 +126,14 @@ function objectionOf(ruling: Ruling, plan: RecoveryPlan, options: RecoverArgumen
   return `the bucket knows another recovery, of ${at}: join its controller, or ${risk}`
 }
 
-function obstacleOf(plan: RecoveryPlan, options: RecoverArguments) {
+function obstacleOf(plan: RecoveryPlan, { force, members }: RecoverArguments) {
   if (!plan.isStopped) return 'this node is running: stop it before --execute'
-  const unheard = unheardOf(plan, options)
-  if (unheard.length === 0 || options.force) return null
+  // The metadata still names controllers that were removed.
+  const ids = members?.split(',').map(Number)
+  const unheard = plan.unheard.filter(
+    ({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true),
+  )
+  if (unheard.length === 0 || force) return null
   return (
     'a node that does not answer may have newer metadata: start it, name its log directory by ' +
     `--from, or go on without it by --force (${someOf(unheard.map(({ source }) => source))})`

@@ -78,7 +78,7 @@ it.each([true, false])(
         ({ isr }: { isr: number[] }) => isr.length < 2,
       )
     await expect.poll(underReplicated, patience).toEqual([])
-    await samsa(2, 'partition elect --all --execute')
+    await samsa(2, 'partition elect --execute')
     await expect.poll(() => read(1), patience).toEqual(numbers(0, 360))
     await samsa(1, 'produce -t alone', 'after\n')
     expect(await lines(1, 'alone')).toEqual(['before', 'between', 'after'])
@@ -87,7 +87,9 @@ it.each([true, false])(
     expect(await samsa(1, 'log strays')).toMatch(/orders.*diverged/)
     await samsa(1, 'log adopt orders --as other --execute')
     const adopted = async () => (await lines(1, 'other')).map(Number).filter((one) => one >= 300)
-    await expect.poll(async () => (await adopted()).sort(), patience).toEqual(numbers(1000, 1060))
+    await expect
+      .poll(async () => (await adopted()).sort((a, b) => a - b), patience)
+      .toEqual(numbers(1000, 1060))
   },
   timeoutMs,
 )
