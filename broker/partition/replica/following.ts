@@ -221,17 +221,23 @@ export class Following implements LinkSubscriber {
     const fields = { topic, partition, leaderEpoch, from: logEndOffset, to: offset, highWatermark }
     context.metrics.truncations++
     const firstDropped = type === 'restart' ? logStartOffset : Math.max(offset, logStartOffset)
-    if (dropsOtherRecovery(log, { leaderEpoch, firstDropped })) {
+    const given = context.cutOf?.(topic, partition)
+    const isGivenUp =
+      given !== undefined && log.latestEpoch < given.leaderEpoch && given.offset <= firstDropped
+    if (isGivenUp) {
+      context.events.warn(fields, 'the log is cut: the source of its mirror lacks what follows')
+    } else if (dropsOtherRecovery(log, { leaderEpoch, firstDropped })) {
       context.events.warn(fields, 'the log is kept as a stray: it has records of another recovery')
       return context.setAside(this.topicId, this.index)
-    }
-    if (firstDropped === logStartOffset && Math.max(offset, logStartOffset) < highWatermark) {
+    } else if (
+      firstDropped === logStartOffset &&
+      Math.max(offset, logStartOffset) < highWatermark
+    ) {
       // The leader has lost its log, or the metadata is older than the logs: this may be the only
       // copy, and keeping it costs no more fetching than cutting it.
       context.events.warn(fields, 'the log is kept as a stray: the leader lacks what was committed')
       return context.setAside(this.topicId, this.index)
-    }
-    if (producers !== undefined) {
+    } else if (producers !== undefined) {
       context.events.info(fields, 'the log starts anew: the bucket has the earlier records')
     } else if (type === 'restart' && offset >= highWatermark && log.config.backlog !== null) {
       context.events.info(fields, 'the log starts anew: the leader has deleted finished records')

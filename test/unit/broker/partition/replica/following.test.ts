@@ -83,3 +83,21 @@ describe('a follower with three records', () => {
     expect(cuts).toMatchObject([{ level, fields: { from: 3, to: end, highWatermark } }])
   })
 })
+
+it.each([
+  ['cuts', 1, /^the log is cut/],
+  ['keeps as a stray', 0, /^the log is kept/],
+])('%s a whole log after a failing back in epoch %i', async (_what, leaderEpoch, message) => {
+  const broker = await LoneBroker.open()
+  const image = imageWith([{ leader: 2, leaderEpoch: 1 }])
+  const cuts = [{ partition: 0, offset: 0, leaderEpoch }]
+  await broker.start({ ...image, mirrorTopics: new Map([['events', { cuts } as never]]) })
+  await quiet()
+  const { subscriber, follow } = broker.follows[0] as Asked
+  subscriber.onData(follow, { records: batchAt(0), highWatermark: 1, logStartOffset: 0 })
+  await quiet()
+  subscriber.onDiverging(follow, 0, 0)
+  await quiet()
+  const said = broker.events.all.filter((one) => /^the log is (cut|kept)/.test(one.message))
+  expect(said).toMatchObject([{ message: expect.stringMatching(message) }])
+})
