@@ -34,7 +34,7 @@ export const mirrorCreate = defineClientCommand({
     topics: withDefault(text('PATTERN', 'A regular expression for whole names.'), '.*'),
     throttle: size('BYTES', 'What each broker may fetch in a second, as 50MB.'),
     withoutRights: flag('ACLs and quotas do not follow.'),
-    usersFrom: text('DIR', "A copy of a directory with the source's metadata, for SCRAM users."),
+    usersFrom: text('DIR', "A copy of a directory with the source's metadata, for passwords."),
     failBack: flag('Topics that exist here follow too, and lose the records that only they have.'),
     execute: flag('Create the mirror, instead of showing the plan.'),
     yes: yesOption,
@@ -62,9 +62,9 @@ Example:
       pattern: options.topics,
       bytesPerSecond: options.throttle ?? 0,
       followsRights: !options.withoutRights,
-      users: usersFrom
+      ...(usersFrom
         ? await (await import('../offline/import-node.ts')).readUsers(usersFrom)
-        : [],
+        : { users: [] }),
     }
     const back = options.failBack ? await planFailBack(cluster, settings) : null
     const plan = back?.report ?? (await putMirror(cluster, settings, { validateOnly: !execute }))

@@ -8,7 +8,7 @@ import type { ClientSecurity } from '../security.ts'
 import { encodeAccess } from './access.ts'
 import { type MirrorStatus, statusOf } from './status.ts'
 
-export interface MirrorSettings extends Pick<MirrorChangeInit, 'name' | 'users'> {
+export interface MirrorSettings extends Pick<MirrorChangeInit, 'name' | 'users' | 'hashes'> {
   readonly source: string
   readonly security: ClientSecurity
   readonly pattern: string

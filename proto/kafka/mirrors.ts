@@ -113,6 +113,8 @@ export const mirrorChange = {
   ),
   topics: field(array(string)),
   tails: tagged(0, array(tail)),
+  /** Like `users`, for those whose passwords RabbitMQ or Mosquitto has hashed. */
+  hashes: tagged(1, array({ name: string, algorithm: string, salt: bytes, digest: bytes })),
 }
 export type MirrorChange = Infer<typeof mirrorChange>
 export type MirrorChangeInit = InferInput<typeof mirrorChange>
@@ -184,5 +186,7 @@ export const mirrorSourceAnswer = {
   mqttRules: field(string),
   /** Those of the internal topics that can follow, and that the source has. */
   internalTopics: field(array(string)),
+  /** What it has that no mirror brings, in words. */
+  staying: field(array(errorText)),
 }
 export type MirrorSourceAnswer = Infer<typeof mirrorSourceAnswer>

@@ -5,7 +5,7 @@ import { configOverrides, isFollowing, type MetadataImage } from '@samsa/control
 import { groupsIn, mqttRulesConfig } from '@samsa/controller/mirrors/configs'
 import { canFollowEverything } from '@samsa/controller/mirrors/state'
 import { encodeRecord } from '@samsa/controller/records/record'
-import { delayedTopic, mqttRetainedTopic } from '@samsa/controller/topic-names'
+import { delayedTopic, mqttRetainedTopic, transactionTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
@@ -34,8 +34,22 @@ export class AsSource {
       followedGroups: groupsIn(mirrors.flatMap(({ configKeys }) => configKeys)),
       mqttRules: configOverrides(image, 'broker', '').get(mqttRulesConfig) ?? '',
       internalTopics: [...followedInternals.keys()].filter((name) => image.topicsByName.has(name)),
+      staying: stayingIn(image),
     }
   }
+}
+
+/** What a cluster has, and no mirror brings. */
+function stayingIn({ configs, delegationTokens, topicsByName }: MetadataImage): string[] {
+  const namesOf = (type: string) =>
+    [...configs].flatMap(([key, values]) => (key.startsWith(`${type}:`) ? [...values.keys()] : []))
+  const ofBrokers = new Set(namesOf('broker').filter((name) => name !== mqttRulesConfig))
+  return [
+    ofBrokers.size > 0 && `dynamic configs of brokers: ${[...ofBrokers].sort().join(', ')}`,
+    namesOf('client-metrics').length > 0 && 'the subscriptions to client metrics',
+    delegationTokens.size > 0 && 'delegation tokens: their owners create new ones',
+    topicsByName.has(transactionTopic) && 'transactional ids: producers begin anew',
+  ].filter((what) => what !== false)
 }
 
 async function encoded(image: MetadataImage): Promise<Encoded> {

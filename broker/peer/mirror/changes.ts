@@ -114,7 +114,7 @@ async function put(change: MirrorChange, context: MirrorContext): Promise<Mirror
   const image = context.metadata()
   const given = new Set(
     withoutPassword(
-      change.users.map((user) => user.name),
+      [...change.users, ...change.hashes].map((user) => user.name),
       image,
     ),
   )
@@ -123,6 +123,9 @@ async function put(change: MirrorChange, context: MirrorContext): Promise<Mirror
   for (const upsertions of Map.groupBy(missing, ({ mechanism }) => mechanism).values()) {
     for (const one of await controller.alterScramCredentials({ upsertions, deletions: [] }))
       check(one)
+  }
+  for (const { name: user, ...hash } of validateOnly ? [] : change.hashes) {
+    if (given.has(user)) check(await controller.setPasswordHash({ name: user, hash }))
   }
   const usersWithoutPassword = withoutPassword(users, image).filter((user) => !given.has(user))
   return reportOf(

@@ -44,7 +44,9 @@ export class SourceExtras {
     const isSamsa = features.some(({ name }) => name.startsWith('samsa.'))
     const found = isUpgraded && isSamsa ? await this.#ask() : notUpgraded
     const sessions = has(mqttVersion.name) ? ['the sessions of MQTT: clients subscribe again'] : []
-    if (typeof found !== 'string') return { isUpgraded, extras: found, leftOut: sessions }
+    if (typeof found !== 'string') {
+      return { isUpgraded, extras: found, leftOut: [...sessions, ...found.staying] }
+    }
     const lacking = [
       ...(isUpgraded ? [] : ['any configs of groups']),
       ...(has(queueVersion.name) ? [ofAmqp] : []),

@@ -104,5 +104,5 @@ async function readUsers({ cluster }: Source): Promise<string[]> {
 
 export function withoutPassword(users: readonly string[], image: MetadataImage): string[] {
   const known = new Set([...image.scramCredentials.values()].map(({ name }) => name))
-  return users.filter((name) => !known.has(name)).toSorted()
+  return users.filter((name) => !known.has(name) && !image.passwordHashes.has(name)).toSorted()
 }

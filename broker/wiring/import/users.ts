@@ -1,4 +1,4 @@
-// The SCRAM credentials on the disk of a mirror's source, which no request tells. Only reads.
+// The credentials on the disk of a mirror's source, which no request tells. Only reads.
 
 import { join } from 'node:path'
 import { imageOfCopy } from '@samsa/controller/recovery/copy'
@@ -13,5 +13,5 @@ export async function readUsersIn(path: string) {
   const image = copy
     ? imageOfCopy(copy)
     : (await readKafkaMetadata(await readMetadataFolder(path))).image
-  return [...image.scramCredentials.values()]
+  return { users: [...image.scramCredentials.values()], hashes: [...image.passwordHashes.values()] }
 }

@@ -310,7 +310,7 @@ function changesOfMirror(
   const cuts = asked.tails.map((one) => `${one.topic}:${one.partition}@${one.cutOffset}`)
   const details =
     action === 'put'
-      ? [...settings, ...users.map((user) => `user=${user.name}`)]
+      ? [...settings, ...[...users, ...asked.hashes].map((user) => `user=${user.name}`)]
       : [...topics, ...cuts]
   return [
     { resource: cluster, change: [`mirror ${name}: ${action}`, ...details].join(' '), errorCode },
