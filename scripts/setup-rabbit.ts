@@ -1,6 +1,6 @@
 // Installs into .cache/rabbit what `npm run test:rabbit` and `npm run bench:rabbit` need: RabbitMQ
-// itself, its clients with their own suites, Spring Boot and PerfTest. Arguments choose parts.
-// Idempotent: leaves alone what is there. Nothing that ships needs any of it.
+// itself, its clients with their own suites, Spring Boot, PerfTest, Ansible and Telegraf. Arguments
+// choose parts. Idempotent: leaves alone what is there. Nothing that ships needs any of it.
 
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -29,6 +29,8 @@ const pythonPackages = [
   'stomp.py==9.0.0',
 ]
 
+const provisioners = ['ansible==12.3.0', 'amqpstorm==3.1.4', 'requests==2.34.2']
+
 const parts: Recipe[] = [
   ['rabbitmq', 'rabbitmq-server=4.2.5', installFromCondaForge],
   // Celery's suite keeps its results there.
@@ -39,6 +41,8 @@ const parts: Recipe[] = [
   ['celery', pythonPackages.join(' '), installCelery],
   ['spring', readFileSync(springPom, 'utf8'), (dir) => copyDependencies(dir, springPom)],
   ['perf-test', 'com.rabbitmq:perf-test:2.22.1', installPerfTest],
+  ['provisioners', provisioners.join(' '), (dir) => installPython(dir, provisioners, [])],
+  ['telegraf', 'github.com/influxdata/telegraf@v1.37.2', installTelegraf],
 ]
 
 function installAmqplib(dir: string, wanted: string): void {
@@ -57,6 +61,13 @@ function installGoClient(dir: string, wanted: string): void {
   replaceIn(http, /"http:\/\/localhost:.*?\/api/g, 'os.Getenv("MANAGEMENT_URL")+"/api')
   replaceIn(http, /^import \(/m, '$&\n"os"')
   must('go', ['mod', 'download'], dir)
+}
+
+/** Only the plugins that the test needs: all of them are thousands of packages to compile. */
+function installTelegraf(dir: string, wanted: string): void {
+  const tags = 'custom,inputs.rabbitmq,outputs.file,serializers.json'
+  const command = wanted.replace('@', '/cmd/telegraf@')
+  must('go', ['install', '-tags', tags, command], repositoryDir, { GOBIN: dir })
 }
 
 function installCelery(dir: string): void {

@@ -12,6 +12,8 @@ export type Part =
   | 'celery'
   | 'spring'
   | 'perf-test'
+  | 'provisioners'
+  | 'telegraf'
   | 'mosquitto'
   | 'mqtt-suites'
   | 'serializers'

@@ -59,6 +59,8 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   'amqp091-go': installedPart('amqp091-go'),
   celery: installedPart('celery'),
   spring: installedPart('spring'),
+  provisioners: installedPart('provisioners'),
+  telegraf: installedPart('telegraf'),
   mosquitto: installedPart('mosquitto'),
   'mqtt-suites': installedPart('mqtt-suites'),
   serializers: installedPart('serializers'),

@@ -16,13 +16,18 @@ const offsets = { amqp: 0, stomp: 10, webStomp: 20, management: 30, erlang: 40 }
 const plugins = ['management', 'stomp', 'web_stomp', 'consistent_hash_exchange']
 const readyTimeoutMs = 280_000
 
+export interface RabbitMq extends Broker {
+  /** With this, rabbitmqctl and rabbitmq-plugins reach the first node. */
+  readonly commandEnv: Readonly<Record<string, string>>
+}
+
 /** Saves processor time where neither speed nor figures matter. */
 const frugal = {
   env: { RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '+S 1:1 +SDcpu 1:1 +SDio 2' },
   settings: { 'management_agent.disable_metrics_collector': 'true', 'log.file.level': 'critical' },
 }
 
-export async function startRabbitMq(count: number, { isFrugal = false } = {}): Promise<Broker> {
+export async function startRabbitMq(count: number, { isFrugal = false } = {}): Promise<RabbitMq> {
   if (!isInstalled('rabbitmq')) throw new Error('RabbitMQ is missing: npm run setup:rabbit')
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   const base = await freePort(ids.flatMap((id) => Object.values(offsets).map((at) => at + id)))
@@ -32,6 +37,8 @@ export async function startRabbitMq(count: number, { isFrugal = false } = {}): P
     HOME: dir,
     ERL_EPMD_ADDRESS: host,
     ERL_EPMD_PORT: String(base),
+    // On a busy machine, schedulers that spin and yield get almost no time.
+    RABBITMQ_CTL_ERL_ARGS: '+S 1 +sbwt none +sbwtdcpu none +sbwtdio none',
     ...(isFrugal && frugal.env),
   }
   // Otherwise the first node starts the port mapper as a daemon, which outlives it.
@@ -42,12 +49,14 @@ export async function startRabbitMq(count: number, { isFrugal = false } = {}): P
   }
   try {
     const nodes = []
+    let commandEnv = env
     for (const id of ids) {
       const port = base + id
       const more = isFrugal ? frugal.settings : {}
       const own = { ...env, ...configure(join(dir, String(id)), { id, port }, more) }
       const server = new ServerProcess('rabbitmq-server', [], join(dir, `${id}.log`), own)
       processes.push(server)
+      if (id === 1) commandEnv = own
       const isReady = () => /completed with \d+ plugins/.test(server.stdout)
       await server.ready(isReady, { what: `RabbitMQ's node ${id}`, timeoutMs: readyTimeoutMs })
       nodes.push({
@@ -58,7 +67,7 @@ export async function startRabbitMq(count: number, { isFrugal = false } = {}): P
         pid: server.pid,
       })
     }
-    return { nodes, close }
+    return { nodes, commandEnv, close }
   } catch (error) {
     await close()
     throw error
