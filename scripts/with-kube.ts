@@ -30,6 +30,7 @@ const furtherSuites = [
   'random-spec',
   'released',
   'renewal',
+  'shop',
 ]
 /** These suites manipulate the Kubernetes nodes, so they need the nodes of test/kube. */
 const ownSuites = [
@@ -41,6 +42,7 @@ const ownSuites = [
   'full-volume',
   'restore',
   'gitops',
+  'shop',
   'drains',
   'api-server',
   'blocked',
