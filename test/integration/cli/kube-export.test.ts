@@ -205,7 +205,7 @@ it('writes resources that the operator adopts without a change', async () => {
   expect((await exported([cluster, ...resources])).resources).toEqual([])
 })
 
-it("finds nothing to add to what the operator has made of RabbitMQ's converted resources", async () => {
+it('finds nothing to add to a cluster made of converted resources', async () => {
   const empty = await startMessagingNode([authorizer, 'super.users=User:ANONYMOUS'])
   onTestFinished(() => empty.close())
   const path = join(import.meta.dirname, '../../support/operator/rabbitmq.yaml')
