@@ -107,7 +107,7 @@ export const differences: readonly Difference[] = [
     topic: 'transactions',
     samsa: 'Routed at the commit. Their acks count only if all their messages were stored',
     why: 'A failed commit loses no message, and a deleted queue closes no connection',
-    explains: [signs.isCommitWithoutQueue],
+    explains: [signs.isRoutedAtCommit, signs.isCommitWithoutQueue],
   },
   {
     topic: 'connection.blocked',
@@ -128,9 +128,9 @@ export const differences: readonly Difference[] = [
     topic: 'policies',
     samsa:
       "Patterns are RE2's, and may begin with `^(?!...)`. Behind a backlog, a message with a " +
-      '`message-ttl` of 0 counts until it reaches the head',
+      '`message-ttl` of 0 counts, also towards limits, until it reaches the head',
     why: 'No pattern can stall a node, and all times to live work alike',
-    explains: [signs.isExpiredBehindBacklog],
+    explains: [signs.isExpiredBehindBacklog, signs.isDroppedForExpired],
   },
   {
     topic: 'a record that cannot be read',
@@ -141,11 +141,12 @@ export const differences: readonly Difference[] = [
     topic: 'STOMP',
     samsa:
       'Every ERROR closes the connection, and a second BEGIN of a transaction is one. ' +
+      '`prefetch-count` holds only for its own subscription. ' +
       'UNSUBSCRIBE requeues what is unacknowledged. A MESSAGE has all headers that are numbers ' +
       "or booleans, but not the sender's `receipt` or `transaction`",
     why: 'The standard says so, and no message is stuck or dropped in silence',
     overlook: signs.errorsAndHeadersOfStomp,
-    explains: [signs.isStrictStomp],
+    explains: [signs.isStrictStomp, signs.isInheritedPrefetch],
   },
   {
     topic: 'management API',

@@ -167,6 +167,28 @@ export function isExpiredBehindBacklog(situation: Situation): boolean {
   return isAboutMessages(situation) && isLonger && hasDone(situation, /"message-ttl":0/)
 }
 
+export function isDroppedForExpired(situation: Situation): boolean {
+  const isLimited = hasDone(situation, /max-length/)
+  return isAboutMessages(situation) && isLimited && hasDone(situation, /policies.*"message-ttl":0/)
+}
+
+export function isRoutedAtCommit(situation: Situation): boolean {
+  const steps = doneSteps(situation)
+  const first = steps.findIndex((step) => step.do === 'publish' && step.by === 'tx')
+  const changes = /"do":"(bind|unbind|queue|exchange|delete)|"request":"(PUT|DELETE|POST bindings)/
+  const hasChanged = first >= 0 && changes.test(JSON.stringify(steps.slice(first)))
+  return situation.step.do === 'commit' && isAboutMessages(situation) && hasChanged
+}
+
+/** RabbitMQ keeps the limit of a subscription for the later ones of its connection. */
+export function isInheritedPrefetch(situation: Situation): boolean {
+  const limits = doneSteps(situation).flatMap((step) =>
+    step.do === 'SUBSCRIBE' ? [step.headers?.['prefetch-count'] !== undefined] : [],
+  )
+  const isInherited = limits.includes(true) && limits.lastIndexOf(false) > limits.indexOf(true)
+  return isAboutMessages(situation) && isInherited
+}
+
 export function isCommitWithoutQueue(situation: Situation): boolean {
   return situation.step.do === 'commit' && onlyTheyRefuse(situation, /failed to deliver/)
 }
