@@ -5,8 +5,9 @@ import { join } from 'node:path'
 import { loadAll } from 'js-yaml'
 import { expect, it } from 'vitest'
 import { runSamsa } from '../../../support/cli/run-cli.ts'
+
 // Loaded here, so that no test's time limit covers that.
-import '../../../../cli/kube/convert.ts'
+await import('../../../../cli/kube/convert.ts')
 
 const fileOf = (name: string) =>
   readFileSync(join(import.meta.dirname, '../../../support/operator', name), 'utf8')

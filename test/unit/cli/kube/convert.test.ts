@@ -6,8 +6,9 @@ import { join } from 'node:path'
 import { loadAll } from 'js-yaml'
 import { afterAll, expect, it } from 'vitest'
 import { runSamsa } from '../../../support/cli/run-cli.ts'
+
 // Loaded here, so that no test's time limit covers that.
-import '../../../../cli/kube/convert.ts'
+await import('../../../../cli/kube/convert.ts')
 
 const path = join(import.meta.dirname, '../../../support/operator/strimzi.yaml')
 const exported = readFileSync(path, 'utf8')
