@@ -9,6 +9,7 @@ import { partitionOfKey } from '@samsa/proto/record/murmur2'
 import { brokerConfigs } from '../../config/broker-configs.ts'
 import { parseConfig } from '../../config/definition.ts'
 import type { Place } from '../../peer/gateway/leader.ts'
+import { sourceId } from './source-id.ts'
 import type { SourceId } from './terms.ts'
 
 export interface Source {
@@ -64,9 +65,8 @@ export class Routes {
     return () => this.#listeners.delete(listener)
   }
 
-  /** A restored cluster keeps the ids of its topics, and uses their offsets again. */
-  idOf({ topicId, partition }: Place): SourceId {
-    return `${topicId}:${partition}:${this.#restores}`
+  idOf(place: Place): SourceId {
+    return sourceId(place, this.#restores)
   }
 
   /** For the node's log. */

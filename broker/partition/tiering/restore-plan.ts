@@ -16,12 +16,7 @@ import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
 import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
 import { epochGap } from '@samsa/controller/recovery/epochs'
-import {
-  isInternalTopic,
-  mqttSessionsTopic,
-  offsetsTopic,
-  shareStateTopic,
-} from '@samsa/controller/topic-names'
+import { isInternalTopic, offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
 import { isInherited } from '../../log/remote/formats.ts'
 import { reportedTopicsMax, restoredRecordsMax } from './limits.ts'
 import { syncsAlone } from './restored-syncs.ts'
@@ -185,9 +180,6 @@ function report(
       "Topics with records keep the old cluster's defaults as their own configs",
       lacked.map(({ name, value }) => `${name}=${value}`),
     ),
-    ...(backup.topicsByName.has(mqttSessionsTopic)
-      ? ['Sessions of MQTT keep their subscriptions, but not the messages that waited for them.']
-      : []),
     ...(backup.accessControlEntries.size > 0
       ? ['ACLs count only with authorizer.class.name, which is not in a backup.']
       : []),

@@ -17,12 +17,7 @@ import { makeBucket, quickRounds } from '../../support/tiering/tiered-node.ts'
 import { clientsOf, passwordOf, type Region } from '../../support/whole-cluster/clients.ts'
 import { type Dump, dumpSamsa, takeSessions } from '../../support/whole-cluster/dump.ts'
 import { fillKafka, fillUsers } from '../../support/whole-cluster/fill-kafka.ts'
-import {
-  addHashedUser,
-  fillSamsa,
-  fillSessions,
-  lastBody,
-} from '../../support/whole-cluster/fill-samsa.ts'
+import { addHashedUser, fillSamsa, fillSessions } from '../../support/whole-cluster/fill-samsa.ts'
 import { createToken, dumpByJava } from '../../support/whole-cluster/java-clients.ts'
 import { sectionsByKind } from '../../support/whole-cluster/kinds.ts'
 
@@ -174,11 +169,8 @@ async function expectCopiesWhole(samsa: Source, { bucket, users, random }: Fille
       'empty sections',
     )
     .toEqual([])
-  // No transaction outlives a restore, nor does the backlog of a session, as its report says.
-  const sessions = original['sessions']?.filter((one) => one.includes(`/${lastBody} `)) ?? []
-  expectSame('restored', ofRestore, { ...original, sessions }, ['transactions'])
-  const { stdout, stderr } = await runSamsaAt(restored.port, ['backup', 'status'])
-  expect.soft(stdout + stderr).toContain('but not the messages that waited')
+  // No transaction outlives a restore.
+  expectSame('restored', ofRestore, original, ['transactions'])
   expectSame('mirrored', ofMirror, original, changedByMirrors)
   for (const words of Object.values(notMirrored)) {
     const line = new RegExp(`left out: .*${words}`)

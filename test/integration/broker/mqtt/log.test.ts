@@ -201,3 +201,23 @@ it('retained messages outlive their records, a low limit, a restart and a restor
   expect(await retainedBelow('kept')).toEqual([...all, 'kept/new=m'])
   await (await connect(undefined, session)).awaited('kept/new=m')
 })
+
+it('an offline session gets its queued messages after each of two restores', async () => {
+  const session = { clientId: 'away', clean: false, properties: { sessionExpiryInterval: 3600 } }
+  await (await connect('orders/#', session)).client.endAsync()
+  const send = async (text: string) => {
+    const { client } = await connect()
+    await client.publishAsync('orders/new', text, { qos: 1 })
+    await client.publishAsync('others/new', text, { qos: 1 })
+  }
+  for (const text of ['first', 'second']) {
+    await send(text)
+    await tieredRequests(await node.connect()).backUp()
+    await node.close()
+    node = await startMqttNode([...settings, 'samsa.restore.from=latest'])
+  }
+  await send('last')
+  const { got, awaited } = await connect(undefined, session)
+  await awaited('orders/new=last')
+  expect(got).toEqual(['first', 'second', 'last'].map((text) => `orders/new=${text}`))
+})
