@@ -199,8 +199,11 @@ describe('kubectl samsa report', () => {
       'listener.name.own.ssl.keystore.key': 'hunter2',
       'delegation.token.secret.key': 'hunter2',
     }
-    stage.create(specOf({ nodePools: [poolOf(3, { template })], config }))
+    stage.create(specOf({ nodePools: [poolOf(3, { template })] }))
     await stage.settle()
+    // The operator refuses these, but the resource still has them.
+    stage.change({ config })
+    await stage.pass()
     const output = join(dir, 'report')
     const { code, stderr } = await kubectl('report', '--output', output)
     expect([code, stderr]).toEqual([0, expect.stringContaining('the report is in')])
@@ -214,6 +217,7 @@ describe('kubectl samsa report', () => {
       .join('\n')
     expect(all).toContain('"tls.key": "(hidden)"')
     expect(all).toContain('north')
+    expect(all).toContain('delegation.token.secret.key')
     expect(all).not.toContain('hunter2')
     for (const secret of stage.list('v1/secrets')) {
       for (const value of Object.values(secret['data'] as Record<string, string>)) {
