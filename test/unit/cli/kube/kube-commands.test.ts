@@ -202,7 +202,7 @@ describe('kubectl samsa report', () => {
     stage.create(specOf({ nodePools: [poolOf(3, { template })] }))
     await stage.settle()
     // The operator refuses these, but the resource still has them.
-    stage.change({ config })
+    stage.change(specOf({ nodePools: [poolOf(3, { template })], config }))
     await stage.pass()
     const output = join(dir, 'report')
     const { code, stderr } = await kubectl('report', '--output', output)
