@@ -249,6 +249,8 @@ export class MirroredPartition {
           this.interrupted(error.message)
         },
       )
+      // The source may start within a batch, and a promotion may come before the next fetch.
+      .then(() => this.#followStart().catch((error: Error) => this.interrupted(error.message)))
       .then(() => {
         this.#appending = null
       })
