@@ -216,8 +216,11 @@ it('shows both tiers, and reads a record that only the bucket has', async () => 
   await ok(`topic create events ${tiered} -c local.retention.ms=1`)
   await ok('produce events', 'a\nb\n')
   await offDisk('events')
-  expect(await out('topic describe events')).toMatch(
-    /0 B local, (\d\d+) B remote[^]*LOCAL START +REMOTE\n.* 0 +2 +0 B +2 +\1 B/,
+  // The files go a moment after the log's start has moved.
+  await eventually(async () =>
+    expect(await out('topic describe events')).toMatch(
+      /0 B local, (\d\d+) B remote[^]*LOCAL START +REMOTE\n.* 0 +2 +0 B +2 +\1 B/,
+    ),
   )
   const { signal } = new AbortController()
   const bootstrap = [{ host: '127.0.0.1', port: node.port }]

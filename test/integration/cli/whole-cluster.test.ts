@@ -55,6 +55,7 @@ it(`has the same contents after a mirror and a restore (seed ${freshSeed})`, asy
     retained: { length: 9 },
     messages: { length: 3 },
     held: { length: 7 },
+    userSettings: { length: 6 },
   })
 
   const samsa = (...words: string[]) => samsaOutput(west.node.port, words)

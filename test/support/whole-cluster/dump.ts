@@ -54,7 +54,11 @@ export async function dumpSamsa(region: Region, holding: readonly string[]): Pro
   const { vhosts, exchanges, queues, bindings, policies } = (await manage('GET definitions')).json
   const messages: unknown[] = []
   for (const queue of queues) messages.push(await messagesOf(region, queue))
-  const lists = { vhosts, exchanges, queues, bindings, policies, held, messages }
+  const userSettings = [
+    ...(await manage('GET user-limits')).json,
+    ...(await manage('GET topic-permissions')).json,
+  ]
+  const lists = { vhosts, exchanges, queues, bindings, policies, userSettings, held, messages }
   return {
     ...Object.fromEntries(Object.entries(lists).map(([name, all]) => [name, sorted(all)])),
     mqttRules: [await samsa('mqtt', 'rules')],

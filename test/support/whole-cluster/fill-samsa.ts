@@ -60,6 +60,10 @@ async function fillQueues(region: Region, random: SeededRandom, names: readonly 
     await accepted(
       manage(`PUT policies/${path}/p`, { pattern: '.', definition: { 'max-length': 99 } }),
     )
+    const user = `limited-${index}`
+    const keys = { exchange: 'amq.topic', write: `^k${random.below(99)}`, read: '.*' }
+    await accepted(manage(`PUT topic-permissions/${path}/${user}`, keys))
+    await accepted(manage(`PUT user-limits/${user}/max-channels`, { value: random.below(99) }))
     const connection = await amqp(vhost)
     const channel = await connection.createConfirmChannel()
     const routing = { 'x-delayed-type': random.pick(['direct', 'topic', 'fanout']) }

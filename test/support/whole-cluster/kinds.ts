@@ -25,6 +25,7 @@ export const sectionsByKind: Readonly<Record<string, string | null>> = {
   queue: 'messages',
   binding: 'bindings',
   policy: 'policies',
+  userSetting: 'userSettings',
   __consumer_offsets: 'offsets',
   __share_group_state: 'shareOffsets',
   __transaction_state: 'transactions',
