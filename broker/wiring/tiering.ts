@@ -1,6 +1,7 @@
 // Connects a broker with its bucket. The store's thread exists only if one is set.
 
 import { isTiered } from '@samsa/controller/bucket/state'
+import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { type Bucket, BucketError, type Verifier } from '../disk/bucket/bucket.ts'
 import { BucketThread } from '../disk/bucket/bucket-thread.ts'
 import { RemoteStore } from '../log/remote/remote-store.ts'
@@ -40,6 +41,10 @@ export function makeTiering(
   const topicConfig = (topic: string) => config.topic(topic)
   const lookUps = new LookUps(parts.largeBatches)
   const tiering = new Tiering({
+    loweringOf: async (topic) =>
+      topic === mqttSessionsTopic
+        ? (await import('../mqtt/coordinator/restored-records.ts')).restoredSessionValue
+        : null,
     ...node,
     nodeId,
     store,

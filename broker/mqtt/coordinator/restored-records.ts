@@ -1,5 +1,5 @@
 // Carries the positions of stored sessions into a restored cluster, so that they get the messages
-// that waited for them. Offsets beyond a restored log's end are dropped: new records get them. Pure.
+// that waited for them. Drops offsets beyond a restored log's end: new records get them. Pure.
 
 import type { Place } from '../../peer/gateway/leader.ts'
 import { parseSourceId, sourceId } from '../feed/source-id.ts'

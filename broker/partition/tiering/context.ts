@@ -22,6 +22,15 @@ import type { LocalLog } from '../../log/remote/local-log.ts'
 import type { RemoteStore } from '../../log/remote/remote-store.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 
+/** Returns the record's new value; null if it stays. `restores` counts this one, too. */
+export type RestoreLowering = (
+  record: { readonly key: Buffer; readonly value: Buffer },
+  restore: {
+    readonly restores: number
+    readonly endOf: (place: { readonly topicId: string; readonly partition: number }) => number
+  },
+) => Buffer | null
+
 export interface TieringContext {
   readonly nodeId: BrokerId
   readonly store: RemoteStore
@@ -31,6 +40,8 @@ export interface TieringContext {
   /** Random, so that no key is used twice. */
   readonly newId: () => string
   readonly events: Logger
+  /** For a topic in which a protocol stores positions; null for any other. */
+  readonly loweringOf?: (topic: string) => Promise<RestoreLowering | null>
   /** Replaces `retiredSilenceMs`, for simulations. */
   readonly silenceMs?: number
 }

@@ -2,36 +2,35 @@
 // coordinator ever loads a position beyond a restored log's end.
 
 import { remoteLogKey } from '@samsa/controller/bucket/fields'
-import { mqttSessionsTopic, offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
+import { offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
 import * as batch from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { batchPositions } from '@samsa/proto/record/batches'
 import { batchRecords, type DecodedRecord } from '@samsa/proto/record/records'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { loweredOffset, loweredShareState } from '../../coordinator/restored-positions.ts'
-import { restoredSessionValue } from '../../mqtt/coordinator/restored-records.ts'
-import type { Place } from '../../peer/gateway/leader.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
-import type { LedLog } from './context.ts'
+import type { LedLog, RestoreLowering } from './context.ts'
 
 export async function withRestoredPositions(
-  { log, image }: Pick<LedLog, 'log' | 'image'>,
+  { log, image, loweringOf }: Pick<LedLog, 'log' | 'image' | 'loweringOf'>,
   records: Buffer,
 ): Promise<Buffer> {
-  if (![offsetsTopic, shareStateTopic, mqttSessionsTopic].includes(log.topic)) return records
+  const lowering = await loweringOf?.(log.topic)
+  if (!lowering && log.topic !== offsetsTopic && log.topic !== shareStateTopic) return records
   const { remoteLogs, topicsByName, backup } = image()
   const endById = (topicId: string, partition: number) =>
     remoteLogs.get(remoteLogKey({ topicId, partition }))?.restoredEnd ?? 0
   const endByName = (topic: string, partition: number) =>
     endById(topicsByName.get(topic)?.id ?? '', partition)
-  const restore = {
+  const restore: Parameters<RestoreLowering>[1] = {
     restores: backup.formerClusters.length,
-    endOf: ({ topicId, partition }: Place) => endById(topicId, partition),
+    endOf: ({ topicId, partition }) => endById(topicId, partition),
   }
   const lower = ({ key, value }: DecodedRecord) => {
     if (key === null || value === null) return null
     try {
-      if (log.topic === mqttSessionsTopic) return restoredSessionValue({ key, value }, restore)
+      if (lowering) return lowering({ key, value }, restore)
       return log.topic === offsetsTopic
         ? loweredOffset({ key, value }, endByName)
         : loweredShareState({ key, value }, endById)
