@@ -23,10 +23,10 @@ const entries = {
   'cleaner-thread': 'broker/log/cleaner-thread/worker.ts',
   'held-thread': 'broker/queues/held-thread/worker.ts',
   'pattern-thread': 'broker/runtime/pattern-thread/worker.ts',
-  'schema-thread': 'broker/schemas/thread/worker.ts',
+  'schema-thread': 'broker/features/schemas/thread/worker.ts',
   'unpacking-thread': 'broker/partition/unpacking-thread/worker.ts',
   // Not 'bucket-thread', which would overwrite the chunk of that name in main.
-  'store-thread': 'broker/disk/bucket/worker.ts',
+  'store-thread': 'broker/features/tiering/bucket/worker.ts',
 }
 /** Packages that are bundled, because their many files would be loaded one by one. */
 const inlined: readonly string[] = [

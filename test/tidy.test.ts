@@ -126,7 +126,8 @@ describe('files', () => {
   })
 
   it('read batches from a log only through partition/io, except for replication', () => {
-    const readers = /^broker\/(?:log\/|partition\/io\/|peer\/mirror\/|peer\/partition-channel\.ts$)/
+    const readers =
+      /^broker\/(?:log|partition\/io|features\/(?:mirrors|tiering\/log)|peer\/partition-channel)\b/
     const isOther = (path: string) => path.startsWith('broker/') && !readers.test(path)
     const found = matches(/(?:\blog|Log)\??\.(?:read|readTail|findRange)\(/, isOther)
     expectNone(found.map(([path, where]) => `${path}${where}`))

@@ -392,7 +392,7 @@ export function wholeLog(log: PartitionLog): WholeLog {
   return log.tiered ?? log
 }
 
-/** Keeps removed records restorable (partition/tiering/undo.ts). */
+/** Keeps removed records restorable (features/tiering/undo.ts). */
 export interface LogUndo {
   /** Whether retention must wait for an upload. */
   holds(): boolean

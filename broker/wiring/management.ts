@@ -1,9 +1,9 @@
 // Starts the management API for its first request.
 
 import type { Logger } from '@samsa/proto/logger'
-import type { Admin } from '../messaging/admin/admin.ts'
-import type { AdminServices } from '../messaging/admin/call.ts'
-import type { Messaging } from '../messaging/messaging.ts'
+import type { Admin } from '../features/rabbitmq/admin/admin.ts'
+import type { AdminServices } from '../features/rabbitmq/admin/call.ts'
+import type { Messaging } from '../features/rabbitmq/messaging.ts'
 import type { HttpApi } from '../network/http-api.ts'
 
 export function makeManagement(
@@ -20,11 +20,11 @@ export function makeManagement(
     }
     try {
       const messaging = await service.load()
-      const loaded = await import('../messaging/admin/admin.ts')
+      const loaded = await import('../features/rabbitmq/admin/admin.ts')
       admin ??= new loaded.Admin(services, messaging)
       return await admin.answer(caller, request)
     } catch (error) {
-      const { ApiError, apiErrorOf } = await import('../messaging/admin/errors.ts')
+      const { ApiError, apiErrorOf } = await import('../features/rabbitmq/admin/errors.ts')
       const refusal = apiErrorOf(error)
       if (refusal !== null) return refusal.response
       logger.error({ error, url: request.url }, 'a request of the management API has failed')

@@ -2,8 +2,8 @@
 // another broker, or the first stored definition.
 
 import { delayedTopic } from '@samsa/controller/topic-names'
+import type { Messaging, MessagingOptions } from '../features/rabbitmq/messaging.ts'
 import type { LogManager } from '../log/log-manager.ts'
-import type { Messaging, MessagingOptions } from '../messaging/messaging.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import type { GatewayService } from './gateway.ts'
 import type { BrokerParts } from './parts.ts'
@@ -94,7 +94,7 @@ export class MessagingService {
 
   async #make(): Promise<Messaging> {
     const [{ Messaging }, gateway] = await Promise.all([
-      import('../messaging/messaging.ts'),
+      import('../features/rabbitmq/messaging.ts'),
       this.#gateway.load(),
       this.#started.promise,
     ])

@@ -2,10 +2,10 @@
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { MirrorChange, MirrorReport, MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
-import type { AsSource } from '../peer/mirror/as-source.ts'
-import type { MirrorContext } from '../peer/mirror/context.ts'
-import { registerMirrorMetrics } from '../peer/mirror/metrics.ts'
-import type { Mirrors } from '../peer/mirror/mirrors.ts'
+import type { AsSource } from '../features/mirrors/as-source.ts'
+import type { MirrorContext } from '../features/mirrors/context.ts'
+import { registerMirrorMetrics } from '../features/mirrors/metrics.ts'
+import type { Mirrors } from '../features/mirrors/mirrors.ts'
 import { autoCreateTopics } from '../protocols/shared/auto-create.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import type { MqttService } from './mqtt.ts'
@@ -31,7 +31,7 @@ export class MirrorService {
         autoCreateTopics(services, [offsetsTopic]),
       startMqtt: async () => (await mqtt.open()).ready(),
       loadDefinitionCheck: async () =>
-        (await import('../messaging/topology/check.ts')).checkForeign,
+        (await import('../features/rabbitmq/topology/check.ts')).checkForeign,
     }
   }
 
@@ -56,12 +56,12 @@ export class MirrorService {
 
   async change(change: MirrorChange): Promise<MirrorReport[]> {
     const mirrors = await this.#load()
-    const { changeMirror } = await import('../peer/mirror/changes.ts')
+    const { changeMirror } = await import('../features/mirrors/changes.ts')
     return changeMirror(change, mirrors, this.#context)
   }
 
   async asSource(knownEdition: string): Promise<MirrorSourceAnswer> {
-    const loaded = await import('../peer/mirror/as-source.ts')
+    const loaded = await import('../features/mirrors/as-source.ts')
     this.#asSource ??= new loaded.AsSource()
     return this.#asSource.answer(this.#context.metadata(), knownEdition)
   }
@@ -71,7 +71,7 @@ export class MirrorService {
   }
 
   #load(): Promise<Mirrors> {
-    this.#loading ??= import('../peer/mirror/mirrors.ts').then((loaded) => {
+    this.#loading ??= import('../features/mirrors/mirrors.ts').then((loaded) => {
       this.#mirrors = new loaded.Mirrors(this.#context)
       this.#mirrors.update()
       return this.#mirrors

@@ -4,10 +4,10 @@
 import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { version } from '@samsa/kafka-client/version'
 import { usesMqtt } from '../config/mqtt.ts'
-import type { MqttSide } from '../messaging/publish/mqtt-target.ts'
-import type { MqttAdmin } from '../mqtt/admin/types.ts'
-import type { Model } from '../mqtt/exchanges/types.ts'
-import type { Mqtt } from '../mqtt/mqtt.ts'
+import type { MqttAdmin } from '../features/mqtt/admin/types.ts'
+import type { Model } from '../features/mqtt/exchanges/types.ts'
+import type { Mqtt } from '../features/mqtt/mqtt.ts'
+import type { MqttSide } from '../features/rabbitmq/publish/mqtt-target.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import { BrokerError } from '../runtime/errors.ts'
@@ -89,7 +89,7 @@ export class MqttService {
 
   async #make(): Promise<Mqtt> {
     const [{ Mqtt }, gateway] = await Promise.all([
-      import('../mqtt/mqtt.ts'),
+      import('../features/mqtt/mqtt.ts'),
       this.#gateway.load(),
       this.#started.promise,
     ])

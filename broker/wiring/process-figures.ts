@@ -3,9 +3,9 @@
 import { availableParallelism, totalmem } from 'node:os'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
+import type { ProcessFigures } from '../features/rabbitmq/admin/figures.ts'
 import { reserveBytesMax, reserveShareMax } from '../log/limits.ts'
 import type { LogManager } from '../log/log-manager.ts'
-import type { ProcessFigures } from '../messaging/admin/figures.ts'
 import { descriptorLimit } from './descriptor-shares.ts'
 
 export async function processFigures(

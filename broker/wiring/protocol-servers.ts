@@ -22,7 +22,7 @@ export function makeProtocolServers(services: NodeServices, logger: Logger): Pro
     amqp: onDemand(logger, {
       ready,
       async load() {
-        const { AmqpServer } = await import('../protocols/amqp/server.ts')
+        const { AmqpServer } = await import('../features/rabbitmq/amqp/server.ts')
         const { sessions } = await messaging.open()
         return new AmqpServer({ services, sessions, logger, version: version() })
       },
@@ -30,25 +30,25 @@ export function makeProtocolServers(services: NodeServices, logger: Logger): Pro
     stomp: onDemand(logger, {
       ready,
       async load() {
-        const { StompServer } = await import('../protocols/stomp/server.ts')
+        const { StompServer } = await import('../features/rabbitmq/stomp/server.ts')
         return new StompServer({ services, messaging: await messaging.open(), logger })
       },
     }),
     mqtt: onDemand(logger, {
       async load() {
-        const { MqttServer } = await import('../protocols/mqtt/server.ts')
+        const { MqttServer } = await import('../features/mqtt/protocol/server.ts')
         return new MqttServer({ services, mqtt: await services.mqtt.open(), logger })
       },
     }),
     management: onDemand(logger, {
       async load() {
-        const { managementServer } = await import('../protocols/management/server.ts')
+        const { managementServer } = await import('../features/rabbitmq/admin/server.ts')
         return managementServer(services)
       },
     }),
     registry: onDemand(logger, {
       async load() {
-        const { registryServer } = await import('../protocols/registry/server.ts')
+        const { registryServer } = await import('../features/schemas/rest-api/server.ts')
         return registryServer(services)
       },
     }),

@@ -1,9 +1,9 @@
 // Starts the schema registry. Its code is loaded for the first request, of this node or another.
 
+import { refuse } from '../features/schemas/errors.ts'
+import type { Registry } from '../features/schemas/registry.ts'
+import type { AskRegistry } from '../features/schemas/types.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
-import { refuse } from '../schemas/errors.ts'
-import type { Registry } from '../schemas/registry.ts'
-import type { AskRegistry } from '../schemas/types.ts'
 import type { GatewayService } from './gateway.ts'
 import type { BrokerParts } from './parts.ts'
 
@@ -22,7 +22,7 @@ export function makeSchemaService(
 
   async function make(): Promise<Registry> {
     const [{ Registry }, { gateway }] = await Promise.all([
-      import('../schemas/registry.ts'),
+      import('../features/schemas/registry.ts'),
       gateways.load(),
       started.promise,
     ])

@@ -2,12 +2,12 @@
 
 import { isTiered } from '@samsa/controller/bucket/state'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
-import { type Bucket, BucketError, type Verifier } from '../disk/bucket/bucket.ts'
-import { BucketThread } from '../disk/bucket/bucket-thread.ts'
-import { RemoteStore } from '../log/remote/remote-store.ts'
+import { type Bucket, BucketError, type Verifier } from '../features/tiering/bucket/bucket.ts'
+import { BucketThread } from '../features/tiering/bucket/bucket-thread.ts'
+import { RemoteStore } from '../features/tiering/log/remote-store.ts'
+import { registerTieringMetrics } from '../features/tiering/metrics.ts'
+import { Tiering, type TieringOptions, withoutBucket } from '../features/tiering/tiering.ts'
 import { LookUps } from '../partition/io/look-up.ts'
-import { registerTieringMetrics } from '../partition/tiering/metrics.ts'
-import { Tiering, type TieringOptions, withoutBucket } from '../partition/tiering/tiering.ts'
 import { freeBuffer } from '../runtime/free-buffer.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { randomUuid } from '../runtime/uuid.ts'
@@ -43,7 +43,7 @@ export function makeTiering(
   const tiering = new Tiering({
     loweringOf: async (topic) =>
       topic === mqttSessionsTopic
-        ? (await import('../mqtt/coordinator/restored-records.ts')).restoredSessionValue
+        ? (await import('../features/mqtt/coordinator/restored-records.ts')).restoredSessionValue
         : null,
     ...node,
     nodeId,

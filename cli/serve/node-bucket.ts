@@ -1,14 +1,14 @@
 // Opens the bucket of a node's configuration, with the node's own code.
 
-import { BucketError } from '@samsa/broker/disk/bucket/bucket'
-import { BucketThread } from '@samsa/broker/disk/bucket/bucket-thread'
-import { tryBucket } from '@samsa/broker/disk/bucket/check'
+import { BucketError } from '@samsa/broker/features/tiering/bucket/bucket'
+import { BucketThread } from '@samsa/broker/features/tiering/bucket/bucket-thread'
+import { tryBucket } from '@samsa/broker/features/tiering/bucket/check'
 import {
   type BucketCluster,
   clustersOf,
   doubtAbout,
   removeCluster,
-} from '@samsa/broker/partition/tiering/clusters'
+} from '@samsa/broker/features/tiering/clusters'
 import type { Io } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { loadNodeConfig, type NodeConfigOptions } from './node-config.ts'

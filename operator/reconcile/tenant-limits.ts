@@ -1,7 +1,7 @@
 // What the topics and users of a tenant's namespace may have. Pure. The operator acts with all
 // rights, so every name that it passes on for a tenant is checked here, or in definitions/.
 
-import { isPlainVhost } from '@samsa/broker/messaging/topology/names'
+import { isPlainVhost } from '@samsa/broker/features/rabbitmq/topology/names'
 import { configTexts } from '../config-texts.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaTopic } from '../resources/kafka-topic.ts'

@@ -188,7 +188,7 @@ export const mirrorSourceAnswer = {
   internalTopics: field(array(string)),
   /** What it has that no mirror brings, in words. */
   staying: field(array(errorText)),
-  /** One for each user. They tell neither names nor keys (broker/peer/mirror/source-users.ts). */
+  /** One for each user. They tell neither names nor keys (broker/features/mirrors/source-users.ts). */
   passwordMarks: field(array(string)),
 }
 export type MirrorSourceAnswer = Infer<typeof mirrorSourceAnswer>

@@ -1,12 +1,17 @@
 // The schema registry's core on a list of records, without nodes or threads.
 
-import { type Basis, decide } from '@samsa/broker/schemas/core/decide'
-import type { Change } from '@samsa/broker/schemas/core/records'
-import { State } from '@samsa/broker/schemas/core/state'
-import { refuse } from '@samsa/broker/schemas/errors'
-import { SchemaThreads } from '@samsa/broker/schemas/thread/schema-threads'
-import { Tasks } from '@samsa/broker/schemas/thread/tasks'
-import type { AnswerOf, NewSchema, OperationName, RequestOf } from '@samsa/broker/schemas/types'
+import { type Basis, decide } from '@samsa/broker/features/schemas/core/decide'
+import type { Change } from '@samsa/broker/features/schemas/core/records'
+import { State } from '@samsa/broker/features/schemas/core/state'
+import { refuse } from '@samsa/broker/features/schemas/errors'
+import { SchemaThreads } from '@samsa/broker/features/schemas/thread/schema-threads'
+import { Tasks } from '@samsa/broker/features/schemas/thread/tasks'
+import type {
+  AnswerOf,
+  NewSchema,
+  OperationName,
+  RequestOf,
+} from '@samsa/broker/features/schemas/types'
 import { FakeTime } from './fake-time.ts'
 
 export function inlineThreads(): SchemaThreads {

@@ -3,10 +3,10 @@
 // be reset. Followers get the new start, and each replica's next retention removes the files.
 
 import type { Persister } from '../../coordinator/share/persister.ts'
+import type { Rounds } from '../../features/tiering/rounds.ts'
+import type { LocalLog } from '../../log/local-log.ts'
 import { wholeLog } from '../../log/partition-log.ts'
-import type { LocalLog } from '../../log/remote/local-log.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
-import type { Rounds } from '../../partition/tiering/rounds.ts'
 
 export async function deleteFinished(
   partition: Pick<Partition, 'leading'>,

@@ -11,9 +11,9 @@ import { channelOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { BrokerConfig } from '../../config/broker-config.ts'
-import { BucketError } from '../../disk/bucket/bucket.ts'
-import { BucketThread } from '../../disk/bucket/bucket-thread.ts'
-import { claimRecovery, type RecoveryClaim } from '../../partition/tiering/recoveries.ts'
+import { BucketError } from '../../features/tiering/bucket/bucket.ts'
+import { BucketThread } from '../../features/tiering/bucket/bucket-thread.ts'
+import { claimRecovery, type RecoveryClaim } from '../../features/tiering/recoveries.ts'
 import type { GrpcServer } from '../../peer/grpc-server.ts'
 
 const timeoutMs = 120_000

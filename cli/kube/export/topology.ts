@@ -1,7 +1,7 @@
 // Exports queues, exchanges with their bindings, and policies. What goes away with its clients is
 // left out, because the operator would declare it again.
 
-import { ownTopicConfigs } from '@samsa/broker/messaging/topology/new-records'
+import { ownTopicConfigs } from '@samsa/broker/features/rabbitmq/topology/new-records'
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import {

@@ -1,6 +1,6 @@
 // The resources of RabbitMQ's operators that are to be converted. Owns findings and results.
 
-import { MessagingError } from '@samsa/broker/messaging/errors'
+import { MessagingError } from '@samsa/broker/features/rabbitmq/errors'
 import type { Schema } from '@samsa/operator/resources/schema'
 import { schemaProblems } from '@samsa/operator/resources/schema-problems'
 import { compact, Fields, type Finding, isPlain, type Plain } from '@samsa/operator/strimzi/fields'

@@ -1,16 +1,16 @@
 // Turns RabbitMQ's Queues, Exchanges, Bindings, Policies and Vhosts into our resources. Each result
 // passes the checks that the brokers will make. Pure.
 
-import { supportedPart } from '@samsa/broker/messaging/admin/import-policy'
-import { operatorKeys } from '@samsa/broker/messaging/topology/arguments'
+import { supportedPart } from '@samsa/broker/features/rabbitmq/admin/import-policy'
+import { operatorKeys } from '@samsa/broker/features/rabbitmq/topology/arguments'
 import {
   checkBinding,
   checkExchange,
   checkQueue,
   routingOf,
-} from '@samsa/broker/messaging/topology/declarations'
-import type { RoutingType } from '@samsa/broker/messaging/topology/model'
-import { checkPolicy } from '@samsa/broker/messaging/topology/policies'
+} from '@samsa/broker/features/rabbitmq/topology/declarations'
+import type { RoutingType } from '@samsa/broker/features/rabbitmq/topology/model'
+import { checkPolicy } from '@samsa/broker/features/rabbitmq/topology/policies'
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
 import { kafkaExchange } from '@samsa/operator/resources/kafka-exchange'
 import { kafkaPolicy } from '@samsa/operator/resources/kafka-policy'

@@ -1,10 +1,10 @@
 // Turns RabbitMQ's Users with their Permissions and TopicPermissions into KafkaUsers. The ACLs are
 // those of `samsa import --rabbitmq`, and never allow more than the original. Pure.
 
-import { ApiError } from '@samsa/broker/messaging/admin/errors'
-import { Fields as Json } from '@samsa/broker/messaging/admin/fields'
-import { denialsOf, grantsOf, limitedKeys } from '@samsa/broker/messaging/admin/grants'
-import { scopesOf } from '@samsa/broker/messaging/admin/patterns'
+import { ApiError } from '@samsa/broker/features/rabbitmq/admin/errors'
+import { Fields as Json } from '@samsa/broker/features/rabbitmq/admin/fields'
+import { denialsOf, grantsOf, limitedKeys } from '@samsa/broker/features/rabbitmq/admin/grants'
+import { scopesOf } from '@samsa/broker/features/rabbitmq/admin/patterns'
 import type { AclBinding } from '@samsa/controller/requests'
 import { aclOf } from '@samsa/kafka-client/acls'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'

@@ -1,7 +1,7 @@
 // The row of KafkaQueue. A queue's messages are a topic's records, so a queue that has vanished is
 // treated as a topic is: it is not declared again while the bucket can bring them back.
 
-import { topicName } from '@samsa/broker/messaging/topology/names'
+import { topicName } from '@samsa/broker/features/rabbitmq/topology/names'
 import { path } from '@samsa/kafka-client/schema-registry/registry'
 import type { QueueInfo } from '@samsa/proto/kafka/management'
 import { awaitedRestore, replaced } from '../../cluster/lost-topic.ts'

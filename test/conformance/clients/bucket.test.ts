@@ -1,7 +1,7 @@
 // The S3 store and `samsa bucket check` against MinIO.
 
-import { keysOf } from '@samsa/broker/disk/bucket/bucket'
-import type { Finding } from '@samsa/broker/disk/bucket/store'
+import { keysOf } from '@samsa/broker/features/tiering/bucket/bucket'
+import type { Finding } from '@samsa/broker/features/tiering/bucket/store'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { testBucket, testFolder } from '../../support/bucket/access.ts'
 import { bucketContract } from '../../support/bucket/contract.ts'

@@ -1,8 +1,8 @@
 // Frames of STOMP, and what the server reads from their headers.
 
 import { isDeepStrictEqual } from 'node:util'
-import { ownQueue, parseDestination } from '@samsa/broker/protocols/stomp/destinations'
-import { headersOf, propertiesOf } from '@samsa/broker/protocols/stomp/messages'
+import { ownQueue, parseDestination } from '@samsa/broker/features/rabbitmq/stomp/destinations'
+import { headersOf, propertiesOf } from '@samsa/broker/features/rabbitmq/stomp/messages'
 import { writeProperties } from '@samsa/proto/amqp/message'
 import { AmqpWriter } from '@samsa/proto/amqp/writer'
 import { encodeFrame, type Frame, StompError } from '@samsa/proto/stomp/frame'

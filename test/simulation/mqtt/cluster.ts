@@ -9,8 +9,8 @@ import type {
   KeyValueRecord,
   PartitionWriter,
 } from '../../../broker/coordinator/partition-writer.ts'
-import { Owners } from '../../../broker/mqtt/owners.ts'
-import { Sessions, type SessionsOptions } from '../../../broker/mqtt/sessions.ts'
+import { Owners } from '../../../broker/features/mqtt/owners.ts'
+import { Sessions, type SessionsOptions } from '../../../broker/features/mqtt/sessions.ts'
 import {
   type AnyService,
   type Carrier,

@@ -8,7 +8,7 @@ import type {
   ClientSession,
   ClientSocket,
   ConnectRequest,
-} from '../../../broker/mqtt/session/types.ts'
+} from '../../../broker/features/mqtt/session/types.ts'
 import { SimulatedProcess } from '../shared/simulated-process.ts'
 import type { Cluster, Node } from './cluster.ts'
 

@@ -1,13 +1,13 @@
 // Bugs that are planted in the real code, to verify that the checks detect them.
 
 import { vi } from 'vitest'
-import { Entry } from '../../../broker/mqtt/coordinator/entry.ts'
-import { InFlight } from '../../../broker/mqtt/coordinator/in-flight.ts'
-import { Outbox } from '../../../broker/mqtt/coordinator/outbox.ts'
-import { Shard } from '../../../broker/mqtt/coordinator/shard.ts'
-import { WriteQueue } from '../../../broker/mqtt/coordinator/write-queue.ts'
-import { Session } from '../../../broker/mqtt/session/session.ts'
-import { Window } from '../../../broker/mqtt/session/window.ts'
+import { Entry } from '../../../broker/features/mqtt/coordinator/entry.ts'
+import { InFlight } from '../../../broker/features/mqtt/coordinator/in-flight.ts'
+import { Outbox } from '../../../broker/features/mqtt/coordinator/outbox.ts'
+import { Shard } from '../../../broker/features/mqtt/coordinator/shard.ts'
+import { WriteQueue } from '../../../broker/features/mqtt/coordinator/write-queue.ts'
+import { Session } from '../../../broker/features/mqtt/session/session.ts'
+import { Window } from '../../../broker/features/mqtt/session/window.ts'
 
 export const mistakes = {
   'does not wait for commits': () =>

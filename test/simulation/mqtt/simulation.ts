@@ -8,7 +8,7 @@
 import type { Qos } from '@samsa/proto/mqtt/message'
 import { matches } from '@samsa/proto/mqtt/names'
 import { reasons } from '@samsa/proto/mqtt/reasons'
-import type { LogMessage } from '../../../broker/mqtt/feed/types.ts'
+import type { LogMessage } from '../../../broker/features/mqtt/feed/types.ts'
 import { violated } from '../shared/violation.ts'
 import { Cluster } from './cluster.ts'
 import { Device, message, type Socket } from './device.ts'

@@ -6,8 +6,13 @@ import type { MqttError } from '@samsa/proto/mqtt/reasons'
 import { producerId } from '@samsa/proto/record/batch'
 import { batchRecords } from '@samsa/proto/record/records'
 import { keyPartition } from '../../../broker/coordinator/key-partition.ts'
-import { toMessage, toRecord } from '../../../broker/mqtt/feed/records.ts'
-import type { Feed, LogMessage, Page, Publishing } from '../../../broker/mqtt/feed/types.ts'
+import { toMessage, toRecord } from '../../../broker/features/mqtt/feed/records.ts'
+import type {
+  Feed,
+  LogMessage,
+  Page,
+  Publishing,
+} from '../../../broker/features/mqtt/feed/types.ts'
 import type { AppendOnceRequest } from '../../../broker/partition/io/append-once.ts'
 import { BrokerError } from '../../../broker/runtime/errors.ts'
 

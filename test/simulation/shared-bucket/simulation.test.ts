@@ -1,8 +1,8 @@
 // Clusters on one bucket never harm what another can restore. Runs fixed and fresh seeds, and
 // verifies that planted bugs are found.
 
-import { Manifests } from '@samsa/broker/log/remote/manifests'
-import { Relatives } from '@samsa/broker/partition/tiering/relatives'
+import { Manifests } from '@samsa/broker/features/tiering/log/manifests'
+import { Relatives } from '@samsa/broker/features/tiering/relatives'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freshSeed } from '../../support/fresh-seed.ts'
 import { Metadata } from '../../support/tiering/model-metadata.ts'

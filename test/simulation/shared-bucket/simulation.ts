@@ -4,7 +4,7 @@
 // running cluster names; (4) a restore returns that cluster's records; (5) `latest` takes no
 // cluster that has a descendant; (6) in the end, what nobody needs is deleted.
 
-import { BucketError } from '@samsa/broker/disk/bucket/bucket'
+import { BucketError } from '@samsa/broker/features/tiering/bucket/bucket'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import { decodeCopyFile, imageOfCopy } from '@samsa/controller/recovery/copy'
 import { consume, inventory, inventoryOf } from '../../support/tiering/contents.ts'

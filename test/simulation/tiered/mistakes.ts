@@ -1,9 +1,9 @@
 // Bugs planted in the product or the store, each with a seed that is likely to show it.
 
+import { TwoTiers } from '@samsa/broker/features/tiering/log/tiered-log'
+import { Tiering } from '@samsa/broker/features/tiering/tiering'
+import { Uploader } from '@samsa/broker/features/tiering/uploader'
 import { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
-import { TwoTiers } from '@samsa/broker/log/remote/tiered-log'
-import { Tiering } from '@samsa/broker/partition/tiering/tiering'
-import { Uploader } from '@samsa/broker/partition/tiering/uploader'
 import { vi } from 'vitest'
 import { Metadata } from '../../support/tiering/model-metadata.ts'
 import { MemoryBucket } from '../../support/tiering/world.ts'

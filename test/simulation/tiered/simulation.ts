@@ -1,8 +1,8 @@
 // A partition with three replicas and a bucket, under faults of the store, the controller and
 // the brokers. The seed also chooses one kind of larger events. plain-log.ts lists the invariants.
 
+import { lateWriteMs, metadataBackupsKept } from '@samsa/broker/features/tiering/limits'
 import { wholeLog } from '@samsa/broker/log/partition-log'
-import { lateWriteMs, metadataBackupsKept } from '@samsa/broker/partition/tiering/limits'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import { restoreTopic } from '@samsa/controller/bucket/restore'
 import { isTiered } from '@samsa/controller/bucket/state'

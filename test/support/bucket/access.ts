@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { BucketAccess } from '@samsa/broker/config/bucket'
-import { BucketThread } from '@samsa/broker/disk/bucket/bucket-thread'
+import { BucketThread } from '@samsa/broker/features/tiering/bucket/bucket-thread'
 import { onTestFinished } from 'vitest'
 import { brokerWith } from '../broker-config.ts'
 

@@ -1,8 +1,8 @@
 // The tests that every store must pass, through the bucket's thread.
 
 import { randomBytes } from 'node:crypto'
-import { BucketError, keysOf } from '@samsa/broker/disk/bucket/bucket'
-import { BucketThread } from '@samsa/broker/disk/bucket/bucket-thread'
+import { BucketError, keysOf } from '@samsa/broker/features/tiering/bucket/bucket'
+import { BucketThread } from '@samsa/broker/features/tiering/bucket/bucket-thread'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { accessOf } from './access.ts'
 

@@ -3,16 +3,16 @@
 
 import type { AuditEvent } from '@samsa/broker/access/audit/event'
 import type { Authorizer } from '@samsa/broker/access/authorization/authorizer'
-import { Rights } from '@samsa/broker/messaging/rights'
-import { route } from '@samsa/broker/messaging/routing/route'
-import { Catalog } from '@samsa/broker/messaging/topology/catalog'
+import { Rights } from '@samsa/broker/features/rabbitmq/rights'
+import { route } from '@samsa/broker/features/rabbitmq/routing/route'
+import { Catalog } from '@samsa/broker/features/rabbitmq/topology/catalog'
 import type {
   Actor,
   ExchangeDeclaration,
   QueueDeclaration,
-} from '@samsa/broker/messaging/topology/model'
-import { DefinitionStore } from '@samsa/broker/messaging/topology/store'
-import { Topology } from '@samsa/broker/messaging/topology/topology'
+} from '@samsa/broker/features/rabbitmq/topology/model'
+import { DefinitionStore } from '@samsa/broker/features/rabbitmq/topology/store'
+import { Topology } from '@samsa/broker/features/rabbitmq/topology/topology'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import type { Decision } from '@samsa/controller/decision'
 import { updateFeatures } from '@samsa/controller/feature-updates'

@@ -6,10 +6,8 @@ import type { Layer } from './layer.ts'
 /** The folders of broker/, from the top down. */
 export const rooms = [
   'wiring',
+  'features',
   'protocols',
-  'messaging',
-  'mqtt',
-  'schemas',
   'queues',
   'peer',
   'partition',
@@ -116,18 +114,18 @@ const disk = [
   part('disk/journal', ['broker/disk', 'proto/record/crc32c.ts'], ['node:path']),
   part('disk/encryption', ['broker/disk', native], ['node:crypto', 'node:zlib']),
   part(
-    'disk/bucket',
+    'features/tiering/bucket',
     [...threads, 'broker/disk', 'proto/record/crc32c.ts', 'proto/timers.ts'],
     ['node:crypto', 'node:fs', 'node:path', 'node:worker_threads'],
   ),
   part(
-    'disk/bucket/s3',
-    ['broker/disk/bucket', 'proto/timers.ts'],
+    'features/tiering/bucket/s3',
+    ['broker/features/tiering/bucket', 'proto/timers.ts'],
     ['node:fs', 'node:https', 'node:tls'],
   ),
   part(
-    'disk/bucket/s3/client.ts',
-    ['broker/disk/bucket'],
+    'features/tiering/bucket/s3/client.ts',
+    ['broker/features/tiering/bucket'],
     ['@aws-sdk/client-s3', 'node:crypto', 'node:https', 'node:stream'],
   ),
 ]
@@ -162,8 +160,8 @@ const access = [
 const log = [
   part('log', ['broker/disk', 'proto/record'], ['node:path']),
   part('log/lifecycle/log-folders.ts', ['broker/log'], ['node:crypto']),
-  part('log/remote', [
-    'broker/disk/bucket/bucket.ts',
+  part('features/tiering/log', [
+    'broker/features/tiering/bucket/bucket.ts',
     'broker/log',
     'controller/bucket/fields.ts',
     'proto/kafka/versioned.ts',
@@ -203,9 +201,9 @@ const partition = [
     [...threads, 'broker/log/append/batch-check.ts', 'proto/record'],
     ['node:worker_threads'],
   ),
-  part('partition/tiering', [
+  part('features/tiering', [
     'broker/coordinator/restored-positions.ts',
-    'broker/disk/bucket/bucket.ts',
+    'broker/features/tiering/bucket/bucket.ts',
     'broker/log',
     'controller',
     'proto/record',
@@ -247,7 +245,7 @@ const peer = [
   ),
   // Follows another cluster as its client; loaded only if there is a mirror.
   part(
-    'peer/mirror',
+    'features/mirrors',
     [...wholeLog, 'broker/config', 'controller', 'kafka-client', 'proto'],
     ['node:crypto', 'node:events'],
   ),
@@ -331,7 +329,7 @@ const belowMessaging = [
 ]
 const messaging = [
   part(
-    'messaging',
+    'features/rabbitmq',
     [
       ...belowMessaging,
       'broker/queues/filter',
@@ -348,7 +346,7 @@ const messaging = [
 // Has no sockets either, and knows RabbitMQ's model only by an interface of its own.
 const mqtt = [
   part(
-    'mqtt',
+    'features/mqtt',
     [
       'broker/access/authorization',
       'broker/config',
@@ -365,7 +363,7 @@ const mqtt = [
     ],
     ['node:buffer', 'node:crypto', 'node:string_decoder'],
   ),
-  part('mqtt/exchanges', ['proto/amqp', 'proto/mqtt'], ['node:buffer']),
+  part('features/mqtt/exchanges', ['proto/amqp', 'proto/mqtt'], ['node:buffer']),
 ]
 
 /** Without the formats: a broker parses schemas only in their thread. */
@@ -373,7 +371,7 @@ const schemaTerms = ['framed', 'limits', 'rule-lists', 'schema', 'schema-error',
   (name) => `proto/schema/${name}.ts`,
 )
 const schemas = [
-  part('schemas', [
+  part('features/schemas', [
     ...schemaTerms,
     ...wholeLog,
     'broker/access/authorization',
@@ -385,8 +383,8 @@ const schemas = [
     'proto/record',
   ]),
   // Has neither logs nor metadata. Identities are digests.
-  part('schemas/core', [...schemaTerms, 'broker/schemas'], ['node:crypto']),
-  part('schemas/thread', [...threads, 'proto/schema'], ['node:worker_threads']),
+  part('features/schemas/core', [...schemaTerms, 'broker/features/schemas'], ['node:crypto']),
+  part('features/schemas/thread', [...threads, 'proto/schema'], ['node:worker_threads']),
 ]
 
 /** What every protocol may call; everything else comes with its services. */
@@ -406,7 +404,7 @@ const group = (path: string) => `broker/coordinator/group/${path}.ts`
 const onMessaging = [
   'broker/access/security',
   'broker/config',
-  'broker/messaging',
+  'broker/features/rabbitmq',
   'broker/network',
   'proto/amqp',
   'proto/wire',
@@ -461,15 +459,19 @@ const protocols = [
   // Knows neither requests nor connections.
   part('protocols/kafka/telemetry', ['broker/config', 'proto/record'], ['re2js']),
   part('protocols/grpc', [...belowProtocols, 'proto/grpc'], ['@grpc/grpc-js']),
-  part('protocols/amqp', onMessaging, sockets),
-  part('protocols/stomp', [...onMessaging, 'broker/protocols/shared', 'proto/stomp'], sockets),
+  part('features/rabbitmq/amqp', onMessaging, sockets),
   part(
-    'protocols/mqtt',
+    'features/rabbitmq/stomp',
+    [...onMessaging, 'broker/protocols/shared', 'proto/stomp'],
+    sockets,
+  ),
+  part(
+    'features/mqtt/protocol',
     ['broker/access/security', 'broker/network', 'broker/protocols/shared', 'proto/mqtt'],
     sockets,
   ),
   part(
-    'protocols/management',
+    'features/rabbitmq/admin/server.ts',
     [
       ...onMessaging,
       'broker/access/authorization/acl.ts',
@@ -479,8 +481,13 @@ const protocols = [
     ['node:http', 'node:net'],
   ),
   part(
-    'protocols/registry',
-    ['broker/network', 'broker/protocols/shared', 'broker/schemas/errors.ts', ...schemaTerms],
+    'features/schemas/rest-api',
+    [
+      'broker/network',
+      'broker/protocols/shared',
+      'broker/features/schemas/errors.ts',
+      ...schemaTerms,
+    ],
     ['node:net'],
   ),
   part('protocols/http', ['broker/network/client-certificates.ts'], ['node:http', 'node:net']),

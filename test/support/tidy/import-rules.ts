@@ -285,9 +285,9 @@ const cli: readonly Layer[] = [
       'operator/strimzi',
       'operator/cluster/topic-facts.ts',
       // Converted and exported resources follow the brokers' own rules, which are pure.
-      'broker/messaging/admin',
-      'broker/messaging/errors.ts',
-      'broker/messaging/topology',
+      'broker/features/rabbitmq/admin',
+      'broker/features/rabbitmq/errors.ts',
+      'broker/features/rabbitmq/topology',
       'controller',
       'proto',
     ],
@@ -319,7 +319,7 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/serve/node-bucket.ts',
-    values: ['cli', 'broker/disk/bucket', 'broker/partition/tiering/clusters.ts'],
+    values: ['cli', 'broker/features/tiering/bucket', 'broker/features/tiering/clusters.ts'],
   },
   { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8'] },
   {

@@ -123,7 +123,7 @@ export const operator: readonly Layer[] = [
       'operator/config-texts.ts',
       'kafka-client/mirror',
       'kafka-client/schema-registry',
-      'broker/messaging/topology/names.ts',
+      'broker/features/rabbitmq/topology/names.ts',
       'operator/cluster',
       'operator/desired',
       'operator/kube',

@@ -1,7 +1,7 @@
 // What a consumer sees of a log, and what the bucket has beyond its manifest or lacks.
 
+import { decodeManifest, decodePage, parseKey } from '@samsa/broker/features/tiering/log/formats'
 import { type LogRead, type PartitionLog, wholeLog } from '@samsa/broker/log/partition-log'
-import { decodeManifest, decodePage, parseKey } from '@samsa/broker/log/remote/formats'
 import { readForConsumer, visibleEnd } from '@samsa/broker/partition/io/read'
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import * as batch from '@samsa/proto/record/batch'

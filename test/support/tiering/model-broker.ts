@@ -2,11 +2,11 @@
 // topic `t`. Its roles follow its own image of the metadata, which may lag.
 
 import { resolveTopicConfig } from '@samsa/broker/config/topic-configs'
+import { RemoteStore } from '@samsa/broker/features/tiering/log/remote-store'
+import { Tiering, type TieringOptions } from '@samsa/broker/features/tiering/tiering'
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { LogManager } from '@samsa/broker/log/log-manager'
-import { RemoteStore } from '@samsa/broker/log/remote/remote-store'
-import { Tiering, type TieringOptions } from '@samsa/broker/partition/tiering/tiering'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { SimulatedProcess } from '../../simulation/shared/simulated-process.ts'
 import { brokerWith } from '../broker-config.ts'

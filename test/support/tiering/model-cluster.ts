@@ -1,6 +1,7 @@
 // Brokers with a bucket in simulated time. Their tiering runs by itself; the test decides who
 // leads, what is replicated and who crashes.
 
+import { restoreCluster } from '@samsa/broker/features/tiering/restore'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import { checkFollow } from '@samsa/broker/partition/replica/follow-check'
 import {
@@ -8,7 +9,6 @@ import {
   type FollowerInput,
   FollowerState,
 } from '@samsa/broker/partition/replica/follower-state'
-import { restoreCluster } from '@samsa/broker/partition/tiering/restore'
 import { nameInBucket } from '@samsa/controller/bucket/name'
 import { isControl } from '@samsa/proto/record/batch'
 import { partition } from '../controller/partitions.ts'

@@ -1,7 +1,7 @@
 // The controller's decisions about the bucket on an image in memory, behind a network that delays
 // requests, repeats them and loses answers.
 
-import type { TieringContext } from '@samsa/broker/partition/tiering/context'
+import type { TieringContext } from '@samsa/broker/features/tiering/context'
 import { commitBackup, commitUploads, expireTopic } from '@samsa/controller/bucket/commits'
 import { nameCluster } from '@samsa/controller/bucket/name'
 import { restorePart, restoreTopic } from '@samsa/controller/bucket/restore'

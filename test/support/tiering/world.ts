@@ -6,7 +6,7 @@ import {
   type Defect,
   ObjectError,
   type Verifier,
-} from '@samsa/broker/disk/bucket/bucket'
+} from '@samsa/broker/features/tiering/bucket/bucket'
 import { EventQueue } from '../../simulation/shared/event-queue.ts'
 import { Random } from '../../simulation/shared/random.ts'
 import { uuidCounter } from '../controller/controllers.ts'

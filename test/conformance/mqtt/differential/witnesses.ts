@@ -3,7 +3,7 @@
 // given that shard. Sequences that run side by side share a round.
 
 import { sessionPartitions } from '../../../../broker/config/mqtt.ts'
-import { clientKey, shardOf } from '../../../../broker/mqtt/session/protocol.ts'
+import { clientKey, shardOf } from '../../../../broker/features/mqtt/session/protocol.ts'
 import { Observer, quietId } from './observer.ts'
 
 export class Witnesses {

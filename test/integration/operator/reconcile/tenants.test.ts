@@ -1,7 +1,7 @@
 // What a namespace in spec.tenants gets, and the warning about other namespaces.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { vhostPrefix } from '../../../../broker/messaging/topology/names.ts'
+import { vhostPrefix } from '../../../../broker/features/rabbitmq/topology/names.ts'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
 import { Patience } from '../../../../operator/reconcile/patience.ts'
 import { nameInKafka } from '../../../../operator/reconcile/topic-claims.ts'

@@ -1,6 +1,6 @@
 // spec.bucket and spec.restore: what nodes get, which changes are held back, and the status.
 
-import { originOf } from '@samsa/broker/partition/tiering/lineage'
+import { originOf } from '@samsa/broker/features/tiering/lineage'
 import type { BucketStatus, BucketTopic } from '@samsa/kafka-client/bucket/status'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { decoded, encoded } from '../../../../operator/pki/authority.ts'

@@ -1,6 +1,6 @@
 // Definitions and imported passwords in the metadata: nothing dangles, and nothing is forgotten.
 
-import { restoreParts } from '@samsa/broker/partition/tiering/restore-plan'
+import { restoreParts } from '@samsa/broker/features/tiering/restore-plan'
 import { restorePart } from '@samsa/controller/bucket/restore'
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
 import { withFeatures } from '@samsa/controller/feature-updates'

@@ -2,7 +2,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { aboutBytesMax } from '@samsa/proto/kafka/mqtt-admin'
-import type { AdminCaller } from '../../../../mqtt/admin/types.ts'
+import type { AdminCaller } from '../../../../features/mqtt/admin/types.ts'
 import { BrokerError, errorCodeOf } from '../../../../runtime/errors.ts'
 import type { Services } from '../../services.ts'
 import type { RequestOf } from '../handler.ts'

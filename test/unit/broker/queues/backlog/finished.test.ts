@@ -1,10 +1,10 @@
 // Retention with queue.groups, of a log whose three segments of one record have all expired.
 
 import type { StateSummary } from '@samsa/broker/coordinator/share/persister'
+import type { LedLog } from '@samsa/broker/features/tiering/context'
+import { retainedStart } from '@samsa/broker/features/tiering/expiry'
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import type { Leading } from '@samsa/broker/partition/replica/leading'
-import type { LedLog } from '@samsa/broker/partition/tiering/context'
-import { retainedStart } from '@samsa/broker/partition/tiering/expiry'
 import { deleteFinished } from '@samsa/broker/queues/backlog/finished'
 import { expect, it } from 'vitest'
 import {

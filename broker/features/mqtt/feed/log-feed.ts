@@ -1,0 +1,141 @@
+// The node's Feed. Owns the reads in progress and the cached pages, by which followers and sessions
+// share their work: a record is read and parsed once for all that keep up.
+
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import type { Logger } from '@samsa/proto/logger'
+import type { Leaders } from '../../../peer/gateway/leaders.ts'
+import type { Clock } from '../../../runtime/clock.ts'
+import * as limits from './limits.ts'
+import { startOf } from './naming.ts'
+import type { Namings } from './namings.ts'
+import { PageCache, type ParsedPage, partOf } from './pages.ts'
+import type { Reader } from './reader.ts'
+import type { Routes } from './routes.ts'
+import type { Feed, Page, Positions, RetainedPage, RetainedQuery, SourceId } from './types.ts'
+
+export interface LogFeedOptions {
+  readonly routes: Routes
+  readonly leaders: Leaders
+  readonly reader: Reader
+  readonly namings: Pick<Namings, 'of'>
+  readonly retained: { readonly page: Feed['retained'] }
+  readonly budgetBytes: number
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+export class LogFeed implements Feed {
+  readonly #options: LogFeedOptions
+  /** Two, so that live traffic does not push out what returning sessions share. */
+  readonly #recent: PageCache
+  readonly #ranges: PageCache
+  /** By source and offset. */
+  readonly #polls = new Map<string, Promise<Page | null>>()
+  readonly #rangeReads = new Map<SourceId, LimitedTasks>()
+
+  constructor(options: LogFeedOptions) {
+    this.#options = options
+    this.#recent = new PageCache(options.budgetBytes / 4, options.clock)
+    this.#ranges = new PageCache(options.budgetBytes, options.clock)
+    options.routes.onChange(() => this.#forget())
+  }
+
+  sources(filter?: string): SourceId[] {
+    const { routes } = this.#options
+    return routes.topics(filter).flatMap((topic) => routes.sourcesOf(topic).map(({ id }) => id))
+  }
+
+  onChange(listener: () => void): () => void {
+    return this.#options.routes.onChange(listener)
+  }
+
+  ends(sources: readonly SourceId[]): Promise<Positions> {
+    return this.#options.reader.ends(sources)
+  }
+
+  retained(query: RetainedQuery): Promise<RetainedPage> {
+    return this.#options.retained.page(query)
+  }
+
+  follow(...[id, start, onPage]: Parameters<Feed['follow']>): () => void {
+    const { routes, leaders, namings, logger } = this.#options
+    let from = start
+    let isStopped = false
+    const isWanted = () => !isStopped && !leaders.isClosed && routes.source(id) !== undefined
+    const step = async () => {
+      if (typeof from !== 'number') {
+        from = startOf(await namings.of(id), routes.source(id)?.topic ?? '', from)
+        if (isWanted()) await onPage({ from, to: from, messages: [] })
+      }
+      const page = this.#cached(id, from) ?? (await this.#poll(id, from))
+      if (page === null) return leaders.pause()
+      if (page.to === from || !isWanted()) return
+      await onPage(partOf(page, { from, to: page.to }))
+      from = page.to
+    }
+    const onError = async (error: unknown) => {
+      if (!isWanted()) return
+      logger.warn({ ...routes.describe(id), error }, "MQTT's subscribers wait for a partition")
+      await leaders.pause()
+    }
+    const run = async () => {
+      while (isWanted()) await step().catch(onError)
+    }
+    // It never rejects, and must not call back before this returns.
+    void Promise.resolve().then(run)
+    return () => {
+      isStopped = true
+    }
+  }
+
+  #poll(id: SourceId, offset: number): Promise<Page | null> {
+    const key = `${id}@${offset}`
+    const poll =
+      this.#polls.get(key) ??
+      this.#options.reader
+        .page(id, { offset, maxBytes: limits.readBytesMax, waitMs: limits.pollMs })
+        .finally(() => this.#polls.delete(key))
+        .then((page) => this.#keep(this.#recent, offset, page))
+    this.#polls.set(key, poll)
+    return poll
+  }
+
+  async read(id: SourceId, range: Pick<Page, 'from' | 'to'>): Promise<Page | null> {
+    const page = this.#cached(id, range.from) ?? (await this.#readRange(id, range))
+    return page && partOf(page, range)
+  }
+
+  #readRange(id: SourceId, { from: offset, to }: Pick<Page, 'from' | 'to'>): Promise<Page | null> {
+    const { reader, leaders } = this.#options
+    const { offsetBytes, readBytesMin, readBytesMax } = limits
+    const maxBytes = Math.min(readBytesMin + (to - offset) * offsetBytes, readBytesMax)
+    const deadlineMs = leaders.deadlineMs()
+    const reads = this.#rangeReads.get(id) ?? new LimitedTasks(limits.rangeReadsMax)
+    this.#rangeReads.set(id, reads)
+    return reads.run(async () => {
+      const cached = this.#cached(id, offset)
+      if (cached !== undefined) return cached
+      const until = Math.max(to, offset + limits.readRecordsMin)
+      const page = await reader.page(id, { offset, until, maxBytes, waitMs: 0 }, deadlineMs)
+      return this.#keep(this.#ranges, offset, page)
+    })
+  }
+
+  #cached(id: SourceId, offset: number): Page | undefined {
+    return this.#recent.find(id, offset) ?? this.#ranges.find(id, offset)
+  }
+
+  #keep(cache: PageCache, asked: number, page: ParsedPage | null): Page | null {
+    if (page === null) return null
+    // Other records will get the offsets that the log has lost.
+    if (page.from < asked) this.#forget()
+    if (page.to > page.from) cache.add(page)
+    return page
+  }
+
+  #forget(): void {
+    this.#recent.clear()
+    this.#ranges.clear()
+    this.#rangeReads.clear()
+  }
+}

@@ -1,0 +1,35 @@
+// Warns of the rules' topics that delete what sessions have queued. Owns what it has said.
+
+import type { Logger } from '@samsa/proto/logger'
+import { lossOfQueued } from '@samsa/proto/mqtt/rules'
+import type { TopicConfig } from '../../../config/topic-configs.ts'
+import type { Routes } from './routes.ts'
+
+export interface LossWarningsOptions {
+  readonly routes: Pick<Routes, 'topics' | 'sourcesOf'>
+  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy' | 'retentionMs'>
+  readonly logger: Logger
+}
+
+export class LossWarnings {
+  readonly #options: LossWarningsOptions
+  #said = new Set<string>()
+
+  constructor(options: LossWarningsOptions) {
+    this.#options = options
+  }
+
+  onMetadata(): void {
+    const { routes, topicConfig, logger } = this.#options
+    const before = this.#said
+    this.#said = new Set()
+    for (const topic of routes.topics()) {
+      if (routes.sourcesOf(topic).length === 0) continue
+      const { cleanupPolicy, retentionMs } = topicConfig(topic)
+      const reason = lossOfQueued(topic, { isCompacted: cleanupPolicy.compact, retentionMs })
+      if (reason === null) continue
+      this.#said.add(reason)
+      if (!before.has(reason)) logger.warn({ topic, reason }, 'MQTT sessions can lose messages')
+    }
+  }
+}

@@ -1,0 +1,127 @@
+// MQTT's way through the log on one node: joins the routes, the publisher, the feed and retained
+// messages, and creates their topics on first use.
+
+import type { Controller } from '@samsa/controller/controller'
+import { mqttVersion } from '@samsa/controller/features'
+import type { Outcome } from '@samsa/controller/requests'
+import { mqttTopic } from '@samsa/controller/topic-names'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import { mqttTopics, newMqttTopic } from '../../config/mqtt.ts'
+import { Leaders } from '../../peer/gateway/leaders.ts'
+import { BrokerError } from '../../runtime/errors.ts'
+import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { LogFeed } from './feed/log-feed.ts'
+import { LossWarnings, type LossWarningsOptions } from './feed/loss-warnings.ts'
+import { Namings } from './feed/namings.ts'
+import { Publisher, type PublisherOptions } from './feed/publisher.ts'
+import { Reader, type ReaderOptions } from './feed/reader.ts'
+import { Routes } from './feed/routes.ts'
+import type { Feed } from './feed/types.ts'
+import type { Counts } from './figures.ts'
+import { Retained, type RetainedOptions } from './retained/retained.ts'
+
+type Own = 'routes' | 'leaders' | 'reader' | 'namings' | 'onMissingTopic' | 'budgetBytes'
+
+export interface MqttLogOptions
+  extends Omit<PublisherOptions & ReaderOptions & RetainedOptions & LossWarningsOptions, Own> {
+  readonly config: () => BrokerConfig
+  readonly controller: Pick<Controller, 'createTopics' | 'updateFeatures'>
+  readonly registry: MetricsRegistry
+}
+
+export class MqttLog {
+  readonly feed: Feed
+  readonly publisher: Publisher
+  readonly #options: MqttLogOptions
+  readonly #routes = new Routes()
+  readonly #leaders: Leaders
+  readonly #retained: Retained
+  readonly #lossWarnings: LossWarnings
+  #creating: Promise<void> | null = null
+
+  constructor(options: MqttLogOptions) {
+    this.#options = options
+    this.#leaders = new Leaders(options)
+    const budgetBytes = options.config().memory.mqttReadBytes
+    const [routes, leaders] = [this.#routes, this.#leaders]
+    const namings = new Namings({ ...options, routes, ask: (id) => this.#retained.namingOf(id) })
+    const shared = { ...options, budgetBytes, routes, leaders, namings }
+    const reader = new Reader(shared)
+    const retained = new Retained({ ...shared, reader })
+    // The next client learns why it is not created.
+    const onMissingTopic = () => void this.ready().catch(() => {})
+    this.#retained = retained
+    this.#lossWarnings = new LossWarnings(shared)
+    this.feed = new LogFeed({ ...shared, reader, retained })
+    this.publisher = new Publisher({ ...shared, onMissingTopic })
+    this.#registerMetrics()
+    this.onMetadata()
+  }
+
+  /** Resolves when MQTT's topics exist; rejects with the reason why they cannot. */
+  async ready(): Promise<void> {
+    const { features, topicsByName } = this.#options.image()
+    if (features.has(mqttVersion.name) && mqttTopics.every((name) => topicsByName.has(name))) return
+    this.#creating ??= this.#create().finally(() => {
+      this.#creating = null
+    })
+    await this.#creating
+  }
+
+  async #create(): Promise<void> {
+    const { controller, config, image } = this.#options
+    // A config may have raised it further, and it is never lowered.
+    if (!image().features.has(mqttVersion.name)) {
+      const update = { name: mqttVersion.name, maxVersionLevel: 1, upgradeType: 'upgrade' } as const
+      const raised = await controller.updateFeatures({ updates: [update], validateOnly: false })
+      demand(raised, 'Upgrade all nodes before you use MQTT.')
+    }
+    const topics = mqttTopics.map((name) => newMqttTopic(name, config(), image()))
+    const made = await controller.createTopics({ topics, validateOnly: false })
+    demand(made, "MQTT's topics cannot be created.")
+  }
+
+  counts(): Counts {
+    const { messages } = this.#retained
+    return messages === null ? {} : { 'retained messages/count': messages.count }
+  }
+
+  #registerMetrics(): void {
+    const gauge = gaugesIn(this.#options.registry)
+    const [routes, retained] = [this.#routes, this.#retained]
+    const isMissing = (topic: string) => topic !== mqttTopic && routes.sourcesOf(topic).length === 0
+    gauge(
+      'samsa_mqtt_missing_topics',
+      'Topics that a rule names and that do not exist.',
+      () => routes.topics().filter(isMissing).length,
+    )
+    for (const [field, name, help] of retainedMetrics) {
+      gauge(name, help, () => retained.messages?.[field] ?? 0)
+    }
+  }
+
+  onMetadata(): void {
+    // First, so that a store that has lost its leadership does not act on later rules.
+    this.#retained.onMetadata()
+    this.#routes.update(this.#options.image())
+    this.#leaders.onMetadata()
+    this.#lossWarnings.onMetadata()
+  }
+
+  close(): void {
+    this.#retained.close()
+    this.#leaders.close()
+  }
+}
+
+const retainedMetrics = [
+  ['count', 'samsa_mqtt_retained_messages', 'Retained messages that this node serves.'],
+  ['sizeBytes', 'samsa_mqtt_retained_bytes', 'The memory of retained messages.'],
+  ['bytesMax', 'samsa_mqtt_retained_limit_bytes', 'Its limit, on the node that serves them.'],
+  ['omittedCount', 'samsa_mqtt_retained_omitted', 'Retained messages that did not fit.'],
+] as const
+
+function demand(outcomes: readonly Outcome[], what: string): void {
+  const refusal = outcomes.find(({ error }) => error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS')
+  if (refusal) throw new BrokerError(refusal.error, `${what} ${refusal.message ?? refusal.error}`)
+}

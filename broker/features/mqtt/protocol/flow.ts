@@ -1,0 +1,142 @@
+// A connection's flow control: whether it is read, whether its requests start, and whether it
+// gets deliveries. Owns its share of the quotas and of the node's memory for input and output.
+
+import type { Duplex } from 'node:stream'
+import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
+import type { Sender } from '../../../network/arrivals.ts'
+import { answerTakenMaxMs } from '../../../network/limits.ts'
+import type { PushConnection } from '../../../network/push-connection.ts'
+import type { Actor } from '../rights.ts'
+import type { NodeContext } from './context.ts'
+import { inputFreeBytes, tickMs } from './limits.ts'
+
+export interface FlowHost {
+  readonly wire: PushConnection
+  /** A request that had to wait may be able to start. */
+  wake(): void
+  onRoom(): void
+  end(error: MqttError): void
+}
+
+type Timer = { cancel(): void }
+
+export class Flow implements Sender {
+  readonly #node: NodeContext
+  readonly #stream: Duplex
+  readonly #host: FlowHost
+  #actor: Actor | null = null
+  #inputBytes = 0
+  #isBackedUp = false
+  /** For how long it has had unsent bytes while the node had too many. */
+  #stuckMs = 0
+  #requestDelay: Timer | null = null
+  #deliveryDelay: Timer | null = null
+
+  constructor(node: NodeContext, stream: Duplex, host: FlowHost) {
+    this.#node = node
+    this.#stream = stream
+    this.#host = host
+  }
+
+  get principal(): string {
+    return this.#actor?.principal ?? ''
+  }
+
+  get unsentBytes(): number {
+    return this.#stream.writableLength
+  }
+
+  get hasRoom(): boolean {
+    return !this.#host.wire.isCongested && this.#deliveryDelay === null && this.#stuckMs === 0
+  }
+
+  get isThrottled(): boolean {
+    return this.#requestDelay !== null
+  }
+
+  get isPaused(): boolean {
+    return this.#isBackedUp || this.#arrivals.mustWait(this)
+  }
+
+  get #arrivals() {
+    return this.#actor === null ? this.#node.firstArrivals : this.#node.arrivals
+  }
+
+  onLoggedIn(actor: Actor): void {
+    this.#arrivals.set(this, 0)
+    this.#actor = actor
+  }
+
+  /** A connection that waits is still read a little, to notice when its client leaves. */
+  setInput(bytes: number, isWaiting: boolean): void {
+    if (bytes > inputFreeBytes && this.#actor && !this.#node.mqtt.owners.hasRights(this.#actor)) {
+      const text = `${this.principal} needs an ACL to send large packets`
+      return this.#host.end(new MqttError(reasons.notAuthorized, text))
+    }
+    const wasBackedUp = this.#isBackedUp
+    this.#isBackedUp = isWaiting && bytes > inputFreeBytes
+    // It has completed a packet, so it is not slow, and others have their turn.
+    if (bytes < this.#inputBytes) this.#arrivals.set(this, 0)
+    this.#inputBytes = bytes
+    this.#arrivals.set(this, bytes)
+    if (this.#isBackedUp !== wasBackedUp) this.update()
+  }
+
+  update(): void {
+    if (this.isPaused) this.#host.wire.pause()
+    else this.#host.wire.resume()
+  }
+
+  evict(reason: string): void {
+    this.#host.end(new MqttError(reasons.serverBusy, reason))
+  }
+
+  charge(kind: 'produceBytes' | 'fetchBytes' | 'busyMs', amount: number): void {
+    const { quotas, clock } = this.#node.services
+    if (!quotas.enforced || this.#actor === null) return
+    const { principal, clientId } = this.#actor
+    const cost = { produceBytes: 0, fetchBytes: 0, busyMs: 0 }
+    cost[kind] = amount
+    const delayMs = quotas.spend(
+      { connection: this, principal, clientId },
+      cost,
+      clock.monotonicMs(),
+    )
+    if (delayMs <= 0) return
+    // What a running delay does not cover stays owed.
+    if (kind === 'fetchBytes') this.#delayDeliveries(delayMs)
+    else this.#delayRequests(delayMs)
+  }
+
+  #delayDeliveries(delayMs: number): void {
+    this.#deliveryDelay ??= this.#node.services.timers.schedule(delayMs, () => {
+      this.#deliveryDelay = null
+      this.#host.onRoom()
+    })
+  }
+
+  #delayRequests(delayMs: number): void {
+    this.#requestDelay ??= this.#node.services.timers.schedule(delayMs, () => {
+      this.#requestDelay = null
+      this.#host.wake()
+    })
+  }
+
+  /** `isShort`: all connections together have too many unsent bytes. */
+  tick(isShort: boolean): void {
+    const wasStuck = this.#stuckMs > 0
+    this.#stuckMs = isShort && this.unsentBytes > 0 ? this.#stuckMs + tickMs : 0
+    if (this.#stuckMs > answerTakenMaxMs) {
+      this.evict('the client reads too slowly while the node is short of memory')
+    } else if (wasStuck) this.#host.onRoom()
+  }
+
+  close(): void {
+    const { quotas, clock } = this.#node.services
+    this.#requestDelay?.cancel()
+    this.#deliveryDelay?.cancel()
+    this.#arrivals.set(this, 0)
+    this.#actor = null
+    quotas.leave(this, clock.monotonicMs())
+  }
+}

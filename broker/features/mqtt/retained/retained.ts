@@ -1,0 +1,123 @@
+// Retained messages and namings for any node: asks the leader of __mqtt_retained over the gateway.
+// Owns the store while this node is that leader.
+
+import { isMirrored, type MetadataImage } from '@samsa/controller/image'
+import { mqttRetainedTopic } from '@samsa/controller/topic-names'
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import type { Leaders } from '../../../peer/gateway/leaders.ts'
+import type { Gateway, Links } from '../../../peer/gateway/service.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
+import { nextIteration } from '../../../runtime/time-slices.ts'
+import { firstSpans, type Naming } from '../feed/naming.ts'
+import type { RetainedPage, RetainedQuery, SourceId } from '../feed/types.ts'
+import { queriesMax } from './limits.ts'
+import type { EncodedPage, RetainedMessages } from './messages.ts'
+import { decodeRetained } from './records.ts'
+import { RetainedStore, type StoreOptions } from './store.ts'
+
+export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'bytesMax'> {
+  readonly nodeId: number
+  readonly image: () => MetadataImage
+  readonly config: () => { readonly mqttRetainedBytesMax: number }
+  readonly gateway: Gateway
+  readonly leaders: Leaders
+}
+
+interface NamingCall {
+  readonly source: SourceId
+  /** Of the metadata that the answer must know. Older nodes send none, and answer no spans. */
+  readonly metadataOffset?: number
+}
+type NamingAnswer = Pick<Naming, 'origin'> & Partial<Naming>
+
+export class Retained {
+  readonly #options: RetainedOptions
+  readonly #pages: Links<never, RetainedQuery, EncodedPage>
+  readonly #namings: Links<never, NamingCall, NamingAnswer>
+  readonly #queries = new LimitedTasks(queriesMax)
+  #store: RetainedStore | null = null
+
+  constructor(options: RetainedOptions) {
+    const { gateway, routes } = options
+    this.#options = options
+    this.#pages = gateway.serve('mqtt-retained', {
+      onCall: (_, query: RetainedQuery) => this.#loaded().page(query),
+    })
+    this.#namings = gateway.serve('mqtt-origins', {
+      onCall: (_, { source, metadataOffset = -1 }: NamingCall): NamingAnswer => {
+        if (options.image().offset >= metadataOffset) return this.#loaded().namingOf(source)
+        throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'the leader lacks the latest rules')
+      },
+    })
+    routes.onChange(() => this.#store?.onRoutes())
+  }
+
+  /** Null unless this node serves them. */
+  get messages(): RetainedMessages | null {
+    return this.#store?.isLoaded ? this.#store.messages : null
+  }
+
+  #loaded(): RetainedStore {
+    if (this.#store?.isLoaded) return this.#store
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', `${mqttRetainedTopic} is not loaded`)
+  }
+
+  /** A new limit loads the messages again, with those that did not fit. */
+  onMetadata(): void {
+    const { nodeId, image, config } = this.#options
+    const partition = image().topicsByName.get(mqttRetainedTopic)?.partitions[0]
+    if (partition?.leader !== nodeId) return this.close()
+    const { leaderEpoch } = partition
+    const [bytesMax, store] = [config().mqttRetainedBytesMax, this.#store]
+    const isMirror = isMirrored(image(), mqttRetainedTopic)
+    const isSame = store?.leaderEpoch === leaderEpoch && store.isMirror === isMirror
+    if (isSame && store.messages.bytesMax === bytesMax) return
+    this.close()
+    this.#store = new RetainedStore({ ...this.#options, leaderEpoch, bytesMax, isMirror })
+  }
+
+  async namingOf(source: SourceId): Promise<Naming> {
+    const { routes } = this.#options
+    const call = { source, metadataOffset: routes.changedAtOffset }
+    const { origin, spans } = await this.#ask(async (leader) => {
+      // The leader has forgotten such a source.
+      if (routes.source(source) === undefined) return { origin: 0, spans: [] }
+      return await this.#namings.linkTo(leader).call(call)
+    })
+    const topic = routes.source(source)?.topic ?? ''
+    return { origin, spans: spans ?? firstSpans(routes.filtersOf(topic)) }
+  }
+
+  async page({
+    filter,
+    after,
+    positions: all,
+    withLater = false,
+  }: RetainedQuery): Promise<RetainedPage> {
+    const { routes, leaders } = this.#options
+    const deadlineMs = leaders.deadlineMs()
+    const request = (leader: number) => {
+      const positions = Object.fromEntries(Object.entries(all).filter(([id]) => routes.source(id)))
+      return this.#pages.linkTo(leader).call({ filter, after, positions, withLater })
+    }
+    const { bytes = [], next } = await this.#queries.run(async () => {
+      // Within a node, page after page would otherwise keep the event loop.
+      await nextIteration()
+      return this.#ask(request, deadlineMs)
+    })
+    return { messages: bytes.map(decodeRetained), next }
+  }
+
+  async #ask<Answer>(request: (leader: number) => Promise<Answer>, deadlineMs?: number) {
+    const { image, leaders } = this.#options
+    const place = { topicId: image().topicsByName.get(mqttRetainedTopic)?.id ?? '', partition: 0 }
+    const answer = await leaders.ask(place, ({ leader }) => request(leader), deadlineMs)
+    if (answer !== null) return answer
+    throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `${mqttRetainedTopic} does not exist`)
+  }
+
+  close(): void {
+    this.#store?.close()
+    this.#store = null
+  }
+}

@@ -1,0 +1,188 @@
+// The leader of __mqtt_retained, for one leader epoch: loads the topic, gives each partition of the
+// rules a naming and a copier, and answers queries. The only writer of that topic.
+
+import type { KeyValueRecord, PartitionWriter } from '../../../coordinator/partition-writer.ts'
+import type { Leaders } from '../../../peer/gateway/leaders.ts'
+import { patienceMs } from '../../../peer/gateway/limits.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
+import { WriteQueue } from '../coordinator/write-queue.ts'
+import type { Naming } from '../feed/naming.ts'
+import type { RetainedQuery, SourceId } from '../feed/types.ts'
+import { Copier, type CopierOptions } from './copier.ts'
+import { sweepMs } from './limits.ts'
+import { type EncodedPage, RetainedMessages } from './messages.ts'
+import { type Progress, progressRecord, readRecord } from './records.ts'
+
+export interface StoreOptions extends Omit<CopierOptions, 'messages' | 'write' | 'retry'> {
+  readonly writer: PartitionWriter
+  readonly leaders: Pick<Leaders, 'pause'>
+  readonly leaderEpoch: number
+  readonly bytesMax: number
+  /** Until the promotion, changes stay in memory: the source's store writes the topic. */
+  readonly isMirror?: boolean
+  /** The cluster's time: one clock that is ahead must not delete messages. */
+  readonly reachedMs: () => number
+}
+
+export class RetainedStore {
+  readonly leaderEpoch: number
+  readonly messages: RetainedMessages
+  readonly #options: StoreOptions
+  readonly #copiers = new Map<SourceId, Copier>()
+  /** Topics whose new partitions are getting their origins. */
+  readonly #joining = new Set<string>()
+  readonly #closing = new AbortController()
+  /** A change of rules is a write for each partition, so writes must share their commits. */
+  readonly #writes = new WriteQueue((records) => this.#append(records), this.#closing.signal)
+  #sweep: { cancel(): void } | null = null
+  #isLoaded = false
+  #hasWarned = false
+
+  constructor(options: StoreOptions) {
+    this.#options = options
+    this.leaderEpoch = options.leaderEpoch
+    this.messages = new RetainedMessages(options.bytesMax)
+    // It never rejects, like all that are not awaited below.
+    void this.#retry(() => this.#load())
+  }
+
+  get isMirror(): boolean {
+    return this.#options.isMirror === true
+  }
+
+  get isLoaded(): boolean {
+    return this.#isLoaded
+  }
+
+  async #load(): Promise<void> {
+    const { signal } = this.#closing
+    const stored = new Map<SourceId, Progress | null>()
+    const onRecord = (raw: KeyValueRecord) => {
+      const record = readRecord(raw)
+      if (record.kind === 'message') this.messages.load(record.name, record.value)
+      else stored.set(record.source, record.progress)
+    }
+    await this.#options.writer.readAll(0, { onRecord }, signal)
+    if (signal.aborted) return
+    this.#isLoaded = true
+    for (const [id, progress] of stored) if (progress !== null) void this.#copy(id, progress)
+    this.onRoutes()
+    void this.#expire()
+  }
+
+  onRoutes(): void {
+    if (!this.#isLoaded) return
+    const { routes } = this.#options
+    // The former leader wrote before this one was elected, so it knew no later metadata.
+    const gone = [...this.#copiers].filter(([id]) => routes.source(id) === undefined)
+    for (const [id, copier] of gone) {
+      copier.stop()
+      this.#copiers.delete(id)
+    }
+    void this.#write(gone.map(([id]) => progressRecord(id, null)))
+    for (const { rules } of this.#copiers.values()) rules.onRules()
+    for (const topic of routes.topics()) {
+      if (this.#joining.has(topic)) continue
+      if (routes.sourcesOf(topic).every(({ id }) => this.#copiers.has(id))) continue
+      this.#joining.add(topic)
+      void this.#retry(() => this.#join(topic))
+    }
+  }
+
+  /** A topic counts from its present end, and a partition that is added to it from its start. */
+  async #join(topic: string): Promise<void> {
+    const { routes, reader } = this.#options
+    const all = routes.sourcesOf(topic).map(({ id }) => id)
+    const added = all.filter((id) => !this.#copiers.has(id))
+    const origins =
+      added.length === all.length
+        ? Object.entries(await reader.ends(all))
+        : added.map((id) => [id, 0] as const)
+    const at = (origin: number) => ({ origin, position: origin })
+    await this.#write(origins.map(([id, origin]) => progressRecord(id, at(origin))))
+    if (!this.#isLoaded) return
+    for (const [id, origin] of origins) void this.#copy(id, at(origin))
+    this.#joining.delete(topic)
+    this.onRoutes()
+  }
+
+  async #copy(id: SourceId, progress: Progress): Promise<void> {
+    const own = { messages: this.messages, write: this.#write, retry: this.#retry }
+    const copier = new Copier(id, progress, { ...this.#options, ...own })
+    this.#copiers.set(id, copier)
+    while (!copier.isStopped) await this.#retry(() => copier.step())
+  }
+
+  async #expire(): Promise<void> {
+    const { reachedMs, timers } = this.#options
+    const records = this.messages.expire(reachedMs())
+    await this.#write(records)
+    const pauseMs = records.length > 0 ? sweepMs / 10 : sweepMs
+    if (this.#isLoaded) this.#sweep = timers.schedule(pauseMs, () => void this.#expire())
+  }
+
+  /** In the order of the calls, and of the changes in memory. Never ends once closed. */
+  readonly #write = async (records: readonly KeyValueRecord[]): Promise<void> => {
+    const { logger } = this.#options
+    if (this.messages.omittedCount > 0 && !this.#hasWarned) {
+      this.#hasWarned = true
+      const fix = 'raise samsa.mqtt.retained.max.bytes; a message may have at most 16 MiB'
+      logger.error({ fix }, 'some retained messages are not sent to new subscribers')
+    }
+    if (records.length === 0 || this.isMirror) return
+    this.#writes.put(records)
+    await new Promise<void>((resolve) => this.#writes.afterCommit(resolve))
+  }
+
+  #append(records: readonly KeyValueRecord[]): Promise<void> {
+    const { writer, leaderEpoch, clock } = this.#options
+    const as = { leaderEpoch, timestampMs: clock.nowMs() }
+    return this.#retry(() => writer.append(0, records, as))
+  }
+
+  /** Repeats the work until it succeeds or the store is closed. */
+  readonly #retry = async (work: () => Promise<unknown>): Promise<void> => {
+    const { leaders, clock, logger } = this.#options
+    let quietSinceMs = clock.monotonicMs()
+    while (!this.#closing.signal.aborted) {
+      try {
+        await work()
+        return
+      } catch (error) {
+        if (clock.monotonicMs() - quietSinceMs >= patienceMs) {
+          quietSinceMs = clock.monotonicMs()
+          logger.warn({ error }, 'retained messages cannot be kept up to date')
+        }
+        await leaders.pause()
+      }
+    }
+  }
+
+  namingOf(id: SourceId): Naming {
+    const { origin, rules } = this.#copierOf(id)
+    if (rules.current !== null) return { origin, spans: rules.current }
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'the changed rules are being stored')
+  }
+
+  async page(query: RetainedQuery): Promise<EncodedPage> {
+    for (const [id, position] of Object.entries(query.positions)) {
+      await this.#copierOf(id).reach(position)
+    }
+    return this.messages.page(query, this.#options.reachedMs())
+  }
+
+  #copierOf(id: SourceId): Copier {
+    const copier = this.#copiers.get(id)
+    if (copier !== undefined) return copier
+    const why = 'MQTT has not begun to read the topic: all its partitions need a leader for that'
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', why)
+  }
+
+  close(): void {
+    this.#isLoaded = false
+    this.#closing.abort()
+    this.#sweep?.cancel()
+    for (const copier of this.#copiers.values()) copier.stop()
+    this.#copiers.clear()
+  }
+}

@@ -1,0 +1,208 @@
+// Who may publish and receive which names. ACLs on filters count together with those on the Kafka
+// topic that stores the message: a denial of either wins, and else a permission of either suffices.
+// Keeps nothing for a client, so a changed ACL applies to the next message.
+
+import type { AccessControlEntry, MetadataImage } from '@samsa/controller/image'
+import {
+  aclFilterProblem,
+  clientIdLevel,
+  filterOfResource,
+  mqttResourcePrefix,
+  userLevel,
+} from '@samsa/proto/mqtt/acl-filters'
+import type { Audit } from '../../access/audit/audit.ts'
+import {
+  operations,
+  patternTypes,
+  permissionTypes,
+  resourceTypes,
+  wildcard,
+  wildcardPrincipal,
+} from '../../access/authorization/acl.ts'
+import type { Authorizer, Caller } from '../../access/authorization/authorizer.ts'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import { plainAddress } from '../../runtime/address.ts'
+
+export interface Actor extends Caller {
+  readonly listener: string
+  readonly clientId: string
+  /** Its password is in the metadata, so its removal can be seen. Sessions of 0.3.0 lack this. */
+  readonly isStoredUser?: boolean
+}
+
+export interface RightsServices {
+  authorizer(): Authorizer | null
+  config(): Pick<BrokerConfig, 'superUsers' | 'allowEveryoneIfNoAclFound'>
+  metadata(): Pick<MetadataImage, 'accessControlEntries'>
+  readonly audit: Pick<Audit, 'record' | 'asksFor'>
+}
+
+type Access = 'READ' | 'WRITE'
+type Levels = readonly string[]
+
+interface Entry extends AccessControlEntry {
+  /** Null for an entry about Kafka's topics. */
+  readonly levels: Levels | null
+}
+
+/** By principal, unlike the authorizer's: a fleet has many users on one topic. */
+interface Index {
+  readonly source: MetadataImage['accessControlEntries']
+  readonly byPrincipal: ReadonlyMap<string, readonly Entry[]>
+  /** The distinct filters of all principals, with + for user names and client ids. */
+  readonly guarded: readonly Levels[]
+}
+
+/** The highest one counts. */
+const verdicts = { none: 0, allowed: 1, denied: 2 } as const
+
+export class Rights {
+  readonly #services: RightsServices
+  #index = indexOf(new Map())
+
+  constructor(services: RightsServices) {
+    this.#services = services
+  }
+
+  mayPublish(actor: Actor, name: string, topic: string): boolean {
+    if (this.#services.authorizer() === null) return true
+    return this.#audited(actor, 'WRITE', name, this.#allows(actor, 'WRITE', name, topic))
+  }
+
+  /** Whether some name under the filter may be received from one of the topics. */
+  maySubscribe(actor: Actor, filter: string, topics: Iterable<string>): boolean {
+    if (this.#services.authorizer() === null) return true
+    const isAllowed = [...topics].some((topic) => this.#allows(actor, 'READ', filter, topic))
+    return this.#audited(actor, 'READ', filter, isAllowed)
+  }
+
+  /** For a refused filter: whether ACLs deny it, so that no permission would help. */
+  isDenied(actor: Actor, filter: string, topics: readonly string[]): boolean {
+    return topics.every((topic) => this.#verdict(actor, 'READ', filter, topic) === verdicts.denied)
+  }
+
+  /**
+   * Not audited: a wildcard that covers a denied name is no attempt to read it. A denial of `key`
+   * counts, too: the record may have been meant for a rule that is gone.
+   */
+  mayReceive(actor: Actor, name: string, topic: string, key?: string): boolean {
+    if (!this.#allows(actor, 'READ', name, topic)) return false
+    if (key === undefined || !this.isDenied(actor, key, [topic])) return true
+    // For super users, and without an authorizer.
+    return this.#allows(actor, 'READ', key, topic)
+  }
+
+  /** `requested` is a name or a filter. */
+  #allows(actor: Actor, access: Access, requested: string, topic: string): boolean {
+    const authorizer = this.#services.authorizer()
+    if (authorizer === null) return true
+    const { superUsers, allowEveryoneIfNoAclFound } = this.#services.config()
+    if (superUsers.has(actor.principal)) return true
+    const verdict = this.#verdict(actor, access, requested, topic)
+    if (verdict !== verdicts.none || !allowEveryoneIfNoAclFound) return verdict === verdicts.allowed
+    for (const levels of this.#index.guarded)
+      if (reaches(levels, 'all', requested, actor)) return false
+    return authorizer.allows(actor, access, 'TOPIC', topic)
+  }
+
+  #verdict(actor: Actor, access: Access, requested: string, topic: string): number {
+    const source = this.#services.metadata().accessControlEntries
+    if (source !== this.#index.source) this.#index = indexOf(source)
+    const { byPrincipal } = this.#index
+    return Math.max(
+      verdictOf(byPrincipal.get(actor.principal), actor, access, requested, topic),
+      verdictOf(byPrincipal.get(wildcardPrincipal), actor, access, requested, topic),
+    )
+  }
+
+  #audited(actor: Actor, operation: Access, requested: string, isAllowed: boolean): boolean {
+    const { audit } = this.#services
+    const event = isAllowed ? 'allowed' : 'denied'
+    if (audit.asksFor(event)) {
+      const { principal, host, listener } = actor
+      const api = operation === 'WRITE' ? 'PUBLISH' : 'SUBSCRIBE'
+      const resource = `TOPIC:${mqttResourcePrefix}${requested}`
+      audit.record({ event, principal, host, listener, api, operation, resource })
+    }
+    return isAllowed
+  }
+}
+
+function indexOf(source: Index['source']): Index {
+  const entries = [...source.values()]
+    .filter(({ resourceType }) => resourceType === resourceTypes.TOPIC)
+    .map((entry) => ({ ...entry, host: plainAddress(entry.host), levels: levelsOf(entry) }))
+  const filters = entries.flatMap(({ levels }) => levels?.join('/').replace(/%[uc]/g, '+') ?? [])
+  return {
+    source,
+    byPrincipal: Map.groupBy(entries, ({ principal }) => principal),
+    guarded: [...new Set(filters)].map((filter) => filter.split('/')),
+  }
+}
+
+function levelsOf(entry: AccessControlEntry): Levels | null {
+  const filter = filterOfResource(entry.resourceName)
+  if (filter === null) return null
+  const isPrefixed = entry.patternType === patternTypes.PREFIXED
+  if (aclFilterProblem(filter, isPrefixed) === null) return filter.split('/')
+  // Only an earlier version stores such an entry. In doubt, access is denied.
+  return entry.permissionType === permissionTypes.DENY ? ['#'] : null
+}
+
+function verdictOf(
+  entries: readonly Entry[] | undefined,
+  actor: Actor,
+  access: Access,
+  requested: string,
+  topic: string,
+): number {
+  let verdict: number = verdicts.none
+  if (entries === undefined) return verdict
+  for (const entry of entries) {
+    const { operation, host, levels } = entry
+    if (operation !== operations[access] && operation !== operations.ALL) continue
+    if (host !== wildcard && host !== actor.host) continue
+    const isDenial = entry.permissionType === permissionTypes.DENY
+    const extent = isDenial ? 'all' : 'some'
+    if (!(levels === null ? isAbout(entry, topic) : reaches(levels, extent, requested, actor)))
+      continue
+    if (isDenial) return verdicts.denied
+    verdict = verdicts.allowed
+  }
+  return verdict
+}
+
+function isAbout({ patternType, resourceName }: Entry, topic: string): boolean {
+  if (patternType === patternTypes.PREFIXED) return topic.startsWith(resourceName)
+  return resourceName === topic || resourceName === wildcard
+}
+
+/**
+ * Whether an ACL's filter matches all, or some, of the names that `requested` stands for. Levels
+ * are compared one by one, so a user name or client id with a slash or wildcard equals none.
+ * Wildcards also match a first level with $, which would otherwise escape a denial.
+ */
+function reaches(levels: Levels, extent: 'all' | 'some', requested: string, actor: Actor): boolean {
+  let at = 0
+  for (const level of levels) {
+    if (level === '#') return true
+    if (at > requested.length) return false
+    if (requested[at] === '#') return extent === 'some'
+    const slash = requested.indexOf('/', at)
+    const end = slash === -1 ? requested.length : slash
+    if (requested[at] === '+') {
+      if (extent === 'all' && level !== '+') return false
+    } else if (level !== '+') {
+      const expected = filledIn(level, actor)
+      if (expected?.length !== end - at || !requested.startsWith(expected, at)) return false
+    }
+    at = end + 1
+  }
+  return at > requested.length || (extent === 'some' && requested[at] === '#')
+}
+
+function filledIn(level: string, { principal, clientId }: Actor): string | null {
+  if (level === clientIdLevel) return clientId || null
+  if (level !== userLevel) return level
+  return principal === 'User:ANONYMOUS' ? null : principal.slice('User:'.length)
+}

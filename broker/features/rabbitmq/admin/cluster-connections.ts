@@ -1,0 +1,98 @@
+// Lists and closes the connections of all brokers, asks for their figures, and answers such
+// requests of the others.
+
+import type { MetadataImage } from '@samsa/controller/image'
+import type { Gateway, Links } from '../../../peer/gateway/service.ts'
+import type { ConnectionView } from '../session/types.ts'
+import { unlessUnknown } from './errors.ts'
+import type { NodeFigures } from './figures.ts'
+import { answerTimeoutMs, detailsTimeoutMs } from './limits.ts'
+
+/** Connections that meet all conditions given. */
+export interface ConnectionQuery {
+  readonly principal?: string | undefined
+  readonly vhost?: string | undefined
+  readonly name?: string
+  /** One that they consume. */
+  readonly queue?: string
+  /** Closes them. */
+  readonly closeReason?: string
+  readonly timeoutMs?: number
+  readonly wantsFigures?: boolean
+}
+
+export interface NodeConnection extends ConnectionView {
+  readonly nodeId: number
+}
+
+interface NodeAnswer {
+  readonly views: ConnectionView[]
+  readonly alarm: string | null
+  /** An earlier release has none. */
+  readonly figures?: NodeFigures
+}
+
+interface OwnConnections {
+  readonly alarm: string | null
+  list(): ConnectionView[]
+  disconnect(name: string, reason: string): unknown
+}
+
+export class ClusterConnections {
+  readonly #links: Links<never, ConnectionQuery, NodeAnswer>
+  readonly #image: () => MetadataImage
+
+  constructor(
+    gateway: Gateway,
+    sessions: OwnConnections,
+    image: () => MetadataImage,
+    figures: () => Promise<NodeFigures>,
+  ) {
+    this.#image = image
+    this.#links = gateway.serve<never, ConnectionQuery, NodeAnswer>('admin', {
+      onCall: (_link, query) => {
+        const views = sessions.list().filter((view) => matches(view, query))
+        const { closeReason } = query
+        if (closeReason) for (const { name } of views) sessions.disconnect(name, closeReason)
+        const answer = { views, alarm: sessions.alarm }
+        return query.wantsFigures ? figures().then((own) => ({ ...answer, figures: own })) : answer
+      },
+    })
+  }
+
+  async find(query: ConnectionQuery): Promise<NodeConnection[]> {
+    const answers = await Promise.all(this.#askAll(query))
+    return answers.flatMap(({ nodeId, views }) => views.map((view) => ({ ...view, nodeId })))
+  }
+
+  /** The brokers that block their publishers, and why. */
+  async alarms(): Promise<{ nodeId: number; alarm: string }[]> {
+    const answers = await Promise.all(this.#askAll({ name: '' }))
+    return answers.flatMap(({ nodeId, alarm }) => (alarm === null ? [] : { nodeId, alarm }))
+  }
+
+  /** By node; lacks those that do not answer. */
+  async figures(): Promise<Map<number, NodeFigures>> {
+    const responses = this.#askAll({ name: '', wantsFigures: true, timeoutMs: detailsTimeoutMs })
+    const answers = await Promise.all(responses.map((answer) => answer.catch(unlessUnknown)))
+    return new Map(answers.flatMap((one) => (one?.figures ? [[one.nodeId, one.figures]] : [])))
+  }
+
+  /** One for each live broker, which rejects with a BrokerError if that does not answer. */
+  #askAll(query: ConnectionQuery) {
+    const live = [...this.#image().brokers.values()].filter(({ fenced }) => !fenced)
+    return live.map(async ({ id: nodeId }) => {
+      const answer = await this.#links
+        .linkTo(nodeId)
+        .call(query, query.timeoutMs ?? answerTimeoutMs)
+      return { nodeId, ...answer }
+    })
+  }
+}
+
+function matches(view: ConnectionView, query: ConnectionQuery): boolean {
+  const keys = ['principal', 'vhost', 'name'] as const
+  if (keys.some((key) => view[key] !== (query[key] ?? view[key]))) return false
+  if (query.queue === undefined) return true
+  return view.channels.some(({ consumers }) => consumers.some(({ queue }) => queue === query.queue))
+}

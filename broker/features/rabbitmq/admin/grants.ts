@@ -1,0 +1,154 @@
+// Converts between RabbitMQ's permissions and ACLs. The vhost / shares its names with Kafka's
+// topics, so a pattern that would reach one of those gets resources of queues only. Pure.
+
+import type { AclBinding } from '@samsa/controller/requests'
+import {
+  operations,
+  patternTypes,
+  permissionTypes,
+  resourceTypes,
+  wildcard,
+} from '../../../access/authorization/acl.ts'
+import {
+  groupSuffix,
+  queueOnlyPrefix,
+  resourceName,
+  resourcePrefix,
+  vhostPrefix,
+} from '../topology/names.ts'
+import { ApiError } from './errors.ts'
+import type { Fields } from './fields.ts'
+import { covers, isAll, patternOf, type Reading, type Scope, scopesOf } from './patterns.ts'
+
+const operationsOf = {
+  configure: [operations.CREATE, operations.DELETE],
+  write: [operations.WRITE],
+  read: [operations.READ],
+} as const
+type Permission = keyof typeof operationsOf
+
+export interface Grantee {
+  readonly user: string
+  readonly vhost: string
+  /** The topics that were not created for a queue. */
+  readonly kafkaTopics: readonly string[]
+}
+
+export function principalOf(user: string): string {
+  if (user === '' || user === wildcard || user === 'ANONYMOUS') {
+    throw new ApiError(400, `in ACLs the name '${user}' stands for others, too: choose another`)
+  }
+  return `User:${user}`
+}
+
+export function grantsOf(
+  grantee: Grantee,
+  fields: Fields,
+  read: (pattern: string) => Reading = scopesOf,
+) {
+  const { user, vhost } = grantee
+  const acls: AclBinding[] = []
+  const remarks = new Set<string>()
+  for (const permission of ['configure', 'write', 'read'] as const) {
+    const pattern = fields.text(permission)
+    const reading = read(pattern)
+    const scopes = [...reading.scopes, ...(reading.listed ?? [])]
+    if (!reading.isExact) remarks.add(narrowing(pattern, reading))
+    if (
+      permission === 'write' &&
+      !scopes.some(isAll) &&
+      scopes.some((one) => covers(one, 'amq.default'))
+    ) {
+      remarks.add('the default exchange leads only to the queues that match the write pattern')
+    }
+    for (const scope of scopes) {
+      const queues = queueResources(grantee, scope)
+      if (vhostPrefix(vhost) !== '' && !isAll(scope) && queues[0]?.name.includes(queueOnlyPrefix)) {
+        remarks.add(`'${pattern}' may not cover all its queues: allow others by samsa acl add`)
+      }
+      const exchanges = { ...scope, name: exchangePrefix(vhost) + scope.name }
+      acls.push(...[exchanges, ...queues].flatMap((one) => allowing(user, permission, one)))
+      for (const { name, isPrefix } of permission === 'read' ? queues : []) {
+        const group = { name: isPrefix ? name : name + groupSuffix, isPrefix }
+        acls.push(...allowing(user, 'read', group, resourceTypes.GROUP))
+      }
+    }
+  }
+  return { acls, remarks: [...remarks] }
+}
+
+function narrowing(pattern: string, { scopes, listed }: Reading): string {
+  if (listed === undefined) return `'${pattern}' is narrowed to '${patternOf(scopes)}'`
+  const simple = scopes.length > 0 ? `'${patternOf(scopes)}' and ` : ''
+  return (
+    `'${pattern}' is narrowed to ${simple}the names in the file that it matches ` +
+    `(${listed.length}${simple && ' more'}): allow other names by samsa acl add`
+  )
+}
+
+/** The rights for which a topic permission does not allow all routing keys. */
+export function limitedKeys(topicPermission: Fields): Permission[] {
+  return (['write', 'read'] as const).filter(
+    (one) => !/^\^?\.\*\$?$/.test(topicPermission.text(one)),
+  )
+}
+
+/** A topic permission that cannot be stored closes its exchange, if it limits routing keys. */
+export function denialsOf({ user, vhost }: Grantee, topicPermission: Fields): AclBinding[] {
+  const name = resourceName({ kind: 'exchange', vhost, name: topicPermission.name('exchange') })
+  return limitedKeys(topicPermission)
+    .flatMap((permission) => allowing(user, permission, { name, isPrefix: false }))
+    .map((acl) => ({ ...acl, permissionType: permissionTypes.DENY }))
+}
+
+/** From one user's ACLs for exchanges, which are never narrowed. Null if there are none. */
+export function patternsIn(acls: readonly AclBinding[], vhost: string) {
+  const prefix = exchangePrefix(vhost)
+  const own = acls.filter((acl) => acl.host === wildcard && acl.resourceName.startsWith(prefix))
+  if (own.length === 0) return null
+  const pattern = (permission: Permission) =>
+    patternOf(
+      own
+        .filter(
+          ({ operation }) =>
+            operation === operationsOf[permission][0] || operation === operations.ALL,
+        )
+        .map((acl) => ({ ...scopeOf(acl), name: acl.resourceName.slice(prefix.length) })),
+    )
+  return { configure: pattern('configure'), write: pattern('write'), read: pattern('read') }
+}
+
+export function scopeOf({ resourceName: name, patternType }: AclBinding): Scope {
+  return { name, isPrefix: patternType === patternTypes.PREFIXED }
+}
+
+function exchangePrefix(vhost: string): string {
+  return `${vhostPrefix(vhost)}/exchange/`
+}
+
+/** They cover no other queue, and no topic of Kafka's. */
+function queueResources({ vhost, kafkaTopics }: Grantee, scope: Scope): Scope[] {
+  const queue = { kind: 'queue', vhost, name: scope.name } as const
+  const prefix = isAll(scope) ? vhostPrefix(vhost) : resourcePrefix(queue)
+  const name = scope.isPrefix ? prefix : resourceName(queue)
+  const resource = { ...scope, name: name ?? '' }
+  if (name && !kafkaTopics.some((topic) => covers(resource, topic))) return [resource]
+  return [{ ...scope, name: vhostPrefix(vhost) + queueOnlyPrefix + scope.name }]
+}
+
+function allowing(
+  user: string,
+  permission: Permission,
+  { name, isPrefix }: Scope,
+  resourceType: number = resourceTypes.TOPIC,
+): AclBinding[] {
+  return operationsOf[permission].map((operation) => ({
+    principal: principalOf(user),
+    host: wildcard,
+    permissionType: permissionTypes.ALLOW,
+    operation,
+    resourceType,
+    resourceName: name,
+    patternType: isPrefix ? patternTypes.PREFIXED : patternTypes.LITERAL,
+  }))
+}

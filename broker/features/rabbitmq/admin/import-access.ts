@@ -1,0 +1,222 @@
+// Plans the import of users and permissions. A name that is in use here may be somebody else's, so
+// it gets neither the file's password nor its permissions.
+
+import { createHash, timingSafeEqual } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
+import { aclKey } from '@samsa/controller/acls'
+import { hasPassword } from '@samsa/controller/scram-credentials'
+import { permissionTypes } from '../../../access/authorization/acl.ts'
+import { guest } from '../../../access/security/password/log-in.ts'
+import { Passwords } from '../../../access/security/password/passwords.ts'
+import { TimeSlices } from '../../../runtime/time-slices.ts'
+import { builtInExchanges } from '../topology/effective.ts'
+import { type Call, isSet } from './call.ts'
+import { ApiError } from './errors.ts'
+import type { Fields } from './fields.ts'
+import { denialsOf, type Grantee, grantsOf, principalOf } from './grants.ts'
+import { importedReading } from './import-patterns.ts'
+import type { Item, Planner } from './import-plan.ts'
+import { aclsAtOnceMax } from './limits.ts'
+import { type Reading, readingOf, scopesOf } from './patterns.ts'
+import {
+  allowedTo,
+  allowsAll,
+  enforcesAcls,
+  grant,
+  granteeOf,
+  isInVhost,
+  notEnforced,
+  noteGranted,
+  patternsOf,
+  wordingOf,
+} from './permissions.ts'
+import { change, settingOf, topicPermissionIn, userLimitsIn } from './user-settings.ts'
+import { type Secret, secretOf, setSecret, setTags, tagRemarks } from './users.ts'
+
+export const planUser: Planner = async ({ call, name, fields }) => {
+  const { services } = call
+  const [principal, secret] = [principalOf(name), secretOf(fields)]
+  const remarks = tagRemarks(call, name, fields)
+  const tags = fields.words('tags')
+  const limits = userLimitsIn(name, fields.object('limits')).filter(([place, limit]) => {
+    const known = settingOf(call, place)
+    if (known && known.value !== limit?.value) remarks.push(`its own ${place.key} stays`)
+    return known === undefined && limit !== undefined
+  })
+  const setLimits = async () => {
+    for (const [place, limit] of limits) await change(call, place, limit)
+  }
+  const limiting = limits.length > 0 ? setLimits : null
+  if (await hasSecret(call, name, secret)) return { create: limiting, remarks }
+  const config = services.config()
+  if (hasPasswordHere(call, name)) {
+    // As in our own exports, which lack SCRAM's passwords. It gets nothing new: see `checkOwn`.
+    if (secret === null && limiting === null) return { create: null, remarks }
+    throw new ApiError(400, 'a user of this name has another password here')
+  }
+  if (secret === null) return { create: limiting, remarks: ['it has no password', ...remarks] }
+  if (config.superUsers.has(principal) || allowedTo(call, name).length > 0) {
+    throw new ApiError(400, 'this name has rights here: set its password by samsa user add')
+  }
+  const mayDoAll = tags.includes('administrator') || isSet(call, 'unrestricted_users')
+  if (!mayDoAll && !enforcesAcls(call)) {
+    throw new ApiError(400, `${notEnforced}; or accept that by --unrestricted-users`)
+  }
+  const create = async () => {
+    await setLimits()
+    await setSecret(call, name, secret)
+    if (fields.has('tags')) remarks.push(...(await setTags(call, name, tags)))
+  }
+  return { create, remarks }
+}
+
+function hasPasswordHere({ services }: Call, name: string): boolean {
+  const config = services.config()
+  const isPlainUser = config.listeners.some(({ listener }) =>
+    config.listenerSecurity(listener).sasl?.plainUsers.has(name),
+  )
+  return isPlainUser || hasPassword(services.metadata(), name)
+}
+
+/** Our own exports list guest without a password. */
+function isGuestSecret(secret: Secret): boolean {
+  if (secret === null || typeof secret === 'string') return (secret ?? guest) === guest
+  return createHash(secret.algorithm)
+    .update(secret.salt)
+    .update(guest)
+    .digest()
+    .equals(secret.digest)
+}
+
+async function hasSecret({ services }: Call, user: string, secret: Secret): Promise<boolean> {
+  if (user === guest && services.config().guestEnable && isGuestSecret(secret)) return true
+  if (typeof secret !== 'string') {
+    const known = services.metadata().passwordHashes.get(user)
+    if (known === undefined || secret === null) return false
+    return secret.algorithm === known.algorithm && timingSafeEqual(secret.digest, known.digest)
+  }
+  const passwords = new Passwords(() => services.metadata())
+  return (await passwords.check({ user, password: secret, host: '' })) === 'right'
+}
+
+function checkUser({ accepted }: Item, user: string): void {
+  if (!accepted('user').has(user)) {
+    throw new ApiError(400, 'its user is left out or not in the file')
+  }
+}
+
+/** Before a change: without a password in the file, the name here may be somebody else's. */
+function checkOwn({ call, accepted }: Item, user: string): void {
+  const fields = accepted('user').get(user)
+  if (fields === undefined || secretOf(fields) !== null || !hasPasswordHere(call, user)) return
+  const fix = 'if it is the same user, set this by the management API'
+  throw new ApiError(400, `its user has a password here, and none in the file: ${fix}`)
+}
+
+export const planTopicPermission: Planner = (item) => {
+  const { call, fields } = item
+  const user = fields.name('user')
+  checkUser(item, user)
+  const { place, patterns } = topicPermissionOrFix(call, user, fields)
+  const known = settingOf(call, place)
+  if (known !== undefined && (known.write !== patterns.write || known.read !== patterns.read)) {
+    throw new ApiError(400, 'the user has another topic permission for this exchange, which stays')
+  }
+  if (known === undefined) checkOwn(item, user)
+  const denials = new Set(denialsOf(granteeOf(call, user), fields).map(aclKey))
+  const isDenied = [...call.services.metadata().accessControlEntries.values()].some(
+    (acl) => acl.permissionType === permissionTypes.DENY && denials.has(aclKey(acl)),
+  )
+  return {
+    create: known === undefined ? () => change(call, place, patterns) : null,
+    remarks: isDenied ? ['an ACL denies the whole exchange: delete it by samsa acl remove'] : [],
+  }
+}
+
+function topicPermissionOrFix(call: Call, user: string, fields: Fields) {
+  try {
+    return topicPermissionIn(call, user, fields)
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error
+    const fix = 'rewrite it in the file, or a new permission denies the whole exchange'
+    throw new ApiError(400, `${error.message}: ${fix}`)
+  }
+}
+
+export const planPermission: Planner = async (item) => {
+  const { call, name: user, fields } = item
+  const { vhost } = call.actor
+  if (settingOf(call, { kind: 'ban', user, vhost }) !== undefined) {
+    throw new ApiError(400, 'it was deleted here: set it again by PUT /api/permissions')
+  }
+  if (!enforcesAcls(call)) {
+    if (allowsAll(fields)) return { create: null }
+    throw new ApiError(400, notEnforced)
+  }
+  checkUser(item, user)
+  const grantee = granteeOf(call, user)
+  const { acls, remarks } = grantsOf(grantee, fields, await readerOf(item))
+  const known = new Set(
+    allowedTo(call, user)
+      .filter((acl) => isInVhost(acl, vhost))
+      .map(aclKey),
+  )
+  // One that allows nothing is only its wording.
+  const isThere = known.size > 0 || wordingOf(call, user) !== undefined
+  if (isThere && acls.every((acl) => known.has(aclKey(acl)))) return { create: null, remarks }
+  checkOwn(item, user)
+  // Somebody may have narrowed them since an earlier import.
+  if (known.size > 0 && !isUntouched(item, grantee, known)) {
+    throw new ApiError(400, 'the user has other ACLs in this vhost, which stay')
+  }
+  const all = [...denialsFor(item, grantee), ...acls]
+  if (all.length > aclsAtOnceMax) {
+    throw new ApiError(
+      400,
+      `it needs more than ${aclsAtOnceMax} ACLs: use prefixes in its patterns`,
+    )
+  }
+  const create = async () => {
+    await grant(call, all, grantee, fields)
+    remarks.push(...(await noteGranted(call, user, fields)))
+  }
+  return { create, remarks }
+}
+
+/** Reads the permission's patterns with the names of its vhost in the file. */
+async function readerOf({ call, fields, accepted }: Item): Promise<(pattern: string) => Reading> {
+  const patterns = new Set(Object.values(patternsOf(fields)))
+  if ([...patterns].every((pattern) => readingOf(pattern)?.isExact)) return scopesOf
+  const builtIn = builtInExchanges(call.actor.vhost).map(({ name }) => name)
+  const names = new Set([...builtIn, ...accepted('exchange').keys(), ...accepted('queue').keys()])
+  names.delete('')
+  const [readings, slices] = [new Map<string, Reading>(), new TimeSlices()]
+  for (const one of patterns) readings.set(one, await importedReading(one, names, slices))
+  return (pattern) => readings.get(pattern) ?? scopesOf(pattern)
+}
+
+/** Whether the user's ACLs are what these patterns became earlier, when fewer names were known. */
+function isUntouched({ call, fields }: Item, grantee: Grantee, known: ReadonlySet<string>) {
+  const { user, vhost } = grantee
+  const declared = patternsOf(fields)
+  if (settingOf(call, { kind: 'wording', user, vhost }) !== undefined) {
+    return isDeepStrictEqual(wordingOf(call, user), declared)
+  }
+  if (Object.values(declared).some((pattern) => readingOf(pattern) === null)) return false
+  const earlier = new Set(grantsOf(grantee, fields).acls.map(aclKey))
+  return earlier.size === known.size && [...earlier].every((key) => known.has(key))
+}
+
+/** For the user's topic permissions that are left out. */
+function denialsFor({ file, accepted }: Item, grantee: Grantee) {
+  const { user, vhost } = grantee
+  const kept = new Set(
+    [...accepted('topic-permission').values()].flatMap(({ json }) =>
+      json.user === user ? [json.exchange] : [],
+    ),
+  )
+  return file
+    .objects('topic_permissions')
+    .filter(({ json }) => json.user === user && json.vhost === vhost && !kept.has(json.exchange))
+    .flatMap((topicPermission) => denialsOf(grantee, topicPermission))
+}

@@ -1,0 +1,34 @@
+// RabbitMQ's management API over HTTP: passes the requests of users to admin.ts.
+
+import { clusterResource } from '../../../access/authorization/acl.ts'
+import { HttpError } from '../../../network/http-api.ts'
+import {
+  ApiServer,
+  type ApiServices,
+  basicLogIn,
+  type ServedApi,
+} from '../../../protocols/shared/api-server.ts'
+import type { BrokerServices } from '../../../protocols/shared/services.ts'
+import { ApiError } from './errors.ts'
+import { bodyBytesMax, definitionsBytesMax } from './limits.ts'
+
+type Services = ApiServices & Pick<BrokerServices, 'management' | 'passwordLogIn'>
+
+export function managementServer(services: Services) {
+  const api: ServedApi = {
+    bodyBytesMax(caller) {
+      const mayImport = services.authorizer()?.allows(caller, 'ALTER', 'CLUSTER', clusterResource)
+      return mayImport === false ? bodyBytesMax : definitionsBytesMax
+    },
+    answer: services.management,
+    admit({ url, headers }, peer) {
+      if (url?.startsWith('/api/')) return basicLogIn(services.passwordLogIn, headers, peer)
+      throw new HttpError(404, onlyApi)
+    },
+    refusal: ({ status, message }) => new ApiError(status, message).response,
+    contentType: () => 'application/json',
+  }
+  return new ApiServer(api, services)
+}
+
+const onlyApi = "this port serves only /api/: the pages are those of 'samsa console'"

@@ -1,0 +1,108 @@
+// One request's rights to subjects. A subject that is named after a topic has that topic's ACLs,
+// and any other those of the topic resource `/subject/NAME`, which no topic can be called.
+// Who may read a version may also read the versions that it refers to, as records need them.
+
+import { type SubjectVersion, topicOfSubject } from '@samsa/proto/schema/subjects'
+import type { Operation } from '../../../access/authorization/acl.ts'
+import type { Rights } from '../../../access/authorization/authorizer.ts'
+import { refuse } from '../errors.ts'
+import type { Version } from '../types.ts'
+import { bareName } from './names.ts'
+import type { State } from './state.ts'
+
+export function isOfTopic(subject: string): boolean {
+  return topicOfSubject(bareName(subject)) !== undefined
+}
+
+function resourceOf(subject: string): string {
+  return topicOfSubject(bareName(subject)) ?? `/subject/${subject}`
+}
+
+export interface RightsBasis {
+  /** Null allows everything. */
+  readonly rights: Rights | null
+  /** Whether a DENY forbids the caller an operation on a topic resource. */
+  readonly isDenied: (operation: Operation, resource: string) => boolean
+  readonly principal: string
+  readonly state: State
+}
+
+export class SubjectRights {
+  readonly #rights: Rights | null
+  readonly #basis: RightsBasis
+
+  constructor(basis: RightsBasis) {
+    this.#rights = basis.rights
+    this.#basis = basis
+  }
+
+  /** Whom a new version's record names, if it has references. */
+  get author(): string | undefined {
+    return this.#rights === null ? undefined : this.#basis.principal
+  }
+
+  /** Whether the caller may read at least some of the subject's versions. */
+  mayRead(subject: string): boolean {
+    return this.#has('DESCRIBE', subject) || this.reaches('DESCRIBE', subject)
+  }
+
+  mayReadVersion(place: SubjectVersion): boolean {
+    if (this.#has('DESCRIBE', place.subject)) return true
+    return this.#isLent('DESCRIBE', place.subject, this.#basis.state.referrersTo(place))
+  }
+
+  /** The versions must be of one subject. */
+  readable(versions: readonly Version[]): readonly Version[] {
+    const [first] = versions
+    if (first === undefined || this.#has('DESCRIBE', first.subject)) return versions
+    return versions.filter((one) => this.mayReadVersion(one))
+  }
+
+  mayWrite(subject: string): boolean {
+    return this.#has('WRITE', subject)
+  }
+
+  /** Whether the caller has the right to some subject that needs this one, also through others. */
+  reaches(operation: Operation, subject: string): boolean {
+    return this.#isLent(operation, subject, this.#basis.state.referrersOf(subject))
+  }
+
+  demandRead(subject: string): void {
+    if (this.#has('DESCRIBE', subject) || !this.mayRead(subject)) this.demand('DESCRIBE', subject)
+  }
+
+  demandVersion(place: SubjectVersion): void {
+    if (!this.mayReadVersion(place)) this.demand('DESCRIBE', place.subject)
+  }
+
+  /** `isSecret`: the caller has not named the subject, and must not learn its name. */
+  demand(operation: Operation, subject: string, { isSecret = false } = {}): void {
+    const resource = resourceOf(subject)
+    if (this.#rights?.can(operation, 'TOPIC', resource) !== false) return
+    const what = isSecret ? 'a subject of this schema' : `the topic resource '${resource}'`
+    refuse('denied', `Not authorized: this needs an ACL that allows ${operation} on ${what}.`)
+  }
+
+  /** For what concerns a whole context, such as its ids. */
+  demandCluster(): void {
+    if (this.#rights?.canOnCluster('ALTER_CONFIGS') !== false) return
+    refuse('denied', 'Not authorized: this needs an ACL that allows ALTER_CONFIGS on the cluster.')
+  }
+
+  /** Not by the caller's own references, or a right that was once used could never be taken. */
+  #isLent(operation: Operation, subject: string, referrers: readonly Version[]): boolean {
+    const [{ isDenied }, resource] = [this.#basis, resourceOf(subject)]
+    if (isDenied('READ', resource) || isDenied('DESCRIBE', resource)) return false
+    const seen = new Set(referrers)
+    for (const one of seen) {
+      if (one.registeredBy !== this.#basis.principal && this.#has(operation, one.subject))
+        return true
+      for (const further of this.#basis.state.referrersTo(one)) seen.add(further)
+    }
+    return false
+  }
+
+  #has(operation: Operation, subject: string): boolean {
+    return this.#rights?.quietly.can(operation, 'TOPIC', resourceOf(subject)) ?? true
+  }
+}

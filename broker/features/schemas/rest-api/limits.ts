@@ -1,0 +1,13 @@
+// The limits of the schema registry's API. Those of schemas are in broker/features/schemas.
+
+/** Of a request's JSON, which is parsed in one step. */
+export const bodyBytesMax = 2 * 1024 * 1024
+/** As for HTTP's headers. Kafka's protocol could carry more. */
+export const urlCharsMax = 16 * 1024
+/** Of metadata and rules, which are stored as they come. */
+export const depthMax = 8
+
+/** Of reads, and of other requests. Further ones wait, and users take turns. */
+export const requestsAtOnceMax = 32
+/** Of one user, whose requests stay when their connections close. Further ones get a 503. */
+export const requestsWaitingMax = 2_000

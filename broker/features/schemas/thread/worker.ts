@@ -1,0 +1,13 @@
+// The entry of a thread that works on schemas, one task after the other.
+
+import { parentPort } from 'node:worker_threads'
+import { lowerThreadPriority } from '../../../runtime/thread-priority.ts'
+import { type Task, Tasks } from './tasks.ts'
+
+const tasks = new Tasks()
+
+lowerThreadPriority()
+parentPort?.on('message', (task: Task) => {
+  // `answer` never rejects.
+  void tasks.answer(task).then((answer) => parentPort?.postMessage(answer))
+})

@@ -1,0 +1,80 @@
+// The schemas that records on this node have named, so that producers seldom wait for the registry,
+// and go on while it cannot answer.
+
+import type { SchemaId } from '@samsa/proto/schema/framed'
+import type { Clock, Timers } from '../../../runtime/clock.ts'
+import type { AnswerOf, AskRegistry } from '../types.ts'
+import { knownCharsMax, knownCharsMin, knownForMs, lookUpMsMax } from './limits.ts'
+
+type Found = AnswerOf<'resolve'>
+
+export interface KnownSchemasOptions {
+  readonly schemas: AskRegistry
+  readonly clock: Clock
+  readonly timers: Timers
+}
+
+const late = 'the schema registry does not answer in time'
+
+export class KnownSchemas {
+  readonly #options: KnownSchemasOptions
+  /** In the order of their last look-up. */
+  readonly #known = new Map<SchemaId, { found: Found; chars: number; askedMs: number }>()
+  #chars = 0
+  /** While a look-up is overdue, others fail at once: their waits would add up. */
+  readonly #overdue = new Set<unknown>()
+
+  constructor(options: KnownSchemasOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Null if there is no such schema. That, or an answer without `subject`, is never from memory.
+   * Rejects if the registry cannot answer.
+   */
+  async find(id: SchemaId, subject?: string): Promise<Found> {
+    const known = this.#known.get(id)
+    if (known === undefined || (subject && !known.found?.subjects.includes(subject))) {
+      return this.#inTime(id)
+    }
+    const nowMs = this.#options.clock.monotonicMs()
+    if (nowMs - known.askedMs < knownForMs) return known.found
+    known.askedMs = nowMs
+    return this.#inTime(id).catch(() => known.found)
+  }
+
+  #inTime(id: SchemaId): Promise<Found> {
+    return new Promise((resolve, reject) => {
+      if (this.#overdue.size > 0) throw new Error(late)
+      const timer = this.#options.timers.schedule(lookUpMsMax, () => {
+        this.#overdue.add(timer)
+        reject(new Error(late))
+      })
+      const end = () => {
+        timer.cancel()
+        this.#overdue.delete(timer)
+      }
+      this.#lookUp(id).finally(end).then(resolve, reject)
+    })
+  }
+
+  async #lookUp(id: SchemaId): Promise<Found> {
+    const { schemas, clock } = this.#options
+    const found = await schemas(null, 'resolve', typeof id === 'number' ? { id } : { guid: id })
+    this.#forget(id)
+    if (found === null) return null
+    const chars = Math.max(JSON.stringify(found).length, knownCharsMin)
+    this.#chars += chars
+    for (const oldest of this.#known.keys()) {
+      if (this.#chars <= knownCharsMax) break
+      this.#forget(oldest)
+    }
+    this.#known.set(id, { found, chars, askedMs: clock.monotonicMs() })
+    return found
+  }
+
+  #forget(id: SchemaId): void {
+    this.#chars -= this.#known.get(id)?.chars ?? 0
+    this.#known.delete(id)
+  }
+}

@@ -1,0 +1,124 @@
+// Reads manifests and their pages, and keeps those that were used last.
+
+import { LimitedTasks } from '@samsa/proto/limited-tasks'
+import { type Bucket, keysOf, ObjectError } from '../bucket/bucket.ts'
+import {
+  type Contents,
+  decodeManifest,
+  decodePage,
+  type Entry,
+  type Manifest,
+  parseKey,
+} from './formats.ts'
+import { cachedEntriesMax, downloadsAtOnce } from './limits.ts'
+
+export class MissingObjectError extends ObjectError {}
+
+export function missing(key: string): ObjectError {
+  const hint = 'is there a lifecycle rule that deletes objects?'
+  return new MissingObjectError(`the bucket lacks ${key}: ${hint}`, { key, defect: 'missing' })
+}
+
+export interface Listed {
+  readonly key: string
+  readonly sequence: number
+}
+
+export class Manifests {
+  readonly #bucket: Pick<Bucket, 'get' | 'list'>
+  readonly #downloads = new LimitedTasks(downloadsAtOnce)
+  /** The least recently used comes first. */
+  readonly #cached = new Map<string, Contents>()
+  #cachedEntries = 0
+
+  constructor(bucket: Pick<Bucket, 'get' | 'list'>) {
+    this.#bucket = bucket
+  }
+
+  /** Never cached, because its producers can be large. Null if the bucket lacks it. */
+  async download(key: string): Promise<Manifest | null> {
+    const content = await this.#downloads.run(() => this.#bucket.get(key))
+    return content === null ? null : decodeManifest(content)
+  }
+
+  /** The manifests in a folder, whether they were committed or not; the oldest comes first. */
+  async listed(folder: string): Promise<Listed[]> {
+    const keys = await keysOf(this.#bucket, `${folder}manifest-`)
+    return keys.flatMap((key) => {
+      const parsed = parseKey(key)
+      return parsed === null ? [] : [{ key, sequence: parsed.sequence }]
+    })
+  }
+
+  /** Two leaders may have written one for the last sequence: then it is the longer one. */
+  async newestOf(listed: readonly Listed[]): Promise<Manifest | null> {
+    let newest: Manifest | null = null
+    for (const { key } of listed.filter(({ sequence }) => sequence === listed.at(-1)?.sequence)) {
+      const one = await this.download(key)
+      if (one !== null && one.endOffset >= (newest?.endOffset ?? 0)) newest = one
+    }
+    return newest
+  }
+
+  async contents(manifest: string): Promise<Contents> {
+    return manifest === '' ? { pages: [], objects: [] } : this.#get(manifest, decodeManifest)
+  }
+
+  async page({ key }: Entry): Promise<readonly Entry[]> {
+    return (await this.#get(key, decodePage)).objects
+  }
+
+  /** The data objects that match, in order. A page that does not match is not read. */
+  async *objects(contents: Contents, matches: (entry: Entry) => boolean): AsyncGenerator<Entry> {
+    for (const page of contents.pages) {
+      if (!matches(page)) continue
+      for (const entry of await this.page(page)) if (matches(entry)) yield entry
+    }
+    for (const entry of contents.objects) if (matches(entry)) yield entry
+  }
+
+  /** The data object with the offset, or the next one, and some after it. */
+  async from(contents: Contents, offset: number, count = 1): Promise<Entry[]> {
+    const found: Entry[] = []
+    for await (const entry of this.objects(contents, ({ endOffset }) => endOffset > offset)) {
+      if (found.push(entry) === count) break
+    }
+    return found
+  }
+
+  /** Whether the key is that of one of its pages or data objects. */
+  async has(contents: Contents, key: string): Promise<boolean> {
+    const offset = parseKey(key)?.offset ?? null
+    const entries = offset === null ? contents.pages : await this.from(contents, offset)
+    return entries.some((entry) => entry.key === key)
+  }
+
+  async #get(key: string, decode: (content: Buffer) => Contents): Promise<Contents> {
+    const contents = this.#cached.get(key) ?? (await this.#load(key, decode))
+    this.#forget(key)
+    for (const oldest of this.#cached.keys()) {
+      if (this.#cachedEntries + weightOf(contents) <= cachedEntriesMax) break
+      this.#forget(oldest)
+    }
+    this.#cached.set(key, contents)
+    this.#cachedEntries += weightOf(contents)
+    return contents
+  }
+
+  async #load(key: string, decode: (content: Buffer) => Contents): Promise<Contents> {
+    const content = await this.#downloads.run(() => this.#bucket.get(key))
+    if (content === null) throw missing(key)
+    const { pages, objects } = decode(content)
+    return { pages, objects }
+  }
+
+  #forget(key: string): void {
+    const known = this.#cached.get(key)
+    if (known !== undefined) this.#cachedEntries -= weightOf(known)
+    this.#cached.delete(key)
+  }
+}
+
+function weightOf({ pages, objects }: Contents): number {
+  return 1 + pages.length + objects.length
+}

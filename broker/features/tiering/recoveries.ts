@@ -1,0 +1,52 @@
+// Lets the bucket decide between recoveries of one quorum that cannot see each other: the first
+// counts. Each writes before it looks, so of two that claim together, at most one is alone.
+//
+//   NAME/recovery-TIME   a quorum was founded then
+
+import { listBackups, soundCopy } from './backups.ts'
+import { type Bucket, BucketError, keysOf } from './bucket/bucket.ts'
+import { markerKey } from './claim.ts'
+
+type Store = Omit<Bucket, 'close'>
+
+export interface RecoveryClaim {
+  /** The cluster's name in the bucket. */
+  readonly name: string
+  /** Of the latest quorum that the recovery has seen; 0 for the cluster's first. */
+  readonly seenAtMs: number
+  /** Of the quorum to be founded; 0 only looks. */
+  readonly recoveredAtMs: number
+  /** The claim stays even if there is a rival. */
+  readonly insists: boolean
+}
+
+export const recoveryPrefix = (name: string) => `${name}/recovery-`
+
+/** Resolves with the time of the latest other recovery that was not seen; 0 if there is none. */
+export async function claimRecovery(bucket: Store, claim: RecoveryClaim): Promise<number> {
+  const { name, seenAtMs, recoveredAtMs, insists } = claim
+  const prefix = recoveryPrefix(name)
+  if ((await bucket.get(markerKey(name))) === null) {
+    throw new BucketError(`the bucket has nothing of cluster ${name}`)
+  }
+  const backedUp = await backedUpRecovery(bucket, name)
+  const rival = async (ownMs: number) => {
+    const times = (await keysOf(bucket, prefix)).map((key) => Number(key.slice(prefix.length)))
+    const others = [backedUp, ...times.filter((atMs) => atMs !== ownMs)]
+    return Math.max(0, ...others.filter((atMs) => atMs > seenAtMs))
+  }
+  const earlier = await rival(0)
+  if (recoveredAtMs === 0 || (earlier > 0 && !insists)) return earlier
+  const key = `${prefix}${recoveredAtMs}`
+  await bucket.put(key, [Buffer.from(key)])
+  const found = await rival(recoveredAtMs)
+  if (found > 0 && !insists) await bucket.remove([key])
+  return found
+}
+
+/** Release 0.3.0 wrote no claims, and a recovery that has heard every node needs none. */
+async function backedUpRecovery(bucket: Store, name: string): Promise<number> {
+  const source = { store: { bucket } }
+  if ((await listBackups(source, name)).length === 0) return 0
+  return (await soundCopy(source, name)).copy.header.recoveredAtMs
+}

@@ -1,0 +1,114 @@
+// Begins a new cluster that has a bucket: from a backup, or empty. Every broker runs this before it
+// serves clients; one of them does the work. It only reads from the bucket.
+
+import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
+import { isNewCluster } from '@samsa/controller/bucket/restore'
+import { imageOfCopy } from '@samsa/controller/recovery/copy'
+import { examineAll, type Found, latestBackups, soundCopy } from './backups.ts'
+import { BucketError } from './bucket/bucket.ts'
+import { takeName } from './claim.ts'
+import { isKeeper, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
+import { foundingLookMsMax, hurriedRoundMs } from './limits.ts'
+import { isUsed, originOf } from './lineage.ts'
+import { restoreParts } from './restore-plan.ts'
+
+export async function restoreCluster(
+  context: TieringContext,
+  onPhase: (phase: string) => void,
+): Promise<void> {
+  const { image, store, logger } = context
+  onPhase('the bucket is being read')
+  const origin = await chosenCluster(context)
+  if (origin === null) return
+  let backup: Origin | null = await latestOf(context, origin)
+  const desired = store.config().restoreBrokers ?? backup.image.brokers.size
+  for (let warned = ''; image().backup.restoreReport.length === 0; ) {
+    if (store.aborted) throw new Error('the node was closed during the restore')
+    const count = [...image().brokers.values()].filter(({ fenced }) => !fenced).length
+    const phase =
+      count < desired
+        ? `the restore waits for ${desired} brokers (samsa.restore.brokers), and has ${count}`
+        : `cluster ${origin} is being restored`
+    if (phase !== warned) logger.info({}, phase)
+    warned = phase
+    onPhase(phase)
+    if (count < desired || !isKeeper(context)) await store.pause(hurriedRoundMs)
+    else await sendParts(context, backup ?? (await latestOf(context, origin)), count)
+    // A cluster that runs goes on meanwhile, and deletes what only its earlier backups name.
+    backup = null
+  }
+  logger.info({ report: image().backup.restoreReport }, 'the cluster is restored')
+}
+
+type Origin = Awaited<ReturnType<typeof latestOf>>
+
+async function latestOf(context: TieringContext, name: string) {
+  const { copy, flaw } = await soundCopy(context, name)
+  const notes = flaw === null ? [] : [`An older copy of the metadata was used: ${flaw.message}.`]
+  return { image: imageOfCopy(copy), notes }
+}
+
+async function sendParts(context: TieringContext, backup: Origin, brokerCount: number) {
+  const { image, controller } = context
+  for (const part of restoreParts(backup.image, brokerCount, topicDefaultsOf(context))) {
+    const restoreReport = part.restoreReport.concat(
+      part.restoreReport.length > 0 ? backup.notes : [],
+    )
+    orThrow(await controller.restorePart({ ...part, restoreReport }))
+    // Before the topics, whose leaders tell inherited objects by the name in their keys.
+    if (!part.formerClusters.includes(image().clusterId)) continue
+    while (!isNamed(image())) await takeName(context)
+  }
+}
+
+/** Whether a broker that starts has to restore, or to decide whether it must. */
+export function needsOrigin({ image, store }: TieringContext): boolean {
+  const { formerClusters, restoreReport } = image().backup
+  if (formerClusters.length > 0) return restoreReport.length === 0
+  const { restoreFrom, isNewIfEmpty } = store.config()
+  return (restoreFrom !== null && !isNewIfEmpty) || (isNewCluster(image()) && !isNamed(image()))
+}
+
+/** Null if there is nothing to restore. */
+async function chosenCluster(context: TieringContext): Promise<string | null> {
+  const { image, store, logger } = context
+  const found = image().backup.formerClusters.length > 0 ? [] : await backupsFor(context)
+  // Another broker may have decided meanwhile.
+  const [begun] = image().backup.formerClusters
+  if (begun !== undefined) return begun
+  if (!needsOrigin(context)) return null
+  if (!isNewCluster(image())) {
+    throw new BucketError(
+      'only a new cluster can be restored, and this one has topics: start with empty disks, ' +
+        'or without samsa.restore.from (--restore)',
+    )
+  }
+  const others = found.filter(({ name }) => !isNamed(image()) || name !== nameInBucket(image()))
+  const origin = originOf(others, image().clusterId, store.config())
+  // As after a first start with another samsa.bucket.
+  if (isNamed(image()) && origin?.summary?.formerClusters.includes(nameInBucket(image()))) {
+    throw new BucketError(
+      'this cluster has used the id of one in the backup: start with empty disks',
+    )
+  }
+  if (origin !== null) return origin.name
+  const clusters = others.filter(isUsed).map(({ name }) => name)
+  if (clusters.length > 0) {
+    logger.warn({ clusters }, 'this cluster begins empty; samsa.restore.from would restore one')
+  }
+  return null
+}
+
+async function backupsFor(context: TieringContext): Promise<Found[]> {
+  const { store, logger } = context
+  const { restoreFrom, isNewIfEmpty } = store.config()
+  const reading = latestBackups(context).then((listed) => examineAll(context, listed))
+  if (restoreFrom !== null || isNewIfEmpty) return reading
+  // Nodes start while the store is down. Such a cluster later takes a name of its own.
+  const patient = reading.catch((error: unknown) => {
+    if (!(error instanceof BucketError)) throw error
+    logger.warn({ reason: error.message }, 'this cluster begins without a look at its bucket')
+    return []
+  })
+  return Promise.race([patient, store.pause(foundingLookMsMax).then(() => [])])
+}
