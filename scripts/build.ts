@@ -19,7 +19,7 @@ const dist = given ?? join(root, 'dist')
 /** Each is built separately, so that a worker thread loads only what it uses. */
 const entries = {
   main: 'cli/main.ts',
-  'controller-thread': 'broker/wiring/controller-thread/worker.ts',
+  'controller-thread': 'broker/controller-thread/worker.ts',
   'cleaner-thread': 'broker/log/cleaner-thread/worker.ts',
   'held-thread': 'broker/queues/held-thread/worker.ts',
   'pattern-thread': 'broker/runtime/pattern-thread/worker.ts',

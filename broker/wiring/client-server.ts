@@ -12,6 +12,11 @@ import { ConnectionRates } from '../network/connection-rates.ts'
 import { FrameError } from '../network/frame-reader.ts'
 import { ProxyAcceptor } from '../network/proxy-acceptor.ts'
 import { NetworkServer } from '../network/server.ts'
+import {
+  connectionsPossible,
+  type DescriptorShares,
+  logFilesPossible,
+} from '../node/descriptor-shares.ts'
 import { UnansweredRefusal } from '../protocols/kafka/guards/guard.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { apiTable } from '../protocols/kafka/request/api-table.ts'
@@ -26,11 +31,6 @@ import type { Services } from '../protocols/kafka/services.ts'
 import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import {
-  connectionsPossible,
-  type DescriptorShares,
-  logFilesPossible,
-} from './descriptor-shares.ts'
 import type { ProtocolServers } from './protocol-servers.ts'
 
 /** Kafka's Integer.MAX_VALUE, the default of several limits. */

@@ -4,13 +4,13 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { OwnController } from '../controller-thread/own-controller.ts'
+import type { NodeIdentity } from '../node/identity.ts'
+import type { OpenedKeys } from '../node/node-keys.ts'
 import { ControllerAddresses } from '../peer/controller-addresses.ts'
 import { ControllerClient } from '../peer/controller-client.ts'
 import { isEveryAddress } from '../runtime/address.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { OwnController } from './controller-thread/own-controller.ts'
-import type { NodeIdentity } from './identity.ts'
-import type { OpenedKeys } from './node-keys.ts'
 
 export interface ClusterLink {
   readonly client: ControllerClient

@@ -3,8 +3,8 @@
 
 import type { Audit } from '../access/audit/audit.ts'
 import { refusedCertificate } from '../access/audit/event.ts'
+import { ControllerThread } from '../controller-thread/controller-thread.ts'
 import type { ClusterLinkOptions } from './cluster-link.ts'
-import { ControllerThread } from './controller-thread/controller-thread.ts'
 
 /** Resolves with the thread's handle and port once the controller is reachable. */
 export async function startControllerThread(

@@ -11,13 +11,13 @@ import { consumerGroupSettings, streamsGroupSettings } from '../config/group-con
 import { shareGroupSettings } from '../config/share-groups.ts'
 import { groupConfig } from '../coordinator/group/group-config.ts'
 import { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
+import type { GroupTopics } from '../coordinator/group/group-topics.ts'
 import type { LedGroups } from '../coordinator/group/led-groups.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { Patterns } from '../runtime/pattern-thread/patterns.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import type { GroupTopics } from './group-topics.ts'
 
 export interface GroupsOptions {
   readonly config: CurrentConfig

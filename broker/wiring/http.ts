@@ -11,6 +11,7 @@ import type { TlsConfig } from '../config/listener-tls.ts'
 import { httpName } from '../config/listeners.ts'
 import { PrincipalRules } from '../config/principal-rules.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
+import { openNamed, tlsFiles } from '../node/named-files.ts'
 import {
   type HttpOptions,
   type HttpServer,
@@ -18,7 +19,6 @@ import {
   startHttpServer,
 } from '../protocols/http/http-server.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { openNamed, tlsFiles } from './named-files.ts'
 import { makeAuthorizer } from './security.ts'
 
 export interface NodeHttpOptions

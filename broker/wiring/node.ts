@@ -6,6 +6,11 @@ import type { Logger } from '@samsa/proto/logger'
 import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { nativeState, turnOffNative } from '@samsa/proto/record/native'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import type { ControllerThread } from '../controller-thread/controller-thread.ts'
+import { checkGivenCluster, requireImport } from '../node/given-cluster.ts'
+import { heapBytesMax } from '../node/heap-limit.ts'
+import { type NodeIdentity, readIdentity } from '../node/identity.ts'
+import { type OpenedKeys, openKeys } from '../node/node-keys.ts'
 import { registerClusterMetrics } from '../peer/cluster-metrics.ts'
 import type { HttpServer } from '../protocols/http/http-server.ts'
 import { Registry } from '../runtime/prometheus.ts'
@@ -14,12 +19,7 @@ import { AuditLog } from './audit-log.ts'
 import type { BrokerRole } from './broker-role.ts'
 import type { ClusterLink, ClusterLinkOptions, ReachedController } from './cluster-link.ts'
 import { startControllerThread } from './controller.ts'
-import type { ControllerThread } from './controller-thread/controller-thread.ts'
-import { checkGivenCluster, requireImport } from './given-cluster.ts'
-import { heapBytesMax } from './heap-limit.ts'
 import { openHttp } from './http.ts'
-import { type NodeIdentity, readIdentity } from './identity.ts'
-import { type OpenedKeys, openKeys } from './node-keys.ts'
 import { Opened } from './opened.ts'
 
 export interface NodeOptions {
@@ -144,7 +144,7 @@ class Node {
     const [{ makeClusterLink }, { BrokerRole: Broker }, copies] = await Promise.all([
       import('./cluster-link.ts'),
       import('./broker-role.ts'),
-      import('./recovery/stored-copy.ts'),
+      import('../recovery/stored-copy.ts'),
     ])
     const stored = (await copies.storedCopy(this.#file, this.#options.logger)).header
     const own = await starting

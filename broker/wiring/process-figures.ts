@@ -6,7 +6,7 @@ import { nodeDisk } from '../disk/node-disk.ts'
 import type { ProcessFigures } from '../features/rabbitmq/admin/figures.ts'
 import { reserveBytesMax, reserveShareMax } from '../log/limits.ts'
 import type { LogManager } from '../log/log-manager.ts'
-import { descriptorLimit } from './descriptor-shares.ts'
+import { descriptorLimit } from '../node/descriptor-shares.ts'
 
 export async function processFigures(
   logs: Pick<LogManager, 'describe' | 'full'>,

@@ -13,8 +13,8 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import type { OauthConfig } from '../config/listener-oauth.ts'
 import type { TlsConfig } from '../config/listener-tls.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
+import { openNamed, tlsFiles } from '../node/named-files.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { openNamed, tlsFiles } from './named-files.ts'
 import { queueResources } from './queue-resources.ts'
 
 export interface SecurityOptions {

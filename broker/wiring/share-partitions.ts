@@ -10,6 +10,7 @@ import type { CurrentConfig } from '../config/current-config.ts'
 import type { Overrides } from '../config/layers.ts'
 import { type ShareGroupSettings, shareGroupSettings } from '../config/share-groups.ts'
 import type { Persister } from '../coordinator/share/persister.ts'
+import { heapBytesMax } from '../node/heap-limit.ts'
 import type { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerClients } from '../peer/broker-clients.ts'
@@ -29,7 +30,6 @@ import {
   type SharePartitionsOptions,
 } from '../queues/share-partition/share-partitions.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { heapBytesMax } from './heap-limit.ts'
 import { countSharesHere } from './share-counts.ts'
 
 export interface SharePartitionsWiring {

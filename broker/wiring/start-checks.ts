@@ -7,10 +7,10 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import type { Findings } from '../config/findings.ts'
 import { BucketThread } from '../features/tiering/bucket/bucket-thread.ts'
 import type { Variables } from '../features/tiering/bucket/s3/settings.ts'
+import { checkDirectories } from '../node/identity.ts'
+import { openEncryption } from '../node/logs.ts'
+import { openKeys } from '../node/node-keys.ts'
 import { openHttpKeys, openTokens } from './http.ts'
-import { checkDirectories } from './identity.ts'
-import { openEncryption } from './logs.ts'
-import { openKeys } from './node-keys.ts'
 import { openOneListenerTls } from './security.ts'
 
 export async function checkStart(

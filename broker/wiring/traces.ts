@@ -1,16 +1,14 @@
-// Writes trace events of sampled records (queue.trace.sample) to the topic __message_trace, which
+// Connects the trace events of sampled records (queue.trace.sample) to their writer, whose topic
 // is created on first use. Callers never wait: events are dropped if the buffer is full.
 
 import { traceTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
-import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { type AuditRecord, TopicQueue } from '../access/audit/topic-queue.ts'
+import { TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import { type TraceEvent, traceKey } from '../queues/trace/event.ts'
-import { BrokerError } from '../runtime/errors.ts'
+import { TraceWriter } from '../queues/trace/trace-writer.ts'
 import { Counter, type MetricsRegistry } from '../runtime/prometheus.ts'
-import type { OwnAppends } from './own-appends.ts'
 import { createOwnTopic } from './own-topic.ts'
 import type { NodeServices } from './services.ts'
 
@@ -65,49 +63,4 @@ export function writeTraces(
   }
   sharePartitions.tellTraces(tell)
   return { tell, close: () => queue.close() }
-}
-
-interface TraceWriterOptions extends Pick<OwnAppends, 'append'> {
-  /** Undefined if the topic does not exist yet. */
-  readonly topicId: () => Promise<string | undefined>
-  readonly nextProducerId: () => Promise<number>
-  readonly nowMs: () => number
-}
-
-class TraceWriter {
-  readonly #options: TraceWriterOptions
-  #producerId: number | null = null
-  #lastOffset = -1
-
-  constructor(options: TraceWriterOptions) {
-    this.#options = options
-  }
-
-  async write(records: readonly AuditRecord[]): Promise<void> {
-    const topicId = await this.#options.topicId()
-    if (topicId === undefined) {
-      throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `${traceTopic} is not known here yet`)
-    }
-    this.#producerId ??= await this.#options.nextProducerId()
-    // After a lost response, the first attempt only learns this producer's last offset (see
-    // partition/io/append-once.ts). The second one may then write the same events twice.
-    if (await this.#append(topicId, records, this.#producerId)) return
-    await this.#append(topicId, records, this.#producerId)
-  }
-
-  async #append(
-    topicId: string,
-    records: readonly AuditRecord[],
-    producerId: number,
-  ): Promise<boolean> {
-    const timestampMs = this.#options.nowMs()
-    const batch = encodeBatch(
-      records.map((record) => ({ ...record, timestampMs })),
-      { producerId, producerEpoch: 0, baseSequence: 0 },
-    )
-    const place = { topicId, partition: 0, afterOffset: this.#lastOffset }
-    const { lastOffset, other } = await this.#options.append({ ...place, records: batch })
-    this.#lastOffset = lastOffset
-    return other === null
-  }
 }

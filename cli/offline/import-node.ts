@@ -1,9 +1,9 @@
 // Shows the plan of an import, its progress, and its comparison with the source.
 
-import type { Comparison } from '@samsa/broker/wiring/import/compare'
-import { executeImport } from '@samsa/broker/wiring/import/execute'
-import { type DirectoryImport, type ImportPlan, planImport } from '@samsa/broker/wiring/import/plan'
-import { readUsersIn } from '@samsa/broker/wiring/import/users'
+import type { Comparison } from '@samsa/broker/import/compare'
+import { executeImport } from '@samsa/broker/import/execute'
+import { type DirectoryImport, type ImportPlan, planImport } from '@samsa/broker/import/plan'
+import { readUsersIn } from '@samsa/broker/import/users'
 import { counted } from '@samsa/kafka-client/counted'
 import type { Logger } from '@samsa/proto/logger'
 import { type Io, write } from '../command/io.ts'

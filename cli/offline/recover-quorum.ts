@@ -1,14 +1,10 @@
 // Shows the plan of a quorum's recovery, and carries it out.
 
 import { writeFile } from 'node:fs/promises'
-import {
-  type Founding,
-  type RecoveryPlan,
-  withRecoveryPlan,
-} from '@samsa/broker/wiring/recovery/recover'
-import type { Ruling } from '@samsa/broker/wiring/recovery/referee'
-import type { Sighting } from '@samsa/broker/wiring/recovery/survey'
-import type { Verdict } from '@samsa/broker/wiring/recovery/verdict'
+import { type Founding, type RecoveryPlan, withRecoveryPlan } from '@samsa/broker/recovery/recover'
+import type { Ruling } from '@samsa/broker/recovery/referee'
+import type { Sighting } from '@samsa/broker/recovery/survey'
+import type { Verdict } from '@samsa/broker/recovery/verdict'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { counted } from '@samsa/kafka-client/counted'
 import type { Io } from '../command/io.ts'

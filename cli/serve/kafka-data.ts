@@ -1,7 +1,7 @@
 // Keeps `samsa dev` from writing its files into a data directory of Apache Kafka.
 
 import { join } from 'node:path'
-import { refuseForeignDirectory } from '@samsa/broker/wiring/foreign-directory'
+import { refuseForeignDirectory } from '@samsa/broker/node/foreign-directory'
 import { CommandError } from '../errors.ts'
 import { logDirOf } from './dev-properties.ts'
 

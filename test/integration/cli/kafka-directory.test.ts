@@ -4,7 +4,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { refuseForeignDirectory } from '@samsa/broker/wiring/foreign-directory'
+import { refuseForeignDirectory } from '@samsa/broker/node/foreign-directory'
 import { afterAll, describe, expect, it } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
 import { startTestNode } from '../../support/node.ts'

@@ -9,7 +9,7 @@ import {
 import { shareGroupSettings } from '../../../broker/config/share-groups.ts'
 import { groupConfig } from '../../../broker/coordinator/group/group-config.ts'
 import { GroupCoordinator } from '../../../broker/coordinator/group/group-coordinator.ts'
-import { GroupTopics } from '../../../broker/wiring/group-topics.ts'
+import { GroupTopics } from '../../../broker/coordinator/group/group-topics.ts'
 import { type LocalNode, startLocalNode } from '../admin/local-node.ts'
 import { FakeTime } from '../fake-time.ts'
 import { matchPattern } from '../match-pattern.ts'

@@ -6,7 +6,11 @@ import type { Layer } from './layer.ts'
 /** The folders of broker/, from the top down. */
 export const rooms = [
   'wiring',
+  'import',
+  'controller-thread',
+  'recovery',
   'features',
+  'node',
   'protocols',
   'queues',
   'peer',
@@ -267,6 +271,7 @@ const queues = [
   // Pure: filters on headers of records, and the events of traced records.
   part('queues/filter'),
   part('queues/trace'),
+  part('queues/trace/trace-writer.ts', ['controller/topic-names.ts', 'proto/record']),
   // The index of held records is an SQLite table, in its own thread.
   part(
     'queues/held',
@@ -300,6 +305,11 @@ const queues = [
     ['node:crypto'],
   ),
   part('queues/backlog', [...wholeLog, 'broker/config', 'broker/partition/io', 'proto/record']),
+  part('queues/backlog/backlog-checks.ts', [
+    'broker/log/upkeep/background.ts',
+    'broker/queues/backlog',
+  ]),
+  part('queues/share-partition/dead-letters/letter-topics.ts', ['controller/image.ts']),
   // Knows records, but neither exchanges nor a client's protocol.
   part('queues/push', [
     'broker/queues/backlog/stored-bytes.ts',
@@ -493,6 +503,61 @@ const protocols = [
   part('protocols/http', ['broker/network/client-certificates.ts'], ['node:http', 'node:net']),
 ]
 
+// These rooms and the wiring use the real clock and disk.
+const belowNode = ['access', 'config', 'disk', 'log', 'peer', 'runtime'].map(
+  (room) => `broker/${room}`,
+)
+const node = [
+  part(
+    'node',
+    [...belowNode, 'controller', 'proto/grpc', 'raft/driver/storage/hard-state-file.ts'],
+    ['node:crypto', 'node:net', 'node:os', 'node:path', 'node:v8'],
+  ),
+]
+
+const onNode = [...belowNode, 'broker/node', 'controller', 'proto', 'raft']
+const recovery = [
+  part('recovery', onNode, ['node:os', 'node:path']),
+  part('recovery/referee.ts', [...onNode, 'broker/features/tiering'], ['@grpc/grpc-js']),
+]
+
+// The controller's thread loads none of the broker's own parts.
+const controllerThread = [
+  part(
+    'controller-thread',
+    [
+      'broker/config',
+      'broker/disk',
+      'broker/log/file-names.ts',
+      'broker/node/endpoints.ts',
+      'broker/node/first-credentials.ts',
+      'broker/node/metadata-log-path.ts',
+      'broker/node/node-keys.ts',
+      'broker/peer',
+      'broker/recovery/copy-file.ts',
+      'broker/runtime',
+      'controller',
+      'proto/grpc',
+      'proto/timers.ts',
+      'raft',
+    ],
+    ['@grpc/grpc-js', 'node:events', 'node:os', 'node:path', 'node:worker_threads'],
+  ),
+]
+
+const kafkaImport = [
+  part(
+    'import',
+    [
+      ...onNode,
+      'broker/coordinator',
+      'broker/partition/io/internal-topic.ts',
+      'broker/recovery/copy-file.ts',
+    ],
+    ['node:crypto', 'node:path', 'node:util'],
+  ),
+]
+
 // Creates the parts of a node, with real clocks, disks and sockets.
 const everything = ['broker', 'controller', 'raft', 'proto', 'kafka-client/version.ts']
 const wiring = [
@@ -504,26 +569,6 @@ const wiring = [
     'node:v8',
     'node:worker_threads',
   ]),
-  // The controller's thread loads none of the broker's own parts.
-  part(
-    'wiring/controller-thread',
-    [
-      'broker/config',
-      'broker/disk',
-      'broker/log/file-names.ts',
-      'broker/peer',
-      'broker/runtime',
-      'broker/wiring/endpoints.ts',
-      'broker/wiring/first-credentials.ts',
-      'broker/wiring/node-keys.ts',
-      'broker/wiring/recovery/copy-file.ts',
-      'controller',
-      'proto/grpc',
-      'proto/timers.ts',
-      'raft',
-    ],
-    ['@grpc/grpc-js', 'node:events', 'node:os', 'node:path', 'node:worker_threads'],
-  ),
 ]
 
 export const broker: readonly Layer[] = [
@@ -541,5 +586,9 @@ export const broker: readonly Layer[] = [
   mqtt,
   schemas,
   protocols,
+  node,
+  recovery,
+  controllerThread,
+  kafkaImport,
   wiring,
 ].flat()

@@ -269,7 +269,7 @@ const cli: readonly Layer[] = [
   // Commands on the disks of a stopped node.
   {
     path: 'cli/offline',
-    values: ['cli', 'kafka-client', 'broker/wiring/recovery', 'broker/wiring/import'],
+    values: ['cli', 'kafka-client', 'broker/recovery', 'broker/import'],
     types: ['broker/config'],
     packages: ['node:fs/promises'],
   },
@@ -298,7 +298,7 @@ const cli: readonly Layer[] = [
     path: 'cli/serve',
     values: [
       'broker/wiring/node.ts',
-      'broker/wiring/foreign-directory.ts',
+      'broker/node/foreign-directory.ts',
       'broker/wiring/start-checks.ts',
       'broker/runtime/address.ts',
       'broker/config',

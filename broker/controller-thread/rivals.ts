@@ -1,0 +1,42 @@
+// Finds other quorums of this cluster. Forced recoveries on two machines found two, and as neither
+// has the other's voter, Raft would never bring them together.
+
+import { Peers } from '@samsa/controller/quorum/peers'
+import { parseQuorumId, type QuorumIdentity } from '@samsa/controller/recovery/quorum-id'
+import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
+import type { BrokerConfig } from '../config/broker-config.ts'
+import { systemTimers } from '../runtime/system-time.ts'
+
+/** Two recoveries start at about the same time, or meet when a network is whole again. */
+const pauseMs = { first: 250, max: 5_000 }
+
+export interface RivalsOptions {
+  readonly config: BrokerConfig
+  readonly credentials: NodeCredentials
+  readonly signal: AbortSignal
+}
+
+/** The quorums of the configured controllers that answer; the latest comes first. */
+export async function askQuorums(options: RivalsOptions): Promise<QuorumIdentity[]> {
+  const { config, credentials, signal } = options
+  const others = [...config.staticVoters].filter(([id]) => id !== config.nodeId)
+  const addresses = [...others.map(([, address]) => address), ...config.bootstrapServers]
+  const peers = new Peers(credentials)
+  const answers = await Promise.all(addresses.map((address) => peers.describe(address, signal)))
+  return answers
+    .flatMap((answer) => (answer === null ? [] : parseQuorumId(answer.clusterId)))
+    .sort((a, b) => b.recoveredAtMs - a.recoveredAtMs)
+}
+
+/** Repeats `look` until the signal aborts; it must not reject. */
+export function watchQuorums(signal: AbortSignal, look: () => Promise<void>): void {
+  let timer: { cancel(): void } | undefined
+  const schedule = (delayMs: number) => {
+    if (signal.aborted) return
+    timer = systemTimers.schedule(delayMs, () => {
+      void look().then(() => schedule(Math.min(2 * delayMs, pauseMs.max)))
+    })
+  }
+  signal.addEventListener('abort', () => timer?.cancel())
+  schedule(pauseMs.first)
+}

@@ -1,0 +1,145 @@
+// Plans the recovery of a quorum on one controller's machine, and leaves the file from which that
+// controller founds it at its next start (controller-thread/succession.ts).
+
+import { join } from 'node:path'
+import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
+import { copyOf, imageOfCopy } from '@samsa/controller/recovery/copy'
+import { epochGap, foundingTime } from '@samsa/controller/recovery/epochs'
+import { type Refounded, refound } from '@samsa/controller/recovery/refound'
+import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
+import { voterId } from '@samsa/raft/core/types'
+import { replaceFile } from '../disk/atomic-file.ts'
+import { DirectoryLockedError } from '../disk/directory-lock.ts'
+import type { DirectoryLock } from '../disk/disk.ts'
+import { lockAndLease, waitingForLease } from '../disk/lease/leased-disk.ts'
+import { nodeDisk } from '../disk/node-disk.ts'
+import { ForeignDirectoryError } from '../log/checkpoint/meta-properties.ts'
+import { type NodeIdentity, readIdentity } from '../node/identity.ts'
+import { metadataLogPath } from '../node/metadata-log-path.ts'
+import { openKeys } from '../node/node-keys.ts'
+import { systemClock } from '../runtime/system-time.ts'
+import { nextQuorumFile, replacedQuorumFile, writeCopyFile } from './copy-file.ts'
+import { askBucket, type Ruling } from './referee.ts'
+import { copyAtPath, type Sighting, type Survey, type SurveyOptions, survey } from './survey.ts'
+import { directoriesOf, judge, unheard, type Verdict } from './verdict.ts'
+
+export interface RecoveryOptions extends Omit<SurveyOptions, 'keys' | 'isStopped'> {
+  /** A file to found the quorum from, in place of the newest copy. */
+  readonly chosen: string | undefined
+}
+
+export interface RecoveryPlan {
+  readonly sightings: readonly Sighting[]
+  readonly unheard: readonly Sighting[]
+  readonly verdict: Verdict
+  readonly isStopped: boolean
+  /** Null unless the verdict is `lost`. */
+  readonly founding: Founding | null
+}
+
+export interface Founding {
+  readonly source: string
+  readonly header: CopyHeader
+  readonly perils: Refounded['perils']
+  /** What the bucket knows of other recoveries. */
+  readonly ruling: Ruling
+  /** Records this recovery in the bucket, unless another was first and this does not insist. */
+  claim(insists: boolean): Promise<Ruling>
+  /** Only for a stopped node. */
+  execute(): Promise<void>
+}
+
+/** The node cannot start until `use` has settled. */
+export async function withRecoveryPlan(
+  options: RecoveryOptions,
+  use: (plan: RecoveryPlan) => Promise<void>,
+): Promise<void> {
+  const { config, logger, chosen } = options
+  const keys = await openKeys(config, logger)
+  let lock: DirectoryLock | null = null
+  try {
+    const identity = await readIdentity(config)
+    lock = await lockIfStopped(options)
+    const isStopped = lock !== null
+    const paths = options.paths.concat(chosen ?? [])
+    const found = await survey({ ...options, paths, keys, isStopped })
+    const { sightings, newest } = found
+    const judged = judge(sightings)
+    const isOverruled = chosen !== undefined && judged.kind === 'whole'
+    const verdict: Verdict = isOverruled ? { kind: 'lost' } : judged
+    const base =
+      chosen === undefined ? newest : { source: chosen, copy: await copyAtPath(chosen, logger) }
+    const isNeeded = verdict.kind === 'lost' && base !== null
+    const founding = isNeeded ? await foundingOf(base, found, identity, { ...options, keys }) : null
+    await use({
+      sightings,
+      unheard: unheard(sightings, config.nodeId),
+      verdict,
+      isStopped,
+      founding,
+    })
+  } finally {
+    await lock?.release()
+    keys.close()
+  }
+}
+
+async function lockIfStopped({ config, logger }: RecoveryOptions): Promise<DirectoryLock | null> {
+  const folder = metadataLogPath(config)
+  await nodeDisk.makeDirectory(folder)
+  try {
+    const onWait = (directory: string) => logger.warn({ directory }, waitingForLease)
+    return (await lockAndLease(nodeDisk, folder, { onWait })).lock
+  } catch (error) {
+    if (error instanceof DirectoryLockedError) return null
+    throw error
+  }
+}
+
+async function foundingOf(
+  { source, copy }: NonNullable<Survey['newest']>,
+  { sightings, newest, brokers }: Survey,
+  { clusterId, directoryId }: NodeIdentity,
+  { config, chosen, keys }: RecoveryOptions & Pick<SurveyOptions, 'keys'>,
+): Promise<Founding> {
+  if (clusterId !== null && clusterId !== copy.header.clusterId) {
+    throw new ForeignDirectoryError(
+      `${config.metadataLogDir} belongs to cluster ${clusterId}, ${source} to ${copy.header.clusterId}`,
+    )
+  }
+  const headers = sightings.flatMap(({ header }) => header ?? [])
+  const highest = (field: 'recoveredAtMs' | 'epoch' | 'offset') =>
+    Math.max(...headers.map((header) => header[field]))
+  const base = imageOfCopy(copy)
+  const seenAtMs = highest('recoveredAtMs')
+  const ask = async (recoveredAtMs: number, insists: boolean): Promise<Ruling> => {
+    if (!isNamed(base)) return { kind: 'free' }
+    const claim = { name: nameInBucket(base), seenAtMs, recoveredAtMs, insists }
+    return askBucket({ config, brokers, credentials: keys.toBrokers }, claim)
+  }
+  const ruling = await ask(0, false)
+  const nowMs = Math.floor(systemClock.nowMs())
+  const rivalAtMs = ruling.kind === 'taken' ? ruling.atMs : 0
+  const { nodeId } = config
+  const leastMs = Math.max(nowMs, seenAtMs + 1, rivalAtMs + 1, highest('offset') + 1)
+  const recoveredAtMs = foundingTime(nodeId, leastMs)
+  // A chosen file may be old, and its disks gone.
+  const current = sightings.flatMap((one) => (one.source === chosen ? [] : (one.header ?? [])))
+  const { image, perils } = refound(base, {
+    nowMs,
+    recoveredAtMs,
+    newest: chosen === undefined || newest === null ? undefined : imageOfCopy(newest.copy),
+    directories: directoriesOf(current),
+  })
+  const voter = voterId(nodeId, directoryId)
+  const next = copyOf(image, { nodeId, epoch: highest('epoch') + epochGap, voter, voters: [voter] })
+  const folder = metadataLogPath(config)
+  const execute = async () => {
+    const replaced = Buffer.from(String(seenAtMs))
+    await replaceFile(nodeDisk, join(folder, replacedQuorumFile), replaced, 'durable')
+    await writeCopyFile(nodeDisk, join(folder, nextQuorumFile), next)
+  }
+  const claim = async (insists: boolean) =>
+    ruling.kind === 'unknown' ? ruling : ask(recoveredAtMs, insists)
+  return { source, header: copy.header, perils, ruling, claim, execute }
+}

@@ -1,0 +1,85 @@
+// Takes a recovery's claim to the bucket: directly on a broker's machine, and otherwise through a
+// broker, because a node that is only a controller may have no access to the store.
+
+import type { sendUnaryData } from '@grpc/grpc-js'
+import { type Address, addressText } from '@samsa/proto/address'
+import { callUnary } from '@samsa/proto/grpc/calls'
+import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
+import { type ClaimAnswerInit, Recoveries } from '@samsa/proto/grpc/gen/metadata-copies'
+import { grpcJs } from '@samsa/proto/grpc/grpc-js'
+import { channelOptions } from '@samsa/proto/grpc/options'
+import { status } from '@samsa/proto/grpc/status-codes'
+import { SerialTasks } from '@samsa/proto/limited-tasks'
+import type { BrokerConfig } from '../config/broker-config.ts'
+import { BucketError } from '../features/tiering/bucket/bucket.ts'
+import { BucketThread } from '../features/tiering/bucket/bucket-thread.ts'
+import { claimRecovery, type RecoveryClaim } from '../features/tiering/recoveries.ts'
+import type { GrpcServer } from '../peer/grpc-server.ts'
+
+const timeoutMs = 120_000
+const nameForm = /^[\w-]{1,255}$/
+
+async function claimHere({ bucket }: BrokerConfig, claim: RecoveryClaim): Promise<number> {
+  if (bucket === null) return 0
+  if (!nameForm.test(claim.name)) throw new BucketError('that is no name of a cluster')
+  const thread = new BucketThread(bucket)
+  try {
+    return await claimRecovery(thread, claim)
+  } finally {
+    await thread.close()
+  }
+}
+
+export function serveClaims(server: GrpcServer, config: BrokerConfig): void {
+  // Each has a thread.
+  const tasks = new SerialTasks()
+  const claim = (call: { request: RecoveryClaim }, answer: sendUnaryData<ClaimAnswerInit>) => {
+    tasks
+      .run(() => claimHere(config, call.request))
+      .then(
+        (rivalAtMs) => answer(null, { rivalAtMs }),
+        ({ message }: Error) => answer({ code: status.UNAVAILABLE, details: message }),
+      )
+  }
+  server.add(Recoveries, { claim })
+}
+
+export interface Referees {
+  readonly config: BrokerConfig
+  /** The brokers that have answered. */
+  readonly brokers: readonly Address[]
+  readonly credentials: NodeCredentials
+}
+
+export type Ruling =
+  | { readonly kind: 'free' }
+  | { readonly kind: 'taken'; readonly atMs: number }
+  | { readonly kind: 'unknown'; readonly reason: string }
+
+/** Asks one after the other, until one has reached the bucket. */
+export async function askBucket(referees: Referees, claim: RecoveryClaim): Promise<Ruling> {
+  const { config, brokers, credentials } = referees
+  const ways = [
+    ...(config.isBroker ? [() => claimHere(config, claim)] : []),
+    ...brokers.map((address) => () => claimThrough(address, credentials, claim)),
+  ]
+  let reason: string | undefined
+  for (const way of ways) {
+    try {
+      const atMs = await way()
+      return atMs === 0 ? { kind: 'free' } : { kind: 'taken', atMs }
+    } catch (error) {
+      reason ??= (error as Error).message
+    }
+  }
+  return { kind: 'unknown', reason: reason ?? 'no broker answers' }
+}
+
+async function claimThrough(address: Address, credentials: NodeCredentials, claim: RecoveryClaim) {
+  const client = new (grpcJs().Client)(addressText(address), credentials(null), channelOptions)
+  try {
+    return (await callUnary(client, Recoveries.claim, claim, { timeoutMs })).rivalAtMs
+  } finally {
+    client.close()
+  }
+}
