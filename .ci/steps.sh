@@ -32,22 +32,23 @@ attempt() {
 # report. Failed files run again at the end; the whole suite does if it left no report.
 suite() {
   echo "$(printf '%q ' "$@")" >>"$reports/suites"
-  reported "$@"
+  suite_once "$@"
 }
-reported() {
+# Like suite, but a failure is final.
+suite_once() {
   local name=$1 limit=$2
   shift 2
   step "$name" "$limit" "$@" \
     --reporter=default --reporter=json "--outputFile.json=$reports/$name.json"
 }
 # Reruns the files that failed in a suite's report: on two busy cores a client or node can run into
-# its own timeouts. The summary names the tests that passed only on the rerun.
+# its own timeouts. The summary names each file that passed only on the rerun as a fault to mend.
 again() {
   local name=$1 limit=$2 passed excluded=()
   shift 2
   passed=$(node_modules/.bin/node scripts/exclude-passed.ts "$reports/$name.json") || return
   [ -z "$passed" ] || mapfile -t excluded <<<"$passed"
-  reported "$name-again" "$limit" "$@" "${excluded[@]}"
+  suite_once "$name-again" "$limit" "$@" "${excluded[@]}"
 }
 
 # beside NAME COMMAND...: runs a function in the background; `joined NAME` waits for it and prints its

@@ -2,10 +2,10 @@
 // `N passed, N failed`. Usage: total-reports.ts REPORT_DIR [FAILED_STEP]... A failed step without a
 // failed test in its report (a type error, a suite that crashed) counts as one failure. A file's
 // result in STEP-again.json replaces that in STEP.json, or the failure of a step that left no
-// report; tests that failed only once are listed.
+// report. Files that passed only on their rerun are named above the totals, as faults to mend.
 
 import { existsSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { type FileResult, failuresOf, readResults, reasonsOf } from './vitest-report.ts'
 
 const again = '-again'
@@ -22,6 +22,7 @@ function main(): void {
   const unexplained = failedSteps.filter(
     (step) => !reports.get(step)?.some(hasFailed) && !onlyAgain(step),
   )
+  const flaky: string[] = []
   let passed = 0
   let failed = unexplained.length
   for (const step of new Set([...reports.keys()].map((name) => name.replace(/-again$/, '')))) {
@@ -40,10 +41,15 @@ function main(): void {
     }
     // The output of the first run is far above, and often cut off.
     for (const reason of first.flatMap(reasonsOf)) console.log(`    ${reason}`)
+    for (const { name } of first.filter(hasFailed)) {
+      if (second.get(name)?.status === 'passed') flaky.push(`${step}: ${relative('.', name)}`)
+    }
+    if (onlyAgain(step) && failures.length === 0) flaky.push(`${step}: the whole suite`)
     passed += count('passed')
     failed += failures.length
   }
   for (const step of unexplained) console.log(`  failed: the step ${step}`)
+  for (const one of flaky) console.log(`FAULT TO MEND, passed only on its rerun: ${one}`)
   console.log(`${passed} passed, ${failed} failed`)
   process.exitCode = failed === 0 ? 0 : 1
 }

@@ -44,7 +44,7 @@ it('adds up the reports, and counts each failed step that no failed test explain
   expect(total('go')).toEqual({ lastLine: '3 passed, 2 failed', code: 1 })
 })
 
-it("uses the rerun's results for failed files, and lists tests that passed on rerun", () => {
+it("uses the rerun's results for failed files, and names those that passed on rerun", () => {
   const passed = { name: 'a.test.ts', status: 'passed', tests: ['passed'] }
   report('kube', [
     passed,
@@ -56,6 +56,8 @@ it("uses the rerun's results for failed files, and lists tests that passed on re
   const onceAgain = { name: 'once.test.ts', status: 'passed', tests: ['passed', 'passed'] }
   report('kube-again', [onceAgain, { name: 'twice.test.ts', status: 'failed', tests: ['failed'] }])
   expect(total('kube', 'kube-again')).toEqual({ lastLine: '3 passed, 1 failed', code: 1 })
+  const faults = run('total-reports.ts', reports).lines.filter((line) => line.startsWith('FAULT'))
+  expect(faults).toEqual(['FAULT TO MEND, passed only on its rerun: kube: once.test.ts'])
   report('kube-again', [onceAgain, { name: 'twice.test.ts', status: 'passed', tests: ['passed'] }])
   const { lines, code } = run('total-reports.ts', reports, 'kube')
   expect(code).toBe(0)
@@ -63,6 +65,8 @@ it("uses the rerun's results for failed files, and lists tests that passed on re
     'kube: 4 passed, 0 failed, 0 skipped',
     '  failed once, and passed then: once.test.ts: a failed test',
     '  failed once, and passed then: twice.test.ts: a failed test',
+    'FAULT TO MEND, passed only on its rerun: kube: once.test.ts',
+    'FAULT TO MEND, passed only on its rerun: kube: twice.test.ts',
     '4 passed, 0 failed',
   ])
 })
@@ -86,6 +90,7 @@ it('counts the second run of a suite that left no report', () => {
   expect(lines).toEqual([
     'kube: 1 passed, 0 failed, 0 skipped',
     '  left no report, and was run again',
+    'FAULT TO MEND, passed only on its rerun: kube: the whole suite',
     '1 passed, 0 failed',
   ])
   report('kube-again', [{ ...file, status: 'failed', tests: ['failed'] }])
