@@ -1,5 +1,5 @@
 // Test projects. `unit` and `isolated` are `npm test`. They, `integration` and `encryption` need only
-// Node and npm; `conformance` needs more (Java, Go, kcat, root) and has an npm script per suite.
+// Node and npm; `conformance` needs more (Java, Go, kcat, root) and runs by `npm run suite`.
 
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

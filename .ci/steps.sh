@@ -28,8 +28,8 @@ attempt() {
   fi
 }
 
-# suite NAME LIMIT COMMAND...: runs a vitest npm script (COMMAND ends with `--`) and keeps its JSON
-# report. Failed files run again at the end; the whole suite does if it left no report.
+# suite NAME LIMIT COMMAND...: runs a COMMAND that passes further options to vitest, and keeps its
+# JSON report. Failed files run again at the end; the whole suite does if it left no report.
 suite() {
   echo "$(printf '%q ' "$@")" >>"$reports/suites"
   suite_once "$@"

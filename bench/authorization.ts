@@ -1,4 +1,4 @@
-// `npm run bench:authorization`: the CPU time that an authorizer adds to produce requests. Two
+// `npm run bench -- authorization`: the CPU time that an authorizer adds to produce requests. Two
 // nodes, one with a thousand ACLs and one without an authorizer, get the same requests in short
 // alternating slices, so that other load affects both. Even two equal nodes can differ by more than
 // the limit for as long as they run, so several pairs are measured. Exits with 1 above the limit.
@@ -18,7 +18,7 @@ import { systems } from './systems.ts'
 
 const help = `The CPU time that 1,000 ACLs add to Produce requests. Exits with 1 above the limit.
 
-Usage: npm run bench:authorization -- [options]
+Usage: npm run bench -- authorization [options]
 
   --rounds N        pairs of nodes, one with an authorizer and one without (default 10)
   --pairs N         slices of requests to each node of a pair, in turn (default 50)

@@ -1,6 +1,6 @@
-// `npm run bench:compaction`: a topic of 10 million records over 100,000 keys on one node, produced
-// while the policy is delete, then compacted: what cleaning costs in memory and in the produce
-// latency of another topic, and whether exactly the last value of each key is left.
+// `npm run bench -- compaction`: a topic of 10 million records over 100,000 keys on one node,
+// produced while the policy is delete, then compacted: what cleaning costs in memory and in the
+// produce latency of another topic, and whether exactly the last value of each key is left.
 
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,7 +15,7 @@ import { otherPorts, systems } from './systems.ts'
 
 const help = `What compaction costs in memory and in latency. Exits with 1 above a limit.
 
-Usage: npm run bench:compaction -- [options]
+Usage: npm run bench -- compaction [options]
 
   --records N       produced before the compaction (default 10000000)
   --keys N          different keys (default 100000)

@@ -14,7 +14,7 @@ import { cpuTime, sumCpu } from './process-stats.ts'
 const help = `Declares quorum queues and binds each to one exchange, on Samsa and on RabbitMQ 4.2.5.
 The time ends when every queue has delivered a confirmed message, so no work is left for later.
 
-Usage: npm run bench:declarations -- [options]
+Usage: npm run bench -- declarations [options]
 
   --queues N          (default 300)
   --nodes N           (default 3)

@@ -1,4 +1,4 @@
-// `npm run bench:fetch`: a node's cost per fetch when a consumer has thousands of partitions
+// `npm run bench -- fetch`: a node's cost per fetch when a consumer has thousands of partitions
 // without new records: with full fetch requests, in a fetch session (KIP-227), and in a session of
 // which one partition gets a record for each fetch; that figure includes the Produce request.
 
@@ -15,7 +15,7 @@ import { systems } from './systems.ts'
 
 const help = `What a fetch of thousands of partitions costs a node, with and without a session.
 
-Usage: npm run bench:fetch -- [options]
+Usage: npm run bench -- fetch [options]
 
   --partitions N    of the consumer (default 5000)
   --requests N      measured without a session; five times as many in one (default 300)

@@ -1,5 +1,5 @@
-// The client of `npm run bench:held`: sends numbered records to a topic with delivery.target, and
-// notes when each arrives at the target.
+// The client of `npm run bench -- held`: sends numbered records to a topic with delivery.target,
+// and notes when each arrives at the target.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseAddresses } from '@samsa/kafka-client/addresses'

@@ -1,4 +1,4 @@
-// `npm run bench:held`: what delayed records cost, and how punctual they are.
+// `npm run bench -- held`: what delayed records cost, and how punctual they are.
 
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,14 +18,14 @@ import { createTopic } from './topics.ts'
 
 const help = `What delayed records cost, and how punctual they are. Nothing fails by its figures.
 
-Usage: npm run bench:held -- [options]
+Usage: npm run bench -- held [options]
 
   --rows NAME,...  by default all:
     memory         10 million wait: memory, and the time of a restart (12 GB of disk)
     steady         5,000 fall due each second, in the order in which they were sent
     shuffled       the same in random order
     burst          a million fall due within a second, beside a minimal producer
-    burst-java     the same beside Kafka's producer (needs \`npm run setup:java\`)
+    burst-java     the same beside Kafka's producer (needs \`npm run setup -- java\`)
     cancel         200,000 are cancelled by name
     faults         a million of 100 bytes on three nodes; the leader's clock is 5 s ahead, and the
                    leader is killed while they fall due

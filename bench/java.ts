@@ -32,6 +32,6 @@ export function java(mainClass: string, args: readonly string[]): Promise<string
 
 export function requireJars(): void {
   if (!existsSync(`${libs}kafka-tools-4.3.1.jar`)) {
-    throw new Error('the jars of Apache Kafka are missing: npm run setup:java')
+    throw new Error('the jars of Apache Kafka are missing: npm run setup -- java')
   }
 }

@@ -1,4 +1,4 @@
-// `npm run bench:mirror`: how fast a mirror catches up with Apache Kafka, beside a consumer that
+// `npm run bench -- mirror`: how fast a mirror catches up with Apache Kafka, beside a consumer that
 // reads the same records, and its processor time beside MirrorMaker 2's into the same kind of node.
 // Each copy is timed from its first tenth on, so that no start counts.
 
@@ -105,7 +105,7 @@ async function measure(source: Cluster): Promise<void> {
   })
 }
 
-if (values.help) console.log('Usage: npm run bench:mirror -- [--records 2000000]')
+if (values.help) console.log('Usage: npm run bench -- mirror [--records 2000000]')
 else {
   requireJars()
   await withNode('kafka', measure)

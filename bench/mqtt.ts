@@ -1,4 +1,4 @@
-// `npm run bench:mqtt`: Samsa beside Mosquitto, under the load of test/go/mqttload. Samsa stores
+// `npm run bench -- mqtt`: Samsa beside Mosquitto, under the load of test/go/mqttload. Samsa stores
 // every message before it is acknowledged or delivered; Mosquitto keeps them in memory.
 
 import { pbkdf2Sync, randomBytes } from 'node:crypto'
@@ -17,7 +17,7 @@ import { run, startDialog } from './processes.ts'
 
 const help = `Samsa and Mosquitto 2.0.20 side by side, in MQTT 5.0. Each row gets a new broker.
 
-Usage: npm run bench:mqtt -- [options]
+Usage: npm run bench -- mqtt [options]
 
   --rows NAME,...     by default all:
     in                many publishers at QoS 1 to one subscriber

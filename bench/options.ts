@@ -43,7 +43,7 @@ export interface BenchOptions {
 
 export const help = `Samsa and Apache Kafka 4.3.1 side by side on this machine.
 
-Usage: npm run bench -- [options]
+Usage: npm run bench -- [kafka] [options]
 
   --rows NAME,...       what is measured, or all (also --only); by default
                         ${wrapped(mainRowNames)}
@@ -80,7 +80,7 @@ One row, quickly, while working on it:
 docs/PERFORMANCE.md has the method. The ratio is Samsa's figure divided by Kafka's; beside it stand
 what is required and the goal. Nothing fails by its figures without --check.
 
-Needs Java and the jars of \`npm run setup:java\`. Samsa is built first if its source has changed.
+Needs Java and \`npm run setup -- java\`. Samsa is built first if its source has changed.
 Every run is printed, and kept as JSON in bench/results.`
 
 function wrapped(names: readonly string[]): string {

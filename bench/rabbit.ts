@@ -1,5 +1,5 @@
-// `npm run bench:rabbit`: RabbitMQ's PerfTest on Samsa and on quorum queues, and the memory that a
-// backlog takes. On one node both sync a message before its confirm; on three only RabbitMQ does.
+// `npm run bench -- rabbit`: RabbitMQ's PerfTest on Samsa and on quorum queues, and the memory that
+// a backlog takes. On one node both sync a message before its confirm; on three only RabbitMQ does.
 
 import { parseArgs } from 'node:util'
 import { connect } from 'amqplib'
@@ -23,7 +23,7 @@ import { run, startDialog } from './processes.ts'
 
 const help = `Samsa and RabbitMQ 4.2.5 side by side, with confirms and acks.
 
-Usage: npm run bench:rabbit -- [options]
+Usage: npm run bench -- rabbit [options]
 
   --rows NAME,...     by default all:
     one               one node: at full speed, then at a fixed rate for the latency
@@ -186,7 +186,7 @@ const rows = { one: () => compare(1), three: () => compare(3), backlog: measureB
 
 if (options.help) console.log(help)
 else {
-  if (!isInstalled('perf-test')) throw new Error('PerfTest is missing: npm run setup:rabbit')
+  if (!isInstalled('perf-test')) throw new Error('PerfTest is missing: npm run setup -- rabbit')
   printMachine()
   for (const name of options.rows.split(',')) {
     console.log(name)

@@ -1,4 +1,4 @@
-// Rows of `npm run bench:scale`: changes that concern thousands of topics at once, and how long
+// Rows of `npm run bench -- scale`: changes that concern thousands of topics at once, and how long
 // each holds up a producer of another topic.
 
 import { KafkaClient } from '../test/support/kafka-client.ts'

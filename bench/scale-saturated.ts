@@ -1,4 +1,4 @@
-// Rows of `npm run bench:scale`: requests for thousands of partitions while producers leave the
+// Rows of `npm run bench -- scale`: requests for thousands of partitions while producers leave the
 // node no idle time.
 
 import { KafkaClient } from '../test/support/kafka-client.ts'

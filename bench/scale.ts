@@ -1,4 +1,4 @@
-// `npm run bench:scale`: what one node costs with many partitions, consumers or groups, idle or
+// `npm run bench -- scale`: what one node costs with many partitions, consumers or groups, idle or
 // active, with a consumer that is far behind, after a crash, and with many commits to load.
 // Prints figures, and fails only if the node refuses a request.
 
@@ -30,7 +30,7 @@ import { measureSaturated } from './scale-saturated.ts'
 import { samsaConfig, systems } from './systems.ts'
 import { createTopic, deleteTopic } from './topics.ts'
 
-const help = `usage: npm run bench:scale -- [options]
+const help = `usage: npm run bench -- scale [options]
 
 Measures one node, built from this checkout. A count of 0 skips its rows.
 The scrubber is off: its hourly round would begin with the idle measurement.

@@ -1,5 +1,6 @@
-// `npm run bench:schemas`: what the schema registry costs a node, as ratios within one run: memory
-// before it is asked, a producer's waits while it loads, look-ups by id, and topics that validate.
+// `npm run bench -- schemas`: what the schema registry costs a node, as ratios within one run:
+// memory before it is asked, a producer's waits while it loads, look-ups by id, and topics that
+// validate.
 
 import { randomInt } from 'node:crypto'
 import { resolve } from 'node:path'
@@ -17,7 +18,7 @@ import { cpuSince, cpuTime, memory } from './process-stats.ts'
 import { quantile } from './ready-requests.ts'
 import { createTopic } from './topics.ts'
 
-const help = `Usage: npm run bench:schemas -- [options]
+const help = `Usage: npm run bench -- schemas [options]
 
   --versions N     in the large registry; the small one has 500 (default 50000)
   --seconds N      of each round (default 1.5)

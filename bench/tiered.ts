@@ -1,4 +1,4 @@
-// `npm run bench:tiered`: what a bucket costs and gains, against MinIO over TLS on this machine.
+// `npm run bench -- tiered`: what a bucket costs and gains, against MinIO over TLS on this machine.
 // Each figure stands beside its counterpart without tiering, from the same run.
 
 import { parseArgs } from 'node:util'
@@ -151,7 +151,7 @@ async function resident(gigabytes = 2): Promise<void> {
 
 const parts = { cost, replace, memory: resident }
 if (values.help || positionals.some((name) => !(name in parts))) {
-  console.log(`Usage: npm run bench:tiered -- [${Object.keys(parts).join('|')}] [--gigabytes N]`)
+  console.log(`Usage: npm run bench -- tiered [${Object.keys(parts).join('|')}] [--gigabytes N]`)
 } else {
   requireJars()
   for (const [name, run] of Object.entries(parts)) {

@@ -1,6 +1,6 @@
-// `npm run bench:tls`: what TLS costs a node. The same requests go to a plain and to an encrypted
-// listener of one node in short alternating slices, so that other load affects both. They are those
-// of Kafka's producer under load, then those of a consumer that reads the slice back.
+// `npm run bench -- tls`: what TLS costs a node. The same requests go to a plain and to an
+// encrypted listener of one node in short alternating slices, so that other load affects both. They
+// are those of Kafka's producer under load, then those of a consumer that reads the slice back.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -20,7 +20,7 @@ const ratioMax = 1.6
 const help = `What TLS costs a node, as a ratio to plaintext.
 Exits with 1 if that of producing is above ${ratioMax}.
 
-Usage: npm run bench:tls -- [options]
+Usage: npm run bench -- tls [options]
 
   --gigabytes N       produced to each listener in a round (default 2)
   --rounds N          measured rounds, after one to warm up; their mean counts (default 5)

@@ -1,4 +1,4 @@
-# Made by npm run gen:manifests from charts/samsa: resource definitions and user roles.
+# Made by npm run gen -- manifests from charts/samsa: resource definitions and user roles.
 #   kubectl apply --server-side -f manifests/definitions.yaml
 ---
 # Source: samsa/templates/crds/kafkaclusters.yaml

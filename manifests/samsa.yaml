@@ -1,4 +1,4 @@
-# Made by npm run gen:manifests from charts/samsa: the operator and its resources.
+# Made by npm run gen -- manifests from charts/samsa: the operator and its resources.
 #   kubectl apply --server-side -f manifests/samsa.yaml
 apiVersion: v1
 kind: Namespace

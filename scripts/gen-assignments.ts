@@ -1,7 +1,7 @@
 // Writes test/vectors/assignments-<version>.jsonl.br and task-assignments-<version>.jsonl.br: the
 // results of Kafka's own assignors for random groups, by GenerateAssignments.java and
-// GenerateTaskAssignments.java against the jars in .cache/kafka/libs (npm run setup:java). The same
-// jars give the same lines.
+// GenerateTaskAssignments.java against the jars in .cache/kafka/libs (npm run setup -- java). The
+// same jars give the same lines.
 
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -34,7 +34,7 @@ try {
     const packed = brotliCompressSync(run('java', ['-cp', `${classes}:${libs}`, program]))
     const file = join(root, 'test/vectors', name)
     writeFileSync(file, packed)
-    console.log(`gen:assignments: ${packed.length} bytes in ${file}`)
+    console.log(`gen assignments: ${packed.length} bytes in ${file}`)
   }
 } finally {
   rmSync(classes, { recursive: true })

@@ -1,7 +1,7 @@
-// `npm run gen:manifests`: renders the chart for `kubectl apply -f`. manifests/samsa.yaml is the
+// `npm run gen -- manifests`: renders the chart for `kubectl apply -f`. manifests/samsa.yaml is the
 // whole chart in the namespace samsa-system; manifests/definitions.yaml is the part that an
 // administrator installs for single-namespace operators. Needs helm; both files are committed, and
-// test:chart checks that they match the chart.
+// the chart suite checks that they match the chart.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
@@ -15,7 +15,7 @@ const folder = join(root, 'manifests')
 const namespace = 'samsa-system'
 /** A helm built from its Go module has no usable default Kubernetes version. */
 export const kubeVersion = ['--kube-version', 'v1.34.1'] as const
-const head = `# Made by npm run gen:manifests from charts/samsa: the operator and its resources.
+const head = `# Made by npm run gen -- manifests from charts/samsa: the operator and its resources.
 #   kubectl apply --server-side -f manifests/samsa.yaml
 apiVersion: v1
 kind: Namespace
@@ -26,7 +26,7 @@ metadata:
 `
 
 const definitionsHead = `\
-# Made by npm run gen:manifests from charts/samsa: resource definitions and user roles.
+# Made by npm run gen -- manifests from charts/samsa: resource definitions and user roles.
 #   kubectl apply --server-side -f manifests/definitions.yaml
 `
 

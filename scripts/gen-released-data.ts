@@ -78,7 +78,7 @@ for (const data of allReleasedData()) {
     await cluster.start(await releasedProgram(dirname(data.name)), nodes)
     const content = brotliCompressSync(JSON.stringify(await contentOf(cluster.addressOf(1))))
     writeFileSync(file, content)
-    console.log(`gen:released-data: ${data.name}, ${content.length} bytes of content`)
+    console.log(`gen released-data: ${data.name}, ${content.length} bytes of content`)
   } finally {
     await cluster.close()
     rmSync(folderOf(dataDir), { recursive: true, force: true })

@@ -1,5 +1,5 @@
 // Writes docs/console.png, the README's picture: the console's overview of three real nodes, after
-// two minutes of a shop's traffic. Needs Chromium: `npm run setup:clients`.
+// two minutes of a shop's traffic. Needs Chromium: `npm run setup -- clients`.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseAddresses } from '@samsa/kafka-client/addresses'

@@ -1,6 +1,6 @@
 // Writes test/vectors/kafka-<version>.jsonl.br: compiles GenerateVectors.java against the jars in
-// .cache/kafka/libs (npm run setup:java), runs it and compresses what it prints. The same jars give
-// the same bytes, so a difference in git means that the protocol or the generator changed.
+// .cache/kafka/libs (npm run setup -- java), runs it and compresses what it prints. The same jars
+// give the same bytes, so a difference in git means that the protocol or the generator changed.
 
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -27,7 +27,7 @@ function run(command: string, args: readonly string[]): Buffer {
 
 function kafkaVersion(): string {
   const jar = readdirSync(libs).find((name) => /^kafka-clients-[\d.]+\.jar$/.test(name))
-  if (jar === undefined) throw new Error(`no kafka-clients jar in ${libs}: npm run setup:java`)
+  if (jar === undefined) throw new Error(`no kafka-clients jar in ${libs}: npm run setup -- java`)
   return jar.slice('kafka-clients-'.length, -'.jar'.length)
 }
 
@@ -47,7 +47,7 @@ function main(): void {
     mkdirSync(vectorsDir, { recursive: true })
     const file = join(vectorsDir, `kafka-${version}.jsonl.br`)
     writeFileSync(file, packed)
-    console.log(`gen:vectors: ${packed.length} bytes in ${file}`)
+    console.log(`gen vectors: ${packed.length} bytes in ${file}`)
   } finally {
     rmSync(classes, { recursive: true })
   }

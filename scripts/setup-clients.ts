@@ -24,7 +24,7 @@ function main(): void {
   setUpPackage('kcat', ['-V'])
   setUpPackage('haproxy', ['-v'])
   setUpPackage('chromium', ['--version'])
-  // Without it, test:cluster and chaos leave out the faults of networks and disks.
+  // Without it, the cluster suite and chaos leave out the faults of networks and disks.
   setUpPackage('nftables', ['--version'], 'nft')
   setUpPython()
   setUpGo()
@@ -94,7 +94,7 @@ function setUpMinio(): void {
 }
 
 function report(what: string, state: string): void {
-  console.log(`setup:clients: ${what}: ${state}`)
+  console.log(`setup clients: ${what}: ${state}`)
 }
 
 main()

@@ -52,7 +52,7 @@ export function installParts(parts: readonly Recipe[], chosen: readonly string[]
       install(installed(part), wanted)
       writeFileSync(stampOf(part), wanted)
     }
-    console.log(`setup:${setupOf(part)}: ${part}: ${isThere ? 'there' : 'installed'}`)
+    console.log(`setup ${setupOf(part)}: ${part}: ${isThere ? 'there' : 'installed'}`)
   }
 }
 

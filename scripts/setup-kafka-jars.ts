@@ -43,7 +43,7 @@ function setUpStreams(): void {
   const only = '-DincludeArtifactIds=kafka-streams,rocksdbjni'
   copyJars(streamsDir, [`--file=${streamsPom}`, ...goal, only])
   writeFileSync(stamp, wanted)
-  console.log(`setup:java: copied the jars of Kafka Streams into ${streamsDir}`)
+  console.log(`setup java: copied the jars of Kafka Streams into ${streamsDir}`)
 }
 
 function setUpBroker(): void {
@@ -52,7 +52,7 @@ function setUpBroker(): void {
     .update(newestClients + tieredStorage)
     .digest('hex')
   if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === wanted) {
-    console.log(`setup:java: ${libsDir} is up to date`)
+    console.log(`setup java: ${libsDir} is up to date`)
     return
   }
   if (spawnSync('mvn', ['--version'], { stdio: 'ignore' }).status !== 0) {
@@ -64,7 +64,7 @@ function setUpBroker(): void {
   copyJars(newestClientsDir, ['dependency:copy', `-Dartifact=${newestClients}`])
   copyJars(join(kafkaDir, 'tiered-storage'), ['dependency:copy', `-Dartifact=${tieredStorage}`])
   writeFileSync(stampFile, wanted)
-  console.log(`setup:java: copied the jars into ${kafkaDir}`)
+  console.log(`setup java: copied the jars into ${kafkaDir}`)
 }
 
 /** Copies into a new folder first, so that the current jars stay usable until they are replaced. */
@@ -83,7 +83,7 @@ function copyJars(directory: string, goal: readonly string[]): void {
 }
 
 function fail(reason: string): never {
-  console.error(`setup:java: ${reason}`)
+  console.error(`setup java: ${reason}`)
   process.exit(1)
 }
 

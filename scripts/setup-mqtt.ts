@@ -1,6 +1,6 @@
-// Installs into .cache/mqtt what `npm run test:mqtt` and `npm run bench:mqtt` need: Mosquitto, and
-// three clients with their own suites. Arguments choose parts. Idempotent: leaves alone what is
-// there. Nothing that ships needs any of it.
+// Installs into .cache/mqtt what `npm run suite -- mqtt` and `npm run bench -- mqtt` need:
+// Mosquitto, and three clients with their own suites. Arguments choose parts. Idempotent: leaves
+// alone what is there. Nothing that ships needs any of it.
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

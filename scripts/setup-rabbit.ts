@@ -1,5 +1,5 @@
-// Installs into .cache/rabbit what `npm run test:rabbit` and `npm run bench:rabbit` need: RabbitMQ
-// itself, its clients with their own suites, Spring Boot, PerfTest, Ansible, Telegraf and
+// Installs into .cache/rabbit what `npm run suite -- rabbit` and `npm run bench -- rabbit` need:
+// RabbitMQ itself, its clients with their own suites, Spring Boot, PerfTest, Ansible, Telegraf and
 // rabbitmqadmin 2. Arguments choose parts. Idempotent: leaves alone what is there. Nothing that
 // ships needs any of it.
 

@@ -1,4 +1,4 @@
-// Installs into .cache/schemas what `npm run test:schemas` needs: Confluent's serializers for
+// Installs into .cache/schemas what `npm run suite -- schemas` needs: Confluent's serializers for
 // Python, and the tests of its client for Go. Arguments choose parts. Idempotent: leaves alone what
 // is there. Nothing that ships needs any of it.
 

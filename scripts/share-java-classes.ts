@@ -1,4 +1,4 @@
-// Second half of `npm run setup:java`: runs a Kafka tool that uses every kind of client (admin,
+// Second half of `npm run setup -- java`: runs a Kafka tool that uses every kind of client (admin,
 // producer, consumer), and archives its loaded classes in .cache/kafka/tools.jsa for all other
 // tools. A short-lived tool spends much of its time loading classes, and the suites run hundreds
 // of tools.
@@ -33,4 +33,4 @@ async function make(): Promise<void> {
 }
 
 if (!isThere()) await make()
-console.log(`setup:java: the classes of Kafka's tools are in ${javaClassesFile}`)
+console.log(`setup java: the classes of Kafka's tools are in ${javaClassesFile}`)

@@ -1,10 +1,11 @@
-// `npm run test:hostile`: runs the attacks, and turns --check into SAMSA_TEST_FIGURES=check.
+// `npm run suite -- hostile`: runs the attacks, and turns --check into SAMSA_TEST_FIGURES=check.
 
-import { spawnSync } from 'node:child_process'
+import { execNode } from './exec-node.ts'
+import { vitestMain } from './tasks.ts'
 
 const help = `Attacks a node of its own beside an honest client, and prints memory use and latency.
 
-Usage: npm run test:hostile -- [--check] [options of vitest]
+Usage: npm run suite -- hostile [--check] [options of vitest]
 
   --check  also fails on time and memory, which needs an idle machine`
 
@@ -16,7 +17,7 @@ function main(args: readonly string[]): number {
   const env = { ...process.env, ...(args.includes('--check') && { SAMSA_TEST_FIGURES: 'check' }) }
   const others = args.filter((arg) => arg !== '--check')
   const vitest = ['run', '--project', 'conformance', 'test/conformance/hostile', ...others]
-  return spawnSync('node_modules/.bin/vitest', vitest, { stdio: 'inherit', env }).status ?? 1
+  return execNode([vitestMain, ...vitest], env)
 }
 
 process.exitCode = main(process.argv.slice(2))

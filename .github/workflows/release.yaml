@@ -51,7 +51,7 @@ jobs:
           npm pack --pack-destination "$RUNNER_TEMP/release"
           npm pack -w client --pack-destination "$RUNNER_TEMP/release"
           yq -i '.image.repository = strenv(IMAGE)' charts/samsa/values.yaml
-          npm run gen:manifests
+          npm run gen -- manifests
           cp manifests/*.yaml "$RUNNER_TEMP/release"
           # Helm names the chart's archive as npm names the package's.
           helm package charts/samsa --destination "$RUNNER_TEMP"

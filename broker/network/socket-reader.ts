@@ -3,7 +3,7 @@
 //
 // Node documents `onread` (reading into a caller's buffer) for outgoing plain sockets only, but all
 // sockets are built for it. Without it, a node under TLS load spent an eighth of its time
-// collecting garbage buffers (`npm run bench:tls`, seen with perf). That is the fallback.
+// collecting garbage buffers (`npm run bench -- tls`, seen with perf). That is the fallback.
 
 import { type Server, Socket, type SocketConstructorOpts } from 'node:net'
 

@@ -6,7 +6,7 @@ import { counted } from './busy-time.ts'
 /**
  * Usual length of a slice, and so the delay of requests that arrive during one. While requests for
  * 100,000 items ran, other requests had a p99 of 3 ms with slices of 0.2 ms, and 4 ms with slices
- * of 0.5 ms; both took the same processor time (`npm run test:hostile`).
+ * of 0.5 ms; both took the same processor time (`npm run suite -- hostile`).
  */
 const sliceMsMin = 0.2
 /**

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   The Java side of the conformance suites: Apache Kafka's own broker (the oracle), tools and clients.
-  Nothing is built from this file; `npm run setup:java` copies the jars it names into .cache/kafka/libs.
+  Nothing is built from this file; scripts/setup-kafka-jars.ts copies the jars it names into .cache/kafka/libs.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

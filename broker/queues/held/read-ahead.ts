@@ -9,7 +9,7 @@ const pauseMs = 10_000
 const leadMs = 600
 /**
  * With less time left it would compete with the deliveries. A megabyte of scattered records of
- * 1 KiB takes about this long on a new node with two cores (`npm run bench:held`).
+ * 1 KiB takes about this long on a new node with two cores (`npm run bench -- held`).
  */
 const leadMsMin = 200
 /** Records are read if they are due within this time after the first one. */

@@ -1,5 +1,5 @@
-// The load of `npm run bench:mqtt`: clients of MQTT 5.0 on loopback that cost less than the broker.
-// It answers each line of its input with its counters as JSON, and ends with its input.
+// The load of `npm run bench -- mqtt`: clients of MQTT 5.0 on loopback that cost less than the
+// broker. It answers each line of its input with its counters as JSON, and ends with its input.
 package main
 
 import (

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Spring Boot, for the application that the conformance suite runs. Nothing is built from this file;
-  `npm run setup:rabbit` copies its jars into .cache/rabbit/spring.
+  scripts/setup-rabbit.ts copies its jars into .cache/rabbit/spring.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

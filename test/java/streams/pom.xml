@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Kafka Streams, for the application that the conformance suite runs. Nothing is built from this file;
-  `npm run setup:java` copies what it adds to the jars of ../pom.xml into .cache/kafka/streams.
+  scripts/setup-kafka-jars.ts copies what it adds to the jars of ../pom.xml into .cache/kafka/streams.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

@@ -1,5 +1,5 @@
 // Records vectors/kafka-4.3.1-cluster.json: node test/support/admin/record-cluster.ts. Starts three
-// nodes of Apache Kafka from the jars of npm run setup:java.
+// nodes of Apache Kafka from the jars of npm run setup -- java.
 
 import { writeFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'

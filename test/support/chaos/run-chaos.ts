@@ -87,7 +87,7 @@ export async function runChaos(options: ChaosOptions): Promise<void> {
     // Apache Kafka has no delays and no dead letters.
     const queues = isSamsa ? await QueueWorkload.start(history, bed, seed) : null
     const groups = groupWorkloads(history, bed, seed)
-    if (groups.length === 0) log('warning: no consumer groups take part: npm run setup:clients')
+    if (groups.length === 0) log('warning: no consumer groups take part: npm run setup -- clients')
     log(`${options.nodes} nodes serve; ${partitions} partitions; seed ${seed}`)
     const run = { bed, history, workload, transactions, queues, amqp, mqtt, groups }
     await doFaults(options, run)

@@ -1,4 +1,4 @@
-// Runs the scripts in python/ with confluent-kafka (librdkafka); see `npm run setup:clients`.
+// Runs the scripts in python/ with confluent-kafka (librdkafka); see `npm run setup -- clients`.
 
 import { join } from 'node:path'
 import { type Finished, type RunOptions, run } from './processes.ts'

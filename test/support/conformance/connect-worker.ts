@@ -1,5 +1,5 @@
 // A distributed worker of Kafka Connect, and MirrorMaker 2 in its own process, from the jars of
-// `npm run setup:java`, with the example connectors for files.
+// `npm run setup -- java`, with the example connectors for files.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// Runs classes from Apache Kafka's jars (.cache/kafka/libs, see `npm run setup:java`).
+// Runs classes from Apache Kafka's jars (.cache/kafka/libs, see `npm run setup -- java`).
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

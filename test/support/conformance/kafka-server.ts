@@ -1,5 +1,5 @@
-// Starts Apache Kafka from the jars of `npm run setup:java`, each node as broker and controller. It
-// is the reference: a suite that fails with it is wrong, whatever Samsa does.
+// Starts Apache Kafka from the jars of `npm run setup -- java`, each node as broker and controller.
+// It is the reference: a suite that fails with it is wrong, whatever Samsa does.
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'

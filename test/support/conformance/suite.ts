@@ -33,21 +33,21 @@ export type Tool =
 
 const installedPart = (part: Part) => ({
   isThere: () => isInstalled(part),
-  howToGet: `npm run setup:${setupOf(part)} ${part}`,
+  howToGet: `npm run setup -- ${setupOf(part)} ${part}`,
 })
 
 const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
-  chromium: { isThere: chromiumIsThere, howToGet: 'npm run setup:clients' },
-  haproxy: { isThere: () => runs('haproxy', ['-v']), howToGet: 'npm run setup:clients' },
-  kcat: { isThere: () => runs('kcat', ['-V']), howToGet: 'npm run setup:clients' },
-  python: { isThere: () => existsSync(pythonPath), howToGet: 'npm run setup:clients' },
+  chromium: { isThere: chromiumIsThere, howToGet: 'npm run setup -- clients' },
+  haproxy: { isThere: () => runs('haproxy', ['-v']), howToGet: 'npm run setup -- clients' },
+  kcat: { isThere: () => runs('kcat', ['-V']), howToGet: 'npm run setup -- clients' },
+  python: { isThere: () => existsSync(pythonPath), howToGet: 'npm run setup -- clients' },
   java: {
     isThere: () => javaIsSetUp() && runs('java', ['-version']),
-    howToGet: 'install Java 17 and Maven, then npm run setup:java',
+    howToGet: 'install Java 17 and Maven, then npm run setup -- java',
   },
-  streams: { isThere: streamsIsSetUp, howToGet: 'npm run setup:java' },
-  grpcurl: { isThere: () => runs(grpcurlPath, ['-version']), howToGet: 'npm run setup:clients' },
-  minio: { isThere: () => existsSync(minioPath), howToGet: 'npm run setup:clients' },
+  streams: { isThere: streamsIsSetUp, howToGet: 'npm run setup -- java' },
+  grpcurl: { isThere: () => runs(grpcurlPath, ['-version']), howToGet: 'npm run setup -- clients' },
+  minio: { isThere: () => existsSync(minioPath), howToGet: 'npm run setup -- clients' },
   go: { isThere: () => runs('go', ['version']), howToGet: 'install Go' },
   'apt-cache': {
     isThere: packageIndexIsThere,

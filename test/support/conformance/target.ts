@@ -13,7 +13,7 @@ export const newestClientsDir = join(cacheDir, 'kafka/newest-clients')
 export const tieredStorageDir = join(cacheDir, 'kafka/tiered-storage')
 export const streamsDir = join(cacheDir, 'kafka/streams')
 export const pythonPath = join(cacheDir, 'venv/bin/python')
-/** Installed by `npm run setup:clients`. */
+/** Installed by `npm run setup -- clients`. */
 export const grpcurlPath = join(repositoryDir, '.cache/bin/grpcurl')
 export const minioPath = join(repositoryDir, '.cache/bin/minio')
 export const pythonScriptsDir = join(repositoryDir, 'test/support/conformance/python')

@@ -24,7 +24,7 @@ export async function encrypted(disk: Disk, ...ids: readonly string[]): Promise<
   return new EncryptedDisk(disk, { keys: await keysOf(...ids, 'only'), isOn: true })
 }
 
-/** Set by `npm run test:encryption`, which reruns the log suites on encrypted segments. */
+/** Set by `npm run suite -- encryption`, which reruns the log suites on encrypted segments. */
 export const isEncrypted = process.env.SAMSA_TEST_ENCRYPTION === '1'
 
 /** The disk that a suite keeps its logs on. */

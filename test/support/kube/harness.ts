@@ -1,5 +1,5 @@
 // Faults that only the tests' own Kubernetes supports: killing and restarting nodes, stopping the
-// API server, and freezing, killing or isolating pods. `npm run test:kube` leaves out the tests
+// API server, and freezing, killing or isolating pods. `npm run suite -- kube` leaves out the tests
 // that need them if KUBECONFIG names another cluster.
 
 import { run } from '../conformance/processes.ts'

@@ -20,7 +20,7 @@ let shared: KubeClient | undefined
 
 export function kubeClient(): KubeClient {
   if (process.env['KUBECONFIG'] === undefined) {
-    throw new Error('KUBECONFIG is not set: run these tests by `npm run test:kube`')
+    throw new Error('KUBECONFIG is not set: run these tests by `npm run suite -- kube`')
   }
   shared ??= new KubeClient({
     transport: new NodeTransport(kubeAccess().endpoint),

@@ -16,7 +16,7 @@ export async function startMosquitto({
   users = [user],
   lines: more = [] as readonly string[],
 } = {}): Promise<Broker & { readonly config: string }> {
-  if (!isInstalled('mosquitto')) throw new Error('Mosquitto is missing: npm run setup:mqtt')
+  if (!isInstalled('mosquitto')) throw new Error('Mosquitto is missing: npm run setup -- mqtt')
   const port = await freePort()
   const dir = mkdtempSync(join(tmpdir(), 'mosquitto-'))
   const write = (name: string, lines: readonly string[]) => {

@@ -28,7 +28,7 @@ const frugal = {
 }
 
 export async function startRabbitMq(count: number, { isFrugal = false } = {}): Promise<RabbitMq> {
-  if (!isInstalled('rabbitmq')) throw new Error('RabbitMQ is missing: npm run setup:rabbit')
+  if (!isInstalled('rabbitmq')) throw new Error('RabbitMQ is missing: npm run setup -- rabbit')
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   const base = await freePort(ids.flatMap((id) => Object.values(offsets).map((at) => at + id)))
   const dir = mkdtempSync(join(tmpdir(), 'rabbitmq-'))

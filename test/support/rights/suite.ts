@@ -1,5 +1,5 @@
 // The tests of the rights matrix, shared by Samsa and Apache Kafka. Kafka's responses are recorded
-// by `npm run gen:rights`.
+// by `npm run gen -- rights`.
 
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'

@@ -1,7 +1,7 @@
-// Compares every message in every version with bytes that Kafka's own classes wrote (npm run
-// gen:vectors). The JSON beside the bytes is what those classes decode from them, including fields
-// that the version lacks. This checks that field names, order, defaults, nulls, tags and version
-// ranges equal Kafka's.
+// Compares every message in every version with bytes that Kafka's own classes wrote
+// (npm run gen -- vectors). The JSON beside the bytes is what those classes decode from them,
+// including fields that the version lacks. This checks that field names, order, defaults, nulls,
+// tags and version ranges equal Kafka's.
 
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'

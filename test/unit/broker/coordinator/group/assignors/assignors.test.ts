@@ -1,5 +1,5 @@
 // The server-side assignors compared with the output of Kafka's classes for random groups, through
-// joins, leaves and new partitions (test/vectors, npm run gen:assignments).
+// joins, leaves and new partitions (test/vectors, npm run gen -- assignments).
 
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'

@@ -1,5 +1,5 @@
 // The streams group assignor compared with the output of Kafka's class for random groups, through
-// joins, leaves and changes of the standby count (test/vectors, npm run gen:assignments).
+// joins, leaves and changes of the standby count (test/vectors, npm run gen -- assignments).
 
 import { readFileSync } from 'node:fs'
 import { brotliDecompressSync } from 'node:zlib'
