@@ -77,10 +77,10 @@ async function main(): Promise<void> {
 
 async function makeTopic(client: KafkaClient): Promise<string> {
   const sizes = { numPartitions: partitionCount, replicationFactor: 1 }
-  const asked = { name: topic, ...sizes, assignments: [], configs: [] }
+  const request = { name: topic, ...sizes, assignments: [], configs: [] }
   const endMs = performance.now() + deadlineMs
   for (;;) {
-    await client.send('createTopics', 7, { topics: [asked], timeoutMs: deadlineMs })
+    await client.send('createTopics', 7, { topics: [request], timeoutMs: deadlineMs })
     const names = { topics: [{ name: topic }], allowAutoTopicCreation: false }
     const { topics } = await client.send('metadata', 12, names)
     const led = topics[0]?.partitions.filter(({ errorCode }) => errorCode === 0) ?? []

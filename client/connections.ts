@@ -41,12 +41,12 @@ export class Connections {
     if (this.#isClosed) throw new SamsaError('NETWORK_EXCEPTION', 'the client is closed')
     const known = this.#clients.get(address)
     if (known !== undefined) return known
-    const made = new Client(address, this.#credentials, {
+    const created = new Client(address, this.#credentials, {
       ...channelOptions,
       'grpc-node.flow_control_window': flowControlWindowBytes,
     })
-    this.#clients.set(address, made)
-    return made
+    this.#clients.set(address, created)
+    return created
   }
 
   close(): void {

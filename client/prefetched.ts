@@ -102,7 +102,7 @@ export class Prefetched<T extends Arrived> {
       .filter(({ arrived }) => arrived.awaitsStart)
     for (const entry of chosen) entry.isStarted = true
     this.#isStarting = true
-    await this.#tell(chosen, AcknowledgeType.ACKNOWLEDGE_START)
+    await this.#acknowledge(chosen, AcknowledgeType.ACKNOWLEDGE_START)
     this.#isStarting = false
     this.#startedMs = performance.now()
     this.#options.onChange()
@@ -118,7 +118,7 @@ export class Prefetched<T extends Arrived> {
     const started = this.#entries.filter(({ isStarted }) => isStarted)
     for (const entry of started) entry.isStarted = false
     // It never rejects.
-    void this.#tell(started, AcknowledgeType.ACKNOWLEDGE_DEFER)
+    void this.#acknowledge(started, AcknowledgeType.ACKNOWLEDGE_DEFER)
   }
 
   #tend(): void {
@@ -133,7 +133,7 @@ export class Prefetched<T extends Arrived> {
     )
     for (const entry of due) entry.sinceMs = nowMs
     // It never rejects.
-    void this.#tell(due, AcknowledgeType.ACKNOWLEDGE_RENEW)
+    void this.#acknowledge(due, AcknowledgeType.ACKNOWLEDGE_RENEW)
     if (nowMs - oldest.sinceMs > oldest.arrived.lockDurationMs) this.#returnAll()
   }
 
@@ -142,13 +142,13 @@ export class Prefetched<T extends Arrived> {
     this.#defer()
     const unseen = this.#entries.filter(({ arrived }) => arrived.awaitsStart)
     // It never rejects.
-    void this.#tell(unseen, AcknowledgeType.ACKNOWLEDGE_RETURN)
+    void this.#acknowledge(unseen, AcknowledgeType.ACKNOWLEDGE_RETURN)
     this.#remove(unseen)
     this.#options.onReturned()
   }
 
   /** Forgets the records that a broker refuses: this worker no longer has their locks. */
-  async #tell(entries: readonly Entry<T>[], type: number): Promise<void> {
+  async #acknowledge(entries: readonly Entry<T>[], type: number): Promise<void> {
     const told = rangesOf(entries).map(({ link, lock, members }) =>
       link.acknowledge({ ...lock, type }).catch(() => this.#remove(members)),
     )

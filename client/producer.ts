@@ -178,16 +178,22 @@ export class Producer {
     const known = this.#states.get(topic)
     if (known !== undefined) return known
     const partitioner = new Partitioner()
-    const made: TopicState = { topic, pending: [], partitioner, partitionCount: null, askedMs: 0 }
-    this.#states.set(topic, made)
-    void this.#requestPartitionCount(topic, made)
-    return made
+    const created: TopicState = {
+      topic,
+      pending: [],
+      partitioner,
+      partitionCount: null,
+      askedMs: 0,
+    }
+    this.#states.set(topic, created)
+    void this.#requestPartitionCount(topic, created)
+    return created
   }
 
   /** Requests the topic's number of partitions; rejects the waiting records if that fails. */
   async #requestPartitionCount(topic: string, state: TopicState): Promise<void> {
     const { topics, requestTimeoutMs } = this.#context
-    const timeoutMs = Math.min(requestTimeoutMs, newTopicPatienceMs)
+    const timeoutMs = Math.min(requestTimeoutMs, newTopicTimeoutMs)
     state.askedMs = performance.now()
     try {
       const options = { timeoutMs, signal: this.#closing.signal }
@@ -240,7 +246,7 @@ export class Producer {
     if (known !== undefined) return known
     const { topics, requestTimeoutMs } = this.#context
     const { acks, batchBytes, lingerMs, compression, deliveryTimeoutMs } = this.#options
-    const made = new PartitionQueue({
+    const created = new PartitionQueue({
       topic,
       partition,
       batchBytes,
@@ -266,8 +272,8 @@ export class Producer {
         for (const state of this.#states.values()) this.#enqueuePending(state)
       },
     })
-    this.#queues.set(key, made)
-    return made
+    this.#queues.set(key, created)
+    return created
   }
 
   #link(address: string): AppendLink {
@@ -275,9 +281,9 @@ export class Producer {
     if (known !== undefined) return known
     const { connections, requestTimeoutMs } = this.#context
     // Wait longer than the broker does, so that its own timeout error arrives first.
-    const made = new AppendLink(connections, address, requestTimeoutMs + answerGraceMs)
-    this.#links.set(address, made)
-    return made
+    const created = new AppendLink(connections, address, requestTimeoutMs + answerGraceMs)
+    this.#links.set(address, created)
+    return created
   }
 
   async #newIdentity(): Promise<Identity> {
@@ -296,7 +302,7 @@ export class Producer {
 }
 
 /** How long a topic may be unknown: a new one is not known to every broker at once. */
-const newTopicPatienceMs = 5_000
+const newTopicTimeoutMs = 5_000
 const answerGraceMs = 2_000
 const initTimeoutMs = 5_000
 /** Estimated memory of a record besides its key, value and headers. */

@@ -246,17 +246,17 @@ export class Worker implements AsyncIterable<WorkRecord> {
   #link(address: string): WorkLink {
     const known = this.#links.get(address)
     if (known !== undefined) return known
-    const made: WorkLink = new WorkLink({
+    const created: WorkLink = new WorkLink({
       connections: this.#context.connections,
       address,
       groupId: this.#options.group,
       memberId: this.#memberId,
-      onRecords: (response) => this.#onRecords(made, response),
-      onRefused: (refused) => this.#onRefused(made, refused),
-      onEnd: (error) => this.#onEnd(address, made, error),
+      onRecords: (response) => this.#onRecords(created, response),
+      onRefused: (refused) => this.#onRefused(created, refused),
+      onEnd: (error) => this.#onEnd(address, created, error),
     })
-    this.#links.set(address, made)
-    return made
+    this.#links.set(address, created)
+    return created
   }
 
   #onRecords(link: WorkLink, response: WorkResponse): void {

@@ -51,7 +51,7 @@ export const mergedPartitionsMax = 200
 /** Largest key or value that a list decodes with its schema; an opened record may be larger. */
 export const listedBySchemaBytesMax = 64 * 1024
 /** Schema look-ups per page: bytes that only resemble the schema format yield many ids. */
-export const schemasAskedMax = 10
+export const schemasRequestedMax = 10
 /** Versions that differ in more lines are shown whole: comparing takes the square of this. */
 export const diffEditsMax = 500
 

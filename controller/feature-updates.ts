@@ -145,9 +145,9 @@ function checkUpdate(
     )
   }
   const needed = eligibleLeaders.metadataVersionMin
-  const elrWanted = (requested.get(eligibleLeaders.name) ?? 0) > 0
+  const elrRequested = (requested.get(eligibleLeaders.name) ?? 0) > 0
   const concerned = name === eligibleLeaders.name || name === kafkaMetadataVersion.name
-  if (concerned && elrWanted && (requested.get(kafkaMetadataVersion.name) ?? 0) < needed) {
+  if (concerned && elrRequested && (requested.get(kafkaMetadataVersion.name) ?? 0) < needed) {
     refuse(
       `${eligibleLeaders.name} could not be set to ${requested.get(eligibleLeaders.name)} because it ` +
         `depends on metadata.version level ${needed}`,

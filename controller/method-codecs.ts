@@ -37,8 +37,8 @@ const context = { version: 0, flexible: true }
 
 /** The codec is created on first use, as a node needs few of them at start. */
 function bytesCodec<T>(type: Type<T>): BytesCodec<T> {
-  let made: Codec<T> | undefined
-  const codec = () => (made ??= type.codec(context))
+  let generated: Codec<T> | undefined
+  const codec = () => (generated ??= type.codec(context))
   const read = (reader: Reader) => codec().read(reader)
   return {
     read,
@@ -67,18 +67,18 @@ export function repeatable<A, R>(args: Type<A>, result: Type<R>): MethodCodec<A,
 /** Derives a type from another one by converting its values. */
 export function mapped<Wire, WireIn, Value>(
   type: Type<Wire, WireIn>,
-  made: (wire: Wire, reader: Reader | null) => Value,
+  codec: (wire: Wire, reader: Reader | null) => Value,
   told: (value: Value) => WireIn,
 ): Type<Value> {
   return {
     get zero() {
-      return made(type.zero, null)
+      return codec(type.zero, null)
     },
     codec(context) {
       const inner: Codec<Wire, WireIn> = type.codec(context)
       return {
         bytesMin: inner.bytesMin,
-        read: (reader) => made(inner.read(reader), reader),
+        read: (reader) => codec(inner.read(reader), reader),
         write: (writer, value) => inner.write(writer, told(value)),
       }
     },

@@ -53,7 +53,7 @@ export interface Topic {
 export interface RetryingOptions {
   /** Topics whose metadata is refreshed before each retry. */
   readonly topics?: readonly string[]
-  readonly unknownTopicPatienceMs?: number
+  readonly unknownTopicTimeoutMs?: number
 }
 
 export interface CallOptions extends Partial<RequestOptions> {
@@ -159,10 +159,10 @@ export class Cluster {
   /** Retries within the request timeout, and refreshes the metadata before each retry. */
   async retrying<T>(
     action: () => Promise<T>,
-    { topics = [], unknownTopicPatienceMs }: RetryingOptions = {},
+    { topics = [], unknownTopicTimeoutMs }: RetryingOptions = {},
   ): Promise<T> {
     return await withRetries(action, {
-      ...(unknownTopicPatienceMs === undefined ? {} : { unknownTopicPatienceMs }),
+      ...(unknownTopicTimeoutMs === undefined ? {} : { unknownTopicTimeoutMs }),
       timeoutMs: this.requestTimeoutMs,
       signal: this.signal,
       beforeRetry: async () => {

@@ -19,7 +19,7 @@ import {
   sessionTimeoutMs,
 } from './limits.ts'
 import type { IsolationLevel, TopicPartition } from './offsets.ts'
-import { positionsAt } from './places.ts'
+import { positionsAt } from './positions-at.ts'
 import { pause } from './retry.ts'
 import { RetryNotice } from './retry-notice.ts'
 import type { Target } from './target.ts'
@@ -65,7 +65,7 @@ export class Consumer {
   #waiting: WaitingPartitions | undefined
   #failingSinceMs: number | undefined
   readonly #notice: RetryNotice
-  readonly #patienceMs: number
+  readonly #retryTimeoutMs: number
 
   constructor(cluster: Cluster, options: ConsumerOptions) {
     this.#cluster = cluster
@@ -74,7 +74,7 @@ export class Consumer {
     this.#notice = new RetryNotice(onRetrying)
     // Continuous reading retries temporary errors forever, except for an unknown topic; reading up
     // to an end gives up after the request timeout.
-    this.#patienceMs = options.untilEnd ? cluster.requestTimeoutMs : Number.POSITIVE_INFINITY
+    this.#retryTimeoutMs = options.untilEnd ? cluster.requestTimeoutMs : Number.POSITIVE_INFINITY
     this.#fetcher = new Fetcher(cluster, {
       ...options,
       onGap: (gap) => {
@@ -90,7 +90,7 @@ export class Consumer {
       },
       notice: this.#notice,
       unread: () => this.unread,
-      patienceMs: this.#patienceMs,
+      retryTimeoutMs: this.#retryTimeoutMs,
     })
     if (options.group === undefined) return
     this.#member = new GroupMember(cluster, {
@@ -146,7 +146,7 @@ export class Consumer {
     const waiting = this.#waiting
     if (waiting === undefined || waiting.dueInMs > 0) return
     const nowMs = performance.now()
-    if (nowMs - waiting.sinceMs > this.#patienceMs && this.#ends.size === 0) {
+    if (nowMs - waiting.sinceMs > this.#retryTimeoutMs && this.#ends.size === 0) {
       throw unreadError(waiting.all)
     }
     this.#notice.failed(unreadError(waiting.all), waiting.sinceMs, nowMs)
@@ -226,7 +226,7 @@ export class Consumer {
 
   /**
    * Joins or starts reading; after the first successful start, temporary errors other than an
-   * unknown topic are retried for `#patienceMs`.
+   * unknown topic are retried for `#retryTimeoutMs`.
    */
   async #restart(): Promise<void> {
     for (;;) {
@@ -237,7 +237,7 @@ export class Consumer {
       } catch (error) {
         const nowMs = performance.now()
         this.#failingSinceMs ??= nowMs
-        const isOver = nowMs - this.#failingSinceMs > this.#patienceMs
+        const isOver = nowMs - this.#failingSinceMs > this.#retryTimeoutMs
         if (!this.#isStarted || !isRetriable(error) || isUnknownTopic(error) || isOver) throw error
         this.#notice.failed(error, this.#failingSinceMs, nowMs)
         await pause(backoffMaxMs, this.#cluster.signal)
@@ -247,7 +247,7 @@ export class Consumer {
 
   async #start(): Promise<void> {
     if (this.#member === undefined) {
-      await this.#assign(await this.#wanted(), [])
+      await this.#assign(await this.#requestedPartitions(), [])
     } else {
       // Commit before rejoining; the group's rebalance waits for this member meanwhile.
       await this.#committing
@@ -264,8 +264,8 @@ export class Consumer {
     this.#isStarted = true
   }
 
-  async #wanted(): Promise<TopicPartition[]> {
-    const wanted: TopicPartition[] = []
+  async #requestedPartitions(): Promise<TopicPartition[]> {
+    const requestedPartitions: TopicPartition[] = []
     for (const name of this.#options.topics) {
       const topic = await this.#cluster.topic(name)
       const all = topic.partitions.map(({ index }) => index)
@@ -275,9 +275,9 @@ export class Consumer {
         const about = `topic ${name} has no partition ${missing}`
         throw new ClientError(`${about}: its partitions are 0 to ${all.length - 1}`)
       }
-      for (const partition of indexes) wanted.push({ topic: name, partition })
+      for (const partition of indexes) requestedPartitions.push({ topic: name, partition })
     }
-    return wanted
+    return requestedPartitions
   }
 
   #unassign(): void {

@@ -90,10 +90,10 @@ export class KafkaError extends ClientError {
    */
   constructor(code: number, about: string, detail?: string | null) {
     const info = errorByCode(code)
-    const said = detail ?? ''
-    const text = said === '' ? info.text : said
+    const summary = detail ?? ''
+    const text = summary === '' ? info.text : summary
     const reason = `${about}: ${info.name}: ${text.replace(/[.\s]+$/, '')}`
-    const fix = said.includes(withoutTiering) ? tieringFix : fixes[info.name]
+    const fix = summary.includes(withoutTiering) ? tieringFix : fixes[info.name]
     super(fix === undefined ? reason : `${reason}; ${fix}`)
     this.kafkaError = info.name
     this.retriable = info.retriable

@@ -11,7 +11,7 @@ import type { Cluster } from './cluster.ts'
 import type { ResponseOf } from './connection.ts'
 import { isRetriable, isUnknownTopic, KafkaError, TimeoutError, throwIfError } from './errors.ts'
 import {
-  deletedTopicPatienceMs,
+  deletedTopicTimeoutMs,
   fetchBytesMax,
   fetchesQueuedMax,
   fetchOverdueMs,
@@ -50,7 +50,7 @@ export interface FetcherOptions {
   /** All that the consumer cannot read, for the error with which reading fails. */
   readonly unread: () => readonly Unread[]
   /** How long to retry after temporary errors; then reading fails, once the rest is read. */
-  readonly patienceMs: number
+  readonly retryTimeoutMs: number
 }
 
 /** State of a partition from its first failed fetch to the next successful one. */
@@ -372,13 +372,13 @@ export class Fetcher {
 
   #throwIfTooLong(error: unknown): void {
     const nowMs = performance.now()
-    const { notice, patienceMs } = this.#options
+    const { notice, retryTimeoutMs } = this.#options
     const sinceMs = Math.min(nowMs, ...[...this.#failing.values()].map((one) => one.sinceMs))
     const lastedMs = nowMs - sinceMs
-    if (isUnknownTopic(error) && lastedMs > Math.min(patienceMs, deletedTopicPatienceMs))
+    if (isUnknownTopic(error) && lastedMs > Math.min(retryTimeoutMs, deletedTopicTimeoutMs))
       throw error
     const isRestRead = this.#failing.size === this.#positions.size && this.#queue.length === 0
-    if (lastedMs > patienceMs && isRestRead) throw unreadError(this.#options.unread())
+    if (lastedMs > retryTimeoutMs && isRestRead) throw unreadError(this.#options.unread())
     notice.failed(error, sinceMs, nowMs)
   }
 }

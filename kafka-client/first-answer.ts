@@ -3,7 +3,7 @@
 
 import { setTimeout } from '@samsa/proto/timers'
 
-export interface AskingOptions {
+export interface FirstAnswerOptions {
   /** How long to wait for one candidate before also asking the next. */
   readonly silenceMs: number
   /** Whether to ask the next candidate after this error. */
@@ -17,7 +17,7 @@ export interface AskingOptions {
 export async function firstAnswer<T, R>(
   candidates: readonly T[],
   ask: (candidate: T) => Promise<R>,
-  { silenceMs, mayAskNext }: AskingOptions,
+  { silenceMs, mayAskNext }: FirstAnswerOptions,
 ): Promise<R> {
   const left = [...candidates]
   let waiting = 0

@@ -65,7 +65,7 @@ export async function heldRecords(
     if (missing !== undefined) throw missing.error
     return held
   }
-  return await cluster.retrying(ask, { topics: [topic], unknownTopicPatienceMs: 0 })
+  return await cluster.retrying(ask, { topics: [topic], unknownTopicTimeoutMs: 0 })
 }
 
 /** Like `readableHeld`, but waits a few seconds for missing leaders. */

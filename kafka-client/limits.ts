@@ -33,7 +33,7 @@ export const noticeIntervalMs = 10_000
  * How long a topic may be unknown before it counts as missing: brokers learn of new topics one
  * after another.
  */
-export const newTopicPatienceMs = 2_000
+export const newTopicTimeoutMs = 2_000
 
 /**
  * Uncompressed record bytes in one batch, unless a single record is larger; below the default
@@ -80,7 +80,7 @@ export const firstHeartbeatMs = 100
 /** Timeout for the last commit of a closing member, and again for leaving. */
 export const closeTimeoutMs = 5_000
 /** How long a topic being read may be unknown before it counts as deleted. */
-export const deletedTopicPatienceMs = 10_000
+export const deletedTopicTimeoutMs = 10_000
 
 /** Partitions in one admin request or response. Kafka's own limit is 2,000. */
 export const adminPartitionsMax = 2_000
@@ -100,4 +100,4 @@ export const redriveRefusalsMax = 10
 /** A broker that is behind is asked again after this: it may lead other partitions by then. */
 export const backupAgainMs = 1_000
 /** Views that only add the bucket's figures go on without them after this. */
-export const bucketPatienceMs = 10_000
+export const bucketTimeoutMs = 10_000

@@ -39,7 +39,7 @@ export async function describePartitions(
         ? await pages(cluster, topics)
         : await fromMetadata(cluster, topics)
     },
-    { unknownTopicPatienceMs: 0 },
+    { unknownTopicTimeoutMs: 0 },
   )
   return found.sort((a, b) =>
     a.topic === b.topic ? a.index - b.index : a.topic < b.topic ? -1 : 1,

@@ -31,7 +31,7 @@ export interface PageRequest<T> {
   readonly limit: number
   readonly isolation: IsolationLevel
   /** With read_uncommitted: whether `keep` is told of aborted and open transactions. */
-  readonly tellsUncommitted?: boolean
+  readonly reportsUncommitted?: boolean
   /** Maps a record to the value to keep; undefined skips the record. */
   readonly keep: (record: ReadRecord, uncommitted: Uncommitted | null) => T | undefined
   readonly bytesMax: number
@@ -227,10 +227,10 @@ async function keeperOf<T>(
   chunk: Chunk,
   spent: Spent,
 ): Promise<(record: ReadRecord, kept: Kept<T>[]) => void> {
-  const isTold = request.tellsUncommitted === true && request.isolation === 'read_uncommitted'
+  const isReported = request.reportsUncommitted === true && request.isolation === 'read_uncommitted'
   const committed = { topic: request.topic, isolation: 'read_committed' } as const
   const again = () => fetchAt(cluster, committed, { ...chunk, spent })
-  const uncommitted = isTold ? await uncommittedIn(chunk, again).catch(ofDamaged) : null
+  const uncommitted = isReported ? await uncommittedIn(chunk, again).catch(ofDamaged) : null
   return (record, kept) => {
     const { partition, offset, timestampMs } = record
     const found = request.keep(record, uncommitted?.(offset) ?? null)

@@ -4,19 +4,19 @@
 import { noticeAfterMs, noticeIntervalMs } from './limits.ts'
 
 export class RetryNotice {
-  readonly #tell: (reason: string) => void
-  #toldMs = Number.NEGATIVE_INFINITY
+  readonly #report: (reason: string) => void
+  #reportedMs = Number.NEGATIVE_INFINITY
 
-  constructor(tell: (reason: string) => void) {
-    this.#tell = tell
+  constructor(report: (reason: string) => void) {
+    this.#report = report
   }
 
   /** Reports another failure of an operation that has been failing since `sinceMs`. */
   failed(error: unknown, sinceMs: number, nowMs: number): void {
     const lastedMs = nowMs - sinceMs
-    if (lastedMs < noticeAfterMs || nowMs - this.#toldMs < noticeIntervalMs) return
-    this.#toldMs = nowMs
+    if (lastedMs < noticeAfterMs || nowMs - this.#reportedMs < noticeIntervalMs) return
+    this.#reportedMs = nowMs
     const reason = error instanceof Error ? error.message : String(error)
-    this.#tell(`still trying after ${Math.round(lastedMs / 1_000)} s: ${reason}`)
+    this.#report(`still trying after ${Math.round(lastedMs / 1_000)} s: ${reason}`)
   }
 }

@@ -3,13 +3,13 @@
 
 import { delay } from '@samsa/proto/timers'
 import { isRetriable, isUnknownTopic, StoppedError } from './errors.ts'
-import { backoffFirstMs, backoffMaxMs, newTopicPatienceMs } from './limits.ts'
+import { backoffFirstMs, backoffMaxMs, newTopicTimeoutMs } from './limits.ts'
 
 export interface RetryOptions {
   readonly timeoutMs: number
   readonly signal: AbortSignal
   /** How long to retry when a topic is unknown: brokers learn of new topics with a delay. */
-  readonly unknownTopicPatienceMs?: number
+  readonly unknownTopicTimeoutMs?: number
   /** Called before each retry, to refresh the metadata. */
   readonly beforeRetry?: () => Promise<void>
 }
@@ -20,7 +20,7 @@ export interface RetryOptions {
  */
 export async function withRetries<T>(action: () => Promise<T>, options: RetryOptions): Promise<T> {
   const startMs = performance.now()
-  const patienceMs = options.unknownTopicPatienceMs ?? newTopicPatienceMs
+  const retryTimeoutMs = options.unknownTopicTimeoutMs ?? newTopicTimeoutMs
   const tryAgain = async () => {
     await options.beforeRetry?.()
     return await action()
@@ -32,7 +32,7 @@ export async function withRetries<T>(action: () => Promise<T>, options: RetryOpt
     } catch (error) {
       const pauseMs = backoffMs(attempt)
       const boundMs = isUnknownTopic(error)
-        ? Math.min(patienceMs, options.timeoutMs)
+        ? Math.min(retryTimeoutMs, options.timeoutMs)
         : options.timeoutMs
       if (!isRetriable(error) || performance.now() + pauseMs > startMs + boundMs) throw error
       await pause(pauseMs, options.signal)

@@ -243,8 +243,8 @@ export class ShareConsumer {
     const { memberId } = this.#member
     const session = new ShareSession(this.#cluster, { groupId, memberId, brokerId: id })
     const acknowledgements = new ShareAcknowledgements()
-    const made = { session, acknowledgements, sending: new Set<Promise<void>>() }
-    const broker: Broker = { ...made, isFetching: false, arrived: [] }
+    const created = { session, acknowledgements, sending: new Set<Promise<void>>() }
+    const broker: Broker = { ...created, isFetching: false, arrived: [] }
     this.#brokers.set(id, broker)
     return broker
   }
@@ -345,7 +345,7 @@ export class ShareConsumer {
   async #untilKnown(cause: unknown): Promise<void> {
     for (let error = cause; error !== undefined && !this.#isClosed; ) {
       if (!isRetriable(error)) return this.#fail(error)
-      this.#tell(error)
+      this.#report(error)
       await pauseQuietly(backoffMs(this.#failures++), this.#cluster.signal)
       if (this.#cluster.signal.aborted) return
       error = await this.#refresh().catch((refused: unknown) => refused)
@@ -353,7 +353,7 @@ export class ShareConsumer {
   }
 
   /** Notifies the user if the failures go on for long. */
-  #tell(error: unknown): void {
+  #report(error: unknown): void {
     const nowMs = performance.now()
     if (this.#failures === 0) this.#failingSinceMs = nowMs
     this.#notice.failed(error, this.#failingSinceMs, nowMs)

@@ -112,7 +112,7 @@ export async function waitForLeaders(cluster: Cluster, names: readonly string[])
     }
   }
   // The topics exist, so a broker that does not know one is only behind.
-  await cluster.retrying(check, { unknownTopicPatienceMs: cluster.requestTimeoutMs })
+  await cluster.retrying(check, { unknownTopicTimeoutMs: cluster.requestTimeoutMs })
 }
 
 const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'

@@ -2,7 +2,7 @@
 
 import type { Cluster } from './cluster.ts'
 import { latestTimestamp, listOffsets } from './offsets.ts'
-import { positionsAt } from './places.ts'
+import { positionsAt } from './positions-at.ts'
 import { readPage } from './record-pages.ts'
 
 const traceTopic = '__message_trace'

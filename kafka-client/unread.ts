@@ -19,7 +19,7 @@ export interface Ends {
 }
 
 /** Enough for a leader that is just moving or starting. */
-const patienceMs = 5_000
+const retryTimeoutMs = 5_000
 
 /** Asks again for a while until the answer is whole; then returns it as it is. */
 export async function preferWhole<T>(
@@ -27,7 +27,7 @@ export async function preferWhole<T>(
   ask: () => Promise<T>,
   isWhole: (answer: T) => boolean,
 ): Promise<T> {
-  const untilMs = performance.now() + Math.min(patienceMs, cluster.requestTimeoutMs)
+  const untilMs = performance.now() + Math.min(retryTimeoutMs, cluster.requestTimeoutMs)
   for (let attempt = 0; ; attempt++) {
     const answer = await ask()
     if (isWhole(answer) || performance.now() > untilMs) return answer

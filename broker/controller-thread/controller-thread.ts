@@ -100,13 +100,13 @@ export class ControllerThread {
     const id = ++this.#lastStatusId
     return new Promise((resolve) => {
       this.#statusRequests.set(id, resolve)
-      this.#tell({ type: 'status', id })
+      this.#post({ type: 'status', id })
     })
   }
 
   /** Idempotent and limited in time. */
   async close(): Promise<void> {
-    if (!this.#closing) this.#tell({ type: 'close' })
+    if (!this.#closing) this.#post({ type: 'close' })
     this.#closing = true
     const timer = setTimeout(() => {
       this.#logger.error({}, "the controller's thread did not end in time and is stopped")
@@ -116,7 +116,7 @@ export class ControllerThread {
     clearTimeout(timer)
   }
 
-  #tell(message: ToControllerThread): void {
+  #post(message: ToControllerThread): void {
     this.#worker.postMessage(message)
   }
 

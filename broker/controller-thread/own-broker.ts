@@ -128,17 +128,17 @@ export class OwnBroker {
   }
 
   #send(id: number, bytes: Uint8Array): void {
-    this.#tell({ type: 'message', id, bytes: ownBytes(bytes) })
+    this.#post({ type: 'message', id, bytes: ownBytes(bytes) })
   }
 
   #end(id: number, failure: CallFailure | null): void {
     const call = this.#calls.get(id)
     this.#calls.delete(id)
-    this.#tell({ type: 'end', id, failure })
+    this.#post({ type: 'end', id, failure })
     call?.ended()
   }
 
-  #tell(message: FromController): void {
+  #post(message: FromController): void {
     this.#port.postMessage(message)
   }
 

@@ -35,7 +35,7 @@ import {
  * Received metadata is acknowledged in steps of this size, to save messages. Small compared with
  * the limit of unacknowledged bytes in own-broker.ts.
  */
-const toldBytesMin = 64 * 1024
+const ackBytesMin = 64 * 1024
 
 interface OpenCall {
   take(bytes: Buffer): void
@@ -132,21 +132,21 @@ export class OwnController implements ControllerCaller {
   ): Conversation<Sent, Received> {
     const stream = new ThreadStream<Sent, Received>({
       write: (message) =>
-        this.#tell({ type: 'message', id, bytes: ownBytes(requestSerialize(message)) }),
-      end: () => this.#tell({ type: 'end', id }),
+        this.#post({ type: 'message', id, bytes: ownBytes(requestSerialize(message)) }),
+      end: () => this.#post({ type: 'end', id }),
       cancel: () => {
         this.#calls.delete(id)
-        this.#tell({ type: 'cancel', id })
+        this.#post({ type: 'cancel', id })
       },
     })
-    let untoldBytes = 0
+    let unacknowledgedBytes = 0
     const id = this.#open(method, request, {
       take: (bytes) => {
         stream.emit('data', responseDeserialize(bytes))
-        untoldBytes += bytes.length
-        if (method !== 'follow' || untoldBytes < toldBytesMin) return
-        this.#tell({ type: 'taken', id, byteCount: untoldBytes })
-        untoldBytes = 0
+        unacknowledgedBytes += bytes.length
+        if (method !== 'follow' || unacknowledgedBytes < ackBytesMin) return
+        this.#post({ type: 'taken', id, byteCount: unacknowledgedBytes })
+        unacknowledgedBytes = 0
       },
       ended: (failure) => {
         stream.emit('status')
@@ -162,11 +162,11 @@ export class OwnController implements ControllerCaller {
     this.#calls.set(id, call)
     // Later, so that the caller can add listeners first.
     if (this.#hasEnded) setImmediate(() => this.#end(id, threadEnded))
-    else this.#tell({ type: 'call', id, method, bytes: ownBytes(request) })
+    else this.#post({ type: 'call', id, method, bytes: ownBytes(request) })
     return id
   }
 
-  #tell(message: ToController): void {
+  #post(message: ToController): void {
     if (!this.#hasEnded) this.#port.postMessage(message)
   }
 

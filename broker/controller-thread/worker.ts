@@ -17,7 +17,7 @@ import {
   type ToControllerThread,
 } from './messages.ts'
 
-function tell(message: FromControllerThread): void {
+function post(message: FromControllerThread): void {
   parentPort?.postMessage(message)
 }
 
@@ -28,7 +28,7 @@ function logged(level: LogLevel) {
       name,
       value instanceof Error ? describeError(value) : value,
     ])
-    tell({ type: 'log', level, fields: Object.fromEntries(plain) as object, message })
+    post({ type: 'log', level, fields: Object.fromEntries(plain) as object, message })
   }
 }
 
@@ -40,7 +40,7 @@ const logger: Logger = {
 }
 
 function fail(error: unknown): void {
-  tell({ type: 'failed', reason: describeError(error) })
+  post({ type: 'failed', reason: describeError(error) })
 }
 
 /**
@@ -68,7 +68,7 @@ async function run(): Promise<void> {
   // Threads cannot share loaded keys, so this one reads the controllers' key files itself.
   const nodeSecurity = { ...config.nodeSecurity, brokers: null }
   const keys = await openKeys({ nodeId: config.nodeId, nodeSecurity }, logger)
-  const onRefused = (host: string, reason: string) => tell({ type: 'refused', host, reason })
+  const onRefused = (host: string, reason: string) => post({ type: 'refused', host, reason })
   const node = new ControllerNode({ config, ...identity, keys, logger, onRefused, onFault: fail })
   let closing: Promise<void> | null = null
   const close = async () => {
@@ -77,13 +77,13 @@ async function run(): Promise<void> {
     } catch (error) {
       logger.error({ error }, 'the controller did not close cleanly')
     }
-    tell({ type: 'closed' })
+    post({ type: 'closed' })
   }
   parentPort?.on('message', (message: ToControllerThread) => {
     if (message.type === 'close') closing ??= close()
-    else tell({ type: 'status', id: message.id, status: node.status() })
+    else post({ type: 'status', id: message.id, status: node.status() })
   })
-  tell({ type: 'listening', port: await node.listen() })
+  post({ type: 'listening', port: await node.listen() })
   await node.start()
 }
 

@@ -103,7 +103,7 @@ export class AppendQueue {
       const batch = this.#takeBatch()
       const error = await this.#append(batch)
       if (this.#closed) return
-      this.#tell(batch, error)
+      this.#complete(batch, error)
     }
     this.#drained = undefined
   }
@@ -145,7 +145,7 @@ export class AppendQueue {
     }
   }
 
-  #tell(batch: readonly Part[], error: KafkaErrorName | null): void {
+  #complete(batch: readonly Part[], error: KafkaErrorName | null): void {
     for (const { writeId, isFirst, isLast } of batch) {
       if (error !== null && !isLast) {
         // Drop the other parts of the failed write.

@@ -72,10 +72,10 @@ export class LedPartitions<Request, P extends CoordinatorPartition<Request>> {
     const known = this.#led.get(partition)
     if (known !== undefined && known.leaderEpoch >= leaderEpoch) return
     known?.partition.close()
-    const made = this.#options.make({ partition, leaderEpoch })
-    this.#led.set(partition, { partition: made, leaderEpoch })
+    const created = this.#options.make({ partition, leaderEpoch })
+    this.#led.set(partition, { partition: created, leaderEpoch })
     if (this.#upkeep.size === 0) for (const task of this.#options.upkeep) this.#schedule(task)
-    await made.load()
+    await created.load()
   }
 
   isServing(partition: number): boolean {

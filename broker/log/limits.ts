@@ -125,7 +125,7 @@ export const largeSyncBytes = 16 * 1024 * 1024
 export const standstillMsMax = 5000
 
 /** Log directories remembered for partitions that do not exist yet. */
-export const wishesMax = 10_000
+export const moveRequestsMax = 10_000
 
 /** Free space is checked at most this often while there are appends. */
 export const spaceCheckIntervalMs = 1000

@@ -39,7 +39,7 @@ export type LogConfig = Pick<
 >
 
 /** What a log with delivery.target or queue.enable must know of the cluster to take a batch. */
-export interface HoldTerms {
+export interface HoldContext {
   /** The configs of the topic that delivery.target names; null without one. */
   readonly target: LogConfig | null
   /** Whether all nodes know that names count per key (samsa.held.version). */

@@ -5,7 +5,7 @@
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { FileRange } from '../runtime/file-range.ts'
 import type { PendingWrite } from './append/pending-write.ts'
-import type { HoldTerms, LogConfig } from './log-config.ts'
+import type { HoldContext, LogConfig } from './log-config.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
 import type { CheckOptions } from './producer/producer-state.ts'
 import type { GuardedBatch, TransactionGuard } from './producer/transaction-guards.ts'
@@ -34,7 +34,7 @@ export interface AppendOptions extends CheckOptions {
    */
   readonly isBackground?: boolean
   /** For a client's batch in a topic with delivery.target or queue.enable. */
-  readonly hold?: HoldTerms | undefined
+  readonly hold?: HoldContext | undefined
   readonly admit?: Admit | undefined
 }
 

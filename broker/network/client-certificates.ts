@@ -44,7 +44,7 @@ function untrusted({ authorizationError }: TLSSocket): Error {
  * For a server that requires certificates. Node closes the connection of an untrusted one, and
  * reports only a hang-up, without an address. Only `keylog` shows a socket earlier.
  */
-export function onUntrusted(server: Server, tell: (ends: Ends, error: Error) => void): void {
+export function onUntrusted(server: Server, report: (ends: Ends, error: Error) => void): void {
   const watched = new WeakSet<TLSSocket>()
   server.on('keylog', (_, socket) => {
     if (watched.has(socket)) return
@@ -52,7 +52,7 @@ export function onUntrusted(server: Server, tell: (ends: Ends, error: Error) => 
     const { remoteAddress, remotePort, localAddress, localPort } = socket
     const ends = { remoteAddress, remotePort, localAddress, localPort } as Ends
     socket.once('secure', () => {
-      if (!socket.authorized) tell(ends, untrusted(socket))
+      if (!socket.authorized) report(ends, untrusted(socket))
     })
   })
 }

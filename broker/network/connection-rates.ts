@@ -59,15 +59,15 @@ export class ConnectionRates {
     if (known?.rate === rate) return known
     const savedSecondsMax = this.#limits.burstSeconds
     const owedSecondsMax = Math.max(heldConnectionMaxMs / 1000, rate > 0 ? 1 / rate : 0)
-    const terms = { rate, savedSecondsMax, owedSecondsMax }
+    const bucketOptions = { rate, savedSecondsMax, owedSecondsMax }
     if (known !== undefined) {
-      known.change(terms, nowMs)
+      known.change(bucketOptions, nowMs)
       return known
     }
     if (buckets.size >= ratedAddressesMax) this.#makeRoom(buckets, nowMs)
-    const made = new TokenBucket(terms, nowMs, savedSecondsMax)
-    buckets.set(name, made)
-    return made
+    const created = new TokenBucket(bucketOptions, nowMs, savedSecondsMax)
+    buckets.set(name, created)
+    return created
   }
 
   /** Removes the buckets without debt, then the oldest. */

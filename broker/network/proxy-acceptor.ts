@@ -45,25 +45,26 @@ export class ProxyAcceptor {
    * socket is paused and keeps what followed the header; without, it is destroyed.
    */
   accept(socket: Socket, onOutcome: (outcome: ProxyOutcome) => void): void {
-    const tell = (outcome: ProxyOutcome) => {
+    const complete = (outcome: ProxyOutcome) => {
       this.totals[outcome.type]++
       if (!('origin' in outcome)) socket.destroy()
       onOutcome(outcome)
     }
     const host = callerHost(socket)
     // A connection that was reset before it was accepted has no address.
-    if (host === '') tell({ type: 'empty' })
-    else if (!this.#options.isTrusted(host)) tell({ type: 'untrusted', reason: reasons.untrusted })
-    else this.#read(socket, { host, port: socket.remotePort ?? 0 }, tell)
+    if (host === '') complete({ type: 'empty' })
+    else if (!this.#options.isTrusted(host))
+      complete({ type: 'untrusted', reason: reasons.untrusted })
+    else this.#read(socket, { host, port: socket.remotePort ?? 0 }, complete)
   }
 
-  #read(socket: Socket, own: Origin, tell: (outcome: ProxyOutcome) => void): void {
+  #read(socket: Socket, own: Origin, complete: (outcome: ProxyOutcome) => void): void {
     let received: Buffer = Buffer.alloc(0)
     const finish = (outcome: ProxyOutcome, rest?: Buffer) => {
       deadline.cancel()
       socket.pause().off('data', onData).off('close', onClose)
       if (rest !== undefined && rest.length > 0) socket.unshift(rest)
-      tell(outcome)
+      complete(outcome)
     }
     const onData = (bytes: Buffer) => {
       received = received.length === 0 ? bytes : Buffer.concat([received, bytes])

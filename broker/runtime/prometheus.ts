@@ -21,11 +21,11 @@ export type MetricsRegistry = InstanceType<typeof client.Registry>
 /** Returns a function that registers a gauge without labels, read when it is scraped. */
 export function gaugesIn(registry: MetricsRegistry) {
   return (name: string, help: string, read: () => number): void => {
-    const made: InstanceType<typeof Gauge> = new Gauge({
+    const gauge: InstanceType<typeof Gauge> = new Gauge({
       name,
       help,
       registers: [registry],
-      collect: () => made.set(read()),
+      collect: () => gauge.set(read()),
     })
   }
 }

@@ -24,7 +24,7 @@ export class AuditLog {
     this.audit = new Audit({
       kinds: file.auditEvents,
       timers: systemTimers,
-      tell: (line) => {
+      emit: (line) => {
         lines.info(line, 'audit')
         this.#copy(line)
       },

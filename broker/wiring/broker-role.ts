@@ -276,7 +276,7 @@ export class BrokerRole {
     await this.#opened.add(expireInBackground(services, this.#parts))
     const traces = writeTraces(services, this.#parts)
     await this.#opened.add(traces.close)
-    const { held, close } = holdRecords(services, { ...this.#parts, tellTrace: traces.tell })
+    const { held, close } = holdRecords(services, { ...this.#parts, traceSink: traces.emit })
     this.#held = held
     await this.#opened.add(close)
   }

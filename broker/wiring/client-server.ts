@@ -95,7 +95,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
     onConnectionOpened: (connection) => connectionOpened(services, connection),
     onConnectionClosed: (connection, cause) => {
       services.quotas.leave(connection, systemClock.monotonicMs())
-      if (cause instanceof UnservedRequestError) unserved.tell(connection, cause)
+      if (cause instanceof UnservedRequestError) unserved.report(connection, cause)
       else connectionClosed(logger, connection, cause)
     },
     onConnectionRefused: ({ by, ...refused }) => {

@@ -24,13 +24,13 @@ export interface HeldWiring {
   readonly grpc: GrpcServer
   readonly registry: MetricsRegistry
   readonly logger: Logger
-  readonly tellTrace: (event: TraceEvent) => void
+  readonly traceSink: (event: TraceEvent) => void
 }
 
 /** Runs until the returned `close` is called. */
 export function holdRecords(
   services: NodeServices,
-  { client, time, brokers, grpc, registry, logger, tellTrace }: HeldWiring,
+  { client, time, brokers, grpc, registry, logger, traceSink }: HeldWiring,
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
   const { nodeId, timers, replicas, ownAppends, producerIds } = services
   const image = () => services.metadata()
@@ -52,7 +52,7 @@ export function holdRecords(
     targets,
     appends: services.appends,
     mayCarry: () => hasHeldVersion(image()),
-    tellTrace,
+    traceSink,
     countNamed: (topic) => countNamed(topic, { nodeId, brokers, here }),
     topicConfig: (topic) => services.topicConfig(topic),
     nextProducerId: () => producerIds.next(),

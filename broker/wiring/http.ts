@@ -28,7 +28,7 @@ export interface NodeHttpOptions
   readonly image: () => MetadataImage
   readonly logger: Logger
   /** For the audit log. */
-  readonly tell: (event: AuditEvent) => void
+  readonly emit: (event: AuditEvent) => void
 }
 
 /** Rejects if keys or tokens are invalid, with the reason. */
@@ -54,7 +54,7 @@ export async function openHttp(options: NodeHttpOptions): Promise<HttpServer> {
 }
 
 async function makeGate(options: NodeHttpOptions): Promise<HttpGate> {
-  const { file, http, image, logger, tell } = options
+  const { file, http, image, logger, emit } = options
   const { bearerTokenFile, takesPasswords, tls, isOpen } = http
   const authorizer = makeAuthorizer({ file, image })
   const tokens = bearerTokenFile === null ? null : await openTokens(bearerTokenFile, logger)
@@ -74,7 +74,7 @@ async function makeGate(options: NodeHttpOptions): Promise<HttpGate> {
       authorizer?.allows({ principal, host }, 'DESCRIBE', 'CLUSTER', clusterResource) ?? true,
     onRefused: ({ host, scheme: mechanism, user }) => {
       const principal = user === null ? '' : `User:${user}`
-      tell({ event: 'failed-log-in', principal, host, listener: httpName, mechanism })
+      emit({ event: 'failed-log-in', principal, host, listener: httpName, mechanism })
       const delayMs = file.connectionFailedAuthenticationDelayMs
       return new Promise((resolve) => void systemTimers.schedule(delayMs, resolve))
     },
@@ -105,7 +105,7 @@ interface OpenedKeys {
 
 export async function openHttpKeys(
   tls: TlsConfig,
-  { logger, tell }: Pick<NodeHttpOptions, 'logger' | 'tell'>,
+  { logger, emit }: Pick<NodeHttpOptions, 'logger' | 'emit'>,
 ): Promise<OpenedKeys> {
   const [{ principalOf }, { WatchedKeys }] = await Promise.all([
     import('../access/security/tls/listener-tls.ts'),
@@ -119,7 +119,7 @@ export async function openHttpKeys(
     tls: {
       material: keys.material,
       clientAuth: tls.clientAuth,
-      onRefused: (host, reason) => tell(refusedCertificate({ host, listener: httpName, reason })),
+      onRefused: (host, reason) => emit(refusedCertificate({ host, listener: httpName, reason })),
       principalOf: (socket) => principalOf(socket, rules),
       watch: (use) => keys.watch(use),
     },

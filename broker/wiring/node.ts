@@ -210,7 +210,7 @@ class Node {
       http: this.#file.http,
       image: () => client.image(),
       logger: this.#options.logger,
-      tell: (event) => this.#auditLog.audit.record(event),
+      emit: (event) => this.#auditLog.audit.record(event),
       registry: this.#registry,
       moreMetrics: () => this.#broker?.telemetryText() ?? '',
       certificates: () => this.#broker?.certificatesText() ?? '',

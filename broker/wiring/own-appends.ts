@@ -46,7 +46,7 @@ export function makeAppends(options: AppendsOptions) {
     },
     mayWrite: (leading) => replicas.mayWrite({ leading }),
     onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
-    holdTerms: ({ deliveryTarget }) => ({
+    holdContext: ({ deliveryTarget }) => ({
       target: deliveryTarget === '' ? null : topicConfig(deliveryTarget),
       hasKeyedNames: hasHeldVersion(image()),
     }),

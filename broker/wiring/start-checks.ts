@@ -34,7 +34,7 @@ export async function checkStart(
       const isNew = (await checkDirectories(file, clusterId)).clusterId === undefined
       if (isNew && file.isBroker) await readBackups(file, env)
     },
-    async () => tls && (await openHttpKeys(tls, { logger, tell() {} })).close(),
+    async () => tls && (await openHttpKeys(tls, { logger, emit() {} })).close(),
     async () => bearerTokenFile !== null && (await openTokens(bearerTokenFile, logger)),
     ...(file.isBroker ? ofBroker : []),
   ]

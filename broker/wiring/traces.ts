@@ -22,7 +22,7 @@ export interface TracesWiring {
 const retentionBytes = 1024 * 1024 * 1024
 
 export interface Traces {
-  readonly tell: (event: TraceEvent) => void
+  readonly emit: (event: TraceEvent) => void
   readonly close: () => Promise<void>
 }
 
@@ -57,10 +57,10 @@ export function writeTraces(
       logger.warn({ topic: traceTopic, error }, 'traces of records cannot be written yet')
     },
   })
-  const tell = (event: TraceEvent) => {
+  const emit = (event: TraceEvent) => {
     const entry = { time: new Date(clock.nowMs()), node: file.nodeId, ...event }
     queue.push({ key: Buffer.from(traceKey(event)), value: Buffer.from(JSON.stringify(entry)) })
   }
-  sharePartitions.tellTraces(tell)
-  return { tell, close: () => queue.close() }
+  sharePartitions.setTraceSink(emit)
+  return { emit, close: () => queue.close() }
 }

@@ -40,10 +40,10 @@ export async function readClientConfig(
   { mayLackUser = false, env, warn, option }: Reading = {},
 ): Promise<ClientSecurity> {
   if (path === undefined) return noSecurity
-  const tell = (warning: string) => warn?.(`${path}: ${warning}`)
-  const properties = await readProvided(path, env, tell, option)
+  const warnOf = (warning: string) => warn?.(`${path}: ${warning}`)
+  const properties = await readProvided(path, env, warnOf, option)
   const warnings = withErrorPrefix(path, () => checkSettings(properties))
-  for (const warning of warnings) tell(warning)
+  for (const warning of warnings) warnOf(warning)
   const settings = settingsOf(properties)
   const configured = settings.get('security.protocol') ?? 'PLAINTEXT'
   const protocol = protocols.find((one) => one === configured.toUpperCase())
@@ -51,7 +51,7 @@ export async function readClientConfig(
     throw new UsageError(`${path}: security.protocol is one of ${protocols.join(', ')}`)
   }
   return {
-    tls: protocol.endsWith('SSL') ? await readTls(settings, tell).catch(failureIn(path)) : null,
+    tls: protocol.endsWith('SSL') ? await readTls(settings, warnOf).catch(failureIn(path)) : null,
     logIn:
       protocol.startsWith('SASL') && !(mayLackUser && lacksUser(settings))
         ? await readLogIn(settings, path)

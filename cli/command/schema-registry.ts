@@ -86,27 +86,27 @@ function userAt({ origin }: URL, other = ''): RegistryOptions['user'] {
 }
 
 const decodingNotice = 'records are decoded to JSON; --schema-registry none keeps their bytes'
-const toldMax = 20
+const reportedMax = 20
 /** Binary numbers resemble schema ids, and each would cost a request. */
 const missesMax = 100
 
 /**
- * Decodes keys and values to JSON. `tell` is called once per reason for leaving one undecoded, for
- * the first `toldMax` reasons.
+ * Decodes keys and values to JSON. `report` is called once per reason for leaving one undecoded,
+ * for the first `reportedMax` reasons.
  */
 export class RecordDecoder {
   readonly #schemas: Schemas
-  readonly #tell: (line: string) => void
+  readonly #report: (line: string) => void
   readonly #warned = new Set<string>()
   /** Look-ups in a row that found no schema, by part and topic. */
   readonly #misses = new Map<string, { count: number; untilMs: number }>()
   /** Whether to say that records are decoded: nobody asked for it, and this may be a copy. */
   #owesNotice: boolean
 
-  constructor(registry: SchemaRegistry, io: Io, tell: (line: string) => void) {
+  constructor(registry: SchemaRegistry, io: Io, report: (line: string) => void) {
     this.#owesNotice = registry.isOfCluster && io.stdoutIsTerminal !== true
     this.#schemas = new Schemas(registry)
-    this.#tell = tell
+    this.#report = report
   }
 
   /** Most records have no schema, and cost no promise. */
@@ -121,16 +121,16 @@ export class RecordDecoder {
   async #part(record: ReadRecord, part: PartName, first: Decoded | undefined) {
     const read = first?.kind === 'unknown' ? await this.#load(record, part, first.key) : first
     if (read?.kind === 'record') {
-      if (this.#owesNotice) this.#tell(decodingNotice)
+      if (this.#owesNotice) this.#report(decodingNotice)
       this.#owesNotice = false
       return Buffer.from(read.json)
     }
     if (
       read?.kind === 'unreadable' &&
       !this.#warned.has(read.reason) &&
-      this.#warned.size < toldMax
+      this.#warned.size < reportedMax
     ) {
-      this.#tell(`${read.reason}; such records are printed as they are`)
+      this.#report(`${read.reason}; such records are printed as they are`)
       this.#warned.add(read.reason)
     }
     return record[part]

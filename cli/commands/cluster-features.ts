@@ -37,7 +37,7 @@ all nodes are upgraded; a release that lacks the level can't join afterwards:
         features,
       )
     }
-    const levels = positionals.map((text) => wantedLevel(text, features, downgrade))
+    const levels = positionals.map((text) => requestedLevel(text, features, downgrade))
     if (unsafe)
       await confirm(invocation, () => ['After this, an earlier release may lose records.'])
     const lowering = unsafe ? 'unsafeDowngrade' : 'safeDowngrade'
@@ -47,7 +47,7 @@ all nodes are upgraded; a release that lacks the level can't join afterwards:
   },
 })
 
-function wantedLevel(input: string, features: readonly Feature[], mayLower: boolean) {
+function requestedLevel(input: string, features: readonly Feature[], mayLower: boolean) {
   const [name, text] = parsePair('the feature', input)
   const feature = features.find((one) => one.name === name)
   if (feature === undefined) {

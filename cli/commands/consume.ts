@@ -128,12 +128,12 @@ Examples:
     const topics = await expandTopics(cluster, named)
     const registry = await registryOf(invocation)
     // Also with --quiet, where there is no progress line to print above.
-    const tell = options.quiet ? warnerOf(io) : (line: string): void => progress.say(line)
+    const report = options.quiet ? warnerOf(io) : (line: string): void => progress.say(line)
     // The length-prefixed format prints raw bytes, so it is never decoded.
     const decoder =
       registry === null || options.format === 'length-prefixed'
         ? undefined
-        : new RecordDecoder(registry, io, tell)
+        : new RecordDecoder(registry, io, report)
     const printer = new RecordPrinter(io, format, decoder)
     const shown = options.quiet ? undefined : io
     const progress = new Progress(shown, 'read', () => printer.amount, !io.stdoutIsTerminal)

@@ -164,12 +164,12 @@ async function movesTo(
     const from =
       committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? null
     const found = byTime[index]?.offset ?? -1
-    const requested = wantedOffset(target, { start, end, from, found })
+    const requested = requestedOffset(target, { start, end, from, found })
     return { topic, partition, from, to: Math.min(end, Math.max(start, requested)) }
   })
 }
 
-function wantedOffset(
+function requestedOffset(
   target: Target,
   at: { start: number; end: number; from: number | null; found: number },
 ): number {

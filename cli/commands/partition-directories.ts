@@ -9,7 +9,7 @@ import {
   describeReplicaDirectories,
   type PlacedReplica,
   type ReplicaDirectories,
-} from '@samsa/kafka-client/replica-places'
+} from '@samsa/kafka-client/replica-directories'
 import { isChosen, parsePartitions } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
 import { flag, integers, type OptionTable, text } from '../command/options.ts'
@@ -99,7 +99,7 @@ function planFor(
       isMovable: (replica) => requested.has(replica) && isUsed(replica),
     })
   }
-  return movesFrom(values.empty, { places, usable, wanted: requested })
+  return movesFrom(values.empty, { places, usable, requested })
 }
 
 function movesTo(
@@ -120,11 +120,11 @@ function movesFrom(
   {
     places,
     usable,
-    wanted,
+    requested,
   }: {
     places: ReplicaDirectories
     usable: readonly DirectoryState[]
-    wanted: ReadonlySet<PlacedReplica>
+    requested: ReadonlySet<PlacedReplica>
   },
 ): Move[] {
   const emptied = namedBy(name, places.directories)
@@ -138,7 +138,7 @@ function movesFrom(
     return spreadOverDirectories({
       directories,
       replicas: places.replicas,
-      isMovable: (one) => one.broker === broker && one.path === path && wanted.has(one),
+      isMovable: (one) => one.broker === broker && one.path === path && requested.has(one),
     })
   })
 }

@@ -11,7 +11,7 @@ import {
   describeReplicaDirectories,
   moveReplicas,
   type PlacedReplica,
-} from '@samsa/kafka-client/replica-places'
+} from '@samsa/kafka-client/replica-directories'
 import { pause } from '@samsa/kafka-client/retry'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'

@@ -6,7 +6,7 @@ import type {
   DirectoryState,
   PlacedReplica,
   ReplicaDirectories,
-} from '@samsa/kafka-client/replica-places'
+} from '@samsa/kafka-client/replica-directories'
 import type { Io } from '../command/io.ts'
 import { write } from '../command/io.ts'
 import { printTable } from '../format/print.ts'

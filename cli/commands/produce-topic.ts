@@ -34,7 +34,7 @@ export function checkFilesExist(files: readonly string[]): void {
 
 export async function isMissing(cluster: Cluster, topic: string): Promise<boolean> {
   try {
-    await cluster.retrying(() => cluster.refresh([topic]), { unknownTopicPatienceMs: 0 })
+    await cluster.retrying(() => cluster.refresh([topic]), { unknownTopicTimeoutMs: 0 })
     return false
   } catch (error) {
     if (isUnknownTopic(error)) return true

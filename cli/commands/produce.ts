@@ -245,12 +245,12 @@ function completer(
   say: (line: string) => void,
 ): (record: NewRecord) => NewRecord {
   const commonKey = options.key === undefined ? null : Buffer.from(options.key)
-  let isTold = false
+  let isReported = false
   return (record) => {
     const key = record.key ?? commonKey
     const isThere = record.partition === undefined || record.partition < partitionCount
-    if (!isThere && !isTold) {
-      isTold = true
+    if (!isThere && !isReported) {
+      isReported = true
       say(
         `the input names partition ${record.partition}, and ${options.topic} has ` +
           `${partitionCount}: such records go to partitions by their keys`,

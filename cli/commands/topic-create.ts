@@ -55,8 +55,8 @@ export const topicCreate = defineClientCommand({
     const outcomes = await createTopics(cluster, topics, options.validateOnly)
     const accepted = ({ error }: TopicOutcome) =>
       error === undefined || (options.ifNotExists && error.kafkaError === 'TOPIC_ALREADY_EXISTS')
-    const made = outcomes.filter(({ error }) => error === undefined).map(({ name }) => name)
-    if (!options.validateOnly && made.length > 0) await waitForLeaders(cluster, made)
+    const created = outcomes.filter(({ error }) => error === undefined).map(({ name }) => name)
+    if (!options.validateOnly && created.length > 0) await waitForLeaders(cluster, created)
     if (json) {
       await printJson(
         io,
@@ -68,7 +68,7 @@ export const topicCreate = defineClientCommand({
       )
     } else {
       const done = options.validateOnly ? 'could be created' : 'created'
-      for (const name of made) await write(io.stdout, `topic ${name} ${done}\n`)
+      for (const name of created) await write(io.stdout, `topic ${name} ${done}\n`)
     }
     throwFirst(outcomes.filter((outcome) => !accepted(outcome)))
   },

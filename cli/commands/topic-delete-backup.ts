@@ -1,6 +1,6 @@
 // Finds out which of the topics that `samsa topic delete` has deleted can be restored.
 
-import { type BeforeDeletion, deletionPatienceMs } from '@samsa/kafka-client/bucket/deletion'
+import { type BeforeDeletion, deletionTimeoutMs } from '@samsa/kafka-client/bucket/deletion'
 import { bucketStatusIfAny } from '@samsa/kafka-client/bucket/requests'
 import type { DeletedTopic } from '@samsa/kafka-client/bucket/status'
 import type { Cluster } from '@samsa/kafka-client/cluster'
@@ -18,7 +18,7 @@ export async function restorableTopics(
   const earlier = new Set(before.status.deletedTopics.map(({ topicId }) => topicId))
   const found = new Map<string, DeletedTopic>()
   // Brokers learn of a deletion a moment after its answer.
-  await waitWithProgress(io, deletionPatienceMs, async () => {
+  await waitWithProgress(io, deletionTimeoutMs, async () => {
     const { topics = [], deletedTopics = [] } = (await bucketStatusIfAny(cluster)) ?? {}
     found.clear()
     for (const topic of deletedTopics) {

@@ -58,7 +58,7 @@ SIZE is on the leader's disk, from LOCAL START on; REMOTE is in the bucket. The 
     const named = positionals.length > 0
     const requested = named ? await expandTopics(cluster, positionals) : null
     const all = await cluster.retrying(() => cluster.refresh(requested), {
-      unknownTopicPatienceMs: 0,
+      unknownTopicTimeoutMs: 0,
     })
     const topics = all.filter(({ isInternal }) => named || options.internal || !isInternal)
     const names = topics.map(({ name }) => name)

@@ -9,7 +9,7 @@ import {
   listOffsets,
   type TopicPartition,
 } from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/places'
+import { positionsAt } from '@samsa/kafka-client/positions-at'
 import { parseTarget, type Target } from '@samsa/kafka-client/target'
 import { type PartitionChoice, parsePartitions } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'

@@ -18,7 +18,7 @@ export function parsePlanFile(text: string): DesiredReplicas[] {
   if (!Array.isArray(partitions)) throw new CommandError('the plan has no list of partitions', 2)
   if (version !== 1) throw new CommandError("the plan's version is not 1", 2)
   refuseOthers(others, 'the plan', descriptions)
-  const requested = partitions.map((one: unknown, position) => wantedOf(one, position))
+  const requested = partitions.map((one: unknown, position) => desiredOf(one, position))
   const names = new Set(requested.map(({ topic, index }) => `${topic}-${index}`))
   if (names.size < requested.length) throw new CommandError('the plan has a partition twice', 2)
   return requested
@@ -37,7 +37,7 @@ function asObject(value: unknown, what: string): Record<string, unknown> {
   throw new CommandError(`${what} is not an object`, 2)
 }
 
-function wantedOf(value: unknown, position: number): DesiredReplicas {
+function desiredOf(value: unknown, position: number): DesiredReplicas {
   const what = `partition ${position} of the plan`
   const { topic, partition, replicas, log_dirs: dirs, ...others } = asObject(value, what)
   if (typeof topic !== 'string' || !isId(partition)) {

@@ -12,7 +12,7 @@ import {
   whyGroupsMayLack,
 } from '@samsa/kafka-client/groups'
 import type { TopicPartition } from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/places'
+import { positionsAt } from '@samsa/kafka-client/positions-at'
 import {
   backlogOf,
   deadLetterTopicOf,

@@ -77,7 +77,7 @@ async function readListed<T>(
       isBack: false,
       limit: 1,
       isolation: 'read_uncommitted',
-      tellsUncommitted: true,
+      reportsUncommitted: true,
       // Collected here: a page would drop what exceeds its limit, and read it again.
       keep: (record, uncommitted) => {
         const { partition, offset, timestampMs } = record

@@ -10,7 +10,7 @@ import {
   type IsolationLevel,
   latestTimestamp,
 } from '@samsa/kafka-client/offsets'
-import { positionsAt } from '@samsa/kafka-client/places'
+import { positionsAt } from '@samsa/kafka-client/positions-at'
 import { Producer } from '@samsa/kafka-client/producer'
 import { type Page, type PartitionRange, readPage } from '@samsa/kafka-client/record-pages'
 import type { ReadRecord } from '@samsa/kafka-client/records'
@@ -134,7 +134,7 @@ async function readOne<T>(
     isBack,
     limit,
     isolation,
-    tellsUncommitted: true,
+    reportsUncommitted: true,
     keep,
     bytesMax: pageBytesMax,
     timeMs: pageTimeMs,
@@ -149,7 +149,7 @@ async function rangesOf(
 ): Promise<{ ranges: PartitionRange[]; unread: UnreadPartition[] }> {
   const [topic, name] = [names.topic ?? '', query.get('partition')]
   const [found] = await cluster.retrying(() => cluster.refresh([topic]), {
-    unknownTopicPatienceMs: 0,
+    unknownTopicTimeoutMs: 0,
   })
   const all = found?.partitions ?? []
   const chosen = name === null ? all : all.filter(({ index }) => index === Number(name))
@@ -225,7 +225,7 @@ async function oneRecord(call: Call): Promise<OneRecord> {
     isBack: false,
     limit: 1,
     isolation: 'read_uncommitted',
-    tellsUncommitted: true,
+    reportsUncommitted: true,
     keep: (record, transaction) => ({ ...record, transaction }),
     bytesMax: pageBytesMax,
     timeMs: pageTimeMs,
@@ -245,7 +245,7 @@ async function whole(call: Call): Promise<WholeRecord> {
   })
   await schemas?.load(unknown)
   const story = storyOf(record)
-  const isTold = story?.kind !== 'due' || (await delaysRecords(call.cluster, record.topic))
+  const isReported = story?.kind !== 'due' || (await delaysRecords(call.cluster, record.topic))
   return {
     partition,
     offset,
@@ -253,7 +253,7 @@ async function whole(call: Call): Promise<WholeRecord> {
     key: partOf(key, schemas?.read(record, 'key')),
     value: partOf(value, schemas?.read(record, 'value')),
     headers: headers.map((one) => ({ key: one.key, value: partOf(one.value) })),
-    story: isTold ? story : null,
+    story: isReported ? story : null,
     isLetter: story?.kind === 'given up' && (await takesLetters(call.cluster, record.topic)),
     transaction: record.transaction,
   }

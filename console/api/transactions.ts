@@ -30,7 +30,7 @@ export const transactionRoutes: readonly Route[] = [
 /** Maximum transactions that are described with their partitions; further ones are only listed. */
 const describedMax = 100
 /** Maximum partitions whose producers are requested. */
-const askedMax = 200
+const requestedMax = 200
 /** Partitions per request for end offsets; a request stays in memory until it is answered. */
 const comparedAtOnce = 1_000
 const idle = new Set(['Empty', 'CompleteCommit', 'CompleteAbort', 'Dead'])
@@ -110,7 +110,7 @@ async function known(
 }
 
 /**
- * The first `askedMax` partitions whose last stable offset is below their end offset, and the
+ * The first `requestedMax` partitions whose last stable offset is below their end offset, and the
  * number of those for which that is not known.
  */
 async function heldPartitions(
@@ -119,7 +119,7 @@ async function heldPartitions(
   let unread = 0
   const all = await allPartitions(cluster)
   const held: PartitionWithLeader[] = []
-  for (let from = 0; from < all.length && held.length < askedMax; from += comparedAtOnce) {
+  for (let from = 0; from < all.length && held.length < requestedMax; from += comparedAtOnce) {
     const led = all.slice(from, from + comparedAtOnce)
     const stable = await logEnds(cluster, led, latestTimestamp, 'read_committed')
     const ends = await logEnds(cluster, led, latestTimestamp)
@@ -129,7 +129,7 @@ async function heldPartitions(
       else if ((stable.offsets.get(key) ?? 0) < (ends.offsets.get(key) ?? 0)) held.push(one)
     }
   }
-  return { held: held.slice(0, askedMax), unread }
+  return { held: held.slice(0, requestedMax), unread }
 }
 
 /** A separate function, so that the far larger metadata can be freed while the caller waits. */

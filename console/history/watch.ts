@@ -186,7 +186,7 @@ export class Watch {
       if (kind === 'topic') return topics.has(subject)
       return kind !== 'lag' || survey.committed.has(subject)
     })
-    this.#tell(changes, survey.timeMs)
+    this.#report(changes, survey.timeMs)
   }
 
   /** Problems that have appeared or been resolved. */
@@ -209,7 +209,7 @@ export class Watch {
     ]
   }
 
-  #tell(changes: readonly Event[], timeMs: number): void {
+  #report(changes: readonly Event[], timeMs: number): void {
     const reported = changes.slice(0, eventsAtOnceMax)
     const more = changes.length - reported.length
     const rest: Event[] =

@@ -30,11 +30,11 @@ export function filterOf(
   if (Math.max(find.length, field.length) > searchTextMax) {
     throw new HttpError(400, `a search has at most ${searchTextMax} characters`)
   }
-  const wantedKey = key === '' ? null : Buffer.from(key)
+  const requestedKey = key === '' ? null : Buffer.from(key)
   const text = folded(find)
   const condition = field.trim() === '' ? null : parseCondition(field)
   return (record) => {
-    if (wantedKey !== null && record.key?.equals(wantedKey) !== true) return 'no match'
+    if (requestedKey !== null && record.key?.equals(requestedKey) !== true) return 'no match'
     if (text !== '' && !hasText(record, text, reader)) return 'no match'
     if (condition === null) return 'match'
     const values = valuesAt(record, condition, reader)

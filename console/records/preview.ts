@@ -7,7 +7,7 @@ import type {
   RecordParts,
   Schemas,
 } from '@samsa/kafka-client/schema-registry/schemas'
-import { previewBytes, schemasAskedMax, shownBytesMax } from '../limits.ts'
+import { previewBytes, schemasRequestedMax, shownBytesMax } from '../limits.ts'
 import type { BySchema, Part, Preview } from '../model.ts'
 
 /** Control characters, which are rare in text and frequent in binary formats. */
@@ -28,7 +28,7 @@ export function jsonBySchema(
 ): string | undefined {
   if (reader === null || (record[part]?.length ?? 0) > bytesMax) return undefined
   const read = reader.schemas.read(record, part)
-  if (read?.kind === 'unknown' && reader.missing.size < schemasAskedMax)
+  if (read?.kind === 'unknown' && reader.missing.size < schemasRequestedMax)
     reader.missing.add(read.key)
   return read?.kind === 'record' ? read.json : undefined
 }

@@ -117,15 +117,15 @@ export class Formation {
   }
 
   /**
-   * Asks the leader to add this node as a voter until it is one. With `isPatient` it first waits a
-   * while for a leader's messages.
+   * Asks the leader to add this node as a voter until it is one. With `waitsForLeader` it first
+   * waits a while for a leader's messages.
    */
-  async join(of: Joining, { isPatient }: { readonly isPatient: boolean }): Promise<void> {
+  async join(of: Joining, { waitsForLeader }: { readonly waitsForLeader: boolean }): Promise<void> {
     const { signal } = this.#setup
     // An outdated log may still list this node as a voter although it was removed while it was
     // down; then no leader sends to it.
     const isDone = () => of.isVoter() && of.isFollowing()
-    if (isPatient) await this.#pause(leaderHeardWithinMs)
+    if (waitsForLeader) await this.#pause(leaderHeardWithinMs)
     while (!signal.aborted && !isDone()) {
       await this.#askLeader(of, { isObserver: false, isDone })
       await this.#pause(joinRetryMs)
@@ -136,9 +136,12 @@ export class Formation {
    * Until aborted, asks the leader for observer status whenever no leader has been heard for a
    * while: before this node is added, after it was removed, or when it was dropped as silent.
    */
-  async keepFollowing(of: Joining, { isPatient }: { readonly isPatient: boolean }): Promise<void> {
+  async keepFollowing(
+    of: Joining,
+    { waitsForLeader }: { readonly waitsForLeader: boolean },
+  ): Promise<void> {
     const { clock, signal } = this.#setup
-    let since = isPatient ? clock.nowMs() : Number.NEGATIVE_INFINITY
+    let since = waitsForLeader ? clock.nowMs() : Number.NEGATIVE_INFINITY
     while (!signal.aborted) {
       if (of.isFollowing()) {
         since = clock.nowMs()

@@ -258,12 +258,12 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     const refused = (reason: string) => events.refused(null, reason)
     const of = { self: this.id, isVoter, isFollowing, ownAddress, clusterId, refused }
     // The founder adds the configured voters, so those wait first.
-    const isPatient = isVoter() || voters.some((voter) => voter.nodeId === nodeId)
+    const waitsForLeader = isVoter() || voters.some((voter) => voter.nodeId === nodeId)
     this.#background(async () => {
       if (autoJoin && !this.#isSoleVoter) {
-        await this.#formation.join(of, { isPatient: isVoter() })
+        await this.#formation.join(of, { waitsForLeader: isVoter() })
       }
-      await this.#formation.keepFollowing(of, { isPatient })
+      await this.#formation.keepFollowing(of, { waitsForLeader })
     })
   }
 

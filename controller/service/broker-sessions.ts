@@ -17,12 +17,12 @@ import { type BrokerId, type BrokerImage, grpcListenerName, type MetadataImage }
 import type { Predecessor, QuorumLeader } from '../metadata-log.ts'
 import type { BrokerRegistration } from '../requests.ts'
 import type {
-  AskedOfController,
   BrokerProcess,
   FenceReason,
   SessionEffect,
   SessionInput,
   SessionOptions,
+  SessionRequest,
 } from '../sessions/events.ts'
 import { NodeClocks } from '../sessions/node-clocks.ts'
 import { type SessionCounts, SessionTracker } from '../sessions/session-tracker.ts'
@@ -304,13 +304,13 @@ export class BrokerSessions {
 
   async #ask(
     { brokerId, epoch }: BrokerProcess,
-    request: AskedOfController,
+    request: SessionRequest,
     ask: () => Promise<void>,
   ): Promise<void> {
     try {
       await ask()
     } catch (error) {
-      this.#step({ type: 'failed', asked: request, brokerId, epoch })
+      this.#step({ type: 'failed', request, brokerId, epoch })
       const isRefusal = error instanceof ControllerError
       if (isRefusal && error.kafkaError === 'NOT_CONTROLLER') return
       this.#options.logger.warn(

@@ -51,7 +51,7 @@ export type SessionInput =
       readonly offset: number
     } & BrokerProcess)
   /** A requested change failed. */
-  | ({ readonly type: 'failed'; readonly asked: AskedOfController } & BrokerProcess)
+  | ({ readonly type: 'failed'; readonly request: SessionRequest } & BrokerProcess)
   /** Sent at least every `tickMs`, or every `restMs` while no tick could fence a broker. */
   | { readonly type: 'tick' }
 
@@ -64,7 +64,7 @@ export type FenceReason =
   /** It disconnected after its controlled shutdown was complete. */
   | 'stopped'
 
-export type AskedOfController = 'fence' | 'unfence' | 'shutDown'
+export type SessionRequest = 'fence' | 'unfence' | 'shutDown'
 
 export type SessionEffect =
   | ({ readonly type: 'fence'; readonly reason: FenceReason } & BrokerProcess)

@@ -6,13 +6,13 @@ import { AllowedSilence } from '@samsa/raft/core/allowed-silence'
 import { assertNever } from '../assert.ts'
 import type { BrokerId } from '../image.ts'
 import type {
-  AskedOfController,
   BrokerProcess,
   BrokerStanding,
   FenceReason,
   SessionEffect,
   SessionInput,
   SessionOptions,
+  SessionRequest,
   SilentLeader,
 } from './events.ts'
 
@@ -36,7 +36,7 @@ interface Session {
   requiredOffset: number
   appliedOffset: number
   /** The requested change that is not yet visible in the metadata. */
-  pending: AskedOfController | null
+  pending: SessionRequest | null
   probing: boolean
   nextProbeAtMs: number
   wantsShutdown: boolean
@@ -196,7 +196,7 @@ export class SessionTracker {
         if (session.pending === 'shutDown') session.pending = null
         return
       case 'failed':
-        if (session.pending === input.asked) session.pending = null
+        if (session.pending === input.request) session.pending = null
         return
       default:
         return assertNever(input)

@@ -7,7 +7,7 @@ import { bucketStatusIfAny, ignoreFailure } from './requests.ts'
 import type { BucketStatus } from './status.ts'
 import type { Wait } from './wait.ts'
 
-export const deletionPatienceMs = 10_000
+export const deletionTimeoutMs = 10_000
 
 export interface BeforeDeletion {
   readonly status: BucketStatus
@@ -32,7 +32,7 @@ export async function uploadBeforeDeletion(
   const due = behind.flatMap((one) => (one.pendingBytes > 0 && !one.isPaused ? one.name : []))
   if (due.length > 0) {
     const backup = new Backup(cluster, new Set(due))
-    const left = await wait(deletionPatienceMs, () => backup.step()).catch(ignoreFailure)
+    const left = await wait(deletionTimeoutMs, () => backup.step()).catch(ignoreFailure)
     if (left?.length === 0) for (const name of due) incomplete.delete(name)
   }
   return { status, incomplete }

@@ -7,7 +7,7 @@ import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaError, StoppedError, throwIfError } from '../errors.ts'
-import { bucketPatienceMs } from '../limits.ts'
+import { bucketTimeoutMs } from '../limits.ts'
 import { type BucketReports, type BucketStatus, statusOf } from './status.ts'
 
 type Action =
@@ -51,7 +51,7 @@ export async function bucketStatusIfAny(
     return checked(response.samsaBucket) && statusOf(await bucketReports(cluster, topics))
   }
   const asking = ask().catch(ignoreFailure)
-  const answer = await withTimeout(asking, bucketPatienceMs, systemTimers)
+  const answer = await withTimeout(asking, bucketTimeoutMs, systemTimers)
   return answer === timedOut ? null : answer
 }
 

@@ -7,7 +7,7 @@ import { claimConfig, claimedConfigs } from '@samsa/controller/schemas-topic'
 import { isInternalTopic } from '@samsa/controller/topic-names'
 import { InputError } from '@samsa/kafka-client/client-error'
 import { plainValue } from '@samsa/kafka-client/config-units'
-import { configTexts, type GivenConfigs } from '../config-texts.ts'
+import { configTexts, type SpecConfigs } from '../config-texts.ts'
 import { AdminError, type ClusterAdmin, type TopicFacts } from './admin.ts'
 import { awaitedRestore, recreated, replaced, type TopicLoss } from './lost-topic.ts'
 import { recordLoss } from './record-loss.ts'
@@ -18,7 +18,7 @@ export interface DesiredTopic {
   readonly name: string
   readonly partitions?: number
   readonly replicas?: number
-  readonly config?: GivenConfigs
+  readonly config?: SpecConfigs
   readonly pruneAdopted?: boolean
 }
 
@@ -31,7 +31,7 @@ export interface KnownTopic {
 export interface TopicKeeper {
   readonly admin: ClusterAdmin
   /** The cluster's spec.config, which has the defaults of topics. */
-  readonly brokerConfig: GivenConfigs
+  readonly brokerConfig: SpecConfigs
   /** Of the resource that names the topic. */
   readonly annotations?: Configs | undefined
   /** Called before a change that deletes records. */
@@ -51,7 +51,7 @@ export interface KeptTopic {
 }
 
 /** As brokers take and report them: without units such as `7d`. */
-export function asText(config: GivenConfigs = {}): Configs {
+export function asText(config: SpecConfigs = {}): Configs {
   return Object.fromEntries(
     Object.entries(configTexts(config)).map(([key, value]) => [key, textOf(key, value)]),
   )

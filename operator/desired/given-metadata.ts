@@ -18,7 +18,7 @@ const listKeys = {
 } as const
 
 /** The template's labels and annotations, and the lists of their keys. */
-function wantedOf({ metadata = {} }: MetadataTemplate = {}): Required<LabelsAndAnnotations> {
+function desiredOf({ metadata = {} }: MetadataTemplate = {}): Required<LabelsAndAnnotations> {
   const annotations = { ...metadata.annotations }
   for (const part of ['labels', 'annotations'] as const) {
     const keys = Object.keys(metadata[part] ?? {})
@@ -30,7 +30,7 @@ function wantedOf({ metadata = {} }: MetadataTemplate = {}): Required<LabelsAndA
 /** For a new object. */
 export function withGivenMetadata(object: KubeObject, template?: MetadataTemplate): KubeObject {
   if (template === undefined) return object
-  return merged(object, { metadata: wantedOf(template) }) as KubeObject
+  return merged(object, { metadata: desiredOf(template) }) as KubeObject
 }
 
 /** For an object that is applied in each pass. What the spec says of this one object wins. */
@@ -49,7 +49,7 @@ export function withKindMetadata({ spec }: KafkaCluster, object: KubeObject): Ku
 
 /** The merge patch that makes an object follow the template; null if it does. */
 export function metadataPatch(present: Metadata, template?: MetadataTemplate): object | null {
-  const desired = wantedOf(template)
+  const desired = desiredOf(template)
   const listed = (key: string) => present.annotations?.[key]?.split(',') ?? []
   const changes = (part: keyof LabelsAndAnnotations, former: readonly string[]) => {
     const [is, shall] = [entriesOf(present[part]), entriesOf(desired[part])]

@@ -15,7 +15,7 @@ export interface KnownNode {
 
 export interface NodePlan {
   /** The nodes of the spec. */
-  readonly wanted: readonly ClusterNode[]
+  readonly desired: readonly ClusterNode[]
   /** Existing nodes to remove. */
   readonly surplus: readonly KnownNode[]
 }
@@ -26,7 +26,7 @@ export function planNodes(
   released: readonly KnownNode[],
 ): NodePlan {
   const taken = new Set(known.map(({ id }) => id))
-  const wanted: ClusterNode[] = []
+  const desired: ClusterNode[] = []
   const surplus = known.filter(({ pool }) => !pools.some(({ name }) => name === pool))
   for (const pool of pools) {
     const own = known.filter((node) => node.pool === pool.name).sort((a, b) => a.id - b.id)
@@ -34,7 +34,7 @@ export function planNodes(
     for (const { zone } of own.slice(0, pool.replicas)) zones.take(zone)
     for (const [position, node] of own.entries()) {
       if (position >= pool.replicas) surplus.push(node)
-      else wanted.push({ id: node.id, pool, zone: node.zone ?? zones.next() })
+      else desired.push({ id: node.id, pool, zone: node.zone ?? zones.next() })
     }
     for (let count = own.length; count < pool.replicas; count++) {
       const zone = zones.next()
@@ -42,10 +42,10 @@ export function planNodes(
       const kept = released.filter(isOther).map(({ id }) => id)
       const id = lowestFree(new Set([...taken, ...kept]))
       taken.add(id)
-      wanted.push({ id, pool, zone })
+      desired.push({ id, pool, zone })
     }
   }
-  return { wanted: wanted.sort((a, b) => a.id - b.id), surplus }
+  return { desired: desired.sort((a, b) => a.id - b.id), surplus }
 }
 
 function lowestFree(taken: ReadonlySet<number>): number {

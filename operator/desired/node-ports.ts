@@ -55,7 +55,7 @@ export function nodePorts({ cluster, nodes, services, pods }: NodePortFacts): No
       keep(brokerServiceName(cluster, listener, id), configured?.nodePort, () => {
         // The advertised port is not the node port then.
         if (configured?.advertisedPort !== undefined) return null
-        return toldByPod(pods.get(id), listener) ?? toldByStatus(cluster, listener, id)
+        return reportedByPod(pods.get(id), listener) ?? reportedByStatus(cluster, listener, id)
       })
     }
   }
@@ -77,7 +77,7 @@ function bootstrapPort({ status }: KafkaCluster, listener: Listener): number | n
 }
 
 /** The port in the pod's `--override advertised.listeners=OUT://$(HOST_IP):30001,…`. */
-function toldByPod(pod: PodWithArguments | undefined, listener: Listener): number | null {
+function reportedByPod(pod: PodWithArguments | undefined, listener: Listener): number | null {
   const setting = 'advertised.listeners='
   const scheme = `${listener.name.toUpperCase()}://`
   const args = pod?.spec?.containers?.flatMap((container) => container.args ?? []) ?? []
@@ -87,7 +87,7 @@ function toldByPod(pod: PodWithArguments | undefined, listener: Listener): numbe
 }
 
 /** The port in the status. Addresses there lack node ids, so each broker must have exactly one. */
-function toldByStatus({ status }: KafkaCluster, listener: Listener, id: number): number | null {
+function reportedByStatus({ status }: KafkaCluster, listener: Listener, id: number): number | null {
   const advertised = status?.listeners?.find(({ name }) => name === listener.name)?.addresses ?? []
   const brokers = status?.nodes?.filter(({ roles }) => roles.includes('broker')) ?? []
   const address = advertised[brokers.findIndex((broker) => broker.id === id)]

@@ -134,17 +134,19 @@ export function pod(facts: PodFacts): KubeObject {
     spec: whole,
   }
   const labelled = withGivenMetadata(built, liveMetadata(cluster, node.pool))
-  const usual = withTemplate(labelled, node.pool.template?.pod) as Made
+  const usual = withTemplate(labelled, node.pool.template?.pod) as DesiredPod
   const own = usual.spec.containers.find((one) => one.name === containerName) ?? {}
   const recovery = facts.recovery ? recoveryParts(facts.recovery, own, facts.image.name) : {}
-  const made = merged(usual, recovery) as Made
+  const created = merged(usual, recovery) as DesiredPod
   // Only the operator's own image is known to hold leases in its data directories; the spec may
   // name an older version.
-  if (own.image !== facts.image.name) return made
-  return merged(made, { metadata: { annotations: { [annotationKeys.leases]: 'true' } } }) as Made
+  if (own.image !== facts.image.name) return created
+  return merged(created, {
+    metadata: { annotations: { [annotationKeys.leases]: 'true' } },
+  }) as DesiredPod
 }
 
-interface Made extends KubeObject {
+interface DesiredPod extends KubeObject {
   readonly spec: {
     readonly containers: readonly { name?: string; image?: string; args?: string[] }[]
   }

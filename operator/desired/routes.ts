@@ -29,7 +29,7 @@ const passthrough = {
 }
 
 export interface Routes {
-  readonly wanted: readonly KubeObject[]
+  readonly desired: readonly KubeObject[]
   /** Why others cannot be made. */
   readonly problems: readonly string[]
 }
@@ -42,7 +42,7 @@ interface Target {
 
 export function routes(cluster: KafkaCluster, nodes: readonly ClusterNode[]): Routes {
   const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker'))
-  const wanted: KubeObject[] = []
+  const desired: KubeObject[] = []
   const problems: string[] = []
   const serviceAt = new Map<string, string>()
   for (const listener of listenersOf(cluster)) {
@@ -65,10 +65,10 @@ export function routes(cluster: KafkaCluster, nodes: readonly ClusterNode[]): Ro
       const metadata = { ...ownedMetadata(cluster, service), ...(all && { annotations: all }) }
       const spec = (type === 'ingress' ? ingressSpec : tlsRouteSpec)(listener, host, service)
       const route = { apiVersion, kind, metadata, spec }
-      wanted.push(route)
+      desired.push(route)
     }
   }
-  return { wanted, problems }
+  return { desired, problems }
 }
 
 function targetsOf(

@@ -152,13 +152,13 @@ export class Informer<T extends KubeObject> {
       isOverdue = true
       ending.abort(new Error('the watch is overdue'))
     })
-    const hasNews = async () => this.#isBehind(await this.#ask(signal))
+    const hasMissedChanges = async () => this.#isBehind(await this.#ask(signal))
     const onDead = (error: Error) => {
       // List again: a watch from the same version may stay silent too, as after an etcd restore.
       if (!(error instanceof KubeUnreachableError)) this.#resourceVersion = ''
       ending.abort(error)
     }
-    const probe = new WatchProbe({ timers, hasNews, onDead })
+    const probe = new WatchProbe({ timers, hasMissedChanges, onDead })
     try {
       for await (const line of stream.lines) {
         if (stream.status >= 300) throw errorOf(stream.status, parsed(line), stream.retryAfterMs)
@@ -215,8 +215,8 @@ export class Informer<T extends KubeObject> {
     this.#resourceVersion = object.metadata.resourceVersion ?? this.#resourceVersion
   }
 
-  #set(told: T): void {
-    const object = withoutManagers(told)
+  #set(reported: T): void {
+    const object = withoutManagers(reported)
     const key = keyOf(object)
     const before = this.#objects.get(key) ?? null
     if (before?.metadata.resourceVersion === object.metadata.resourceVersion && before !== null)

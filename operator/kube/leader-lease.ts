@@ -147,11 +147,13 @@ export class LeaderLease {
   /** Rejects after a timeout; the request may still be carried out. */
   #ask<T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { timers, durationMs } = this.#options
-    const patienceMs = Math.round(durationMs * answerShare)
+    const requestTimeoutMs = Math.round(durationMs * answerShare)
     const giveUp = new AbortController()
     return new Promise((resolve, reject) => {
-      const timer = timers.schedule(patienceMs, () => {
-        const error = new KubeUnreachableError(`no answer about the lease in ${patienceMs} ms`)
+      const timer = timers.schedule(requestTimeoutMs, () => {
+        const error = new KubeUnreachableError(
+          `no answer about the lease in ${requestTimeoutMs} ms`,
+        )
         reject(error)
         giveUp.abort(error)
       })

@@ -14,7 +14,7 @@ const graceMs = 10_000
 export interface WatchProbeOptions {
   readonly timers: Timers
   /** Lists the objects; true if the watch has missed a change. */
-  readonly hasNews: () => Promise<boolean>
+  readonly hasMissedChanges: () => Promise<boolean>
   readonly onDead: (error: Error) => void
 }
 
@@ -51,11 +51,11 @@ export class WatchProbe {
 
   /** Never rejects. */
   async #probe(): Promise<void> {
-    const { hasNews, onDead } = this.#options
+    const { hasMissedChanges, onDead } = this.#options
     const heardBefore = this.#heardCount
     const isOver = () => this.#isStopped || this.#heardCount !== heardBefore
     try {
-      const isBehind = await hasNews()
+      const isBehind = await hasMissedChanges()
       if (isOver()) return
       if (!isBehind) return this.#wait()
       this.#after(graceMs, () => onDead(new Error('the watch has stopped reporting changes')))

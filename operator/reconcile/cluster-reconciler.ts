@@ -174,20 +174,20 @@ async function look(
   const ours = await ownPods({ cluster, client, events, signal }, podList.items)
   const podOf = new Map(ours.flatMap((pod) => pairOf(pod)))
   const known = knownNodes(cluster, ours, claimList.items)
-  const released = nodesToldBy(releasedList.items)
-  const { wanted, surplus } = planNodes(cluster.spec.nodePools, known, released)
+  const released = nodesReportedBy(releasedList.items)
+  const { desired, surplus } = planNodes(cluster.spec.nodePools, known, released)
   const admin = options.adminOf(cluster)
   const { live, adminProblem } = await ask(admin, options.stepTimeoutMs, signal)
   const serviceOf = new Map(serviceList.items.map((one) => [one.metadata.name, one]))
   // Clients still reach nodes that are being removed, until these have no replicas left.
-  const reached = [...wanted, ...(await withPools({ cluster, client, signal }, surplus))]
+  const reached = [...desired, ...(await withPools({ cluster, client, signal }, surplus))]
   const brokers = reached.filter(({ pool }) => hasRole(pool, 'broker'))
   const requested = nodePorts({ cluster, nodes: reached, services: serviceOf, pods: podOf })
   const exposed = exposedAddresses(cluster, brokers, serviceOf, requested)
   const clusterId = recordedClusterId(cluster, claimList.items) ?? live?.clusterId ?? null
   return {
     cluster,
-    nodes: wanted,
+    nodes: desired,
     surplus,
     reached,
     pods: podOf,
@@ -225,11 +225,11 @@ function knownNodes(
   for (const { id, pool, zone } of status?.nodes ?? []) {
     known.set(id, { id, pool, ...(zone !== undefined && { zone }) })
   }
-  for (const node of nodesToldBy([...claims, ...podList])) known.set(node.id, node)
+  for (const node of nodesReportedBy([...claims, ...podList])) known.set(node.id, node)
   return [...known.values()]
 }
 
-function nodesToldBy(objects: readonly KubeObject[]): KnownNode[] {
+function nodesReportedBy(objects: readonly KubeObject[]): KnownNode[] {
   return objects.flatMap((object) => {
     const [id, pool, zone] = [nodeIdOf(object), poolOf(object), zoneOf(object)]
     if (id === null || pool === null) return []
@@ -369,11 +369,11 @@ async function writeStatus(
 ): Promise<boolean> {
   const { apiVersion, kind, metadata, status: before } = cluster
   const { name, namespace, generation } = metadata
-  const said = before?.conditions ?? []
-  const now = conditionsOf(findings, said, generation, wallMs())
+  const conditions = before?.conditions ?? []
+  const now = conditionsOf(findings, conditions, generation, wallMs())
   // Conditions that this pass did not determine stay, with their generation.
-  const kept = said.map((one) => now.find(({ type }) => type === one.type) ?? one)
-  const added = now.filter(({ type }) => said.every((one) => one.type !== type))
+  const kept = conditions.map((one) => now.find(({ type }) => type === one.type) ?? one)
+  const added = now.filter(({ type }) => conditions.every((one) => one.type !== type))
   const status = {
     ...(Object.keys(fields).length === 0 ? before : fields),
     observedGeneration: generation,

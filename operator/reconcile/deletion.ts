@@ -13,14 +13,14 @@ import type { Resource, ResourceDefinition } from '../resources/resource.ts'
 import { bad, type Finding, unknown } from '../status/conditions.ts'
 import { recordWithCluster } from './cluster-ref.ts'
 import { isDeletionDue } from './deletion-delay.ts'
+import type { DeletionTimeouts } from './deletion-timeouts.ts'
 import { holdOf } from './hold.ts'
-import type { Patience } from './patience.ts'
 
 export interface DeletionOptions {
   readonly client: KubeClient
   readonly adminOf: (cluster: KafkaCluster) => ClusterAdmin
   readonly events: EventRecorder
-  readonly patience: Patience
+  readonly deletionTimeouts: DeletionTimeouts
   readonly wallMs: () => number
 }
 
@@ -82,7 +82,7 @@ export async function finalize(
       holdOf(definition, resource, cluster) ?? (await giveUp(options, holding, cluster, signal))
     if (waitsFor !== null) return waitsFor
   }
-  options.patience.forget(uid)
+  options.deletionTimeouts.forget(uid)
   const patch = { metadata: { finalizers: finalizers.filter((one) => one !== finalizer) } }
   try {
     await options.client.merge(kind, resource, patch, signal)
@@ -101,10 +101,10 @@ async function giveUp(
   const { resource, kind, what } = holding
   const { metadata, spec } = resource
   const [noun, named] = [nounOf(kind), `${kind.kind} ${keyOf(resource)}`]
-  const tell = (type: KubeEvent['type'], reason: string, note: string) =>
+  const recordEvent = (type: KubeEvent['type'], reason: string, note: string) =>
     recordWithCluster(options.events, resource, cluster, { type, reason, action: 'Delete', note })
   const handOver = async (successor: string) => {
-    await tell('Normal', `${noun}HandedOver`, `${what} passes from ${named} to ${successor}`)
+    await recordEvent('Normal', `${noun}HandedOver`, `${what} passes from ${named} to ${successor}`)
     return null
   }
   // A policy of a newer release, which the user has chosen to do without.
@@ -118,17 +118,17 @@ async function giveUp(
   }
   const cause = `${named} was deleted with deletionPolicy Delete`
   const announce = (doomed: string) =>
-    tell('Normal', `Deleting${noun}`, `deleting ${doomed}: ${cause}`)
+    recordEvent('Normal', `Deleting${noun}`, `deleting ${doomed}: ${cause}`)
   try {
     return await holding.remove({ admin: options.adminOf(cluster), cluster, announce, handOver })
   } catch (error) {
     if (signal.aborted) throw error
     const why = error instanceof Error ? error.message : String(error)
     // After a while it is left in the cluster, so that the namespace is not blocked.
-    const isOver = options.patience.isOver(metadata.uid, options.wallMs())
+    const isOver = options.deletionTimeouts.isOver(metadata.uid, options.wallMs())
     const isRefusal = error instanceof AdminError && error.code === 'REFUSED'
     if (!isOver) return isRefusal ? bad('DeletionBlocked', why) : unknown('ClusterUnreachable', why)
-    await tell('Warning', `${noun}LeftBehind`, `${what} stays in the cluster: ${why}`)
+    await recordEvent('Warning', `${noun}LeftBehind`, `${what} stays in the cluster: ${why}`)
   }
   return null
 }

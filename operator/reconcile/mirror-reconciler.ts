@@ -49,8 +49,8 @@ export async function reconcileMirror(
   if (isDeleted && !isThere) return finalize(options, mirror, null, signal)
   const hold = holdOf(kafkaMirror, mirror, cluster)
   if (hold !== null) {
-    const said = { findings: new Map([['Ready', hold]]), fields: undefined }
-    await writeStatus(options, kinds.kafkaMirror, mirror, said, signal)
+    const report = { findings: new Map([['Ready', hold]]), fields: undefined }
+    await writeStatus(options, kinds.kafkaMirror, mirror, report, signal)
     return lagCheckMs
   }
   if (isDeleted && isThere) return finalize(options, mirror, cluster, signal)
@@ -60,8 +60,8 @@ export async function reconcileMirror(
     admin === null
       ? bad('ClusterNotFound', `there is no KafkaCluster ${spec.clusterRef.name}`)
       : await keep({ ...options, mirror, admin, signal, fields }).catch(findingOf)
-  const said = { findings: new Map([['Ready', finding]]), fields }
-  await writeStatus(options, kinds.kafkaMirror, mirror, said, signal)
+  const report = { findings: new Map([['Ready', finding]]), fields }
+  await writeStatus(options, kinds.kafkaMirror, mirror, report, signal)
   if (finding.reason === 'Promoted') return null
   return finding.status === 'True' || finding.reason === 'Refused' ? lagCheckMs : againMs
 }
@@ -145,7 +145,7 @@ async function promote(
 }
 
 async function finalize(
-  { client, adminOf, events, patience, wallMs }: MirrorReconcilerOptions,
+  { client, adminOf, events, deletionTimeouts, wallMs }: MirrorReconcilerOptions,
   mirror: KafkaMirror,
   cluster: KafkaCluster | null,
   signal: AbortSignal,
@@ -166,7 +166,7 @@ async function finalize(
   } catch (error) {
     if (!(error instanceof AdminError)) throw error
     // After a while the mirror is left in the cluster, so that the namespace is not blocked.
-    if (!patience.isOver(uid, wallMs())) return againMs
+    if (!deletionTimeouts.isOver(uid, wallMs())) return againMs
     const note = `mirror ${name} stays in the cluster: ${error.message}`
     await events.record(mirror, {
       type: 'Warning',
@@ -175,7 +175,7 @@ async function finalize(
       note,
     })
   }
-  patience.forget(uid)
+  deletionTimeouts.forget(uid)
   const metadata = { finalizers: finalizers.filter((one) => one !== mirrorFinalizer) }
   await client.merge(kinds.kafkaMirror, mirror, { metadata }, signal).catch((error: unknown) => {
     if (!isNotFound(error)) throw error

@@ -50,14 +50,14 @@ export async function reconcileTopic(
   const isDeleted = topic.metadata.deletionTimestamp !== undefined
   const outcome = await (isDeleted ? leave : keep)(options, topic, cluster, signal)
   if (outcome === null) return null
-  const said = { findings: findingsOf(topic, outcome), fields: outcome.status }
+  const report = { findings: findingsOf(topic, outcome), fields: outcome.status }
   try {
-    await writeStatus(options, kinds.kafkaTopic, topic, said, signal)
+    await writeStatus(options, kinds.kafkaTopic, topic, report, signal)
   } catch (error) {
     if (!isUndeclared(error)) throw error
     // Older CRDs cannot record adopted configs. Without the id, the next pass adopts them again.
     const { topicId: _id, adoptedConfigs: _configs, ...fields } = outcome.status ?? {}
-    await writeStatus(options, kinds.kafkaTopic, topic, { ...said, fields }, signal)
+    await writeStatus(options, kinds.kafkaTopic, topic, { ...report, fields }, signal)
   }
   return outcome.againMs
 }

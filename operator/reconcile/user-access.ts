@@ -17,8 +17,8 @@ import { type KafkaUser, kafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, unknown } from '../status/conditions.ts'
 import { homeOf, recordWithCluster } from './cluster-ref.ts'
 import { isDeletionDue } from './deletion-delay.ts'
+import type { DeletionTimeouts } from './deletion-timeouts.ts'
 import { holdOf } from './hold.ts'
-import type { Patience } from './patience.ts'
 import { limitedUser, tenantOf } from './tenant-limits.ts'
 import {
   hasFinalizer,
@@ -42,7 +42,7 @@ export interface UserReconcilerOptions extends UserIndex {
   readonly client: KubeClient
   readonly adminOf: (cluster: KafkaCluster) => ClusterAdmin
   readonly events: EventRecorder
-  readonly patience: Patience
+  readonly deletionTimeouts: DeletionTimeouts
   readonly clusterOf: (namespace: string, name: string) => KafkaCluster | undefined
   readonly wallMs: () => number
 }
@@ -285,7 +285,7 @@ export async function letGo(
   user: KafkaUser,
   signal: AbortSignal,
 ): Promise<Finding | null> {
-  const { client, clusterOf, patience } = options
+  const { client, clusterOf, deletionTimeouts } = options
   const { uid, finalizers = [], resourceVersion } = user.metadata
   if (!hasFinalizer(user)) return null
   const home = homeOf(user)
@@ -296,7 +296,7 @@ export async function letGo(
       holdOf(kafkaUser, user, cluster) ?? (await giveUpUser(options, user, cluster, signal))
     if (waitsFor !== null) return waitsFor
   }
-  patience.forget(uid)
+  deletionTimeouts.forget(uid)
   const left = finalizers.filter((one) => one !== userFinalizer)
   // Conditional on resourceVersion: another pass may have recorded new access meanwhile.
   const patch = { metadata: { finalizers: left, resourceVersion } }
@@ -314,16 +314,16 @@ async function giveUpUser(
   cluster: KafkaCluster,
   signal: AbortSignal,
 ): Promise<Finding | null> {
-  const { wallMs, events, patience } = options
+  const { wallMs, events, deletionTimeouts } = options
   const { metadata, status } = user
   const name = usernameOf(user)
-  const tell = (type: KubeEvent['type'], reason: string, note: string) =>
+  const recordEvent = (type: KubeEvent['type'], reason: string, note: string) =>
     recordWithCluster(events, user, cluster, { type, reason, action: 'Delete', note })
   const successors = successorsOf(options, user, cluster)
   const owner = successors.find(isManaged)
   if (owner !== undefined) {
     const note = `user ${name} passes from KafkaUser ${keyOf(user)} to ${keyOf(owner)}`
-    await tell('Normal', 'UserHandedOver', note)
+    await recordEvent('Normal', 'UserHandedOver', note)
     return null
   }
   // Access ends at once, unless a successor is in sight or no spec could bring back what is lost.
@@ -336,8 +336,8 @@ async function giveUpUser(
   // A cluster in the same namespace is waited for, as deleting the namespace deletes it too. A
   // cluster elsewhere must not block the namespace's deletion forever.
   const isBeside = cluster.metadata.namespace === metadata.namespace
-  if (isBeside || !patience.isOver(metadata.uid, wallMs())) return problem
+  if (isBeside || !deletionTimeouts.isOver(metadata.uid, wallMs())) return problem
   const note = `credentials, rights and quotas of ${name} stay in the cluster: ${problem.message}`
-  await tell('Warning', 'UserLeftBehind', note)
+  await recordEvent('Warning', 'UserLeftBehind', note)
   return null
 }

@@ -67,9 +67,9 @@ export async function reconcileUser(
   const outcome = await (isDeleted ? leave : keep)(options, user, signal)
   if (outcome === null) return null
   const { credentials } = outcome
-  const isMade = credentials.status === 'True'
+  const isCreated = credentials.status === 'True'
   const findings = new Map([
-    ['Ready', isMade ? (outcome.access ?? good('Ready')) : credentials],
+    ['Ready', isCreated ? (outcome.access ?? good('Ready')) : credentials],
     ['CredentialsReady', credentials],
   ])
   await writeStatus(options, kinds.kafkaUser, user, { findings, fields: outcome.status }, signal)
@@ -133,17 +133,21 @@ async function keep(
     return { credentials: unlimited ?? bad('SecretConflict', text), againMs, status: known }
   }
   const make = authentication.type === 'tls' ? certificateOf : passwordSecret
-  const made = await make(options, { user, cluster, present, signal })
-  if (made.problem !== null) {
-    return { credentials: unlimited ?? bad('NoCredentials', made.problem), againMs, status: known }
+  const created = await make(options, { user, cluster, present, signal })
+  if (created.problem !== null) {
+    return {
+      credentials: unlimited ?? bad('NoCredentials', created.problem),
+      againMs,
+      status: known,
+    }
   }
   const { client } = options
-  const desired = made.data === null ? null : secretOf(user, secretName, made.data)
+  const desired = created.data === null ? null : secretOf(user, secretName, created.data)
   const secret = desired === null ? present : await client.apply(kinds.secret, desired, signal)
   const template = user.spec.template?.secret
   const refused =
     secret && (await followTemplate({ client, signal }, kinds.secret, secret, template))
-  const until = made.untilMs === null ? {} : { certificateNotAfter: isoSeconds(made.untilMs) }
+  const until = created.untilMs === null ? {} : { certificateNotAfter: isoSeconds(created.untilMs) }
   const access = await keepAccess(options, { user, cluster, secretName, signal })
   return {
     credentials: good('CredentialsReady', `in Secret ${secretName}`),
@@ -187,19 +191,19 @@ interface Facts {
   readonly signal: AbortSignal
 }
 
-interface Made {
+interface Created {
   /** New content of the Secret, in base64; null if it is unchanged. */
   readonly data: SecretData | null
   readonly untilMs: number | null
   readonly problem: string | null
 }
 
-const failed = (problem: string): Made => ({ data: null, untilMs: null, problem })
+const failed = (problem: string): Created => ({ data: null, untilMs: null, problem })
 
 async function passwordSecret(
   { client }: UserReconcilerOptions,
   { user, cluster, present, signal }: Facts,
-): Promise<Made> {
+): Promise<Created> {
   const { name, namespace, uid } = user.metadata
   const configured = user.spec.authentication?.password?.valueFrom
   let password: string
@@ -228,7 +232,7 @@ async function passwordSecret(
 async function certificateOf(
   { client, wallMs }: UserReconcilerOptions,
   { user, cluster, present, signal }: Facts,
-): Promise<Made> {
+): Promise<Created> {
   const { name: clusterName, namespace } = cluster.metadata
   const authorityName =
     cluster.spec.certificates?.clients?.secretName ?? `${clusterName}-clients-ca`
@@ -299,14 +303,14 @@ async function seedOf(
   const known = await find()
   if (known !== undefined) return known
   const owner = { apiVersion, kind, name: metadata.name, uid, controller: true }
-  const made: Secret = {
+  const created: Secret = {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name, namespace, ownerReferences: [owner] },
     data: encoded({ seed: randomSecret() }),
   }
   try {
-    await client.create(kinds.secret, made, signal)
+    await client.create(kinds.secret, created, signal)
   } catch (error) {
     if (!isConflict(error)) throw error
   }

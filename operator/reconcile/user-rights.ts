@@ -58,7 +58,7 @@ function resourceNameOf({ type, name = '' }: NonNullable<Spec['acls']>[number]['
   return type === 'mqtt' ? mqttResourcePrefix + name : name
 }
 
-export function wantedAcls(user: KafkaUser): Acl[] {
+export function desiredAcls(user: KafkaUser): Acl[] {
   const principal = `User:${usernameOf(user)}`
   const acls = (user.spec.acls ?? []).flatMap(({ resource, operations, type, host }) =>
     operations.map(
@@ -89,7 +89,7 @@ export function wantedAcls(user: KafkaUser): Acl[] {
   return [...acls, ...all]
 }
 
-export function wantedQuotas({ spec }: KafkaUser): Record<string, number> {
+export function desiredQuotas({ spec }: KafkaUser): Record<string, number> {
   const desired: Record<string, number> = {}
   for (const name of Object.keys(quotaKeys) as (keyof typeof quotaKeys)[]) {
     const value = spec.quotas?.[name]
@@ -106,7 +106,7 @@ interface RightsContext {
 
 /** What the user has in the cluster and its spec does not name. */
 export function unnamedRights({ admin, cluster, signal }: RightsContext, user: KafkaUser) {
-  const desired = rightsIn(cluster, wantedAcls(user), wantedQuotas(user))
+  const desired = rightsIn(cluster, desiredAcls(user), desiredQuotas(user))
   return otherRights(admin, usernameOf(user), desired, signal)
 }
 
@@ -116,7 +116,7 @@ export function applyRights(
   user: KafkaUser,
   adopted: ReadonlySet<string>,
 ): Promise<string[]> {
-  const desired = rightsIn(cluster, wantedAcls(user), wantedQuotas(user))
+  const desired = rightsIn(cluster, desiredAcls(user), desiredQuotas(user))
   return keepRights(admin, usernameOf(user), { ...desired, adopted }, signal)
 }
 

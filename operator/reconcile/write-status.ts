@@ -11,7 +11,7 @@ interface StatusBase {
   readonly conditions?: readonly Condition[]
 }
 
-export interface Said<S> {
+export interface StatusReport<S> {
   readonly findings: ReadonlyMap<string, Finding>
   /** The other fields; undefined: unchanged. */
   readonly fields: Partial<S> | undefined
@@ -21,7 +21,7 @@ export async function writeStatus<Spec, S extends StatusBase>(
   { client, wallMs }: { readonly client: KubeClient; readonly wallMs: () => number },
   where: Kind,
   { apiVersion, kind, metadata, status: before }: Resource<Spec, S>,
-  { findings, fields }: Said<S>,
+  { findings, fields }: StatusReport<S>,
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, generation } = metadata

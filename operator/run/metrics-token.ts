@@ -17,12 +17,12 @@ export async function metricsToken(
   if (secret === null) throw new Error(`there is no Secret ${name} in namespace ${namespace}`)
   const { token } = decoded(secret.data)
   if (token !== undefined) return token
-  const made = randomSecret()
+  const created = randomSecret()
   const { resourceVersion } = secret.metadata
   try {
-    const patch = { metadata: { resourceVersion }, data: encoded({ token: made }) }
+    const patch = { metadata: { resourceVersion }, data: encoded({ token: created }) }
     await client.merge(kinds.secret, secret, patch)
-    return made
+    return created
   } catch (error) {
     if (!isConflict(error)) throw error
     // Another replica was first.

@@ -149,14 +149,14 @@ function gauges({
 }
 
 function register(registry: MetricsRegistry, { name, help, labelNames, read }: GaugeSpec): void {
-  const made: InstanceType<typeof Gauge> = new Gauge({
+  const gauge: InstanceType<typeof Gauge> = new Gauge({
     name,
     help,
     labelNames: [...labelNames],
     registers: [registry],
     collect: () => {
-      made.reset()
-      for (const [labels, value] of read()) made.inc(labels, value)
+      gauge.reset()
+      for (const [labels, value] of read()) gauge.inc(labels, value)
     },
   })
 }

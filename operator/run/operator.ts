@@ -18,15 +18,15 @@ import { kinds } from '../kube/objects.ts'
 import type { KubeTransport } from '../kube/transport.ts'
 import { prepareIssuing } from '../pki/issue.ts'
 import { rows } from '../reconcile/definitions/rows.ts'
+import { DeletionTimeouts } from '../reconcile/deletion-timeouts.ts'
 import { reportsNewerFields } from '../reconcile/hold.ts'
-import { Patience } from '../reconcile/patience.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Timers } from '../timers.ts'
 import { Fence, fencedAdmin, fencedTransport } from './fence.ts'
 import { type LeavingOptions, leaveNamespace } from './leave-namespace.ts'
 import { OperatorMetrics } from './metrics.ts'
 import { Term } from './term.ts'
-import { isOtherSpec, type News, Watches } from './watches.ts'
+import { isOtherSpec, Watches, type WatchHandlers } from './watches.ts'
 
 export interface OperatorOptions {
   readonly transport: KubeTransport
@@ -98,7 +98,7 @@ class RunningOperator implements Operator {
       depths: () => this.#term?.depths ?? new Map(),
     })
     const client = this.#client
-    this.#watches = new Watches({ client, namespaces, timers, random, news: this.#news() })
+    this.#watches = new Watches({ client, namespaces, timers, random, handlers: this.#handlers() })
     this.#lease = new LeaderLease({
       ...options,
       ...options.lease,
@@ -155,7 +155,7 @@ class RunningOperator implements Operator {
     const options: LeavingOptions = {
       client,
       events: new EventRecorder({ client, instance, wallMs, onTrouble }),
-      patience: new Patience(),
+      deletionTimeouts: new DeletionTimeouts(),
       ...watches.index,
       adminOf,
       wallMs,
@@ -198,7 +198,7 @@ class RunningOperator implements Operator {
     return this.#ending
   }
 
-  #news(): News {
+  #handlers(): WatchHandlers {
     const { log, onGone } = this.#options
     return {
       cluster: (key, now, before) => {

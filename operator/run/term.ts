@@ -13,8 +13,8 @@ import { clusterKeyOf, type Referring } from '../reconcile/cluster-ref.ts'
 import { reconcileDefinition } from '../reconcile/definitions/reconciler.ts'
 import type { DefinitionResource, Row } from '../reconcile/definitions/row.ts'
 import { claimKey, rows } from '../reconcile/definitions/rows.ts'
+import { DeletionTimeouts } from '../reconcile/deletion-timeouts.ts'
 import { reconcileMirror } from '../reconcile/mirror-reconciler.ts'
-import { Patience } from '../reconcile/patience.ts'
 import { nameInKafka } from '../reconcile/topic-claims.ts'
 import { reconcileTopic } from '../reconcile/topic-reconciler.ts'
 import { reconcileUser } from '../reconcile/user-reconciler.ts'
@@ -68,7 +68,7 @@ function isUnreachable(cluster: KafkaCluster | undefined): boolean {
 export class Term {
   readonly #options: TermOptions
   readonly #events: EventRecorder
-  readonly #patience = new Patience()
+  readonly #deletionTimeouts = new DeletionTimeouts()
   readonly #clusters: WorkQueue
   readonly #topics: WorkQueue
   readonly #users: WorkQueue
@@ -293,7 +293,7 @@ export class Term {
       adminOf,
       wallMs,
       events: this.#events,
-      patience: this.#patience,
+      deletionTimeouts: this.#deletionTimeouts,
       ...watches.index,
     }
   }

@@ -17,7 +17,7 @@ import type { Timers } from '../timers.ts'
 import { DefinitionIndex } from './definition-index.ts'
 import { NameIndex } from './name-index.ts'
 
-export interface News {
+export interface WatchHandlers {
   readonly cluster: (key: string, now: KafkaCluster | null, before: KafkaCluster | null) => void
   readonly topic: (key: string, now: KafkaTopic | null, before: KafkaTopic | null) => void
   readonly user: (key: string, now: KafkaUser | null, before: KafkaUser | null) => void
@@ -40,7 +40,7 @@ export interface WatchesOptions {
   readonly namespaces: readonly string[]
   readonly timers: Timers
   readonly random: () => number
-  readonly news: News
+  readonly handlers: WatchHandlers
 }
 
 /** The kinds of created objects that are watched. */
@@ -70,7 +70,7 @@ export class Watches {
   #isSynced = false
 
   constructor(options: WatchesOptions) {
-    const { namespaces, news } = options
+    const { namespaces, handlers } = options
     this.definitions = new DefinitionIndex(() => options.timers.nowMs())
     const places = namespaces.length === 0 ? [undefined] : namespaces
     const make = <T extends KubeObject>(
@@ -78,14 +78,14 @@ export class Watches {
       onChange: (key: string, now: T | null, before: T | null) => void,
       labelSelector?: string,
     ) => places.map((namespace) => informer(options, kind, namespace, onChange, labelSelector))
-    this.#clusters = make(kinds.kafkaCluster, news.cluster)
+    this.#clusters = make(kinds.kafkaCluster, handlers.cluster)
     this.#topics = make<KafkaTopic & KubeObject>(kinds.kafkaTopic, (key, now, before) => {
       this.#topicNames.change(key, now, before)
-      news.topic(key, now, before)
+      handlers.topic(key, now, before)
     })
     this.#users = make<KafkaUser & KubeObject>(kinds.kafkaUser, (key, now, before) => {
       this.#userNames.change(key, now, before)
-      news.user(key, now, before)
+      handlers.user(key, now, before)
     })
     const ofCluster = (kind: Kind) =>
       make<KubeObject>(
@@ -93,17 +93,17 @@ export class Watches {
         (_key, now, before) => {
           const { labels, namespace } = (now ?? before)?.metadata ?? {}
           const name = labels?.[labelKeys.cluster]
-          if (name !== undefined) news.owned(`${namespace}/${name}`)
+          if (name !== undefined) handlers.owned(`${namespace}/${name}`)
         },
         labelKeys.cluster,
       )
     this.#owned = ownedKinds.flatMap(ofCluster)
     // start() does not wait for these: the definitions may be those of an earlier release.
-    this.#mirrors = make(kinds.kafkaMirror, news.mirror)
+    this.#mirrors = make(kinds.kafkaMirror, handlers.mirror)
     this.#definitions = rows.flatMap((row) =>
       make<DefinitionResource & KubeObject>(row.kind, (key, now, before) => {
         this.definitions.change(row, key, now)
-        news.definition(row, now, before)
+        handlers.definition(row, now, before)
       }),
     )
     this.#further = [...furtherKinds.flatMap(ofCluster), ...this.#mirrors, ...this.#definitions]
@@ -112,7 +112,7 @@ export class Watches {
       (_key, now, before) => {
         const { labels, namespace } = (now ?? before)?.metadata ?? {}
         const name = labels?.[userLabel]
-        if (name !== undefined) news.ownedByUser(`${namespace}/${name}`)
+        if (name !== undefined) handlers.ownedByUser(`${namespace}/${name}`)
       },
       userLabel,
     )
@@ -199,7 +199,7 @@ export class Watches {
 }
 
 function informer<T extends KubeObject>(
-  { client, timers, random, news }: WatchesOptions,
+  { client, timers, random, handlers }: WatchesOptions,
   kind: Kind,
   namespace: string | undefined,
   onChange: (key: string, now: T | null, before: T | null) => void,
@@ -211,7 +211,7 @@ function informer<T extends KubeObject>(
     ...(namespace !== undefined && { namespace }),
     ...(labelSelector !== undefined && { labelSelector }),
     onChange,
-    onTrouble: (error) => news.trouble(kind.kind, error),
+    onTrouble: (error) => handlers.trouble(kind.kind, error),
     timers,
     random,
   })

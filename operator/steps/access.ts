@@ -27,8 +27,8 @@ export const access: Step = {
     const budget = await keepBudget(pass, taken)
     const policyRefusal = await keepNodesPolicy(pass, taken)
     await deleteOtherRoutes(pass, (name) => isInUse(pass, pass.services.get(name)))
-    const { made, withoutPort, refused } = await applyServices(pass, taken)
-    const routed = await applyRoutes(pass, made)
+    const { created, withoutPort, refused } = await applyServices(pass, taken)
+    const routed = await applyRoutes(pass, created)
     refused.push(...[budget.refusal, policyRefusal].filter((one) => one !== null))
     if (withoutPort.length > 0) {
       // Keep the listeners in the status: the next pass reads the node ports from there.
@@ -36,7 +36,7 @@ export const access: Step = {
       const message = [ports, ...taken, ...refused].join('; ')
       return { finding: bad(portRefused, message), againMs: refusedAgainMs }
     }
-    const status = { listeners: statusesOf(pass, made) }
+    const status = { listeners: statusesOf(pass, created) }
     const againMs = Math.min(budget.againMs, routed.againMs ?? budget.againMs)
     if (taken.length > 0) {
       const finding = bad(nameTaken, [...taken, ...refused].join('; '))
@@ -51,7 +51,7 @@ export const access: Step = {
 
 interface AppliedServices {
   /** As returned by the API server. */
-  readonly made: readonly ExposingService[]
+  readonly created: readonly ExposingService[]
   /** Names of Services whose node port is still taken; the next pass tries again. */
   readonly withoutPort: readonly string[]
   /** Other errors of the API server, for example an IP family that it does not support. */
@@ -62,12 +62,12 @@ async function applyServices(pass: Pass, taken: string[]): Promise<AppliedServic
   const { cluster, reached, nodePorts, services: present } = pass
   const desired = services(cluster, reached, nodePorts)
   const anyPort = services(cluster, reached, new Map())
-  const made: ExposingService[] = []
+  const created: ExposingService[] = []
   const withoutPort: string[] = []
   const refused: string[] = []
   const apply = async (service: KubeObject) => {
     const applied = await applyService(pass, service, taken)
-    if (applied !== null) made.push(applied)
+    if (applied !== null) created.push(applied)
   }
   const applyWithPort = async (service: KubeObject, anyOther: KubeObject) => {
     const { name } = service.metadata
@@ -90,7 +90,7 @@ async function applyServices(pass: Pass, taken: string[]): Promise<AppliedServic
     }
   }
   await deleteOthers(pass, new Set(desired.map(({ metadata }) => metadata.name)))
-  return { made, withoutPort, refused }
+  return { created, withoutPort, refused }
 }
 
 /** Like `applyOwn`, but does not read a Service again that this pass knows to be the cluster's. */
@@ -128,10 +128,10 @@ function isInUse({ surplus, pods }: Pass, service: ExposingService | undefined):
   return pods.has(id) && surplus.some((node) => node.id === id)
 }
 
-function statusesOf(pass: Pass, made: readonly ExposingService[]) {
+function statusesOf(pass: Pass, created: readonly ExposingService[]) {
   const { cluster, reached, pods, services: present, nodePorts } = pass
   const brokers = reached.filter(({ pool }) => hasRole(pool, 'broker'))
-  const now = new Map([...present, ...made.map((one) => [one.metadata.name, one] as const)])
+  const now = new Map([...present, ...created.map((one) => [one.metadata.name, one] as const)])
   const exposed = exposedAddresses(cluster, brokers, now, nodePorts)
   const hostAddressOf = (id: number) => pods.get(id)?.status?.hostIP ?? null
   return listenerStatuses(cluster, brokers, now, exposed, hostAddressOf)

@@ -178,10 +178,10 @@ async function keepBundle(
   const store = isForClients(role) ? trustStoreFiles(trusted['ca.crt'], present?.data) : {}
   const hasStore = Object.entries(store).every(([key, value]) => present?.data?.[key] === value)
   if (since !== undefined && hasStore) return present
-  const made = secret(pass, bundleName(pass, role), trusted)
+  const created = secret(pass, bundleName(pass, role), trusted)
   const annotations = { [trustedSince]: since ?? new Date(nowMs).toISOString() }
-  const metadata = { ...made.metadata, annotations }
-  const whole = { ...made, metadata, data: { ...made.data, ...store } }
+  const metadata = { ...created.metadata, annotations }
+  const whole = { ...created, metadata, data: { ...created.data, ...store } }
   return client.apply<Secret>(kinds.secret, whole, signal)
 }
 
@@ -223,11 +223,11 @@ async function renewed(
   const title = `${cluster.metadata.name}-${role}-ca`
   if (keys !== null && annotation !== undefined && !isForced) await dropAnnotation(pass, keys)
   const write = async (data: SecretData) => {
-    const made = secret(pass, name, data)
+    const created = secret(pass, name, data)
     const annotated = annotation === undefined ? {} : { annotations: { [renewedFor]: annotation } }
-    const metadata = { ...made.metadata, ...annotated }
-    await client.apply(kinds.secret, { ...made, metadata }, signal)
-    if (isForced) await dropAnnotation(pass, made)
+    const metadata = { ...created.metadata, ...annotated }
+    await client.apply(kinds.secret, { ...created, metadata }, signal)
+    if (isForced) await dropAnnotation(pass, created)
     return data
   }
   switch (action.type) {
@@ -238,19 +238,22 @@ async function renewed(
       return before ?? {}
     case 'make': {
       const { certificate, key } = await makeAuthority(title, validity)
-      await tell(pass, `made authority ${title}`)
+      await recordEvent(pass, `made authority ${title}`)
       return write({ 'ca.crt': certificate, 'ca.key': key })
     }
     case 'make-next': {
       const { certificate, key } = await makeAuthority(title, validity)
-      await tell(pass, `made the next authority ${title}; it signs once it is known everywhere`)
+      await recordEvent(
+        pass,
+        `made the next authority ${title}; it signs once it is known everywhere`,
+      )
       waiting.push(`${role}: the next authority is being made known`)
       const next = { 'next.crt': certificate, 'next.key': key }
       return write({ ...before, ...next })
     }
     case 'promote': {
       const { 'next.crt': certificate = '', 'next.key': key = '' } = before ?? {}
-      await tell(pass, `authority ${title} signs from now on`)
+      await recordEvent(pass, `authority ${title} signs from now on`)
       return write({ 'ca.crt': certificate, 'ca.key': key })
     }
     default:
@@ -258,9 +261,9 @@ async function renewed(
   }
 }
 
-async function dropAnnotation({ client, signal }: Pass, made: KubeObject): Promise<void> {
+async function dropAnnotation({ client, signal }: Pass, created: KubeObject): Promise<void> {
   const patch = { metadata: { annotations: { [forceRenew]: null } } }
-  await client.merge(kinds.secret, made, patch, signal)
+  await client.merge(kinds.secret, created, patch, signal)
 }
 
 function shownHosts(pass: Pass, node: ClusterNode): string[] {
@@ -331,9 +334,9 @@ async function renewedLeaf(
     return isSameData(data, before) ? null : data
   }
   const request = { commonName: podName(cluster.metadata.name, node), hosts, fromMs: nowMs }
-  const made = await makeLeaf(signer, { ...request, untilMs: nowMs + validityDays * dayMs })
-  const both = `${made.key.trimEnd()}\n${made.certificate}`
-  return withGiven({ 'tls.crt': made.certificate, 'tls.key': made.key, [nodePem]: both })
+  const created = await makeLeaf(signer, { ...request, untilMs: nowMs + validityDays * dayMs })
+  const both = `${created.key.trimEnd()}\n${created.certificate}`
+  return withGiven({ 'tls.crt': created.certificate, 'tls.key': created.key, [nodePem]: both })
 }
 
 function secret(
@@ -346,7 +349,7 @@ function secret(
   return { apiVersion: 'v1', kind: 'Secret', metadata, data: encoded(data) }
 }
 
-function tell({ events, cluster }: Pass, note: string): Promise<void> {
+function recordEvent({ events, cluster }: Pass, note: string): Promise<void> {
   const event = { type: 'Normal', reason: 'CertificateMade', action: 'Certify', note } as const
   return events.record(cluster, event)
 }

@@ -160,8 +160,9 @@ async function keepPods(pass: Pass, listener: Listener, digest: string): Promise
   if (account !== null) {
     const desired = consoleDeployment({ cluster, listener, image, account, digest })
     try {
-      const made = await applyOwn<Deployment>(pass, kinds.deployment, desired, taken)
-      if (made !== null) finding = findingOf(made, cluster.metadata.namespace, status.console.url)
+      const created = await applyOwn<Deployment>(pass, kinds.deployment, desired, taken)
+      if (created !== null)
+        finding = findingOf(created, cluster.metadata.namespace, status.console.url)
     } catch (error) {
       if (!(error instanceof KubeError) || isUnavailable(error)) throw error
       const text = `Deployment ${desired.metadata.name} is refused: ${error.message}`

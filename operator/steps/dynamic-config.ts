@@ -24,7 +24,7 @@ export const dynamicConfig: Step = {
     if (pass.live === null) {
       return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
     }
-    const desired = wantedDefaults(pass)
+    const desired = desiredDefaults(pass)
     if (rules !== '') desired[rulesConfig] = rules
     const present = await pass.admin.brokerDefaults(pass.signal)
     const changes: Record<string, string | null> = {}
@@ -76,7 +76,7 @@ function mqttRules({ cluster }: Pass): string | RuleError {
   }
 }
 
-function wantedDefaults({ cluster }: Pass): Record<string, string> {
+function desiredDefaults({ cluster }: Pass): Record<string, string> {
   const configured = Object.entries(configTexts(cluster.spec.config))
   return Object.fromEntries(configured.filter(([name]) => isDynamicConfig(name)))
 }

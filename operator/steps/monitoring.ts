@@ -57,8 +57,8 @@ async function keepToken({ cluster, client, signal }: Pass): Promise<string | nu
   }
   const data = present?.data ?? encoded({ [tokenKey]: randomSecret() })
   const metadata = ownedMetadata(cluster, name, clusterLabels(cluster))
-  const made = { apiVersion: 'v1', kind: 'Secret', metadata, data }
-  await client.apply(kinds.secret, made, signal)
+  const created = { apiVersion: 'v1', kind: 'Secret', metadata, data }
+  await client.apply(kinds.secret, created, signal)
   return null
 }
 

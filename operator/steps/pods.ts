@@ -22,7 +22,7 @@ import { doomedNodes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig, memoryProblemOf } from './node-config.ts'
 import { applyOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
-import { recoverIfAsked } from './recovery.ts'
+import { recoverIfRequested } from './recovery.ts'
 import { keepServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 import { replaceable, unknownFields } from './try-pods.ts'
@@ -64,7 +64,7 @@ export const pods: Step = {
     await forceAwayLost(pass)
     if (unconfigured.size === 0 && problem === null) {
       await takeAwayAbandoned(pass)
-      await recoverIfAsked(pass)
+      await recoverIfRequested(pass)
     }
     const endedAgainMs = await takeAwayEnded(pass)
     const [unknownAddress] = waitsFor
@@ -92,7 +92,7 @@ export const pods: Step = {
     for (const one of facts.filter(({ node }) => create.includes(node.id))) {
       await bringBack(pass, problem === null ? one : withFormerConfig(one), { taken, refused })
     }
-    if (decision.blockedBy.length > 0) await tellBlocked(pass, decision)
+    if (decision.blockedBy.length > 0) await reportBlocked(pass, decision)
     if (isAlone) for (const id of restart) await replacePod(pass, nodes, id)
     const heldMs = isHeld(decision, held) ? held.forMs : pollMs(decision)
     const againMs = sooner(heldMs, endedAgainMs)
@@ -254,7 +254,7 @@ async function createPod(
   const { namespace, name } = desired.metadata
   try {
     await client.create(kinds.pod, desired, signal)
-    await tell(pass, 'PodCreated', `made the pod of node ${facts.node.id}${how}`)
+    await recordEvent(pass, 'PodCreated', `made the pod of node ${facts.node.id}${how}`)
   } catch (error) {
     if (!(error instanceof KubeError) || isUnavailable(error)) throw error
     if (!isConflict(error)) {
@@ -274,10 +274,10 @@ async function replacePod(pass: Pass, nodes: readonly RolloutNode[], id: number)
   if (present === undefined) return
   const reason = nodes.find((node) => node.id === id)?.restartReason ?? ''
   await pass.client.delete(kinds.pod, present, {}, pass.signal)
-  await tell(pass, 'PodReplaced', `replacing ${present.metadata.name}: ${reason}`)
+  await recordEvent(pass, 'PodReplaced', `replacing ${present.metadata.name}: ${reason}`)
 }
 
-function tell({ events, cluster }: Pass, reason: string, note: string): Promise<void> {
+function recordEvent({ events, cluster }: Pass, reason: string, note: string): Promise<void> {
   return events.record(cluster, { type: 'Normal', reason, action: 'Roll', note })
 }
 
@@ -285,7 +285,7 @@ function isNew({ cluster, live, pods: present }: Pass): boolean {
   return live === null && cluster.status?.clusterId === undefined && present.size === 0
 }
 
-function tellBlocked({ events, cluster }: Pass, { blockedBy, next }: RolloutDecision) {
+function reportBlocked({ events, cluster }: Pass, { blockedBy, next }: RolloutDecision) {
   const note = `node ${next} waits: ${blockedBy.join('; ')}`
   return events.record(cluster, { type: 'Normal', reason: 'RollWaits', action: 'Roll', note })
 }

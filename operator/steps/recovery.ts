@@ -15,7 +15,7 @@ export function hasLeader({ live }: Pass): boolean {
   return live !== null && live.quorum.leaderId >= 0
 }
 
-export async function recoverIfAsked(pass: Pass): Promise<void> {
+export async function recoverIfRequested(pass: Pass): Promise<void> {
   const { cluster, client, reached, signal } = pass
   if (cluster.metadata.annotations?.[annotationKeys.recover] === undefined) return
   const request = requestedRecovery(cluster)
@@ -34,13 +34,13 @@ export async function recoverIfAsked(pass: Pass): Promise<void> {
   if (pod === undefined || isAsked || pod.metadata.deletionTimestamp !== undefined) return
 
   const stays = whyPodStays(pass, id)
-  if (stays !== null) return tell(pass, 'RecoveryWaits', stays)
+  if (stays !== null) return recordEvent(pass, 'RecoveryWaits', stays)
   await client.delete(kinds.pod, pod, {}, signal)
-  await tell(pass, 'Recovering', `${pod.metadata.name} starts again, to found a new quorum`)
+  await recordEvent(pass, 'Recovering', `${pod.metadata.name} starts again, to found a new quorum`)
 }
 
 async function finish(pass: Pass, report: string): Promise<void> {
-  await tell(pass, 'RecoveryEnded', report.slice(0, noteCharsMax))
+  await recordEvent(pass, 'RecoveryEnded', report.slice(0, noteCharsMax))
   const annotations = { [annotationKeys.recover]: null, [annotationKeys.lastRecovery]: report }
   await pass.client.merge(
     kinds.kafkaCluster,
@@ -50,6 +50,6 @@ async function finish(pass: Pass, report: string): Promise<void> {
   )
 }
 
-function tell({ events, cluster }: Pass, reason: string, note: string): Promise<void> {
+function recordEvent({ events, cluster }: Pass, reason: string, note: string): Promise<void> {
   return events.record(cluster, { type: 'Warning', reason, action: 'Recover', note })
 }

@@ -15,7 +15,7 @@ import type { Pass } from './step.ts'
 const waitingAgainMs = 5_000
 const servedAgainMs = 60_000
 /** The routes of all brokers usually have the same problem. */
-const problemsToldMax = 3
+const problemsReportedMax = 3
 
 export interface KeptRoutes {
   /** Null if all routes are served. */
@@ -31,12 +31,12 @@ export async function deleteOtherRoutes(
 ): Promise<void> {
   const { cluster, client, reached, services, signal } = pass
   const { name, namespace } = cluster.metadata
-  const { wanted } = routes(cluster, reached)
+  const { desired } = routes(cluster, reached)
   const marks = [...services.values()].map((one) => one.metadata.annotations?.[routeAnnotation])
   for (const [type, kind] of Object.entries(routeKinds)) {
     if (!marks.includes(type)) continue
     const names = new Set(
-      wanted.flatMap((one) => (one.kind === kind.kind ? one.metadata.name : [])),
+      desired.flatMap((one) => (one.kind === kind.kind ? one.metadata.name : [])),
     )
     const where = { namespace, labelSelector: `${labelKeys.cluster}=${name}` }
     const { items } = await client.list(kind, where, signal).catch((error: unknown) => {
@@ -56,12 +56,12 @@ export async function applyRoutes(
   pass: Pass,
   services: readonly KubeObject[],
 ): Promise<KeptRoutes> {
-  const { wanted, problems } = routes(pass.cluster, pass.reached)
-  if (wanted.length + problems.length === 0) return { finding: null, againMs: null }
+  const { desired, problems } = routes(pass.cluster, pass.reached)
+  if (desired.length + problems.length === 0) return { finding: null, againMs: null }
   const own = new Set(services.map(({ metadata }) => metadata.name))
   const findings = problems.map((problem) => bad('InvalidHost', problem))
   for (const kind of Object.values(routeKinds)) {
-    for (const route of wanted.filter((one) => one.kind === kind.kind)) {
+    for (const route of desired.filter((one) => one.kind === kind.kind)) {
       const finding = own.has(route.metadata.name) ? await applyRoute(pass, kind, route) : null
       if (finding !== null) findings.push(finding)
       if (finding?.reason === definitionMissing) break
@@ -69,7 +69,7 @@ export async function applyRoutes(
   }
   const [first] = findings
   if (first === undefined) return { finding: null, againMs: servedAgainMs }
-  const reported = findings.slice(0, problemsToldMax).map(({ message }) => message)
+  const reported = findings.slice(0, problemsReportedMax).map(({ message }) => message)
   if (findings.length > reported.length)
     reported.push(`and ${findings.length - reported.length} more`)
   return { finding: bad(first.reason, reported.join('; ')), againMs: waitingAgainMs }

@@ -31,7 +31,7 @@ export async function keepServiceAccount(
     if (present === null || isOwn(cluster, present)) {
       const template = cluster.spec.template?.serviceAccount
       const desired = withTemplate(serviceAccount(cluster, name), template) as KubeObject
-      const made = await client
+      const created = await client
         .apply<ServiceAccount>(kinds.serviceAccount, desired, signal)
         .catch((error: unknown) => {
           if (!isInvalid(error)) throw error
@@ -39,7 +39,7 @@ export async function keepServiceAccount(
           refused.push(`correct template.serviceAccount: ${(error as Error).message}`)
           return present
         })
-      return made && accountOf(made)
+      return created && accountOf(created)
     }
     inTheWay.push(takenText(cluster, kinds.serviceAccount, present))
     // Wait until it is deleted: a cloud may have granted rights to that name.
@@ -57,8 +57,8 @@ export async function keepConsoleAccount(pass: Pass, taken: string[]): Promise<A
   const mayHaveRole = template?.serviceAccount !== undefined || (hasBucket && !bucket?.credentials)
   if (!mayHaveRole) return keepServiceAccount(pass, { taken, refused: taken })
   const desired = serviceAccount(cluster, consoleName(cluster))
-  const made = await applyOwn<ServiceAccount>(pass, kinds.serviceAccount, desired, taken)
-  return made && accountOf(made)
+  const created = await applyOwn<ServiceAccount>(pass, kinds.serviceAccount, desired, taken)
+  return created && accountOf(created)
 }
 
 function accountOf({ metadata, imagePullSecrets = [] }: ServiceAccount): Account {

@@ -227,12 +227,12 @@ async function keepMetadata(
   const { uid } = ownerOf(cluster)
   const owners = metadata.ownerReferences ?? []
   const others = owners.filter((owner) => owner.uid !== uid)
-  const wantedOwners = [...others, ...(desired.metadata.ownerReferences ?? [])]
-  const isOwned = wantedOwners.length === owners.length
+  const desiredOwners = [...others, ...(desired.metadata.ownerReferences ?? [])]
+  const isOwned = desiredOwners.length === owners.length
   if (isNamed && isOwned) return
   const change = {
     ...(!isNamed && { annotations: Object.fromEntries(lacking) }),
-    ...(!isOwned && { ownerReferences: wantedOwners }),
+    ...(!isOwned && { ownerReferences: desiredOwners }),
   }
   await client.merge(kinds.volumeClaim, { metadata }, { metadata: change }, signal)
 }

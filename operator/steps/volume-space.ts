@@ -53,10 +53,10 @@ export function grownSize(claim: VolumeClaim, space: VolumeSpace | undefined): s
   if (space?.maxSize === undefined) return null
   const { disk, maxSize } = space
   const requested = claim.spec?.resources?.requests?.storage ?? '0'
-  const [askedBytes, maxBytes] = [quantityBytes(requested), quantityBytes(maxSize)]
+  const [requestedBytes, maxBytes] = [quantityBytes(requested), quantityBytes(maxSize)]
   const hasBytes = quantityBytes(claim.status?.capacity?.storage ?? '0')
   if (typeof disk === 'string' || !(disk.isFull || isFilling(disk))) return requested
-  const isResizing = hasBytes < askedBytes || disk.totalBytes < hasBytes * resizedShareMin
+  const isResizing = hasBytes < requestedBytes || disk.totalBytes < hasBytes * resizedShareMin
   if (isResizing || hasBytes >= maxBytes) return requested
   const nextMi = Math.ceil((hasBytes * growthFactor) / mebibyte)
   return nextMi * mebibyte < maxBytes ? `${nextMi}Mi` : maxSize

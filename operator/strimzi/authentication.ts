@@ -26,7 +26,7 @@ export function authenticationOf(fields: Fields): Plain | undefined {
   const oauth = type === 'oauth' ? oauthOf(fields, (name) => name) : undefined
   if (oauth === undefined) return undefined
   const tlsTrustedCertificates = fields.parts('tlsTrustedCertificates').map((one) => {
-    if (one.has('pattern')) one.tell('error', 'pattern', 'name each file by certificate')
+    if (one.has('pattern')) one.report('error', 'pattern', 'name each file by certificate')
     return one.copy('secretName', 'certificate')
   })
   const session = fields.copy('maxSecondsWithoutReauthentication')
@@ -56,7 +56,7 @@ function jaasOptions(config: Fields): Fields {
     return config.part(key, Object.fromEntries(parseJaas(config.text(key) ?? '')[0]?.options ?? []))
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    config.tell('error', key, error.message)
+    config.report('error', key, error.message)
     return config.part(key, {})
   }
 }
@@ -68,14 +68,14 @@ function oauthOf(fields: Fields, keyOf: (name: keyof typeof jaasNames) => string
   for (const key of fields.keys) if (harmless.test(key)) fields.leave(key, 'has no counterpart')
   if (text('checkAccessTokenType') !== 'false') {
     const why = 'the claim typ is not checked: give access tokens an audience of their own'
-    fields.tell('less safe', keyOf('checkAccessTokenType'), why)
+    fields.report('less safe', keyOf('checkAccessTokenType'), why)
   }
   if (text('userNameClaim')?.startsWith('[')) {
-    fields.tell('error', keyOf('userNameClaim'), 'cannot be a path: name a top-level claim')
+    fields.report('error', keyOf('userNameClaim'), 'cannot be a path: name a top-level claim')
   }
   const checkAudience = text('checkAudience')?.toLowerCase() === 'true'
   if (!checkAudience) {
-    fields.tell('note', '', 'tokens with an audience are refused: set checkAudience and clientId')
+    fields.report('note', '', 'tokens with an audience are refused: set checkAudience and clientId')
     fields.leave(keyOf('clientId'), 'is used only with checkAudience')
   }
   const refresh = text('jwksRefreshSeconds')

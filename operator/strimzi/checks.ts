@@ -18,7 +18,7 @@ export function clusterProblems(resource: Plain): string[] {
   if (problems.length > 0) return problems
   // It lacks only defaults and what the API server adds to its metadata.
   const cluster = resource as unknown as KafkaCluster
-  const { wanted: nodes } = planNodes(cluster.spec.nodePools, [], [])
+  const { desired: nodes } = planNodes(cluster.spec.nodePools, [], [])
   const broken = rulesOf(cluster, nodes).flatMap(([holds, text]) => (holds ? [] : [text]))
   if (broken.length > 0) return broken
   const problem = memoryProblem(nodes) ?? configProblem(cluster, nodes)

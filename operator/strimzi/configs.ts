@@ -32,16 +32,16 @@ function configValue(config: Fields, key: string, definition: ConfigDefinition |
     const protects = !isDefault && (protective.test(key) || definition?.effect === 'refused')
     const why =
       definition === undefined ? 'has no counterpart' : `has no effect (${definition.doc})`
-    return config.tell(protects ? 'less safe' : 'left out', key, why)
+    return config.report(protects ? 'less safe' : 'left out', key, why)
   }
   if (/\$\{[^}]*:/.test(text)) {
-    return config.tell('error', key, 'comes from a config provider: write the value itself')
+    return config.report('error', key, 'comes from a config provider: write the value itself')
   }
   try {
     parseConfig(definition, text)
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    return config.tell('error', key, error.message)
+    return config.report('error', key, error.message)
   }
   // Our schema has strings and integers, and tools may round the large ones.
   return typeof configured === 'number' && configured === (configured | 0) ? configured : text

@@ -30,14 +30,14 @@ export function convertStrimzi(objects: readonly Plain[], choices: Choices): Con
       resources.push(resource)
       secrets.push(...own)
       for (const problem of problemsOf(resource)) {
-        source.root.tell('error', '', `in the result, ${problem}`)
+        source.root.report('error', '', `in the result, ${problem}`)
       }
     }
   }
   for (const pool of sources.ofKind('KafkaNodePool')) {
     if (sources.kafkaOf(pool) !== undefined) continue
     pool.root.dismiss()
-    pool.root.tell('error', '', `becomes part of Kafka ${pool.cluster}: add that to the input`)
+    pool.root.report('error', '', `becomes part of Kafka ${pool.cluster}: add that to the input`)
   }
   return { resources, secrets, findings: sources.findings() }
 }

@@ -14,7 +14,7 @@ export function convertTopic(source: Source, sources: Sources): Plain[] {
     return root.leaveAll('it is an internal topic of Kafka or Strimzi') ?? []
   }
   if (root.part('metadata').part('annotations').text('strimzi.io/managed') === 'false') {
-    root.tell('note', '', 'Strimzi does not manage it: check that its spec is up to date')
+    root.report('note', '', 'Strimzi does not manage it: check that its spec is up to date')
   }
   return [
     resourceOf(source, 'KafkaTopic', name, {
@@ -37,7 +37,7 @@ export function convertUser(source: Source, sources: Sources): Plain[] {
   const secretName = (isExternal ? `${name}-issued` : formerSecret) + sources.choices.suffix
   const authorization = spec.part('authorization')
   if ((authorization.text('type') ?? 'simple') !== 'simple') {
-    authorization.tell('error', 'type', 'must be simple')
+    authorization.report('error', 'type', 'must be simple')
   }
   const rates = ['producerByteRate', 'consumerByteRate', 'controllerMutationRate']
   const user = resourceOf(source, 'KafkaUser', name, {
@@ -57,7 +57,7 @@ function credentialsOf(fields: Fields, kafka: Fields | undefined): Plain {
   const type = fields.text('type')
   if (type === 'tls-external') {
     const text = 'becomes tls: the operator also issues a certificate of this name, in a Secret'
-    fields.tell('less safe', 'type', text)
+    fields.report('less safe', 'type', text)
   } else if (type !== 'tls') {
     if (!fields.has('password')) return fields.copy('type')
     const reference = fields.part('password').part('valueFrom').part('secretKeyRef')

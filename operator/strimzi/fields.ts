@@ -55,7 +55,7 @@ export class Fields {
     const entries = isPlain(value) ? Object.entries(value) : []
     // Kubernetes drops a field that is null.
     this.#values = new Map(entries.filter(([, one]) => one !== null))
-    if (value !== undefined && !isPlain(value)) this.tell('error', '', 'must be a mapping')
+    if (value !== undefined && !isPlain(value)) this.report('error', '', 'must be a mapping')
   }
 
   get keys(): string[] {
@@ -81,18 +81,18 @@ export class Fields {
     const value = this.take(key)
     if (value === undefined || typeof value === 'string') return value
     if (typeof value === 'number' || typeof value === 'boolean') return String(value)
-    return this.tell('error', key, 'must be a string')
+    return this.report('error', key, 'must be a string')
   }
 
   list(key: string): readonly unknown[] {
     const value = this.take(key) ?? []
-    return Array.isArray(value) ? value : (this.tell('error', key, 'must be a list') ?? [])
+    return Array.isArray(value) ? value : (this.report('error', key, 'must be a list') ?? [])
   }
 
   texts(key: string): string[] {
     const all = this.list(key)
     const texts = all.filter((one) => typeof one === 'string')
-    if (texts.length < all.length) this.tell('error', key, 'must be a list of strings')
+    if (texts.length < all.length) this.report('error', key, 'must be a list of strings')
     return [...new Set(texts)]
   }
 
@@ -108,7 +108,7 @@ export class Fields {
   }
 
   /** With an empty key, of this whole part. Returns undefined, as the value of what is left out. */
-  tell(level: Level, key: string, text: string): undefined {
+  report(level: Level, key: string, text: string): undefined {
     this.#read.add(key)
     this.#report({ level, field: this.#pathOf(key), text })
     return undefined
@@ -116,7 +116,7 @@ export class Fields {
 
   /** Reports a field, if it is there. */
   leave(key: string, text: string): void {
-    if (this.has(key)) this.tell('left out', key, text)
+    if (this.has(key)) this.report('left out', key, text)
   }
 
   /** Its fields need no report of their own. */
@@ -127,16 +127,16 @@ export class Fields {
 
   leaveAll(text: string): undefined {
     this.dismiss()
-    return this.tell('left out', '', text)
+    return this.report('left out', '', text)
   }
 
-  tellUnread(): void {
+  reportUnread(): void {
     for (const key of this.keys.filter((one) => !this.#read.has(one))) {
       const advice = protections.find(([pattern]) => pattern.test(this.#pathOf(key)))?.[1]
-      if (advice === undefined) this.tell('left out', key, 'has no counterpart')
-      else this.tell('less safe', key, `has no counterpart; ${advice}`)
+      if (advice === undefined) this.report('left out', key, 'has no counterpart')
+      else this.report('less safe', key, `has no counterpart; ${advice}`)
     }
-    for (const part of this.#parts.values()) part.tellUnread()
+    for (const part of this.#parts.values()) part.reportUnread()
   }
 
   #pathOf(key: string): string {

@@ -15,9 +15,9 @@ export function convertKafka(source: Source, sources: Sources): Plain[] {
   const { spec, root } = source
   const { suffix } = sources.choices
   const kafka = spec.part('kafka')
-  root.tell('note', '', 'the new cluster starts empty: a KafkaMirror brings records and offsets')
+  root.report('note', '', 'the new cluster starts empty: a KafkaMirror brings records and offsets')
   if (suffix === '') {
-    root.tell('note', '', "its objects have the names of Strimzi's: to run both, add --suffix")
+    root.report('note', '', "its objects have the names of Strimzi's: to run both, add --suffix")
   }
   for (const key of ['version', 'metadataVersion', 'image']) {
     kafka.leave(key, "nodes run the operator's release of Samsa")
@@ -56,7 +56,7 @@ function authorizationOf(kafka: Fields): Plain {
     for (const key of configured.keys) {
       if (key !== 'type' && key !== 'superUsers') configured.leave(key, 'has no counterpart')
     }
-    configured.tell(
+    configured.report(
       'less safe',
       'type',
       "becomes ACLs: write this authorizer's rules into KafkaUsers",
@@ -64,7 +64,11 @@ function authorizationOf(kafka: Fields): Plain {
   }
   const [config, open] = [kafka.part('config'), 'allow.everyone.if.no.acl.found']
   if (config.text(open)?.trim().toLowerCase() === 'true') {
-    config.tell('less safe', open, 'opens all that only ACLs outside KafkaUsers protect: copy them')
+    config.report(
+      'less safe',
+      open,
+      'opens all that only ACLs outside KafkaUsers protect: copy them',
+    )
   }
   return compact({ superUsers }) ?? {}
 }
@@ -79,7 +83,7 @@ function namespacesOf(kafka: Source): string[] {
   )
   if (others.length > 0 && topics !== users) {
     const text = `both KafkaTopics and KafkaUsers count in ${others.join()}: limit them by RBAC`
-    operators.tell('less safe', '', text)
+    operators.report('less safe', '', text)
   }
   return others
 }
@@ -94,6 +98,6 @@ function windowsOf(spec: Fields): Plain[] {
     const days = weekdays.replace(/\d/g, (day) => String(Number(day) - 1))
     const window = { schedule: [...fields, days].join(' '), durationMinutes: 1 }
     if (year === '*' && !/[/#L]/.test(days) && problemOf(window) === null) return [window]
-    return spec.tell('left out', key, `write '${quartz}' as one of certificates.windows`) ?? []
+    return spec.report('left out', key, `write '${quartz}' as one of certificates.windows`) ?? []
   })
 }

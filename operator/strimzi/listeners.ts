@@ -23,12 +23,12 @@ export function listenerOf(fields: Fields, facts: ListenerFacts): Plain | undefi
     )
   }
   // Strimzi requires the field, and our default is false.
-  if (!fields.has('tls')) fields.tell('error', 'tls', 'is missing: write true or false')
+  if (!fields.has('tls')) fields.report('error', 'tls', 'is missing: write true or false')
   const configuration = fields.part('configuration')
   const addresses = type === 'internal' ? undefined : addressesOf(configuration, type, facts)
   if (facts.isBeside && addresses !== undefined) {
     const text = "while both clusters run, they compete for these hosts and ports: change Samsa's"
-    configuration.tell('less safe', '', text)
+    configuration.report('less safe', '', text)
   }
   const alternativeNames = configuration.part('bootstrap').texts('alternativeNames')
   return compact({
@@ -48,7 +48,7 @@ export function listenerOf(fields: Fields, facts: ListenerFacts): Plain | undefi
 function certificateOf(fields: Fields): Plain | undefined {
   if (fields.keys.length === 0) return undefined
   if ([fields.text('certificate'), fields.text('key')].join() !== 'tls.crt,tls.key') {
-    fields.tell('note', '', 'Samsa reads tls.crt and tls.key: add these keys to the Secret')
+    fields.report('note', '', 'Samsa reads tls.crt and tls.key: add these keys to the Secret')
   }
   return fields.copy('secretName')
 }
@@ -69,7 +69,7 @@ function addressesOf(fields: Fields, type: string | undefined, { brokers }: List
     if (isOurs) templates[key] = template
     else {
       spelledOut.set(field, template)
-      fields.tell('note', key, 'is written out in brokers: add an entry for each new broker')
+      fields.report('note', key, 'is written out in brokers: add an entry for each new broker')
     }
   }
   const overrides = overridesOf(fields, brokers)
@@ -96,7 +96,7 @@ function overridesOf(fields: Fields, brokers: readonly Broker[]): Map<number, Fi
     if (ids.has(id)) overrides.set(id, one)
     else {
       const text = 'is no known broker; the pools as kubectl exports them have their node ids'
-      one.tell('left out', 'broker', text)
+      one.report('left out', 'broker', text)
     }
   }
   return overrides
@@ -131,7 +131,7 @@ function annotationsOf(
     const value = [values, withIds].find((all) => new Set(all).size === 1)?.[0]
     if (value !== undefined && !value.includes('{nodePodName}')) return [key, value]
     const text = `the annotation ${key} is left out, as it differs by more than the node id`
-    return [key, fields.tell('less safe', 'brokers', text)]
+    return [key, fields.report('less safe', 'brokers', text)]
   })
   return compact(Object.fromEntries(entries))
 }

@@ -43,7 +43,7 @@ function kept(marks: Fields): Plain | undefined {
     const value = marks.text(key)
     if (spent.test(key)) return [key, undefined]
     if (!ownersMark.test(key)) return [key, value]
-    return [key, marks.tell('left out', key, 'belongs to the tool that manages the original')]
+    return [key, marks.report('left out', key, 'belongs to the tool that manages the original')]
   })
   return compact(Object.fromEntries(entries))
 }

@@ -28,7 +28,11 @@ export function podTemplateOf(pod: Fields, container: Fields, cluster: Renaming,
     withOurLabels(pod.take(key), (label, values) => {
       const ours = ourLabel(label, values, cluster)
       if (ours === undefined) {
-        pod.tell('less safe', key, `selects pods by ${label}, which may not match Samsa's: edit it`)
+        pod.report(
+          'less safe',
+          key,
+          `selects pods by ${label}, which may not match Samsa's: edit it`,
+        )
       }
       return ours ?? [label, values]
     })

@@ -33,7 +33,11 @@ export function poolsOf(kafka: Source, sources: Sources): { pools: Plain[]; brok
   const rack = rackOf(kafka.spec.part('kafka'), zones)
   const converted = pools.map(({ name, roles, spec, shared, labels }) => {
     if (suffix === `-${name}`) {
-      spec.tell('error', '', "the new volume claims would have this pool's names: change --suffix")
+      spec.report(
+        'error',
+        '',
+        "the new volume claims would have this pool's names: change --suffix",
+      )
     }
     const template = (key: string) =>
       (spec.part('template').has(key) ? spec : shared).part('template').part(key)
@@ -78,10 +82,10 @@ function findPools(kafka: Source, sources: Sources): Pool[] {
     for (const key of ['replicas', 'storage']) shared.leave(key, 'the node pools decide')
   } else if (shared.has('replicas') && !usesPools) {
     pools.push({ name: 'kafka', roles: ['broker'], spec: shared, shared, nodeIds: [] })
-  } else kafka.root.tell('error', '', 'has no KafkaNodePool in the input: add its pools')
+  } else kafka.root.report('error', '', 'has no KafkaNodePool in the input: add its pools')
   if (kafka.spec.has('zookeeper') && !pools.some(({ roles }) => roles.includes('controller'))) {
     const spec = kafka.spec.part('zookeeper')
-    spec.tell('note', '', 'becomes the pool controllers')
+    spec.report('note', '', 'becomes the pool controllers')
     pools.push({ name: 'controllers', roles: ['controller'], spec, shared: spec, nodeIds: [] })
   }
   return pools
@@ -98,7 +102,7 @@ function brokersOf(kafka: Source, pools: readonly Pool[]): Broker[] {
     })
     if (nodes.some(({ id, formerId }) => id !== formerId)) {
       const ids = nodes.map(({ id }) => id).join(', ')
-      spec.tell('note', '', `its nodes get the ids ${ids}, also in host names with {nodeId}`)
+      spec.report('note', '', `its nodes get the ids ${ids}, also in host names with {nodeId}`)
     }
     return roles.includes('broker') ? nodes : []
   })
@@ -107,7 +111,7 @@ function brokersOf(kafka: Source, pools: readonly Pool[]): Broker[] {
 function rackOf(kafka: Fields, zones: readonly string[]): Plain {
   const rack = kafka.part('rack')
   if (kafka.has('rack') && zones.length === 0) {
-    rack.tell('less safe', '', 'replicas are spread only over zones that are named: add --zones')
+    rack.report('less safe', '', 'replicas are spread only over zones that are named: add --zones')
   }
   rack.take('type')
   return { ...rack.copy('topologyKey'), zones }
@@ -126,7 +130,7 @@ function volumesOf(storage: Fields): unknown[] {
 function volumeOf(volume: Fields): Plain | undefined {
   const id = volume.take('id') ?? 0
   if (volume.text('type') === 'ephemeral') {
-    volume.tell('note', 'type', 'becomes a persistent volume: check its size')
+    volume.report('note', 'type', 'becomes a persistent volume: check its size')
     return { id, size: volume.text('sizeLimit') ?? ephemeralSize }
   }
   if (volume.take('deleteClaim') === true) {

@@ -18,7 +18,7 @@ export function userSecretOf(user: Source, name: string, sources: Sources): Plai
     return [secretOf(user, { name: name + sources.choices.suffix, labels }, data)]
   }
   if (!authentication.has('password')) {
-    user.root.tell('note', '', `gets new credentials; to keep Secret ${name}, ${howToKeep}`)
+    user.root.report('note', '', `gets new credentials; to keep Secret ${name}, ${howToKeep}`)
   }
   return []
 }
@@ -43,7 +43,11 @@ export function authorityOf(kafka: Source, role: 'cluster' | 'clients', sources:
     secrets.push(secretOf(kafka, { name: `${cluster}-${role}-ca-cert`, labels }, bundleOf(files)))
   }
   if (role === 'clients' && chain.length > 1) {
-    configured.tell('less safe', '', 'clients of every authority in the chain of ca.crt can log in')
+    configured.report(
+      'less safe',
+      '',
+      'clients of every authority in the chain of ca.crt can log in',
+    )
   }
   // Under our usual name it would replace Strimzi's Secret with the key.
   const secretName = `${cluster}-${role}-authority`
@@ -52,7 +56,7 @@ export function authorityOf(kafka: Source, role: 'cluster' | 'clients', sources:
       chain.length > 0
         ? `stays trusted, but a new authority signs; to sign with Secret ${former}, ${howToKeep}`
         : `a new authority is made; to keep the old one (${former}, ${former}-cert), ${howToKeep}`
-    configured.tell(isOwn ? 'less safe' : 'note', '', text)
+    configured.report(isOwn ? 'less safe' : 'note', '', text)
     return { spec: compact(days), secrets }
   }
   const pair = encoded({ 'ca.crt': `${signer}\n`, 'ca.key': key })

@@ -47,13 +47,13 @@ export class Sources {
     })
     if (!isConverted(root)) return
     const twins = this.named(kind, name)
-    if (name === '') return root.tell('error', 'metadata.name', 'must be a string')
+    if (name === '') return root.report('error', 'metadata.name', 'must be a string')
     if (twins.some((one) => one.namespace === namespace)) {
-      return root.tell('error', '', 'is in the input twice: remove one')
+      return root.report('error', '', 'is in the input twice: remove one')
     }
     const cluster = root.part('metadata').part('labels').text('strimzi.io/cluster')
     if (cluster === undefined && kind !== 'Kafka' && kind !== 'Secret') {
-      return root.tell('error', 'metadata.labels', 'must name its Kafka in strimzi.io/cluster')
+      return root.report('error', 'metadata.labels', 'must name its Kafka in strimzi.io/cluster')
     }
     const source = { kind, name, namespace, cluster, root, spec: root.part('spec') }
     this.#all.push(source)
@@ -91,7 +91,7 @@ export class Sources {
       if (kind === 'Secret') continue
       root.part('metadata').dismiss()
       root.part('status').dismiss()
-      root.tellUnread()
+      root.reportUnread()
     }
     return [...this.#findings.values()]
   }
@@ -104,7 +104,7 @@ function isConverted(root: Fields): boolean {
   if (group !== 'kafka.strimzi.io' || !kinds.includes(kind)) {
     root.leaveAll(`only Strimzi's ${kinds.join(', ')} and RabbitMQ's topology are converted`)
   } else if (!['v1', 'v1beta2'].includes(version)) {
-    root.tell('error', 'apiVersion', 'must be v1 or v1beta2: export it with kubectl get -o yaml')
+    root.report('error', 'apiVersion', 'must be v1 or v1beta2: export it with kubectl get -o yaml')
   } else if (root.part('metadata').has('deletionTimestamp')) root.leaveAll('it is being deleted')
   else return true
   return false

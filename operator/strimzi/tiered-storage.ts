@@ -14,7 +14,7 @@ export function tieringOf(kafka: Fields, cluster: string): { bucket?: unknown; c
   if (manager.text('className') !== `${plugIn}.RemoteStorageManager` || name === undefined) {
     configured.dismiss()
     const fix = 'set spec.bucket, or the volumes must hold all records'
-    configured.tell('less safe', '', `only Aiven's plug-in for S3 is converted: ${fix}`)
+    configured.report('less safe', '', `only Aiven's plug-in for S3 is converted: ${fix}`)
     return {}
   }
   configured.take('type')
@@ -23,17 +23,17 @@ export function tieringOf(kafka: Fields, cluster: string): { bucket?: unknown; c
   // Within the old prefix, to which the rights may be limited.
   const url = `s3://${name}/${config.text('key.prefix') ?? ''}samsa`
   const advice = `a KafkaMirror brings their records; when you delete them, spare ${url}`
-  configured.tell('note', '', `the plug-in's objects cannot be read: ${advice}`)
+  configured.report('note', '', `the plug-in's objects cannot be read: ${advice}`)
   const secretOf = (suffix: string, contents: string) => {
     const secretName = `${cluster}-${suffix}`
-    config.tell('note', '', `create the Secret ${secretName} with ${contents}`)
+    config.report('note', '', `create the Secret ${secretName} with ${contents}`)
     return { secretName }
   }
   const keys = ['access.key.id', 'secret.access.key', 'credentials.file']
   const hasKeys = compact(config.copy(...keys.map((key) => `storage.aws.${key}`))) !== undefined
   if (!hasKeys) {
     const text = "set bucket.credentials, or let the role trust the new cluster's ServiceAccount"
-    config.tell('note', '', text)
+    config.report('note', '', text)
   }
   const isEncrypted = config.text('encryption.enabled')?.trim().toLowerCase() === 'true'
   const bucket = compact({

@@ -53,5 +53,5 @@ export const ownTransactionLogValue = message(valueIsIn, {
   // The previous epoch, with which the producer may retry its epoch bump (KIP-360).
   lastProducerEpoch: tagged(10_000, int16, { since: 1, default: -1 }),
   // After a timeout the producer gets errors that make it abort, where others are fenced.
-  isToldToAbort: tagged(10_001, boolean, { since: 1 }),
+  knowsAbortableError: tagged(10_001, boolean, { since: 1 }),
 })

@@ -20,10 +20,10 @@ export interface Packing {
 export function repacked(batch: Buffer, unpacked: Buffer, packing: Packing): Buffer {
   const { compression, level } = packing
   const content = compress(compression, unpacked, level)
-  const made = Buffer.concat([batch.subarray(0, batchHeaderBytes), content])
+  const built = Buffer.concat([batch.subarray(0, batchHeaderBytes), content])
   const others = attributes(batch, 0) & ~batchAttribute.compressionMask
-  made.writeInt16BE(others | compressionIds[compression], batchField.attributes)
-  made.writeInt32BE(made.length - batchLengthOverheadBytes, batchField.batchLength)
-  updateCrc(made, 0)
-  return made
+  built.writeInt16BE(others | compressionIds[compression], batchField.attributes)
+  built.writeInt32BE(built.length - batchLengthOverheadBytes, batchField.batchLength)
+  updateCrc(built, 0)
+  return built
 }

@@ -59,31 +59,31 @@ export function message<const S extends FieldMap>(
   const versions = versionRange(options.versions)
   const flexibleSince =
     options.flexible === 'none' ? Number.POSITIVE_INFINITY : Number.parseInt(options.flexible, 10)
-  type Made = Required<Codec<Infer<S>, InferInput<S>>>
+  type GeneratedCodec = Required<Codec<Infer<S>, InferInput<S>>>
 
   /** Returns the look-up of codecs for one direction: a node needs few messages in both. */
   const codecsFor = (direction: Generation['direction']) => {
-    const made: { codec: Made; usesLeft: number }[] = []
-    return (version: number): Made | undefined => {
-      const known = made[version]
+    const built: { codec: GeneratedCodec; usesLeft: number }[] = []
+    return (version: number): GeneratedCodec | undefined => {
+      const known = built[version]
       if (known !== undefined && (known.usesLeft === 0 || --known.usesLeft > 0)) return known.codec
       if (version < versions.min || version > versions.max) return undefined
       const context = { version, flexible: version >= flexibleSince }
       if (known === undefined) {
-        const codec = structCodec(fields, context) as Made
-        made[version] = { codec, usesLeft: interpretedUses }
+        const codec = structCodec(fields, context) as GeneratedCodec
+        built[version] = { codec, usesLeft: interpretedUses }
         return codec
       }
       const generate = { direction, label: `${options.name}-v${version}` }
-      known.codec = structCodec(fields, { ...context, generate }) as Made
+      known.codec = structCodec(fields, { ...context, generate }) as GeneratedCodec
       return known.codec
     }
   }
   const forReading = codecsFor('read')
   const forWriting = codecsFor('write')
-  const readCodec = (reader: Reader, version: number): Made =>
+  const readCodec = (reader: Reader, version: number): GeneratedCodec =>
     forReading(version) ?? reader.fail(`${options.name} has no version ${version}`)
-  const writeCodec = (version: number): Made => {
+  const writeCodec = (version: number): GeneratedCodec => {
     const codec = forWriting(version)
     if (codec === undefined) throw new EncodeError(`${options.name} has no version ${version}`)
     return codec

@@ -18,8 +18,8 @@ export interface FieldOptions<Out> {
 }
 
 function primitive<T>(bytesMin: number, zero: T, codec: Omit<Codec<T>, 'bytesMin'>): Type<T> {
-  const made = { bytesMin, ...codec }
-  return { zero, codec: () => made }
+  const generated = { bytesMin, ...codec }
+  return { zero, codec: () => generated }
 }
 
 export const boolean = primitive(1, false, {

@@ -32,7 +32,7 @@ export class AllowedSilence {
 
   /**
    * A peer that was given up is heard again after this silence. One beyond the limit was an outage,
-   * which no patience would have covered, and changes nothing: the result is false.
+   * which no timeout would have covered, and changes nothing: the result is false.
    */
   misjudged(nowMs: number, silentMs: number): boolean {
     if (silentMs > this.#maxMs) return false

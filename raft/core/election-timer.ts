@@ -2,13 +2,13 @@
 // later where the leader's messages have been late, sooner when the leader is known to be down.
 
 import type { AllowedSilence } from './allowed-silence.ts'
+import { ElectionTimeoutScale } from './election-timeout-scale.ts'
 import type { RaftOptions } from './options.ts'
-import { Patience } from './patience.ts'
 
 export class ElectionTimer {
   readonly #options: RaftOptions
   readonly #random: () => number
-  readonly #patience: Patience
+  readonly #timeoutScale: ElectionTimeoutScale
   readonly #allowedSilence: AllowedSilence
   #dueMs = 0
   /** Whether the timer was already postponed for a stall of this voter since its last restart. */
@@ -23,7 +23,7 @@ export class ElectionTimer {
     this.#allowedSilence = allowedSilence
     this.#options = options
     this.#random = random
-    this.#patience = new Patience(options)
+    this.#timeoutScale = new ElectionTimeoutScale(options)
   }
 
   get dueMs(): number {
@@ -44,13 +44,13 @@ export class ElectionTimer {
    */
   restartForElection(nowMs: number): void {
     const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.#options
-    const factor = this.#patience.factor(nowMs)
+    const factor = this.#timeoutScale.factor(nowMs)
     this.#dueIn(nowMs, factor * electionTimeoutMinMs, factor * electionTimeoutMaxMs)
   }
 
   /** How long after its last message the leader's lease lasts. */
   leaseMs(nowMs: number): number {
-    const lateMs = this.#patience.factor(nowMs) * this.#options.electionTimeoutMinMs
+    const lateMs = this.#timeoutScale.factor(nowMs) * this.#options.electionTimeoutMinMs
     return Math.max(lateMs, this.#allowedSilence.ms(nowMs))
   }
 
@@ -98,13 +98,14 @@ export class ElectionTimer {
   /** `silentMs`: time since the previous message of the same leader; null for its first. */
   leaderHeard(nowMs: number, silentMs: number | null): void {
     if (silentMs !== null) {
-      this.#patience.silenceEnded(nowMs, silentMs)
+      this.#timeoutScale.silenceEnded(nowMs, silentMs)
       this.#allowedSilence.silenceEnded(nowMs, silentMs)
     }
     this.#hurryUntilMs = Number.NEGATIVE_INFINITY
     // Only the wait for a known leader grows: an election without a result is repeated soon.
     const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.#options
-    const spreadMs = this.#patience.factor(nowMs) * (electionTimeoutMaxMs - electionTimeoutMinMs)
+    const spreadMs =
+      this.#timeoutScale.factor(nowMs) * (electionTimeoutMaxMs - electionTimeoutMinMs)
     const leaseMs = this.leaseMs(nowMs)
     this.#dueIn(nowMs, leaseMs, leaseMs + spreadMs)
     this.#awaitsLeader = true

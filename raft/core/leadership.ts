@@ -369,7 +369,7 @@ export class Leadership {
     if (this.#reads.needsRound && this.#isEstablished) this.#heartbeat(nowMs)
     for (const [to, progress] of this.#progress) {
       while (progress.mayAppend(this.#parts.options)) {
-        if (!this.#hasNews(progress)) break
+        if (!this.#hasMissedChanges(progress)) break
         if (!this.#send(to, progress, nowMs, false)) break
       }
     }
@@ -377,7 +377,7 @@ export class Leadership {
     this.#dropRemovedMembers()
   }
 
-  #hasNews(progress: Progress): boolean {
+  #hasMissedChanges(progress: Progress): boolean {
     const { log } = this.#parts
     return progress.next <= log.lastIndex || progress.sentCommit < log.commit
   }

@@ -296,7 +296,7 @@ export class Voter {
   #receive(from: VoterId, message: Message): void {
     this.#noteMisjudgment(from, message)
     if (from === this.#downPeer) this.#downPeer = null
-    if (message.type === 'requestVote') return this.#voteAsked(from, message)
+    if (message.type === 'requestVote') return this.#voteRequested(from, message)
     if (message.type === 'vote') return this.#voted(from, message)
     if (message.term < this.#ballot.term) return this.#refuseEarlierTerm(from, message)
     if (message.term > this.#ballot.term) this.#enter(message.term, `term ${message.term} began`)
@@ -398,7 +398,7 @@ export class Voter {
     this.#parts.outbox.emit({ type: 'leaderChanged', term: this.#ballot.term, leader })
   }
 
-  #voteAsked(from: VoterId, message: RequestVote): void {
+  #voteRequested(from: VoterId, message: RequestVote): void {
     const { log, outbox, rules } = this.#parts
     const { term, preVote } = message
     if (!message.transfer && this.#isUnderLease) return

@@ -49,7 +49,7 @@ export class TransactionDriver {
   noProducerIds = false
   /** The clients' transaction.version, unless a call overrides it. */
   clientVersion = 2
-  isToldToAbort = false
+  knowsAbortableError = false
   readonly answers = new Map<number, unknown>()
   #nextToken = 1
   #memory = new MemoryBudget({ count: () => 0, bytesMax: Number.POSITIVE_INFINITY })
@@ -149,7 +149,7 @@ export class TransactionDriver {
       producerId,
       producerEpoch,
       clientVersion: this.clientVersion,
-      isToldToAbort: this.isToldToAbort,
+      knowsAbortableError: this.knowsAbortableError,
       partitions: topicT(partitions),
     }) as KafkaErrorName | undefined
   }

@@ -11,7 +11,7 @@ import { Repeats } from './repeats.ts'
 export interface AuditOptions {
   readonly kinds: ReadonlySet<AuditKind>
   readonly timers: Timers
-  readonly tell: (line: AuditLine) => void
+  readonly emit: (line: AuditLine) => void
   /** Called for an event that exceeds the limits. */
   readonly onDropped: (kind: AuditKind) => void
 }
@@ -26,11 +26,11 @@ export class Audit {
   #flushTimer: { cancel(): void } | null = null
 
   constructor(options: AuditOptions) {
-    const { kinds, tell } = options
+    const { kinds, emit } = options
     this.#options = options
-    this.#byKind = new Map([...kinds].map((kind) => [kind, new Repeats(distinctMax[kind], tell)]))
-    this.#failedChanges = new Repeats(failedChangesMax, tell)
-    this.#rough = new Repeats(roughMax, tell)
+    this.#byKind = new Map([...kinds].map((kind) => [kind, new Repeats(distinctMax[kind], emit)]))
+    this.#failedChanges = new Repeats(failedChangesMax, emit)
+    this.#rough = new Repeats(roughMax, emit)
   }
 
   /** Which decisions of the authorizer are recorded. */

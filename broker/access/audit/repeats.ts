@@ -10,12 +10,12 @@ interface LoggedEvent {
 
 export class Repeats {
   readonly #distinctMax: number
-  readonly #tell: (line: AuditLine) => void
+  readonly #report: (line: AuditLine) => void
   readonly #lastLogged = new Map<string, LoggedEvent>()
 
-  constructor(distinctMax: number, tell: (line: AuditLine) => void) {
+  constructor(distinctMax: number, report: (line: AuditLine) => void) {
     this.#distinctMax = distinctMax
-    this.#tell = tell
+    this.#report = report
   }
 
   get isEmpty(): boolean {
@@ -30,7 +30,7 @@ export class Repeats {
     else if (this.#lastLogged.size >= this.#distinctMax) return false
     else {
       this.#lastLogged.set(key, { event, repeats: 0 })
-      this.#tell({ ...event, count: 1 })
+      this.#report({ ...event, count: 1 })
     }
     return true
   }
@@ -41,7 +41,7 @@ export class Repeats {
       const { event, repeats: count } = lastLogged
       lastLogged.repeats = 0
       if (count === 0) this.#lastLogged.delete(key)
-      else this.#tell({ ...event, count })
+      else this.#report({ ...event, count })
     }
   }
 }

@@ -25,7 +25,7 @@ export class AclIndex {
   #byPrincipal: ReadonlyMap<string, Entries> | null = null
 
   constructor(entries: Iterable<AccessControlEntry>) {
-    for (const made of entries) this.#add({ ...made, host: plainAddress(made.host) })
+    for (const entry of entries) this.#add({ ...entry, host: plainAddress(entry.host) })
   }
 
   #add(entry: AccessControlEntry): void {

@@ -29,7 +29,7 @@ export const operations = {
   TWO_PHASE_COMMIT: 15,
 } as const
 /** In a field of authorized operations: not requested (KIP-430). */
-export const operationsNotAsked = -2_147_483_648
+export const operationsNotRequested = -2_147_483_648
 /** An operation of a client that an entry allows or denies. */
 export type Operation = Exclude<keyof typeof operations, 'ANY' | 'ALL'>
 

@@ -1,6 +1,6 @@
 // The account of one quota for a user, client id or both: its balance and metrics.
 
-import { type BucketTerms, TokenBucket } from '../../runtime/token-bucket.ts'
+import { TokenBucket, type TokenBucketOptions } from '../../runtime/token-bucket.ts'
 import type { QuotaKey, QuotaMatch } from './quota-table.ts'
 
 const msPerSecond = 1000
@@ -23,7 +23,7 @@ export class Account {
   constructor(
     key: QuotaKey,
     { user, clientId }: QuotaMatch,
-    terms: BucketTerms,
+    bucketOptions: TokenBucketOptions,
     nowMs: number,
     savedSeconds: number,
   ) {
@@ -31,15 +31,15 @@ export class Account {
     this.user = user
     this.clientId = clientId
     this.usedAtMs = nowMs
-    this.#bucket = new TokenBucket(terms, nowMs, savedSeconds)
+    this.#bucket = new TokenBucket(bucketOptions, nowMs, savedSeconds)
   }
 
   get limit(): number {
     return this.#bucket.rate
   }
 
-  change(terms: BucketTerms, nowMs: number): void {
-    this.#bucket.change(terms, nowMs)
+  change(bucketOptions: TokenBucketOptions, nowMs: number): void {
+    this.#bucket.change(bucketOptions, nowMs)
   }
 
   /** Charges the amount; returns how long to delay the client, in milliseconds. */

@@ -3,7 +3,7 @@
 // cost of requests, and mutes the connections.
 
 import type { MetadataImage } from '@samsa/controller/image'
-import type { BucketTerms } from '../../runtime/token-bucket.ts'
+import type { TokenBucketOptions } from '../../runtime/token-bucket.ts'
 import { Account } from './account.ts'
 import {
   accountIdleMaxMs,
@@ -104,7 +104,7 @@ export class ClientQuotas {
       const found = this.#table.find(key, user ?? '', clientId ?? '')
       if (found === null || found.user !== user || found.clientId !== clientId) {
         this.#remove(name)
-      } else account.change(this.#termsOf(key, found.value), nowMs)
+      } else account.change(this.#bucketOptionsOf(key, found.value), nowMs)
     }
   }
 
@@ -250,18 +250,18 @@ export class ClientQuotas {
     const name = JSON.stringify([key, match.user, match.clientId])
     const known = this.#accounts.get(name)
     if (known !== undefined) return known
-    const terms = this.#termsOf(key, match.value)
+    const bucketOptions = this.#bucketOptionsOf(key, match.value)
     if (this.#accounts.size >= accountsMax) this.#removeOldest()
     if (this.#namesLength >= accountNamesLengthMax) this.#removeLongest()
     // New accounts start without savings, except where KIP-599 grants them.
-    const savedSeconds = key === 'controller_mutation_rate' ? terms.savedSecondsMax : 0
-    const made = new Account(key, match, terms, nowMs, savedSeconds)
-    this.#accounts.set(name, made)
+    const savedSeconds = key === 'controller_mutation_rate' ? bucketOptions.savedSecondsMax : 0
+    const created = new Account(key, match, bucketOptions, nowMs, savedSeconds)
+    this.#accounts.set(name, created)
     this.#namesLength += name.length
-    return made
+    return created
   }
 
-  #termsOf(key: QuotaKey, value: number): BucketTerms {
+  #bucketOptionsOf(key: QuotaKey, value: number): TokenBucketOptions {
     const { clientWindows, controllerWindows } = this.#options
     if (key === 'controller_mutation_rate') {
       const seconds = controllerWindows.samples * controllerWindows.sampleSeconds

@@ -16,7 +16,7 @@ import type { Step } from './step.ts'
 export function admitGroup(
   step: Step,
   changes: Changes,
-  { made, replaced }: { readonly made: Group; readonly replaced: ClassicGroup | undefined },
+  { created, replaced }: { readonly created: Group; readonly replaced: ClassicGroup | undefined },
 ): void {
   const { groups } = step.state
   if (replaced === undefined && groups.size >= groupsPerPartitionMax) {
@@ -25,9 +25,9 @@ export function admitGroup(
       'This coordinator has reached its maximum number of groups.',
     )
   }
-  const { groupId } = made
+  const { groupId } = created
   if (replaced === undefined) step.offsetMemory.require(groupBytes(groupId), step.now, 'groups')
-  groups.set(groupId, made)
+  groups.set(groupId, created)
   changes.add(replaced?.persisted === true ? [groupTombstone(groupId)] : [], () =>
     restoreGroup(step.state, groupId, replaced),
   )

@@ -155,13 +155,13 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
 
   /** Runs separately from requests, some topics at a time. */
   async #resolveRegexes(effect: Effect & { type: 'resolveRegexes' }): Promise<void> {
-    const { groupId, regexes, asker } = effect
+    const { groupId, regexes, asker: requester } = effect
     const view = this.#topics()
     let matches: ReadonlyMap<string, ReadonlySet<string>> = new Map()
     try {
       matches = await matchRegexes(regexes, view, {
         match: this.#matchPattern,
-        maySee: (topic) => this.#mayDescribe(asker, topic),
+        maySee: (topic) => this.#mayDescribe(requester, topic),
         isGivenUp: () => this.isClosed,
       })
     } catch (error) {

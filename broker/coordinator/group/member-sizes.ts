@@ -28,12 +28,13 @@ export function totalBytes<M>(
 
 /** By how much a heartbeat makes a member that subscribes to topics grow. */
 export function subscriberGrowth<M extends { readonly subscribedTopics: Iterable<string> }>(
-  { before, told }: { readonly before: M | undefined; readonly told: M },
+  { before, updated }: { readonly before: M | undefined; readonly updated: M },
   bytesBesidesTopics: (member: M) => number,
 ): number {
-  if (before === undefined) return bytesBesidesTopics(told) + namesBytes(told.subscribedTopics)
-  const growth = bytesBesidesTopics(told) - bytesBesidesTopics(before)
+  if (before === undefined)
+    return bytesBesidesTopics(updated) + namesBytes(updated.subscribedTopics)
+  const growth = bytesBesidesTopics(updated) - bytesBesidesTopics(before)
   // Most heartbeats do not change the subscribed topics, so skip counting that long list.
-  if (told.subscribedTopics === before.subscribedTopics) return growth
-  return growth + namesBytes(told.subscribedTopics) - namesBytes(before.subscribedTopics)
+  if (updated.subscribedTopics === before.subscribedTopics) return growth
+  return growth + namesBytes(updated.subscribedTopics) - namesBytes(before.subscribedTopics)
 }

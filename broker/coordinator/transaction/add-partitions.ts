@@ -17,7 +17,7 @@ import {
 } from './transaction.ts'
 
 export function addPartitions(step: Step, event: AddPartitionsEvent): void {
-  const { token, transactionalId, isToldToAbort } = event
+  const { token, transactionalId, knowsAbortableError } = event
   const entry = step.state.entries.get(transactionalId)
   const known = entry?.transaction ?? null
   const error = refusalOf(known, event, 'UNKNOWN_PRODUCER_ID')
@@ -36,7 +36,7 @@ export function addPartitions(step: Step, event: AddPartitionsEvent): void {
   const startMs = isOngoing ? known.startMs : lastUpdateMs
   const clientVersion = Math.max(event.clientVersion, isOngoing ? known.clientVersion : 0)
   const since = { partitions, startMs, lastUpdateMs, clientVersion }
-  const begun: Transaction = { ...known, ...since, isToldToAbort, state: 'Ongoing' }
+  const begun: Transaction = { ...known, ...since, knowsAbortableError, state: 'Ongoing' }
   step.write(entry, begun, (later, failure) => {
     later.respond(token, failure === null ? 'NONE' : responseErrorOf(failure))
   })

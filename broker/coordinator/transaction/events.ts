@@ -42,7 +42,7 @@ export interface AddPartitionsEvent extends ProducerIdAndEpoch {
   /** The client's transaction.version: from 2 on brokers add its partitions. */
   readonly clientVersion: number
   /** Which errors the producer gets after a timeout (recovery.ts). */
-  readonly isToldToAbort: boolean
+  readonly knowsAbortableError: boolean
 }
 
 /** Asks whether the partitions were added to the transaction (KIP-890). */

@@ -72,7 +72,7 @@ function begin(step: Step, event: InitProducerEvent): void {
     startMs: noStart,
     lastUpdateMs: step.now.wallMs,
     clientVersion: 0,
-    isToldToAbort: false,
+    knowsAbortableError: false,
   }
   give(step, event, entry, first)
 }

@@ -1,6 +1,6 @@
 // Encodes transactions as records of `__transaction_state`, in the versions that Apache Kafka 4.3.1
 // writes, and decodes all versions. Tagged fields that Kafka does not have store
-// lastProducerEpoch and isToldToAbort, so that a producer can recover after a change of the
+// lastProducerEpoch and knowsAbortableError, so that a producer can recover after a change of the
 // coordinator.
 
 import { ownTransactionLogValue, transactionLogKey } from '@samsa/proto/kafka/transaction-records'
@@ -31,7 +31,7 @@ export function transactionRecord(transaction: Transaction): KeyValueRecord {
     transactionLastUpdateTimestampMs: transaction.lastUpdateMs,
     transactionStartTimestampMs: transaction.startMs,
     clientTransactionVersion: transaction.clientVersion,
-    isToldToAbort: transaction.isToldToAbort,
+    knowsAbortableError: transaction.knowsAbortableError,
   }
   return {
     key: keyOf(transaction.transactionalId),
@@ -94,7 +94,7 @@ export function decodeTransactionRecord(record: KeyValueRecord): TransactionReco
     startMs: value.transactionStartTimestampMs,
     lastUpdateMs: value.transactionLastUpdateTimestampMs,
     clientVersion: value.clientTransactionVersion,
-    isToldToAbort: value.isToldToAbort,
+    knowsAbortableError: value.knowsAbortableError,
   }
   return { transactionalId, transaction }
 }

@@ -33,7 +33,7 @@ export function mayRecover(
  * gets `abortError`, which makes the sender of this request abort.
  */
 export function recoveryError(known: Transaction, abortError: KafkaErrorName): KafkaErrorName {
-  return known.isToldToAbort ? abortError : 'PRODUCER_FENCED'
+  return known.knowsAbortableError ? abortError : 'PRODUCER_FENCED'
 }
 
 export function epochOfMarkers(ended: Transaction): number {

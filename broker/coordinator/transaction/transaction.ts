@@ -43,7 +43,7 @@ export interface Transaction {
    */
   readonly clientVersion: number
   /** Which errors the producer gets after a timeout (recovery.ts). */
-  readonly isToldToAbort: boolean
+  readonly knowsAbortableError: boolean
 }
 
 export const noProducerId = -1

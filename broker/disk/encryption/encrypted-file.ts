@@ -42,7 +42,7 @@ export class EncryptedFile implements DiskFile {
   /** An incomplete write may have left bytes after `#end`. */
   #hasRest = false
   /** Frames that the last `writeNow` encrypted but did not write; `write` reuses them. */
-  #made: { readonly buffers: readonly Buffer[]; readonly frames: Frames } | null = null
+  #built: { readonly buffers: readonly Buffer[]; readonly frames: Frames } | null = null
 
   /** `newKey` is asked before the header is written; null keeps the given key. */
   constructor(
@@ -95,8 +95,8 @@ export class EncryptedFile implements DiskFile {
 
   async write(buffers: readonly Buffer[], position: number): Promise<void> {
     assert(position === this.#end.position, `a write at ${position} of ${this.#end.position} bytes`)
-    const made = this.#made
-    this.#made = null
+    const built = this.#built
+    this.#built = null
     if (this.#hasRest) {
       await this.#file.truncate(this.#end.at)
       // After a power loss, the old rest in a longer file would look like damage.
@@ -104,8 +104,8 @@ export class EncryptedFile implements DiskFile {
     }
     if (this.#end.at === 0) await this.#renewKey()
     this.#hasRest = true
-    const plain = new PlainBytes(made?.buffers === buffers ? [] : buffers)
-    if (made?.buffers === buffers) await this.#append(made.frames)
+    const plain = new PlainBytes(built?.buffers === buffers ? [] : buffers)
+    if (built?.buffers === buffers) await this.#append(built.frames)
     while (plain.leftBytes > 0) {
       const count = Math.min(plain.leftBytes, encryptBytesMax)
       await this.#append(encryptFrames(this.#cipher, this.#end, { plain, count }))
@@ -140,7 +140,7 @@ export class EncryptedFile implements DiskFile {
     this.#hasRest = false
     if (isWritten) this.#end = frames.end
     // A copy: thousands of files may wait for the disk, and scratch buffers are large.
-    else this.#made = { buffers, frames: { ...frames, stored: Buffer.from(frames.stored) } }
+    else this.#built = { buffers, frames: { ...frames, stored: Buffer.from(frames.stored) } }
     this.#memory.giveBack(memory)
     return isWritten
   }
@@ -156,7 +156,7 @@ export class EncryptedFile implements DiskFile {
 
   async truncate(sizeBytes: number): Promise<void> {
     assert(sizeBytes <= this.#end.position, `${this.#end.position} bytes are cut to ${sizeBytes}`)
-    this.#made = null
+    this.#built = null
     if (sizeBytes < this.#end.position) await this.#findCut(sizeBytes)
     await this.#file.truncate(this.#end.at)
     this.#hasRest = false

@@ -159,8 +159,8 @@ export class DirectoryLease {
       const refusedMs = performance.now() - this.#refusedSinceMs
       const hasHadTime = refusedMs >= this.#options.times.leaseMs
       const isLasting = hasHadTime && !this.isHeld() && !isDiskFull(error)
-      const hasMade = step.do === 'take' && this.#files.newestMade === step.generation
-      if (!isLasting) return { kind: 'failed', hasMade }
+      const hasCreated = step.do === 'take' && this.#files.newestCreated === step.generation
+      if (!isLasting) return { kind: 'failed', hasCreated }
       this.#fail(error instanceof Error ? error : new Error(String(error)))
       return null
     }

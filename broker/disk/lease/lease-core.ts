@@ -43,8 +43,8 @@ export type LeaseStep =
 export type LeaseOutcome =
   | { readonly kind: 'begin' | 'waited' | 'taken' | 'taken by another' | 'renewed' | 'gone' }
   | { readonly kind: 'seen'; readonly lease: SeenLease | null }
-  /** A disk error. `hasMade`: the generation's file was created, but the rest of `take` failed. */
-  | { readonly kind: 'failed'; readonly hasMade: boolean }
+  /** A disk error. `hasCreated`: the generation's file exists, but the rest of `take` failed. */
+  | { readonly kind: 'failed'; readonly hasCreated: boolean }
 
 export class LeaseCore {
   readonly #times: LeaseTimes
@@ -105,7 +105,7 @@ export class LeaseCore {
       case 'gone':
         return { do: 'look' }
       case 'failed':
-        if (outcome.hasMade) this.#halfTaken()
+        if (outcome.hasCreated) this.#halfTaken()
         return { do: 'wait', ms: this.#times.renewMs }
       case 'waited':
         return this.wasHeld ? this.#goOn(nowMs) : { do: 'look' }

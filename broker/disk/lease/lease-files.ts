@@ -39,7 +39,7 @@ export class LeaseFiles {
   readonly #directory: string
   readonly #operations: LeaseOperations
   #beat = 0
-  #newestMade = 0
+  #newestCreated = 0
 
   constructor(directory: string, operations: LeaseOperations = { open, utimes }) {
     this.#directory = directory
@@ -47,8 +47,8 @@ export class LeaseFiles {
   }
 
   /** The last generation whose file this process created, even if the rest of `take` failed. */
-  get newestMade(): number {
-    return this.#newestMade
+  get newestCreated(): number {
+    return this.#newestCreated
   }
 
   #path(generation: number): string {
@@ -105,7 +105,7 @@ export class LeaseFiles {
       await this.#make(generation, lines.join('\n'))
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
-      if (this.#newestMade === generation) throw error
+      if (this.#newestCreated === generation) throw error
       if ((await this.#generations()).some((other) => other >= generation)) return false
       throw error
     }
@@ -128,7 +128,7 @@ export class LeaseFiles {
       if (!isDiskFull(error) || !(await this.#linked(generation))) throw error
       return
     }
-    this.#newestMade = generation
+    this.#newestCreated = generation
     try {
       try {
         await file.write(content, 0)
@@ -146,13 +146,13 @@ export class LeaseFiles {
    * stay full until old records are deleted, and that needs the lease. Returns false on failure.
    */
   async #linked(generation: number): Promise<boolean> {
-    if (this.#newestMade === 0) return false
+    if (this.#newestCreated === 0) return false
     try {
-      await link(this.#path(this.#newestMade), this.#path(generation))
+      await link(this.#path(this.#newestCreated), this.#path(generation))
     } catch {
       return false
     }
-    this.#newestMade = generation
+    this.#newestCreated = generation
     return true
   }
 

@@ -33,7 +33,7 @@ import { tailsOf } from './tails.ts'
 
 /** Room for all public authorities as trusted ones. */
 const accessBytesMax = 512 * 1024
-const askedStates: readonly MirrorState[] = ['mirroring', 'paused', 'aborting', 'promoted']
+const requestedStates: readonly MirrorState[] = ['mirroring', 'paused', 'aborting', 'promoted']
 
 /** Rejects with a BrokerError or a ControllerError. */
 export async function changeMirror(
@@ -53,7 +53,7 @@ export async function changeMirror(
   const mirror = image.mirrors.get(name)
   if (mirror === undefined) throw new BrokerError('RESOURCE_NOT_FOUND', 'There is no such mirror.')
   if (action === 'sync' || action === 'abort') return [await mirrors[action](mirror)]
-  const state = askedStates.find((known) => known === action)
+  const state = requestedStates.find((known) => known === action)
   if (state !== undefined) {
     const topicIds = change.topics.map((topic) => image.topicsByName.get(topic)?.id ?? topic)
     check(await context.controller.setMirrorState({ mirror: name, topicIds, state, reason: '' }))

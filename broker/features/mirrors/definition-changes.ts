@@ -41,13 +41,13 @@ export function definitionChanges(comparison: Comparison): DefinitionChanges {
       if (why !== null) leftOut.push(`${describedDefinition(one)}: ${why}`)
     }
   }
-  const { wanted, fixed } = choice
+  const { desired, fixed } = choice
   const gone = [...ours].flatMap(([key, one]) => {
-    const next = wanted.get(key)
+    const next = desired.get(key)
     const stays = fixed.has(key) || next?.id === one.id || (next && isReplaceable(one))
     return stays ? [] : removalOf(one)
   })
-  const changed = [...wanted].flatMap(([key, one]) => (isSame(one, ours.get(key)) ? [] : one))
+  const changed = [...desired].flatMap(([key, one]) => (isSame(one, ours.get(key)) ? [] : one))
   const steps = [
     ...types.toReversed().map((type) => gone.filter((one) => one.type === type)),
     ...types.map((type) => changed.filter((one) => one.type === type)),
@@ -74,7 +74,7 @@ function endsOf({ vhost, source, destination, isToQueue }: RecordOf<'binding'>) 
 
 class Choice {
   /** What the mirror is to have, by key. */
-  readonly wanted = new Map<string, Definition>()
+  readonly desired = new Map<string, Definition>()
   /** The keys of what it must not touch: all that is not its own, and what that depends on. */
   readonly fixed = new Set<string>()
   readonly #provided: Comparison
@@ -123,10 +123,10 @@ class Choice {
     if (theirs.type === 'binding') return this.#considerBinding(key, theirs)
     if (theirs.type === 'queue') {
       if (topic?.sourceId !== theirs.topicId) return `its topic ${theirs.topic} is not mirrored`
-      this.wanted.set(key, { ...theirs, topicId: topic.id })
+      this.desired.set(key, { ...theirs, topicId: topic.id })
     } else if (theirs.type === 'vhost') {
       // With another id, brokers would take the vhost for deleted.
-      this.wanted.set(key, { ...theirs, id: present?.id ?? theirs.id })
+      this.desired.set(key, { ...theirs, id: present?.id ?? theirs.id })
     } else if (
       theirs.type === 'policy' &&
       present?.id !== theirs.id &&
@@ -134,7 +134,7 @@ class Choice {
     ) {
       if (present !== undefined) this.fixed.add(key)
       return "it could apply to this cluster's own queues"
-    } else this.wanted.set(key, theirs)
+    } else this.desired.set(key, theirs)
     return null
   }
 
@@ -144,16 +144,17 @@ class Choice {
       this.#willHave(end)?.id === id ||
       (name.startsWith(reservedPrefix) && end.startsWith('exchange'))
     // A queue that does not follow is reported by itself.
-    if (binding.isToQueue && this.wanted.get(destination)?.id !== binding.destinationId) return null
+    if (binding.isToQueue && this.desired.get(destination)?.id !== binding.destinationId)
+      return null
     const isWhole =
       has(source, binding.source, binding.sourceId) &&
       has(destination, binding.destination, binding.destinationId)
-    if (isWhole) this.wanted.set(key, binding)
+    if (isWhole) this.desired.set(key, binding)
     return isWhole ? null : 'its exchange is left out'
   }
 
   #willHave(key: string): Definition | undefined {
-    return this.wanted.get(key) ?? (this.fixed.has(key) ? this.#provided.ours.get(key) : undefined)
+    return this.desired.get(key) ?? (this.fixed.has(key) ? this.#provided.ours.get(key) : undefined)
   }
 }
 

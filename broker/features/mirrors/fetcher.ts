@@ -63,8 +63,8 @@ export class Fetcher {
   constructor(options: FetcherOptions) {
     const { bytesPerSecond: rate, clock } = options
     this.#options = options
-    const terms = { rate, savedSecondsMax: 1, owedSecondsMax: 3_600 }
-    this.#rate = rate > 0 ? new TokenBucket(terms, clock.monotonicMs(), 0) : null
+    const bucketOptions = { rate, savedSecondsMax: 1, owedSecondsMax: 3_600 }
+    this.#rate = rate > 0 ? new TokenBucket(bucketOptions, clock.monotonicMs(), 0) : null
   }
 
   /** Until the source is closed; never rejects. */
@@ -119,7 +119,7 @@ export class Fetcher {
     const { source, clock, onBytes } = this.#options
     this.#busyLanes.add(keyOf(lane))
     while (!source.signal.aborted) {
-      const asked = [...this.#places]
+      const requested = [...this.#places]
         .filter(
           ([partition, place]) =>
             place.leader === lane.leader &&
@@ -127,15 +127,15 @@ export class Fetcher {
             partition.wantsRecords,
         )
         .map(([partition, place]) => ({ ...place, partition, offset: partition.fetchOffset }))
-      if (asked.length === 0) break
-      const bytes = await this.#fetch(lane, asked).catch((error: unknown) => {
-        for (const { partition } of asked) this.#failed(partition, error)
+      if (requested.length === 0) break
+      const bytes = await this.#fetch(lane, requested).catch((error: unknown) => {
+        for (const { partition } of requested) this.#failed(partition, error)
         return 0
       })
       onBytes(bytes)
       this.#rate?.spend(bytes, clock.monotonicMs())
       // Each request names all partitions, so at the log's end records are left to gather.
-      const gatherMs = bytes < fetchPartitionBytesMax / 4 ? 5 + asked.length / 10 : 0
+      const gatherMs = bytes < fetchPartitionBytesMax / 4 ? 5 + requested.length / 10 : 0
       const pauseMs = Math.max(gatherMs, this.#rate?.waitMs(clock.monotonicMs()) ?? 0)
       if (pauseMs > 0) await pauseQuietly(pauseMs, source.signal)
     }
@@ -143,9 +143,12 @@ export class Fetcher {
   }
 
   /** Resolves with the bytes of the response. */
-  async #fetch({ leader, isStored }: Lane, asked: readonly RequestedPartition[]): Promise<number> {
+  async #fetch(
+    { leader, isStored }: Lane,
+    requested: readonly RequestedPartition[],
+  ): Promise<number> {
     const { source, bytesPerSecond } = this.#options
-    const topics = [...Map.groupBy(asked, ({ partition }) => partition.topic)]
+    const topics = [...Map.groupBy(requested, ({ partition }) => partition.topic)]
     const body = {
       maxWaitMs: fetchWaitMs,
       minBytes: 1,
@@ -163,7 +166,7 @@ export class Fetcher {
         })),
       })),
     }
-    const hasIds = asked.every(({ topicId }) => topicId !== zeroUuid)
+    const hasIds = requested.every(({ topicId }) => topicId !== zeroUuid)
     const call = { lane: isStored ? 'stored' : 'fetch', ...(!hasIds && { versionMax: namesUntil }) }
     const { response, version } = await source.cluster.toBroker(leader, 'fetch', body, call)
     throwIfError(response.errorCode, `broker ${leader} of the source`)
@@ -174,7 +177,7 @@ export class Fetcher {
     for (const { topic, topicId, partitions } of response.responses) {
       for (const one of partitions) answers.set(`${topic || topicId} ${one.partitionIndex}`, one)
     }
-    const taken = asked.map((one) => {
+    const taken = requested.map((one) => {
       const { topic, leading } = one.partition
       const answer = answers.get(`${version > namesUntil ? one.topicId : topic} ${leading.index}`)
       // A source that throttles its client answers with nothing.

@@ -77,8 +77,8 @@ export class MqttLog {
       demand(raised, 'Upgrade all nodes before you use MQTT.')
     }
     const topics = mqttTopics.map((name) => newMqttTopic(name, config(), image()))
-    const made = await controller.createTopics({ topics, validateOnly: false })
-    demand(made, "MQTT's topics cannot be created.")
+    const result = await controller.createTopics({ topics, validateOnly: false })
+    demand(result, "MQTT's topics cannot be created.")
   }
 
   counts(): Counts {

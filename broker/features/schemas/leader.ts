@@ -11,7 +11,7 @@ import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { type Basis, type Decision, decide, type Reply } from './core/decide.ts'
 import { State } from './core/state.ts'
 import { RegistryError, refuse } from './errors.ts'
-import { patienceMs, requestsPerUserMax } from './limits.ts'
+import { requestsPerUserMax, retryTimeoutMs } from './limits.ts'
 import type { Ownership, OwnershipOptions } from './ownership.ts'
 import { Store, type StoreOptions } from './store.ts'
 import type { OperationName, RegistryCaller, RequestOf } from './types.ts'
@@ -78,7 +78,7 @@ export class Leader {
 
   async #serve({ caller, name }: Question, decideOn: Decide): Promise<Reply> {
     const [{ clock, image, replicas }, ownership] = [this.#options, this.#ownership]
-    const deadlineMs = clock.monotonicMs() + patienceMs
+    const deadlineMs = clock.monotonicMs() + retryTimeoutMs
     const store = await this.#open()
     const offset = await store?.catchUp()
     let decision = await decideOn(store?.state ?? new State())

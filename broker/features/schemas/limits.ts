@@ -23,6 +23,6 @@ export const valueOverheadBytes = 64
 export const requestsPerUserMax = 64
 
 /** A request is repeated for this long, which is less than clients wait for it. */
-export const patienceMs = 15_000
+export const retryTimeoutMs = 15_000
 export const commitTimeoutMs = 10_000
 export const surveyTimeoutMs = 2_000

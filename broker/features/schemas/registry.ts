@@ -10,7 +10,7 @@ import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { isDeletion, type Reply } from './core/decide.ts'
 import { type Refusal, refuse } from './errors.ts'
 import { Leader, type LeaderOptions, type Question } from './leader.ts'
-import { heapShare, patienceMs } from './limits.ts'
+import { heapShare, retryTimeoutMs } from './limits.ts'
 import { Ownership, type OwnershipOptions } from './ownership.ts'
 import { SchemaThreads } from './thread/schema-threads.ts'
 import type { AnswerOf, AskRegistry } from './types.ts'
@@ -61,7 +61,7 @@ export class Registry {
   readonly ask: AskRegistry = async (who, name, request, onChanged) => {
     const { clock } = this.#options
     const caller = who && { principal: who.principal, host: who.host, listener: who.listener }
-    const deadlineMs = clock.monotonicMs() + patienceMs
+    const deadlineMs = clock.monotonicMs() + retryTimeoutMs
     for (let pauseMs = retryMsMin; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
       this.#ownership.refuseIfOff({ isValidation: caller === null })
       const reply = await this.#attempt({ caller, name, request })

@@ -60,7 +60,7 @@ export const inspectionsAtOnce = 4
 export const inspectionBytesPerSecond = 64 * 1024 * 1024
 
 /** How long records that are about to be removed wait for their upload. */
-export const undoPatience = {
+export const undoTimeouts = {
   /** While a client waits: for a trim, or for a new topic with the name of a deleted one. */
   clientMs: 10_000,
   /** Without progress. */

@@ -8,10 +8,14 @@ import { BucketError } from './bucket/bucket.ts'
 import { hasId } from './claim.ts'
 import { counted, restoredAsOfMs, timeText } from './restore-plan.ts'
 
-type Wishes = Pick<TieringConfig, 'restoreFrom' | 'isNewIfEmpty' | 'ignoredClusters'>
+type RestoreConfig = Pick<TieringConfig, 'restoreFrom' | 'isNewIfEmpty' | 'ignoredClusters'>
 
 /** The backup to restore; null to begin empty. `all` are those of other clusters. */
-export function originOf(all: readonly Found[], clusterId: string, wishes: Wishes): Found | null {
+export function originOf(
+  all: readonly Found[],
+  clusterId: string,
+  wishes: RestoreConfig,
+): Found | null {
   const { restoreFrom, isNewIfEmpty, ignoredClusters } = wishes
   const found = all.filter(({ name }) => name === restoreFrom || !ignoredClusters.includes(name))
   if (restoreFrom === 'latest') return latestOf(found, isNewIfEmpty)

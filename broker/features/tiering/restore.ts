@@ -105,10 +105,10 @@ async function backupsFor(context: TieringContext): Promise<Found[]> {
   const reading = latestBackups(context).then((listed) => examineAll(context, listed))
   if (restoreFrom !== null || isNewIfEmpty) return reading
   // Nodes start while the store is down. Such a cluster later takes a name of its own.
-  const patient = reading.catch((error: unknown) => {
+  const tolerant = reading.catch((error: unknown) => {
     if (!(error instanceof BucketError)) throw error
     logger.warn({ reason: error.message }, 'this cluster begins without a look at its bucket')
     return []
   })
-  return Promise.race([patient, store.pause(foundingLookMsMax).then(() => [])])
+  return Promise.race([tolerant, store.pause(foundingLookMsMax).then(() => [])])
 }

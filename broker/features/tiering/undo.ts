@@ -12,7 +12,7 @@ import { BrokerError } from '../../runtime/errors.ts'
 import type { Commits } from './commits.ts'
 import { type LedLog, modeOf, orThrow, type TieringContext } from './context.ts'
 import { findDamage, uploadRest } from './last-upload.ts'
-import { partitionsAtOnce, retryMs, undoPatience } from './limits.ts'
+import { partitionsAtOnce, retryMs, undoTimeouts } from './limits.ts'
 
 interface UndoOptions extends TieringContext {
   readonly commits: Commits
@@ -77,7 +77,7 @@ export class Undo {
     }
     return (this.#waiting.bySource.get(topicId) ?? []).filter(
       ({ pending, beganAtMs }) =>
-        Math.abs(store.clock.nowMs() - beganAtMs) < undoPatience.retentionMs &&
+        Math.abs(store.clock.nowMs() - beganAtMs) < undoTimeouts.retentionMs &&
         pending.some((one) => one.partition === partition),
     )
   }
@@ -87,7 +87,7 @@ export class Undo {
     const log = leading.log as LocalLog
     const [topic] = this.#afterConfigs(log)
     if (topic === undefined || this.#busy.has(log) || !leading.isCaughtUp) return
-    const goal = this.#goal(undoPatience.retentionMs)
+    const goal = this.#goal(undoTimeouts.retentionMs)
     // It reports its own errors.
     void this.#inTurn(log, () => this.#complete(leading, topic, goal))
   }
@@ -99,7 +99,7 @@ export class Undo {
     const log = leading.log as LocalLog
     if (!hasFullLevel(image()) || !this.#isWanted(log)) return
     const { topicId, index: partition, leaderEpoch } = leading
-    const goal = { ...this.#goal(Math.min(waitMs, undoPatience.clientMs)), neededEnd }
+    const goal = { ...this.#goal(Math.min(waitMs, undoTimeouts.clientMs)), neededEnd }
     await this.#inTurn(log, async () => {
       const place = { topicId, partition, brokerId, leaderEpoch }
       const outcome = await controller
@@ -120,7 +120,7 @@ export class Undo {
       )
       if (topic === undefined || store.aborted) return
       // After a start or one failed request the store may answer any moment.
-      if (this.#health.unusableMs() < undoPatience.stallMs)
+      if (this.#health.unusableMs() < undoTimeouts.stallMs)
         await this.#complete(leading, topic, goal)
     })
   }
@@ -154,13 +154,13 @@ export class Undo {
     const leaving = this.#leaving.get(`${topic}/${index}`)
     if (leaving === undefined) return work()
     const { goal, waiting } = leaving
-    if (isUrgent) goal.endMs = Math.min(goal.endMs, this.#goal(undoPatience.clientMs).endMs)
+    if (isUrgent) goal.endMs = Math.min(goal.endMs, this.#goal(undoTimeouts.clientMs).endMs)
     return new Promise((resolve) => waiting.push(() => resolve(work())))
   }
 
   #goal(waitMs: number): Goal {
     const nowMs = this.#options.store.monotonicMs()
-    return { stallMs: nowMs + undoPatience.stallMs, endMs: nowMs + waitMs }
+    return { stallMs: nowMs + undoTimeouts.stallMs, endMs: nowMs + waitMs }
   }
 
   #inTurn(log: LocalLog, work: () => Promise<void>): Promise<void> {
@@ -227,7 +227,7 @@ export class Undo {
     while (end === null && !isOver()) {
       try {
         const result = isWanted ? await this.#uploads.run(step) : 'done'
-        goal.stallMs = store.monotonicMs() + undoPatience.stallMs
+        goal.stallMs = store.monotonicMs() + undoTimeouts.stallMs
         if (result === 'more') continue
         if (result === 'gap') end = 'they have left the disk'
         else if (isWanted && !isWhole) end = 'a transaction is open, or the leader is new'

@@ -48,7 +48,7 @@ export class Uploader {
   /** The log has no damage below this offset, so that its gaps are real. */
   #checkedEnd = -1
   /** The flaws of the last commit for them. A controller of 0.3.0 does not record them. */
-  #toldFlaws: string | null = null
+  #reportedFlaws: string | null = null
 
   /** `emptyAtMs` is a time at which the partition did not exist; -1 if none is known. */
   constructor(led: LedLog, emptyAtMs: number, inspector: Inspector) {
@@ -138,15 +138,15 @@ export class Uploader {
     if (state === undefined) return false
     if (hasGap(state, log) || isInherited(nameInBucket(image()), state)) return true
     if (this.#losses > 0 || this.#inspector.mendable.length > 0) return true
-    if (this.#untoldFlaws(state) !== null) return true
+    if (this.#unreportedFlaws(state) !== null) return true
     if (state.isTiered) return state.first !== null && state.first.endOffset <= state.startOffset
     const isAtRest = state.manifest !== '' && state.endOffset >= log.highWatermark
     return isAtRest && (log.logStartOffset > state.startOffset || this.#isOutgrown(state))
   }
 
-  #untoldFlaws({ flaws }: RemoteLog): string[] | null {
+  #unreportedFlaws({ flaws }: RemoteLog): string[] | null {
     const { keys } = this.#inspector
-    return keys === null || [flaws.join(), this.#toldFlaws].includes(keys.join()) ? null : keys
+    return keys === null || [flaws.join(), this.#reportedFlaws].includes(keys.join()) ? null : keys
   }
 
   /** Closed segments go at once, as in Kafka; the active one when it has waited long enough. */
@@ -176,11 +176,11 @@ export class Uploader {
       await led.commit({ isTiered: mode === 'tiered', ...first })
       return false
     }
-    const flaws = this.#untoldFlaws(state)
+    const flaws = this.#unreportedFlaws(state)
     // It uses up a sequence, which may be a forgotten one until that is ruled out.
     if (flaws !== null && this.#isReconciled) {
       await led.commit(changeOf(state, { flaws }))
-      this.#toldFlaws = flaws.join()
+      this.#reportedFlaws = flaws.join()
       return false
     }
     const manifest = await this.#download(state)

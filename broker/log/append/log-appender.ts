@@ -245,7 +245,7 @@ export class LogAppender implements WriteHost {
     // Saving a new epoch needs room on the disk, so its first write may yet be undone.
     if (syncing !== undefined && this.#state.epochs.isSavedBelow(cycle.endOffset)) {
       this.#isSentAhead = this.onWritten !== null
-      this.#tellWritten(cycle)
+      this.#reportWritten(cycle)
     }
     return syncing
   }
@@ -255,10 +255,10 @@ export class LogAppender implements WriteHost {
     this.#environment.noteWritten(cycle.bytes)
     this.#upkeep.onPublished(cycle)
     this.#isSentAhead = false
-    this.#tellWritten(cycle)
+    this.#reportWritten(cycle)
   }
 
-  #tellWritten({ endOffset, buffers, bytes }: WriteCycle): void {
+  #reportWritten({ endOffset, buffers, bytes }: WriteCycle): void {
     const [first] = buffers
     if (this.onWritten === null || first === undefined) return
     this.onWritten({ baseOffset: baseOffset(first, 0), endOffset, buffers, bytes })

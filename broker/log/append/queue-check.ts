@@ -22,7 +22,7 @@ import {
   type RecordErrorCode,
 } from '@samsa/proto/record/record-error'
 import { recordTimestamp } from '@samsa/proto/record/records'
-import type { HoldTerms, LogConfig } from '../log-config.ts'
+import type { HoldContext, LogConfig } from '../log-config.ts'
 import { checkDelivery, type Delivery } from './delivery-check.ts'
 import { packingFor } from './packing.ts'
 
@@ -34,7 +34,7 @@ export interface QueueCheck {
    * and so the meaning, that they were stored with.
    */
   readonly isCopy?: boolean
-  readonly hold?: HoldTerms | undefined
+  readonly hold?: HoldContext | undefined
 }
 
 export interface CheckedRecords {

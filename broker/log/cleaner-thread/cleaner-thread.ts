@@ -58,7 +58,7 @@ export class CleanerThread {
       this.#job = { host, resolve, reject }
       const { keys, isOn } = this.#encryption
       const encryption = { known: keys?.known ?? null, isOn }
-      tell(worker, { type: 'clean', job, seed: host.random(), encryption })
+      post(worker, { type: 'clean', job, seed: host.random(), encryption })
       this.#watchFor(worker, host)
     }).finally(() => {
       this.#job = null
@@ -92,7 +92,7 @@ export class CleanerThread {
     if (message.type === 'done') return job.resolve(message.result)
     if (message.type === 'failed') return job.reject(new CleanFailedError(message.error))
     try {
-      tell(worker, { type: 'swapped', goesOn: await job.host.swap(message.group) })
+      post(worker, { type: 'swapped', goesOn: await job.host.swap(message.group) })
     } catch (error) {
       this.#end(worker, error as Error)
     }
@@ -100,7 +100,7 @@ export class CleanerThread {
 
   #watchFor(worker: Worker, host: CleanHost): void {
     this.#watch = this.#timers.schedule(abortCheckMs, () => {
-      if (host.aborted) tell(worker, { type: 'abort' })
+      if (host.aborted) post(worker, { type: 'abort' })
       else this.#watchFor(worker, host)
     })
   }
@@ -116,6 +116,6 @@ export class CleanerThread {
   }
 }
 
-function tell(worker: Worker, message: ToCleanerThread): void {
+function post(worker: Worker, message: ToCleanerThread): void {
   worker.postMessage(message)
 }

@@ -18,7 +18,7 @@ import type {
   ToCleanerThread,
 } from './messages.ts'
 
-function tell(message: FromCleanerThread): void {
+function post(message: FromCleanerThread): void {
   parentPort?.postMessage(message)
 }
 
@@ -34,7 +34,7 @@ class JobHost implements CleanHost {
   swap(group: Parameters<CleanHost['swap']>[0]): Promise<boolean> {
     return new Promise((resolve) => {
       this.#swapped = resolve
-      tell({ type: 'swap', group })
+      post({ type: 'swap', group })
     })
   }
 
@@ -74,9 +74,9 @@ function diskWith({ known, isOn }: SharedEncryption): Disk {
 
 async function clean(disk: Disk, job: CleanJob, host: JobHost): Promise<void> {
   try {
-    tell({ type: 'done', result: await cleanLog(disk, job, host) })
+    post({ type: 'done', result: await cleanLog(disk, job, host) })
   } catch (error) {
-    tell({ type: 'failed', error: described(error) })
+    post({ type: 'failed', error: described(error) })
   }
 }
 

@@ -8,21 +8,21 @@ export function registerCleanerMetrics(registry: MetricsRegistry, cleaner: Clean
   const { stats } = cleaner
   const registers = [registry]
   const gauge = (name: string, help: string, read: () => number) => {
-    const made: InstanceType<typeof Gauge> = new Gauge({
+    const metric: InstanceType<typeof Gauge> = new Gauge({
       name,
       help,
       registers,
-      collect: () => made.set(read()),
+      collect: () => metric.set(read()),
     })
   }
   const counter = (name: string, help: string, read: () => number) => {
-    const made: InstanceType<typeof Counter> = new Counter({
+    const metric: InstanceType<typeof Counter> = new Counter({
       name,
       help,
       registers,
       collect: () => {
-        made.reset()
-        made.inc(read())
+        metric.reset()
+        metric.inc(read())
       },
     })
   }

@@ -66,14 +66,14 @@ export async function loadLog(options: LoadOptions): Promise<LoadedLog> {
     return await loader.load()
   } catch (error) {
     // Open files would keep their space when the damaged log is replaced.
-    await Promise.allSettled(loader.made.map((segment) => segment.retire()))
+    await Promise.allSettled(loader.created.map((segment) => segment.retire()))
     throw error
   }
 }
 
 class LogLoader {
   /** All segments so far. */
-  readonly made: Segment[] = []
+  readonly created: Segment[] = []
   readonly #options: LoadOptions
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
@@ -151,7 +151,7 @@ class LogLoader {
       createdMs: nowMs,
       jitterMs: jitterMs(),
     })
-    this.made.push(segment)
+    this.created.push(segment)
     return segment
   }
 

@@ -92,7 +92,7 @@ class DiskLogManager implements LogManager {
   readonly #unopened: { readonly path: string; readonly error: Error }[] = []
   readonly #damaged = new Map<string, DamagedLog>()
   /** Logs that `getOrCreate` has not returned yet. */
-  readonly #asked = new Set<NewLog>()
+  readonly #requested = new Set<NewLog>()
   readonly #creator = new LogCreator({
     clear: (home, path, log) => this.strays.clear(home, path, log),
     refuseWhenClosing: () => this.#refuseWhenClosing(),
@@ -301,27 +301,27 @@ class DiskLogManager implements LogManager {
     const isSettled = this.#closing === null && !this.#changes.has(name)
     const open = isSettled ? this.#existing(name, topicId, config) : null
     if (open !== null) return open
-    const asked = { topic, topicId, partition, config, assignedEpoch }
-    this.#asked.add(asked)
+    const requested = { topic, topicId, partition, config, assignedEpoch }
+    this.#requested.add(requested)
     try {
-      return await this.#change(name, () => this.#findOrCreate(name, asked))
+      return await this.#change(name, () => this.#findOrCreate(name, requested))
     } finally {
-      this.#asked.delete(asked)
+      this.#requested.delete(requested)
     }
   }
 
-  async #findOrCreate(name: string, asked: NewLog): Promise<DiskPartitionLog> {
-    const { topicId } = asked
-    const found = this.#existing(name, topicId, asked.config)
+  async #findOrCreate(name: string, requested: NewLog): Promise<DiskPartitionLog> {
+    const { topicId } = requested
+    const found = this.#existing(name, topicId, requested.config)
     if (found !== null) return found
     const damaged = this.#damaged.get(name)
     const isOurs = damaged?.topicId === topicId || damaged?.topicId === null
     if (damaged !== undefined && isOurs) throw storageError(damaged.error.message, damaged.error)
     await this.#release(name, () => 'unknown-topic')
-    const stray = this.strays.waitingFor(asked)
-    if (stray !== undefined) return this.strays.takeBack(stray, asked)
+    const stray = this.strays.waitingFor(requested)
+    if (stray !== undefined) return this.strays.takeBack(stray, requested)
     const home = this.#moveRequests.environmentOf(name) ?? this.#creator.emptiest(this.#online)
-    return this.#creator.create(home, asked)
+    return this.#creator.create(home, requested)
   }
 
   #existing(name: string, topicId: TopicId, config: LogConfig): DiskPartitionLog | null {
@@ -445,7 +445,8 @@ class DiskLogManager implements LogManager {
 
   updateConfigs(configs: ReadonlyMap<string, LogConfig>): void {
     for (const log of this.all()) log.setConfig(configs.get(log.topic) ?? log.config)
-    for (const asked of this.#asked) asked.config = configs.get(asked.topic) ?? asked.config
+    for (const requested of this.#requested)
+      requested.config = configs.get(requested.topic) ?? requested.config
   }
 
   async describe(): Promise<LogDirectoryDescription[]> {

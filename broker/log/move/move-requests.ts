@@ -8,7 +8,7 @@ import { readPartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { futureDirectoryName, parseFutureDirectory, partitionDirectoryName } from '../file-names.ts'
 import type { LogDirectory } from '../lifecycle/log-directory.ts'
-import { directoryNameMax, wishesMax } from '../limits.ts'
+import { directoryNameMax, moveRequestsMax } from '../limits.ts'
 import { storageError } from '../log-errors.ts'
 import type { ReplicaMoves } from './replica-moves.ts'
 
@@ -32,7 +32,7 @@ const uniqueOfLength = 'x'.repeat(32)
 export class MoveRequests {
   readonly #options: MoveRequestsOptions
   /** Directories of logs to be created, by folder name; the latest last. */
-  readonly #wishes = new Map<string, LogDirectory>()
+  readonly #requests = new Map<string, LogDirectory>()
 
   constructor(options: MoveRequestsOptions) {
     this.#options = options
@@ -55,7 +55,7 @@ export class MoveRequests {
     // Looked up now, because the earlier move may have completed before it could be cancelled.
     const [found] = find(name)
     if (found === undefined) {
-      this.#wish(name, to)
+      this.#request(name, to)
       throw new BrokerError('REPLICA_NOT_AVAILABLE', `${name} is not on this broker`)
     }
     if (!found.log.online) throw storageError(`${found.log.directory} is offline`)
@@ -72,18 +72,18 @@ export class MoveRequests {
     throw storageError(`${path} is offline`)
   }
 
-  #wish(name: string, to: LogDirectory): void {
-    this.#wishes.delete(name)
-    this.#wishes.set(name, to)
-    const [oldest] = this.#wishes.keys()
-    if (this.#wishes.size > wishesMax && oldest !== undefined) this.#wishes.delete(oldest)
+  #request(name: string, to: LogDirectory): void {
+    this.#requests.delete(name)
+    this.#requests.set(name, to)
+    const [oldest] = this.#requests.keys()
+    if (this.#requests.size > moveRequestsMax && oldest !== undefined) this.#requests.delete(oldest)
   }
 
   /** The requested directory for a new log; undefined if there is none, or it is unavailable. */
   environmentOf(name: string): LogDirectory | undefined {
-    const wish = this.#wishes.get(name)
-    this.#wishes.delete(name)
-    return wish?.online === true && !wish.isCordoned ? wish : undefined
+    const request = this.#requests.get(name)
+    this.#requests.delete(name)
+    return request?.online === true && !request.isCordoned ? request : undefined
   }
 
   /**

@@ -247,9 +247,9 @@ export class ProducerState {
   #entry(id: number): ProducerEntry {
     const known = this.#producers.get(id)
     if (known !== undefined) return known
-    const made = new ProducerEntry(id)
-    this.#producers.set(id, made)
-    return made
+    const created = new ProducerEntry(id)
+    this.#producers.set(id, created)
+    return created
   }
 
   /** First offset of the oldest open transaction; null if none is open. */

@@ -31,10 +31,10 @@ export async function readExcerpt(segment: Segment, excerpt: Excerpt): Promise<B
   })
 }
 
-function findHeader(bytes: Buffer, wantedLastOffset: number): number {
+function findHeader(bytes: Buffer, requestedLastOffset: number): number {
   for (let at = 0; at + batchHeaderBytes <= bytes.length; at += batchSize(bytes, at)) {
     if (batchSize(bytes, at) < batchHeaderBytes) break
-    if (lastOffset(bytes, at) === wantedLastOffset) return at
+    if (lastOffset(bytes, at) === requestedLastOffset) return at
   }
   return -1
 }

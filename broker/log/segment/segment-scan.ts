@@ -47,11 +47,11 @@ export interface ScanDamage {
 
 export async function scanBatches(options: ScanOptions): Promise<ScanResult> {
   const scan = new Scan(options)
-  if (scan.wantedBytes <= 0) return scan.result()
+  if (scan.nextReadBytes <= 0) return scan.result()
   return options.file.use(async (file) => {
-    while (scan.wantedBytes > 0) {
+    while (scan.nextReadBytes > 0) {
       const buffer = scan.buffer()
-      const count = await file.read(buffer, 0, scan.wantedBytes, scan.position)
+      const count = await file.read(buffer, 0, scan.nextReadBytes, scan.position)
       if (!scan.take(buffer.subarray(0, count))) break
     }
     return scan.result()
@@ -79,12 +79,13 @@ class Scan {
     return this.#options.chunkBytes ?? scanChunkBytes
   }
 
-  get wantedBytes(): number {
+  get nextReadBytes(): number {
     return Math.min(this.#chunkBytes, this.#options.to - this.position)
   }
 
   buffer(): Buffer {
-    if (this.#buffer.length < this.wantedBytes) this.#buffer = Buffer.allocUnsafe(this.wantedBytes)
+    if (this.#buffer.length < this.nextReadBytes)
+      this.#buffer = Buffer.allocUnsafe(this.nextReadBytes)
     return this.#buffer
   }
 
@@ -95,7 +96,7 @@ class Scan {
   /** Passes the complete batches of a piece to `onBatch`; false when the scan has ended. */
   take(piece: Buffer): boolean {
     const isLast =
-      this.position + piece.length >= this.#options.to || piece.length < this.wantedBytes
+      this.position + piece.length >= this.#options.to || piece.length < this.nextReadBytes
     let at = 0
     while (at < piece.length) {
       const size = this.#soundSize(piece, at, isLast)

@@ -22,7 +22,7 @@ export interface AppendRequest {
   readonly checks?: Omit<AppendOptions, 'leaderEpoch' | 'origin'>
 }
 
-export interface AckTerms {
+export interface AckOptions {
   readonly acks: Acks
   /** Timeout for replication, counted from the leader's write. */
   readonly timeoutMs: number
@@ -51,16 +51,16 @@ function requireIsr(leading: Leading): void {
 export function whenAcked(
   leading: Leading,
   append: Append,
-  terms: AckTerms,
+  ackOptions: AckOptions,
   waiter: AckWaiter,
 ): void {
-  append.write.wait(new Acknowledgement(leading, append, terms, waiter))
+  append.write.wait(new Acknowledgement(leading, append, ackOptions, waiter))
 }
 
 /** Resolves when the append is acknowledged; otherwise rejects with a BrokerError. */
-export function acked(leading: Leading, append: Append, terms: AckTerms): Promise<void> {
+export function acked(leading: Leading, append: Append, ackOptions: AckOptions): Promise<void> {
   return new Promise((resolve, reject) =>
-    whenAcked(leading, append, terms, {
+    whenAcked(leading, append, ackOptions, {
       onAck: (failure) => (failure === null ? resolve() : reject(failure)),
     }),
   )
@@ -69,19 +69,19 @@ export function acked(leading: Leading, append: Append, terms: AckTerms): Promis
 class Acknowledgement implements WriteWaiter, CommitWaiter {
   readonly #leading: Leading
   readonly #append: Append
-  readonly #terms: AckTerms
+  readonly #ackOptions: AckOptions
   readonly #waiter: AckWaiter
 
-  constructor(leading: Leading, append: Append, terms: AckTerms, waiter: AckWaiter) {
+  constructor(leading: Leading, append: Append, ackOptions: AckOptions, waiter: AckWaiter) {
     this.#leading = leading
     this.#append = append
-    this.#terms = terms
+    this.#ackOptions = ackOptions
     this.#waiter = waiter
   }
 
   onWriteEnd(failure: Error | null): void {
-    if (failure !== null || this.#terms.acks === 'leader') return this.#waiter.onAck(failure)
-    this.#leading.whenCommitted(this.#append, this.#terms.timeoutMs, this)
+    if (failure !== null || this.#ackOptions.acks === 'leader') return this.#waiter.onAck(failure)
+    this.#leading.whenCommitted(this.#append, this.#ackOptions.timeoutMs, this)
   }
 
   onCommit(error: KafkaErrorName | null): void {

@@ -4,7 +4,7 @@
 
 import { batchField, batchHeaderBytes } from '@samsa/proto/record/batch'
 import { LargeBatchError } from '../../log/append/batch-check.ts'
-import type { HoldTerms, LogConfig } from '../../log/log-config.ts'
+import type { HoldContext, LogConfig } from '../../log/log-config.ts'
 import type { Admit, Append, AppendOptions, PartitionLog } from '../../log/partition-log.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import type { Leading } from '../replica/leading.ts'
@@ -18,7 +18,7 @@ export interface ClientAppendsOptions {
   readonly mayWrite: (leading: Leading) => boolean
   readonly onProduced: (topic: string, bytes: number, records: number) => void
   /** Called only for topics that hold records. */
-  readonly holdTerms?: (config: LogConfig) => HoldTerms
+  readonly holdContext?: (config: LogConfig) => HoldContext
   /** Undefined unless the partition has a limit on its length. */
   readonly admitOf?: (log: PartitionLog, isCopy: boolean) => Admit | undefined
   /** Throws a BrokerError if clients may not write to the topic. */
@@ -143,7 +143,7 @@ export class ClientAppends {
     }
     const { config, topic } = leading.log
     this.#options.checkTopic?.(topic)
-    const hold = config.holdsRecords ? this.#options.holdTerms?.(config) : undefined
+    const hold = config.holdsRecords ? this.#options.holdContext?.(config) : undefined
     const check = passed === 'none' ? 'small' : 'done'
     const demand = config.schemaValidation ?? hold?.target?.schemaValidation
     const admit =

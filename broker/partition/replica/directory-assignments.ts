@@ -53,7 +53,7 @@ export class DirectoryAssignments {
     this.#timer = this.#options.timers.schedule(this.#isDue ? 0 : reportIntervalMs, () => {
       this.#timer = null
       this.#isDue = false
-      void this.#tell().finally(() => this.#schedule())
+      void this.#report().finally(() => this.#schedule())
     })
   }
 
@@ -70,7 +70,7 @@ export class DirectoryAssignments {
   }
 
   /** Never rejects. */
-  async #tell(): Promise<void> {
+  async #report(): Promise<void> {
     const { nodeId, brokerEpoch, assign, image, logger } = this.#options
     const epoch = brokerEpoch()
     // The controller refuses a process whose registration is not committed yet.

@@ -44,7 +44,7 @@ export class Following implements LinkSubscriber {
   /** The last logged append error; null after a successful append. */
   #reported: string | null = null
   /** The log start that the leader knows of. */
-  #toldLogStart = -1
+  #reportedLogStart = -1
   #isLeaving = false
   #hasEnded = false
 
@@ -101,8 +101,8 @@ export class Following implements LinkSubscriber {
     this.#step({ type: 'disconnected' })
   }
 
-  onData(follow: number, news: LeaderUpdate): void {
-    const { records, highWatermark, logStartOffset } = news
+  onData(follow: number, update: LeaderUpdate): void {
+    const { records, highWatermark, logStartOffset } = update
     this.#options.context.metrics.replicationBytesIn += records.length
     this.#step({ type: 'data', follow, records, highWatermark, logStartOffset })
   }
@@ -126,8 +126,8 @@ export class Following implements LinkSubscriber {
     if (this.#hasEnded) return
     for (const effect of this.#state.step(input)) this.#carryOut(effect)
     const { link, log } = this.#options
-    if (log.logStartOffset === this.#toldLogStart) return
-    this.#toldLogStart = log.logStartOffset
+    if (log.logStartOffset === this.#reportedLogStart) return
+    this.#reportedLogStart = log.logStartOffset
     link.logStart?.(this, this.#state.follow, log.logStartOffset)
   }
 
@@ -141,7 +141,7 @@ export class Following implements LinkSubscriber {
     const { link, log } = this.#options
     switch (effect.type) {
       case 'follow':
-        this.#toldLogStart = effect.logStartOffset
+        this.#reportedLogStart = effect.logStartOffset
         link.follow(this, effect.follow, effect)
         break
       case 'unfollow':

@@ -289,12 +289,12 @@ export class LeaderState {
 
   /**
    * Whether all other replicas follow this leader, and have received what was sent within
-   * `patienceMs`. Then there is no other leader, because that would be one of them.
+   * `lagMsMax`. Then there is no other leader, because that would be one of them.
    */
-  isFollowedByAll(nowMs: number, patienceMs: number): boolean {
+  isFollowedByAll(nowMs: number, lagMsMax: number): boolean {
     for (const { isFollowing, logEndOffset, caughtUpMs } of this.#followers.values()) {
       if (!isFollowing) return false
-      if (logEndOffset < this.#logEndOffset && nowMs - caughtUpMs > patienceMs) return false
+      if (logEndOffset < this.#logEndOffset && nowMs - caughtUpMs > lagMsMax) return false
     }
     return true
   }

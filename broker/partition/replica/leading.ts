@@ -116,8 +116,8 @@ export class Leading implements WriteWaiter {
   }
 
   /** Whether there can be no other leader; see LeaderState. */
-  isFollowedByAll(patienceMs: number): boolean {
-    return this.#state.isFollowedByAll(this.#context.clock.monotonicMs(), patienceMs)
+  isFollowedByAll(lagMsMax: number): boolean {
+    return this.#state.isFollowedByAll(this.#context.clock.monotonicMs(), lagMsMax)
   }
 
   get followers(): Iterable<FollowerProgress> {

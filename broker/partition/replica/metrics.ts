@@ -33,11 +33,11 @@ function count(partitions: Iterable<Partition>): Counts {
 /** A help text begins with Kafka's name of the metric, if there is one. */
 export function registerReplicaMetrics(registry: MetricsRegistry, replicas: ReplicaManager): void {
   const gauge = (name: string, help: string, read: (counts: Counts) => number) => {
-    const made: InstanceType<typeof Gauge> = new Gauge({
+    const metric: InstanceType<typeof Gauge> = new Gauge({
       name,
       help,
       registers: [registry],
-      collect: () => made.set(read(count(replicas.all()))),
+      collect: () => metric.set(read(count(replicas.all()))),
     })
   }
   gauge('samsa_leader_partitions', 'LeaderCount: partitions led here.', (c) => c.leaders)
@@ -66,13 +66,13 @@ export function registerReplicaMetrics(registry: MetricsRegistry, replicas: Repl
 
 function registerCounts(registry: MetricsRegistry, { metrics }: ReplicaManager): void {
   const counter = (name: string, help: string, read: () => number) => {
-    const made: InstanceType<typeof Counter> = new Counter({
+    const gauge: InstanceType<typeof Counter> = new Counter({
       name,
       help,
       registers: [registry],
       collect: () => {
-        made.reset()
-        made.inc(read())
+        gauge.reset()
+        gauge.inc(read())
       },
     })
   }

@@ -13,7 +13,7 @@ import type { PeerLinks } from './peer-link.ts'
 import type { ReplicaMetrics } from './replica-metrics.ts'
 
 /** The leader of a partition, which gets the controller's answer. */
-interface IsrAsker {
+interface IsrRequester {
   readonly topicId: TopicId
   readonly index: number
   answered(proposal: IsrProposal, error: KafkaErrorName): void
@@ -78,5 +78,5 @@ export interface PartitionContext {
   /** Keeps the replica's log as a stray, and gives it a new one; ends its present role. */
   setAside(topicId: TopicId, index: number): void
   /** Sends an ISR change to the controller; the answer goes to the leader. */
-  askForIsr(leader: IsrAsker, proposal: IsrProposal): void
+  askForIsr(leader: IsrRequester, proposal: IsrProposal): void
 }

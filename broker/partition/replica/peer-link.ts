@@ -16,7 +16,7 @@ export interface LinkSubscriber {
   readonly index: number
   onConnected(): void
   onDisconnected(): void
-  onData(follow: number, news: LeaderUpdate): void
+  onData(follow: number, update: LeaderUpdate): void
   onDiverging(follow: number, epoch: number, endOffset: number): void
   onRefused(follow: number, refusal: FollowRefusal): void
 }

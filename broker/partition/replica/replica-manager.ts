@@ -73,7 +73,7 @@ function isCountedOn({ isr, elr, lastKnownElr }: PartitionImage, nodeId: BrokerI
  * How long a follower may take to acknowledge and still count as following: the default
  * broker.session.timeout.ms of a cluster.
  */
-const followerPatienceMs = 1000
+const followerTimeoutMs = 1000
 
 /** How often ISRs are checked for lagging members, and refused changes are repeated. */
 const isrTickMs = 500
@@ -187,7 +187,7 @@ export class ReplicaManager {
    * other replicas follow it: so a cluster stays writable while all controllers are down.
    */
   mayWrite({ leading }: Pick<Partition, 'leading'>): boolean {
-    return this.inContact || leading?.isFollowedByAll(followerPatienceMs) === true
+    return this.inContact || leading?.isFollowedByAll(followerTimeoutMs) === true
   }
 
   /** The partition if this node leads it and may append, else the Kafka error for the client. */

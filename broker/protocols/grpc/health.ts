@@ -71,7 +71,7 @@ export class HealthService {
   /** Notifies all watchers that the node stops serving, and ends their streams. */
   close(): void {
     this.#isClosed = true
-    this.#tell()
+    this.#report()
     this.#timer?.cancel()
     for (const call of this.#watchers.keys()) call.end()
     this.#watchers.clear()
@@ -102,13 +102,13 @@ export class HealthService {
 
   #schedule(): { cancel(): void } {
     return this.#options.timers.schedule(watchIntervalMs, () => {
-      this.#tell()
+      this.#report()
       this.#timer = this.#watchers.size > 0 && !this.#isClosed ? this.#schedule() : null
     })
   }
 
   /** Notifies watchers whose status has changed. */
-  #tell(): void {
+  #report(): void {
     for (const [call, watched] of this.#watchers) {
       const now = this.#statusOf(watched.service)
       if (now === watched.status) continue

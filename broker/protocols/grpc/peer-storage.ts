@@ -50,9 +50,9 @@ export class PeerStorage {
     const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
     const known = this.#clients.get(address)
     if (known !== undefined) return known
-    const made = new (grpcJs().Client)(address, this.#credentials(null), channelOptions)
-    this.#clients.set(address, made)
-    return made
+    const created = new (grpcJs().Client)(address, this.#credentials(null), channelOptions)
+    this.#clients.set(address, created)
+    return created
   }
 
   close(): void {

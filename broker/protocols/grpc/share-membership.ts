@@ -70,7 +70,7 @@ export class ShareMembership {
     }
     if (errorCode !== errorCodes.NONE) throw this.#refused(errorCode, errorMessage ?? null)
     this.#epoch = answer.memberEpoch
-    if (assignment !== null && assignment !== undefined) await this.#tell(assignment)
+    if (assignment !== null && assignment !== undefined) await this.#report(assignment)
     return answer.heartbeatIntervalMs
   }
 
@@ -95,7 +95,7 @@ export class ShareMembership {
     return new StorageError(name, message ?? text, { context })
   }
 
-  #tell({ topicPartitions }: NonNullable<ShareHeartbeatResponse['assignment']>): Promise<void> {
+  #report({ topicPartitions }: NonNullable<ShareHeartbeatResponse['assignment']>): Promise<void> {
     const { topicsById } = this.#options.services.metadata()
     const partitions = topicPartitions.flatMap(({ topicId, partitions: indexes }) => {
       const topic = topicsById.get(topicId)?.name ?? ''

@@ -320,7 +320,7 @@ export class WorkStream {
     })
     const settings = services.sharePartitions.settingsOf(session.groupId)
     const { recordLockDurationMs: lockDurationMs, hasHandover } = settings
-    const terms = { lockDurationMs, hasHandover, awaitsStart: this.#reportsStarts }
+    const lockOptions = { lockDurationMs, hasHandover, awaitsStart: this.#reportsStarts }
     let part: SharedRecordInit[] = []
     let partBytes = 0
     for (const { record, deliveryCount } of records) {
@@ -330,11 +330,11 @@ export class WorkStream {
       this.#required = Math.max(0, this.#required - 1)
       partBytes += (key?.length ?? 0) + (value?.length ?? 0)
       if (partBytes < shareBytes()) continue
-      await this.#send({ records: part, ...terms })
+      await this.#send({ records: part, ...lockOptions })
       part = []
       partBytes = 0
     }
-    if (part.length > 0) await this.#send({ records: part, ...terms })
+    if (part.length > 0) await this.#send({ records: part, ...lockOptions })
     this.#watch(from)
     // The member gets no records for gaps, so they are acknowledged here.
     if (gaps.length > 0) await from.acknowledge(session.owner, gaps)

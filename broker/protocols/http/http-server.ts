@@ -110,19 +110,19 @@ function makeServer(tls: HttpTls | undefined): Server {
     handshakeTimeout: requestTimeoutMs,
   })
   tls.watch((material) => server.setSecureContext(serverOptions({ ...tls, material })))
-  tellRefusals(server, tls)
+  reportRefusals(server, tls)
   return server
 }
 
-function tellRefusals(server: TlsServer, { clientAuth, onRefused }: HttpTls): void {
-  const tell = (ends: Ends, error: Error | null) => {
+function reportRefusals(server: TlsServer, { clientAuth, onRefused }: HttpTls): void {
+  const report = (ends: Ends, error: Error | null) => {
     if (error !== null) onRefused(callerHost(ends), error.message)
   }
-  if (clientAuth === 'required') onUntrusted(server, tell)
-  server.on('secureConnection', (socket) => tell(socket, distrustOf(socket)))
+  if (clientAuth === 'required') onUntrusted(server, report)
+  server.on('secureConnection', (socket) => report(socket, distrustOf(socket)))
   server.on('tlsClientError', (error, socket) => {
     // Probes that only connect are no log-ins.
-    if (/certificate/.test(error.message)) tell(socket, error)
+    if (/certificate/.test(error.message)) report(socket, error)
   })
 }
 

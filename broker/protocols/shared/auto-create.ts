@@ -14,7 +14,7 @@ import type { BrokerServices } from './services.ts'
  * Longest time that a request waits for this: without a controller, clients must still get a
  * response about the existing topics.
  */
-const madeWithinMs = 5_000
+const createdWithinMs = 5_000
 
 /**
  * Creates the missing topics. If another request was faster, the result is TOPIC_ALREADY_EXISTS.
@@ -25,7 +25,7 @@ export function autoCreateTopics(
 ): Promise<ControllerResult<CreateTopicResult[]>> {
   const config = services.config()
   const topics = names.map((name) => newTopic(name, config, services.metadata()))
-  return askController(services, madeWithinMs, () =>
+  return askController(services, createdWithinMs, () =>
     services.controller.createTopics({ topics, validateOnly: false }),
   )
 }

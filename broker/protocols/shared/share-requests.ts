@@ -44,7 +44,7 @@ export function memberOf(
   return groupId !== null && isValid ? { groupId, memberId } : 'INVALID_REQUEST'
 }
 
-export interface AcknowledgeTerms {
+export interface AcknowledgeOptions {
   readonly services: Pick<BrokerServices, 'metadata' | 'replicas' | 'sharePartitions'>
   readonly mayRenew: boolean
   /** Ids of topics that the member may not read. */
@@ -55,14 +55,14 @@ export interface AcknowledgeTerms {
 export async function acknowledge(
   topics: readonly AcknowledgedTopic[],
   session: ShareSession,
-  terms: AcknowledgeTerms,
+  options: AcknowledgeOptions,
 ): Promise<AcknowledgedPartition[]> {
   const answers: Promise<AcknowledgedPartition>[] = []
   const slices = new TimeSlices()
   for (const { topicId, partitions } of topics) {
     for (const partition of partitions) {
       const { partitionIndex } = partition
-      const stored = slices.run(() => acknowledgeOne(topicId, partition, session, terms))
+      const stored = slices.run(() => acknowledgeOne(topicId, partition, session, options))
       answers.push(stored.then((error) => ({ topicId, partitionIndex, error })))
       if (answers.length % partitionsPerStep === 0 && slices.isOver) await slices.next()
     }
@@ -74,7 +74,7 @@ async function acknowledgeOne(
   topicId: string,
   { partitionIndex, acknowledgementBatches: batches }: AcknowledgedTopic['partitions'][number],
   session: ShareSession,
-  { services, mayRenew, refused }: AcknowledgeTerms,
+  { services, mayRenew, refused }: AcknowledgeOptions,
 ): Promise<KafkaErrorName | null> {
   const topic = services.metadata().topicsById.get(topicId)
   if (topic === undefined) return 'UNKNOWN_TOPIC_ID'

@@ -18,8 +18,8 @@ export class HeldThread {
     const execArgv = ['--disable-warning=ExperimentalWarning']
     const idleMsMax = Number.POSITIVE_INFINITY
     const moved = (request: IndexRequest) => movable(bytesOf(request))
-    const terms = { execArgv, idleMsMax, moved, workerData: connectedMax }
-    this.#thread = new OnDemandThread({ entry, name: 'held', timers, ...terms })
+    const options = { execArgv, idleMsMax, moved, workerData: connectedMax }
+    this.#thread = new OnDemandThread({ entry, name: 'held', timers, ...options })
   }
 
   /** Rejects if the request fails or the thread has ended; the index must then be reopened. */

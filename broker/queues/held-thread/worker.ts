@@ -18,8 +18,8 @@ function answered(request: IndexRequest): FromHeldThread {
 parentPort?.on('message', (request: IndexRequest) => {
   const reply = answered(request)
   if (reply.type === 'answer' && reply.answer instanceof Uint8Array) {
-    const made = outOfPool([reply.answer])
-    parentPort?.postMessage({ ...reply, answer: made[0] }, movable(made))
+    const built = outOfPool([reply.answer])
+    parentPort?.postMessage({ ...reply, answer: built[0] }, movable(built))
   } else {
     parentPort?.postMessage(reply)
   }

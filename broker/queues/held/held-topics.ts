@@ -26,7 +26,7 @@ export interface HeldTopicsOptions
   readonly image: () => MetadataImage
   readonly replicas: Pick<ReplicaManager, 'find'>
   readonly topicConfig: (topic: string) => TopicConfig
-  readonly tellTrace: (event: TraceEvent) => void
+  readonly traceSink: (event: TraceEvent) => void
   readonly countNamed: GrowthOptions['countNamed']
 }
 
@@ -123,7 +123,7 @@ export class HeldTopics {
   }
 
   #replicaOf(partition: Partition, isOwn: boolean, closed: Promise<void>): HoldReplica {
-    const { image, topicConfig, tellTrace } = this.#options
+    const { image, topicConfig, traceSink } = this.#options
     const destination = (name: string, isQuestion: boolean): Destination[] => {
       const topic = image().topicsByName.get(name)
       const only = isOwn && !isQuestion ? partition.index : null
@@ -154,7 +154,7 @@ export class HeldTopics {
       questions,
       isMirror: () => topicConfig(partition.topic).isMirror,
       closed,
-      tracing: { traced, tell: tellTrace },
+      tracing: { traced, emit: traceSink },
     })
   }
 

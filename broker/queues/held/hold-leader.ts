@@ -275,9 +275,9 @@ export class HoldLeader {
   async #send(part: SentPart): Promise<void> {
     const { targets, reachedMs, onRefused, nextProducerId } = this.#options
     const { topicId, partition, afterOffset } = part
-    const made = await this.#untilDone(async () => ({ records: await this.#batchOf(part) }))
-    if (made === null) return
-    const { records } = made
+    const built = await this.#untilDone(async () => ({ records: await this.#batchOf(part) }))
+    if (built === null) return
+    const { records } = built
     const refused = (error: string) => {
       if (part.offsets.length === 1) onRefused(error)
     }
@@ -311,7 +311,7 @@ export class HoldLeader {
     if (traced === null || recordCount(batch, 0) !== part.offsets.length) return
     const topic = destinations().find((one) => one.topic.id === part.topicId)?.topic.name
     if (topic === undefined) return
-    for (const event of sentEvents(traced, part, { topic, lastOffset })) tracing?.tell(event)
+    for (const event of sentEvents(traced, part, { topic, lastOffset })) tracing?.emit(event)
   }
 
   #batchOf(part: SentPart): Promise<Buffer | null> {

@@ -27,20 +27,20 @@ export class HoldTrace implements HoldWatcher {
 
   onAdded({ offset, kind, dueMs }: HeldEntry): void {
     if (dueMs === 0 || !this.#isWanted(offset)) return
-    this.#tell({ event: 'held', offset, ...(kind === 'record' && { until: timeOf(dueMs) }) })
+    this.#trace({ event: 'held', offset, ...(kind === 'record' && { until: timeOf(dueMs) }) })
   }
 
   onRemoved(offset: number, by: HeldEntry): void {
     if (!this.#isWanted(offset)) return
     const record = traceKey({ ...this.#traced, offset: by.offset })
-    this.#tell({ event: removals[by.kind] ?? 'replaced', offset, record })
+    this.#trace({ event: removals[by.kind] ?? 'replaced', offset, record })
   }
 
   #isWanted(offset: number): boolean {
     return this.events.length < foldedEventsMax && isSampled(offset, this.#traced.sampleRate)
   }
 
-  #tell(event: Omit<TraceEvent, 'topic' | 'partition'>): void {
+  #trace(event: Omit<TraceEvent, 'topic' | 'partition'>): void {
     const { topic, partition } = this.#traced
     this.events.push({ ...event, topic, partition, time: timeOf(this.#appendedMs) })
   }

@@ -40,7 +40,7 @@ const passedBytesMax = 64 * 1024 * 1024
 export interface Tracing {
   /** Null unless the topic is traced and this node leads the partition. */
   traced(): Traced | null
-  tell(event: TraceEvent): void
+  emit(event: TraceEvent): void
 }
 
 export interface IndexFeedOptions {
@@ -139,7 +139,7 @@ export class IndexFeed implements Indexes {
         status = await this.#fold(log, status)
       }
       if (log.logStartOffset > this.#startOffset && !status.isBlank) {
-        status = await this.#tell(log, null)
+        status = await this.#emit(log, null)
       }
       log.keepFrom = status.firstOffset ?? status.position.offset
     } catch (error) {
@@ -156,13 +156,13 @@ export class IndexFeed implements Indexes {
     // Folding copies lets retention delete their originals, which a power failure would not take.
     if ([...batchPositions(records)].some((at) => isCarried(records, at))) await log.flush()
     const passed = this.#isOwn ? positionAfterOthers(records) : null
-    if (passed === null) return this.#tell(log, records)
+    if (passed === null) return this.#emit(log, records)
     this.#passedBytes += records.length
     this.#status = { ...status, position: passed }
-    return this.#passedBytes < passedBytesMax ? this.#status : this.#tell(log, null)
+    return this.#passedBytes < passedBytesMax ? this.#status : this.#emit(log, null)
   }
 
-  async #tell(log: PartitionLog, batches: Buffer | null): Promise<IndexStatus> {
+  async #emit(log: PartitionLog, batches: Buffer | null): Promise<IndexStatus> {
     const { logStartOffset } = log
     const passed = batches === null ? (this.#status?.position ?? null) : null
     const questions = this.#questions()
@@ -172,7 +172,7 @@ export class IndexFeed implements Indexes {
     const { events, hasSettled, ...status } = await this.#indexes.ask(request)
     // As with copies: retention may go on only once no power failure can take these batches.
     if (hasSettled) await log.flush()
-    for (const event of events) this.#tracing?.tell(event)
+    for (const event of events) this.#tracing?.emit(event)
     this.#status = status
     this.#passedBytes = 0
     this.#startOffset = logStartOffset

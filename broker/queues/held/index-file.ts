@@ -82,9 +82,9 @@ export class IndexFile {
     giveWay()
     const known = this.#statements.get(sql)
     if (known !== undefined) return known
-    const made = this.#db.prepare(sql)
-    this.#statements.set(sql, made)
-    return made
+    const statement = this.#db.prepare(sql)
+    this.#statements.set(sql, statement)
+    return statement
   }
 
   get(sql: string, ...values: Value[]): Row | undefined {

@@ -48,8 +48,8 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
   const begun = await ask({ type: 'begin', ...place, part, index, nowMs, mayBeCarried, toCarry })
   await readAll(begun.reads)
   if (missing > 0) await readAll([{ offsets: begun.offsets.toSorted((a, b) => a - b) }])
-  const made = await ask({ type: 'build', ...place })
-  return made === null ? null : Buffer.from(made.buffer, made.byteOffset, made.byteLength)
+  const built = await ask({ type: 'build', ...place })
+  return built === null ? null : Buffer.from(built.buffer, built.byteOffset, built.byteLength)
 }
 
 async function* readInPieces(log: PartitionLog, reads: readonly Read[]) {

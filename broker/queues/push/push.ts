@@ -193,7 +193,7 @@ export class Push implements Queues {
     queueId: string,
     record: RecordInput,
     onDone: (result: PutResult) => void,
-    isPatient = true,
+    isBlocking = true,
   ): void {
     const store = this.#known.get(queueId)?.queue.store
     if (store?.kind !== 'memory') return onDone(this.#isClosed ? 'failed' : 'deleted')
@@ -201,7 +201,7 @@ export class Push implements Queues {
     const puts =
       this.#puts.get(nodeId) ?? new Puts(() => this.#links.linkTo(nodeId), this.#options.timers)
     this.#puts.set(nodeId, puts)
-    puts.add(queueId, record, { onDone, isPatient })
+    puts.add(queueId, record, { onDone, isBlocking })
   }
 
   #client(queueId: string): QueueClient {

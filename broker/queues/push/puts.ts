@@ -13,7 +13,7 @@ import type { PutResult } from './types.ts'
 export interface PutWaiter {
   readonly onDone: (result: PutResult) => void
   /** Whether the record waits for room. */
-  readonly isPatient: boolean
+  readonly isBlocking: boolean
 }
 
 interface Batch {
@@ -52,7 +52,7 @@ export class Puts {
       lane = { queueId, unsent: [], refused: [], inFlight: 0, retryMs: 0, pause: null }
       this.#lanes.set(queueId, lane)
     }
-    if (lane.retryMs > 0 && !waiter.isPatient) return waiter.onDone('crowded')
+    if (lane.retryMs > 0 && !waiter.isBlocking) return waiter.onDone('crowded')
     append(lane.unsent, record, waiter)
     this.#sendSoon(lane)
   }
@@ -88,18 +88,18 @@ export class Puts {
     const { waiters } = batch
     const refusedAt = waiters.findIndex((_, index) => resultOf(index) === 'crowded')
     const answered = refusedAt < 0 ? waiters : waiters.slice(0, refusedAt)
-    const impatient: PutWaiter[] = []
+    const nonBlocking: PutWaiter[] = []
     lane.inFlight--
     if (refusedAt >= 0) {
-      lane.refused.push(...patientPart(batch, refusedAt, impatient))
+      lane.refused.push(...blockingPart(batch, refusedAt, nonBlocking))
       if (lane.retryMs === 0)
-        lane.unsent = lane.unsent.flatMap((one) => patientPart(one, 0, impatient))
+        lane.unsent = lane.unsent.flatMap((one) => blockingPart(one, 0, nonBlocking))
       const longerMs = refusedAt > 0 ? 0 : 2 * lane.retryMs
       lane.retryMs = Math.min(Math.max(longerMs, putAgainMsMin), putAgainMsMax)
     } else if (lane.refused.length === 0) lane.retryMs = 0
     if (lane.inFlight === 0) this.#goOn(lane)
     for (const [index, { onDone }] of answered.entries()) onDone(resultOf(index))
-    for (const { onDone } of impatient) onDone('crowded')
+    for (const { onDone } of nonBlocking) onDone('crowded')
   }
 
   #goOn(lane: Lane): void {
@@ -140,15 +140,15 @@ function bytesOf(batch: Batch): Buffer {
   return batch.records
 }
 
-/** The records from `start` on that wait for room. The waiters of the others join `impatient`. */
-function patientPart(batch: Batch, start: number, impatient: PutWaiter[]): Batch[] {
-  if (start === 0 && batch.waiters.every(({ isPatient }) => isPatient)) return [batch]
+/** The records from `start` on that wait for room. The waiters of the others join `nonBlocking`. */
+function blockingPart(batch: Batch, start: number, nonBlocking: PutWaiter[]): Batch[] {
+  if (start === 0 && batch.waiters.every(({ isBlocking }) => isBlocking)) return [batch]
   const parts: Batch[] = []
   for (const [index, { key, value, headers }] of [...batchRecords(bytesOf(batch))].entries()) {
     const waiter = batch.waiters[index]
     if (waiter === undefined || index < start) continue
-    if (waiter.isPatient) append(parts, { key, value, headers }, waiter)
-    else impatient.push(waiter)
+    if (waiter.isBlocking) append(parts, { key, value, headers }, waiter)
+    else nonBlocking.push(waiter)
   }
   return parts
 }

@@ -150,13 +150,13 @@ export interface Queues {
   peek(queueId: string, count: number): Promise<QueueMessage[]>
   /**
    * Appends to a queue in memory, in the order of the calls. Copies the record at once. Unless it
-   * `isPatient`, it does not wait for room.
+   * `isBlocking`, it does not wait for room.
    */
   put(
     queueId: string,
     record: RecordInput,
     onDone: (result: PutResult) => void,
-    isPatient?: boolean,
+    isBlocking?: boolean,
   ): void
 }
 

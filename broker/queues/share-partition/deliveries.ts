@@ -185,11 +185,11 @@ export class Deliveries extends WindowView {
     if (this.#window.counts.reserved > 0) this.#claimReserved(batches, { owner, lockEndMs })
     const steps: AckStep[] = []
     let error: AckError | null = null
-    for (const asked of stepsOf(batches)) {
-      const isRefused = asked.type === 'renew' && !settings.mayRenew
+    for (const requested of stepsOf(batches)) {
+      const isRefused = requested.type === 'renew' && !settings.mayRenew
       // Deleted records are finished, also those that are still in the window.
-      if (!isRefused && asked.last < this.#logStart) continue
-      const step = { ...asked, first: Math.max(asked.first, this.#logStart) }
+      if (!isRefused && requested.last < this.#logStart) continue
+      const step = { ...requested, first: Math.max(requested.first, this.#logStart) }
       error = isRefused ? 'INVALID_RECORD_STATE' : refusalOf(this.#window, owner, step)
       if (error !== null) break
       if (step.type === 'renew') this.#renew(step, lockEndMs)

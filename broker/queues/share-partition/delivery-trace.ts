@@ -6,7 +6,7 @@ import { tracedAtOnceMax } from './limits.ts'
 import type { GiveUpReason } from './types.ts'
 import { type DeliveryState, noOwner, type Run, type RunWatcher } from './window.ts'
 
-export type TellTrace = (event: TraceEvent) => void
+export type TraceSink = (event: TraceEvent) => void
 
 export interface DeliveryTraceOptions {
   readonly topic: string
@@ -14,7 +14,7 @@ export interface DeliveryTraceOptions {
   readonly group: string
   /** queue.trace.sample */
   readonly sampleRate: number
-  readonly tell: TellTrace
+  readonly emit: TraceSink
 }
 
 export class DeliveryTrace implements RunWatcher {
@@ -41,14 +41,14 @@ export class DeliveryTrace implements RunWatcher {
   onChange(before: Readonly<Run>, after: Readonly<Run>, reason: GiveUpReason | null): void {
     const event = stageOf(before, after, reason)
     if (event === null) return
-    const { topic, partition, group, sampleRate, tell } = this.#options
+    const { topic, partition, group, sampleRate, emit } = this.#options
     const member = this.#members.get(after.owner || before.owner)
     const entry = { event, topic, partition, group, ...(member === undefined ? {} : { member }) }
     const { deliveries } = after
     let count = 0
     for (let offset = after.first; offset <= after.last && count < tracedAtOnceMax; offset++) {
       if (!isSampled(offset, sampleRate)) continue
-      tell(deliveries > 0 ? { ...entry, offset, deliveries } : { ...entry, offset })
+      emit(deliveries > 0 ? { ...entry, offset, deliveries } : { ...entry, offset })
       count++
     }
   }
@@ -66,7 +66,7 @@ function stageOf(
   if (after.state === 'acquired') {
     if (before.state !== 'acquired') return 'delivered'
     if (after.next === before.next) return null
-    return after.next === null ? 'not-stored' : said(after.next)
+    return after.next === null ? 'not-stored' : stageOfNext(after.next)
   }
   if (before.state === 'archiving' && after.state === 'archived') return 'dead-letter'
   if (before.state !== 'acquired') return reason
@@ -76,7 +76,7 @@ function stageOf(
   return reason ?? (isGivenUp(after.state) ? 'given-up' : 'taken-back')
 }
 
-function said(next: DeliveryState): TraceStage {
+function stageOfNext(next: DeliveryState): TraceStage {
   if (next === 'acknowledged') return 'accepted'
   return isGivenUp(next) ? 'given-up' : 'released'
 }

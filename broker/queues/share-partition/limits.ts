@@ -121,7 +121,7 @@ export const packedHereMax = 64 * 1024
 export const unpackedHereMax = 256 * 1024
 
 /** Minimum interval between reports that the state store refuses a share partition. */
-export const refusalsToldEveryMs = 60_000
+export const refusalLogIntervalMs = 60_000
 
 /** Records and bytes in a batch of dead letters, which is built in memory. */
 export const deadLettersPerBatchMax = 500

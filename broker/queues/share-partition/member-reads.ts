@@ -13,7 +13,7 @@ import { BrokerError } from '../../runtime/errors.ts'
 import type { ResponsePart } from '../../runtime/file-range.ts'
 import type { Acquired, AcquireRequest } from './acquire.ts'
 import type { Deliveries } from './deliveries.ts'
-import { DeliveryTrace, type TellTrace } from './delivery-trace.ts'
+import { DeliveryTrace, type TraceSink } from './delivery-trace.ts'
 import { foundRecords, hasGaps, packed, sliceOf } from './found-records.ts'
 import {
   backlogRecordsMin,
@@ -35,7 +35,7 @@ export interface MemberReadsOptions extends QueueReadsOptions {
   readonly key: SharePartitionKey
   readonly partition: Partition
   /** Returns the receiver of trace events; null until one is set. */
-  readonly tellTrace: () => TellTrace | null
+  readonly traceSink: () => TraceSink | null
   readonly metrics: ShareMetrics
   readonly scans: BacklogScans
 }
@@ -254,13 +254,13 @@ export class MemberReads implements Backlog {
     deliveries: Deliveries,
     request: TakeRequest,
   ): void {
-    const tell = sampleRate > 0 ? this.#options.tellTrace() : null
-    if (tell === null && this.#trace === null) return
-    if (tell === null) this.#trace = null
+    const trace = sampleRate > 0 ? this.#options.traceSink() : null
+    if (trace === null && this.#trace === null) return
+    if (trace === null) this.#trace = null
     else if (this.#trace?.sampleRate !== sampleRate) {
       const { groupId: group, partition } = this.#options.key
       const { topic } = this.#options.partition
-      this.#trace = new DeliveryTrace({ topic, partition, group, sampleRate, tell })
+      this.#trace = new DeliveryTrace({ topic, partition, group, sampleRate, emit: trace })
     }
     this.#trace?.name(request.owner, request.memberId)
     deliveries.watch(this.#trace)

@@ -19,21 +19,21 @@ export function registerShareGroupMetrics(
   const { metrics, sessions } = shared
   const registers = [registry]
   const gauge = (name: string, help: string, read: () => number) => {
-    const made: InstanceType<typeof Gauge> = new Gauge({
+    const metric: InstanceType<typeof Gauge> = new Gauge({
       name: `samsa_share_${name}`,
       help,
       registers,
-      collect: () => made.set(read()),
+      collect: () => metric.set(read()),
     })
   }
   const counter = (name: string, help: string, read: () => number) => {
-    const made: InstanceType<typeof Counter> = new Counter({
+    const metric: InstanceType<typeof Counter> = new Counter({
       name: `samsa_share_${name}_total`,
       help,
       registers,
       collect: () => {
-        made.reset()
-        made.inc(read())
+        metric.reset()
+        metric.inc(read())
       },
     })
   }
@@ -94,16 +94,16 @@ function longestWrite({ metrics }: SharePartitions, monotonicMs: () => number): 
 
 function registerGroupCounts(registry: MetricsRegistry, shared: SharePartitions): void {
   const counter = (name: string, field: keyof GroupCounts, help: string) => {
-    const made: InstanceType<typeof Counter<'group'>> = new Counter({
+    const gauge: InstanceType<typeof Counter<'group'>> = new Counter({
       name: `samsa_share_${name}_total`,
       help,
       labelNames: ['group'] as const,
       registers: [registry],
       collect: () => {
-        made.reset()
+        gauge.reset()
         // A series begins at 0, or a rate would miss its first events.
-        for (const { key } of shared.all()) made.inc({ group: key.groupId }, 0)
-        for (const [group, counts] of shared.metrics.groups) made.inc({ group }, counts[field])
+        for (const { key } of shared.all()) gauge.inc({ group: key.groupId }, 0)
+        for (const [group, counts] of shared.metrics.groups) gauge.inc({ group }, counts[field])
       },
     })
   }
@@ -167,14 +167,14 @@ export function registerShareCoordinatorMetrics(
 }
 
 function registerAcknowledgements(registry: MetricsRegistry, { metrics }: SharePartitions): void {
-  const made: InstanceType<typeof Counter<'type'>> = new Counter({
+  const gauge: InstanceType<typeof Counter<'type'>> = new Counter({
     name: 'samsa_share_acknowledged_records_total',
     help: 'RecordAcknowledgementsPerSec: records by what members said of them.',
     labelNames: ['type'] as const,
     registers: [registry],
     collect: () => {
-      made.reset()
-      for (const [type, count] of metrics.acknowledgedRecords) made.inc({ type }, count)
+      gauge.reset()
+      for (const [type, count] of metrics.acknowledgedRecords) gauge.inc({ type }, count)
     },
   })
 }
@@ -182,16 +182,16 @@ function registerAcknowledgements(registry: MetricsRegistry, { metrics }: ShareP
 /** Aggregated by group and topic: a series per partition would be too many. */
 function registerInFlight(registry: MetricsRegistry, shared: SharePartitions): void {
   const gauge = (name: string, help: string, read: (partition: SharePartition) => number) => {
-    const made: InstanceType<typeof Gauge<'group' | 'topic'>> = new Gauge({
+    const metric: InstanceType<typeof Gauge<'group' | 'topic'>> = new Gauge({
       name: `samsa_share_${name}`,
       help,
       labelNames: ['group', 'topic'] as const,
       registers: [registry],
       collect: () => {
-        made.reset()
+        metric.reset()
         for (const partition of shared.all()) {
           const { key, topic } = partition
-          made.inc({ group: key.groupId, topic }, read(partition))
+          metric.inc({ group: key.groupId, topic }, read(partition))
         }
       },
     })

@@ -13,8 +13,8 @@ import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { DeadLetterTopics } from './dead-letters/letter-writer.ts'
-import type { TellTrace } from './delivery-trace.ts'
-import { refusalsToldEveryMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
+import type { TraceSink } from './delivery-trace.ts'
+import { refusalLogIntervalMs, sessionPartitionsMax, sharePartitionsMax } from './limits.ts'
 import { PartitionMap } from './partition-map.ts'
 import { RunBudget } from './run-budget.ts'
 import { BacklogScans } from './select/backlog-scans.ts'
@@ -52,7 +52,7 @@ type Adapt = (options: SharePartitionOptions) => SharePartitionOptions
 
 export class SharePartitions {
   readonly #options: SharePartitionsOptions
-  #tellTrace: TellTrace | null = null
+  #traceSink: TraceSink | null = null
   readonly metrics = new ShareMetrics()
   readonly scans = new BacklogScans()
   readonly sessions: ShareSessions
@@ -66,7 +66,7 @@ export class SharePartitions {
   readonly #sweeps = new ExpirySweeps()
   #count = 0
   #isStopping = false
-  #refusalToldMs = Number.NEGATIVE_INFINITY
+  #refusalLoggedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: SharePartitionsOptions) {
     this.#options = options
@@ -76,8 +76,8 @@ export class SharePartitions {
   }
 
   /** Sets the receiver of trace events. */
-  tellTraces(tell: TellTrace): void {
-    this.#tellTrace = tell
+  setTraceSink(trace: TraceSink): void {
+    this.#traceSink = trace
   }
 
   get time(): Pick<SharePartitionsOptions, 'clock' | 'timers'> {
@@ -129,25 +129,25 @@ export class SharePartitions {
       partition,
       settings: () => this.#options.settings(groupId),
       queue: () => this.#options.queue(partition.topic),
-      tellTrace: () => this.#tellTrace,
+      traceSink: () => this.#traceSink,
       metrics: this.metrics,
       scans: this.scans,
       after: this.#settling.get(textOf(key)) ?? Promise.resolve(),
       onEnd: (ended) => this.#onEnd(ended),
       onRefused: (refused, error) => this.#onRefused(refused, error),
     }
-    const made = new SharePartition(adapt?.(options) ?? options)
+    const created = new SharePartition(adapt?.(options) ?? options)
     const partitions = this.#groups.get(groupId) ?? new PartitionMap<SharePartition>()
     if (partitions.size === 0) this.#groups.set(groupId, partitions)
-    partitions.set(topicId, index, made)
+    partitions.set(topicId, index, created)
     this.#count++
-    return made
+    return created
   }
 
   #onRefused(key: SharePartitionKey, error: KafkaErrorName): void {
     const nowMs = this.#options.clock.monotonicMs()
-    if (nowMs - this.#refusalToldMs < refusalsToldEveryMs) return
-    this.#refusalToldMs = nowMs
+    if (nowMs - this.#refusalLoggedMs < refusalLogIntervalMs) return
+    this.#refusalLoggedMs = nowMs
     this.#options.onRefused(key, error)
   }
 

@@ -5,7 +5,7 @@ import type { Consumer, Lock, QueueMessage } from '../push/types.ts'
 import type { Feed } from './feed.ts'
 import { turnRecordsMax } from './limits.ts'
 import { indexIn, type Page } from './pages.ts'
-import type { StreamTerms } from './types.ts'
+import type { StreamConsumerOptions } from './types.ts'
 
 export interface ConsumerHost {
   readonly hasRoom: boolean
@@ -18,7 +18,7 @@ export interface ConsumerHost {
 export class StreamConsumer implements Consumer {
   readonly rank = 0
   readonly #feed: Feed
-  readonly #terms: StreamTerms
+  readonly #consumerOptions: StreamConsumerOptions
   readonly #host: ConsumerHost
   readonly #detach: () => void
   #state: 'new' | 'ready' | 'loading' | 'cancelled' = 'new'
@@ -28,11 +28,16 @@ export class StreamConsumer implements Consumer {
   /** Kept for one turn, so that it advances even if the cache has dropped the page by then. */
   #loaded: Page | null = null
 
-  constructor(feed: Feed, offset: number, terms: StreamTerms, host: ConsumerHost) {
+  constructor(
+    feed: Feed,
+    offset: number,
+    consumerOptions: StreamConsumerOptions,
+    host: ConsumerHost,
+  ) {
     this.#feed = feed
     this.#offset = offset
-    this.#terms = terms
-    this.#prefetch = terms.prefetch
+    this.#consumerOptions = consumerOptions
+    this.#prefetch = consumerOptions.prefetch
     this.#host = host
     this.#detach = feed.attach(() => this.#revoke())
   }
@@ -75,7 +80,7 @@ export class StreamConsumer implements Consumer {
     for (const record of records) {
       if (!this.#mayDeliver) return
       this.#offset = record.offset + 1
-      if (this.#terms.wants(record)) this.#deliver(record)
+      if (this.#consumerOptions.wants(record)) this.#deliver(record)
     }
     if (first + records.length < page.records.length) return
     this.#offset = page.to
@@ -93,7 +98,7 @@ export class StreamConsumer implements Consumer {
       totals.acked++
       this.wake()
     })
-    this.#terms.deliver(record, lock)
+    this.#consumerOptions.deliver(record, lock)
   }
 
   #load(): void {
@@ -115,7 +120,7 @@ export class StreamConsumer implements Consumer {
   #revoke(): void {
     if (this.#state === 'cancelled') return
     this.cancel()
-    this.#terms.onCancelled()
+    this.#consumerOptions.onCancelled()
   }
 
   cancel(): void {

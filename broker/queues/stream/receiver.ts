@@ -4,7 +4,7 @@ import type { LockBudget } from '../push/budgets.ts'
 import type { Consumer, Lock } from '../push/types.ts'
 import { type ConsumerHost, StreamConsumer } from './consumer.ts'
 import type { Feed } from './feed.ts'
-import type { Start, StreamTerms } from './types.ts'
+import type { Start, StreamConsumerOptions } from './types.ts'
 
 export interface ReceiverOptions {
   readonly roomBytes: () => number
@@ -26,9 +26,9 @@ export class StreamReceiver implements ConsumerHost {
   }
 
   /** Rejects like the requests of `Queues`. */
-  async consume(queueId: string, terms: StreamTerms): Promise<Consumer> {
-    const { feed, offset } = await this.#options.seek(queueId, terms.start)
-    const consumer = new StreamConsumer(feed, offset, terms, this)
+  async consume(queueId: string, consumerOptions: StreamConsumerOptions): Promise<Consumer> {
+    const { feed, offset } = await this.#options.seek(queueId, consumerOptions.start)
+    const consumer = new StreamConsumer(feed, offset, consumerOptions, this)
     if (this.#isClosed) consumer.cancel()
     else this.#consumers.add(consumer)
     return consumer

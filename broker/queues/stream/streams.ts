@@ -147,7 +147,7 @@ export class Streams {
       const call = { ...place, offset, maxBytes: readBytes, committed: true, waitMs: 0 }
       return reads.run(() => read(call))
     }
-    const patiently = async <Answer>(request: Promise<Answer | null>) => {
+    const retrying = async <Answer>(request: Promise<Answer | null>) => {
       const answer = await request.catch((error: unknown) => {
         if (!(error instanceof BrokerError)) throw error
         if (!this.#leaders.isClosed) logger.warn({ vhost, queue, error }, 'a stream is unavailable')
@@ -160,8 +160,8 @@ export class Streams {
       topicId,
       cache: this.#cache,
       read: (offset) =>
-        patiently(this.#leaders.ask(place, ({ leader }) => readFrom(offset, leader))),
-      wait: (knownEnd) => patiently(this.#ask({ topicId, knownEnd })),
+        retrying(this.#leaders.ask(place, ({ leader }) => readFrom(offset, leader))),
+      wait: (knownEnd) => retrying(this.#ask({ topicId, knownEnd })),
       parse: (from, answer) =>
         parsePage(from, answer, (batch) =>
           lookUps.unpackerOf({ config: topicConfig(topic) })(batch),

@@ -13,5 +13,5 @@ export interface StreamRequest {
   readonly wants: (record: QueueMessage) => boolean
 }
 
-export type StreamTerms = Pick<ConsumerOptions, 'prefetch' | 'deliver' | 'onCancelled'> &
+export type StreamConsumerOptions = Pick<ConsumerOptions, 'prefetch' | 'deliver' | 'onCancelled'> &
   StreamRequest

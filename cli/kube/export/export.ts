@@ -10,7 +10,7 @@ import { manifestText, readManifests, reportOf } from '../manifests.ts'
 import { clusterRefOf } from '../resource-parts.ts'
 import { Exported } from './exported.ts'
 import { exportSchemas } from './schemas.ts'
-import { exportTopics, readTopics, tellOtherGroups } from './topics.ts'
+import { exportTopics, readTopics, reportOtherGroups } from './topics.ts'
 import { exportTopology, readTopology } from './topology.ts'
 import { exportUsers } from './users.ts'
 
@@ -46,7 +46,7 @@ Example:
     await exportUsers(cluster, exported)
     await exportSchemas(cluster, exported)
     exportTopology(topology, topics, exported)
-    tellOtherGroups(topics, exported)
+    reportOtherGroups(topics, exported)
     await write(io.stderr, reportOf(exported.findings))
     await write(io.stdout, manifestText(exported.resources, { json }))
   },

@@ -125,7 +125,7 @@ export function exportTopics(topics: Topics, queues: readonly QueueInfo[], expor
 }
 
 /** Call it after topics and queues, which take the configs of their groups. */
-export function tellOtherGroups({ groupConfigs }: Topics, exported: Exported): void {
+export function reportOtherGroups({ groupConfigs }: Topics, exported: Exported): void {
   for (const group of groupConfigs.keys()) {
     if (exported.groups.has(group)) continue
     exported.leave(`group ${group}`, 'add its configs to the groups of a KafkaTopic that it reads')

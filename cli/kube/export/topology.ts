@@ -96,10 +96,10 @@ export function exportTopology(topology: Topology, topics: Topics, exported: Exp
     if (component === 'operator_policy') exportPolicy({ ...value, ...place }, true, exported)
     else exported.leave(`vhost ${place.vhost}`, 'its limits stay in the cluster')
   }
-  tellSettings(topology, exported)
+  reportSettings(topology, exported)
 }
 
-function tellSettings(topology: Topology, exported: Exported): void {
+function reportSettings(topology: Topology, exported: Exported): void {
   for (const { name, metadata } of topology.vhosts) {
     const set = compact({ ...metadata, description: metadata['description'] || undefined })
     if (set === undefined) continue
@@ -166,12 +166,12 @@ function exportExchanges(topology: Topology, passing: ReadonlySet<string>, expor
     const known = exported.specOf(subject)
     const named = new Set(listOf(known?.['bindings']).map(bindingKey))
     const bindings = (bySource.get(title) ?? []).map(bindingOf).filter((binding) => {
-      const tell = (why: string) =>
+      const report = (why: string) =>
         exported.leave(title, `its binding ${JSON.stringify(binding)} ${why}`)
       // kubectl drops a null, and the rest would be a further binding that matches more.
       const hasNull = Object.values(binding['arguments'] ?? {}).includes(null)
-      if (hasNull) tell('has an argument without a value, and stays in the cluster')
-      else if (known && !named.has(bindingKey(binding))) tell('is missing in its KafkaExchange')
+      if (hasNull) report('has an argument without a value, and stays in the cluster')
+      else if (known && !named.has(bindingKey(binding))) report('is missing in its KafkaExchange')
       return !hasNull
     })
     exported.add(kafkaExchange.spec, subject, {

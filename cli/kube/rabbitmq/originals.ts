@@ -81,12 +81,12 @@ export class Originals {
     const instead = advice.get(kind)
     if (instead !== undefined) return root.leaveAll(instead)
     if (!kinds.includes(kind))
-      return root.tell('error', 'kind', `must be one of ${kinds.join(', ')}`)
+      return root.report('error', 'kind', `must be one of ${kinds.join(', ')}`)
     if (root.text('apiVersion') !== 'rabbitmq.com/v1beta1') {
-      return root.tell('error', 'apiVersion', 'must be rabbitmq.com/v1beta1')
+      return root.report('error', 'apiVersion', 'must be rabbitmq.com/v1beta1')
     }
     if (root.part('metadata').has('deletionTimestamp')) return root.leaveAll('it is being deleted')
-    if (!isObjectName(name)) return root.tell('error', 'metadata.name', 'must be a valid name')
+    if (!isObjectName(name)) return root.report('error', 'metadata.name', 'must be a valid name')
     const spec = root.part('spec')
     const home = this.#homeOf(spec.part('rabbitmqClusterReference'), namespace)
     if (home === undefined) return
@@ -100,13 +100,13 @@ export class Originals {
     const { cluster, suffix } = this.choices
     if (cluster === undefined) {
       if (name) return { name: name + suffix, namespace }
-      return reference.tell('error', '', 'names no cluster: name the KafkaCluster by --cluster')
+      return reference.report('error', '', 'names no cluster: name the KafkaCluster by --cluster')
     }
     const provided = JSON.stringify([name, secret, namespace])
     this.#firstReference ??= provided
     if (provided === this.#firstReference)
       return { ...cluster, namespace: cluster.namespace ?? namespace }
-    return reference.tell(
+    return reference.report(
       'error',
       '',
       'names a second cluster: with --cluster, convert one at a time',
@@ -139,7 +139,7 @@ export class Originals {
     const owner = this.#owners.get(key)
     if (owner === undefined) this.#owners.set(key, original)
     else
-      original.root.tell(
+      original.root.report(
         'error',
         '',
         `declares the same as ${owner.kind} ${owner.name}: remove one`,
@@ -161,7 +161,7 @@ export class Originals {
     })
     const resource = resourceOf(original, as.kind, name, { clusterRef, ...fields })
     for (const problem of schemaProblems(as.spec, resource['spec'], 'spec')) {
-      root.tell('error', '', `in the result, ${problem}`)
+      root.report('error', '', `in the result, ${problem}`)
     }
     this.#names.add(JSON.stringify([as.kind, namespace, name]))
     this.resources.push(resource)
@@ -172,7 +172,7 @@ export class Originals {
     for (const { root } of this.#all) {
       root.part('metadata').dismiss()
       root.part('status').dismiss()
-      root.tellUnread()
+      root.reportUnread()
     }
     return this.#findings
   }
@@ -184,6 +184,6 @@ export function checked({ root }: Original, check: () => void): void {
     check()
   } catch (error) {
     if (!(error instanceof MessagingError || error instanceof DecodeError)) throw error
-    root.tell('error', '', `Samsa would refuse it: ${error.message.replace(/^\w+ - /, '')}`)
+    root.report('error', '', `Samsa would refuse it: ${error.message.replace(/^\w+ - /, '')}`)
   }
 }

@@ -42,19 +42,19 @@ export function vhostOf({ spec }: Original): string {
 
 export function requiredText(fields: Fields, key: string): string {
   const value = fields.text(key)
-  if (value === undefined && !fields.has(key)) fields.tell('error', key, 'is missing')
+  if (value === undefined && !fields.has(key)) fields.report('error', key, 'is missing')
   return value ?? ''
 }
 
 function flagOf(fields: Fields, key: string): boolean | undefined {
   const value = fields.take(key)
   if (value === undefined || typeof value === 'boolean') return value
-  return fields.tell('error', key, 'must be true or false')
+  return fields.report('error', key, 'must be true or false')
 }
 
 function tableOf(fields: Fields, key: string): Plain {
   const value = fields.take(key) ?? {}
-  return isPlain(value) ? value : (fields.tell('error', key, 'must be a mapping') ?? {})
+  return isPlain(value) ? value : (fields.report('error', key, 'must be a mapping') ?? {})
 }
 
 /** Without what our schema has as defaults. */
@@ -72,13 +72,13 @@ function readVhost(vhost: Original, used: ReadonlySet<string>): [string, string 
   const type = spec.text('defaultQueueType')
   spec.take('deletionPolicy')
   if (used.has(key))
-    root.tell('note', '', 'has no resource: the operator creates it for those in it')
-  else root.tell('left out', '', 'no resource is in it: create it by PUT /api/vhosts/NAME')
+    root.report('note', '', 'has no resource: the operator creates it for those in it')
+  else root.report('left out', '', 'no resource is in it: create it by PUT /api/vhosts/NAME')
   if (type !== undefined && type !== 'classic') {
     const text = 'goes into its Queues; for those of clients, set it by PUT /api/vhosts/NAME'
-    spec.tell('less safe', 'defaultQueueType', text)
+    spec.report('less safe', 'defaultQueueType', text)
   }
-  if (spec.has('limits')) spec.tell('less safe', 'limits', 'set them by PUT /api/vhost-limits')
+  if (spec.has('limits')) spec.report('less safe', 'limits', 'set them by PUT /api/vhost-limits')
   if (flagOf(spec, 'tracing')) spec.leave('tracing', 'has no counterpart')
   return [key, type]
 }
@@ -93,7 +93,7 @@ function convertQueue(queue: Original, defaultType: string | undefined, original
     spec.text('type') || (declared ?? (isDurable && !isAutoDelete ? defaultType : undefined))
   const policy = spec.text('deletionPolicy') ?? 'delete'
   if (!['delete', 'retain'].includes(policy)) {
-    spec.tell('error', 'deletionPolicy', 'must be delete or retain')
+    spec.report('error', 'deletionPolicy', 'must be delete or retain')
   }
   checked(queue, () => {
     const table = tableFromJson({ ...rest, ...(type !== undefined && { 'x-queue-type': type }) })
@@ -149,7 +149,7 @@ function convertExchanges(originals: Originals): void {
     const source = first.spec.text('source') ?? ''
     if (!source.startsWith(reservedPrefix)) {
       const text = 'is no Exchange of the input: unless it exists by then, it is created as direct'
-      first.spec.tell('note', 'source', text)
+      first.spec.report('note', 'source', text)
     }
     const name = originals.freeName(first, kafkaExchange.kind, source)
     const place = namesOf(name, source, vhostOf(first))
@@ -193,7 +193,7 @@ function convertPolicy(policy: Original, originals: Originals): void {
     const table = tableFromJson(declared)
     const supported = isOfOperator ? operatorPart(table) : supportedPart(table)
     if (supported.remarks.length > 0)
-      spec.tell('left out', 'definition', supported.remarks.join('; '))
+      spec.report('left out', 'definition', supported.remarks.join('; '))
     definition = tableToJson(supported.definition)
     const checkedTable = table.size === 0 ? table : supported.definition
     checkPolicy({ name, pattern, applyTo, priority: 0, definition: checkedTable })

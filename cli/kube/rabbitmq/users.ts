@@ -48,7 +48,7 @@ export function convertUsers(originals: Originals): void {
       accounts.get(key) ?? (username ? strangerOf(one, username, originals) : undefined)
     const acls = aclsOf(one)
     if (account === undefined) {
-      one.spec.tell('error', 'userReference', 'must name a User of the input')
+      one.spec.report('error', 'userReference', 'must name a User of the input')
       continue
     }
     accounts.set(key, account)
@@ -56,7 +56,8 @@ export function convertUsers(originals: Originals): void {
   }
   for (const { original, name, fields, acls } of new Set(accounts.values())) {
     const claimed = typeof fields['username'] === 'string' ? fields['username'] : name
-    if (reserved.test(claimed)) original.root.tell('error', '', 'the name of its user is reserved')
+    if (reserved.test(claimed))
+      original.root.report('error', '', 'the name of its user is reserved')
     originals.claim(original, keyOf(original, 'user', claimed))
     originals.add(original, kafkaUser, name, { ...fields, acls: aclEntries(acls.map(aclOf)) })
   }
@@ -71,16 +72,20 @@ function accountOf(user: Original, originals: Originals) {
   if (spec.list('tags').length > 0) {
     spec.leave('tags', 'Describe on the cluster is like monitoring, and Alter like administrator')
   }
-  if (spec.has('limits')) spec.tell('less safe', 'limits', 'set them by PUT /api/user-limits')
+  if (spec.has('limits')) spec.report('less safe', 'limits', 'set them by PUT /api/user-limits')
   if (provided !== undefined && username === undefined) {
-    spec.tell('error', 'importCredentialsSecret', "has the user's name: add it to the input")
+    spec.report('error', 'importCredentialsSecret', "has the user's name: add it to the input")
   }
   const accountWith = (name: string, fields: Plain) => ({
     username,
     account: { original: user, name, fields, acls: [] } satisfies Account,
   })
   if (secret?.get('passwordHash') === '') {
-    root.tell('note', '', 'has no password; for a certificate, give it authentication of type tls')
+    root.report(
+      'note',
+      '',
+      'has no password; for a certificate, give it authentication of type tls',
+    )
     return accountWith(user.name, { username: username === user.name ? undefined : username })
   }
   // A KafkaUser with a password has the name of its resource.
@@ -96,10 +101,10 @@ function accountOf(user: Original, originals: Originals) {
     ...(password === null ? ['a new password'] : []),
   ]
   if (changes.length > 0) {
-    root.tell('note', '', `gets ${changes.join(' and ')}, in Secret ${secretName}`)
+    root.report('note', '', `gets ${changes.join(' and ')}, in Secret ${secretName}`)
   }
   if (password !== null && secret === null) {
-    root.tell('note', '', `check that Secret ${provided} has a password, and no passwordHash`)
+    root.report('note', '', `check that Secret ${provided} has a password, and no passwordHash`)
   }
   const authentication = {
     type: 'scram-sha-512',
@@ -110,7 +115,7 @@ function accountOf(user: Original, originals: Originals) {
 
 function strangerOf(permission: Original, username: string, originals: Originals): Account {
   const text = 'is no User of the input: it gets rights, and its password from samsa user add'
-  permission.spec.tell('note', 'user', text)
+  permission.spec.report('note', 'user', text)
   const name = originals.freeName(permission, kafkaUser.kind, username)
   const fields = { username: name === username ? undefined : username }
   return { original: permission, name, fields, acls: [] }
@@ -127,7 +132,7 @@ function aclsOf({ kind, spec }: Original): AclBinding[] {
   try {
     if (isOfTopics) {
       for (const key of limitedKeys(fields)) {
-        part.tell('note', key, withoutKeys)
+        part.report('note', key, withoutKeys)
       }
       return denialsOf(grantee, fields)
     }
@@ -135,11 +140,11 @@ function aclsOf({ kind, spec }: Original): AclBinding[] {
     const scopes = Object.values(patterns).flatMap((pattern) => scopesOf(pattern).scopes)
     const kafkaTopics = vhost === '/' ? scopes.map(({ name }) => name) : []
     const { acls, remarks } = grantsOf({ ...grantee, kafkaTopics }, fields)
-    for (const remark of remarks) part.tell('note', '', remark)
+    for (const remark of remarks) part.report('note', '', remark)
     return acls
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     const text = error.message.replace('use samsa acl add', 'write acls instead')
-    return part.tell(isOfTopics ? 'error' : 'left out', '', text) ?? []
+    return part.report(isOfTopics ? 'error' : 'left out', '', text) ?? []
   }
 }

@@ -28,12 +28,12 @@ export function effectOf(moves: readonly OffsetMove[]): string {
   const again = distances.reduce((sum, one) => sum + Math.max(0, -one), 0)
   const passed = distances.reduce((sum, one) => sum + Math.max(0, one), 0)
   const unread = moves.length - distances.length
-  const said = [
+  const text = [
     ...(again > 0 ? [`${counted(again, 'message')} will be consumed again`] : []),
     ...(passed > 0 ? [`${counted(passed, 'message')} will be skipped`] : []),
     ...(unread > 0 ? [`${counted(unread, 'partition')} will get a first offset`] : []),
   ]
-  return said.length === 0 ? 'Nothing would change.' : `${said.join(', ')}.`
+  return text.length === 0 ? 'Nothing would change.' : `${text.join(', ')}.`
 }
 
 const unreadReasons = {

@@ -38,7 +38,7 @@ export function Held({ topic, query, mayChange }: HeldProps): JSX.Element {
   return h(
     'div',
     null,
-    h(Filter, { wanted: requested, onSame: reload }),
+    h(Filter, { requested, onSame: reload }),
     failure(error ?? lackOf(data)),
     data === undefined && error === undefined ? loading() : null,
     data === undefined ? null : list(data, columnsOf(topic, mayChange ? cancel : null), requested),
@@ -52,15 +52,15 @@ function lackOf(held: HeldView | undefined): Error | undefined {
 }
 
 interface FilterProps {
-  readonly wanted: string
+  readonly requested: string
   readonly onSame: () => void
 }
 
-function Filter({ wanted, onSame }: FilterProps): JSX.Element {
-  const [typed, setTyped] = useTyped(wanted)
+function Filter({ requested, onSame }: FilterProps): JSX.Element {
+  const [typed, setTyped] = useTyped(requested)
   const submit = (event: Event) => {
     event.preventDefault()
-    if (typed === wanted) onSame()
+    if (typed === requested) onSame()
     else setQuery({ name: typed })
   }
   return h(
@@ -73,7 +73,7 @@ function Filter({ wanted, onSame }: FilterProps): JSX.Element {
       'aria-label': 'Message name',
       onInput: (event: Event) => setTyped((event.target as HTMLInputElement).value),
     }),
-    h('button', { type: 'submit' }, typed === wanted ? 'Refresh' : 'Search'),
+    h('button', { type: 'submit' }, typed === requested ? 'Refresh' : 'Search'),
   )
 }
 

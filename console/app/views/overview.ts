@@ -22,7 +22,7 @@ import { count, duration, short, size, time, visible } from '../text/format.ts'
 
 const freshMs = 5_000
 /** The age from which a survey is dated; those of a large cluster are far apart. */
-const toldAgeMs = 30_000
+const reportedAgeMs = 30_000
 
 export function Overview(): JSX.Element {
   useTitle('Overview')
@@ -84,7 +84,7 @@ function headline({
     plural(health.partitions, 'partition'),
     plural(groups, 'group'),
     ...(reassigning > 0 ? [`${plural(reassigning, 'partition')} being reassigned`] : []),
-    ...(ageMs > toldAgeMs ? [`as of ${duration(ageMs)} ago`] : []),
+    ...(ageMs > reportedAgeMs ? [`as of ${duration(ageMs)} ago`] : []),
   ].join(' · ')
   const isWell = problems.length === 0
   const title = isWell ? 'Cluster is healthy' : sentence(problems[0]?.text ?? '').replace(/\.$/, '')

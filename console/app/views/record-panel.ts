@@ -280,15 +280,15 @@ function Bytes({ title, part, download }: BytesProps): JSX.Element {
 const saidMs = 1_500
 
 function Copy({ text }: { readonly text: string }): JSX.Element {
-  const [said, setSaid] = useState('Copy')
+  const [label, setLabel] = useState('Copy')
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(text)
-      setSaid('Copied')
+      setLabel('Copied')
     } catch {
-      setSaid('Copy failed')
+      setLabel('Copy failed')
     }
-    window.setTimeout(() => setSaid('Copy'), saidMs)
+    window.setTimeout(() => setLabel('Copy'), saidMs)
   }
-  return h('button', { type: 'button', class: 'quiet', onClick: () => void copy() }, said)
+  return h('button', { type: 'button', class: 'quiet', onClick: () => void copy() }, label)
 }

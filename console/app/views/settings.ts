@@ -147,7 +147,10 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
   const { converted = [], warnings = [] } = isChecked ? checked : {}
   const stored = converted[0]?.value ?? search
   const meaning = config.isSensitive ? undefined : inWords(config.name, stored)
-  const told = [...(stored === search ? [] : [stored]), ...(meaning === undefined ? [] : [meaning])]
+  const reported = [
+    ...(stored === search ? [] : [stored]),
+    ...(meaning === undefined ? [] : [meaning]),
+  ]
   const typed = config.isSensitive ? 'the new value' : value
   const what = search === null ? 'the default' : search === '' ? 'an empty value' : typed
   const sent = { changes: [{ name: config.name, value: search }] }
@@ -168,7 +171,7 @@ function ChangeConfig({ type, name, config, onClose, onDone }: ChangeConfigProps
               h('del', null, visible(config.value ?? '–')),
               ' → ',
               h('ins', null, visible(what)),
-              told.length === 0 ? null : ` (${told.join(', ')})`,
+              reported.length === 0 ? null : ` (${reported.join(', ')})`,
             ),
             h('code', null, `samsa config set --${type} ${shellWord(name)} ${command}`),
           ]

@@ -112,8 +112,8 @@ async function warnOf({ events, row, resource }: Job, cluster: KafkaCluster, out
   const warning = { type: 'Warning', action: `Keep${nounOf(row.kind)}` } as const
   const loss = reason === 'TopicVanished' ? { reason, note } : outcome.loss
   if (loss) await recordWithCluster(events, resource, cluster, { ...warning, ...loss })
-  const isTold = resource.status?.conditions?.some(({ message }) => message === note) === true
-  if ((reason === 'Refused' || reason === 'Incompatible') && !isTold) {
+  const isReported = resource.status?.conditions?.some(({ message }) => message === note) === true
+  if ((reason === 'Refused' || reason === 'Incompatible') && !isReported) {
     await events.record(resource, { ...warning, reason, note })
   }
 }

@@ -3,7 +3,7 @@
 // report the problem in the cluster's status rather than fail with a bug.
 
 import { nameInKafka } from '../../../operator/reconcile/topic-claims.ts'
-import { usernameOf, wantedAcls, wantedQuotas } from '../../../operator/reconcile/user-rights.ts'
+import { desiredAcls, desiredQuotas, usernameOf } from '../../../operator/reconcile/user-rights.ts'
 import { kafkaCluster } from '../../../operator/resources/kafka-cluster.ts'
 import { kafkaTopic } from '../../../operator/resources/kafka-topic.ts'
 import { type KafkaUser, kafkaUser } from '../../../operator/resources/kafka-user.ts'
@@ -42,8 +42,8 @@ export const resources: Target = {
           const spec = withDefaults(kafkaUser.spec, read.spec)
           const user = { metadata, spec } as unknown as KafkaUser
           usernameOf(user)
-          wantedAcls(user)
-          wantedQuotas(user)
+          desiredAcls(user)
+          desiredQuotas(user)
         }
       },
       close: () => Promise.resolve(),

@@ -120,7 +120,7 @@ export function replicaOf(
   logStartOffset: number,
 ): ReplicaModel {
   const listeners = new Set<AdvanceListener>()
-  const tell = (how: (listener: AdvanceListener) => void) => {
+  const emit = (how: (listener: AdvanceListener) => void) => {
     for (const listener of listeners) how(listener)
   }
   const log = logOf(model, directory)
@@ -139,13 +139,13 @@ export function replicaOf(
     directory,
     lead() {
       partition.leading = leadingOf(model, log, appendedMs)
-      tell((listener) => listener.onAdvance(1))
+      emit((listener) => listener.onAdvance(1))
     },
     resign() {
       partition.leading = null
-      tell((listener) => listener.onUnavailable())
+      emit((listener) => listener.onUnavailable())
     },
-    advance: () => tell((listener) => listener.onAdvance(1)),
+    advance: () => emit((listener) => listener.onAdvance(1)),
     expire(offset) {
       const upTo = Math.min(offset, log.keepFrom)
       const first = model.batches.findLast((batch) => baseOffset(batch, 0) <= upTo)

@@ -236,13 +236,13 @@ export class ModelLog implements PartitionLog {
       if (this.#open === cycle) this.#open = null
       this.world.effect()
       cycle.epochs.push(...this.#epochs.starts)
-      if (this.world.flushesWrites) this.#tellWritten(cycle)
+      if (this.world.flushesWrites) this.#reportWritten(cycle)
       process.after(random.between(0, diskMaxMs), () => this.#written(cycle))
     })
   }
 
   /** As the real log does when its sync begins. */
-  #tellWritten({ batches }: Cycle): void {
+  #reportWritten({ batches }: Cycle): void {
     const buffers = batches.map(({ bytes }) => bytes)
     this.onWritten?.({
       baseOffset: batches[0]?.baseOffset ?? -1,

@@ -14,7 +14,7 @@ const classicSessionMs = '10000'
 const memberFlags = ['-Xms16m', '-Xmx96m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 
 /** One JSON line of the tools' output. */
-interface Said {
+interface StatusReport {
   readonly timestamp: number
   readonly name: string
   readonly success?: boolean
@@ -33,14 +33,14 @@ class ToolProcess {
   #stderr = ''
   #hasEnded = false
 
-  constructor(mainClass: string, args: readonly string[], onSaid: (said: Said) => void) {
+  constructor(mainClass: string, args: readonly string[], onSaid: (said: StatusReport) => void) {
     this.#child = start('java', javaArguments(mainClass, args, { flags: memberFlags }))
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       this.#stderr = tail(this.#stderr + chunk.toString())
     })
     if (this.#child.stdout === null) throw new Error('the tool has no output')
     createInterface({ input: this.#child.stdout }).on('line', (line) => {
-      if (line.startsWith('{')) onSaid(JSON.parse(line) as Said)
+      if (line.startsWith('{')) onSaid(JSON.parse(line) as StatusReport)
     })
     this.#exited = exitOf(this.#child).then(() => {
       this.#hasEnded = true
@@ -113,7 +113,14 @@ export class VerifiableMember {
     this.#history.push({ type: 'gone', member: this.name, atMs: Date.now() })
   }
 
-  #take({ timestamp: atMs, name, partitions = [], offsets = [], success, error }: Said): void {
+  #take({
+    timestamp: atMs,
+    name,
+    partitions = [],
+    offsets = [],
+    success,
+    error,
+  }: StatusReport): void {
     const member = this.name
     const numbers = partitions.map(({ partition }) => partition)
     if (name === 'partitions_assigned') {

@@ -146,7 +146,7 @@ export class SessionCluster {
     if (effect.type === 'probe') {
       return this.input({ type: 'probed', brokerId, epoch, refused: broker.refuses })
     }
-    if (!this.commits) return this.input({ type: 'failed', asked: effect.type, brokerId, epoch })
+    if (!this.commits) return this.input({ type: 'failed', request: effect.type, brokerId, epoch })
     this.offset++
     if (effect.type === 'shutDown') {
       const { remainingLeaders, offset } = this

@@ -176,7 +176,7 @@ export class LeaseWorld {
     const madeMs = this.#nowMs
     const { random, trouble } = this.#options
     if (process.core.wasHeld && random() < trouble / 5) {
-      return answer({ kind: 'failed', hasMade: true })
+      return answer({ kind: 'failed', hasCreated: true })
     }
     this.#wake(process, this.#diskMs(), () => {
       if ([...this.#files.keys()].some((other) => other > generation)) {

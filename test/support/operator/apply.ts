@@ -4,7 +4,7 @@ import type { ClusterAdmin } from '@samsa/operator/cluster/admin'
 import { EventRecorder } from '@samsa/operator/kube/event-recorder'
 import { reconcileDefinition } from '@samsa/operator/reconcile/definitions/reconciler'
 import { rows } from '@samsa/operator/reconcile/definitions/rows'
-import { Patience } from '@samsa/operator/reconcile/patience'
+import { DeletionTimeouts } from '@samsa/operator/reconcile/deletion-timeouts'
 import { reconcileTopic } from '@samsa/operator/reconcile/topic-reconciler'
 import { reconcileUser } from '@samsa/operator/reconcile/user-reconciler'
 import { kafkaTopic } from '@samsa/operator/resources/kafka-topic'
@@ -40,7 +40,7 @@ export async function applyToStage(
     topicsNamed: () => [],
     queuesOn: () => [],
     claiming: () => [],
-    patience: new Patience(),
+    deletionTimeouts: new DeletionTimeouts(),
   }
   for (const object of objects as readonly Manifest[]) {
     const { apiVersion, kind, metadata, spec } = object

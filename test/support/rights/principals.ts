@@ -53,7 +53,7 @@ const roles: Readonly<Record<string, readonly Right[]>> = {
   copier: ['TOPIC READ', 'GROUP READ', 'TOPIC WRITE', 'TRANSACTIONAL_ID WRITE'],
 }
 
-interface Said {
+interface StatusReport {
   readonly right: Right
   readonly permission: 'ALLOW' | 'DENY'
 }
@@ -62,7 +62,7 @@ export interface Principal {
   readonly name: string
   /** Whether everything else is allowed. */
   readonly hasAll: boolean
-  readonly said: readonly Said[]
+  readonly said: readonly StatusReport[]
 }
 
 const each = types.flatMap((type) =>

@@ -135,10 +135,14 @@ export class PasswordLogIn {
     return this.#options.config().listeners.find(({ listener }) => listener === peer.listener)
   }
 
-  #accept({ host, listener }: Peer, { mechanism, user }: Attempt, terms: Partial<Admission> = {}) {
+  #accept(
+    { host, listener }: Peer,
+    { mechanism, user }: Attempt,
+    overrides: Partial<Admission> = {},
+  ) {
     const principal = `User:${user}`
     this.#options.audit.record({ event: 'log-in', principal, host, listener, mechanism })
-    const admission: Admission = { proof: 'other', name: user, listener, ...terms }
+    const admission: Admission = { proof: 'other', name: user, listener, ...overrides }
     return { type: 'accepted', user, principal, admission } as const
   }
 

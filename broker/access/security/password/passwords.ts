@@ -99,11 +99,11 @@ export class Passwords {
 
 function matchesHash({ algorithm, salt, digest: stored }: PasswordHash, password: string): boolean {
   if (iterationsOf(algorithm) !== null) return false
-  const made =
+  const created =
     algorithm === saltLastSha512
       ? createHash('sha512').update(password).update(salt).digest()
       : createHash(algorithm).update(salt).update(password).digest()
-  return made.length === stored.length && timingSafeEqual(made, stored)
+  return created.length === stored.length && timingSafeEqual(created, stored)
 }
 
 async function matchesKey(credential: Derived, password: string): Promise<boolean> {

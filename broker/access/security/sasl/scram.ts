@@ -116,7 +116,7 @@ export class ScramExchange implements SaslExchange {
     firstRound: Pick<FirstRound, 'name' | 'gs2Header' | 'clientFirstBare'>,
   ): SaslStep {
     // Computed for every user, so that unknown ones do not differ in time.
-    const madeUp = this.#madeUpKeys(firstRound.name)
+    const madeUp = this.#dummyKeys(firstRound.name)
     const keys = found?.keys ?? madeUp
     const nonce = `${clientNonce}${this.#options.nonce}`
     const serverFirst = `r=${nonce},s=${keys.salt.toString('base64')},i=${keys.iterations}`
@@ -155,7 +155,7 @@ export class ScramExchange implements SaslExchange {
   }
 
   /** The same keys for the same name, like those of a real user. */
-  #madeUpKeys(user: string): ScramKeys {
+  #dummyKeys(user: string): ScramKeys {
     const { mechanism, secret } = this.#options
     const { hash, iterationsMin } = scramMechanisms[mechanism]
     const derive = (what: string) => createHmac(hash, secret).update(`${what}:${user}`).digest()

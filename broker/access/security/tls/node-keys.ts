@@ -13,7 +13,7 @@ const handshakeTimeoutMs = 10_000
 /** The ALPN name of gRPC; some implementations require it. */
 const applicationProtocols = ['h2']
 /** Log interval: a refused node retries several times a second. */
-const toldEveryMs = 10_000
+const logIntervalMs = 10_000
 
 export interface NodeKeysOptions extends WatchedKeysOptions {
   readonly nodeId: number
@@ -31,8 +31,8 @@ export class NodeKeys {
   readonly #acceptors: TlsAcceptor[] = []
   #material: SecureContextOptions
   #context: SecureContext
-  #toldAtMs = Number.NEGATIVE_INFINITY
-  #untold = 0
+  #loggedAtMs = Number.NEGATIVE_INFINITY
+  #suppressedCount = 0
 
   /** Rejects with NodeKeysError. */
   static async open(options: NodeKeysOptions): Promise<NodeKeys> {
@@ -84,15 +84,15 @@ export class NodeKeys {
   refused(remoteHost: string, error: Error): void {
     const { clock, logger, listener } = this.#options
     const nowMs = clock.monotonicMs()
-    if (nowMs - this.#toldAtMs < toldEveryMs) {
-      this.#untold++
+    if (nowMs - this.#loggedAtMs < logIntervalMs) {
+      this.#suppressedCount++
       return
     }
     const { message: reason } = error
-    const fields = { listener, remoteHost, reason, untold: this.#untold }
+    const fields = { listener, remoteHost, reason, untold: this.#suppressedCount }
     logger.warn(fields, 'a connection between nodes was refused')
-    this.#toldAtMs = nowMs
-    this.#untold = 0
+    this.#loggedAtMs = nowMs
+    this.#suppressedCount = 0
   }
 
   close(): void {

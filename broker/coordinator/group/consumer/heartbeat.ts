@@ -97,9 +97,9 @@ function groupForHeartbeat(
     throw new BrokerError('GROUP_ID_NOT_FOUND', message)
   }
   if (classic !== undefined && classic.members.size > 0) return upgradeGroup(step, changes, classic)
-  const made = new ConsumerGroup(groupId)
-  admitGroup(step, changes, { made, replaced: classic })
-  return made
+  const created = new ConsumerGroup(groupId)
+  admitGroup(step, changes, { created, replaced: classic })
+  return created
 }
 
 /** The member with the fields of the request; omitted ones are unchanged. */
@@ -146,7 +146,7 @@ function answer(
     request.rebalanceTimeoutMs !== -1 &&
     (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) &&
     request.topicPartitions !== null
-  const mustTell =
+  const mustReport =
     saysAll ||
     request.memberEpoch === joinEpoch ||
     !samePartitions(before.assigned, member.assigned)
@@ -155,6 +155,6 @@ function answer(
     memberId: member.memberId,
     memberEpoch: member.memberEpoch,
     heartbeatIntervalMs: step.config.consumer.settings(groupId).heartbeatIntervalMs,
-    assignment: mustTell ? { topicPartitions: toTopicPartitions(member.assigned) } : null,
+    assignment: mustReport ? { topicPartitions: toTopicPartitions(member.assigned) } : null,
   }
 }

@@ -13,7 +13,7 @@ import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, newMember } from './consumer-member.ts'
 import { isWithin, noPartitions } from './partitions.ts'
 
-interface Asking {
+interface Heartbeat {
   readonly request: ConsumerHeartbeatRequest
   /** The id in the request, or a new one if it has none. */
   readonly memberId: string
@@ -24,7 +24,7 @@ export function memberForHeartbeat(
   step: Step,
   changes: Changes,
   group: ConsumerGroup,
-  { request, memberId }: Asking,
+  { request, memberId }: Heartbeat,
 ): ConsumerMember {
   const { instanceId, memberEpoch } = request
   const isJoin = memberEpoch === joinEpoch

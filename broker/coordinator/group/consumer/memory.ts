@@ -16,7 +16,7 @@ export const consumerMemory: MemoryRules<ConsumerGroup> = {
 
 export function heartbeatGrowth(group: ConsumerGroup, updated: ConsumerMember): number {
   return subscriberGrowth(
-    { before: group.members.get(updated.memberId), told: updated },
+    { before: group.members.get(updated.memberId), updated },
     bytesBesidesTopics,
   )
 }

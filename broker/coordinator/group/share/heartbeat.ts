@@ -22,8 +22,8 @@ import {
   awaitsState,
   beginInitializing,
   isAskedAgain,
-  rememberAsked,
   rememberAwaited,
+  rememberRequested,
   type StateTopics,
   startsOfAdded,
   withoutState,
@@ -83,9 +83,9 @@ function groupForHeartbeat(
 ): ShareGroup {
   const group = step.state.groups.get(groupId)
   if (group === undefined && memberEpoch === joinEpoch) {
-    const made = new ShareGroup(groupId)
-    admitGroup(step, changes, { made, replaced: undefined })
-    return made
+    const created = new ShareGroup(groupId)
+    admitGroup(step, changes, { created, replaced: undefined })
+    return created
   }
   if (group?.type !== 'share') throw notAShareGroup(groupId, group !== undefined)
   if (group.isBeingDeleted) {
@@ -136,7 +136,7 @@ function askForState(
   const { groupId, groupEpoch: stateEpoch } = group
   const value = beginInitializing(group, topics, step.topics)
   changeShare(changes, { type: 'statePartitions', groupId, value })
-  rememberAsked(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
+  rememberRequested(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
   changes.whenWritten({
     type: 'changeState',
     job: {
@@ -168,7 +168,7 @@ function answer(
 ): ShareHeartbeatResponse {
   const { heartbeatIntervalMs } = step.config.share.settings(group.groupId)
   const isFull = request.memberEpoch === joinEpoch || request.subscribedTopicNames !== null
-  const mustTell = isFull || !samePartitions(before.assigned, member.assigned)
+  const mustReport = isFull || !samePartitions(before.assigned, member.assigned)
   return {
     errorCode: errorCodes.NONE,
     memberId: member.memberId,
@@ -176,6 +176,6 @@ function answer(
     heartbeatIntervalMs: isAboutToChange(group)
       ? Math.min(soonMs, heartbeatIntervalMs)
       : heartbeatIntervalMs,
-    assignment: mustTell ? { topicPartitions: toTopicPartitions(member.assigned) } : null,
+    assignment: mustReport ? { topicPartitions: toTopicPartitions(member.assigned) } : null,
   }
 }

@@ -11,7 +11,7 @@ export const shareMemory: MemoryRules<ShareGroup> = {
 
 export function heartbeatGrowth(group: ShareGroup, updated: ShareMember): number {
   return subscriberGrowth(
-    { before: group.members.get(updated.memberId), told: updated },
+    { before: group.members.get(updated.memberId), updated },
     bytesBesidesTopics,
   )
 }

@@ -30,7 +30,7 @@ import {
   allTopics,
   beginDeleting,
   beginInitializing,
-  rememberAsked,
+  rememberRequested,
   type StateTopics,
   withoutTopics,
 } from './state-partitions.ts'
@@ -65,41 +65,41 @@ export function alterShareOffsets(step: Step, event: AlterShareOffsetsEvent): vo
   })
   const response: AlterShareOffsetsResponse = { errorCode: errorCodes.NONE, responses }
   if (requested.size === 0) return step.respond(token, response)
-  beginAltering(step, event, { known, asked: requested, response })
+  beginAltering(step, event, { known, requested, response })
 }
 
 interface Altering {
   readonly known: Group | undefined
-  readonly asked: ReadonlyMap<string, { name: string; offsets: ReadonlyMap<number, number> }>
+  readonly requested: ReadonlyMap<string, { name: string; offsets: ReadonlyMap<number, number> }>
   readonly response: AlterShareOffsetsResponse
 }
 
 function beginAltering(
   step: Step,
   { groupId, token, isFirstState }: AlterShareOffsetsEvent,
-  { known, asked, response }: Altering,
+  { known, requested, response }: Altering,
 ): void {
   const topics: StateTopics = new Map(
-    Array.from(asked, ([topicId, { name, offsets }]): [string, StateTopic] => [
+    Array.from(requested, ([topicId, { name, offsets }]): [string, StateTopic] => [
       topicId,
       { name, partitions: new Set(offsets.keys()) },
     ]),
   )
   attempt(step, { groupId, token }, alterOffsetsError, (changes) => {
     const group = known?.type === 'share' ? known : new ShareGroup(groupId)
-    if (group !== known) admitGroup(step, changes, { made: group, replaced: undefined })
+    if (group !== known) admitGroup(step, changes, { created: group, replaced: undefined })
     // A higher state epoch fences a request that a member's heartbeat has begun.
     if (isFirstState === true) refreshEpoch(step, changes, { group, must: true })
     const value = beginInitializing(group, topics, step.topics)
     changeShare(changes, { type: 'statePartitions', groupId, value })
     const stateEpoch = group.groupEpoch
-    rememberAsked(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
+    rememberRequested(group, topics, { atMs: step.now.monotonicMs, stateEpoch })
     const job: StateJob = {
       what: 'initialize',
       groupId,
       topics,
       stateEpoch,
-      startOffsets: new Map(Array.from(asked, ([topicId, { offsets }]) => [topicId, offsets])),
+      startOffsets: new Map(Array.from(requested, ([topicId, { offsets }]) => [topicId, offsets])),
       reason: { type: 'altered', token, response },
     }
     changes.whenWritten({ type: 'changeState', job }, { token, refused: alterOffsetsError })
@@ -205,7 +205,7 @@ export function forgetTopics(step: Step, group: ShareGroup, topicIds: readonly s
   const value = withoutTopics(statePartitions, gone)
   changeShare(changes, { type: 'statePartitions', groupId, value })
   commitChanges(step, changes, null)
-  for (const topicId of gone) group.asked.delete(topicId)
+  for (const topicId of gone) group.requested.delete(topicId)
 }
 
 /** Returns the share partitions with stored state, so that the caller can read it. */

@@ -49,7 +49,7 @@ export class ShareGroup {
   statePartitions = noState
   readonly deadlines = new Map<string, MemberDeadlines>()
   /** By topic id: partitions whose state was requested; empty after loading. */
-  readonly asked = new Map<string, Map<number, StateRequest>>()
+  readonly requested = new Map<string, Map<number, StateRequest>>()
   /** Subscribed topics that were seen not to exist; empty after loading. */
   readonly awaitedTopics = new Set<string>()
   /** The last request for a state failed, so members use the normal heartbeat interval. */

@@ -23,7 +23,7 @@ interface Slot {
 interface Seat {
   readonly member: SharingMember
   /** Number of partitions that the member should get. */
-  readonly wanted: number
+  readonly desired: number
   readonly slots: Set<Slot>
 }
 
@@ -83,7 +83,7 @@ function divide(members: readonly SharingMember[], slots: readonly Slot[]): Seat
   const upTo = (index: number) => Math.ceil((sharing * slots.length * index) / members.length)
   const seats = members.map((member, index) => ({
     member,
-    wanted: upTo(index + 1) - upTo(index),
+    desired: upTo(index + 1) - upTo(index),
     slots: new Set<Slot>(),
   }))
   const byTopic = Map.groupBy(slots, ({ topicId }) => topicId)
@@ -96,7 +96,7 @@ function divide(members: readonly SharingMember[], slots: readonly Slot[]): Seat
 function keepOwn(seat: Seat, byTopic: ReadonlyMap<string, readonly Slot[]>, sharing: number): void {
   for (const [topicId, partitions] of seat.member.target) {
     for (const slot of byTopic.get(topicId) ?? []) {
-      if (seat.slots.size >= seat.wanted) return
+      if (seat.slots.size >= seat.desired) return
       if (slot.sharedBy < sharing && partitions.has(slot.partition)) take(seat, slot)
     }
   }
@@ -109,17 +109,17 @@ function take(seat: Seat, slot: Slot): void {
 
 /** Assigns partitions that lack members, in turn to members that have too few partitions. */
 function handOut(seats: readonly Seat[], slots: readonly Slot[], sharing: number): void {
-  let waiting = seats.filter(({ slots: had, wanted }) => had.size < wanted)
+  let waiting = seats.filter(({ slots: had, desired }) => had.size < desired)
   let next = 0
   for (const slot of slots) {
     // Skip members that already have the partition; there may be no others.
     for (let tried = 0; slot.sharedBy < sharing && tried < waiting.length; tried++) {
       const seat = waiting[next++ % waiting.length]
-      if (seat === undefined || seat.slots.has(slot) || seat.slots.size >= seat.wanted) continue
+      if (seat === undefined || seat.slots.has(slot) || seat.slots.size >= seat.desired) continue
       take(seat, slot)
     }
     if (next < waiting.length) continue
     next = 0
-    waiting = waiting.filter(({ slots: had, wanted }) => had.size < wanted)
+    waiting = waiting.filter(({ slots: had, desired }) => had.size < desired)
   }
 }

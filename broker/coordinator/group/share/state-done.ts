@@ -104,8 +104,12 @@ function initialized(
   const requested = stillInitializing(group, job)
   if (requested.size === 0) return changes
   const failed = split(requested, (topicId, index) => failures.get(topicId)?.has(index) === true)
-  const made = split(requested, (topicId, index) => failures.get(topicId)?.has(index) !== true)
-  const value = endInitializing(endInitializing(group.statePartitions, failed, false), made, true)
+  const created = split(requested, (topicId, index) => failures.get(topicId)?.has(index) !== true)
+  const value = endInitializing(
+    endInitializing(group.statePartitions, failed, false),
+    created,
+    true,
+  )
   changeShare(changes, { type: 'statePartitions', groupId, value })
   // A fenced state was left by an earlier group of the same name. Delete it only after this write
   // succeeds: a coordinator that has been replaced would delete the state that its successor

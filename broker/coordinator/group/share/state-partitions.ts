@@ -6,14 +6,14 @@ import type { ShareGroup, StatePartitions, StateTopic } from './share-group.ts'
 export type StateTopics = ReadonlyMap<string, StateTopic>
 
 /** A requested state that does not exist after `retryIntervalMs` is requested again. */
-interface Asking {
+interface PendingRequest {
   readonly topics: TopicsView
   readonly nowMs: number
   readonly retryIntervalMs: number
 }
 
 /** Partitions of subscribed topics without a state, for which none is being created. */
-export function withoutState(group: ShareGroup, asking: Asking): StateTopics {
+export function withoutState(group: ShareGroup, asking: PendingRequest): StateTopics {
   const { initialized, initializing } = group.statePartitions
   const missing = new Map<string, StateTopic>()
   for (const name of group.subscribedTopics) {
@@ -21,7 +21,7 @@ export function withoutState(group: ShareGroup, asking: Asking): StateTopics {
     if (topic === undefined) continue
     const known = initialized.get(topic.id)?.partitions
     if ((known?.size ?? 0) >= topic.partitionCount) continue
-    const lastRequest = group.asked.get(topic.id)
+    const lastRequest = group.requested.get(topic.id)
     const isComing = (index: number) => {
       const atMs = lastRequest?.get(index)?.atMs ?? Number.NEGATIVE_INFINITY
       const isRecent = asking.nowMs - atMs < asking.retryIntervalMs
@@ -45,14 +45,14 @@ export function isAskedAgain({ statePartitions }: ShareGroup, topics: StateTopic
   return false
 }
 
-export function rememberAsked(
+export function rememberRequested(
   group: ShareGroup,
   topics: StateTopics,
   lastRequest: { readonly atMs: number; readonly stateEpoch: number },
 ): void {
   for (const [topicId, { partitions }] of topics) {
-    const ofTopic = group.asked.get(topicId) ?? new Map<number, typeof lastRequest>()
-    group.asked.set(topicId, ofTopic)
+    const ofTopic = group.requested.get(topicId) ?? new Map<number, typeof lastRequest>()
+    group.requested.set(topicId, ofTopic)
     for (const partition of partitions) ofTopic.set(partition, lastRequest)
   }
 }
@@ -131,14 +131,14 @@ export function endInitializing(
  * again.
  */
 export function stillInitializing(
-  { statePartitions, asked }: ShareGroup,
+  { statePartitions, requested }: ShareGroup,
   { topics, stateEpoch }: { readonly topics: StateTopics; readonly stateEpoch: number },
 ): StateTopics {
   const still = new Map<string, StateTopic>()
   for (const [topicId, { name, partitions }] of topics) {
     const known = statePartitions.initializing.get(topicId)?.partitions
     const waiting = [...partitions].filter((index) => {
-      const isLast = asked.get(topicId)?.get(index)?.stateEpoch === stateEpoch
+      const isLast = requested.get(topicId)?.get(index)?.stateEpoch === stateEpoch
       return isLast && known?.has(index) === true
     })
     if (waiting.length > 0) still.set(topicId, { name, partitions: new Set(waiting) })

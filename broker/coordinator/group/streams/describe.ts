@@ -50,7 +50,7 @@ type DescribedTopology = NonNullable<DescribedStreamsGroup['topology']>
 /** Includes partition counts if the topology was already compared with the topics. */
 function describedTopology({ configured }: StreamsGroup, topology: Topology): DescribedTopology {
   const { epoch } = topology
-  if (configured === null) return { epoch, subtopologies: asTold(topology) }
+  if (configured === null) return { epoch, subtopologies: asReported(topology) }
   const subtopologies = (configured.subtopologies ?? []).map((one) => ({
     subtopologyId: one.subtopologyId,
     sourceTopics: [...one.subtopology.sourceTopics].sort(),
@@ -61,7 +61,7 @@ function describedTopology({ configured }: StreamsGroup, topology: Topology): De
   return { epoch, subtopologies }
 }
 
-function asTold({ subtopologies }: Topology): DescribedTopology['subtopologies'] {
+function asReported({ subtopologies }: Topology): DescribedTopology['subtopologies'] {
   return subtopologies.map((one) => ({
     subtopologyId: one.subtopologyId,
     sourceTopics: one.sourceTopics,

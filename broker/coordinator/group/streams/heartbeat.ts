@@ -65,7 +65,7 @@ function beat(step: Step, changes: Changes, event: StreamsHeartbeatEvent): Strea
   })
   changes.afterwards(() => {
     extendSession(step, group, { memberId })
-    if (request.shutdownApplication) group.shutdownAskedBy ??= memberId
+    if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
   })
   return answer(step, group, { request, before, member, status })
 }
@@ -246,10 +246,11 @@ function answer(
   if (isNews && member.userEndpoint !== null) group.endpointEpoch++
   // A member that reports other tasks than its assigned ones may have missed a response.
   const owned = ownedOf(request)
-  const mustTell = isNews || (owned !== null && !sameTasks(owned, member.assigned))
+  const mustReport = isNews || (owned !== null && !sameTasks(owned, member.assigned))
   const { problem, missingTopics } = group.configured ?? { problem: null, missingTopics: [] }
   if (problem !== null) status.push(problem)
-  const requester = group.shutdownAskedBy ?? (request.shutdownApplication ? request.memberId : null)
+  const requester =
+    group.shutdownRequestedBy ?? (request.shutdownApplication ? request.memberId : null)
   if (requester !== null) {
     const statusDetail =
       `Streams group member ${requester} encountered a fatal error and requested a shutdown for the ` +
@@ -265,9 +266,9 @@ function answer(
     acceptableRecoveryLag: 0,
     taskOffsetIntervalMs: 0,
     status,
-    activeTasks: mustTell ? toTaskIds(assigned.active) : null,
-    standbyTasks: mustTell ? toTaskIds(assigned.standby) : null,
-    warmupTasks: mustTell ? toTaskIds(assigned.warmup) : null,
+    activeTasks: mustReport ? toTaskIds(assigned.active) : null,
+    standbyTasks: mustReport ? toTaskIds(assigned.standby) : null,
+    warmupTasks: mustReport ? toTaskIds(assigned.warmup) : null,
     endpointInformationEpoch: group.endpointEpoch,
     partitionsByUserEndpoint:
       group.endpointEpoch === request.endpointInformationEpoch

@@ -31,9 +31,9 @@ export function groupForHeartbeat(
   if (memberEpoch !== joinEpoch || group !== replaced) {
     throw new BrokerError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a streams group.`)
   }
-  const made = new StreamsGroup(groupId)
-  admitGroup(step, changes, { made, replaced })
-  return made
+  const created = new StreamsGroup(groupId)
+  admitGroup(step, changes, { created, replaced })
+  return created
 }
 
 /** The current member; a new one if it joins. */

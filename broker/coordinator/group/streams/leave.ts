@@ -21,7 +21,7 @@ export function leaveStreamsGroup(
     throw new BrokerError('GROUP_ID_NOT_FOUND', `Group ${groupId} ${what}.`)
   }
   if (!group.members.has(memberId)) throw unknownStreamsMember(groupId, memberId)
-  if (request.shutdownApplication) group.shutdownAskedBy ??= memberId
+  if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
   removeStreamsMembers(changes, group, [memberId])
   const response = {
     errorCode: errorCodes.NONE,
@@ -66,6 +66,6 @@ export function removeStreamsMembers(
   changeStreams(changes, { type: 'metadata', groupId, value })
   changes.afterwards(() => {
     for (const memberId of memberIds) group.deadlines.delete(memberId)
-    if (group.members.size === 0) group.shutdownAskedBy = null
+    if (group.members.size === 0) group.shutdownRequestedBy = null
   })
 }

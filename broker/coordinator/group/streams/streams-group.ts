@@ -33,7 +33,7 @@ export class StreamsGroup {
   /** The topology combined with the existing topics; null before the first comparison. */
   configured: ConfiguredTopology | null = null
   /** The member that requested a shutdown of the whole application. */
-  shutdownAskedBy: string | null = null
+  shutdownRequestedBy: string | null = null
   /** Increases when a member with an endpoint joins or gets other tasks. */
   endpointEpoch = 0
   /** Until this time a group that was new or empty waits for more members. */

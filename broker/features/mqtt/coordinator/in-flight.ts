@@ -9,7 +9,7 @@ import type { Actor } from '../rights.ts'
 import { gapRecordsMin, ownPacketIdMax, sharePacketIds } from '../session/limits.ts'
 import type { Progress } from '../session/protocol.ts'
 import type { Origin, Receiver, Session, SessionHost } from '../session/session.ts'
-import { type Terms, termsOf } from '../session/subscriptions.ts'
+import { type DeliveryOptions, deliveryOptionsOf } from '../session/subscriptions.ts'
 import { inFlightMax, shareInFlightMax } from './limits.ts'
 import type { Route } from './peer.ts'
 import type { MemberState, Unacked, Values } from './records.ts'
@@ -111,9 +111,11 @@ export class InFlight implements Receiver {
     return (qos === 0 || this.#sent.size < countMax) && route.hasRoomFor(this)
   }
 
-  send(message: LogMessage, terms: Terms, origin: Origin): void {
+  send(message: LogMessage, delivery: DeliveryOptions, origin: Origin): void {
     const { route, state } = this.#owner
-    const { qos, retain, identifiers } = state.share ? termsOf(message, [state.share]) : terms
+    const { qos, retain, identifiers } = state.share
+      ? deliveryOptionsOf(message, [state.share])
+      : delivery
     const packetId = qos === 0 ? 0 : this.#nextPacketId()
     if (qos !== 0) {
       const at = typeof origin === 'string' ? ([origin, message.offset] as const) : message.name
@@ -236,7 +238,7 @@ export class InFlight implements Receiver {
     const message = unexpired(found, Math.min(this.#host.nowMs(), found.expiresAtMs - 1)) ?? found
     const { route, state } = this.#owner
     const matching = state.share ? [state.share] : this.#session.matching(found.name)
-    const { identifiers } = termsOf(found, matching)
+    const { identifiers } = deliveryOptionsOf(found, matching)
     unacked.serial = ++this.#lastSerial
     this.#owner.saveInFlight('now')
     route?.send({ type: 'deliver', qos, retain, dup: true, packetId, identifiers }, message)

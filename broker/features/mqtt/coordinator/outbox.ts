@@ -98,9 +98,9 @@ export class Outbox {
     if (message.payload.length > bytesMax) return tooLarge
     const [serial, timestampMs] = [++this.#lastSerial, this.#options.clock.nowMs()]
     const stored = { ...from, serial, place, timestampMs, message: toStored(message) }
-    const made = record(['outbox', serial], stored)
-    if (storedBytes(made) > bytesMax) return tooLarge
-    session.save(made)
+    const created = record(['outbox', serial], stored)
+    if (storedBytes(created) > bytesMax) return tooLarge
+    session.save(created)
     return this.#queue({ ...stored, bytes: messageBytes(message), waiting: [] })
   }
 

@@ -41,7 +41,7 @@ export class Presence {
   }
 
   /** Call it while the member has the connection. */
-  tell({ entry, state }: Member, event: PresenceEvent): void {
+  report({ entry, state }: Member, event: PresenceEvent): void {
     const { actor, connection, share } = state
     const { clientId, principal, host } = actor
     // A connection that is not stored came before the rule, and is forgotten with each round.

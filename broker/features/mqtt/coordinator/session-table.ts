@@ -23,7 +23,7 @@ import { type Connection, fromStored, type Stored, toStored } from './records.ts
 export interface TableHost extends EntryHost {
   readonly clock: Clock
   readonly owners: Pick<Owners, 'hasRights' | 'mayTakeOver'>
-  readonly presence: Pick<Presence, 'isWanted' | 'tell'>
+  readonly presence: Pick<Presence, 'isWanted' | 'report'>
   /** For sessions without an expiry of their own; -1 for never. */
   readonly expiryMs: number
   /** Whether the metadata shows the process of the connection as a broker in service. */
@@ -166,7 +166,7 @@ export class SessionTable {
     }
     const member = known ?? this.#entry(route.key, persisted).add(state)
     member.update(state)
-    this.#host.presence.tell(member, 'connected')
+    this.#host.presence.report(member, 'connected')
     this.#accept(member, route, attach)
   }
 
@@ -205,7 +205,7 @@ export class SessionTable {
     const { entry, inFlight, state } = member
     // Subscriptions stay, because rights that are taken away may come back.
     const isUseless = entry.session?.bytes === 0 && !this.#host.owners.hasRights(state.actor)
-    this.#host.presence.tell(member, sendsWill ? 'lost' : 'disconnected')
+    this.#host.presence.report(member, sendsWill ? 'lost' : 'disconnected')
     member.route = null
     member.update({
       connection: null,

@@ -125,10 +125,10 @@ export class LogFeed implements Feed {
     return this.#recent.find(id, offset) ?? this.#ranges.find(id, offset)
   }
 
-  #keep(cache: PageCache, asked: number, page: ParsedPage | null): Page | null {
+  #keep(cache: PageCache, requested: number, page: ParsedPage | null): Page | null {
     if (page === null) return null
     // Other records will get the offsets that the log has lost.
-    if (page.from < asked) this.#forget()
+    if (page.from < requested) this.#forget()
     if (page.to > page.from) cache.add(page)
     return page
   }

@@ -13,7 +13,7 @@ export interface LossWarningsOptions {
 
 export class LossWarnings {
   readonly #options: LossWarningsOptions
-  #said = new Set<string>()
+  #warned = new Set<string>()
 
   constructor(options: LossWarningsOptions) {
     this.#options = options
@@ -21,14 +21,14 @@ export class LossWarnings {
 
   onMetadata(): void {
     const { routes, topicConfig, logger } = this.#options
-    const before = this.#said
-    this.#said = new Set()
+    const before = this.#warned
+    this.#warned = new Set()
     for (const topic of routes.topics()) {
       if (routes.sourcesOf(topic).length === 0) continue
       const { cleanupPolicy, retentionMs } = topicConfig(topic)
       const reason = lossOfQueued(topic, { isCompacted: cleanupPolicy.compact, retentionMs })
       if (reason === null) continue
-      this.#said.add(reason)
+      this.#warned.add(reason)
       if (!before.has(reason)) logger.warn({ topic, reason }, 'MQTT sessions can lose messages')
     }
   }

@@ -20,14 +20,15 @@ export function registerMqttMetrics(registry: MetricsRegistry, connections: () =
     closes: {},
   }
   const counter = (name: string, help: string, label: string, counts: Record<string, number>) => {
-    const made: InstanceType<typeof Counter> = new Counter({
+    const counterMetric: InstanceType<typeof Counter> = new Counter({
       name,
       help,
       labelNames: [label],
       registers: [registry],
       collect: () => {
-        made.reset()
-        for (const [value, count] of Object.entries(counts)) made.inc({ [label]: value }, count)
+        counterMetric.reset()
+        for (const [value, count] of Object.entries(counts))
+          counterMetric.inc({ [label]: value }, count)
       },
     })
   }

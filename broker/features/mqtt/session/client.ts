@@ -13,7 +13,7 @@ import { type Accepted, clientKey } from './protocol.ts'
 import type { Router } from './router.ts'
 import { type Receiver, Session } from './session.ts'
 import type { ShardClient } from './shard-client.ts'
-import type { Requested, Terms } from './subscriptions.ts'
+import type { DeliveryOptions, Requested } from './subscriptions.ts'
 import type { AckType, ClientSession, ClientSocket, ConnectRequest, OnAnswer } from './types.ts'
 import { Window } from './window.ts'
 
@@ -220,11 +220,11 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     return this.isOnline && this.window.hasRoom(qos)
   }
 
-  send(message: LogMessage, terms: Terms): void {
+  send(message: LogMessage, delivery: DeliveryOptions): void {
     // Mosquitto forwards at PUBREL, so programs expect their publish to end before it comes back.
-    const isEcho = terms.qos === 2 && message.publisher === this.actor.clientId
+    const isEcho = delivery.qos === 2 && message.publisher === this.actor.clientId
     if (isEcho && this.#received?.size) this.window.pause()
-    this.window.sendOwn(message, terms)
+    this.window.sendOwn(message, delivery)
   }
 }
 

@@ -33,11 +33,11 @@ import type { FilterTrie } from './filter-trie.ts'
 import { sessionBytesMax } from './limits.ts'
 import { SmallMap } from './small-map.ts'
 import {
+  type DeliveryOptions,
+  deliveryOptionsOf,
   type Requested,
   type Subscribed,
   subscriptionBytes,
-  type Terms,
-  termsOf,
 } from './subscriptions.ts'
 
 /** Where a message can be read again: in a source, or among the retained ones at some positions. */
@@ -52,7 +52,7 @@ export interface Receiver {
   /** That of a member in a shared subscription, whose session takes every QoS. */
   readonly qosMax?: Qos | undefined
   hasRoom(qos: Qos): boolean
-  send(message: LogMessage, terms: Terms, origin: Origin): void
+  send(message: LogMessage, delivery: DeliveryOptions, origin: Origin): void
 }
 
 export interface SessionOwner {
@@ -163,10 +163,13 @@ export class Session {
   /** Takes the next record of a source that matches. */
   offer(source: SourceId, message: LogMessage, matching: readonly Subscribed[]): void {
     if (this.#owner.isNew?.(source, message.offset) === false) return
-    const terms = this.#termsOf(message, matching)
-    if (terms === null || (this.backlog.length === 0 && this.#dispatch(message, terms, source)))
+    const delivery = this.#deliveryOptionsOf(message, matching)
+    if (
+      delivery === null ||
+      (this.backlog.length === 0 && this.#dispatch(message, delivery, source))
+    )
       return
-    if (!this.#owner.receivers.some((one) => isKeptFor(one, terms))) {
+    if (!this.#owner.receivers.some((one) => isKeptFor(one, delivery))) {
       if (passOver(this.backlog, source)) this.#owner.onBacklogChanged?.()
       return
     }
@@ -177,8 +180,8 @@ export class Session {
 
   /** Takes a message of QoS 0 that is not in the log. It is dropped unless it can be sent now. */
   offerFigure(message: LogMessage): void {
-    const terms = this.#termsOf(message, this.matching(message.name))
-    if (terms !== null && this.backlog.length === 0) this.#dispatch(message, terms, {})
+    const delivery = this.#deliveryOptionsOf(message, this.matching(message.name))
+    if (delivery !== null && this.backlog.length === 0) this.#dispatch(message, delivery, {})
   }
 
   /** For a message that a lost member of a shared subscription has not acknowledged. */
@@ -199,14 +202,14 @@ export class Session {
     this.#owner.onBacklogChanged?.()
   }
 
-  #termsOf(message: LogMessage, matching: readonly Subscribed[]): Terms | null {
+  #deliveryOptionsOf(message: LogMessage, matching: readonly Subscribed[]): DeliveryOptions | null {
     const isOwn = message.publisher === this.#owner.receivers[0]?.actor.clientId
     const applying = isOwn ? matching.filter(({ noLocal }) => !noLocal) : matching
-    return applying.length === 0 ? null : termsOf(message, applying)
+    return applying.length === 0 ? null : deliveryOptionsOf(message, applying)
   }
 
   /** False if the message must wait. One that no receiver may read is skipped. */
-  #dispatch(message: LogMessage, terms: Terms, origin: Origin): boolean {
+  #dispatch(message: LogMessage, delivery: DeliveryOptions, origin: Origin): boolean {
     const { receivers } = this.#owner
     let isReadable = false
     for (let tried = 0; tried < receivers.length; tried++) {
@@ -214,8 +217,8 @@ export class Session {
       this.#turn = (this.#turn + 1) % receivers.length
       if (receiver === undefined || !this.#host.mayReceive(receiver.actor, message)) continue
       isReadable = true
-      if (!receiver.hasRoom(terms.qos)) continue
-      receiver.send(message, terms, origin)
+      if (!receiver.hasRoom(delivery.qos)) continue
+      receiver.send(message, delivery, origin)
       return true
     }
     return !isReadable
@@ -250,10 +253,10 @@ export class Session {
       const next = page.messages[index]
       if (next === undefined || next.offset >= range.to) break
       range.from = next.offset
-      const terms = this.#termsOf(next, this.matching(next.name, range.version))
-      if (terms?.qos === 0 && next.offset < (range.qos0From ?? 0)) continue
-      const message = terms && unexpired(next, nowMs)
-      if (terms && message && !this.#dispatch(message, terms, range.source)) return false
+      const delivery = this.#deliveryOptionsOf(next, this.matching(next.name, range.version))
+      if (delivery?.qos === 0 && next.offset < (range.qos0From ?? 0)) continue
+      const message = delivery && unexpired(next, nowMs)
+      if (delivery && message && !this.#dispatch(message, delivery, range.source)) return false
     }
     range.from = page.to
     if (range.from >= range.to) this.backlog.shift()
@@ -290,9 +293,9 @@ export class Session {
     const { messages, next } = this.#retained
     for (let first = messages[0]; first !== undefined; first = messages[0]) {
       // As in Mosquitto, No Local does not apply: a restarted bridge needs its own state back.
-      const terms = { ...termsOf(first, [subscription]), retain: true }
+      const delivery = { ...deliveryOptionsOf(first, [subscription]), retain: true }
       const message = unexpired(first, this.#host.nowMs())
-      if (message !== null && !this.#dispatch(message, terms, cursor.positions)) return false
+      if (message !== null && !this.#dispatch(message, delivery, cursor.positions)) return false
       cursor.after = first.name
       messages.shift()
     }
@@ -315,6 +318,6 @@ export class Session {
   }
 }
 
-const isKeptFor = ({ isOnline, qosMax }: Receiver, { qos }: Terms) =>
+const isKeptFor = ({ isOnline, qosMax }: Receiver, { qos }: DeliveryOptions) =>
   isOnline || (qos > 0 && qosMax !== 0)
 const hasRoom = (receiver: Receiver) => receiver.hasRoom(1)

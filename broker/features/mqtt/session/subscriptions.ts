@@ -13,7 +13,7 @@ export interface Subscribed extends Requested {
 }
 
 /** How a message is sent to a client. */
-export interface Terms {
+export interface DeliveryOptions {
   readonly qos: Qos
   readonly retain: boolean
   readonly identifiers: readonly number[]
@@ -22,10 +22,10 @@ export interface Terms {
 const noIdentifiers: readonly number[] = []
 
 /** One copy for all subscriptions: at the highest QoS, and with all identifiers. */
-export function termsOf(
-  message: Pick<Terms, 'qos' | 'retain'>,
+export function deliveryOptionsOf(
+  message: Pick<DeliveryOptions, 'qos' | 'retain'>,
   subscriptions: readonly Subscription[],
-): Terms {
+): DeliveryOptions {
   let qos: Qos = 0
   let retain = false
   let identifiers: number[] | undefined

@@ -5,7 +5,7 @@ import type { Delivery, Message, Qos } from '@samsa/proto/mqtt/message'
 import { isFailure } from '@samsa/proto/mqtt/reasons'
 import { ownPacketIdMax, unackedMax } from './limits.ts'
 import type { Progress, Stage } from './protocol.ts'
-import type { Terms } from './subscriptions.ts'
+import type { DeliveryOptions } from './subscriptions.ts'
 import type { AckType, ClientSocket } from './types.ts'
 
 /** The shard that a message has come from. It answers `received` by `release`. */
@@ -59,7 +59,7 @@ export class Window {
     return qos === 0 || (this.unackedCount < this.#size && !this.#isPaused)
   }
 
-  sendOwn(message: Message, { qos, retain, identifiers }: Terms): void {
+  sendOwn(message: Message, { qos, retain, identifiers }: DeliveryOptions): void {
     const packetId = qos === 0 ? 0 : this.#nextPacketId()
     this.send(null, message, { qos, retain, dup: false, packetId, identifiers })
   }

@@ -41,7 +41,7 @@ export interface CopiesOptions {
   readonly clock: Clock
   readonly budgetBytes: number
   /** Whether a copy waits for a queue in memory whose node has no room, or counts as refused. */
-  readonly isPatient: boolean
+  readonly isBlocking: boolean
   readonly delay: (exchange: Exchange, record: MessageRecord, onDone: OnAppended) => void
   /** Resolves with whether the dead letter of the refused record is stored. Never rejects. */
   readonly divert: (queue: Queue, record: MessageRecord) => Promise<boolean>
@@ -160,14 +160,14 @@ export class Copies {
     original: MessageRecord,
     onDone: (result: AppendResult | PutResult) => void,
   ): void {
-    const { push, producer, controller, clock, isPatient } = this.#options
+    const { push, producer, controller, clock, isBlocking } = this.#options
     const key = queue.isAdopted ? bytesOfText(routingKey) : null
     // A message keeps a policy's time to live if that changes. An adopted topic has other readers.
     const { ttlMs, earlierTtl } = queue.settings
     const headers =
       earlierTtl && !queue.isAdopted ? headersWithTtl(original, ttlMs) : original.headers
     const record = { key, value: original.value, headers, timestampMs: clock.nowMs() }
-    if (queue.store.kind === 'memory') return push.put(queue.id, record, onDone, isPatient)
+    if (queue.store.kind === 'memory') return push.put(queue.id, record, onDone, isBlocking)
     const { topicId } = queue.store
     const topic = key && controller.image().topicsById.get(topicId)
     const partition = key && topic ? partitionOfKey(key, topic.partitions.length) : 0

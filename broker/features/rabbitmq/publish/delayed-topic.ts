@@ -36,7 +36,8 @@ export async function createDelayedTopic(options: {
     assignments: [],
     configs: Object.entries(configs).map(([name, value]) => ({ name, value: String(value) })),
   }
-  const [made] = await controller.createTopics({ topics: [topic], validateOnly: false })
-  if (made === undefined || made.error === 'NONE' || made.error === 'TOPIC_ALREADY_EXISTS') return
-  throw new BrokerError(made.error, made.message ?? made.error)
+  const [result] = await controller.createTopics({ topics: [topic], validateOnly: false })
+  if (result === undefined || result.error === 'NONE' || result.error === 'TOPIC_ALREADY_EXISTS')
+    return
+  throw new BrokerError(result.error, result.message ?? result.error)
 }

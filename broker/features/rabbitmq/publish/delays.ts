@@ -154,10 +154,10 @@ export class Delays {
       if (this.#isClosed || queueId !== this.#topicId) return
       this.#retry = this.#options.timers.schedule(offerAgainMsMin, () => this.#consume(queueId))
     }
-    const terms = { prefetch: 0, isAutoAck: false, isExclusive: false, priority: 0 }
+    const consumerOptions = { prefetch: 0, isAutoAck: false, isExclusive: false, priority: 0 }
     const deliver = (due: QueueMessage, lock: Lock) => void this.#route(copyOf(due), lock)
     this.#receiver
-      .consume(queueId, { ...terms, deliver, onCancelled: again })
+      .consume(queueId, { ...consumerOptions, deliver, onCancelled: again })
       .then((consumer) => (consumer === 'exclusive' ? again() : consumer.start()), again)
   }
 

@@ -34,21 +34,21 @@ export class Publisher implements Publishing {
   readonly #dueTurns = new TurnLines()
 
   constructor(options: PublisherOptions) {
-    const copies = (share: number, { isPatient }: { isPatient: boolean }) =>
+    const copies = (share: number, { isBlocking }: { isBlocking: boolean }) =>
       new Copies({
         ...options,
         budgetBytes: share * options.budgetBytes,
-        isPatient,
+        isBlocking,
         delay: ({ id }, record, onDone) => this.#delays.add(id, record, onDone),
         divert: (queue, record) => this.deadLetters.divert(queue, record, 'maxlen'),
       })
     this.#options = options
-    this.#copies = copies(1, { isPatient: true })
-    this.#offers = new Offers(copies(ownBudgetShare, { isPatient: false }), options.clock)
+    this.#copies = copies(1, { isBlocking: true })
+    this.#offers = new Offers(copies(ownBudgetShare, { isBlocking: false }), options.clock)
     this.deadLetters = new DeadLetters({
       ...options,
       offers: this.#offers,
-      copies: copies(ownBudgetShare, { isPatient: true }),
+      copies: copies(ownBudgetShare, { isBlocking: true }),
     })
     this.#delays = new Delays(options, (...due) => this.#passOn(...due))
   }

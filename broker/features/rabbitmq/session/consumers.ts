@@ -84,7 +84,7 @@ export class Consumers {
     const priority = priorityOf(subscription, queue)
     const request = queue.type === 'stream' ? this.#requestOf(subscription, queue) : null
     const entry = this.#add(subscription, queue)
-    const terms: ConsumerOptions = {
+    const consumerOptions: ConsumerOptions = {
       prefetch: entry.prefetch,
       isAutoAck: subscription.noAck,
       isExclusive: subscription.exclusive,
@@ -94,8 +94,8 @@ export class Consumers {
     }
     if (request !== null) this.#streams ??= node.streams.receiver(() => flow.roomBytes())
     const pending =
-      (request && this.#streams?.consume(queue.id, { ...terms, ...request })) ??
-      this.#receiver.consume(queue.id, terms)
+      (request && this.#streams?.consume(queue.id, { ...consumerOptions, ...request })) ??
+      this.#receiver.consume(queue.id, consumerOptions)
     try {
       const consumer = await answerOf(queue, pending)
       if (consumer === 'exclusive') {

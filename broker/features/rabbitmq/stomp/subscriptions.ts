@@ -120,7 +120,7 @@ export class Subscriptions {
     if (this.#byId.size >= subscriptionsMax) {
       throw new StompError('Too many subscriptions', `A connection may have ${subscriptionsMax}`)
     }
-    const { ack, prefetch, table } = termsOf(headers)
+    const { ack, prefetch, table } = consumerOptionsOf(headers)
     const number = ++this.#lastNumber
     const channel = openChannel(this.#connected, number)
     const queue = await prepareQueue(channel)
@@ -161,7 +161,7 @@ function idOf(frame: Frame): string {
   return short('id', headers.get('id') ?? headers.get('destination') ?? required(frame, 'id'))
 }
 
-function termsOf(headers: Headers) {
+function consumerOptionsOf(headers: Headers) {
   const unsupported = unsupportedHeaders.find((name) => headers.has(name))
   if (unsupported !== undefined) throw invalidHeader(unsupported, 'is not supported: leave it out')
   const ack = headers.get('ack') ?? 'auto'

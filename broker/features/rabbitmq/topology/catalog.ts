@@ -218,9 +218,9 @@ export class Catalog {
       scope.binding.set(binding.name, binding)
       this.#index('add', binding)
     } else if (record.type !== 'vhost') {
-      const made = record.type === 'queue' ? queueOf(record, nodeId) : exchangeOf(record)
-      const winner = (role: PolicyRole) => winnerFor(made, scope.policy.values(), role)
-      this.#put(scope, under(under(made, 'policy', winner), 'operatorPolicy', winner))
+      const created = record.type === 'queue' ? queueOf(record, nodeId) : exchangeOf(record)
+      const winner = (role: PolicyRole) => winnerFor(created, scope.policy.values(), role)
+      this.#put(scope, under(under(created, 'policy', winner), 'operatorPolicy', winner))
     }
   }
 

@@ -58,7 +58,7 @@ export class Peer {
   }
 
   /** Sends an update, with the present state of these keys. */
-  tell(keys: Iterable<string> = []): void {
+  report(keys: Iterable<string> = []): void {
     for (const key of keys) this.#untold.add(key)
     this.#isDue = true
     if (this.#isSending) return
@@ -81,7 +81,7 @@ export class Peer {
       keys.push(key)
     }
     this.isKnown = isLast || (this.isKnown && !isFirst)
-    if (isFirst) this.tell(this.#options.own.keys())
+    if (isFirst) this.report(this.#options.own.keys())
     return keys
   }
 
@@ -109,7 +109,7 @@ export class Peer {
         options.onProgress()
       } catch (error) {
         this.problem = error instanceof Error ? error.message : String(error)
-        this.tell(keys)
+        this.report(keys)
         // Removals must not pile up for a broker that cannot be reached.
         this.#isFirst ||= this.#untold.size > 2 * own.size + updateDefinitionsMax
         if (this.#isFirst) this.#untold = new Set(own.keys())

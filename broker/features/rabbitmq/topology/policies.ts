@@ -80,7 +80,7 @@ export function patternProblem(pattern: string): string | null {
 }
 
 /** RE2 cannot look ahead, but `^(?!amq\.).*` is a usual pattern: that form becomes two. */
-function compiled(pattern: string): [wanted: RE2JS, excluded: RE2JS | null] {
+function compiled(pattern: string): [included: RE2JS, excluded: RE2JS | null] {
   const [, excluded, rest] = /^\^\(\?!([^()]*)\)([^|]*)$/.exec(pattern) ?? []
   if (excluded === undefined) return [RE2JS.compile(pattern), null]
   return [RE2JS.compile(`^(?:${rest})`), RE2JS.compile(`^(?:${excluded})`)]

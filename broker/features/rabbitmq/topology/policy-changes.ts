@@ -13,13 +13,13 @@ export interface PolicyChange {
   readonly vhost: string
   readonly name: string
   /** Null deletes the policy. */
-  readonly wanted: PolicyDeclaration | null
+  readonly desired: PolicyDeclaration | null
   readonly nowMs: number
 }
 
 /** In the order of their writes: first those of other policies, to which queues will fall back. */
 export function policyRecords(catalog: Catalog, change: PolicyChange): RecordOf<'policy'>[] {
-  const { vhost, name, wanted, nowMs } = change
+  const { vhost, name, desired, nowMs } = change
   const recordOf = (policy: PolicyDeclaration, ttlSinceMs: number): RecordOf<'policy'> => {
     const { pattern, applyTo, priority, definition } = policy
     const common = commonFields(vhost, policy.name, definition)
@@ -27,13 +27,13 @@ export function policyRecords(catalog: Catalog, change: PolicyChange): RecordOf<
   }
   const before = catalog.policies(vhost)
   const others = before.filter((policy) => policy.name !== name)
-  const after = wanted === null ? others : [...others, policyOf(recordOf(wanted, nowMs))]
+  const after = desired === null ? others : [...others, policyOf(recordOf(desired, nowMs))]
   const renewed = newTtls(catalog, change, after)
   const records = others.filter((one) => renewed.has(one.name)).map((one) => recordOf(one, nowMs))
-  if (wanted === null) return records
+  if (desired === null) return records
   const known = before.find((policy) => policy.name === name)
-  const isSame = known !== undefined && ttlOf(known) === ttlOf(wanted) && !renewed.has(name)
-  return [...records, recordOf(wanted, isSame ? known.ttlSinceMs : nowMs)]
+  const isSame = known !== undefined && ttlOf(known) === ttlOf(desired) && !renewed.has(name)
+  return [...records, recordOf(desired, isSame ? known.ttlSinceMs : nowMs)]
 }
 
 /** The names of the policies with a time to live that the change gives to further queues. */

@@ -94,7 +94,7 @@ export class SoftState {
     if (definition !== undefined) this.#own.set(key, definition)
     else if (!this.#own.delete(key)) return
     this.#version++
-    for (const peer of this.#peers.values()) peer.tell([key])
+    for (const peer of this.#peers.values()) peer.report([key])
     this.#options.onChanged([key])
   }
 
@@ -119,7 +119,7 @@ export class SoftState {
   /** Resolves when all live brokers have what this one has now; at once if that is known. */
   spread(): Promise<void> {
     const version = this.#version
-    for (const peer of this.#peers.values()) if (peer.confirmed < version) peer.tell()
+    for (const peer of this.#peers.values()) if (peer.confirmed < version) peer.report()
     return this.#waits.until(() => this.#obstacle(({ confirmed }) => confirmed >= version))
   }
 
@@ -173,7 +173,7 @@ export class SoftState {
     const inContact = this.#options.inContact()
     this.#cutOff = inContact ? null : this.#obstacle(({ confirmed }) => confirmed >= asked)
     const version = inContact ? -1 : ++this.#version
-    if (!inContact) for (const peer of this.#peers.values()) peer.tell()
+    if (!inContact) for (const peer of this.#peers.values()) peer.report()
     this.#timer = this.#options.timers.schedule(probeMs, () => this.#probe(version))
     this.#waits.wake()
   }
@@ -191,7 +191,7 @@ export class SoftState {
     old?.close()
     if (peer === null) this.#peers.delete(nodeId)
     else this.#peers.set(nodeId, peer)
-    peer?.tell()
+    peer?.report()
     if (old !== undefined) this.#options.onChanged([...old.definitions.keys()])
   }
 

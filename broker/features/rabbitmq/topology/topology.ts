@@ -248,7 +248,7 @@ export class Topology {
     desired: PolicyDeclaration | null,
   ): Promise<void> {
     const { catalog, store, clock } = this.#options
-    const change = { vhost: requester.actor.vhost, name, wanted: desired, nowMs: clock.nowMs() }
+    const change = { vhost: requester.actor.vhost, name, desired, nowMs: clock.nowMs() }
     for (const record of policyRecords(catalog, change)) await store.put(record, requester)
   }
 

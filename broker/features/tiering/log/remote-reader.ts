@@ -34,7 +34,7 @@ export class RemoteReader {
   readonly #unseen = new UnseenRuns()
   /** The latest come last. Each begins where the one before it ended, so gaps are covered. */
   #located: Entry[] = []
-  /** Reads that go on for impatient readers, by offset. */
+  /** Reads that go on for non-blocking readers, by offset. */
   readonly #pending = new Map<number, Promise<void>>()
   #failure: { readonly offset: number; readonly atMs: number; readonly error: unknown } | null =
     null
@@ -85,14 +85,14 @@ export class RemoteReader {
     store.reads.pending++
     try {
       const used: Entry[] = []
-      const patient = {
+      const blocking = {
         ...options,
         maxBytes: 1,
         minOneBatch: true,
         isNonBlocking: false,
         allocate: allocateNew,
       }
-      await this.#read(patient, (entry) => used.push(entry))
+      await this.#read(blocking, (entry) => used.push(entry))
       for (const entry of used.slice(-1)) store.cache.keep(entry)
     } catch (error) {
       await store.pause(failurePauseMs)

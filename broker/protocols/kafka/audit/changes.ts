@@ -291,13 +291,13 @@ function changesOfStrays(
 ): Change[] {
   if (requested === null) return []
   const { remove, offer, adopt, topicId } = requested
-  const made = [
+  const changes = [
     ...remove.map((path) => `stray log ${path} deleted`),
     ...offer.map((path) => `stray log ${path} offered to topic ${topicId}`),
   ].map((change) => ({ resource: cluster, change, errorCode }))
-  if (adopt === null || adopt.validateOnly) return made
+  if (adopt === null || adopt.validateOnly) return changes
   const change = [`created from stray logs: id=${topicId}`, ...adopt.configs.map(shownConfig)]
-  return [...made, { resource: `TOPIC:${adopt.name}`, change: change.join(' '), errorCode }]
+  return [...changes, { resource: `TOPIC:${adopt.name}`, change: change.join(' '), errorCode }]
 }
 
 function changesOfMirror(

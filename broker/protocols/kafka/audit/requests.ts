@@ -35,9 +35,9 @@ export function recordChanges(
   audit: Audit,
   api: string,
   { principal, clientHost: host, listener }: Caller,
-  made: readonly Change[],
+  changes: readonly Change[],
 ): void {
-  for (const { errorCode, ...change } of made) {
+  for (const { errorCode, ...change } of changes) {
     const { name: error } = errorByCode(errorCode)
     if (refusals.has(error)) continue
     const event = { event: 'change', principal, host, listener, api, ...change } as const

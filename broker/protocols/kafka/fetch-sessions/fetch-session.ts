@@ -14,7 +14,7 @@ type RequestedTopic = FetchRequest['topics'][number]
 type RequestedPartition = RequestedTopic['partitions'][number]
 export type PartitionRow = NonNullable<FetchResponse['responses']>[number]['partitions'][number]
 
-const neverTold = -1
+const neverReported = -1
 
 /** The partitions to fetch, from a session or a single request. */
 export interface FetchedPartitions {
@@ -22,15 +22,15 @@ export interface FetchedPartitions {
   /** In the order in which they should be read. */
   readonly partitions: Iterable<FetchedPartition>
   /** Whether the response needs this row; records it as sent. */
-  tell(partition: FetchedPartition, row: PartitionRow): boolean
+  report(partition: FetchedPartition, row: PartitionRow): boolean
 }
 
 export class FetchedTopic {
   /** The topic without its partitions, for authorization: rights are granted by topic. */
-  readonly asked: RequestedTopic
+  readonly requested: RequestedTopic
 
   constructor({ topic, topicId }: Pick<RequestedTopic, 'topic' | 'topicId'>) {
-    this.asked = { topic, topicId, partitions: [] }
+    this.requested = { topic, topicId, partitions: [] }
   }
 }
 
@@ -46,8 +46,8 @@ export class FetchedPartition {
   currentLeaderEpoch = -1
   lastFetchedEpoch = -1
   /** The last values sent to the client. */
-  highWatermark = neverTold
-  logStartOffset = neverTold
+  highWatermark = neverReported
+  logStartOffset = neverReported
   /** Rises with the position in the order of a session. */
   turn = 0
 
@@ -63,8 +63,8 @@ export class FetchedPartition {
     this.lastFetchedEpoch = requested.lastFetchedEpoch
   }
 
-  tell(row: PartitionRow): boolean {
-    const { highWatermark, logStartOffset = neverTold, errorCode } = row
+  report(row: PartitionRow): boolean {
+    const { highWatermark, logStartOffset = neverReported, errorCode } = row
     const isNews =
       highWatermark !== this.highWatermark ||
       logStartOffset !== this.logStartOffset ||
@@ -73,7 +73,7 @@ export class FetchedPartition {
       row.divergingEpoch !== undefined ||
       (row.preferredReadReplica ?? -1) >= 0
     // After an error, the next row is sent even if the offsets are unchanged.
-    this.highWatermark = errorCode === 0 ? highWatermark : neverTold
+    this.highWatermark = errorCode === 0 ? highWatermark : neverReported
     this.logStartOffset = logStartOffset
     return isNews
   }
@@ -96,7 +96,7 @@ export class FetchList implements FetchedPartitions {
   }
 
   #add(requested: RequestedTopic): boolean {
-    if (this.topics.some((known) => keyOf(known.asked) === keyOf(requested))) return false
+    if (this.topics.some((known) => keyOf(known.requested) === keyOf(requested))) return false
     const topic = new FetchedTopic(requested)
     this.topics.push(topic)
     if (this.partitions.length + requested.partitions.length > listedPartitionsMax) return false
@@ -112,7 +112,7 @@ export class FetchList implements FetchedPartitions {
     return true
   }
 
-  tell(): boolean {
+  report(): boolean {
     return true
   }
 }
@@ -184,11 +184,11 @@ export class FetchSession implements FetchedPartitions {
     if (this.size <= narrowPartitionsMax) this.#endWatch()
   }
 
-  tell(partition: FetchedPartition, row: PartitionRow): boolean {
+  report(partition: FetchedPartition, row: PartitionRow): boolean {
     if (hasRecords(row) && this.#partitions.delete(partition)) this.#putLast(partition)
     // A later fetch may have removed the mark while this one was being answered.
     if (this.#watch !== null && this.#partitions.has(partition)) this.#watch.mark(partition)
-    return partition.tell(row)
+    return partition.report(row)
   }
 
   #putLast(partition: FetchedPartition): void {
@@ -222,7 +222,7 @@ export class FetchSession implements FetchedPartitions {
     this.#partitions.delete(partition)
     this.#watch?.forget(partition)
     topic.partitions.delete(index)
-    if (topic.partitions.size === 0) this.#topics.delete(keyOf(topic.asked))
+    if (topic.partitions.size === 0) this.#topics.delete(keyOf(topic.requested))
   }
 }
 

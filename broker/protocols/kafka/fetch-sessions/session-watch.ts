@@ -19,10 +19,10 @@ interface Member {
  */
 export type Scope = readonly unknown[]
 
-export class SessionWatch<Asked extends Member> {
-  readonly #marked = new Set<Asked>()
+export class SessionWatch<Requested extends Member> {
+  readonly #marked = new Set<Requested>()
   /** Every partition that is not marked has one. */
-  readonly #listeners = new Map<Asked, MemberListener<Asked>>()
+  readonly #listeners = new Map<Requested, MemberListener<Requested>>()
   /** Fetches in progress: one, and any that it has overtaken. */
   readonly #waits = new Set<AdvanceListener>()
   /** The last complete look at all partitions; the marks are valid only for its scope. */
@@ -33,15 +33,15 @@ export class SessionWatch<Asked extends Member> {
     return this.#listeners.size === 0
   }
 
-  mark(request: Asked): void {
-    this.#marked.add(request)
+  mark(requested: Requested): void {
+    this.#marked.add(requested)
   }
 
   /**
    * The partitions that need a look, in their order. Null if all do: then call `lookedAtAll` after
    * the last one.
    */
-  beginLook(scope: Scope, nowMs: number): Asked[] | null {
+  beginLook(scope: Scope, nowMs: number): Requested[] | null {
     const whole = this.#whole
     const isValid = whole !== null && nowMs - whole.atMs < lookAtAllMs && isSame(whole.scope, scope)
     if (isValid && this.#marked.size <= sortedPartitionsMax) {
@@ -59,22 +59,22 @@ export class SessionWatch<Asked extends Member> {
    * Call in the same synchronous step as the check, so that no change is missed. `replica` is null
    * if the partition is not served to this client.
    */
-  looked(request: Asked, replica: Replica | null, isQuiet: boolean): void {
+  looked(requested: Requested, replica: Replica | null, isQuiet: boolean): void {
     if (this.#isClosed) return
-    if (isQuiet) this.#marked.delete(request)
-    else this.#marked.add(request)
-    if (this.#listeners.get(request)?.replica === replica) return
-    this.#unlistenTo(request)
+    if (isQuiet) this.#marked.delete(requested)
+    else this.#marked.add(requested)
+    if (this.#listeners.get(requested)?.replica === replica) return
+    this.#unlistenTo(requested)
     if (replica === null) return
-    const listener = new MemberListener(this, request, replica)
-    this.#listeners.set(request, listener)
+    const listener = new MemberListener(this, requested, replica)
+    this.#listeners.set(requested, listener)
     replica.listen(listener)
   }
 
   /** The partition has left the session. */
-  forget(request: Asked): void {
-    this.#marked.delete(request)
-    this.#unlistenTo(request)
+  forget(requested: Requested): void {
+    this.#marked.delete(requested)
+    this.#unlistenTo(requested)
   }
 
   /** A fetch waits on the session as on a single partition. */
@@ -86,17 +86,17 @@ export class SessionWatch<Asked extends Member> {
     this.#waits.delete(wait)
   }
 
-  onAdvance(request: Asked, bytes: number): void {
-    this.#marked.add(request)
+  onAdvance(requested: Requested, bytes: number): void {
+    this.#marked.add(requested)
     // The next look listens again. So sessions that clients have abandoned do not slow appends.
-    if (this.#waits.size === 0) this.#unlistenTo(request)
+    if (this.#waits.size === 0) this.#unlistenTo(requested)
     for (const wait of this.#waits) wait.onAdvance(bytes)
   }
 
-  onUnavailable(request: Asked): void {
-    this.#marked.add(request)
+  onUnavailable(requested: Requested): void {
+    this.#marked.add(requested)
     // The listener would keep a deleted partition in memory.
-    this.#unlistenTo(request)
+    this.#unlistenTo(requested)
     for (const wait of this.#waits) wait.onUnavailable()
   }
 
@@ -108,35 +108,35 @@ export class SessionWatch<Asked extends Member> {
     for (const wait of this.#waits) wait.onUnavailable()
   }
 
-  #unlistenTo(request: Asked): void {
-    const listener = this.#listeners.get(request)
+  #unlistenTo(requested: Requested): void {
+    const listener = this.#listeners.get(requested)
     if (listener === undefined) return
     listener.replica.unlisten(listener)
-    this.#listeners.delete(request)
+    this.#listeners.delete(requested)
   }
 }
 
-class MemberListener<Asked extends Member> implements AdvanceListener {
-  readonly #watch: SessionWatch<Asked>
-  readonly #request: Asked
+class MemberListener<Requested extends Member> implements AdvanceListener {
+  readonly #watch: SessionWatch<Requested>
+  readonly #requested: Requested
   readonly replica: Replica
 
-  constructor(watch: SessionWatch<Asked>, request: Asked, replica: Replica) {
+  constructor(watch: SessionWatch<Requested>, requested: Requested, replica: Replica) {
     this.#watch = watch
-    this.#request = request
+    this.#requested = requested
     this.replica = replica
   }
 
   onAdvance(bytes: number): void {
-    this.#watch.onAdvance(this.#request, bytes)
+    this.#watch.onAdvance(this.#requested, bytes)
   }
 
   onUnavailable(): void {
-    this.#watch.onUnavailable(this.#request)
+    this.#watch.onUnavailable(this.#requested)
   }
 
   onStartMoved(): void {
-    this.#watch.mark(this.#request)
+    this.#watch.mark(this.#requested)
   }
 }
 

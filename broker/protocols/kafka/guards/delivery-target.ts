@@ -8,7 +8,7 @@ import type { GuardContext } from './guard.ts'
 
 const configNames = ['delivery.target', 'delivery.questions.topic']
 
-interface GivenConfig {
+interface RequestedConfig {
   readonly name: string
   readonly value: string | null
 }
@@ -16,7 +16,7 @@ interface GivenConfig {
 /** Whether the caller may set these configs of the topic, as far as its target is concerned. */
 export function mayDeliver(
   topic: string,
-  configs: readonly GivenConfig[],
+  configs: readonly RequestedConfig[],
   rights: Rights,
   { image }: Pick<GuardContext, 'image'>,
 ): boolean {

@@ -1,7 +1,7 @@
 // Guards of consumer groups and the offsets that they commit.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { operationsNotAsked } from '../../../access/authorization/acl.ts'
+import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { Rights } from '../../../access/authorization/authorizer.ts'
 import type { ResponseOf } from '../handlers/handler.ts'
 import { type Guard, type GuardContext, split, topicNameOf, withRefusedTopics } from './guard.ts'
@@ -136,7 +136,7 @@ function withOperations<
   T extends { readonly groupId: string; readonly authorizedOperations?: number | undefined },
 >(group: T, rights: Rights): T {
   const { groupId, authorizedOperations: requested } = group
-  if (requested === undefined || requested === operationsNotAsked) return group
+  if (requested === undefined || requested === operationsNotRequested) return group
   return { ...group, authorizedOperations: rights.bits(requested, 'GROUP', groupId) }
 }
 

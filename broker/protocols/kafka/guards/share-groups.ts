@@ -1,7 +1,7 @@
 // Guards of share groups (KIP-932): membership, fetches, acknowledgements and start offsets.
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
-import { operationsNotAsked } from '../../../access/authorization/acl.ts'
+import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { ResponseOf } from '../handlers/handler.ts'
 import { type Guard, split, topicNameOf, withRefusedTopics } from './guard.ts'
 
@@ -49,7 +49,7 @@ export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, rights)
     if (!topics.every(({ topicName }) => rights.can('DESCRIBE', 'TOPIC', topicName))) {
       return { ...nothingOfGroup, ...topicDenied, groupId }
     }
-    if (requested === undefined || requested === operationsNotAsked) return group
+    if (requested === undefined || requested === operationsNotRequested) return group
     return { ...group, authorizedOperations: rights.bits(requested, 'GROUP', groupId) }
   }
   return {

@@ -1,7 +1,7 @@
 // Guards of Kafka Streams groups (KIP-1071).
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
-import { operationsNotAsked } from '../../../access/authorization/acl.ts'
+import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import { mayDeliver } from './delivery-target.ts'
 import { type Guard, split } from './guard.ts'
 
@@ -62,7 +62,7 @@ export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, rig
             return { ...none, ...topicDenied, groupId: group.groupId }
           }
           const { groupId, authorizedOperations: requested } = group
-          if (requested === undefined || requested === operationsNotAsked) return group
+          if (requested === undefined || requested === operationsNotRequested) return group
           return { ...group, authorizedOperations: rights.bits(requested, 'GROUP', groupId) }
         }),
         ...refused,

@@ -2,7 +2,7 @@
 // not describe, the response does not reveal whether it exists.
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { clusterResource, operationsNotAsked } from '../../../access/authorization/acl.ts'
+import { clusterResource, operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { Rights } from '../../../access/authorization/authorizer.ts'
 import type { ResponseOf } from '../handlers/handler.ts'
 import { mayDeliver, targetDenied } from './delivery-target.ts'
@@ -23,14 +23,14 @@ export const metadata: Guard<'metadata'> = (request, rights, context) => {
     const name = topicNameOf(topic, context)
     return name === null || rights.can('DESCRIBE', 'TOPIC', name)
   })
-  const isMade = request.allowAutoTopicCreation && context.autoCreateTopicsEnable
+  const isCreated = request.allowAutoTopicCreation && context.autoCreateTopicsEnable
   const mayCreateAll = rights.quietly.canOnCluster('CREATE')
-  const [topics, notMade] = split(visible, ({ name }) => {
+  const [topics, notCreated] = split(visible, ({ name }) => {
     const isMissing = name !== null && name !== '' && !context.image.topicsByName.has(name)
-    if (!isMissing || !isMade || mayCreateAll) return true
+    if (!isMissing || !isCreated || mayCreateAll) return true
     return rights.can('CREATE', 'TOPIC', name)
   })
-  const refused = [...hidden, ...notMade].map(({ name, topicId }) => {
+  const refused = [...hidden, ...notCreated].map(({ name, topicId }) => {
     // The name is left out if the caller only sent the id.
     const byId = topicId !== zeroUuid
     return {
@@ -75,7 +75,7 @@ function withOperations<
     name === null ||
     name === undefined ||
     requested === undefined ||
-    requested === operationsNotAsked
+    requested === operationsNotRequested
   ) {
     return topic
   }
@@ -87,7 +87,7 @@ function withOperations<
  * may not describe the cluster.
  */
 export function clusterOperations(requested: number | undefined, rights: Rights) {
-  if (requested === undefined || requested === operationsNotAsked) return {}
+  if (requested === undefined || requested === operationsNotRequested) return {}
   const maySee = rights.canOnCluster('DESCRIBE')
   return {
     clusterAuthorizedOperations: maySee ? rights.bits(requested, 'CLUSTER', clusterResource) : 0,
@@ -152,8 +152,8 @@ export const createTopics: Guard<'createTopics'> = (request, rights, context) =>
 
 /** The configs of a new topic are returned only to callers who may describe them (KIP-525). */
 function withoutConfigs(topic: ResponseOf<'createTopics'>['topics'][number], rights: Rights) {
-  const isMade = topic.errorCode === errorCodes.NONE
-  if (!isMade || rights.can('DESCRIBE_CONFIGS', 'TOPIC', topic.name)) return topic
+  const isCreated = topic.errorCode === errorCodes.NONE
+  if (!isCreated || rights.can('DESCRIBE_CONFIGS', 'TOPIC', topic.name)) return topic
   return {
     ...topic,
     topicConfigErrorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
@@ -185,8 +185,8 @@ export const deleteTopics: Guard<'deleteTopics'> = (request, rights, context) =>
     const name = topicNameOf({ name: requested, topicId }, context)
     const refusal = name === null ? unknownTopicId : refusalOf(name)
     // The name is left out if the caller only sent the id and may not describe the topic.
-    const told = requested ?? (name !== null && maySee(name) ? name : null)
-    if (refusal !== null) refused.push({ name: told, topicId, ...refusal })
+    const reported = requested ?? (name !== null && maySee(name) ? name : null)
+    if (refusal !== null) refused.push({ name: reported, topicId, ...refusal })
     return refusal === null
   })
   return {

@@ -5,7 +5,7 @@
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Handler } from './handler.ts'
-import { fencedError, isToldToAbort } from './shared/fenced-error.ts'
+import { fencedError, knowsAbortableError } from './shared/fenced-error.ts'
 
 const fencedSince = 2
 
@@ -13,7 +13,7 @@ export const addOffsetsToTxn: Handler<'addOffsetsToTxn'> = async (request, servi
   const { groupId, ...producer } = request
   if (groupId === '') return { errorCode: errorCodes.INVALID_GROUP_ID }
   const partitions = new Map([[offsetsTopic, new Set([services.groups.led.partitionFor(groupId)])]])
-  const client = { clientVersion: 0, isToldToAbort: isToldToAbort(context.apiVersion) }
+  const client = { clientVersion: 0, knowsAbortableError: knowsAbortableError(context.apiVersion) }
   const requested = { ...producer, ...client, partitions }
   const error = await services.transactions.addPartitions(requested)
   return { errorCode: errorCodes[context.apiVersion >= fencedSince ? error : fencedError(error)] }

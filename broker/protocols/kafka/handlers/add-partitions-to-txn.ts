@@ -10,7 +10,7 @@ import { isInternalTopic, offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
-import { fencedError, isToldToAbort } from './shared/fenced-error.ts'
+import { fencedError, knowsAbortableError } from './shared/fenced-error.ts'
 
 type RequestedTransaction = RequestOf<'addPartitionsToTxn'>['transactions'][number]
 type RequestedTopic = RequestedTransaction['topics'][number]
@@ -31,7 +31,7 @@ export const addPartitionsToTxn: Handler<'addPartitionsToTxn'> = async (request,
       topics,
     },
     services,
-    { clientVersion: 0, isToldToAbort: isToldToAbort(c.apiVersion) },
+    { clientVersion: 0, knowsAbortableError: knowsAbortableError(c.apiVersion) },
   )
   const known: ErrorOf = (topic, partition) =>
     c.apiVersion >= fencedSince ? errorOf(topic, partition) : fencedError(errorOf(topic, partition))
@@ -64,7 +64,7 @@ function resultsOf(topics: readonly RequestedTopic[], errorOf: ErrorOf) {
 async function addOrVerify(
   requested: RequestedTransaction,
   services: Services,
-  client = { clientVersion: 2, isToldToAbort: false },
+  client = { clientVersion: 2, knowsAbortableError: false },
 ): Promise<ErrorOf> {
   const { transactionalId, producerId, producerEpoch, verifyOnly, topics } = requested
   const partitions = partitionsOf(topics)

@@ -27,8 +27,8 @@ export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (reques
     )
     const isKnown = services.metadata().topicsByName.get(name)?.partitions[partitionIndex]
     const isUnknown = errorCode === errorCodes.REPLICA_NOT_AVAILABLE && isKnown === undefined
-    const said = isUnknown ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCode
-    return { name, partitionIndex, errorCode: said }
+    const reportedCode = isUnknown ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCode
+    return { name, partitionIndex, errorCode: reportedCode }
   })
   const results = [...Map.groupBy(answers, ({ name }) => name)].map(([topicName, partitions]) => ({
     topicName,

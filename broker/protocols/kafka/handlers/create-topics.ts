@@ -45,8 +45,8 @@ export const createTopics: Handler<'createTopics'> = async (request, services, c
   for (const { name, error } of reply.answer) {
     if (error !== 'NONE') quota.giveBack(paid.get(name) ?? 0)
   }
-  const made = await mapInTimeSlices(reply.answer, (result) => topicOf(result, config))
-  return { throttleTimeMs: quota.throttleTimeMs, topics: [...made, ...refused] }
+  const response = await mapInTimeSlices(reply.answer, (result) => topicOf(result, config))
+  return { throttleTimeMs: quota.throttleTimeMs, topics: [...response, ...refused] }
 }
 
 function partitionsOf(

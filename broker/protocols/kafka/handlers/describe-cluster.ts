@@ -5,7 +5,7 @@
 
 import type { BrokerImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { operationsNotAsked } from '../../../access/authorization/acl.ts'
+import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { allClusterOperations } from './shared/authorized-operations.ts'
 import { bucketAnswer } from './shared/bucket.ts'
@@ -31,7 +31,7 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, c
     brokers: brokers.flatMap((broker) => brokerOf(broker, listener)),
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? allClusterOperations
-      : operationsNotAsked,
+      : operationsNotRequested,
   }
   const isForApi = request.samsaManagement || request.samsaMqtt || request.samsaRegistry
   if (!(request.samsaMirrors || request.samsaSource || request.samsaBucket || isForApi))

@@ -29,10 +29,10 @@ function byTopic(
   directory: LogDirectoryDescription,
   request: RequestOf<'describeLogDirs'>['topics'],
 ) {
-  const wantedOf = request && new Map(request.map((t) => [t.topic, new Set(t.partitions)]))
+  const requestedOf = request && new Map(request.map((t) => [t.topic, new Set(t.partitions)]))
   const topics = new Map<string, ReturnType<typeof partitionRow>[]>()
   for (const log of directory.logs) {
-    if (wantedOf !== null && wantedOf.get(log.topic)?.has(log.partition) !== true) continue
+    if (requestedOf !== null && requestedOf.get(log.topic)?.has(log.partition) !== true) continue
     const rows = topics.get(log.topic)
     if (rows === undefined) topics.set(log.topic, [partitionRow(log)])
     else rows.push(partitionRow(log))

@@ -24,10 +24,10 @@ export const initProducerId: Handler<'initProducerId'> = (request, services, { a
 }
 
 async function newProducer(services: Services): Promise<ResponseOf<'initProducerId'>> {
-  const asked = await refusable(services.producerIds.next())
+  const next = await refusable(services.producerIds.next())
   // The controller is unreachable or cannot write; clients retry this error.
-  if (asked.type === 'refused') return refused('COORDINATOR_LOAD_IN_PROGRESS')
-  return { errorCode: errorCodes.NONE, producerId: asked.answer, producerEpoch: 0 }
+  if (next.type === 'refused') return refused('COORDINATOR_LOAD_IN_PROGRESS')
+  return { errorCode: errorCodes.NONE, producerId: next.answer, producerEpoch: 0 }
 }
 
 async function transactionalProducer(
@@ -37,8 +37,8 @@ async function transactionalProducer(
 ): Promise<ResponseOf<'initProducerId'>> {
   const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request
   const expected = producerId === none ? null : { producerId, producerEpoch }
-  const asked = { transactionalId, timeoutMs, expected }
-  const { error, ...provided } = await services.transactions.initProducer(asked)
+  const next = { transactionalId, timeoutMs, expected }
+  const { error, ...provided } = await services.transactions.initProducer(next)
   const errorCode = errorCodes[apiVersion >= fencedSince ? error : fencedError(error)]
   return { errorCode, ...provided }
 }

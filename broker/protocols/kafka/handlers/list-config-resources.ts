@@ -11,7 +11,7 @@ import type { Handler, RequestOf } from './handler.ts'
 const allTypes = ['topic', 'group', 'client-metrics', 'broker'] as const
 
 export const listConfigResources: Handler<'listConfigResources'> = (request, services, context) => {
-  const types = wantedTypes(request, context.apiVersion)
+  const types = requestedTypes(request, context.apiVersion)
   if (types === null) return { errorCode: errorCodes.UNSUPPORTED_VERSION, configResources: [] }
   const image = services.metadata()
   const configResources = types.flatMap((type) => {
@@ -22,7 +22,7 @@ export const listConfigResources: Handler<'listConfigResources'> = (request, ser
 }
 
 /** Null if an unknown type is requested. */
-function wantedTypes(
+function requestedTypes(
   { resourceTypes }: RequestOf<'listConfigResources'>,
   apiVersion: number,
 ): readonly ConfigResourceType[] | null {

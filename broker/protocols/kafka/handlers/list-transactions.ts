@@ -35,12 +35,12 @@ export const listTransactions: Handler<'listTransactions'> = async (request, ser
     matching = new Set(texts)
   }
   const nowMs = services.clock.nowMs()
-  const wantedStates = new Set(stateFilters)
-  const wantedProducers = new Set(producerIdFilters)
+  const requestedStates = new Set(stateFilters)
+  const requestedProducers = new Set(producerIdFilters)
   const found = all.filter(
     ({ transactionalId, state, producerId, startMs }) =>
-      (wantedStates.size === 0 || wantedStates.has(state)) &&
-      (wantedProducers.size === 0 || wantedProducers.has(producerId)) &&
+      (requestedStates.size === 0 || requestedStates.has(state)) &&
+      (requestedProducers.size === 0 || requestedProducers.has(producerId)) &&
       (durationFilter < 0 || (startMs >= 0 && nowMs - startMs > durationFilter)) &&
       (matching === null || matching.has(transactionalId)),
   )

@@ -11,7 +11,7 @@ import type { TopicImage } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
-import { operationsNotAsked } from '../../../access/authorization/acl.ts'
+import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import { autoCreateTopics } from '../../shared/auto-create.ts'
 import type { Services } from '../services.ts'
@@ -92,7 +92,7 @@ function response(view: ListenerView, request: Request, topics: Topic[]): Respon
     topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? allClusterOperations
-      : operationsNotAsked,
+      : operationsNotRequested,
   }
 }
 
@@ -139,7 +139,7 @@ function firstVersionPartition(view: ListenerView) {
 }
 
 function topicOperations(request: Request): number {
-  return request.includeTopicAuthorizedOperations ? allTopicOperations : operationsNotAsked
+  return request.includeTopicAuthorizedOperations ? allTopicOperations : operationsNotRequested
 }
 
 function missing(name: string, request: Request): Topic {

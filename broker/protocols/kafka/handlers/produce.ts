@@ -27,7 +27,7 @@ import {
 } from '@samsa/proto/record/batch'
 import type { Append, AppendOptions } from '../../../log/partition-log.ts'
 import type { TransactionGuard } from '../../../log/producer/transaction-guards.ts'
-import { type AckTerms, whenAcked } from '../../../partition/io/append.ts'
+import { type AckOptions, whenAcked } from '../../../partition/io/append.ts'
 import type { Leading } from '../../../partition/replica/leading.ts'
 import type { Partition } from '../../../partition/replica/partition.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
@@ -88,7 +88,7 @@ function guardOf({ log }: Leading, batch: Buffer): TransactionGuard | null {
 
 class ProduceWork {
   readonly #services: Services
-  readonly #terms: AckTerms
+  readonly #ackOptions: AckOptions
   readonly #started: Started[] = []
   /** Appends that wait for a leadership that is just starting, and waiting transactional ones. */
   readonly #late: Promise<void>[] = []
@@ -110,7 +110,7 @@ class ProduceWork {
     this.#services = services
     // acks=0 waits for the leader, too: a failed append is reported by closing the connection.
     const acks = request.acks === acksAll ? 'all' : 'leader'
-    this.#terms = { acks, timeoutMs: request.timeoutMs }
+    this.#ackOptions = { acks, timeoutMs: request.timeoutMs }
     this.#transactionalId = request.transactionalId ?? ''
     this.#apiVersion = apiVersion
     this.#answer = answer
@@ -253,7 +253,7 @@ class ProduceWork {
     result: PartitionResult,
     checks: Pick<AppendOptions, 'guard'> = {},
   ): void {
-    const { acks } = this.#terms
+    const { acks } = this.#ackOptions
     const append = this.#services.appends.append(leading, { batch, acks, checks })
     const start = (begun: Append) => void this.#started.push({ result, leading, append: begun })
     if (!(append instanceof Promise)) return start(append)
@@ -277,7 +277,7 @@ class ProduceWork {
         else this.#answer.fail(result, failure)
         if (--left === 0) resolve()
       }
-      whenAcked(leading, append, this.#terms, { onAck })
+      whenAcked(leading, append, this.#ackOptions, { onAck })
     }
     await promise
   }

@@ -56,8 +56,8 @@ export function apiTable(registrations: readonly Registration[]): ReadonlyMap<nu
   for (const { api, handle, complete = null } of registrations) {
     const { key, name, request, response } = apis[api]
     const guard = guards[api] ?? null
-    const made = changes[api] ?? null
-    const served = { key, name, request, response, handle, complete, guard, changes: made }
+    const created = changes[api] ?? null
+    const served = { key, name, request, response, handle, complete, guard, changes: created }
     table.set(key, served as unknown as ServedApi)
   }
   return table

@@ -162,24 +162,24 @@ export class Dispatcher implements ConnectionService {
     const reader = new Reader(frame, 0, frame.length, elementsMax, textBytesMax)
     const { clientId } = requestHeader.decode(reader, requestHeaderVersion(api.request, apiVersion))
     const isLarge = isProduce ? isWide(reader, apiVersion) : frame.length >= largeRequestBytes
-    const asked = { api, apiVersion, correlationId, clientId, reader, isLarge, startedAtMs }
-    if (!(isProduce && isLarge)) return this.#answerTimed(incoming, asked)
-    return this.#wide.run(connection, () => this.#answerTimed(incoming, asked))
+    const request = { api, apiVersion, correlationId, clientId, reader, isLarge, startedAtMs }
+    if (!(isProduce && isLarge)) return this.#answerTimed(incoming, request)
+    return this.#wide.run(connection, () => this.#answerTimed(incoming, request))
   }
 
-  #answerTimed(incoming: IncomingRequest, asked: DecodedRequest): Promise<OutgoingResponse> {
-    if (!this.#options.services.quotas.enforced) return this.#answer(incoming, asked, null)
+  #answerTimed(incoming: IncomingRequest, request: DecodedRequest): Promise<OutgoingResponse> {
+    if (!this.#options.services.quotas.enforced) return this.#answer(incoming, request, null)
     const busyTime = new BusyTime()
-    return busyTime.ofAll(() => this.#answer(incoming, asked, busyTime))
+    return busyTime.ofAll(() => this.#answer(incoming, request, busyTime))
   }
 
   async #answer(
     incoming: IncomingRequest,
-    asked: DecodedRequest,
+    header: DecodedRequest,
     busyTime: BusyTime | null,
   ): Promise<OutgoingResponse> {
     const { connection, receivedAtMs } = incoming
-    const { api, apiVersion, clientId, reader, isLarge, startedAtMs } = asked
+    const { api, apiVersion, clientId, reader, isLarge, startedAtMs } = header
     const { pool, services, observer } = this.#options
     const request: unknown = isLarge
       ? await inTimeSlices(api.request.decodeInSteps(reader, apiVersion))
@@ -193,7 +193,7 @@ export class Dispatcher implements ConnectionService {
       if (api.changes !== null && services.audit.asksFor('change')) {
         recordChanges(services.audit, api.name, context, api.changes(request, response))
       }
-      const encode = (answer: object) => counted(() => encodeResponse(asked, answer))
+      const encode = (answer: object) => counted(() => encodeResponse(header, answer))
       chunks = response === null ? null : await encode(response)
       if (busyTime !== null) {
         muteMs = this.#charge(incoming, context, { api, response, chunks, busyMs: busyTime.ms })
@@ -231,9 +231,9 @@ export class Dispatcher implements ConnectionService {
       busyMs,
     }
     // A handler may throttle its client, too; its response says for how long.
-    const asked = (response as { readonly throttleTimeMs?: number } | null)?.throttleTimeMs ?? 0
+    const request = (response as { readonly throttleTimeMs?: number } | null)?.throttleTimeMs ?? 0
     const owed = quotas.spend(context, cost, clock.monotonicMs())
-    return Math.min(throttleTimeMaxMs, Math.max(asked, owed))
+    return Math.min(throttleTimeMaxMs, Math.max(request, owed))
   }
 
   #isNode({ principal, clientHost: host }: RequestContext): boolean {

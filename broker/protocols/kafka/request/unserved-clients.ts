@@ -17,7 +17,7 @@ export class UnservedClients {
     this.#logger = logger
   }
 
-  tell(
+  report(
     { remoteHost, client }: Connection,
     { message, clientId, hint }: UnservedRequestError,
   ): void {

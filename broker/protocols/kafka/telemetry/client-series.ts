@@ -95,10 +95,10 @@ export class ClientSeries {
       return known
     }
     if (this.#count >= seriesMax) return null
-    const made: ClientEntry = { series: new Map(), info, expiresAtMs: 0 }
-    this.#clients.set(id, made)
+    const created: ClientEntry = { series: new Map(), info, expiresAtMs: 0 }
+    this.#clients.set(id, created)
     this.#count++
-    return made
+    return created
   }
 
   #recordPoint(entry: ClientEntry, traits: ClientTraits, point: Point): void {

@@ -98,7 +98,7 @@ export class ClientTelemetry {
       this.#counts.pushes++
       instance.lastError = 'none'
     } catch (error) {
-      instance.lastError = askedAnew(error) ? 'asked-anew' : 'other'
+      instance.lastError = mustResubscribe(error) ? 'asked-anew' : 'other'
       throw error
     } finally {
       instance.isTerminating = push.terminating
@@ -200,7 +200,7 @@ export class ClientTelemetry {
 }
 
 /** After these errors the client may request its subscription again at once. */
-function askedAnew(error: unknown): boolean {
+function mustResubscribe(error: unknown): boolean {
   return (
     error instanceof BrokerError &&
     (error.kafkaError === 'UNKNOWN_SUBSCRIPTION_ID' ||

@@ -36,10 +36,10 @@ export class Subscriptions {
     const fingerprint = JSON.stringify(overrides.map(([key, values]) => [key, [...values]]))
     if (fingerprint === this.#fingerprint) return
     this.#fingerprint = fingerprint
-    const made = await Promise.all(overrides.map(([, values]) => subscriptionOf(values)))
+    const created = await Promise.all(overrides.map(([, values]) => subscriptionOf(values)))
     // The metadata changed again meanwhile; the later refresh applies everything.
     if (fingerprint !== this.#fingerprint) return
-    this.#all = made
+    this.#all = created
     this.version++
   }
 

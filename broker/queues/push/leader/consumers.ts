@@ -142,13 +142,13 @@ export class Consumers<Node extends Holder> {
     return consumer
   }
 
-  /** Calls `tell` for the consumers that share credit and whose demand has changed. */
-  updateDemand(hasMessages: boolean, tell: (consumer: Consumer<Node>) => void): void {
+  /** Calls `report` for the consumers that share credit and whose demand has changed. */
+  updateDemand(hasMessages: boolean, report: (consumer: Consumer<Node>) => void): void {
     for (const consumer of this.#sharing) {
       const hasDemand = hasMessages && this.#isActive(consumer)
       if (hasDemand === consumer.hasDemand) continue
       consumer.hasDemand = hasDemand
-      tell(consumer)
+      report(consumer)
     }
   }
 }

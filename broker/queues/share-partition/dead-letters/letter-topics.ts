@@ -15,7 +15,7 @@ export interface DeadLetterTopicsOptions {
   readonly logger: Logger
 }
 
-const toldEveryMs = 60_000
+const logIntervalMs = 60_000
 const allowingConfig = 'errors.deadletterqueue.group.enable'
 
 export function makeDeadLetterTopics(options: DeadLetterTopicsOptions): DeadLetterTopics {
@@ -31,7 +31,7 @@ export function makeDeadLetterTopics(options: DeadLetterTopicsOptions): DeadLett
     },
     onProblem: (group, topic, problem) => {
       const nowMs = performance.now()
-      for (const [one, ms] of warned) if (nowMs - ms >= toldEveryMs) warned.delete(one)
+      for (const [one, ms] of warned) if (nowMs - ms >= logIntervalMs) warned.delete(one)
       if (warned.has(group)) return
       warned.set(group, nowMs)
       logger.warn({ group, topic, problem }, 'the dead letters of a share group have to wait')
@@ -93,7 +93,7 @@ async function makeTopic(
     assignments: [],
     configs,
   }
-  const [made] = await controller.createTopics({ topics: [topic], validateOnly: false })
-  const isThere = made?.error === 'NONE' || made?.error === 'TOPIC_ALREADY_EXISTS'
-  return isThere ? 'the topic is being made' : `the topic cannot be made: ${made?.error}`
+  const [result] = await controller.createTopics({ topics: [topic], validateOnly: false })
+  const isThere = result?.error === 'NONE' || result?.error === 'TOPIC_ALREADY_EXISTS'
+  return isThere ? 'the topic is being made' : `the topic cannot be made: ${result?.error}`
 }

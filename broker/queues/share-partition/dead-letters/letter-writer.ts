@@ -220,8 +220,8 @@ export class DeadLetterWriter {
         const hops = (mayHaveHops ? hopsOf(read?.headers ?? []) : 0) + 1
         const givenUp = { offset, deliveries, reason: reason ?? guessed }
         const letterOf = (original: Original | null) => {
-          const made = deadLetter(this.#origin, givenUp, { original, hops, isForQueue })
-          return form === 'copied' ? made : acceptable(made, this.#origin, offset)
+          const built = deadLetter(this.#origin, givenUp, { original, hops, isForQueue })
+          return form === 'copied' ? built : acceptable(built, this.#origin, offset)
         }
         let letter = letterOf(copiesRecords ? read : null)
         // If too large, drop the copy: the headers still locate the original.

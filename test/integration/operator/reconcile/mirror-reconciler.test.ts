@@ -3,8 +3,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { KafkaAdmin } from '../../../../operator/cluster/kafka-admin.ts'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
+import { DeletionTimeouts } from '../../../../operator/reconcile/deletion-timeouts.ts'
 import { reconcileMirror } from '../../../../operator/reconcile/mirror-reconciler.ts'
-import { Patience } from '../../../../operator/reconcile/patience.ts'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
 import type { KafkaMirror } from '../../../../operator/resources/kafka-mirror.ts'
 import { samsaOutput } from '../../../support/cli/run-cli.ts'
@@ -13,7 +13,7 @@ import { clusterPlace, Stage } from '../../../support/operator/stage.ts'
 
 const place = { collection: 'samsa.io/v1/kafkamirrors', namespace: 'ns', name: 'old' }
 const secretPlace = { ...place, collection: 'v1/secrets' }
-const patience = { timeout: 60_000, interval: 300 }
+const deletionTimeouts = { timeout: 60_000, interval: 300 }
 let stage: Stage
 let source: TestNode
 let target: TestNode
@@ -47,7 +47,7 @@ async function pass() {
     adminOf: () => admin,
     clusterOf: () => server.store.get(clusterPlace) as unknown as KafkaCluster,
     events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble() {} }),
-    patience: new Patience(),
+    deletionTimeouts: new DeletionTimeouts(),
   }
   await reconcileMirror(options, mirror(), new AbortController().signal)
   const { conditions = [], ...fields } = mirror()?.status ?? {}
@@ -77,7 +77,7 @@ it('creates the mirror with its Secret, promotes it, and leaves the topics when 
   store.mergePatch(secretPlace, { data: { password: btoa('the right password') } })
   const following = { status: 'True', reason: 'Mirroring', topics: 2, lag: 0 }
   await expect
-    .poll(pass, patience)
+    .poll(pass, deletionTimeouts)
     .toMatchObject({ ...following, usersWithoutPassword: ['mirror'] })
 
   store.mergePatch(place, { spec: { promote: { topics: ['odrers'] } } })
@@ -86,14 +86,14 @@ it('creates the mirror with its Secret, promotes it, and leaves the topics when 
     message: 'mirror old has no topic odrers',
   })
   store.mergePatch(place, { spec: { promote: { topics: ['orders'] } } })
-  await expect.poll(pass, patience).toMatchObject({ ...following, promoted: 1 })
+  await expect.poll(pass, deletionTimeouts).toMatchObject({ ...following, promoted: 1 })
   store.mergePatch(clusterPlace, { spec: { paused: true } })
   store.mergePatch(secretPlace, { data: { password: null } })
   store.mergePatch(place, { spec: { promote: { topics: null, force: true } } })
   expect(await pass()).toMatchObject({ reason: 'Paused', promoted: 1 })
   store.mergePatch(clusterPlace, { spec: { paused: false } })
   await expect
-    .poll(pass, patience)
+    .poll(pass, deletionTimeouts)
     .toMatchObject({ status: 'True', reason: 'Promoted', promoted: 2 })
 
   store.mergePatch(clusterPlace, { spec: { paused: true } })

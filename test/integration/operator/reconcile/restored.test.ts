@@ -14,8 +14,8 @@ import {
 } from '../../../../operator/reconcile/definitions/reconciler.ts'
 import type { Row } from '../../../../operator/reconcile/definitions/row.ts'
 import { schemaRow } from '../../../../operator/reconcile/definitions/schema.ts'
+import { DeletionTimeouts } from '../../../../operator/reconcile/deletion-timeouts.ts'
 import { reconcileMirror } from '../../../../operator/reconcile/mirror-reconciler.ts'
-import { Patience } from '../../../../operator/reconcile/patience.ts'
 import { reconcileTopic } from '../../../../operator/reconcile/topic-reconciler.ts'
 import { reconcileUser } from '../../../../operator/reconcile/user-reconciler.ts'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
@@ -56,7 +56,7 @@ async function start(settings: readonly string[]) {
     claiming: () => [],
     usersNamed: () => [],
     events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble() {} }),
-    patience: new Patience(),
+    deletionTimeouts: new DeletionTimeouts(),
   }
   const apply = async (kind: keyof typeof reconcilers, name: string, fields: object) => {
     const place = { collection: `samsa.io/v1/${kind.toLowerCase()}s`, namespace: 'ns', name }

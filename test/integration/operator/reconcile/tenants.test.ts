@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { vhostPrefix } from '../../../../broker/features/rabbitmq/topology/names.ts'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
-import { Patience } from '../../../../operator/reconcile/patience.ts'
+import { DeletionTimeouts } from '../../../../operator/reconcile/deletion-timeouts.ts'
 import { nameInKafka } from '../../../../operator/reconcile/topic-claims.ts'
 import { reconcileTopic } from '../../../../operator/reconcile/topic-reconciler.ts'
 import { reconcileUser } from '../../../../operator/reconcile/user-reconciler.ts'
@@ -62,7 +62,7 @@ async function pass(kind: Kind, name: string, spec?: object, namespace?: string)
     usersNamed: (one: string) =>
       all<KafkaUser>('KafkaUser').filter((user) => claimedName(user) === one),
     events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble() {} }),
-    patience: new Patience(),
+    deletionTimeouts: new DeletionTimeouts(),
   }
   await reconcilers[kind](options, store.get(place) as never, new AbortController().signal)
   return (store.find(place) as KafkaUser | undefined)?.status?.conditions?.[0]

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { AdminError } from '../../../../operator/cluster/admin.ts'
 import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
-import { Patience } from '../../../../operator/reconcile/patience.ts'
+import { DeletionTimeouts } from '../../../../operator/reconcile/deletion-timeouts.ts'
 import { nameInKafka } from '../../../../operator/reconcile/topic-claims.ts'
 import {
   reconcileTopic,
@@ -79,7 +79,7 @@ beforeEach(async () => {
         (one) => nameInKafka(one) === name,
       ),
     events: new EventRecorder({ client, instance: 'test', wallMs: Date.now, onTrouble: () => {} }),
-    patience: new Patience(),
+    deletionTimeouts: new DeletionTimeouts(),
     wallMs: () => nowMs,
   }
 })

@@ -6,7 +6,7 @@ import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
 import { decoded } from '../../../../operator/pki/authority.ts'
 import { scramCredential } from '../../../../operator/pki/password.ts'
 import { isSignedBy, readCertificate } from '../../../../operator/pki/read.ts'
-import { Patience } from '../../../../operator/reconcile/patience.ts'
+import { DeletionTimeouts } from '../../../../operator/reconcile/deletion-timeouts.ts'
 import type { UserReconcilerOptions } from '../../../../operator/reconcile/user-access.ts'
 import { reconcileUser } from '../../../../operator/reconcile/user-reconciler.ts'
 import { claimedName } from '../../../../operator/reconcile/user-rights.ts'
@@ -78,7 +78,7 @@ beforeEach(async () => {
         | KafkaCluster
         | undefined,
     usersNamed: (name) => all().filter((one) => claimedName(one) === name),
-    patience: new Patience(),
+    deletionTimeouts: new DeletionTimeouts(),
     wallMs,
   }
 })

@@ -5,7 +5,7 @@ import { EventRecorder } from '../../../../operator/kube/event-recorder.ts'
 import { decoded, encoded } from '../../../../operator/pki/authority.ts'
 import { makeAuthority, makeLeaf } from '../../../../operator/pki/issue.ts'
 import { isSignedBy, readCertificate, splitBundle } from '../../../../operator/pki/read.ts'
-import { Patience } from '../../../../operator/reconcile/patience.ts'
+import { DeletionTimeouts } from '../../../../operator/reconcile/deletion-timeouts.ts'
 import { reconcileUser } from '../../../../operator/reconcile/user-reconciler.ts'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
 import type { KafkaUser } from '../../../../operator/resources/kafka-user.ts'
@@ -156,7 +156,7 @@ async function userOfGivenAuthority(): Promise<() => Promise<string | undefined>
     events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble }),
     clusterOf: () => stage.server.store.get(clusterPlace) as unknown as KafkaCluster,
     usersNamed: () => [],
-    patience: new Patience(),
+    deletionTimeouts: new DeletionTimeouts(),
     wallMs,
   }
   return async () => {

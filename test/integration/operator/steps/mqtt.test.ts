@@ -1,7 +1,7 @@
 // What the operator makes of MQTT's listeners, rules and rights.
 
 import { expect, it, onTestFinished } from 'vitest'
-import { wantedAcls } from '../../../../operator/reconcile/user-rights.ts'
+import { desiredAcls } from '../../../../operator/reconcile/user-rights.ts'
 import type { KafkaUser } from '../../../../operator/resources/kafka-user.ts'
 import { poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
 
@@ -61,5 +61,5 @@ it('starts no pod for a listener without TLS, and names the field to set', async
 it('gives a right on a filter as an ACL of a topic resource', () => {
   const acls = [{ resource: { type: 'mqtt', name: 'd/%u/#' }, operations: ['Read'] }]
   const user = { metadata: { name: 'ann' }, spec: { acls } } as unknown as KafkaUser
-  expect(wantedAcls(user)).toMatchObject([{ resourceType: 'topic', resourceName: '/mqtt/d/%u/#' }])
+  expect(desiredAcls(user)).toMatchObject([{ resourceType: 'topic', resourceName: '/mqtt/d/%u/#' }])
 })

@@ -1,6 +1,6 @@
 // Which records a search by key, text or field finds.
 
-import { filteredBytesMax, schemasAskedMax, searchTextMax } from '@samsa/console/limits'
+import { filteredBytesMax, schemasRequestedMax, searchTextMax } from '@samsa/console/limits'
 import { filterOf, type Search } from '@samsa/console/records/filter'
 import type { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import * as fc from 'fast-check'
@@ -84,7 +84,7 @@ it('searches what a schema decodes, and asks for a bounded number of schemas', (
   expect(byField(recordOf(Buffer.of(1)))).toBe('match')
   expect(filterOf({ ...nothing, find: 'large' }, reader)(recordOf(Buffer.of(1)))).toBe('match')
   for (let id = 2; id < 32; id++) expect(byField(recordOf(Buffer.of(id)))).toBe('unreadable')
-  expect(reader.missing.size).toBe(schemasAskedMax)
+  expect(reader.missing.size).toBe(schemasRequestedMax)
 })
 
 it('finds any string of any JSON value by its own field', () => {

@@ -48,7 +48,7 @@ function start(method: 'join' | 'keepFollowing') {
     clusterId: () => 'cluster',
     refused: (reason: string) => void reported.push(reason),
   }
-  void formation[method](joining, { isPatient: false })
+  void formation[method](joining, { waitsForLeader: false })
   const pass = async (ms: number) => {
     for (let passed = 0; passed < ms; passed += 100) {
       await turns(1)

@@ -47,7 +47,7 @@ it("leaves a consumer's partition unread, and does not end its failure", async (
     onNewTopic() {},
     notice: { failed() {} } as never,
     unread: () => [],
-    patienceMs: 60_000,
+    retryTimeoutMs: 60_000,
   })
   fetcher.assign([place])
   await expect(fetcher.next(60_000)).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED')

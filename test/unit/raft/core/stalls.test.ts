@@ -1,8 +1,8 @@
 // An overloaded machine: stalled voters, late heartbeats and slow disks do not depose a leader, but
 // a dead leader or one with a dead disk is still replaced in time.
 
+import { ElectionTimeoutScale } from '@samsa/raft/core/election-timeout-scale'
 import { defaultRaftOptions as options } from '@samsa/raft/core/options'
-import { Patience } from '@samsa/raft/core/patience'
 import { type VoterId, voterId } from '@samsa/raft/core/types'
 import { Voter } from '@samsa/raft/core/voter'
 import { describe, expect, it } from 'vitest'
@@ -185,13 +185,13 @@ describe('a follower whose leader has sent late heartbeats', () => {
   })
 
   it('at most doubles its timeout, and returns to the normal one after a while', () => {
-    const patience = new Patience(options)
-    expect(patience.factor(0)).toBe(1)
-    patience.silenceEnded(1_000, 10_000)
-    expect(patience.factor(1_000)).toBe(2)
-    patience.silenceEnded(14_000, 200)
-    expect(patience.factor(20_000)).toBe(2)
-    expect(patience.factor(60_000)).toBe(1)
+    const timeoutScale = new ElectionTimeoutScale(options)
+    expect(timeoutScale.factor(0)).toBe(1)
+    timeoutScale.silenceEnded(1_000, 10_000)
+    expect(timeoutScale.factor(1_000)).toBe(2)
+    timeoutScale.silenceEnded(14_000, 200)
+    expect(timeoutScale.factor(20_000)).toBe(2)
+    expect(timeoutScale.factor(60_000)).toBe(1)
   })
 })
 

@@ -73,8 +73,8 @@ export class S3Error extends BucketError {
     const code = failure.code ?? failure.name
     const [line = ''] = failure.message.slice(0, quotedCharactersMax).split('\n')
     const isOwn = cause instanceof BucketError
-    const said = `${status === null ? '' : `${status} `}${code}: ${line}`
-    const reason = isOwn ? `: ${failure.message}` : ` (${said}): ${fixFor(failure, code, right)}`
+    const text = `${status === null ? '' : `${status} `}${code}: ${line}`
+    const reason = isOwn ? `: ${failure.message}` : ` (${text}): ${fixFor(failure, code, right)}`
     super(`cannot ${what} in ${place}${reason}`, { cause })
     this.code = code
     this.status = status

@@ -7,7 +7,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
  * AddOffsetsToTxn is told to abort after a timeout, where others are fenced. librdkafka uses
  * version 0; Java's client, and so Kafka Streams, has not since its release 2.0.
  */
-export function isToldToAbort(apiVersion: number): boolean {
+export function knowsAbortableError(apiVersion: number): boolean {
   return apiVersion === 0
 }
 

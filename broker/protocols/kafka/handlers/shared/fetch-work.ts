@@ -19,7 +19,7 @@ import type { Services } from '../../services.ts'
 import type { RequestContext, ResponseOf } from '../handler.ts'
 import { type CurrentLeader, LeaderHints } from './leader-hints.ts'
 import { rackAwareSelector } from './nearest-replica.ts'
-import { type FetchTerms, PartitionRead } from './partition-read.ts'
+import { type FetchSettings, PartitionRead } from './partition-read.ts'
 import { topicIdsSince, type WholeFetch } from './whole-fetch.ts'
 
 const readCommitted = 1
@@ -37,7 +37,7 @@ const roundReadsMax = 64
 /** A Fetch request in progress. */
 export interface FetchWork {
   readonly request: WholeFetch
-  readonly terms: FetchTerms
+  readonly settings: FetchSettings
   readonly services: Services
   readonly context: RequestContext
 }
@@ -47,14 +47,14 @@ export function fetchWork(
   services: Services,
   context: RequestContext,
 ): FetchWork {
-  const terms = {
+  const settings = {
     committed: request.isolationLevel === readCommitted,
     isStored: request.samsaStored,
     fromFollower: context.apiVersion >= followersSince,
     // Empty if no replica is to be selected by rack.
     rack: services.config().replicaSelectorClass === rackAwareSelector ? request.rackId : '',
   }
-  return { request, terms, services, context }
+  return { request, settings, services, context }
 }
 
 /** The result of checking all partitions of a fetch. */
@@ -70,7 +70,7 @@ export function* lookAtAll(
   work: FetchWork,
   { reads, onServed }: Look,
 ): Generator<void, void, void> {
-  const { request, terms, services } = work
+  const { request, settings, services } = work
   const { session, kept } = request.fetched
   const refused = new Set(request.refusedTopics)
   let topic: FetchedTopic | null = null
@@ -82,26 +82,26 @@ export function* lookAtAll(
       topic = requested.topic
       image = findTopic(topic, work)
     }
-    const isRefused = refused.size > 0 && refused.has(topic.asked)
+    const isRefused = refused.size > 0 && refused.has(topic.requested)
     const found = isRefused ? 'TOPIC_AUTHORIZATION_FAILED' : find(image, requested.index, work)
     if (typeof found !== 'string') {
       onServed(found)
-      if (kept !== null && isQuiet(found, requested, terms)) continue
+      if (kept !== null && isQuiet(found, requested, settings)) continue
     }
-    const read = new PartitionRead(requested, image?.id, found, terms)
+    const read = new PartitionRead(requested, image?.id, found, settings)
     read.check(services)
     reads.push(read)
   }
 }
 
 export function findTopic(
-  { asked }: FetchedTopic,
+  { requested }: FetchedTopic,
   { services, context }: FetchWork,
 ): TopicImage | undefined {
   const { topicsById, topicsByName } = services.metadata()
   return context.apiVersion >= topicIdsSince
-    ? topicsById.get(asked.topicId)
-    : topicsByName.get(asked.topic)
+    ? topicsById.get(requested.topicId)
+    : topicsByName.get(requested.topic)
 }
 
 export function find(
@@ -109,12 +109,12 @@ export function find(
   index: number,
   work: FetchWork,
 ): Partition | KafkaErrorName {
-  const { request, terms, services, context } = work
+  const { request, settings, services, context } = work
   // Replication uses gRPC; no client may fetch as a replica (CVE-2018-1288).
   if (isAsReplica(request)) return 'NOT_LEADER_OR_FOLLOWER'
   if (topic === undefined && context.apiVersion >= topicIdsSince) return 'UNKNOWN_TOPIC_ID'
   const { replicas } = services
-  return terms.fromFollower ? replicas.replica(topic, index) : replicas.leader(topic, index)
+  return settings.fromFollower ? replicas.replica(topic, index) : replicas.leader(topic, index)
 }
 
 export function isAsReplica({ replicaId, replicaState }: WholeFetch): boolean {
@@ -128,17 +128,17 @@ export function isAsReplica({ replicaId, replicaState }: WholeFetch): boolean {
 export function isQuiet(
   partition: Partition,
   requested: FetchedPartition,
-  terms: FetchTerms,
+  settings: FetchSettings,
 ): boolean {
   const { log } = partition
   return (
     log !== null &&
     requested.highWatermark === log.highWatermark &&
     requested.logStartOffset === wholeLog(log).logStartOffset &&
-    requested.fetchOffset >= visibleEnd(log, terms.committed) &&
+    requested.fetchOffset >= visibleEnd(log, settings.committed) &&
     requested.fetchOffset <= log.logEndOffset &&
     requested.lastFetchedEpoch < 0 &&
-    terms.rack === '' &&
+    settings.rack === '' &&
     partition.isLeader &&
     partition.epochError(requested.currentLeaderEpoch) === null &&
     log.online
@@ -191,9 +191,9 @@ function beginRound(
   for (; to < reads.length && (bytesLeft > 0 || minOneBatch); to++) {
     if (others?.length === roundReadsMax) break
     const read = reads[to] as PartitionRead
-    const { readableBytes, asked } = read
+    const { readableBytes, requested } = read
     if (readableBytes === 0) continue
-    const maxBytes = Math.max(0, Math.min(asked.partitionMaxBytes, bytesLeft, readableBytes))
+    const maxBytes = Math.max(0, Math.min(requested.partitionMaxBytes, bytesLeft, readableBytes))
     bytesLeft -= maxBytes
     const reading = read.read({ maxBytes, minOneBatch }, context)
     if (running === null) running = reading
@@ -217,9 +217,9 @@ async function readRest(
   let { round, bytes: bytesLeft } = first
   while (round.running !== null) {
     await round.running
-    for (const { countedBytes, readableBytes, asked } of reads.slice(round.from, round.to)) {
+    for (const { countedBytes, readableBytes, requested } of reads.slice(round.from, round.to)) {
       // No more than its share, so that all partitions whose shares fit are read.
-      const heldBytes = Math.min(heldBytesMin, readableBytes, asked.partitionMaxBytes)
+      const heldBytes = Math.min(heldBytesMin, readableBytes, requested.partitionMaxBytes)
       if (countedBytes > 0) bytesLeft -= Math.max(countedBytes, heldBytes)
     }
     if (bytesLeft <= 0 || round.to === reads.length) return
@@ -248,21 +248,24 @@ export function* answerOf(
   const topics = new Map<FetchedTopic, PartitionRow[]>()
   let count = 0
   for (const read of reads) {
-    const { asked } = read
+    const { requested } = read
     const row = read.row(services)
-    if (session.tell(asked, row) || kept === null) {
+    if (session.report(requested, row) || kept === null) {
       let currentLeader: CurrentLeader | undefined
       if (row.errorCode !== errorCodes.NONE && context.apiVersion >= hintsSince) {
         hints ??= new LeaderHints(services, context.listener)
-        currentLeader = hints.currentLeader(read.topicId, asked.index, row.errorCode)
+        currentLeader = hints.currentLeader(read.topicId, requested.index, row.errorCode)
       }
-      const rows = topics.get(asked.topic) ?? []
-      if (rows.length === 0) topics.set(asked.topic, rows)
+      const rows = topics.get(requested.topic) ?? []
+      if (rows.length === 0) topics.set(requested.topic, rows)
       rows.push(currentLeader === undefined ? row : { ...row, currentLeader })
     }
     if (++count % partitionsPerStep === 0) yield
   }
-  const responses = Array.from(topics, ([{ asked }, partitions]) => ({ ...asked, partitions }))
+  const responses = Array.from(topics, ([{ requested }, partitions]) => ({
+    ...requested,
+    partitions,
+  }))
   const { fetchSessions, clock } = services
   const { samsaStored } = request
   const newId = begun && fetchSessions.keep(begun.session, begun.owner, clock.monotonicMs())

@@ -38,7 +38,7 @@ function* lookAtMarked(
   reads: PartitionRead[],
   watch: SessionWatch<FetchedPartition>,
 ): Generator<void, boolean, void> {
-  const { request, terms, services } = work
+  const { request, settings, services } = work
   const { session, isOvertaken } = request.fetched
   if (isOvertaken()) return false
   const scope = scopeOf(work)
@@ -57,13 +57,13 @@ function* lookAtMarked(
       topic = requested.topic
       image = findTopic(topic, work)
     }
-    const isRefused = refused.size > 0 && refused.has(topic.asked)
+    const isRefused = refused.size > 0 && refused.has(topic.requested)
     const found = isRefused ? 'TOPIC_AUTHORIZATION_FAILED' : find(image, requested.index, work)
     const replica = typeof found === 'string' ? null : found
-    const hasNothing = replica !== null && isQuiet(replica, requested, terms)
+    const hasNothing = replica !== null && isQuiet(replica, requested, settings)
     watch.looked(requested, replica, hasNothing)
     if (hasNothing) continue
-    const read = new PartitionRead(requested, image?.id, found, terms)
+    const read = new PartitionRead(requested, image?.id, found, settings)
     read.check(services)
     reads.push(read)
   }
@@ -75,13 +75,13 @@ function* lookAtMarked(
  * ACLs are part of the metadata, but the request may have been authorized by an older image: so the
  * refused topics are compared themselves.
  */
-function scopeOf({ request, terms, services }: FetchWork): Scope {
+function scopeOf({ request, settings, services }: FetchWork): Scope {
   return [
     services.metadata().offset,
     services.replicas.inContact,
-    terms.committed,
-    terms.fromFollower,
-    terms.rack,
+    settings.committed,
+    settings.fromFollower,
+    settings.rack,
     isAsReplica(request),
     ...(request.refusedTopics ?? []),
   ]

@@ -29,7 +29,7 @@ import type { RequestContext } from '../handler.ts'
 import { nearestReplica } from './nearest-replica.ts'
 
 /** Settings for all partitions of a fetch. */
-export interface FetchTerms {
+export interface FetchSettings {
   /** Whether only committed records are returned (`isolation.level=read_committed`). */
   readonly committed: boolean
   /** Whether held records are returned, too: for a mirror. */
@@ -50,10 +50,10 @@ const noMemory = new BrokerError('REQUEST_TIMED_OUT', 'no memory for a read')
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
 
 export class PartitionRead {
-  readonly asked: FetchedPartition
+  readonly requested: FetchedPartition
   readonly topicId: string | undefined
   readonly #partition: Partition | null
-  readonly #terms: FetchTerms
+  readonly #settings: FetchSettings
   error: KafkaErrorName | null
   #log: PartitionLog | null
   #divergingEpoch: EpochEndOffset | undefined
@@ -76,11 +76,11 @@ export class PartitionRead {
     requested: FetchedPartition,
     topicId: string | undefined,
     found: Partition | KafkaErrorName,
-    terms: FetchTerms,
+    settings: FetchSettings,
   ) {
-    this.asked = requested
+    this.requested = requested
     this.topicId = topicId
-    this.#terms = terms
+    this.#settings = settings
     this.#partition = typeof found === 'string' ? null : found
     this.error = typeof found === 'string' ? found : null
     this.#log = this.#partition?.log ?? null
@@ -125,15 +125,15 @@ export class PartitionRead {
   check(services: Services): void {
     const [partition, log] = [this.#partition, this.#log]
     if (partition === null || log === null || this.error !== null) return
-    const { asked } = this
+    const { requested } = this
     const { replicas } = services
-    const isServed = partition.isLeader || (this.#terms.fromFollower && !partition.isGone)
+    const isServed = partition.isLeader || (this.#settings.fromFollower && !partition.isGone)
     this.error =
       isServed && !partition.isCatchingUp
-        ? partition.epochError(asked.currentLeaderEpoch)
+        ? partition.epochError(requested.currentLeaderEpoch)
         : notLeader
     if (this.error !== null) return
-    const position = { offset: asked.fetchOffset, lastEpoch: asked.lastFetchedEpoch }
+    const position = { offset: requested.fetchOffset, lastEpoch: requested.lastFetchedEpoch }
     const { isLeader } = partition
     const obstacle = obstacleAt({ log, isLeader }, position, replicas.inContact)
     if (obstacle === null) this.#preferNearest(partition, services)
@@ -142,9 +142,9 @@ export class PartitionRead {
   }
 
   #preferNearest({ leading }: Partition, services: Services): void {
-    const { fromFollower, rack } = this.#terms
+    const { fromFollower, rack } = this.#settings
     if (!fromFollower || leading === null) return
-    const reader = { rack, fetchOffset: this.asked.fetchOffset }
+    const reader = { rack, fetchOffset: this.requested.fetchOffset }
     this.#preferredReplica = nearestReplica(leading, reader, services) ?? -1
   }
 
@@ -152,9 +152,9 @@ export class PartitionRead {
   get readableBytes(): number {
     const log = this.#log
     if (log === null || this.isUrgent) return 0
-    const { fetchOffset } = this.asked
+    const { fetchOffset } = this.requested
     if (fetchOffset < log.logStartOffset) return Number.MAX_SAFE_INTEGER
-    return fetchOffset < visibleEnd(log, this.#terms.committed) ? log.sizeBytes : 0
+    return fetchOffset < visibleEnd(log, this.#settings.committed) ? log.sizeBytes : 0
   }
 
   /**
@@ -164,8 +164,8 @@ export class PartitionRead {
   async bytesThere(enough: number): Promise<number> {
     const log = this.#log
     if (log === null || this.readableBytes === 0) return 0
-    const { fetchOffset, partitionMaxBytes } = this.asked
-    const end = visibleEnd(log, this.#terms.committed)
+    const { fetchOffset, partitionMaxBytes } = this.requested
+    const end = visibleEnd(log, this.#settings.committed)
     // An error of the log is found and reported by the read.
     const bytes = await wholeLog(log)
       .bytesWithin(fetchOffset, end, enough)
@@ -177,15 +177,15 @@ export class PartitionRead {
   async read(limits: ReadLimits, context: RequestContext): Promise<void> {
     const log = this.#log
     if (log === null) return
-    const { committed } = this.#terms
+    const { committed } = this.#settings
     const end = visibleEnd(log, committed)
     const read = {
       maxBytes: limits.maxBytes,
       minOneBatch: limits.minOneBatch,
       committed,
-      offset: this.asked.fetchOffset,
+      offset: this.requested.fetchOffset,
       isNonBlocking: true,
-      isStored: this.#terms.isStored === true,
+      isStored: this.#settings.isStored === true,
       allocate: (sizeBytes: number) => {
         // Look-ups come first, during which any number of fetches may plan with the same memory.
         if (context.hasMemoryFor?.(sizeBytes, limits.minOneBatch) === false) throw noMemory
@@ -218,14 +218,14 @@ export class PartitionRead {
   #takeRange(range: LogRange): LogRange {
     this.#records = range.records
     this.#recordCount = range.recordCount
-    this.#abortedTransactions = this.#terms.committed ? [] : null
+    this.#abortedTransactions = this.#settings.committed ? [] : null
     return range
   }
 
   /** The partition's row in the response. */
   row({ metrics }: Services): PartitionRow {
     const [partition, log, records] = [this.#partition, this.#log, this.#records]
-    const partitionIndex = this.asked.index
+    const partitionIndex = this.requested.index
     if (this.error !== null || log === null || partition === null) {
       const errorCode = errorCodeOf(new BrokerError(this.error ?? 'KAFKA_STORAGE_ERROR', ''))
       // Kafka uses an empty list for this error, and null for others.

@@ -69,7 +69,7 @@ export function* wholeFetchSteps(
   context: Pick<RequestContext, 'apiVersion' | 'principal'>,
 ): Generator<void, WholeFetch, void> {
   const fetched = yield* begin(request, services, context)
-  const topics = Array.from(fetched.session.topics, ({ asked }) => asked)
+  const topics = Array.from(fetched.session.topics, ({ requested }) => requested)
   return { ...request, topics, fetched }
 }
 

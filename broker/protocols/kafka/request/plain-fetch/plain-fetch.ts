@@ -74,11 +74,11 @@ export class PlainFetches {
 
   /** Returns null, without side effects, if the request needs the general path. */
   serve(incoming: IncomingRequest): Promise<OutgoingResponse> | null {
-    const asked = plainRequest(incoming, this.#options.services)
-    if (asked === null) return null
+    const request = plainRequest(incoming, this.#options.services)
+    if (request === null) return null
     const client = this.#clientOf(incoming.connection)
     return new Promise((resolve, reject) => {
-      new PlainFetch(this.#options, incoming, asked, { client, resolve, reject }).begin()
+      new PlainFetch(this.#options, incoming, request, { client, resolve, reject }).begin()
     })
   }
 
@@ -105,9 +105,11 @@ function plainRequest(
   const { logIn } = services
   const isLogIn = logIn.sessionOf(connection)?.takesRawTokens === true
   if (isLogIn || !logIn.isOpen(connection)) return null
-  const asked = decoded(frame)
-  if (asked === null || !isPlain(asked, services)) return null
-  return services.authorizer() === null || mayReadAll(asked, connection, services) ? asked : null
+  const request = decoded(frame)
+  if (request === null || !isPlain(request, services)) return null
+  return services.authorizer() === null || mayReadAll(request, connection, services)
+    ? request
+    : null
 }
 
 /** Null for an invalid request, too: the general path reports the error. */
@@ -153,8 +155,8 @@ function mayReadAll(
     const image = imageOf(topic, apiVersion, services)
     return image !== undefined && isPlainlyAllowed(services, connection, 'READ', image.name)
   }
-  for (const { asked } of services.fetchSessions.topicsOf(request.sessionId)) {
-    if (!mayRead(asked)) return false
+  for (const { requested: header } of services.fetchSessions.topicsOf(request.sessionId)) {
+    if (!mayRead(header)) return false
   }
   return request.topics.every(mayRead)
 }
@@ -186,18 +188,18 @@ class PlainFetch {
   constructor(
     options: PlainFetchOptions,
     { connection, receivedAtMs }: IncomingRequest,
-    asked: DecodedFetch,
+    request: DecodedFetch,
     caller: Caller,
   ) {
     const { services, pool } = options
-    const { apiVersion, correlationId, clientId } = asked
+    const { apiVersion, correlationId, clientId } = request
     this.#options = options
     this.#answered = { api: apis.fetch, apiVersion, correlationId }
     this.#caller = caller
     this.#receivedAtMs = receivedAtMs
     this.#startedAtMs = services.clock.monotonicMs()
     const context = new ConnectionRequestContext({ apiVersion, clientId, connection, pool })
-    const whole = atOnce(wholeFetchSteps(asked.request, services, context))
+    const whole = atOnce(wholeFetchSteps(request.request, services, context))
     this.#work = fetchWork(whole, services, context)
   }
 
@@ -282,7 +284,7 @@ class PlainFetch {
   #send(response: ResponseOf<'fetch'>): void {
     const chunks = encodeResponse(this.#answered, response)
     if (Array.isArray(chunks)) return this.#sendFrame(chunks)
-    chunks.then((made) => this.#sendFrame(made)).catch((error: unknown) => this.#fail(error))
+    chunks.then((built) => this.#sendFrame(built)).catch((error: unknown) => this.#fail(error))
   }
 
   #sendFrame(chunks: ResponsePart[]): void {

@@ -5,7 +5,7 @@
 import { apis } from '@samsa/proto/kafka/apis'
 import type { Append } from '../../../../log/partition-log.ts'
 import type { IncomingRequest, OutgoingResponse } from '../../../../network/connection.ts'
-import { type AckTerms, type AckWaiter, whenAcked } from '../../../../partition/io/append.ts'
+import { type AckOptions, type AckWaiter, whenAcked } from '../../../../partition/io/append.ts'
 import type { ClientAppends } from '../../../../partition/io/client-appends.ts'
 import type { ResponsePart } from '../../../../runtime/file-range.ts'
 import { emptyResult, ProduceAnswer } from '../../handlers/shared/produce-answer.ts'
@@ -134,24 +134,24 @@ class BatchAppend implements AckWaiter {
     this.#batch = batch
   }
 
-  start(appends: ClientAppends, terms: AckTerms): void {
+  start(appends: ClientAppends, ackOptions: AckOptions): void {
     const { leading, bytes: batch } = this.#batch
     let append: Append | Promise<Append>
     try {
-      append = appends.append(leading, { batch, acks: terms.acks })
+      append = appends.append(leading, { batch, acks: ackOptions.acks })
     } catch (error) {
       return this.onAck(error)
     }
-    if (!(append instanceof Promise)) return this.#begin(append, terms)
+    if (!(append instanceof Promise)) return this.#begin(append, ackOptions)
     append.then(
-      (begun) => this.#begin(begun, terms),
+      (begun) => this.#begin(begun, ackOptions),
       (error: unknown) => this.onAck(error),
     )
   }
 
-  #begin(append: Append, terms: AckTerms): void {
+  #begin(append: Append, ackOptions: AckOptions): void {
     this.append = append
-    whenAcked(this.#batch.leading, append, terms, this)
+    whenAcked(this.#batch.leading, append, ackOptions, this)
   }
 
   onAck(failure: unknown): void {

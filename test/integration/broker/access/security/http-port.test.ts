@@ -64,7 +64,7 @@ async function open(...configs: string[]): Promise<number> {
     http: file.http,
     image: () => image,
     logger: { debug() {}, info() {}, warn() {}, error() {} },
-    tell: (event) => told.push(event),
+    emit: (event) => told.push(event),
     registry: new Registry(),
     moreMetrics: () => 'samsa_test 1\n',
     notReady: () => null,

@@ -30,7 +30,7 @@ function start(...kinds: AuditKind[]) {
   const audit = new Audit({
     kinds: new Set(kinds),
     timers: time,
-    tell: (line) => lines.push(line),
+    emit: (line) => lines.push(line),
     onDropped: (kind) => dropped.push(kind),
   })
   return { audit, time, lines, dropped }
@@ -62,9 +62,9 @@ describe('the audit log', () => {
     const change: AuditEvent = { ...denied, event: 'change', error: 'UNKNOWN_TOPIC_ID' }
     for (let i = 0; i < distinctMax.change; i++) audit.record({ ...change, resource: `TOPIC:${i}` })
     expect(lines).toHaveLength(failedChangesMax + 1)
-    const { error: _, ...made } = change
-    audit.record(made)
-    expect(lines.at(-1)).toEqual({ ...made, count: 1 })
+    const { error: _, ...changes } = change
+    audit.record(changes)
+    expect(lines.at(-1)).toEqual({ ...changes, count: 1 })
   })
 
   it('aggregates a flood of distinct events separately for each principal', () => {

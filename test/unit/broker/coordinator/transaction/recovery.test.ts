@@ -149,7 +149,7 @@ describe('a producer without KIP-890 epoch bumps whose transaction timed out', (
   })
 
   it('is told to abort instead if its client needs that, also by the next coordinator', () => {
-    d.isToldToAbort = true
+    d.knowsAbortableError = true
     const producer = timeOut()
     for (const _ of ['before the markers', 'after them']) {
       d.fail()
@@ -163,7 +163,7 @@ describe('a producer without KIP-890 epoch bumps whose transaction timed out', (
 
   it('is fenced by the markers if partition verification is off', () => {
     d.config = { ...d.config, verifiesPartitions: false }
-    d.isToldToAbort = true
+    d.knowsAbortableError = true
     const producer = timeOut()
     expect(d.writeMarkers()).toMatchObject([{ producerEpoch: 1 }])
     expect(d.end(id, producer, 'abort')).toMatchObject(unknown)

@@ -66,7 +66,7 @@ describe('a coordinator', () => {
       startMs: 0,
       lastUpdateMs: 0,
       clientVersion: 0,
-      isToldToAbort: false,
+      knowsAbortableError: false,
     })
     // The next transaction, in an unknown record version.
     const later = { key: decided.key, value: Buffer.from([0, 99]) }

@@ -134,7 +134,7 @@ describe('a transaction', () => {
       ['u', new Set<number>()],
     ])
     const asked = { ...producer, transactionalId: id, clientVersion: 2, partitions }
-    d.feed({ type: 'addPartitions', isToldToAbort: false, token: 0, ...asked })
+    d.feed({ type: 'addPartitions', knowsAbortableError: false, token: 0, ...asked })
     d.end(id, producer, 'commit')
     // Markers are reported partition by partition.
     const { producerId, producerEpoch } = d.markers[0] ?? producer

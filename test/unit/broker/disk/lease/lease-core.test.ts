@@ -61,7 +61,7 @@ it('continues with the next generation if taking failed after its file was creat
   core.next({ kind: 'seen', lease: null }, 0)
   core.next({ kind: 'taken' }, 5)
   expect(core.next({ kind: 'waited' }, 10_000)).toEqual({ do: 'take', generation: 2 })
-  expect(core.next({ kind: 'failed', hasMade: true }, 10_005)).toEqual({ do: 'wait', ms: 3_000 })
+  expect(core.next({ kind: 'failed', hasCreated: true }, 10_005)).toEqual({ do: 'wait', ms: 3_000 })
   expect(core.next({ kind: 'waited' }, 13_005)).toEqual({ do: 'take', generation: 3 })
   core.next({ kind: 'taken' }, 13_010)
   expect(core.untilMs).toBe(23_005)

@@ -28,7 +28,7 @@ it('records that it created a lease file even if a later step fails', async () =
   const stubborn = join(directory, '.samsa-lease.0')
   await mkdir(stubborn)
   await expect(files.take(2, holder)).rejects.toThrow()
-  expect(files.newestMade).toBe(2)
+  expect(files.newestCreated).toBe(2)
   await rmdir(stubborn)
   expect(await files.take(3, holder)).toBe(true)
   expect(await files.newest()).toMatchObject({ generation: 3, identity: 'test' })

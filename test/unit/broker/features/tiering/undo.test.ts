@@ -1,6 +1,6 @@
 // What is removed from a topic stays restorable, up to its last record, and then leaves the bucket.
 
-import { lateWriteMs, undoPatience } from '@samsa/broker/features/tiering/limits'
+import { lateWriteMs, undoTimeouts } from '@samsa/broker/features/tiering/limits'
 import { wholeLog } from '@samsa/broker/log/partition-log'
 import { restoreTopic } from '@samsa/controller/bucket/restore'
 import { describe, expect, it } from 'vitest'
@@ -103,7 +103,7 @@ describe.each([
       s.bucket.isDown = true
       const beganMs = s.world.nowMs()
       await trim(s, 15)
-      expect(s.world.nowMs() - beganMs).toBeLessThan(2 * undoPatience.clientMs)
+      expect(s.world.nowMs() - beganMs).toBeLessThan(2 * undoTimeouts.clientMs)
       await s.produce(1)
       await trim(s, 16)
       s.bucket.isDown = false
@@ -133,10 +133,10 @@ describe.each([
     scene(configs, async (s) => {
       await fill(s)
       s.bucket.isDown = true
-      await s.world.sleep(2 * undoPatience.stallMs)
+      await s.world.sleep(2 * undoTimeouts.stallMs)
       const beganMs = s.world.nowMs()
       await trim(s, 15)
-      expect(s.world.nowMs() - beganMs).toBeLessThan(undoPatience.clientMs / 2)
+      expect(s.world.nowMs() - beganMs).toBeLessThan(undoTimeouts.clientMs / 2)
     }),
   )
 

@@ -90,8 +90,8 @@ describe('a follower', () => {
 
   it('never advances its high watermark past its log end', () => {
     const state = following(new ModelLog(2))
-    const news = { records: Buffer.alloc(0), highWatermark: 9, logStartOffset: 0 }
-    expect(state.step({ type: 'data', follow: 1, ...news })).toEqual([
+    const update = { records: Buffer.alloc(0), highWatermark: 9, logStartOffset: 0 }
+    expect(state.step({ type: 'data', follow: 1, ...update })).toEqual([
       { type: 'advanceHighWatermark', offset: 2 },
     ])
   })

@@ -116,17 +116,17 @@ describe('the high watermark', () => {
 })
 
 describe('isFollowedByAll, which rules out another leader,', () => {
-  const patienceMs = 1000
+  const lagMsMax = 1000
 
   it('is true only while all other replicas follow', () => {
     const state = leader()
-    expect(state.isFollowedByAll(0, patienceMs)).toBe(false)
+    expect(state.isFollowedByAll(0, lagMsMax)).toBe(false)
     follow(state, 2, 0)
-    expect(state.isFollowedByAll(0, patienceMs)).toBe(false)
+    expect(state.isFollowedByAll(0, lagMsMax)).toBe(false)
     follow(state, 3, 0)
-    expect(state.isFollowedByAll(99_000, patienceMs)).toBe(true)
+    expect(state.isFollowedByAll(99_000, lagMsMax)).toBe(true)
     state.unfollowed(2)
-    expect(state.isFollowedByAll(99_000, patienceMs)).toBe(false)
+    expect(state.isFollowedByAll(99_000, lagMsMax)).toBe(false)
   })
 
   it("is false while a follower's acknowledgement is overdue", () => {
@@ -135,16 +135,16 @@ describe('isFollowedByAll, which rules out another leader,', () => {
     follow(state, 3, 0)
     state.appended(5_000, 4)
     state.progressed(5_010, 2, 4)
-    expect(state.isFollowedByAll(6_000, patienceMs)).toBe(true)
-    expect(state.isFollowedByAll(6_001, patienceMs)).toBe(false)
+    expect(state.isFollowedByAll(6_000, lagMsMax)).toBe(true)
+    expect(state.isFollowedByAll(6_001, lagMsMax)).toBe(false)
     state.progressed(6_002, 3, 4)
-    expect(state.isFollowedByAll(99_000, patienceMs)).toBe(true)
+    expect(state.isFollowedByAll(99_000, lagMsMax)).toBe(true)
   })
 
   it('is true if the leader is the only replica', () => {
     const state = leader({ image: { replicas: [1], isr: [1] } })
     state.appended(5_000, 4)
-    expect(state.isFollowedByAll(99_000, patienceMs)).toBe(true)
+    expect(state.isFollowedByAll(99_000, lagMsMax)).toBe(true)
   })
 })
 

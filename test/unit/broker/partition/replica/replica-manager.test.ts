@@ -91,8 +91,8 @@ describe('a damaged follower outside the ISR', () => {
   it('counts as lost until the leader knows that its log is empty', async () => {
     const broker = await replaced()
     const asked = broker.follows.at(-1)
-    const news = { records: Buffer.alloc(0), highWatermark: 0, logStartOffset: 0 }
-    asked?.subscriber.onData(asked.follow, news)
+    const update = { records: Buffer.alloc(0), highWatermark: 0, logStartOffset: 0 }
+    asked?.subscriber.onData(asked.follow, update)
     broker.time.advance(1_000)
     expect(broker.replicas.givesUp(broker.partition())).toBe(false)
   })

@@ -41,7 +41,7 @@ type Headers = Readonly<Record<string, string | number>>
 /** Folds records with these headers, in one batch. */
 function add(records: readonly Headers[], options: BatchOptions = {}): void {
   const baseOffset = index.position.offset
-  const made = records.map((headers) => ({
+  const built = records.map((headers) => ({
     key: null,
     value: null,
     timestampMs: 1,
@@ -50,7 +50,7 @@ function add(records: readonly Headers[], options: BatchOptions = {}): void {
       value: Buffer.from(`${value}`),
     })),
   }))
-  fold(index, encodeBatch(made, { logAppendTimeMs: appendedMs, ...options, baseOffset }), folding)
+  fold(index, encodeBatch(built, { logAppendTimeMs: appendedMs, ...options, baseOffset }), folding)
 }
 
 function addControl(batch: Buffer): void {
@@ -254,10 +254,10 @@ describe('the index of a hold log', () => {
 
   it('is recreated once it turns out to be damaged', () => {
     const path = join(directory, 'damaged.index')
-    const made = new HoldIndex(path)
+    const built = new HoldIndex(path)
     const records = Array.from({ length: 2_000 }, () => ({ key: null, value: null }))
-    fold(made, encodeBatch(records, { logAppendTimeMs: appendedMs }), folding)
-    made.close()
+    fold(built, encodeBatch(records, { logAppendTimeMs: appendedMs }), folding)
+    built.close()
     // The first pages, which are read on opening, stay intact.
     const bytes = readFileSync(path)
     writeFileSync(path, bytes.fill(0xff, 11 * 4096))

@@ -14,7 +14,7 @@ import {
 async function open(traceSampleRate: number) {
   const opened = await openSharePartitions({}, { isEnabled: true, traceSampleRate })
   const events: TraceEvent[] = []
-  opened.sharePartitions.tellTraces((event) => events.push(event))
+  opened.sharePartitions.setTraceSink((event) => events.push(event))
   const shared = await loaded(opened.sharePartitions)
   const storyOf = (offset: number) =>
     events

@@ -12,8 +12,8 @@ it.each([
   ['3600000', '1000000', '1 h or 1 MB'],
   ['-1', '-1', 'infinite'],
   ['9223372036854775807', '-1', 'infinite'],
-])('describes retention.ms=%s and retention.bytes=%s as %s', (ms, bytes, said) => {
-  expect(retentionText({ policy: 'delete', ms, bytes })).toBe(said)
+])('describes retention.ms=%s and retention.bytes=%s as %s', (ms, bytes, text) => {
+  expect(retentionText({ policy: 'delete', ms, bytes })).toBe(text)
 })
 
 it.each([
@@ -21,8 +21,8 @@ it.each([
   [5, 3, '2 messages will be consumed again.'],
   [5, 9, '4 messages will be skipped.'],
   [null, 9, '1 partition will get a first offset.'],
-])('describes an offset change from %s to %s as: %s', (from, to, said) => {
-  expect(effectOf([{ topic: 'orders', partition: 0, from, to }])).toBe(said)
+])('describes an offset change from %s to %s as: %s', (from, to, text) => {
+  expect(effectOf([{ topic: 'orders', partition: 0, from, to }])).toBe(text)
 })
 
 it('keeps the type of a principal whose name has a colon, which would be read as a type', () => {

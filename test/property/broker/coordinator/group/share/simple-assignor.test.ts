@@ -65,8 +65,8 @@ describe('the simple assignor', () => {
           }
         }
         const asked = new Set(now.flat())
-        const wanted = flat(partitions).filter((name) => asked.has(name.slice(0, 1)))
-        expect([...sharers(targets).keys()].toSorted()).toEqual(wanted.toSorted())
+        const desired = flat(partitions).filter((name) => asked.has(name.slice(0, 1)))
+        expect([...sharers(targets).keys()].toSorted()).toEqual(desired.toSorted())
       }),
     )
   })

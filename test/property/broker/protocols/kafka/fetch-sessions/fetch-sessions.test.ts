@@ -70,7 +70,7 @@ class Server {
         ...this.rowOf(index),
         ...(hasRecords && { records: Buffer.from([fetchOffset]) }),
       }
-      if (session.tell(partition, row) || kept === null) rows.push(row)
+      if (session.report(partition, row) || kept === null) rows.push(row)
     }
     const isNew = sessionEpoch === 0
     const id = kept?.id ?? (isNew ? this.sessions.keep(session, owner, nowMs) : 0)

@@ -45,7 +45,7 @@ const correlationId = 7
 const topicIds = { events: topicId, users: otherTopicId, unknown: 'AAAAAAAAAAAAAAAAAAAACQ' }
 const servedApis = apiTable([register('fetch', fetch, wholeFetch)])
 
-const asked = fc.record({
+const request = fc.record({
   partition: fc.integer({ min: 0, max: partitionCount }),
   /** Distance back from the log end offset. */
   behind: fc.constantFrom(-1, 0, 0, 0, 1, 2, 100),
@@ -60,7 +60,7 @@ const step = fc.oneof(
       kind: fc.constant('fetch' as const),
       version: fc.integer({ min: 4, max: 18 }),
       session: fc.constantFrom('none', 'new', 'new', 'next', 'next', 'next', 'next', 'wrong'),
-      partitions: fc.array(asked, { maxLength: 4 }),
+      partitions: fc.array(request, { maxLength: 4 }),
       forgotten: fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 1 }),
       minBytes: fc.constantFrom(0, 1, 1, 1, 300),
       maxBytes: fc.constantFrom(1, 200, 1 << 20),
@@ -95,7 +95,7 @@ const opening: fc.Arbitrary<Fetch> = fc.record({
   kind: fc.constant('fetch'),
   version: fc.integer({ min: 7, max: 18 }),
   session: fc.constant('new'),
-  partitions: fc.array(asked, { minLength: 1, maxLength: 2 }),
+  partitions: fc.array(request, { minLength: 1, maxLength: 2 }),
   forgotten: fc.constant<number[]>([]),
   minBytes: fc.constant(1),
   maxBytes: fc.constant(1 << 20),

@@ -83,17 +83,17 @@ describe('the topic of a queue', () => {
 describe('a binding', () => {
   it('is the same whatever the order of its arguments and the types of their numbers', async () => {
     const { topology, catalog } = new TopologyCluster().at(1)
-    const wanted = {
+    const desired = {
       ...binding('amq.match', 'q'),
       arguments: durable('', { a: 1, b: 2 }).arguments,
     }
     await topology.declareQueue(admin, durable('q'))
-    await topology.bind(admin, wanted)
+    await topology.bind(admin, desired)
     const table = new Map([
       ['b', { type: 'b', value: 2 }],
       ['a', { type: 'I', value: 1 }],
     ] as const)
-    await topology.unbind(admin, { ...wanted, arguments: table })
+    await topology.unbind(admin, { ...desired, arguments: table })
     expect(catalog.bindings('/')).toEqual([])
   })
 

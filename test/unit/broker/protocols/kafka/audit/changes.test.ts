@@ -16,22 +16,22 @@ it('logs config values, but hides those of passwords and unknown configs', () =>
     { name: 'ssl.key.password', value: null, configOperation: 1 },
   ]
   const request = { resources: [{ ...broker, configs }], validateOnly: false }
-  const made = changes.incrementalAlterConfigs?.(request, { responses: [{ ...broker, ...done }] })
+  const built = changes.incrementalAlterConfigs?.(request, { responses: [{ ...broker, ...done }] })
   const change =
     'log.retention.ms=5 listener.name.external.ssl.key.password=(hidden) ' +
     'some.plugin.token=(hidden) ssl.key.password deleted'
-  expect(made).toEqual([{ resource: 'BROKER:1', change, errorCode: errorCodes.NONE }])
+  expect(built).toEqual([{ resource: 'BROKER:1', change, errorCode: errorCodes.NONE }])
 })
 
 it('logs the user whose SCRAM credentials were set, but not the credentials', () => {
   const canary = Buffer.from('canary')
   const secrets = { iterations: 4096, salt: canary, saltedPassword: canary }
   const request = { deletions: [], upsertions: [{ name: 'alice', mechanism: 1, ...secrets }] }
-  const made = changes.alterUserScramCredentials?.(request, {
+  const built = changes.alterUserScramCredentials?.(request, {
     results: [{ user: 'alice', ...done }],
   })
   const change = 'credentials set'
-  expect(made).toEqual([{ resource: 'USER:alice', change, errorCode: errorCodes.NONE }])
+  expect(built).toEqual([{ resource: 'USER:alice', change, errorCode: errorCodes.NONE }])
 })
 
 it('logs nothing for a validate-only request', () => {

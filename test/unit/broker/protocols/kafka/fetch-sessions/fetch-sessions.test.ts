@@ -59,7 +59,7 @@ it('a session keeps no topics without partitions, which no limit would count', (
   const session = sessionOf(1)
   const topics = [{ topic: 'nothing', topicId: '', partitions: [] }]
   Array.from(session.update({ topics, forgottenTopicsData: [] } as unknown as RequestOf<'fetch'>))
-  expect(Array.from(session.topics, ({ asked }) => asked.topic)).toEqual(['events'])
+  expect(Array.from(session.topics, ({ requested }) => requested.topic)).toEqual(['events'])
 })
 
 it('a session belongs to its principal', () => {

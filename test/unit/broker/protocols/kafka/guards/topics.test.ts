@@ -53,14 +53,14 @@ describe('Metadata', () => {
   it.each([
     [true, []],
     [false, ['later']],
-  ])('needs CREATE for a missing topic only if auto-creation is on: %s', (isMade, passedOn) => {
+  ])('needs CREATE for a missing topic only if auto-creation is on: %s', (isCreated, passedOn) => {
     const request = {
       topics: [{ name: 'later', topicId: zeroUuid }],
       allowAutoTopicCreation: true,
       includeClusterAuthorizedOperations: false,
       includeTopicAuthorizedOperations: false,
     }
-    const settings = { ...context, apiVersion: 12, autoCreateTopicsEnable: isMade }
+    const settings = { ...context, apiVersion: 12, autoCreateTopicsEnable: isCreated }
     const guarded = metadata(request, rightsTo('DESCRIBE TOPIC later'), settings)
     if ('response' in guarded) throw new Error('nothing was asked')
     expect(guarded.request.topics?.map(({ name }) => name)).toEqual(passedOn)

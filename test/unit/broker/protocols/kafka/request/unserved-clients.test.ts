@@ -15,14 +15,14 @@ it('logs each client once at info level, and at most 1,000 clients', () => {
     error() {},
   })
   const connection = { remoteHost: '10.0.0.7', client: null } as Connection
-  const tell = (clientId: string) =>
-    clients.tell(connection, new UnservedRequestError('Fetch version 2', clientId, 'Update it.'))
-  tell('old')
-  tell('old')
+  const report = (clientId: string) =>
+    clients.report(connection, new UnservedRequestError('Fetch version 2', clientId, 'Update it.'))
+  report('old')
+  report('old')
   const hint = 'Update it.'
   const request = 'Fetch version 2'
   expect(told).toEqual([{ remoteHost: '10.0.0.7', clientId: 'old', client: null, request, hint }])
   expect(repeated).toEqual(told)
-  for (let index = 0; index < 5_000; index++) tell(`made-up-${index}`)
+  for (let index = 0; index < 5_000; index++) report(`made-up-${index}`)
   expect(told).toHaveLength(1_000)
 })

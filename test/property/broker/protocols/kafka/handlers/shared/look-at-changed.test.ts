@@ -65,7 +65,7 @@ class World {
   #topicId = topicId
   /** Whether a log start may have moved since the last fetch began. */
   #isTrimmed = false
-  #terms = { isolationLevel: 0, isRefused: false, rackId: '', apiVersion: 12, replicaId: -1 }
+  #settings = { isolationLevel: 0, isRefused: false, rackId: '', apiVersion: 12, replicaId: -1 }
   readonly #sequences = new Map<number, number>()
   /** The changes that the next request names; null to forget the partition. */
   readonly #changes = new Map<number, RequestedPartition | null>()
@@ -97,13 +97,13 @@ class World {
     }
     const changes = [...this.#changes]
     this.#changes.clear()
-    const forgotten = changes.flatMap(([index, asked]) => (asked === null ? [index] : []))
+    const forgotten = changes.flatMap(([index, requested]) => (requested === null ? [index] : []))
     const asking: Asking = {
-      ...this.#terms,
+      ...this.#settings,
       minBytes,
       maxBytes,
       maxWaitMs,
-      topics: [{ ...events, partitions: changes.flatMap(([, asked]) => asked ?? []) }],
+      topics: [{ ...events, partitions: changes.flatMap(([, requested]) => requested ?? []) }],
       forgottenTopicsData: [{ ...events, partitions: forgotten }],
     }
     // The answers are compared after each step.
@@ -115,7 +115,7 @@ class World {
     for (const { partitionIndex: index, records, errorCode } of this.walking.rows) {
       if (this.#changes.has(index)) continue
       const offset = this.broker.partition(index, this.#topicId).log?.highWatermark
-      if (errorCode !== 0 && !this.#terms.isRefused)
+      if (errorCode !== 0 && !this.#settings.isRefused)
         this.#changes.set(index, askedAt(index, offset))
       const batches = records as Buffer
       for (let at = 0; at < batches.length; at += batchSize(batches, at)) {
@@ -139,14 +139,14 @@ class World {
   }
 
   #changeRequests({ kind, partition: index }: Change): void {
-    const terms = this.#terms
+    const settings = this.#settings
     const { log, leaderEpoch } = this.broker.partition(index, this.#topicId)
     const atEnd = askedAt(index, log?.highWatermark)
-    if (kind === 'isolation') terms.isolationLevel = 1 - terms.isolationLevel
-    if (kind === 'rights') terms.isRefused = !terms.isRefused
-    if (kind === 'rack') terms.rackId = terms.rackId === '' ? 'east' : ''
-    if (kind === 'version') terms.apiVersion = terms.apiVersion === 12 ? 10 : 12
-    if (kind === 'as replica') terms.replicaId = terms.replicaId < 0 ? 2 : -1
+    if (kind === 'isolation') settings.isolationLevel = 1 - settings.isolationLevel
+    if (kind === 'rights') settings.isRefused = !settings.isRefused
+    if (kind === 'rack') settings.rackId = settings.rackId === '' ? 'east' : ''
+    if (kind === 'version') settings.apiVersion = settings.apiVersion === 12 ? 10 : 12
+    if (kind === 'as replica') settings.replicaId = settings.replicaId < 0 ? 2 : -1
     if (kind === 'seek back') this.#changes.set(index, askedAt(index))
     if (kind === 'seek too far') this.#changes.set(index, askedAt(index, 1000))
     if (kind === 'ask again') this.#changes.set(index, atEnd)

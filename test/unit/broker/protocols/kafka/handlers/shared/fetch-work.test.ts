@@ -34,7 +34,7 @@ async function fetchFrom(setting: Setting) {
   let [running, runningMax] = [0, 0]
   const limits: ReadLimits[] = []
   const reads = Array.from({ length: partitions }, () => ({
-    asked: { partitionMaxBytes },
+    requested: { partitionMaxBytes },
     readableBytes: logBytes,
     countedBytes: 0,
     async read(given: ReadLimits) {

@@ -24,9 +24,9 @@ async function read(pool: ChunkPool, minOneBatch: boolean, sizes = [MiB]): Promi
       return { records, nextOffset: 1, abortedTransactions: null }
     },
   }
-  const asked = { fetchOffset: 0 } as FetchedPartition
-  const terms = { committed: false, fromFollower: false, rack: '' }
-  const one = new PartitionRead(asked, 'id', { log } as unknown as Partition, terms)
+  const requested = { fetchOffset: 0 } as FetchedPartition
+  const settings = { committed: false, fromFollower: false, rack: '' }
+  const one = new PartitionRead(requested, 'id', { log } as unknown as Partition, settings)
   const connection = { sendsFiles: false } as Connection
   const context = new ConnectionRequestContext({ apiVersion: 17, clientId: '', connection, pool })
   await one.read({ maxBytes: MiB, minOneBatch }, context)

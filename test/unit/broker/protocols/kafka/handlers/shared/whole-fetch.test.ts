@@ -29,7 +29,7 @@ it('adds no topic to a session after a later request of it was authorized', () =
   const later = atOnce(stepsOf(2, {}))
   const overtaken = atOnce(earlier)
 
-  const readable = Array.from(later.fetched.session.topics, ({ asked }) => asked.topic)
+  const readable = Array.from(later.fetched.session.topics, ({ requested }) => requested.topic)
   expect(later.topics.map(({ topic }) => topic)).toEqual(['events'])
   expect(readable).toEqual(['events'])
   expect(overtaken.fetched.error).toBe('INVALID_FETCH_SESSION_EPOCH')

@@ -1,9 +1,9 @@
 // Limits how long a cluster that does not answer delays the deletion of a resource. Counted from
 // the first failed attempt since this operator became the leader.
 
-const patienceMs = 30_000
+const deletionTimeoutMs = 30_000
 
-export class Patience {
+export class DeletionTimeouts {
   /** By the uid of the deleted resource. */
   readonly #triedSinceMs = new Map<string, number>()
 
@@ -11,7 +11,7 @@ export class Patience {
   isOver(uid: string, nowMs: number): boolean {
     const sinceMs = this.#triedSinceMs.get(uid) ?? nowMs
     this.#triedSinceMs.set(uid, sinceMs)
-    return nowMs - sinceMs >= patienceMs
+    return nowMs - sinceMs >= deletionTimeoutMs
   }
 
   forget(uid: string): void {

@@ -11,7 +11,7 @@ const margin = 3
 /** Limits the factor, so that a failed machine is still noticed in time. */
 const factorMax = 2
 
-export class Patience {
+export class ElectionTimeoutScale {
   readonly #options: RaftOptions
   #windowEndsMs = Number.NEGATIVE_INFINITY
   #longestMs = 0
@@ -39,7 +39,7 @@ export class Patience {
   factor(nowMs: number): number {
     this.#rotate(nowMs)
     const longestMs = Math.max(this.#longestMs, this.#longestBeforeMs)
-    const wanted = (margin * longestMs) / this.#options.electionTimeoutMinMs
-    return Math.min(Math.max(wanted, 1), factorMax)
+    const factor = (margin * longestMs) / this.#options.electionTimeoutMinMs
+    return Math.min(Math.max(factor, 1), factorMax)
   }
 }
