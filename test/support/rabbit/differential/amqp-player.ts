@@ -30,6 +30,8 @@ export interface Refusal {
 }
 
 export class AmqpPlayer {
+  /** Null between calls. */
+  awaited: string | null = null
   readonly #broker: Broker
   readonly #vhost: string
   readonly #heard: Heard
@@ -64,7 +66,9 @@ export class AmqpPlayer {
   }
 
   async #on<T>(name: string, side: Side, work: (open: Open) => Promise<T>): Promise<T | Refusal> {
+    this.awaited = `the opening of channel '${name}'`
     const open = this.#channels.get(name) ?? (await this.#open(name, side))
+    this.awaited = `an answer on channel '${name}'`
     try {
       return await work(open)
     } catch (error) {
@@ -72,6 +76,8 @@ export class AmqpPlayer {
       await new Promise(setImmediate)
       if (open.refusal === undefined) throw error
       return open.refusal
+    } finally {
+      this.awaited = null
     }
   }
 

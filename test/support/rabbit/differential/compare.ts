@@ -5,6 +5,8 @@
 
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
+import { systemTimers } from '@samsa/proto/timers'
+import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { type Broker, manage, nodeAt } from '../broker.ts'
 import { isRefusal } from './amqp-player.ts'
 import { withoutHarmless } from './differences.ts'
@@ -44,24 +46,27 @@ export class Lane {
 
   /** Returns the first situation that differs, or null. */
   async compare(steps: readonly Step[], pace: Pace): Promise<Situation | null> {
-    const suffix = randomBytes(5).toString('hex')
-    const played: Played[] = []
-    let { restMs } = pace
-    try {
-      for (const step of this.#withEnd(steps, played, suffix)) {
-        if (hasShortTtl(step)) restMs = pace.restMs + 2 * shortTtlMs
-        const situation = await this.#play(step, played, suffix, { ...pace, restMs })
-        if (!isSame(situation.ours, situation.theirs)) return situation
-        played.push({ step, ...situation.theirs })
-      }
-      return null
-    } finally {
-      await this.#both((player) => player.tidy())
-    }
+    // No tidying after a failure: it could fail too, and hide the first.
+    const situation = await this.#firstDifference(steps, pace)
+    await this.#both('the tidying', (player) => player.tidy())
+    return situation
   }
 
   async close(): Promise<void> {
-    await this.#both((player) => player.destroy())
+    await this.#both('the end of its clients', (player) => player.destroy())
+  }
+
+  async #firstDifference(steps: readonly Step[], pace: Pace): Promise<Situation | null> {
+    const suffix = randomBytes(5).toString('hex')
+    const played: Played[] = []
+    let { restMs } = pace
+    for (const step of this.#withEnd(steps, played, suffix)) {
+      if (hasShortTtl(step)) restMs = pace.restMs + 2 * shortTtlMs
+      const situation = await this.#play(step, played, suffix, { ...pace, restMs })
+      if (!isSame(situation.ours, situation.theirs)) return situation
+      played.push({ step, ...situation.theirs })
+    }
+    return null
   }
 
   /** At the end all clients close, and all queues are read. */
@@ -78,7 +83,9 @@ export class Lane {
   }
 
   async #play(step: Step, played: readonly Played[], suffix: string, pace: Pace) {
-    const answers = await this.#both((player) => player.play(withOwnNames(step, suffix)))
+    const own = withOwnNames(step, suffix)
+    const what = `step ${played.length + 1}, ${JSON.stringify(own)}`
+    const answers = await this.#both(what, (player) => player.play(own))
     const before = played.at(-1)
     if (before && isQuiet(step, answers)) {
       const seen = answers.map((answer) => ({ answer, queues: before.queues, heard: {} }))
@@ -89,7 +96,7 @@ export class Lane {
     const deadlineMs = Date.now() + pace.patienceMs
     let earlier: unknown = [before?.queues, {}]
     for (let waitMs = 2; ; waitMs *= 3) {
-      const looks = await this.#both((player) => player.look())
+      const looks = await this.#both(`the look after ${what}`, (player) => player.look())
       const seen = looks.map((look, side) => ({ answer: answers[side], ...look }))
       const [ours, theirs] = withPlainNames(seen, suffix) as [Seen, Seen]
       const situation = withoutHarmless({ played, step, ours, theirs })
@@ -102,8 +109,13 @@ export class Lane {
     }
   }
 
-  #both<T>(ask: (player: Player) => Promise<T>): Promise<[T, T]> {
-    return Promise.all([inTime(ask(this.#ours), 'Samsa'), inTime(ask(this.#theirs), 'RabbitMQ')])
+  #both<T>(what: string, ask: (player: Player) => Promise<T>): Promise<[T, T]> {
+    const inTime = async (player: Player, broker: string) => {
+      const answer = await withTimeout(ask(player), answerTimeoutMs, systemTimers)
+      if (answer !== timedOut) return answer
+      throw new Error(`${broker} does not answer ${what}: the client waits for ${player.awaited}`)
+    }
+    return Promise.all([inTime(this.#ours, 'Samsa'), inTime(this.#theirs, 'RabbitMQ')])
   }
 }
 
@@ -116,10 +128,4 @@ function isQuiet(step: Step, answers: readonly unknown[]): boolean {
 
 function hasShortTtl(step: Step): boolean {
   return new RegExp(`\\b${shortTtlMs}\\b`).test(JSON.stringify(step))
-}
-
-function inTime<T>(answer: Promise<T>, broker: string): Promise<T> {
-  const { promise, reject } = Promise.withResolvers<never>()
-  const timer = setTimeout(() => reject(new Error(`${broker} does not answer`)), answerTimeoutMs)
-  return Promise.race([answer, promise]).finally(() => clearTimeout(timer))
 }

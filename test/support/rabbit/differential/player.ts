@@ -24,12 +24,18 @@ export class Player {
   readonly #queues = new Map<string, 'a' | 'b'>()
   /** The paths of the exchanges and policies that were made. */
   readonly #made = new Set<string>()
+  #lastRequest = ''
 
   constructor(broker: Broker, vhost: string) {
     this.#broker = broker
     this.#vhost = vhost
     this.#amqp = new AmqpPlayer(broker, vhost, this.#heard)
     this.#stomp = new StompPlayer(nodeAt(broker, 2), vhost, this.#heard)
+  }
+
+  /** For the report of a call that does not return. */
+  get awaited(): string {
+    return this.#stomp.awaited ?? this.#amqp.awaited ?? `the answer to ${this.#lastRequest}`
   }
 
   async play(step: Step): Promise<unknown> {
@@ -94,6 +100,7 @@ export class Player {
     // Counts come from AMQP: RabbitMQ's API has them only after seconds.
     const query = /^GET (queues|exchanges)\/V\/[^/]+$/.test(request) ? '?disable_stats=true' : ''
     const whole = request.replace('/V/', `/${encodeURIComponent(this.#vhost)}/`) + query
+    this.#lastRequest = whole
     const answer = await manage(nodeAt(this.#broker, 2), whole, body)
     if (answer.status >= 400) return { refused: answer.status, text: JSON.stringify(answer.body) }
     if (method === 'PUT') {

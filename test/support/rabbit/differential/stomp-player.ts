@@ -20,6 +20,7 @@ export class StompPlayer {
   readonly #heard: Heard
   #connection: Connection | null = null
   #receipts = 0
+  #awaited: { readonly what: string; readonly client: Client } | null = null
 
   constructor(node: BrokerNode, vhost: string, heard: Heard) {
     this.#node = node
@@ -31,6 +32,13 @@ export class StompPlayer {
     return this.#connection !== null
   }
 
+  /** Null between calls. */
+  get awaited(): string | null {
+    if (this.#awaited === null) return null
+    const { what, client } = this.#awaited
+    return `${what}, on a WebSocket with the readyState ${client.webSocket?.readyState}`
+  }
+
   async play(step: StompStep): Promise<unknown> {
     if (step.do === 'DISCONNECT') return await this.#disconnect()
     this.#connection ??= await this.#connect()
@@ -39,7 +47,12 @@ export class StompPlayer {
     const answered = new Promise((done) => client.watchForReceipt(receipt, () => done('RECEIPT')))
     const instead = this.#send(step, receipt, this.#connection)
     if (instead !== null) return instead
-    return await Promise.race([answered, ended])
+    return await this.#until('RECEIPT', client, Promise.race([answered, ended]))
+  }
+
+  #until<T>(what: string, client: Client, answer: Promise<T>): Promise<T> {
+    this.#awaited = { what, client }
+    return answer.finally(() => (this.#awaited = null))
   }
 
   /** Returns what stands for the answer, if no receipt will come. */
@@ -103,7 +116,7 @@ export class StompPlayer {
       },
     })
     client.activate()
-    await connected.promise
+    await this.#until('CONNECTED', client, connected.promise)
     // RabbitMQ keeps the connection after some errors. The promise never rejects.
     const refusal = ended.promise.then(async (why) => {
       if (this.#connection?.client === client) await this.#disconnect()
@@ -114,8 +127,9 @@ export class StompPlayer {
 
   async #disconnect(): Promise<void> {
     const connection = this.#connection
+    if (connection === null) return
     this.#connection = null
-    for (const id of connection?.subscriptions.keys() ?? []) this.#heard.release(`stomp ${id}`)
-    await connection?.client.deactivate()
+    for (const id of connection.subscriptions.keys()) this.#heard.release(`stomp ${id}`)
+    await this.#until('the close', connection.client, connection.client.deactivate())
   }
 }
