@@ -63,10 +63,19 @@ export class Lane {
     for (const step of this.#withEnd(steps, played, suffix)) {
       if (hasShortTtl(step)) restMs = pace.restMs + 2 * shortTtlMs
       const situation = await this.#play(step, played, suffix, { ...pace, restMs })
-      if (!isSame(situation.ours, situation.theirs)) return situation
+      if (!isSame(situation.ours, situation.theirs)) return await this.#withLeft(situation, suffix)
       played.push({ step, ...situation.theirs })
     }
     return null
+  }
+
+  /** A count does not tell a message that is rightly there from a duplicate. */
+  async #withLeft(situation: Situation, suffix: string): Promise<Situation> {
+    const differs = (queue: string) =>
+      situation.ours.queues[queue]?.ready !== situation.theirs.queues[queue]?.ready
+    const queues = withOwnNames(queueNames.filter(differs), suffix)
+    const [ours, theirs] = await this.#both('the last reads', (player) => player.empty(queues))
+    return { ...situation, left: withPlainNames({ ours, theirs }, suffix) }
   }
 
   /** At the end all clients close, and all queues are read. */

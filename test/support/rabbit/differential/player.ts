@@ -1,8 +1,9 @@
 // The clients of one broker in one vhost: they play a step, look at its effects, and tidy up.
 
 import { type Broker, manage, nodeAt } from '../broker.ts'
-import { AmqpPlayer, isRefusal } from './amqp-player.ts'
+import { AmqpPlayer, isRefusal, viewOf } from './amqp-player.ts'
 import { Heard } from './heard.ts'
+import type { Reply } from './situation.ts'
 import { type HttpStep, isStomp, type Step } from './steps.ts'
 import { StompPlayer } from './stomp-player.ts'
 
@@ -74,6 +75,20 @@ export class Player {
   /** The connection from which a queue can be read. */
   sideOf(queue: string): 'a' | 'b' {
     return this.#queues.get(queue) ?? 'a'
+  }
+
+  /** Takes the ready messages of these queues. */
+  async empty(queues: readonly string[]): Promise<Record<string, Reply[]>> {
+    const taken: Record<string, Reply[]> = {}
+    for (const name of queues.filter((one) => this.#queues.has(one))) {
+      const messages: Reply[] = []
+      await this.#amqp.aside(this.sideOf(name), async (channel) => {
+        const next = () => channel.get(name, { noAck: true })
+        for (let one = await next(); one; one = await next()) messages.push(viewOf(one) as Reply)
+      })
+      taken[name] = messages
+    }
+    return taken
   }
 
   async tidy(): Promise<void> {

@@ -95,5 +95,6 @@ function described(seed: number, situation: Situation): string {
     ...stepsOf(situation).map((step) => `  ${JSON.stringify(step)}`),
     `Samsa:    ${JSON.stringify(situation.ours)}`,
     `RabbitMQ: ${JSON.stringify(situation.theirs)}`,
+    `Left:     ${JSON.stringify(situation.left)}`,
   ].join('\n')
 }

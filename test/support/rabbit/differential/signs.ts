@@ -10,7 +10,9 @@ import {
   isSame,
   jsonListIn,
   messagesIn,
+  type Played,
   queueAt,
+  queueNamedIn,
   queuesOf,
   type Reply,
   type Seen,
@@ -80,14 +82,71 @@ export function isOrderOfOneNack(situation: Situation): boolean {
   return areLetters && isOther && hasRejectedMany && isSame(ours.queues, theirs.queues)
 }
 
-/** RabbitMQ drops a letter that its target refuses; ours arrives when that has room. */
+/**
+ * RabbitMQ drops a letter that its target refuses; ours arrives when that has room. So we have all
+ * that RabbitMQ has, and besides only such letters, each once, which nobody has got before.
+ */
 export function isLetterForFullQueue(situation: Situation): boolean {
-  const count = (seen: Seen) =>
-    Object.values(seen.queues).reduce((sum, one) => sum + (one?.ready ?? 0), bodiesIn(seen).length)
-  const mayRefuse = hasDone(situation, /reject-publish/) && hasDone(situation, /max-length/)
-  const hasLetters = hasDone(situation, /dead-letter-exchange/)
-  const hasMore = count(situation.ours) > count(situation.theirs)
-  return isAboutMessages(situation) && mayRefuse && hasLetters && hasMore
+  const { played, step, left } = situation
+  const copiesAt = (side: 'ours' | 'theirs') => [
+    ...copiesIn({ step, ...situation[side] }, situation),
+    ...Object.entries(left?.[side] ?? {}).flatMap(([queue, all]) => copiesOf(queue, all)),
+  ]
+  const [surplus, theirs] = [copiesAt('ours'), copiesAt('theirs')]
+  for (const copy of theirs) {
+    const index = surplus.findIndex((one) => isSame(one, copy))
+    if (index < 0) return false
+    surplus.splice(index, 1)
+  }
+  const all = [...played.flatMap((one) => copiesIn(one, situation)), ...theirs, ...surplus]
+  const isSingle = (copy: Copy) => all.filter((one) => isSame(one, copy)).length === 1
+  // A letter that has waited may have died again since.
+  const mayHaveWaited = ({ queue, deaths }: Copy) =>
+    deaths.length > 0 && [queue, ...deaths.slice(0, -1)].some((one) => mayRefuse(one, situation))
+  const areLetters = surplus.length > 0 && surplus.every(mayHaveWaited)
+  return isAboutMessages(situation) && areLetters && surplus.every(isSingle)
+}
+
+/** A message in one queue. No two messages of a sequence have the same body. */
+interface Copy {
+  readonly queue: string
+  readonly body: unknown
+  /** A queue for each death. The last is that of the first death. */
+  readonly deaths: readonly string[]
+}
+
+/** What the clients have got in a step, but for returned messages. */
+function copiesIn(seen: Played, situation: Situation): Copy[] {
+  const answers = seen.answer?.body === undefined ? jsonListIn(seen) : [seen.answer]
+  const deliveries = doneSteps(situation).flatMap((step) => {
+    const source = step.do === 'consume' ? step.tag : step.do === 'SUBSCRIBE' && step.id
+    return source ? copiesOf(queueNamedIn(step), seen.heard[source] ?? []) : []
+  })
+  return [...copiesOf(queueNamedIn(seen.step), answers), ...deliveries]
+}
+
+function copiesOf(queue: string, messages: readonly Reply[]): Copy[] {
+  return messages.flatMap((message) => {
+    const body = message.body ?? message['payload']
+    return body === undefined ? [] : [{ queue, body, deaths: deathsIn(headersOf(message)) }]
+  })
+}
+
+function deathsIn(headers: Table): string[] {
+  const first = headers['x-first-death-queue']
+  if (typeof first !== 'string') return []
+  // STOMP has no `x-death`.
+  const tables = Array.isArray(headers['x-death']) ? (headers['x-death'] as Table[]) : []
+  const all = tables.flatMap(({ queue, count }) => Array(Number(count)).fill(queue) as string[])
+  return [...all.toSpliced(all.indexOf(first), 1).sort(), first]
+}
+
+function mayRefuse(queue: string, situation: Situation): boolean {
+  const policies = doneSteps(situation).filter(
+    (step) => step.do === 'http' && /^PUT .*policies/.test(step.request),
+  )
+  const settings = JSON.stringify([queuesOf(situation).get(queue), policies])
+  return /reject-publish/.test(settings) && /max-length/.test(settings)
 }
 
 function originsIn(seen: Seen): unknown[] {

@@ -31,6 +31,8 @@ export interface Situation {
   readonly step: Step
   readonly ours: Seen
   readonly theirs: Seen
+  /** The messages of the queues whose counts differ, read after the step. */
+  readonly left?: Record<'ours' | 'theirs', Record<string, Reply[]>>
 }
 
 /** But for the words of refusals, and the times in `x-death`. */
@@ -77,10 +79,14 @@ export function isQuorum(table: Table | undefined): boolean {
   return table?.['x-queue-type'] === 'quorum'
 }
 
+/** Empty if it names none. */
+export function queueNamedIn(step: Step): string {
+  return /\bq\d\b/.exec(JSON.stringify(step))?.[0] ?? ''
+}
+
 /** The arguments of the queue that the step names. */
 export function queueAt(situation: Situation): Table | undefined {
-  const [name = ''] = /\bq\d\b/.exec(JSON.stringify(situation.step)) ?? []
-  return queuesOf(situation).get(name)
+  return queuesOf(situation).get(queueNamedIn(situation.step))
 }
 
 export function someQueue(situation: Situation, isWanted: (table: Table) => unknown): boolean {
