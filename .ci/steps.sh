@@ -63,6 +63,14 @@ joined() {
   cat "$reports/$1.log"
 }
 
+# take NAME...: runs each function job_NAME that no lane has begun. Only one mkdir can succeed.
+take() {
+  local job
+  for job in "$@"; do
+    if mkdir "$reports/$job.taken" 2>/dev/null; then "job_$job"; fi
+  done
+}
+
 # only FOLDER NAME... and without FOLDER NAME...: vitest's options that select files of
 # test/conformance/FOLDER.
 only() {
