@@ -181,9 +181,9 @@ export class SamsaClient {
       { topic, partitions: [query], isolation },
       { timeoutMs: this.#requestTimeoutMs, signal: this.#closing.signal },
     )
-    const place = { topic, partition, address }
+    const topicPartition = { topic, partition, address }
     const { partitions } = await this.#topics
-      .whileLeading(place, pending)
+      .whileLeading(topicPartition, pending)
       .catch((error: unknown) => {
         this.#topics.forget(topic)
         throw errorOfCall(error)

@@ -78,8 +78,8 @@ export class Topics {
    * Waits for an answer of the leader, but only while it still leads: a silent one may have been
    * replaced long before its connection breaks.
    */
-  async whileLeading<T>(place: PartitionLeader, answer: Promise<T>): Promise<T> {
-    const { topic, partition, address } = place
+  async whileLeading<T>(topicPartition: PartitionLeader, answer: Promise<T>): Promise<T> {
+    const { topic, partition, address } = topicPartition
     let checking: NodeJS.Timeout | undefined
     const replaced = new Promise<never>((_, reject) => {
       const check = async () => {

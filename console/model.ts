@@ -279,7 +279,7 @@ export interface WholeRecord extends RecordOutcome {
   readonly key: Part | null
   readonly value: Part | null
   readonly headers: readonly { readonly key: string; readonly value: Part | null }[]
-  readonly story: Story | null
+  readonly story: RecordNote | null
   /** A dead letter in a dead-letter topic, not a copy of one elsewhere: it can be redriven. */
   readonly isLetter: boolean
 }
@@ -290,7 +290,7 @@ export interface RedrivePreview {
 }
 
 /** The origin of a dead letter, or the due time of a delayed record. */
-export type Story =
+export type RecordNote =
   | {
       readonly kind: 'given up'
       readonly group: string

@@ -217,9 +217,9 @@ export class Console {
   #schemasOf({ cluster }: Person): Schemas | null {
     const { registry } = this.#options
     if (registry === null) return null
-    const place = registry === 'cluster' ? cluster : registry
-    const schemas = this.#schemas.get(place) ?? new Schemas(new SchemaRegistry(place))
-    this.#schemas.set(place, schemas)
+    const source = registry === 'cluster' ? cluster : registry
+    const schemas = this.#schemas.get(source) ?? new Schemas(new SchemaRegistry(source))
+    this.#schemas.set(source, schemas)
     return schemas
   }
 

@@ -65,7 +65,7 @@ export function deleteAcls(image: MetadataImage, { filters }: DeleteAcls): Decis
   // Indexed by name, as tools that synchronize ACLs name thousands of them in one request.
   const byName = Map.groupBy(entries, ({ resourceName }) => resourceName)
   let compared = 0
-  const doomed = new Set<string>()
+  const toDelete = new Set<string>()
   const response = filters.map((filter) => {
     const isExact = filter.patternType !== match && filter.resourceName !== null
     const candidates = isExact ? (byName.get(filter.resourceName ?? '') ?? []) : entries
@@ -76,16 +76,19 @@ export function deleteAcls(image: MetadataImage, { filters }: DeleteAcls): Decis
     })
     if (outcome.error !== 'NONE') return { ...outcome, deleted: [] }
     const deleted = candidates.filter((entry) => matchesFilter(entry, filter))
-    for (const { id } of deleted) doomed.add(id)
+    for (const { id } of deleted) toDelete.add(id)
     return { ...noError, deleted: deleted.map(bindingOf) }
   })
-  if (doomed.size > changesMax) {
+  if (toDelete.size > changesMax) {
     const { error, message } = outcomeOf(() => {
       throw tooMany()
     })
     return { records: [], response: filters.map(() => ({ error, message, deleted: [] })) }
   }
-  return { records: [...doomed].map((id) => ({ type: 'removeAccessControlEntry', id })), response }
+  return {
+    records: [...toDelete].map((id) => ({ type: 'removeAccessControlEntry', id })),
+    response,
+  }
 }
 
 function bindingOf(entry: AccessControlEntry): AclBinding {

@@ -79,11 +79,11 @@ class Steps {
   }
 }
 
-type Standing = Pick<BrokerImage, 'epoch' | 'fenced' | 'inControlledShutdown'>
+type BrokerState = Pick<BrokerImage, 'epoch' | 'fenced' | 'inControlledShutdown'>
 
-function brokerImageOf(registration: BrokerRegistration, standing: Standing): BrokerImage {
+function brokerImageOf(registration: BrokerRegistration, state: BrokerState): BrokerImage {
   const { brokerId, incarnationId, endpoints, features, rack, machine, logDirs } = registration
-  const { epoch, fenced, inControlledShutdown } = standing
+  const { epoch, fenced, inControlledShutdown } = state
   return {
     id: brokerId,
     incarnationId,

@@ -255,7 +255,7 @@ export function deleteTopics(
   for (const topicId of duplicateIds) {
     refuse(null, topicId, { error: 'INVALID_REQUEST', message: 'Duplicate topic id.' })
   }
-  const doomed = new Map<string, TopicImage>()
+  const toDelete = new Map<string, TopicImage>()
   // Ids come first: a topic that is given by both id and name is refused and not deleted, as in
   // Kafka.
   for (const reference of [...request.topics].sort(idsFirst)) {
@@ -266,21 +266,21 @@ export function deleteTopics(
       refuse(reference.name, reference.topicId ?? zeroUuid, unknownTopic(reference))
     } else if (isClaimed(image, topic.name) && !isMirrored(image, topic.name)) {
       refuse(topic.name, topic.id, { error: 'POLICY_VIOLATION', message: claimedMessage })
-    } else if (doomed.has(topic.id)) {
-      doomed.delete(topic.id)
+    } else if (toDelete.has(topic.id)) {
+      toDelete.delete(topic.id)
       refuse(topic.name, topic.id, {
         error: 'INVALID_REQUEST',
         message: 'The provided topic name maps to an ID that was already supplied.',
       })
     } else {
-      doomed.set(topic.id, topic)
+      toDelete.set(topic.id, topic)
     }
   }
   // No queue outlives its topic.
-  const queues = [...image.queuesByGroup.values()].filter(({ topicId }) => doomed.has(topicId))
+  const queues = [...image.queuesByGroup.values()].filter(({ topicId }) => toDelete.has(topicId))
   const records: NewRecord[] = removalRecords(image, queues)
   const owners = new Map(queues.filter(ownsTopic).map((queue) => [queue.topicId, queue]))
-  for (const topic of doomed.values()) {
+  for (const topic of toDelete.values()) {
     records.push(...topicRemovalRecords(image, topic, nowMs, owners.get(topic.id)))
     response.push({ name: topic.name, topicId: topic.id, ...noError })
   }

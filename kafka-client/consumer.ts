@@ -23,7 +23,7 @@ import { positionsAt } from './positions-at.ts'
 import { pause } from './retry.ts'
 import { RetryNotice } from './retry-notice.ts'
 import type { Target } from './target.ts'
-import { type Unread, unreadError } from './unread.ts'
+import { type UnreadablePartition, unreadableError } from './unread.ts'
 import { WaitingPartitions } from './waiting-partitions.ts'
 
 export interface ConsumerOptions {
@@ -118,7 +118,7 @@ export class Consumer {
   }
 
   /** The partitions that cannot be read at present. */
-  get unread(): Unread[] {
+  get unread(): UnreadablePartition[] {
     return [...(this.#waiting?.all ?? []), ...this.#fetcher.unread]
   }
 
@@ -147,9 +147,9 @@ export class Consumer {
     if (waiting === undefined || waiting.dueInMs > 0) return
     const nowMs = performance.now()
     if (nowMs - waiting.sinceMs > this.#retryTimeoutMs && this.#ends.size === 0) {
-      throw unreadError(waiting.all)
+      throw unreadableError(waiting.all)
     }
-    this.#notice.failed(unreadError(waiting.all), waiting.sinceMs, nowMs)
+    this.#notice.failed(unreadableError(waiting.all), waiting.sinceMs, nowMs)
     void waiting.attempt().then(
       () => this.wake(),
       (error: unknown) => {

@@ -30,7 +30,7 @@ import {
 import { endOfBatches } from './read-records.ts'
 import { backoffMs, pause } from './retry.ts'
 import type { RetryNotice } from './retry-notice.ts'
-import { type Unread, unreadError } from './unread.ts'
+import { type UnreadablePartition, unreadableError } from './unread.ts'
 
 /**
  * Records that no longer exist: deleted since the position was set or, where `to` is lower than
@@ -48,7 +48,7 @@ export interface FetcherOptions {
   readonly onNewTopic: (topic: string) => void
   readonly notice: RetryNotice
   /** All that the consumer cannot read, for the error with which reading fails. */
-  readonly unread: () => readonly Unread[]
+  readonly unread: () => readonly UnreadablePartition[]
   /** How long to retry after temporary errors; then reading fails, once the rest is read. */
   readonly retryTimeoutMs: number
 }
@@ -101,7 +101,7 @@ export class Fetcher {
   }
 
   /** The partitions whose last fetch has failed, or whose leader is silent or downloads. */
-  get unread(): Unread[] {
+  get unread(): UnreadablePartition[] {
     return [...this.#positions].flatMap(([key, position]) => {
       const { topic, partition } = position
       const failing = this.#failing.get(key)
@@ -378,7 +378,7 @@ export class Fetcher {
     if (isUnknownTopic(error) && lastedMs > Math.min(retryTimeoutMs, deletedTopicTimeoutMs))
       throw error
     const isRestRead = this.#failing.size === this.#positions.size && this.#queue.length === 0
-    if (lastedMs > retryTimeoutMs && isRestRead) throw unreadError(this.#options.unread())
+    if (lastedMs > retryTimeoutMs && isRestRead) throw unreadableError(this.#options.unread())
     notice.failed(error, sinceMs, nowMs)
   }
 }

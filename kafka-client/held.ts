@@ -9,7 +9,7 @@ import { isRetriable, KafkaError, throwIfError } from './errors.ts'
 import { Producer } from './producer.ts'
 import { readRecord } from './record-pages.ts'
 import type { ReadRecord } from './records.ts'
-import { preferWhole, type Unread, unreadError } from './unread.ts'
+import { retryUntilComplete, type UnreadablePartition, unreadableError } from './unread.ts'
 
 export interface HeldRecord {
   readonly partition: number
@@ -41,7 +41,7 @@ export interface Held {
 
 export interface ReadableHeld extends Held {
   /** The partitions whose records are neither listed nor counted. */
-  readonly unread: readonly Unread[]
+  readonly unread: readonly UnreadablePartition[]
 }
 
 export interface HeldQuestion {
@@ -79,7 +79,7 @@ export async function preferAllHeld(
     if (attempts++ > 0) await cluster.retrying(() => cluster.refresh([topic]))
     return await readableHeld(cluster, topic, question)
   }
-  return await preferWhole(cluster, ask, (held) => held === null || held.unread.length === 0)
+  return await retryUntilComplete(cluster, ask, (held) => held === null || held.unread.length === 0)
 }
 
 /** The held records of the partitions that can be read. Does not wait for missing leaders. */
@@ -111,7 +111,7 @@ async function heldOrUnread(
   topic: string,
   partition: number,
   question: HeldQuestion,
-): Promise<Held | Unread | null> {
+): Promise<Held | UnreadablePartition | null> {
   const unreadIf = (isUnread: (error: unknown) => boolean) => (error: unknown) => {
     if (isUnread(error)) return { topic, partition, error }
     throw error
@@ -206,7 +206,7 @@ export async function cancelNamed(
   if (unread.length === 0) return { found: records.length, late }
   const missed = late === 0 ? '' : ` and ${late} fell due before`
   const text = `${records.length - late} cancelled${missed}, but more of this name may wait`
-  throw new ClientError(`${text}: ${unreadError(unread).message}`)
+  throw new ClientError(`${text}: ${unreadableError(unread).message}`)
 }
 
 /** Returns how many of the records fell due before the cancellation. */

@@ -7,7 +7,7 @@ import type { ReadRecord } from './records.ts'
 export function writeJsonRecord(record: ReadRecord): string {
   // The timestamp may be a bigint, which JSON.stringify does not support.
   const { topic, partition, offset, timestampMs } = record
-  const place = `"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset}`
+  const position = `"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset}`
   const { deliveryCount } = record
   const rest = JSON.stringify({
     ...(deliveryCount !== undefined && { deliveryCount }),
@@ -15,7 +15,7 @@ export function writeJsonRecord(record: ReadRecord): string {
     ...writeBytes('key', record.key),
     ...writeBytes('value', record.value),
   })
-  return `{${place},"timestamp":${timestampMs},${rest.slice(1)}\n`
+  return `{${position},"timestamp":${timestampMs},${rest.slice(1)}\n`
 }
 
 function writeBytes(name: string, bytes: Buffer | null): Record<string, string | null> {

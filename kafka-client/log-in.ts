@@ -49,8 +49,8 @@ async function logInByScram(
   const match = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(serverFirst)
   const [, both = '', salt = '', count = ''] = match ?? []
   const iterations = Number(count)
-  const isSound = iterations >= iterationsMin && iterations <= iterationsMax
-  if (!both.startsWith(nonce) || both === nonce || !isSound) {
+  const isValid = iterations >= iterationsMin && iterations <= iterationsMax
+  if (!both.startsWith(nonce) || both === nonce || !isValid) {
     throw new AuthenticationError('the broker does not log in by SCRAM as it should')
   }
   const length = hash === 'sha256' ? 32 : 64

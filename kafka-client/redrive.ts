@@ -194,8 +194,8 @@ async function rangesOf(cluster: Cluster, topic: string): Promise<PartitionRange
     )
   }
   const [starts, ends] = [await at(earliestTimestamp), await at(latestTimestamp)]
-  return partitions.map(({ index: partition }, place) => {
-    const [start, end] = [starts[place]?.offset ?? 0, ends[place]?.offset ?? 0]
+  return partitions.map(({ index: partition }, slot) => {
+    const [start, end] = [starts[slot]?.offset ?? 0, ends[slot]?.offset ?? 0]
     return { partition, start, end, at: start }
   })
 }
@@ -210,7 +210,7 @@ function narrowed(ranges: PartitionRange[], { only }: RedriveFilter): PartitionR
 }
 
 function chosenIn(partition: number, only: NonNullable<RedriveFilter['only']>): number[] {
-  return only.filter((place) => place.partition === partition).map(({ offset }) => offset)
+  return only.filter((index) => index.partition === partition).map(({ offset }) => offset)
 }
 
 /** Its letters would reach the target twice, and the notes would be forwarded as messages. */

@@ -33,14 +33,14 @@ export async function describeReplicaDirectories(
   cluster: Cluster,
   brokers: readonly number[],
 ): Promise<ReplicaDirectories> {
-  const found = await Promise.all(brokers.map((broker) => placesOn(cluster, broker)))
+  const found = await Promise.all(brokers.map((broker) => directoriesOn(cluster, broker)))
   return {
     directories: found.flatMap(({ directories }) => directories),
     replicas: found.flatMap(({ replicas }) => replicas),
   }
 }
 
-async function placesOn(cluster: Cluster, broker: number): Promise<ReplicaDirectories> {
+async function directoriesOn(cluster: Cluster, broker: number): Promise<ReplicaDirectories> {
   // Retried, as moves can take hours and a broker may restart meanwhile.
   const { response } = await cluster.retrying(async () => {
     return await cluster.toBroker(broker, 'describeLogDirs', { topics: null })

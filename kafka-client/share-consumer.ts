@@ -325,8 +325,8 @@ export class ShareConsumer {
     if (errorCode !== 0) return new KafkaError(errorCode, about, errorMessage)
     if (ranges.length === 0) return undefined
     const broker = this.#brokerOf(brokerId)
-    const place = { topic, topicId, partition, brokerId }
-    const acquired = acquiredRecords(place, records ?? Buffer.alloc(0), ranges)
+    const topicPartition = { topic, topicId, partition, brokerId }
+    const acquired = acquiredRecords(topicPartition, records ?? Buffer.alloc(0), ranges)
     for (const offset of acquired.gaps) {
       broker.acknowledgements.add({ topicId, partition }, offset, acknowledgeTypes.gap)
     }

@@ -32,11 +32,11 @@ type Source = TopicPartition & Pick<SharedRecord, 'brokerId' | 'topicId'>
 
 /** Throws a ClientError for damaged batches, and for more than `acquiredRecordsMax` offsets. */
 export function acquiredRecords(
-  place: Source,
+  source: Source,
   batches: Buffer,
   ranges: readonly AcquiredRange[],
 ): AcquiredRecords {
-  const { topic, topicId, partition, brokerId } = place
+  const { topic, topicId, partition, brokerId } = source
   const chunk = { topic, partition, offset: 0, records: batches, nextOffset: 0 }
   const found = readRecords({ ...chunk, abortedTransactions: [] }, 'read_uncommitted')
   const records: SharedRecord[] = []

@@ -43,9 +43,14 @@ export async function traceOf(
   const fromMs = Math.max(0, writtenMs - clockDifferenceMs)
   await cluster.refresh(null)
   if (cluster.knownTopic(traceTopic) === undefined) return { events: [], isComplete: true }
-  const place = { topic: traceTopic, partition: 0 }
-  const [start] = await positionsAt(cluster, { kind: 'time', timeMs: fromMs }, [place], isolation)
-  const [end] = await listOffsets(cluster, [{ ...place, timestamp: latestTimestamp }])
+  const topicPartition = { topic: traceTopic, partition: 0 }
+  const [start] = await positionsAt(
+    cluster,
+    { kind: 'time', timeMs: fromMs },
+    [topicPartition],
+    isolation,
+  )
+  const [end] = await listOffsets(cluster, [{ ...topicPartition, timestamp: latestTimestamp }])
   let at = start?.offset ?? 0
   const range = { partition: 0, start: at, end: end?.offset ?? at }
   const events = new Set<string>()

@@ -8,21 +8,21 @@ import { logEnds } from './log-ends.ts'
 import { latestTimestamp, type TopicPartition } from './offsets.ts'
 import { backoffMs, pause } from './retry.ts'
 
-export interface Unread extends TopicPartition {
+export interface UnreadablePartition extends TopicPartition {
   readonly error: unknown
 }
 
 export interface Ends {
   /** By partition, such as 'orders-3'. */
   readonly offsets: ReadonlyMap<string, number>
-  readonly unread: readonly Unread[]
+  readonly unread: readonly UnreadablePartition[]
 }
 
 /** Enough for a leader that is just moving or starting. */
 const retryTimeoutMs = 5_000
 
 /** Asks again for a while until the answer is whole; then returns it as it is. */
-export async function preferWhole<T>(
+export async function retryUntilComplete<T>(
   cluster: Cluster,
   ask: () => Promise<T>,
   isWhole: (answer: T) => boolean,
@@ -54,7 +54,7 @@ export async function endsOf(
 const namedMax = 20
 
 /** '2 partitions could not be read: orders-1, orders-4 (no leader)'. */
-export function unreadError(unread: readonly Unread[]): ClientError {
+export function unreadableError(unread: readonly UnreadablePartition[]): ClientError {
   const parts = [...Map.groupBy(unread, ({ error }) => reasonOf(error))].map(([reason, all]) => {
     const names = all.slice(0, namedMax).map(({ topic, partition }) => `${topic}-${partition}`)
     if (all.length > namedMax) names.push(`${all.length - namedMax} more`)

@@ -7,7 +7,7 @@ import { keyOf } from './fetcher.ts'
 import { logEnds } from './log-ends.ts'
 import { latestTimestamp, type TopicPartition } from './offsets.ts'
 import { backoffMs } from './retry.ts'
-import type { Unread } from './unread.ts'
+import type { UnreadablePartition } from './unread.ts'
 
 /** Begins to read these partitions. */
 type Begin = (partitions: readonly TopicPartition[]) => Promise<void>
@@ -16,7 +16,7 @@ export class WaitingPartitions {
   readonly sinceMs = performance.now()
   readonly #cluster: Cluster
   readonly #begin: Begin
-  #waiting: readonly Unread[]
+  #waiting: readonly UnreadablePartition[]
   #attempts = 0
   #nextAttemptMs = 0
 
@@ -26,7 +26,7 @@ export class WaitingPartitions {
     this.#waiting = partitions.map(({ topic, partition }) => ({ topic, partition, error: null }))
   }
 
-  get all(): readonly Unread[] {
+  get all(): readonly UnreadablePartition[] {
     return this.#waiting
   }
 

@@ -310,7 +310,7 @@ export class ControllerNode {
       followers: this.#feed.followerCount,
       sessionTimeoutMs: this.#sessions.sessionTimeoutMs,
       electionTimeoutMs: this.#log.electionTimeoutMs,
-      misjudgedBrokers: this.#sessions.misjudgedCount,
+      slowBrokerFencings: this.#sessions.slowFencingCount,
       damageCount: this.#damageCount,
       eventLoopDelayMaxMs,
     }

@@ -50,7 +50,7 @@ export interface ControllerStatus {
   /** The timeouts in force, which grow after a live node was taken for dead. */
   readonly sessionTimeoutMs: number
   readonly electionTimeoutMs: number
-  readonly misjudgedBrokers: number
+  readonly slowBrokerFencings: number
   /** How often files of the metadata log were found damaged since the start. */
   readonly damageCount: number
   /** Largest delay of the thread's event loop since the last status. */

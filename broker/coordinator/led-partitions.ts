@@ -37,7 +37,7 @@ export type CoordinatorPartitions = Pick<
 export interface LedPartitionsOptions<P> {
   /** The partition of a key. */
   readonly partitionFor: (key: string) => number
-  readonly make: (place: { readonly partition: number; readonly leaderEpoch: number }) => P
+  readonly make: (leadership: { readonly partition: number; readonly leaderEpoch: number }) => P
   readonly upkeep: readonly Upkeep<P>[]
   readonly timers: Timers
 }

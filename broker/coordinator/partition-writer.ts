@@ -41,7 +41,7 @@ export interface RecordPosition {
 }
 
 export interface RecordVisitor {
-  onRecord(record: KeyValueRecord, place: RecordPosition): void
+  onRecord(record: KeyValueRecord, position: RecordPosition): void
   /** Called where a transaction of the producer ends. */
   onMarker?(producerId: number, isCommit: boolean): void
 }

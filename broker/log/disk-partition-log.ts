@@ -312,14 +312,14 @@ export class DiskPartitionLog implements LocalLog {
     timestamp: Timestamp,
     unpack?: UnpackBatch,
   ): Promise<TimestampedOffset | null> {
-    const sought = { timestamp, fromOffset: this.#state.logStartOffset, unpack }
-    const found = await this.#look(() => this.#reader.firstRecordSince(sought))
+    const search = { timestamp, fromOffset: this.#state.logStartOffset, unpack }
+    const found = await this.#look(() => this.#reader.firstRecordSince(search))
     return this.#withEpoch(found)
   }
 
   async offsetOfMaxTimestamp(unpack?: UnpackBatch): Promise<TimestampedOffset | null> {
-    const sought = { fromOffset: this.#state.logStartOffset, unpack }
-    const found = await this.#look(() => this.#reader.recordWithLargestTimestamp(sought))
+    const search = { fromOffset: this.#state.logStartOffset, unpack }
+    const found = await this.#look(() => this.#reader.recordWithLargestTimestamp(search))
     return this.#withEpoch(found)
   }
 

@@ -17,16 +17,16 @@ export const unpackedTimesMax = 8
  * Most bytes decompressed or compressed on the event loop: less than a millisecond of gzip. Larger
  * batches go to the unpacking thread.
  */
-export const unpackedHereMax = 256 * 1024
+export const inlineDecompressedBytesMax = 256 * 1024
 /** Decompressed bytes after which V8 runs a small collection. */
 export const unpackedBytesPerCollection = 8 * 1024 * 1024
 /**
- * Larger compressed batches are assumed to exceed `unpackedHereMax`: records compress to about a
- * quarter.
+ * Larger compressed batches are assumed to exceed `inlineDecompressedBytesMax`: records compress
+ * to about a quarter.
  */
-export const packedHereMax = unpackedHereMax / 4
+export const inlineCompressedBytesMax = inlineDecompressedBytesMax / 4
 /** Largest uncompressed batch checked on the event loop: a millisecond or two. */
-export const checkedHereMax = 4 * 1024 * 1024
+export const inlineCheckedMax = 4 * 1024 * 1024
 
 /** Records checked between two looks at the clock: some 20 microseconds. */
 export const recordsPerStep = 1000
@@ -122,7 +122,7 @@ export const largeSyncBytes = 16 * 1024 * 1024
  * How long writes to a log may pause while its replica switches to another log directory: less than
  * the clients' request timeout.
  */
-export const standstillMsMax = 5000
+export const writePauseMsMax = 5000
 
 /** Log directories remembered for partitions that do not exist yet. */
 export const moveRequestsMax = 10_000

@@ -110,8 +110,8 @@ export const joinedAverageBytesMax = 512
 /** The time to complete its messages, for a connection on whose memory others wait. */
 export const arrivalMaxMs = 30_000
 /** Time for its client to log in, and to read the last frames. */
-export const greetingMaxMs = 30_000
-export const farewellMaxMs = 5_000
+export const handshakeTimeoutMs = 30_000
+export const closeTimeoutMs = 5_000
 /** Without heartbeats, TCP starts to probe a silent client after this time. */
 export const probeAfterMs = 60_000
 

@@ -7,8 +7,8 @@ import type { Timers } from '../runtime/clock.ts'
 import { atIterationEnd } from '../runtime/iteration-end.ts'
 import {
   answerOverheadBytes,
-  farewellMaxMs,
-  greetingMaxMs,
+  closeTimeoutMs,
+  handshakeTimeoutMs,
   joinedAverageBytesMax,
   pushedBytesMax,
   pushReadBytesMax,
@@ -61,12 +61,12 @@ export class PushConnection {
   #sendTimer: Timer | null = null
   #fault: Error | null = null
 
-  /** The client has `greetingMaxMs` until `keepAlive` is called. */
+  /** The client has `handshakeTimeoutMs` until `keepAlive` is called. */
   constructor(stream: Duplex, handler: PushHandler, timers: Timers) {
     this.#stream = stream
     this.#handler = handler
     this.#timers = timers
-    this.#closeTimer = timers.schedule(greetingMaxMs, () => this.destroy())
+    this.#closeTimer = timers.schedule(handshakeTimeoutMs, () => this.destroy())
     Object.assign(stream, { [owner]: this })
     for (const [event, listener] of PushConnection.#listeners) stream.on(event, listener)
     if (stream.listenerCount('error') === 0) stream.on('error', () => this.destroy())
@@ -139,7 +139,7 @@ export class PushConnection {
     if (this.#isEnding) return
     this.#flush()
     this.#stop()
-    this.#closeTimer = this.#timers.schedule(farewellMaxMs, () => this.destroy())
+    this.#closeTimer = this.#timers.schedule(closeTimeoutMs, () => this.destroy())
     this.#stream.end()
     this.#stream.resume()
   }

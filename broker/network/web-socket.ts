@@ -7,7 +7,7 @@ import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { type WebSocket, WebSocketServer } from 'ws'
 import type { Timers } from '../runtime/clock.ts'
-import { greetingMaxMs } from './limits.ts'
+import { handshakeTimeoutMs } from './limits.ts'
 import { joinedIfTiny } from './push-connection.ts'
 
 export interface WebSocketOptions {
@@ -63,7 +63,7 @@ export class WebSocketAcceptor {
 
   /** The caller handles the socket's errors. */
   accept(socket: Socket, handler: WebSocketHandler): void {
-    const deadline = this.#options.timers.schedule(greetingMaxMs, () => socket.destroy())
+    const deadline = this.#options.timers.schedule(handshakeTimeoutMs, () => socket.destroy())
     const forget = () => {
       deadline.cancel()
       this.#handlers.delete(socket.off('close', forget))

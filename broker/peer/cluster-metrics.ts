@@ -13,10 +13,10 @@ export interface ClusterMetricsSources {
 }
 
 export interface ControllerMetricsSource {
-  status(): Promise<ControllerFigures | null>
+  status(): Promise<ControllerStats | null>
 }
 
-interface ControllerFigures {
+interface ControllerStats {
   readonly isActive: boolean
   readonly epoch: number
   readonly highWatermark: number
@@ -25,7 +25,7 @@ interface ControllerFigures {
   readonly followers: number
   readonly sessionTimeoutMs: number
   readonly electionTimeoutMs: number
-  readonly misjudgedBrokers: number
+  readonly slowBrokerFencings: number
   readonly damageCount: number
   readonly eventLoopDelayMaxMs: number
 }
@@ -50,7 +50,7 @@ export function registerClusterMetrics(
   })
   gauge(
     'samsa_metadata_applied_offset',
-    'The last metadata record that this node lives by.',
+    'The last metadata record that this node has applied.',
     () => client.image().offset,
   )
   gauge('samsa_global_topic_count', 'Topics of the cluster.', () => client.image().topicsById.size)
@@ -77,14 +77,14 @@ function sum(
 
 function registerController(registry: MetricsRegistry, controller: ControllerMetricsSource): void {
   /** One request to the controller's thread per scrape: all metrics are collected together. */
-  let pending: Promise<ControllerFigures | null> | null = null
+  let pending: Promise<ControllerStats | null> | null = null
   const ask = () => {
     pending ??= controller.status().finally(() => {
       pending = null
     })
     return pending
   }
-  const gauge = (name: string, help: string, read: (status: ControllerFigures) => number) => {
+  const gauge = (name: string, help: string, read: (status: ControllerStats) => number) => {
     const made: InstanceType<typeof Gauge> = new Gauge({
       name,
       help,
@@ -124,7 +124,7 @@ function registerController(registry: MetricsRegistry, controller: ControllerMet
   gauge(
     'samsa_controller_slow_broker_fencing_count',
     'How often this controller fenced a broker that was only slow, since the start.',
-    (status) => status.misjudgedBrokers,
+    (status) => status.slowBrokerFencings,
   )
   gauge(
     'samsa_controller_follower_count',

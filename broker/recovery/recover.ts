@@ -19,9 +19,9 @@ import { metadataLogPath } from '../node/metadata-log-path.ts'
 import { openKeys } from '../node/node-keys.ts'
 import { systemClock } from '../runtime/system-time.ts'
 import { nextQuorumFile, replacedQuorumFile, writeCopyFile } from './copy-file.ts'
-import { askBucket, type Ruling } from './referee.ts'
-import { copyAtPath, type Sighting, type Survey, type SurveyOptions, survey } from './survey.ts'
-import { directoriesOf, judge, unheard, type Verdict } from './verdict.ts'
+import { askBucket, type ClaimResult } from './referee.ts'
+import { copyAtPath, type Survey, type SurveyOptions, type SurveyResult, survey } from './survey.ts'
+import { decideRecovery, directoriesOf, unheard, type Verdict } from './verdict.ts'
 
 export interface RecoveryOptions extends Omit<SurveyOptions, 'keys' | 'isStopped'> {
   /** A file to found the quorum from, in place of the newest copy. */
@@ -29,8 +29,8 @@ export interface RecoveryOptions extends Omit<SurveyOptions, 'keys' | 'isStopped
 }
 
 export interface RecoveryPlan {
-  readonly sightings: readonly Sighting[]
-  readonly unheard: readonly Sighting[]
+  readonly sightings: readonly SurveyResult[]
+  readonly unheard: readonly SurveyResult[]
   readonly verdict: Verdict
   readonly isStopped: boolean
   /** Null unless the verdict is `lost`. */
@@ -42,9 +42,9 @@ export interface Founding {
   readonly header: CopyHeader
   readonly perils: Refounded['perils']
   /** What the bucket knows of other recoveries. */
-  readonly ruling: Ruling
+  readonly ruling: ClaimResult
   /** Records this recovery in the bucket, unless another was first and this does not insist. */
-  claim(insists: boolean): Promise<Ruling>
+  claim(insists: boolean): Promise<ClaimResult>
   /** Only for a stopped node. */
   execute(): Promise<void>
 }
@@ -64,9 +64,9 @@ export async function withRecoveryPlan(
     const paths = options.paths.concat(chosen ?? [])
     const found = await survey({ ...options, paths, keys, isStopped })
     const { sightings, newest } = found
-    const judged = judge(sightings)
-    const isOverruled = chosen !== undefined && judged.kind === 'whole'
-    const verdict: Verdict = isOverruled ? { kind: 'lost' } : judged
+    const decision = decideRecovery(sightings)
+    const isOverruled = chosen !== undefined && decision.kind === 'whole'
+    const verdict: Verdict = isOverruled ? { kind: 'lost' } : decision
     const base =
       chosen === undefined ? newest : { source: chosen, copy: await copyAtPath(chosen, logger) }
     const isNeeded = verdict.kind === 'lost' && base !== null
@@ -112,7 +112,7 @@ async function foundingOf(
     Math.max(...headers.map((header) => header[field]))
   const base = imageOfCopy(copy)
   const seenAtMs = highest('recoveredAtMs')
-  const ask = async (recoveredAtMs: number, insists: boolean): Promise<Ruling> => {
+  const ask = async (recoveredAtMs: number, insists: boolean): Promise<ClaimResult> => {
     if (!isNamed(base)) return { kind: 'free' }
     const claim = { name: nameInBucket(base), seenAtMs, recoveredAtMs, insists }
     return askBucket({ config, brokers, credentials: keys.toBrokers }, claim)

@@ -51,13 +51,13 @@ export interface Referees {
   readonly credentials: NodeCredentials
 }
 
-export type Ruling =
+export type ClaimResult =
   | { readonly kind: 'free' }
   | { readonly kind: 'taken'; readonly atMs: number }
   | { readonly kind: 'unknown'; readonly reason: string }
 
 /** Asks one after the other, until one has reached the bucket. */
-export async function askBucket(referees: Referees, claim: RecoveryClaim): Promise<Ruling> {
+export async function askBucket(referees: Referees, claim: RecoveryClaim): Promise<ClaimResult> {
   const { config, brokers, credentials } = referees
   const ways = [
     ...(config.isBroker ? [() => claimHere(config, claim)] : []),

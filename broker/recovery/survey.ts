@@ -31,7 +31,7 @@ import { storedCopy } from './stored-copy.ts'
 /** Each holds a whole copy in memory. */
 const fetchesAtOnce = 4
 
-export interface Sighting {
+export interface SurveyResult {
   /** An address or a path. */
   readonly source: string
   readonly nodeId: number | null
@@ -53,7 +53,7 @@ export interface SurveyOptions {
 }
 
 export interface Survey {
-  readonly sightings: readonly Sighting[]
+  readonly sightings: readonly SurveyResult[]
   /** The addresses at which brokers have answered. */
   readonly brokers: readonly Address[]
   /** Null if no source has metadata. */
@@ -72,7 +72,7 @@ export function survey(options: SurveyOptions): Promise<Survey> {
 
 class Surveyor {
   readonly #options: SurveyOptions
-  readonly #sightings = new Map<string, Sighting>()
+  readonly #sightings = new Map<string, SurveyResult>()
   readonly #brokers: Address[] = []
   #newest: Survey['newest'] = null
 

@@ -2,7 +2,7 @@
 
 import { compareCopies } from '@samsa/controller/recovery/copy'
 import type { CopyHeader } from '@samsa/proto/grpc/gen/metadata-copies'
-import type { Sighting } from './survey.ts'
+import type { SurveyResult } from './survey.ts'
 
 export type Verdict =
   | { readonly kind: 'led'; readonly source: string }
@@ -12,8 +12,8 @@ export type Verdict =
   | { readonly kind: 'empty' }
   | { readonly kind: 'lost' }
 
-export function judge(sightings: readonly Sighting[]): Verdict {
-  const copies = sightings
+export function decideRecovery(results: readonly SurveyResult[]): Verdict {
+  const copies = results
     .flatMap(({ source, header }) => (header === null ? [] : [{ source, header }]))
     .filter(({ header }) => header.offset >= 0)
     .toSorted((a, b) => compareCopies(b.header, a.header))
@@ -36,9 +36,9 @@ export function judge(sightings: readonly Sighting[]): Verdict {
 }
 
 /** The silent sources that no answer stands for: they may have a newer copy, or a quorum. */
-export function unheard(sightings: readonly Sighting[], ownId: number): Sighting[] {
-  const headers = sightings.flatMap(({ header }) => header ?? [])
-  return sightings.filter(({ nodeId, isSilentBroker = false }) => {
+export function unheard(results: readonly SurveyResult[], ownId: number): SurveyResult[] {
+  const headers = results.flatMap(({ header }) => header ?? [])
+  return results.filter(({ nodeId, isSilentBroker = false }) => {
     // A controller that has restarted does not know that its last entries were committed, however
     // old they are. So its log does not stand for the copy of its node's broker.
     const answers = (header: CopyHeader) =>

@@ -3,7 +3,7 @@
 import { availableParallelism, totalmem } from 'node:os'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
-import type { ProcessFigures } from '../features/rabbitmq/admin/figures.ts'
+import type { ProcessStats } from '../features/rabbitmq/admin/figures.ts'
 import { reserveBytesMax, reserveShareMax } from '../log/limits.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import { descriptorLimit } from '../node/descriptor-shares.ts'
@@ -11,7 +11,7 @@ import { descriptorLimit } from '../node/descriptor-shares.ts'
 export async function processFigures(
   logs: Pick<LogManager, 'describe' | 'full'>,
   config: BrokerConfig,
-): Promise<ProcessFigures> {
+): Promise<ProcessStats> {
   const [directories, descriptors] = await Promise.all([logs.describe(), descriptorLimit(nodeDisk)])
   const [fullest] = directories
     .filter(({ usableBytes }) => usableBytes >= 0)

@@ -103,11 +103,11 @@ function parseContexts(text: string): Contexts {
       unknown
     >
     refuseOthers(others)
-    const isSound =
+    const isValid =
       typeof bootstrapServer === 'string' &&
       (commandConfig === undefined || typeof commandConfig === 'string') &&
       (schemaRegistry === undefined || typeof schemaRegistry === 'string')
-    if (!isSound) throw new Error(`context '${name}' has no address`)
+    if (!isValid) throw new Error(`context '${name}' has no address`)
     return [name, { bootstrapServer, commandConfig, schemaRegistry }]
   })
   return { current, contexts: new Map(found) }

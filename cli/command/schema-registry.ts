@@ -137,14 +137,14 @@ export class RecordDecoder {
   }
 
   async #load(record: ReadRecord, part: PartName, key: string) {
-    const place = `${part} ${record.topic}`
-    const { count = 0, untilMs = 0 } = this.#misses.get(place) ?? {}
+    const location = `${part} ${record.topic}`
+    const { count = 0, untilMs = 0 } = this.#misses.get(location) ?? {}
     if (count >= missesMax && performance.now() < untilMs) return undefined
     await this.#schemas.load([key])
     const read = this.#schemas.read(record, part)
-    if (read?.kind === 'record') this.#misses.delete(place)
+    if (read?.kind === 'record') this.#misses.delete(location)
     else if (this.#schemas.registry.isOfCluster) {
-      this.#misses.set(place, { count: count + 1, untilMs: performance.now() + failureKeptMs })
+      this.#misses.set(location, { count: count + 1, untilMs: performance.now() + failureKeptMs })
     }
     return read
   }

@@ -4,7 +4,7 @@
 import type { Consumer } from '@samsa/kafka-client/consumer'
 import type { IsolationLevel } from '@samsa/kafka-client/offsets'
 import { readRecords } from '@samsa/kafka-client/read-records'
-import type { Unread } from '@samsa/kafka-client/unread'
+import type { UnreadablePartition } from '@samsa/kafka-client/unread'
 import type { RecordPrinter } from '../format/record-printer.ts'
 import type { NextLimits, Source } from './consume-run.ts'
 
@@ -25,7 +25,7 @@ export class LogSource implements Source {
     return this.#consumer.isStarted
   }
 
-  async unread(): Promise<readonly Unread[]> {
+  async unread(): Promise<readonly UnreadablePartition[]> {
     return this.#consumer.unread
   }
 

@@ -2,7 +2,7 @@
 // even after an error.
 
 import { StoppedError } from '@samsa/kafka-client/errors'
-import { type Unread, unreadError } from '@samsa/kafka-client/unread'
+import { type UnreadablePartition, unreadableError } from '@samsa/kafka-client/unread'
 import type { Io } from '../command/io.ts'
 import { CommandError, OutputClosedError } from '../errors.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'
@@ -12,7 +12,7 @@ export interface Source {
   /** False while it looks for its partitions; that time does not count towards --timeout. */
   readonly isStarted: boolean
   /** The partitions that cannot be read at present. */
-  unread(): Promise<readonly Unread[]>
+  unread(): Promise<readonly UnreadablePartition[]>
   /** Prints the next records, at most `recordsMax`; false if none arrived in time. */
   printNext(printer: RecordPrinter, limits: NextLimits): Promise<boolean>
   /** Makes a waiting printNext() return. */
@@ -88,7 +88,7 @@ export class ConsumeRun {
   /** No record has come: that says nothing about a partition that could not be read. */
   async #throwIfUnread(): Promise<void> {
     const unread = await this.#source.unread()
-    if (unread.length > 0) throw unreadError(unread)
+    if (unread.length > 0) throw unreadableError(unread)
   }
 
   throwIfShort(): void {

@@ -6,7 +6,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
 import { ShareConsumer } from '@samsa/kafka-client/share-consumer'
 import type { SharedRecord } from '@samsa/kafka-client/share-records'
-import { endsOf, preferWhole, type Unread } from '@samsa/kafka-client/unread'
+import { endsOf, retryUntilComplete, type UnreadablePartition } from '@samsa/kafka-client/unread'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
 import type { RecordPrinter } from '../format/record-printer.ts'
@@ -81,13 +81,13 @@ export class ShareSource implements Source {
     return this.#answers?.isOver === true
   }
 
-  async unread(): Promise<readonly Unread[]> {
+  async unread(): Promise<readonly UnreadablePartition[]> {
     const topics = await this.#cluster.listTopics(this.#options.topics)
     const all = topics.flatMap(({ name, partitions }) => {
       return partitions.map(({ index }) => ({ topic: name, partition: index }))
     })
     const ask = async () => (await endsOf(this.#cluster, all)).unread
-    return await preferWhole(this.#cluster, ask, ({ length }) => length === 0)
+    return await retryUntilComplete(this.#cluster, ask, ({ length }) => length === 0)
   }
 
   wake(): void {

@@ -21,7 +21,12 @@ import {
   shareProgress,
   waitingLetters,
 } from '@samsa/kafka-client/share-backlog'
-import { endsOf, preferWhole, type Unread, unreadError } from '@samsa/kafka-client/unread'
+import {
+  endsOf,
+  retryUntilComplete,
+  type UnreadablePartition,
+  unreadableError,
+} from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
@@ -52,7 +57,7 @@ interface GroupView {
   readonly group: GroupDescription
   readonly partitions: readonly PartitionRow[]
   readonly configs: readonly Config[]
-  readonly unread: readonly Unread[]
+  readonly unread: readonly UnreadablePartition[]
   /** Of a share group. */
   readonly queue: Queue | null
 }
@@ -72,7 +77,7 @@ A partition that cannot be read is shown without its lag, and the command fails.
     const views: GroupView[] = []
     const isWhole = ({ unread }: GroupView) => unread.length === 0
     for (const groupId of positionals) {
-      views.push(await preferWhole(cluster, () => viewOf(cluster, groupId), isWhole))
+      views.push(await retryUntilComplete(cluster, () => viewOf(cluster, groupId), isWhole))
     }
     if (json) {
       await printJson(
@@ -89,7 +94,7 @@ A partition that cannot be read is shown without its lag, and the command fails.
     }
     if (options.watch) return await watch({ positionals, cluster, io, members: options.members })
     const unread = views.flatMap((view) => view.unread)
-    if (unread.length > 0 && (json || !options.members)) throw unreadError(unread)
+    if (unread.length > 0 && (json || !options.members)) throw unreadableError(unread)
   },
 })
 
@@ -111,7 +116,7 @@ async function watch({ positionals, cluster, io, members }: Watched): Promise<vo
       await write(io.stdout, before)
       await printViews(io, views, members)
       const unread = views.flatMap((view) => view.unread)
-      if (unread.length > 0) await note(io, unreadError(unread).message)
+      if (unread.length > 0) await note(io, unreadableError(unread).message)
     }
   } catch (error) {
     // Stopping is the normal way to end.

@@ -5,7 +5,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
 import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
 import type { TopicPartition } from '@samsa/kafka-client/offsets'
-import { endsOf, preferWhole } from '@samsa/kafka-client/unread'
+import { endsOf, retryUntilComplete } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { flag, withShort } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
@@ -41,7 +41,7 @@ export const groupList = defineClientCommand({
 It is unknown while one of them cannot be read; 'samsa group describe' names that one.`,
   async run({ options, cluster, io, json }) {
     const ask = () => cluster.retrying(() => whyGroupsMayLack(cluster))
-    const lack = await preferWhole(cluster, ask, (reason) => reason === null)
+    const lack = await retryUntilComplete(cluster, ask, (reason) => reason === null)
     const groups = await listGroups(cluster)
     const hasLag = options.long || (io.stdoutIsTerminal === true && !json)
     const rows: readonly Row[] = hasLag ? await withLags(cluster, groups) : groups

@@ -36,8 +36,8 @@ Example:
       `This discards all messages that wait for ${groupId} in ${named(topics, 'topic')}.`,
     ])
     let purged = 0
-    for (const place of all.filter(({ topic }) => topics.includes(topic))) {
-      purged += await purgeSharePartition(cluster, groupId, place)
+    for (const topicPartition of all.filter(({ topic }) => topics.includes(topic))) {
+      purged += await purgeSharePartition(cluster, groupId, topicPartition)
     }
     if (json) await printJson(io, { groupId, purged })
     else await write(io.stdout, `${counted(purged, 'message')} of ${groupId} purged\n`)

@@ -37,7 +37,7 @@ export async function importMosquitto(cluster: Cluster, options: Options, io: Io
   // Refuses a bad file before anything is changed.
   convertAcls(files.acls ?? [], new Set())
   const known = await knownAcls(cluster)
-  const { users, strangers } = usersOf(files, settings)
+  const { users, strangers: unknownUsers } = usersOf(files, settings)
   const imported = await importUsers(cluster, { users, unrestrictedUsers, execute })
   const accepted = imported.filter(({ outcome }) => outcome === 'new' || outcome === 'exists')
   const rights = planAcls(files, settings, new Set(accepted.map(({ name }) => name)), known)
@@ -47,7 +47,7 @@ export async function importMosquitto(cluster: Cluster, options: Options, io: Io
   }
   const items = [
     ...imported.map((user): Item => ({ kind: 'user', ...user })),
-    ...strangers.map((name) => leftOut('user', name, 'it has ACLs, but no password')),
+    ...unknownUsers.map((name) => leftOut('user', name, 'it has ACLs, but no password')),
     ...rights.items,
     ...(await importExpiry(cluster, settings, options)),
     ...[...settings.leftOut].map(([name, remark]) => leftOut('option', name, remark)),

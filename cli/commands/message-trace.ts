@@ -21,7 +21,7 @@ Example:
   async run({ positionals, cluster, io, json }) {
     const [text = '', ...others] = positionals
     if (others.length > 0) throw new UsageError('give one record')
-    const { topic, partition, offset } = parsePlace(text)
+    const { topic, partition, offset } = parsePosition(text)
     const record = await readRecord(cluster, topic, { partition, offset })
     const writtenMs = record === undefined ? 0 : Number(record.timestampMs)
     const { events } = await traceOf(cluster, text, { writtenMs })
@@ -54,7 +54,7 @@ function detailOf({ event, until, record }: TracedEvent): string {
   return event === 'due' || event === 'asked' ? `as ${record}` : `by ${record}`
 }
 
-function parsePlace(text: string) {
+function parsePosition(text: string) {
   const [, topic = '', partition = '', offset = ''] =
     /^([^:]+):(\d{1,9}):(\d{1,15})$/.exec(text) ?? []
   if (topic !== '') return { topic, partition: Number(partition), offset: Number(offset) }

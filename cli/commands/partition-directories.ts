@@ -16,7 +16,11 @@ import { flag, integers, type OptionTable, text } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, printJson } from '../format/print.ts'
 import { cancel, carryOut } from './partition-directory-moves.ts'
-import { directoriesJson, printMoves, printPlaces } from './partition-directory-tables.ts'
+import {
+  directoriesJson,
+  printMoves,
+  printReplicaDirectories,
+} from './partition-directory-tables.ts'
 import { executeHint, moveOptions } from './partition-options.ts'
 import { checkChoices } from './partition-survey.ts'
 
@@ -46,19 +50,19 @@ Examples:
   async run(invocation) {
     const { options: values, cluster, io, json } = invocation
     const brokers = await brokersOf(cluster, values.brokers)
-    const places = await describeReplicaDirectories(cluster, brokers)
+    const directories = await describeReplicaDirectories(cluster, brokers)
     const choices = invocation.positionals.map(parsePartitions)
-    checkChoices(places.replicas, choices)
-    const chosen = places.replicas.filter((replica) => isChosen(choices, replica))
+    checkChoices(directories.replicas, choices)
+    const chosen = directories.replicas.filter((replica) => isChosen(choices, replica))
     if (values.cancel) return await cancel(cluster, io, chosen)
-    const moves = planFor(invocation, places, chosen)
+    const moves = planFor(invocation, directories, chosen)
     if (moves === null) {
-      const shown = { ...places, replicas: chosen }
+      const shown = { ...directories, replicas: chosen }
       if (json) return await printJson(io, shown)
-      return await printPlaces(io, shown, choices.length > 0)
+      return await printReplicaDirectories(io, shown, choices.length > 0)
     }
     if (json) await printJson(io, directoriesJson(moves))
-    else await printMoves(io, places, moves)
+    else await printMoves(io, directories, moves)
     if (moves.length === 0) return
     if (!values.execute && !values.yes) return json ? undefined : await note(io, executeHint)
     await carryOut(cluster, io, moves, { ...values, json })
@@ -76,7 +80,7 @@ async function brokersOf(cluster: Cluster, named: readonly number[] | undefined)
 /** Returns null if no option asks for a move. */
 function planFor(
   { options: values }: ClientInvocation<typeof options>,
-  places: ReplicaDirectories,
+  directories: ReplicaDirectories,
   chosen: readonly PlacedReplica[],
 ): Move[] | null {
   const wishes = [values.to !== undefined, values.empty !== undefined, values.spread]
@@ -85,30 +89,30 @@ function planFor(
   if (count === 0 && (values.execute || values.yes)) {
     throw new UsageError('say what to do: --to DIR, --empty DIR or --spread')
   }
-  if (values.to !== undefined) return movesTo(values.to, places, chosen)
+  if (values.to !== undefined) return movesTo(values.to, directories, chosen)
   if (count === 0) return null
   const requested = new Set(chosen)
-  const usable = places.directories.filter((one) => !one.hasFailed && !one.isCordoned)
+  const usable = directories.directories.filter((one) => !one.hasFailed && !one.isCordoned)
   if (values.empty === undefined) {
     // Replicas in a cordoned directory stay there unless --empty names it.
     const isUsed = ({ broker, path }: PlacedReplica) =>
       usable.some((one) => one.broker === broker && one.path === path)
     return spreadOverDirectories({
       directories: usable,
-      replicas: places.replicas,
+      replicas: directories.replicas,
       isMovable: (replica) => requested.has(replica) && isUsed(replica),
     })
   }
-  return movesFrom(values.empty, { places, usable, requested })
+  return movesFrom(values.empty, { places: directories, usable, requested })
 }
 
 function movesTo(
   name: string,
-  places: ReplicaDirectories,
+  directories: ReplicaDirectories,
   chosen: readonly PlacedReplica[],
 ): Move[] {
   return chosen.flatMap((replica) => {
-    const own = places.directories.filter(({ broker }) => broker === replica.broker)
+    const own = directories.directories.filter(({ broker }) => broker === replica.broker)
     const [directory] = namedBy(name, own)
     if (directory === undefined) throw noDirectory(name, replica.broker, own)
     return directory.path === replica.path ? [] : [{ replica, to: directory.path }]

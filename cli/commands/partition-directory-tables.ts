@@ -26,13 +26,13 @@ export function directoriesJson(moves: readonly Move[]): object {
   }
 }
 
-export async function printPlaces(
+export async function printReplicaDirectories(
   io: Io,
-  places: ReplicaDirectories,
+  directories: ReplicaDirectories,
   showsAll: boolean,
 ): Promise<void> {
-  await printDirectories(io, places, [])
-  const { replicas } = places
+  await printDirectories(io, directories, [])
+  const { replicas } = directories
   if (replicas.length === 0) return
   await write(io.stdout, '\n')
   const shown = showsAll ? replicas : replicas.slice(0, shownMax)
@@ -59,7 +59,7 @@ function movingText({ moving, sizeBytes }: PlacedReplica): string {
 
 export async function printMoves(
   io: Io,
-  places: ReplicaDirectories,
+  directories: ReplicaDirectories,
   moves: readonly Move[],
 ): Promise<void> {
   if (moves.length === 0) return await write(io.stdout, 'nothing to move\n')
@@ -79,7 +79,7 @@ export async function printMoves(
   )
   await countRest(io, moves.length - shownMax)
   await write(io.stdout, '\n')
-  await printDirectories(io, places, moves)
+  await printDirectories(io, directories, moves)
 }
 
 async function countRest(io: Io, count: number): Promise<void> {

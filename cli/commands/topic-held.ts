@@ -10,7 +10,7 @@ import {
   readableHeld,
   withName,
 } from '@samsa/kafka-client/held'
-import { unreadError } from '@samsa/kafka-client/unread'
+import { unreadableError } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import { integer, text, withDefault } from '../command/options.ts'
@@ -74,7 +74,7 @@ Examples:
       )
       await note(io, `${unread.length > 0 ? 'at least ' : ''}${count} not delivered yet`)
     }
-    if (unread.length > 0) throw unreadError(unread)
+    if (unread.length > 0) throw unreadableError(unread)
   },
 })
 

@@ -101,8 +101,8 @@ export async function trimsTo(
     }
   }
   const starts = await at(earliestTimestamp)
-  const places = await positionsAt(cluster, target, partitions, 'read_uncommitted')
-  return places.map(({ topic, partition, offset }, index) => {
+  const positions = await positionsAt(cluster, target, partitions, 'read_uncommitted')
+  return positions.map(({ topic, partition, offset }, index) => {
     const from = starts[index]?.offset ?? 0
     return { topic, partition, from, to: Math.max(from, offset) }
   })

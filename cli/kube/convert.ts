@@ -57,7 +57,7 @@ Examples:
       },
     )
     const resources = [...ofStrimzi.resources, ...ofRabbitMq.resources]
-    const findings = [...ofStrimzi.findings, ...ofRabbitMq.findings, ...twinsIn(resources)]
+    const findings = [...ofStrimzi.findings, ...ofRabbitMq.findings, ...duplicatesIn(resources)]
     await write(io.stderr, reportOf(findings))
     const has = (level: Level) => findings.some((one) => one.level === level)
     if (has('error')) throw new CommandError('nothing is written: correct the errors in the input')
@@ -73,7 +73,7 @@ Examples:
 })
 
 /** Users of Strimzi and of RabbitMQ may have one name, and kubectl would keep only the second. */
-function twinsIn(resources: readonly Plain[]): Finding[] {
+function duplicatesIn(resources: readonly Plain[]): Finding[] {
   return [...Map.groupBy(resources, titleOf)]
     .filter(([, same]) => same.length > 1)
     .map(([resource]) => ({ level: 'error', resource, field: '', text: 'is in the result twice' }))

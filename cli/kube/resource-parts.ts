@@ -28,7 +28,7 @@ export function textIn(value: unknown): string | undefined {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined
 }
 
-export function placeOf({ metadata }: Plain) {
+export function qualifiedNameOf({ metadata }: Plain) {
   const [name, namespace] = ['name', 'namespace'].map((key) => {
     const value = isPlain(metadata) ? metadata[key] : undefined
     return typeof value === 'string' && value !== '' ? value : undefined
@@ -38,7 +38,7 @@ export function placeOf({ metadata }: Plain) {
 
 /** How findings name an object. */
 export function titleOf(object: Plain): string {
-  const { name = '', namespace } = placeOf(object)
+  const { name = '', namespace } = qualifiedNameOf(object)
   return `${String(object['kind'])} ${namespace === undefined ? '' : `${namespace}/`}${name}`
 }
 

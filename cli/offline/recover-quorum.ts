@@ -2,8 +2,8 @@
 
 import { writeFile } from 'node:fs/promises'
 import { type Founding, type RecoveryPlan, withRecoveryPlan } from '@samsa/broker/recovery/recover'
-import type { Ruling } from '@samsa/broker/recovery/referee'
-import type { Sighting } from '@samsa/broker/recovery/survey'
+import type { ClaimResult } from '@samsa/broker/recovery/referee'
+import type { SurveyResult } from '@samsa/broker/recovery/survey'
 import type { Verdict } from '@samsa/broker/recovery/verdict'
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { counted } from '@samsa/kafka-client/counted'
@@ -39,7 +39,7 @@ export function recoverQuorum(options: RecoverArguments, io: Io): Promise<void> 
   })
 }
 
-const columns: readonly Column<Sighting>[] = [
+const columns: readonly Column<SurveyResult>[] = [
   { title: 'NODE', value: ({ nodeId }) => nodeId },
   { title: 'SOURCE', value: ({ source }) => source },
   { title: 'OFFSET', value: ({ header }) => (header && header.offset >= 0 ? header.offset : null) },
@@ -47,7 +47,7 @@ const columns: readonly Column<Sighting>[] = [
   { title: 'HAS', value: contentOf },
 ]
 
-function contentOf({ header, problem }: Sighting): string {
+function contentOf({ header, problem }: SurveyResult): string {
   if (header === null) return `not known: ${problem}`
   if (header.offset < 0) return 'nothing'
   if (header.voters.length > 0) return "a controller's log"
@@ -96,7 +96,7 @@ function consequencesOf({ source, header, perils }: Founding): string[] {
     partitions.length === 0
       ? []
       : [`${counted(partitions.length, 'partition')} ${what}: ${someOf(partitions)}`]
-  const inPeril = [
+  const atRisk = [
     ...about(perils.lost, 'with NO replica left, until samsa partition elect --unclean'),
     ...about(perils.behind, 'with only replicas that may LACK acknowledged records'),
     ...about(perils.waiting, 'waiting for a broker that did not answer'),
@@ -104,13 +104,11 @@ function consequencesOf({ source, header, perils }: Founding): string[] {
   return [
     `cluster ${clusterId} goes on from ${source}: offset ${offset}, ${counted(topicCount, 'topic')}`,
     `any change of topics, configs, users, ACLs or in-sync replicas after ${since} is lost`,
-    ...(inPeril.length > 0
-      ? inPeril
-      : ['by that copy, every partition has an in-sync replica left']),
+    ...(atRisk.length > 0 ? atRisk : ['by that copy, every partition has an in-sync replica left']),
   ]
 }
 
-function objectionOf(ruling: Ruling, { force, ignoreBucket }: RecoverArguments) {
+function objectionOf(ruling: ClaimResult, { force, ignoreBucket }: RecoverArguments) {
   if (ignoreBucket || ruling.kind === 'free') return null
   // A recovery that has heard every node does not wait for the store.
   if (ruling.kind === 'unknown' && !force) return null

@@ -29,7 +29,7 @@ import { listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { GroupPartition, GroupRow, GroupView, OffsetMove, WaitingLetters } from '../model.ts'
 import { queueRead } from './records.ts'
-import { lastLook, maySeeTrend } from './sight.ts'
+import { lastLook, maySeeTrend } from './visibility.ts'
 
 export const groupRoutes: readonly Route[] = [
   get('/api/groups', list),
@@ -179,8 +179,8 @@ async function previewMoves({ cluster, names, fields }: Call): Promise<OffsetMov
   if (partitions.length === 0) {
     throw new HttpError(409, 'the group has no committed offsets: enter a topic')
   }
-  const places = await positionsAt(cluster, target, partitions, 'read_uncommitted')
-  return places.map(({ topic: name, partition, offset }) => {
+  const positions = await positionsAt(cluster, target, partitions, 'read_uncommitted')
+  return positions.map(({ topic: name, partition, offset }) => {
     const at = from.get(`${name}-${partition}`) ?? null
     return { topic: name, partition, from: at, to: offset }
   })

@@ -58,7 +58,7 @@ async function readListed<T>(
   call: Call,
   keep: (record: ReadRecord, uncommitted: Uncommitted | null) => T,
 ): Promise<{ records: Kept<T>[]; missing: number }> {
-  const requested = placesIn(call)
+  const requested = offsetsIn(call)
   const reads = new Map(
     [...requested.keys()].map((one) => [one, { kept: [] as Kept<T>[], next: 0 }]),
   )
@@ -82,8 +82,8 @@ async function readListed<T>(
       keep: (record, uncommitted) => {
         const { partition, offset, timestampMs } = record
         if (requested.get(partition)?.delete(offset) !== true) return undefined
-        const place = { partition, offset, timestampMs: Number(timestampMs) }
-        reads.get(partition)?.kept.push({ ...place, record: keep(record, uncommitted) })
+        const position = { partition, offset, timestampMs: Number(timestampMs) }
+        reads.get(partition)?.kept.push({ ...position, record: keep(record, uncommitted) })
         return undefined
       },
       bytesMax: pageBytesMax,
@@ -99,15 +99,15 @@ async function readListed<T>(
 }
 
 /** Offsets by partition. */
-function placesIn({ fields }: Call): Map<number, Set<number>> {
-  const places = new Map<number, Set<number>>()
+function offsetsIn({ fields }: Call): Map<number, Set<number>> {
+  const positions = new Map<number, Set<number>>()
   for (const one of listField(fields, 'places', listedRecordsMax)) {
     const partition = numberField(one, 'partition')
-    places.set(
+    positions.set(
       partition,
-      (places.get(partition) ?? new Set<number>()).add(numberField(one, 'offset')),
+      (positions.get(partition) ?? new Set<number>()).add(numberField(one, 'offset')),
     )
   }
-  if (places.size <= mergedPartitionsMax) return places
+  if (positions.size <= mergedPartitionsMax) return positions
   throw new HttpError(400, `a list has at most ${mergedPartitionsMax} partitions`)
 }

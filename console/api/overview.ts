@@ -17,9 +17,9 @@ import {
   maySee,
   maySeeTrend,
   refuseWithoutDescribe,
-  type Sight,
-  sightOf,
-} from './sight.ts'
+  type Visibility,
+  visibilityOf,
+} from './visibility.ts'
 
 export const overviewRoutes: readonly Route[] = [
   get('/api/overview', overview),
@@ -29,7 +29,7 @@ export const overviewRoutes: readonly Route[] = [
 async function overview(call: Call): Promise<Overview> {
   const { survey, isShared } = await clusterSurvey(call)
   const watch = isShared ? call.watch : null
-  const sight = await sightOf(call)
+  const visibility = await visibilityOf(call)
   const health = healthOf(survey.partitions, survey.minInsync)
   const nodes = nodesOf({ ...survey, supports: new Map() })
   const internal = new Set(
@@ -38,8 +38,8 @@ async function overview(call: Call): Promise<Overview> {
   const found: LastingProblem[] = problemsIn(survey).map((problem) => {
     return { ...problem, sinceMs: survey.timeMs, isOlder: true }
   })
-  const lags = [...lagsOf(survey, sight.topic)]
-    .filter(([groupId]) => sight.group(groupId))
+  const lags = [...lagsOf(survey, visibility.topic)]
+    .filter(([groupId]) => visibility.group(groupId))
     .map(([groupId, lag]) => ({ groupId, ...lag }))
   return {
     clusterId: survey.state.clusterId,
@@ -49,7 +49,7 @@ async function overview(call: Call): Promise<Overview> {
     problems: watch?.problems ?? found,
     hints: [
       ...diskWarnings(survey.sizes),
-      ...hintsOf(survey, sight, nodes.filter(({ state }) => state === 'up').length),
+      ...hintsOf(survey, visibility, nodes.filter(({ state }) => state === 'up').length),
     ],
     reassigning: survey.reassigning,
     disks: [...survey.sizes].map(([broker, { usedBytes, usableBytes }]) => {
@@ -58,7 +58,7 @@ async function overview(call: Call): Promise<Overview> {
     groups: survey.groups.length,
     rates: watch?.measured?.total ?? null,
     busiest: [...(watch?.measured?.topics ?? [])]
-      .filter(([name, { records }]) => records > 0 && !internal.has(name) && sight.topic(name))
+      .filter(([name, { records }]) => records > 0 && !internal.has(name) && visibility.topic(name))
       .map(([name, { records }]) => ({ name, recordsIn: records }))
       .toSorted((a, b) => b.recordsIn - a.recordsIn)
       .slice(0, firstMax),
@@ -67,7 +67,7 @@ async function overview(call: Call): Promise<Overview> {
       .toSorted((a, b) => b.lag - a.lag)
       .slice(0, firstMax),
     isLagWhole: !lacksGroups(survey) && lags.every(({ isPartial }) => !isPartial),
-    events: (watch?.events ?? []).filter((event) => maySee(sight, event)),
+    events: (watch?.events ?? []).filter((event) => maySee(visibility, event)),
     watchedSinceMs: watch?.sinceMs ?? null,
     surveyedMs: survey.timeMs,
   }
@@ -77,8 +77,8 @@ async function overview(call: Call): Promise<Overview> {
 const firstMax = 6
 
 /** Warnings about settings that work but may be unintended. */
-function hintsOf({ partitions }: Survey, sight: Sight, brokers: number): string[] {
-  const own = partitions.filter(({ isInternal, topic }) => !isInternal && sight.topic(topic))
+function hintsOf({ partitions }: Survey, visibility: Visibility, brokers: number): string[] {
+  const own = partitions.filter(({ isInternal, topic }) => !isInternal && visibility.topic(topic))
   const single = brokers < 2 ? [] : topicsBelow(own, 2)
   if (single.length === 0) return []
   const named = single.slice(0, 3).join(', ') + (single.length > 3 ? ', …' : '')

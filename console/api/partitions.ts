@@ -10,7 +10,7 @@ import { wordField } from '../http/fields.ts'
 import { type Call, get, type Route } from '../http/routes.ts'
 import { listedPartitionsMax } from '../limits.ts'
 import type { BrokerView, PartitionList, PartitionProblem } from '../model.ts'
-import { clusterSurvey, sightOf } from './sight.ts'
+import { clusterSurvey, visibilityOf } from './visibility.ts'
 
 export const partitionRoutes: readonly Route[] = [
   get('/api/brokers/:id', broker),
@@ -50,9 +50,9 @@ async function listOf(
   partitions: readonly PartitionState[],
   sizedAt: (partition: PartitionState) => number,
 ): Promise<PartitionList> {
-  const sight = await sightOf(call)
+  const visibility = await visibilityOf(call)
   const seen = partitions
-    .filter(({ topic }) => sight.topic(topic))
+    .filter(({ topic }) => visibility.topic(topic))
     .toSorted((a, b) => Number(a.isInternal) - Number(b.isInternal))
   const rows = seen.slice(0, listedPartitionsMax).map((one) => {
     const { topic, index, leader, replicas, isr, offline } = one

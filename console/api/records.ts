@@ -38,7 +38,7 @@ import type { RecordPage, RecordRow, UnreadPartition, WholeRecord } from '../mod
 import { type CursorOffsets, cursorOf, parseCursor } from '../records/cursor.ts'
 import { filterOf } from '../records/filter.ts'
 import { jsonBySchema, partOf, previewOf, type SchemaReader } from '../records/preview.ts'
-import { storyOf } from '../records/story.ts'
+import { recordNoteOf } from '../records/record-note.ts'
 
 export const recordRoutes: readonly Route[] = [
   get('/api/topics/:topic/records', page),
@@ -108,16 +108,18 @@ async function questionIn(call: Call): Promise<Question> {
   const from = query.get('from') ?? 'newest'
   const cursor = query.get('cursor')
   const isBack = cursor === null ? from === 'newest' : query.get('back') === '1'
-  const places: CursorOffsets =
-    cursor === null ? await placesOf(cluster, names.topic ?? '', from, ranges) : parseCursor(cursor)
+  const positions: CursorOffsets =
+    cursor === null
+      ? await startOffsetsOf(cluster, names.topic ?? '', from, ranges)
+      : parseCursor(cursor)
   const partitions: PartitionRange[] = []
   for (const range of ranges) {
     // All records of a partition that was added since are newer than the list.
-    const at = places.has(range.partition) ? places.get(range.partition) : range.start
+    const at = positions.has(range.partition) ? positions.get(range.partition) : range.start
     if (typeof at !== 'number') unread.push({ partition: range.partition, reason: 'back' })
     else partitions.push({ ...range, at: Math.min(range.end, Math.max(range.start, at)) })
   }
-  const kept = new Map(unread.map(({ partition }) => [partition, places.get(partition) ?? null]))
+  const kept = new Map(unread.map(({ partition }) => [partition, positions.get(partition) ?? null]))
   return { partitions, isBack, isolation, unread, kept }
 }
 
@@ -171,7 +173,7 @@ async function rangesOf(
   return { ranges, unread }
 }
 
-async function placesOf(
+async function startOffsetsOf(
   cluster: Cluster,
   topic: string,
   from: string,
@@ -244,7 +246,7 @@ async function whole(call: Call): Promise<WholeRecord> {
     return one?.kind === 'unknown' ? [one.key] : []
   })
   await schemas?.load(unknown)
-  const story = storyOf(record)
+  const story = recordNoteOf(record)
   const isReported = story?.kind !== 'due' || (await delaysRecords(call.cluster, record.topic))
   return {
     partition,

@@ -19,7 +19,7 @@ import { listField, numberField, numbersField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import { changedPartitionsMax } from '../limits.ts'
 import type { ReplicaPlan } from '../model.ts'
-import { lastLook } from './sight.ts'
+import { lastLook } from './visibility.ts'
 
 const path = '/api/topics/:topic/reassignments'
 

@@ -26,7 +26,7 @@ import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
-import { lastLook } from './sight.ts'
+import { lastLook } from './visibility.ts'
 
 export const topicRoutes: readonly Route[] = [
   get('/api/topics', list),

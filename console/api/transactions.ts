@@ -51,10 +51,10 @@ async function view({ cluster, seen }: Call): Promise<TransactionsView> {
   const transactions = await known(cluster, new Set(open.map(({ producerId }) => producerId)))
   const owners = new Map(transactions.map((one) => [one.producerId, one]))
   const suspects = open.filter((one) => !mayEnd(one, owners.get(one.producerId)))
-  const places = held.filter(({ topic, partition }) => {
+  const partitions = held.filter(({ topic, partition }) => {
     return suspects.some((one) => one.topic === topic && one.partition === partition)
   })
-  const still = new Set((await openIn(cluster, places)).map(keyOf))
+  const still = new Set((await openIn(cluster, partitions)).map(keyOf))
   const hanging = new Set(suspects.map(keyOf).filter((key) => still.has(key)))
   return {
     transactions,
@@ -162,11 +162,14 @@ async function unlessRefused<T>(pending: Promise<T>, otherwise: T): Promise<T> {
 }
 
 async function abort({ cluster, fields }: Call): Promise<void> {
-  const place = { topic: textField(fields, 'topic'), partition: numberField(fields, 'partition') }
-  await cluster.refresh([place.topic])
-  const leader = await cluster.leaderOf(place.topic, place.partition)
+  const topicPartition = {
+    topic: textField(fields, 'topic'),
+    partition: numberField(fields, 'partition'),
+  }
+  await cluster.refresh([topicPartition.topic])
+  const leader = await cluster.leaderOf(topicPartition.topic, topicPartition.partition)
   const startOffset = numberField(fields, 'startOffset')
-  const open = await openTransactionAt(cluster, leader, place, startOffset)
+  const open = await openTransactionAt(cluster, leader, topicPartition, startOffset)
   if (open === undefined) throw new HttpError(409, 'this transaction has already ended')
-  await abortAt(cluster, leader, place, open)
+  await abortAt(cluster, leader, topicPartition, open)
 }

@@ -12,7 +12,10 @@ export interface PageLocation {
 
 const changed = 'samsa-address'
 
-export function placeOf(url: { readonly pathname: string; readonly search: string }): PageLocation {
+export function locationOf(url: {
+  readonly pathname: string
+  readonly search: string
+}): PageLocation {
   return { path: partsOf(url.pathname), query: new URLSearchParams(url.search) }
 }
 
@@ -21,9 +24,9 @@ export function pathTo(...parts: readonly (string | number)[]): string {
 }
 
 export function useLocation(): PageLocation {
-  const [place, setPlace] = useState(() => placeOf(location))
+  const [page, setPage] = useState(() => locationOf(location))
   useEffect(() => {
-    const show = () => setPlace(placeOf(location))
+    const show = () => setPage(locationOf(location))
     addEventListener('popstate', show)
     addEventListener(changed, show)
     return () => {
@@ -31,7 +34,7 @@ export function useLocation(): PageLocation {
       removeEventListener(changed, show)
     }
   }, [])
-  return place
+  return page
 }
 
 export function goTo(path: string, { replace = false }: { readonly replace?: boolean } = {}): void {

@@ -25,7 +25,7 @@ import { Topics } from './views/topics.ts'
 import { Transactions } from './views/transactions.ts'
 
 function Page(): JSX.Element {
-  const place = useLocation()
+  const page = useLocation()
   const [session, setSession] = useState<Session>()
   const [error, setError] = useState<Error>()
   // Not useEffect, which would send the request only after the next paint.
@@ -39,7 +39,7 @@ function Page(): JSX.Element {
     return h('main', null, error === undefined ? loading() : failure(error))
   if (!session.isLoggedIn) return h(LogIn, { session, onDone: setSession })
   const mayChange = !session.isReadOnly
-  return h(Frame, { session, place, onSession: setSession }, viewOf(place, mayChange))
+  return h(Frame, { session, page, onSession: setSession }, viewOf(page, mayChange))
 }
 
 function viewOf({ path, query }: PageLocation, mayChange: boolean): JSX.Element {

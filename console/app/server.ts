@@ -95,7 +95,7 @@ interface Answered<T> {
  * Loads `path`, and again every `everyMs` while the page is visible; a null path loads nothing. The
  * previous data stays during a reload, and if the reload fails; the frame then shows its age.
  */
-export function useAnswer<T>(path: string | null, everyMs?: number): Loaded<T> {
+export function useApi<T>(path: string | null, everyMs?: number): Loaded<T> {
   const [state, setState] = useState<Answered<T>>({ path })
   const [round, setRound] = useState(0)
   // Not useEffect, which would send the request only after the next paint.

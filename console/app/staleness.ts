@@ -1,5 +1,5 @@
 // Whether what the page shows is out of date: a view's last request failed or is overdue. Views
-// report it through useAnswer; the frame says so, and labels of state then claim nothing.
+// report it through useApi; the frame says so, and labels of state then claim nothing.
 
 import { createContext } from 'preact'
 import { useCallback, useContext, useLayoutEffect, useState } from 'preact/hooks'

@@ -9,15 +9,15 @@ import { HttpError } from '../http/errors.ts'
  */
 export type CursorOffsets = ReadonlyMap<number, number | null>
 
-export function cursorOf(places: CursorOffsets): string {
-  return [...places].map(([partition, offset]) => `${partition}:${offset ?? '-'}`).join(',')
+export function cursorOf(positions: CursorOffsets): string {
+  return [...positions].map(([partition, offset]) => `${partition}:${offset ?? '-'}`).join(',')
 }
 
 export function parseCursor(text: string): CursorOffsets {
-  const places = text.split(',').map((part): [number, number | null] => {
+  const positions = text.split(',').map((part): [number, number | null] => {
     const match = /^(\d{1,9}):(\d{1,16}|-)$/.exec(part)
     if (match === null) throw new HttpError(400, 'the cursor is not valid: reload the list')
     return [Number(match[1]), match[2] === '-' ? null : Number(match[2])]
   })
-  return new Map(places)
+  return new Map(positions)
 }

@@ -40,10 +40,10 @@ export function mayRejoin(image: MetadataImage, mirror: string, topic: string): 
 /** Null if the log can be cut. What a tiered log has uploaded is final; a backup is made anew. */
 export function whyUncuttable(
   { remoteLogs }: MetadataImage,
-  place: { readonly topicId: string; readonly partition: number },
+  topicPartition: { readonly topicId: string; readonly partition: number },
   offset: number,
 ): string | null {
-  const remote = remoteLogs.get(remoteLogKey(place))
+  const remote = remoteLogs.get(remoteLogKey(topicPartition))
   if (!remote?.isTiered || !isBeyond(remote, offset)) return null
   return 'its tier in the bucket has records that the source lacks: delete it to mirror it anew'
 }

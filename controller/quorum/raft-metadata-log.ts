@@ -8,7 +8,7 @@ import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import type { DescribeResponseInit } from '@samsa/proto/grpc/gen/raft'
 import { assert } from '@samsa/raft/core/assert'
 import { membersOf, noVoters, votersOf } from '@samsa/raft/core/configuration'
-import type { Misjudgment } from '@samsa/raft/core/effects'
+import type { FalseSuspicion } from '@samsa/raft/core/effects'
 import { defaultRaftOptions, type RaftOptions } from '@samsa/raft/core/options'
 import {
   type Configuration,
@@ -77,7 +77,7 @@ export interface QuorumEvents {
   diskFull(isFull: boolean): void
   quorumChanged(voters: readonly VoterId[]): void
   /** A voter that was given up for its silence was alive. */
-  misjudged?(misjudgment: Misjudgment): void
+  misjudged?(falseSuspicion: FalseSuspicion): void
   /** Another controller has told the id of its cluster. */
   met?(clusterId: string): void
 }
@@ -452,8 +452,8 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     this.#options.events.damaged(what)
   }
 
-  onMisjudged(misjudgment: Misjudgment): void {
-    this.#options.events.misjudged?.(misjudgment)
+  onFalseSuspicion(falseSuspicion: FalseSuspicion): void {
+    this.#options.events.misjudged?.(falseSuspicion)
   }
 
   onDiskFull(isFull: boolean): void {

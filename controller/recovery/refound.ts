@@ -27,12 +27,12 @@ export interface Refounding {
  * What is left of a partition without a surviving in-sync replica. `waiting`: one may be on a
  * broker that did not answer. `behind`: only replicas that may lack records. `lost`: no replica.
  */
-export type Peril = 'waiting' | 'behind' | 'lost'
+export type PartitionRisk = 'waiting' | 'behind' | 'lost'
 
 export interface Refounded {
   readonly image: MetadataImage
   /** Partitions as topic:index. */
-  readonly perils: Readonly<Record<Peril, readonly string[]>>
+  readonly perils: Readonly<Record<PartitionRisk, readonly string[]>>
 }
 
 export function refound(copy: MetadataImage, options: Refounding): Refounded {
@@ -45,11 +45,13 @@ export function refound(copy: MetadataImage, options: Refounding): Refounded {
     draft.brokers.set(broker.id, { ...broker, fenced: true })
   }
 
-  const perils: Record<Peril, string[]> = { waiting: [], behind: [], lost: [] }
+  const perils: Record<PartitionRisk, string[]> = { waiting: [], behind: [], lost: [] }
   for (const topic of copy.topicsById.values()) {
     for (const partition of topic.partitions) {
-      const { isr, peril } = electable(partition, (id) => survivalOf(id, partition, copy, options))
-      if (peril !== null) perils[peril].push(`${topic.name}:${partition.index}`)
+      const { isr, peril: risk } = electable(partition, (id) =>
+        survivalOf(id, partition, copy, options),
+      )
+      if (risk !== null) perils[risk].push(`${topic.name}:${partition.index}`)
       const known = options.newest?.topicsById.get(topic.id)?.partitions[partition.index]
       const leaderEpoch = Math.max(partition.leaderEpoch, known?.leaderEpoch ?? 0)
       draft.setPartition(topic, {
@@ -87,19 +89,19 @@ function survivalOf(
 function electable(
   { replicas, isr, elr, lastKnownElr }: PartitionImage,
   survival: (id: BrokerId) => Survival,
-): { isr: readonly BrokerId[]; peril: Peril | null } {
+): { isr: readonly BrokerId[]; peril: PartitionRisk | null } {
   // Eligible replicas have all committed records, but those in sync may have more.
   const complete = isr.length + elr.length > 0 ? [isr, elr] : [lastKnownElr]
-  const choices: [readonly (readonly BrokerId[])[], Survival, Peril | null][] = [
+  const choices: [readonly (readonly BrokerId[])[], Survival, PartitionRisk | null][] = [
     [complete, 'survived', null],
     [complete, 'unknown', 'waiting'],
     [[replicas], 'survived', 'behind'],
     [[replicas], 'unknown', 'behind'],
   ]
-  for (const [groups, wanted, peril] of choices) {
+  for (const [groups, wanted, risk] of choices) {
     for (const group of groups) {
       const found = group.filter((id) => replicas.includes(id) && survival(id) === wanted)
-      if (found.length > 0) return { isr: found, peril }
+      if (found.length > 0) return { isr: found, peril: risk }
     }
   }
   return { isr: complete.flat().filter((id) => replicas.includes(id)), peril: 'lost' }

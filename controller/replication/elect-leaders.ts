@@ -117,10 +117,10 @@ export function rebalanceLeaders(
 ): Decision<Rebalanced> {
   const records: NewRecord[] = []
   for (const topic of image.topicsById.values()) {
-    const astray = topic.partitions.filter(({ leader, replicas }) => leader !== replicas[0])
-    if (astray.length === 0) continue
+    const notPreferred = topic.partitions.filter(({ leader, replicas }) => leader !== replicas[0])
+    if (notPreferred.length === 0) continue
     const context = partitionContextOf(image, topic, topicDefaults)
-    for (const partition of astray) {
+    for (const partition of notPreferred) {
       const change = changePartition(partition, { election: 'preferred' }, context)
       const leader = leaderAfter(change, partition.leader)
       if (change === null || leader !== partition.replicas[0]) continue

@@ -79,7 +79,7 @@ export class BrokerSessions {
   #clocks: NodeClocks | null = null
   #stopTicks = () => {}
   #ticksAtRest = false
-  #misjudgedCount = 0
+  #slowFencingCount = 0
   readonly #unsubscribe: () => void
 
   constructor(options: BrokerSessionsOptions) {
@@ -87,7 +87,7 @@ export class BrokerSessions {
     this.#tracker = new SessionTracker(options.session)
     this.#unsubscribe = options.controller.subscribe((image, { brokersChanged }) => {
       if (brokersChanged && this.#activeEpoch !== null) {
-        this.#step({ type: 'brokers', ...standings(image) })
+        this.#step({ type: 'brokers', ...registeredBrokers(image) })
       }
     })
   }
@@ -101,8 +101,8 @@ export class BrokerSessions {
   }
 
   /** Live brokers that this controller has fenced for a silence within the longest timeout. */
-  get misjudgedCount(): number {
-    return this.#misjudgedCount
+  get slowFencingCount(): number {
+    return this.#slowFencingCount
   }
 
   leaderChanged({ leaderId, epoch, predecessor }: QuorumLeader): void {
@@ -119,7 +119,7 @@ export class BrokerSessions {
     const predecessor = led === undefined ? null : { brokerId: led.nodeId, silentMs: led.silentMs }
     const image = this.#options.controller.image()
     this.#awaitedAtStart = new Set(led === undefined ? image.brokers.keys() : [])
-    this.#step({ type: 'activated', ...standings(image), predecessor })
+    this.#step({ type: 'activated', ...registeredBrokers(image), predecessor })
     this.#scheduleTick()
   }
 
@@ -274,7 +274,7 @@ export class BrokerSessions {
         return void this.#ask(effect, 'fence', () => controller.fenceBroker(brokerId, epoch))
       }
       case 'misjudged': {
-        this.#misjudgedCount++
+        this.#slowFencingCount++
         const { sessionTimeoutMs } = this
         return this.#options.logger.warn(
           { broker: brokerId, silentMs: Math.round(effect.silentMs), sessionTimeoutMs },
@@ -328,7 +328,7 @@ export class BrokerSessions {
   }
 }
 
-function standings(image: MetadataImage) {
+function registeredBrokers(image: MetadataImage) {
   const { offset, brokers } = image
   return {
     offset,

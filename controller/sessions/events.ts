@@ -9,7 +9,7 @@ export interface BrokerProcess {
 }
 
 /** A registered broker according to the metadata. */
-export interface BrokerStanding extends BrokerProcess {
+export interface RegisteredBroker extends BrokerProcess {
   readonly fenced: boolean
 }
 
@@ -24,7 +24,7 @@ export type SessionInput =
   | {
       readonly type: 'activated'
       readonly offset: number
-      readonly brokers: readonly BrokerStanding[]
+      readonly brokers: readonly RegisteredBroker[]
       readonly predecessor: SilentLeader | null
     }
   | { readonly type: 'deactivated' }
@@ -32,7 +32,7 @@ export type SessionInput =
   | {
       readonly type: 'brokers'
       readonly offset: number
-      readonly brokers: readonly BrokerStanding[]
+      readonly brokers: readonly RegisteredBroker[]
     }
   /** The broker registered over a new stream, with what its last controller allowed, or 0. */
   | ({ readonly type: 'opened'; readonly allowedSilenceMs: number } & BrokerProcess)

@@ -7,8 +7,8 @@ import { assertNever } from '../assert.ts'
 import type { BrokerId } from '../image.ts'
 import type {
   BrokerProcess,
-  BrokerStanding,
   FenceReason,
+  RegisteredBroker,
   SessionEffect,
   SessionInput,
   SessionOptions,
@@ -227,18 +227,18 @@ export class SessionTracker {
     session.lastContactMs = nowMs - Math.min(leader.silentMs, sessionTimeoutMs / 2)
   }
 
-  #updateBrokers(nowMs: number, brokers: readonly BrokerStanding[]): void {
+  #updateBrokers(nowMs: number, brokers: readonly RegisteredBroker[]): void {
     const gone = new Set(this.#sessions.keys())
-    for (const standing of brokers) {
-      gone.delete(standing.brokerId)
-      const known = this.#sessions.get(standing.brokerId)
-      if (known?.epoch === standing.epoch) this.#update(nowMs, known, standing)
-      else this.#sessions.set(standing.brokerId, this.#newSession(nowMs, standing))
+    for (const state of brokers) {
+      gone.delete(state.brokerId)
+      const known = this.#sessions.get(state.brokerId)
+      if (known?.epoch === state.epoch) this.#update(nowMs, known, state)
+      else this.#sessions.set(state.brokerId, this.#newSession(nowMs, state))
     }
     for (const brokerId of gone) this.#sessions.delete(brokerId)
   }
 
-  #newSession(nowMs: number, { brokerId, epoch, fenced }: BrokerStanding): Session {
+  #newSession(nowMs: number, { brokerId, epoch, fenced }: RegisteredBroker): Session {
     const awaitedUntilMs = nowMs + this.#options.claimMs
     return {
       brokerId,
@@ -259,7 +259,7 @@ export class SessionTracker {
     }
   }
 
-  #update(nowMs: number, session: Session, { fenced }: BrokerStanding): void {
+  #update(nowMs: number, session: Session, { fenced }: RegisteredBroker): void {
     if (session.fenced === fenced) return
     const isFirstIn = !fenced && !this.#unfenced().some(({ connected }) => connected)
     if (isFirstIn) this.#warmUpEndMs = nowMs + this.#options.warmUpMs

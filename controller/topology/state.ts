@@ -23,14 +23,14 @@ export function removalRecords(
   { definitions }: MetadataImage,
   removed: readonly Definition[],
 ): Definition[] {
-  const doomed = new Set(removed)
-  if (doomed.size === 0) return []
+  const toDelete = new Set(removed)
+  if (toDelete.size === 0) return []
   const ids = new Set(removed.map(({ id }) => id))
   for (const one of definitions.values()) {
     if (one.type !== 'binding') continue
-    if (ids.has(one.sourceId) || ids.has(one.destinationId)) doomed.add(one)
+    if (ids.has(one.sourceId) || ids.has(one.destinationId)) toDelete.add(one)
   }
-  return [...doomed].map(removalOf)
+  return [...toDelete].map(removalOf)
 }
 
 export function removalOf(definition: Definition): Definition {

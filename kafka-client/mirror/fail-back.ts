@@ -98,8 +98,8 @@ async function compare(
     const found = await cluster.retrying(async () => {
       const answers = await changeOnAll(cluster, { ...change, topics })
       const all = answers.flatMap(({ mirrors }) => mirrors.flatMap((one) => one.tails))
-      const places = new Set(all.map(({ topic, partition }) => `${topic}:${partition}`))
-      const isWhole = all.length === count && places.size === count
+      const partitions = new Set(all.map(({ topic, partition }) => `${topic}:${partition}`))
+      const isWhole = all.length === count && partitions.size === count
       if (isWhole && (!isHeld || all.every((one) => one.isHeld))) return all
       throw new TimeoutError(`a partition of ${topics.join(', ')} has no leader that is ready`)
     })

@@ -37,18 +37,18 @@ type Shown = { readonly deleted?: boolean }
 export type Config = Readonly<Record<string, unknown>>
 
 export class SchemaRegistry {
-  readonly #place: RegistryOptions | Cluster
+  readonly #source: RegistryOptions | Cluster
 
-  constructor(place: RegistryOptions | Cluster) {
-    this.#place = place
+  constructor(source: RegistryOptions | Cluster) {
+    this.#source = source
   }
 
   get isOfCluster(): boolean {
-    return !('url' in this.#place)
+    return !('url' in this.#source)
   }
 
   get where(): string {
-    return 'url' in this.#place ? `at ${this.#place.url.host}` : 'of the cluster'
+    return 'url' in this.#source ? `at ${this.#source.url.host}` : 'of the cluster'
   }
 
   /** Each context has its own ids: `hint` is a subject by which the registry chooses one. */
@@ -103,9 +103,9 @@ export class SchemaRegistry {
 
   /** `what` names the thing at the URL, for errors. */
   async ask<T>(method: string, url: string, what: string, json?: object): Promise<T> {
-    const place = this.#place
+    const source = this.#source
     const request = { method, url, body: Buffer.from(JSON.stringify(json) ?? '') }
-    const response = 'url' in place ? askHttp(place, request) : askCluster(place, request)
+    const response = 'url' in source ? askHttp(source, request) : askCluster(source, request)
     const { status, body } = await response
     const answer = jsonIn(body)
     if (status === 200) {

@@ -94,7 +94,7 @@ function addressOf(
   const configured = listener.brokers?.find((broker) => broker.nodeId === nodeId)
   const { advertisedHostTemplate: template } = listener
   const templated = template === undefined ? undefined : forNode(template, nodeId)
-  const host = configured?.advertisedHost ?? templated ?? placeOf(listener, nodeId, service)
+  const host = configured?.advertisedHost ?? templated ?? locationOf(listener, nodeId, service)
   const nodePort = service?.spec?.ports?.[0]?.nodePort ?? keptPort
   const ownPort = isRouted(listener) ? routePortOf(listener) : listener.port
   const port = configured?.advertisedPort ?? (listener.type === 'nodeport' ? nodePort : ownPort)
@@ -107,7 +107,7 @@ export function balancerOf(service: ExposingService | undefined): string | null 
   return ingress?.hostname ?? ingress?.ip ?? null
 }
 
-function placeOf(
+function locationOf(
   listener: Listener,
   nodeId: number,
   service: ExposingService | undefined,

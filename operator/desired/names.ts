@@ -61,7 +61,7 @@ export const annotationKeys = {
   approved: 'samsa.io/approved-generation',
   /** Set by users on a cluster to allow evictions in any state. */
   allowDrain: 'samsa.io/allow-drain',
-  /** Set by users on any resource: fields of a newer release to do without (reconcile/hold.ts). */
+  /** Set by users on any resource: newer fields to do without (reconcile/suspension.ts). */
   ignoreFields: 'samsa.io/ignore-fields',
 } as const
 

@@ -16,12 +16,12 @@ import {
 
 type Peers = readonly object[]
 
-interface Door {
+interface OpenPort {
   readonly port: number
   /** The pods of Samsa that need it. */
   readonly own: Peers
   /** Those that the spec names. */
-  readonly given: Peers | undefined
+  readonly configured: Peers | undefined
 }
 
 const tcp = (port: number) => ({ port, protocol: 'TCP' })
@@ -40,37 +40,44 @@ export function nodesPolicy(cluster: KafkaCluster, name: string, isBare = false)
   const nodes = { podSelector }
   const browsing = { podSelector: { matchLabels: consoleLabels(cluster) } }
   const ofConsole = cluster.spec.console && consoleListener(cluster)?.name
-  const doors: Door[] = [
+  const openPorts: OpenPort[] = [
     // The nodes are clients, too, for commands that run by `kubectl exec`.
     ...listenersOf(cluster).map((listener) => ({
       port: listener.port,
       own: listener.name === ofConsole ? [nodes, browsing] : [nodes],
-      given: listener.networkPolicyPeers,
+      configured: listener.networkPolicyPeers,
     })),
-    { port: ports.http, own: [operator], given: cluster.spec.metrics?.networkPolicyPeers },
+    { port: ports.http, own: [operator], configured: cluster.spec.metrics?.networkPolicyPeers },
   ]
-  const bare = doors.map((door) => ({ ...door, given: door.given && [] }))
+  const bare = openPorts.map((openPort) => ({ ...openPort, configured: openPort.configured && [] }))
   return policy(cluster, name, podSelector, [
     { from: [nodes], ports: [tcp(ports.grpc), tcp(ports.controller)] },
     { from: [operator], ports: [tcp(ports.operator)] },
-    ...rulesOf(cluster, isBare ? bare : doors),
+    ...rulesOf(cluster, isBare ? bare : openPorts),
   ])
 }
 
 /** It does not affect `kubectl port-forward`. */
 export function consolePolicy(cluster: KafkaCluster, listener: Listener): KubeObject {
-  const door = { port: consolePort, own: [], given: cluster.spec.console?.networkPolicyPeers }
-  const rules = mechanismOf(listener) === null ? [] : rulesOf(cluster, [door])
+  const openPort = {
+    port: consolePort,
+    own: [],
+    configured: cluster.spec.console?.networkPolicyPeers,
+  }
+  const rules = mechanismOf(listener) === null ? [] : rulesOf(cluster, [openPort])
   return policy(cluster, consoleName(cluster), { matchLabels: consoleLabels(cluster) }, rules)
 }
 
-function rulesOf({ spec }: KafkaCluster, doors: readonly Door[]): object[] {
-  const isOpen = ({ given }: Door) =>
-    given === undefined && spec.networkPolicy?.defaultDeny !== true
-  const open = doors.filter(isOpen).map(({ port }) => tcp(port))
-  const guarded = doors
-    .filter((door) => !isOpen(door))
-    .map(({ port, own, given = [] }) => ({ from: [...own, ...given], ports: [tcp(port)] }))
+function rulesOf({ spec }: KafkaCluster, openPorts: readonly OpenPort[]): object[] {
+  const isOpen = ({ configured }: OpenPort) =>
+    configured === undefined && spec.networkPolicy?.defaultDeny !== true
+  const open = openPorts.filter(isOpen).map(({ port }) => tcp(port))
+  const guarded = openPorts
+    .filter((openPort) => !isOpen(openPort))
+    .map(({ port, own, configured = [] }) => ({
+      from: [...own, ...configured],
+      ports: [tcp(port)],
+    }))
   // An empty list of peers or of ports would stand for all.
   return [
     ...guarded.filter(({ from }) => from.length > 0),

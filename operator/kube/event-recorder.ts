@@ -11,7 +11,7 @@ export interface EventRecorderOptions {
   /** Name of this process's pod. */
   readonly instance: string
   readonly wallMs: () => number
-  readonly onTrouble: (error: unknown) => void
+  readonly onError: (error: unknown) => void
 }
 
 export interface KubeEvent {
@@ -54,7 +54,7 @@ export class EventRecorder {
 
   /** Never rejects; the event may be lost. */
   async record(regarding: KubeObject, event: KubeEvent): Promise<void> {
-    const { client, wallMs, onTrouble } = this.#options
+    const { client, wallMs, onError } = this.#options
     const { uid = '' } = regarding.metadata
     const nowMs = wallMs()
     const key = [uid, event.type, event.reason, event.note].join('\n')
@@ -65,7 +65,7 @@ export class EventRecorder {
     try {
       await client.apply(kinds.event, this.#object(regarding, event, series, nowMs))
     } catch (error) {
-      onTrouble(error)
+      onError(error)
     }
   }
 

@@ -17,7 +17,7 @@ export interface InformerOptions<T extends KubeObject> {
   /** Called for a new, changed or deleted object; `now` is null after a deletion. */
   readonly onChange: (key: string, now: T | null, before: T | null) => void
   /** Called with the error each time the list or watch has to start again. */
-  readonly onTrouble: (error: unknown) => void
+  readonly onError: (error: unknown) => void
   readonly timers: Timers
   readonly random: () => number
 }
@@ -91,7 +91,7 @@ export class Informer<T extends KubeObject> {
   }
 
   async #run(): Promise<void> {
-    const { timers, onTrouble } = this.#options
+    const { timers, onError } = this.#options
     while (!this.#closing.signal.aborted) {
       let watchedSinceMs: number | null = null
       let failure: unknown = null
@@ -102,7 +102,7 @@ export class Informer<T extends KubeObject> {
         await this.#watch()
       } catch (error) {
         if (this.#closing.signal.aborted) return
-        onTrouble(error)
+        onError(error)
         if (error instanceof KubeError && [403, 404].includes(error.status)) this.#refused()
         if (isExpired(error)) {
           this.#resourceVersion = ''

@@ -27,7 +27,7 @@ export interface LeaseOptions {
    * one was suspended or the lease was overwritten. The process must stop its work, or end.
    */
   readonly onLost: (reason: string) => void
-  readonly onTrouble: (error: unknown) => void
+  readonly onError: (error: unknown) => void
 }
 
 /** Share of the lease duration in which the leader may act; the rest lets its requests end. */
@@ -81,20 +81,20 @@ export class LeaderLease {
     const held = this.#held
     this.#lose('stopping')
     if (held === null) return
-    const { client, onTrouble } = this.#options
+    const { client, onError } = this.#options
     const spec = { ...held.spec, holderIdentity: '', leaseDurationSeconds: 1 }
     const released: Lease = { ...held, spec }
-    await this.#ask((signal) => client.replace(kinds.lease, released, signal)).catch(onTrouble)
+    await this.#ask((signal) => client.replace(kinds.lease, released, signal)).catch(onError)
   }
 
   /** Never rejects. */
   async #take(): Promise<void> {
-    const { timers, renewMs, random, onTrouble } = this.#options
+    const { timers, renewMs, random, onError } = this.#options
     const startedMs = timers.nowMs()
     try {
       await this.#tryOnce()
     } catch (error) {
-      if (!isConflict(error)) onTrouble(error)
+      if (!isConflict(error)) onError(error)
     }
     if (this.#closed) return
     // Random, so that two candidates do not keep competing in step. After a timeout the next

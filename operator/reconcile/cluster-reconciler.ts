@@ -44,10 +44,10 @@ import { tenantsCondition, tenantsFinding } from '../steps/tenants.ts'
 import { topics } from '../steps/topics.ts'
 import { whyPodsCannotReturn } from '../steps/try-pods.ts'
 import { hibernate } from './hibernation.ts'
-import { newerFields } from './hold.ts'
 import { ownPods } from './restored-pods.ts'
 import { takeScaleRequest } from './scale-request.ts'
 import { withPools } from './surplus-nodes.ts'
+import { newerFields } from './suspension.ts'
 import { isSame } from './write-status.ts'
 
 /** Run in this order, whether or not the previous ones succeed. */

@@ -60,11 +60,11 @@ export function namespaceRefusal(
       kind === 'topic' ? isOwnTopic(tenant, name) : name.startsWith(tenant.prefix) && !isSuper
     return isOwn ? null : outsideTenant(tenant, [`the ${kind} ${name}`])
   }
-  return strangerRefusal(cluster, namespace)
+  return nonTenantRefusal(cluster, namespace)
 }
 
 /** For a namespace that is no tenant: null if the cluster admits it. */
-export function strangerRefusal(
+export function nonTenantRefusal(
   { metadata, spec }: KafkaCluster,
   namespace: string,
 ): Finding | null {

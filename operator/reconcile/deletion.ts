@@ -14,7 +14,7 @@ import { bad, type Finding, unknown } from '../status/conditions.ts'
 import { recordWithCluster } from './cluster-ref.ts'
 import { isDeletionDue } from './deletion-delay.ts'
 import type { DeletionTimeouts } from './deletion-timeouts.ts'
-import { holdOf } from './hold.ts'
+import { suspensionOf } from './suspension.ts'
 
 export interface DeletionOptions {
   readonly client: KubeClient
@@ -79,7 +79,8 @@ export async function finalize(
   const isThere = cluster !== undefined && cluster.metadata.deletionTimestamp === undefined
   if (isThere && resource.spec.deletionPolicy !== 'Retain') {
     const waitsFor =
-      holdOf(definition, resource, cluster) ?? (await giveUp(options, holding, cluster, signal))
+      suspensionOf(definition, resource, cluster) ??
+      (await giveUp(options, holding, cluster, signal))
     if (waitsFor !== null) return waitsFor
   }
   options.deletionTimeouts.forget(uid)
@@ -117,8 +118,8 @@ async function giveUp(
     return bad('DeletionDelayed', `${what} is deleted after deletionDelaySeconds, ${unless}`)
   }
   const cause = `${named} was deleted with deletionPolicy Delete`
-  const announce = (doomed: string) =>
-    recordEvent('Normal', `Deleting${noun}`, `deleting ${doomed}: ${cause}`)
+  const announce = (subject: string) =>
+    recordEvent('Normal', `Deleting${noun}`, `deleting ${subject}: ${cause}`)
   try {
     return await holding.remove({ admin: options.adminOf(cluster), cluster, announce, handOver })
   } catch (error) {

@@ -28,11 +28,11 @@ export async function hibernate(where: Where): Promise<Hibernation> {
   const selected = { namespace, labelSelector: `${labelKeys.cluster}=${name}` }
   const pods = await ownPods(where, (await client.list<Pod>(kinds.pod, selected, signal)).items)
   const claims = await client.list<VolumeClaim>(kinds.volumeClaim, selected, signal)
-  const doomed = claims.items.filter(
+  const toDelete = claims.items.filter(
     (claim) => isBeingDeleted(claim) && pods.some((pod) => nodeIdOf(pod) === nodeIdOf(claim)),
   )
-  if (doomed.length > 0) {
-    const names = doomed.map(({ metadata }) => metadata.name).join(', ')
+  if (toDelete.length > 0) {
+    const names = toDelete.map(({ metadata }) => metadata.name).join(', ')
     const fix = 'take spec.hibernated out, and follow StorageReady'
     const why = `no pod is stopped, because the deleted claims ${names} would go with them: ${fix}`
     return { findings: new Map([['Ready', bad('ClaimDeleted', why)]]), status: {} }

@@ -14,8 +14,8 @@ import { kinds } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type KafkaMirror, kafkaMirror } from '../resources/kafka-mirror.ts'
 import { bad, type Finding, good, unknown } from '../status/conditions.ts'
-import { holdOf } from './hold.ts'
 import { InvalidLogInError, SecretMissingError, settingsOf } from './mirror-settings.ts'
+import { suspensionOf } from './suspension.ts'
 import type { TopicReconcilerOptions } from './topic-reconciler.ts'
 import { writeStatus } from './write-status.ts'
 
@@ -47,7 +47,7 @@ export async function reconcileMirror(
   const isThere = cluster !== undefined && cluster.metadata.deletionTimestamp === undefined
   const isDeleted = metadata.deletionTimestamp !== undefined
   if (isDeleted && !isThere) return finalize(options, mirror, null, signal)
-  const hold = holdOf(kafkaMirror, mirror, cluster)
+  const hold = suspensionOf(kafkaMirror, mirror, cluster)
   if (hold !== null) {
     const report = { findings: new Map([['Ready', hold]]), fields: undefined }
     await writeStatus(options, kinds.kafkaMirror, mirror, report, signal)

@@ -11,8 +11,8 @@ import {
   clusterKeyOf,
   isStaying,
   namespaceRefusal,
+  nonTenantRefusal,
   olderRival,
-  strangerRefusal,
 } from './cluster-ref.ts'
 import { foreignNames, isTopicForQueues, outsideTenant, tenantOf } from './tenant-limits.ts'
 import { isSame } from './write-status.ts'
@@ -79,7 +79,7 @@ export function readerOf(index: TopicIndex, cluster: KafkaCluster, name: string)
   const mayRead = ({ metadata: { namespace }, status }: KafkaQueue) => {
     const tenant = tenantOf(cluster, namespace)
     if (status?.topicName === name) return true
-    return tenant ? isTopicForQueues(tenant, name) : strangerRefusal(cluster, namespace) === null
+    return tenant ? isTopicForQueues(tenant, name) : nonTenantRefusal(cluster, namespace) === null
   }
   const staying = [...(index.queuesOn?.(name) ?? [])].find(
     (one) => clusterKeyOf(one) === keyOf(cluster) && isStaying(one) && mayRead(one),

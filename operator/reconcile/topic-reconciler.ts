@@ -18,7 +18,7 @@ import { withMachines } from '../steps/machines.ts'
 import type { Pass } from '../steps/step.ts'
 import { homeOf, recordWithCluster } from './cluster-ref.ts'
 import { type DeletionOptions, finalize, type Holding, keepFinalizer } from './deletion.ts'
-import { holdOf } from './hold.ts'
+import { suspensionOf } from './suspension.ts'
 import { nameInKafka, refusalOf, successorOf, type TopicIndex } from './topic-claims.ts'
 import { writeStatus } from './write-status.ts'
 
@@ -107,7 +107,7 @@ async function keep(
   cluster: KafkaCluster | undefined,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  const hold = holdOf(kafkaTopic, topic, cluster)
+  const hold = suspensionOf(kafkaTopic, topic, cluster)
   if (hold !== null) return { finding: hold, againMs: driftCheckMs }
   if (cluster === undefined) {
     const { name } = topic.spec.clusterRef
@@ -132,8 +132,8 @@ async function keep(
       return { finding: bad(loss.reason, loss.note), againMs: restoreCheckMs }
     }
     const problem = kept.problem ?? (await keepGroups(admin, topic, signal))
-    const place = { admin, client: options.client, cluster }
-    return { ...(await moveReplicas(place, topic, { ...kept, problem }, signal)), loss }
+    const target = { admin, client: options.client, cluster }
+    return { ...(await moveReplicas(target, topic, { ...kept, problem }, signal)), loss }
   } catch (error) {
     if (signal.aborted || isUnavailable(error)) throw error
     const text = error instanceof Error ? error.message : String(error)

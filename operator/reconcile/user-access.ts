@@ -18,7 +18,7 @@ import { bad, type Finding, unknown } from '../status/conditions.ts'
 import { homeOf, recordWithCluster } from './cluster-ref.ts'
 import { isDeletionDue } from './deletion-delay.ts'
 import type { DeletionTimeouts } from './deletion-timeouts.ts'
-import { holdOf } from './hold.ts'
+import { suspensionOf } from './suspension.ts'
 import { limitedUser, tenantOf } from './tenant-limits.ts'
 import {
   hasFinalizer,
@@ -87,8 +87,8 @@ export async function keepLimits(
 ): Promise<Finding | null> {
   if (tenantOf(cluster, user.metadata.namespace) === undefined || !isManaged(user)) return null
   try {
-    const place = { admin: adminOf(cluster), cluster, signal }
-    await applyRights(place, limitedUser(user, cluster).user, new Set(user.status?.adopted))
+    const target = { admin: adminOf(cluster), cluster, signal }
+    await applyRights(target, limitedUser(user, cluster).user, new Set(user.status?.adopted))
     return null
   } catch (error) {
     if (signal.aborted || isUnavailable(error)) throw error
@@ -114,10 +114,10 @@ async function keepAllowed(options: UserReconcilerOptions, facts: Facts): Promis
     const adopted = new Set(await adoptedOf(options, facts))
     await noteAccess(options, facts, knownWith([...adopted]))
     known = knownWith([...adopted])
-    const place = { admin: options.adminOf(cluster), cluster, signal }
+    const target = { admin: options.adminOf(cluster), cluster, signal }
     const left = [
       ...(mechanism === null ? [] : await keepScram(options, facts, mechanism, adopted)),
-      ...(await applyRights(place, user, adopted)),
+      ...(await applyRights(target, user, adopted)),
     ]
     return { problem, known: knownWith(left) }
   } catch (error) {
@@ -293,7 +293,7 @@ export async function letGo(
   // Without the cluster there is nothing to remove, and waiting would block the namespace.
   if (cluster !== undefined && cluster.metadata.deletionTimestamp === undefined) {
     const waitsFor =
-      holdOf(kafkaUser, user, cluster) ?? (await giveUpUser(options, user, cluster, signal))
+      suspensionOf(kafkaUser, user, cluster) ?? (await giveUpUser(options, user, cluster, signal))
     if (waitsFor !== null) return waitsFor
   }
   deletionTimeouts.forget(uid)

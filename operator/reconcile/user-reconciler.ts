@@ -24,7 +24,7 @@ import { type KafkaUser, kafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { followTemplate, templateRefused } from '../steps/given-metadata.ts'
 import { clusterKeyOf, homeOf, olderRival } from './cluster-ref.ts'
-import { holdOf } from './hold.ts'
+import { suspensionOf } from './suspension.ts'
 import {
   type Access,
   dropAccess,
@@ -96,7 +96,7 @@ async function keep(
 ): Promise<Outcome> {
   const home = homeOf(user)
   const cluster = options.clusterOf(home.namespace, home.name)
-  const hold = holdOf(kafkaUser, user, cluster)
+  const hold = suspensionOf(kafkaUser, user, cluster)
   if (hold !== null) return { credentials: hold, againMs: checkMs }
   if (cluster === undefined) {
     const credentials = bad('ClusterNotFound', `there is no KafkaCluster ${home.name}`)

@@ -18,7 +18,7 @@ export function unknownFields(schema: Schema, value: unknown, path: string): str
   if (schema.type !== 'object') return []
   return Object.entries(value).flatMap(([name, one]) => {
     const field = Object.hasOwn(schema.fields, name) ? schema.fields[name] : undefined
-    const place = `${path}.${name}`
-    return field === undefined ? [place] : unknownFields(schemaOf(field), one, place)
+    const location = `${path}.${name}`
+    return field === undefined ? [location] : unknownFields(schemaOf(field), one, location)
   })
 }

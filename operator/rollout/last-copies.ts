@@ -3,20 +3,24 @@
 
 import type { PartitionFacts, QuorumFacts, RolloutFacts } from './facts.ts'
 
-/** Why node `id` is still needed; null if it is not. `doomed`: all nodes that lose volumes. */
+/** Why node `id` is still needed; null if it is not. `losingVolumes` has the ids of nodes. */
 export function whyNeeded(
   id: number,
-  doomed: ReadonlySet<number>,
+  losingVolumes: ReadonlySet<number>,
   live: RolloutFacts['live'],
 ): string | null {
   if (live === null) return 'the cluster cannot be asked who else has its data'
-  return lastVote(id, doomed, live.quorum) ?? lastRecords(id, doomed, live.partitions)
+  return lastVote(id, losingVolumes, live.quorum) ?? lastRecords(id, losingVolumes, live.partitions)
 }
 
-function lastVote(id: number, doomed: ReadonlySet<number>, quorum: QuorumFacts): string | null {
+function lastVote(
+  id: number,
+  losingVolumes: ReadonlySet<number>,
+  quorum: QuorumFacts,
+): string | null {
   const { voters, caughtUp } = quorum
   // An empty controller becomes a voter again only by a decision of the majority.
-  const others = voters.filter((voter) => !doomed.has(voter) && caughtUp.includes(voter))
+  const others = voters.filter((voter) => !losingVolumes.has(voter) && caughtUp.includes(voter))
   if (!voters.includes(id) || 2 * others.length > voters.length) return null
   return 'the controllers would have no majority without its metadata'
 }
@@ -24,11 +28,11 @@ function lastVote(id: number, doomed: ReadonlySet<number>, quorum: QuorumFacts):
 /** Names the partitions that may lose records with the node; null if there are none. */
 export function lastRecords(
   id: number,
-  doomed: ReadonlySet<number>,
+  losingVolumes: ReadonlySet<number>,
   partitions: readonly PartitionFacts[],
 ): string | null {
   const [first, ...more] = partitions.filter(
-    ({ replicas, isr }) => replicas.includes(id) && isr.every((other) => doomed.has(other)),
+    ({ replicas, isr }) => replicas.includes(id) && isr.every((other) => losingVolumes.has(other)),
   )
   if (first === undefined) return null
   const rest = more.length === 0 ? '' : ` and of ${more.length} more partitions`

@@ -67,7 +67,7 @@ export class OperatorMetrics {
     }
   }
 
-  watchTrouble(kind: string): void {
+  watchErrors(kind: string): void {
     this.#watchTroubles.inc({ kind })
   }
 }

@@ -19,7 +19,7 @@ import type { KubeTransport } from '../kube/transport.ts'
 import { prepareIssuing } from '../pki/issue.ts'
 import { rows } from '../reconcile/definitions/rows.ts'
 import { DeletionTimeouts } from '../reconcile/deletion-timeouts.ts'
-import { reportsNewerFields } from '../reconcile/hold.ts'
+import { reportsNewerFields } from '../reconcile/suspension.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Timers } from '../timers.ts'
 import { Fence, fencedAdmin, fencedTransport } from './fence.ts'
@@ -109,7 +109,7 @@ class RunningOperator implements Operator {
         log.info({ reason }, 'leads no more')
         void this.#endTerm()
       },
-      onTrouble: (error) => log.warn({ error }, 'the lease could not be taken or renewed'),
+      onError: (error) => log.warn({ error }, 'the lease could not be taken or renewed'),
     })
   }
 
@@ -151,17 +151,17 @@ class RunningOperator implements Operator {
     const isManaged = namespaces.length === 0 || namespaces.includes(lease.namespace)
     if (!isManaged || !this.#watches.isSynced) return
     const [client, watches] = [this.#client, this.#watches]
-    const onTrouble = (error: unknown) => log.warn({ error }, 'finalizers may be left')
+    const onError = (error: unknown) => log.warn({ error }, 'finalizers may be left')
     const options: LeavingOptions = {
       client,
-      events: new EventRecorder({ client, instance, wallMs, onTrouble }),
+      events: new EventRecorder({ client, instance, wallMs, onError }),
       deletionTimeouts: new DeletionTimeouts(),
       ...watches.index,
       adminOf,
       wallMs,
       log,
     }
-    await leaveNamespace(options, lease.namespace).catch(onTrouble)
+    await leaveNamespace(options, lease.namespace).catch(onError)
   }
 
   #beginTerm(): void {
@@ -218,10 +218,10 @@ class RunningOperator implements Operator {
       definition: (row, now, before) => this.#term?.definition(row, now, before),
       owned: (clusterKey) => this.#term?.owned(clusterKey),
       ownedByUser: (userKey) => this.#term?.ownedByUser(userKey),
-      trouble: (kind, error) => {
+      onWatchError: (kind, error) => {
         // The definitions of earlier releases lack them; a watch begins once its kind is there.
         if (laterKinds.some((one) => one.kind === kind) && isNotFound(error)) return
-        this.#metrics.watchTrouble(kind)
+        this.#metrics.watchErrors(kind)
         log.warn({ kind, error }, 'a watch had to begin anew')
       },
     }

@@ -80,8 +80,8 @@ export class Term {
     const { instance, wallMs, log, watches } = options
     const { transport } = options.client
     const client = new KubeClient({ transport, timeoutMs: eventTimeoutMs })
-    const onTrouble = (error: unknown) => log.warn({ error }, 'an event was not recorded')
-    this.#events = new EventRecorder({ client, instance, wallMs, onTrouble })
+    const onError = (error: unknown) => log.warn({ error }, 'an event was not recorded')
+    this.#events = new EventRecorder({ client, instance, wallMs, onError })
     this.#clusters = this.#queue('KafkaCluster', {
       concurrency: clustersAtOnce,
       isSlow: (key) => isUnreachable(watches.cluster(key)),

@@ -31,7 +31,7 @@ export interface WatchHandlers {
   readonly owned: (clusterKey: string) => void
   /** An object created for this user has changed. */
   readonly ownedByUser: (userKey: string) => void
-  readonly trouble: (kind: string, error: unknown) => void
+  readonly onWatchError: (kind: string, error: unknown) => void
 }
 
 export interface WatchesOptions {
@@ -72,12 +72,12 @@ export class Watches {
   constructor(options: WatchesOptions) {
     const { namespaces, handlers } = options
     this.definitions = new DefinitionIndex(() => options.timers.nowMs())
-    const places = namespaces.length === 0 ? [undefined] : namespaces
+    const scopes = namespaces.length === 0 ? [undefined] : namespaces
     const make = <T extends KubeObject>(
       kind: Kind,
       onChange: (key: string, now: T | null, before: T | null) => void,
       labelSelector?: string,
-    ) => places.map((namespace) => informer(options, kind, namespace, onChange, labelSelector))
+    ) => scopes.map((namespace) => informer(options, kind, namespace, onChange, labelSelector))
     this.#clusters = make(kinds.kafkaCluster, handlers.cluster)
     this.#topics = make<KafkaTopic & KubeObject>(kinds.kafkaTopic, (key, now, before) => {
       this.#topicNames.change(key, now, before)
@@ -211,7 +211,7 @@ function informer<T extends KubeObject>(
     ...(namespace !== undefined && { namespace }),
     ...(labelSelector !== undefined && { labelSelector }),
     onChange,
-    onTrouble: (error) => handlers.trouble(kind.kind, error),
+    onError: (error) => handlers.onWatchError(kind.kind, error),
     timers,
     random,
   })

@@ -8,7 +8,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 /** 'none': the brokers have no bucket. 'unknown': they did not answer. */
 export type BucketReport = BucketStatus | 'none' | 'unknown'
 
-const placeOf = (url: string) => url.split('/').filter(Boolean).join('/')
+const locationOf = (url: string) => url.split('/').filter(Boolean).join('/')
 
 /** Null if the nodes may get the spec's bucket. */
 export function whyBucketStays(
@@ -42,7 +42,7 @@ export function whyBucketStays(
     tiered.every(({ remoteBytes }) => remoteBytes === 0)
   if (isEmpty) return null
   const losesKeys = before.encrypted && bucket.encryption === undefined
-  if (placeOf(bucket.url) !== placeOf(before.url) && (!isKnown || tiered.length > 0)) {
+  if (locationOf(bucket.url) !== locationOf(before.url) && (!isKnown || tiered.length > 0)) {
     const fix = 'put spec.bucket.url back, or if all objects are copied or lost'
     const why = unless(bucket.url, `${needed}: ${fix}`)
     if (why !== null || !losesKeys) return why

@@ -8,7 +8,7 @@ import { viewOf } from '../observe/pods.ts'
 import { clusterIdsOf, nodeIdOf, type VolumeClaim } from '../observe/volumes.ts'
 import { lastRecords, whyNeeded } from '../rollout/last-copies.ts'
 import { isAlive } from './lost-pods.ts'
-import { doomedNodes, ownFacts } from './lost-volumes.ts'
+import { nodesLosingVolumes, ownFacts } from './lost-volumes.ts'
 import type { Pass } from './step.ts'
 
 const { giveUp } = annotationKeys
@@ -49,7 +49,7 @@ function whyNotMeant({ nodes, pods, live }: Pass, id: number): string | null {
 /** Brokers that are down do not count as copies: they may have been on the same machine. */
 function unreliable(pass: Pass): Set<number> {
   const fenced = pass.live?.brokers.filter(({ isFenced }) => isFenced).map(({ id }) => id) ?? []
-  return new Set([...annotatedNodes(pass), ...doomedNodes(pass), ...fenced])
+  return new Set([...annotatedNodes(pass), ...nodesLosingVolumes(pass), ...fenced])
 }
 
 /** Why the node's annotated claims are not given up; null if they are. */

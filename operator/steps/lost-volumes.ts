@@ -13,7 +13,7 @@ export function ownFacts({ live, clusterId }: Pass): Pass['live'] {
 }
 
 /** The nodes with a claim that is being deleted. */
-export function doomedNodes({ claims }: Pass): ReadonlySet<number> {
+export function nodesLosingVolumes({ claims }: Pass): ReadonlySet<number> {
   return new Set(claims.filter(isBeingDeleted).flatMap((claim) => nodeIdOf(claim) ?? []))
 }
 
@@ -21,14 +21,14 @@ export function doomedNodes({ claims }: Pass): ReadonlySet<number> {
 export function whyPodStays(pass: Pass, id: number): string | null {
   const pod = pass.pods.get(id)
   if (pod === undefined || !pass.claims.some(isDoomedOf(id))) return null
-  const why = whyNeeded(id, doomedNodes(pass), ownFacts(pass))
+  const why = whyNeeded(id, nodesLosingVolumes(pass), ownFacts(pass))
   return why === null ? null : `pod ${pod.metadata.name} holds a deleted claim, and ${why}`
 }
 
 /** Why no replica or vote may move now: it could end on a volume that is about to be lost. */
 export function whyNothingMoves(pass: Pass): Finding | null {
-  const doomed = doomedNodes(pass)
-  const node = pass.nodes.find(({ id }) => doomed.has(id))
+  const losingVolumes = nodesLosingVolumes(pass)
+  const node = pass.nodes.find(({ id }) => losingVolumes.has(id))
   if (node === undefined) return null
   return bad('ClaimDeleted', `node ${node.id} has a deleted claim: save or replace it first`)
 }

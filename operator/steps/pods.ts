@@ -18,7 +18,7 @@ import { closeBudget } from './disruption.ts'
 import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { followTemplate } from './given-metadata.ts'
 import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
-import { doomedNodes, whyPodStays } from './lost-volumes.ts'
+import { nodesLosingVolumes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig, memoryProblemOf } from './node-config.ts'
 import { applyOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
@@ -80,14 +80,14 @@ export const pods: Step = {
     const leaving = facts.filter(({ node }) => !desired.has(node.id) && !pass.pods.has(node.id))
     const unaddressed = unaddressedBrokers(pass)
     // A new pod cannot use a deleted claim; the storage step replaces it once it is gone.
-    const doomed = doomedNodes(pass)
+    const losingVolumes = nodesLosingVolumes(pass)
     const create = [...decision.create, ...leaving.map(({ node }) => node.id)].filter(
-      (id) => !unaddressed.has(id) && !unconfigured.has(id) && !doomed.has(id),
+      (id) => !unaddressed.has(id) && !unconfigured.has(id) && !losingVolumes.has(id),
     )
     const due = decision.restart.filter((id) => !unconfigured.has(id))
     const dueFacts = due.flatMap((id) => facts.filter(({ node }) => node.id === id))
-    const isSound = problem === null && refused.length === 0
-    const restart = isSound ? await replaceable(pass, dueFacts, refused) : []
+    const isValid = problem === null && refused.length === 0
+    const restart = isValid ? await replaceable(pass, dueFacts, refused) : []
     const isAlone = create.length + restart.length === 0 || (await closeBudget(pass))
     for (const one of facts.filter(({ node }) => create.includes(node.id))) {
       await bringBack(pass, problem === null ? one : withFormerConfig(one), { taken, refused })

@@ -46,9 +46,9 @@ export class Sources {
       this.#findings.set(JSON.stringify(finding), finding)
     })
     if (!isConverted(root)) return
-    const twins = this.named(kind, name)
+    const duplicates = this.named(kind, name)
     if (name === '') return root.report('error', 'metadata.name', 'must be a string')
-    if (twins.some((one) => one.namespace === namespace)) {
+    if (duplicates.some((one) => one.namespace === namespace)) {
       return root.report('error', '', 'is in the input twice: remove one')
     }
     const cluster = root.part('metadata').part('labels').text('strimzi.io/cluster')
@@ -57,7 +57,7 @@ export class Sources {
     }
     const source = { kind, name, namespace, cluster, root, spec: root.part('spec') }
     this.#all.push(source)
-    this.#named.set(`${kind}/${name}`, [...twins, source])
+    this.#named.set(`${kind}/${name}`, [...duplicates, source])
   }
 
   ofKind(kind: string): Source[] {

@@ -92,11 +92,11 @@ function listed(name: string): string {
 }
 
 /** Never fails: what AMQP cannot express, such as a name of over 255 bytes, is left out. */
-export function recordToMessage(record: MessageRecord, place: RecordOrigin): Message {
+export function recordToMessage(record: MessageRecord, origin: RecordOrigin): Message {
   const isPublished = record.headers.some(({ key }) => key === exchangeHeader)
   const properties: Properties = isPublished ? {} : { deliveryMode: persistentDeliveryMode }
   let exchange = ''
-  let routingKey = place.queue
+  let routingKey = origin.queue
   let types: Buffer | null = null
   const others: RecordHeader[] = []
   for (const { key, value } of record.headers) {
@@ -115,8 +115,8 @@ export function recordToMessage(record: MessageRecord, place: RecordOrigin): Mes
     const table = tableOf(others, types, isPublished)
     if (!isPublished) {
       if (record.key !== null) table.set('x-kafka-key', untyped(record.key))
-      table.set('x-kafka-partition', { type: 'I', value: place.partition })
-      table.set('x-kafka-offset', longField(place.offset))
+      table.set('x-kafka-partition', { type: 'I', value: origin.partition })
+      table.set('x-kafka-offset', longField(origin.offset))
     }
     properties.headers = table
   }

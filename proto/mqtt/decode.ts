@@ -204,9 +204,9 @@ function readDisconnect(reader: FieldReader, version: Version): Disconnect {
   return { type: 'disconnect', reason, sessionExpirySeconds: properties?.sessionExpirySeconds }
 }
 
-function propertiesOf(reader: FieldReader, version: Version, place: PropertyContext): Properties {
+function propertiesOf(reader: FieldReader, version: Version, context: PropertyContext): Properties {
   if (version < 5) return noProperties
-  const properties = readProperties(reader, place)
+  const properties = readProperties(reader, context)
   if (properties.responseTopic !== undefined) checkedName(properties.responseTopic)
   return properties
 }

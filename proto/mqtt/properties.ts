@@ -49,13 +49,13 @@ interface Row {
   readonly places: readonly PropertyContext[]
 }
 
-const rows = Object.entries(table).map(([name, [id, type, ...places]]): Row => {
-  return { name: name as Name, id, type, places }
+const rows = Object.entries(table).map(([name, [id, type, ...contexts]]): Row => {
+  return { name: name as Name, id, type, places: contexts }
 })
 const rowsById = new Map(rows.map((row) => [row.id, row]))
 const integerBytes = { flag: 1, uint16: 2, uint32: 4 }
 
-export function readProperties(reader: FieldReader, place: PropertyContext): Properties {
+export function readProperties(reader: FieldReader, context: PropertyContext): Properties {
   const length = reader.variableInteger()
   if (length === 0) return noProperties
   const end = reader.position + length
@@ -68,14 +68,14 @@ export function readProperties(reader: FieldReader, place: PropertyContext): Pro
       throw malformed(`a packet may have ${userPropertiesMax} user properties`)
     }
     // A client that passes a message on often leaves them in. Mosquitto ignores them, too.
-    if (id === subscriptionIdentifierId && place === 'publish') {
+    if (id === subscriptionIdentifierId && context === 'publish') {
       reader.variableInteger()
       continue
     }
     const row = rowsById.get(id)
     if (row === undefined) throw malformed(`a client cannot send the property ${id}`)
-    const { name, type, places } = row
-    if (!places.includes(place)) throw protocolError(`${name} is not allowed in ${place}`)
+    const { name, type, places: contexts } = row
+    if (!contexts.includes(context)) throw protocolError(`${name} is not allowed in ${context}`)
     if (name in found) throw protocolError(`${name} is repeated`)
     found[name] = type === 'flag' ? reader.uint8() : reader[type]()
     if (type === 'flag' && Number(found[name]) > 1) throw protocolError(`${name} must be 0 or 1`)

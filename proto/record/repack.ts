@@ -10,14 +10,14 @@ import {
 } from './batch.ts'
 import { type CompressionType, compress, compressionIds } from './compression/codecs.ts'
 
-export interface Packing {
+export interface CompressionOptions {
   readonly compression: CompressionType
   /** The codec's compression level; undefined for its default. */
   readonly level: number | undefined
 }
 
 /** Returns the batch with its decompressed records compressed again, and otherwise unchanged. */
-export function repacked(batch: Buffer, unpacked: Buffer, packing: Packing): Buffer {
+export function recompressed(batch: Buffer, unpacked: Buffer, packing: CompressionOptions): Buffer {
   const { compression, level } = packing
   const content = compress(compression, unpacked, level)
   const built = Buffer.concat([batch.subarray(0, batchHeaderBytes), content])

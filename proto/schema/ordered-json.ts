@@ -42,8 +42,8 @@ export function parseJson(text: string, spell = (number: string) => number): Jso
 
   function expected(what: string): never {
     const lines = text.slice(0, at).split('\n')
-    const place = `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`
-    throw new SchemaError(`the schema is not valid JSON: expected ${what} at ${place}`)
+    const position = `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`
+    throw new SchemaError(`the schema is not valid JSON: expected ${what} at ${position}`)
   }
 
   function list<T>(end: string, item: () => T): T[] {

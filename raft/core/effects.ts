@@ -47,7 +47,7 @@ export type MembershipRefusal =
   | 'notCaughtUp'
   | 'noChange'
 
-export interface Misjudgment {
+export interface FalseSuspicion {
   readonly peer: VoterId
   readonly silentMs: number
   readonly allowedSilenceMs: number
@@ -74,7 +74,7 @@ export type Effect =
   | { readonly type: 'leaderReady'; readonly term: Term; readonly index: LogIndex }
   | { readonly type: 'steppedDown'; readonly term: Term; readonly reason: string }
   /** A peer that was given up for its silence was alive, so more silence is allowed. */
-  | ({ readonly type: 'misjudged' } & Misjudgment)
+  | ({ readonly type: 'misjudged' } & FalseSuspicion)
   | {
       readonly type: 'leaderChanged'
       readonly term: Term

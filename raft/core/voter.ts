@@ -285,7 +285,7 @@ export class Voter {
     }
   }
 
-  #noteMisjudgment(peer: VoterId, message: Message): void {
+  #noteFalseSuspicion(peer: VoterId, message: Message): void {
     const { allowedSilence, outbox } = this.#parts
     const silentMs = this.#suspicions.heard(peer, message, this.#nowMs)
     if (silentMs === null || !allowedSilence.misjudged(this.#nowMs, silentMs)) return
@@ -294,7 +294,7 @@ export class Voter {
   }
 
   #receive(from: VoterId, message: Message): void {
-    this.#noteMisjudgment(from, message)
+    this.#noteFalseSuspicion(from, message)
     if (from === this.#downPeer) this.#downPeer = null
     if (message.type === 'requestVote') return this.#voteRequested(from, message)
     if (message.type === 'vote') return this.#voted(from, message)

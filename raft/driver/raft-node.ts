@@ -6,7 +6,7 @@
 
 import { known } from '../core/assert.ts'
 import { votersOf } from '../core/configuration.ts'
-import type { Effect, Misjudgment, Persist, PersistToken } from '../core/effects.ts'
+import type { Effect, FalseSuspicion, Persist, PersistToken } from '../core/effects.ts'
 import type { Input } from '../core/inputs.ts'
 import type { Message } from '../core/messages.ts'
 import type { RaftOptions } from '../core/options.ts'
@@ -44,7 +44,7 @@ export interface RaftListener {
    */
   onLeaderReady(term: Term): void
   /** A peer that was given up for its silence was alive, so more silence is allowed. */
-  onMisjudged?(misjudgment: Misjudgment): void
+  onFalseSuspicion?(falseSuspicion: FalseSuspicion): void
   /**
    * Files were damaged. If entries were lost, the voter recovers them from its peers and grants no
    * votes until then.
@@ -406,7 +406,7 @@ export class RaftNode {
         listener.onLeaderReady(effect.term)
         break
       case 'misjudged':
-        listener.onMisjudged?.(effect)
+        listener.onFalseSuspicion?.(effect)
         break
       case 'restoreSnapshot':
         this.#requests.onEffect(effect)

@@ -21,7 +21,7 @@ export interface Admission {
   readonly expiresAtMs?: number
 }
 
-export interface Lapse {
+export interface LogInEnd {
   readonly cause: 'removed' | 'expired'
   /** For the client. */
   readonly text: string
@@ -29,7 +29,7 @@ export interface Lapse {
 
 export interface Admitted {
   /** Must end the connection. Called at most once, and never within a call of `watch`. */
-  onLapsed(lapse: Lapse): void
+  onLogInEnded(ending: LogInEnd): void
 }
 
 export interface AdmissionsOptions {
@@ -43,11 +43,11 @@ export interface AdmissionsOptions {
 const endedAtOnceMax = 250
 const endEveryMs = 10
 
-const sessionOver: Lapse = {
+const sessionOver: LogInEnd = {
   cause: 'expired',
   text: 'the time of connections.max.reauth.ms has passed: connect again',
 }
-const tokenOver: Lapse = { cause: 'expired', text: 'connect again with a new token' }
+const tokenOver: LogInEnd = { cause: 'expired', text: 'connect again with a new token' }
 
 type Timer = { cancel(): void }
 
@@ -55,7 +55,7 @@ export class Admissions {
   readonly #options: AdmissionsOptions
   readonly #watched = new Map<Admitted, Admission>()
   readonly #deadlines = new Map<Admitted, Timer>()
-  readonly #lapsed = new Map<Admitted, Lapse>()
+  readonly #ended = new Map<Admitted, LogInEnd>()
   #seen: { readonly image: MetadataImage; readonly config: object }
   #isEnding = false
 
@@ -78,18 +78,18 @@ export class Admissions {
     const { clock, timers } = this.#options
     const { proof, sessionMs, expiresAtMs = Number.POSITIVE_INFINITY } = admission
     this.forget(connection)
-    if (!this.holds(admission)) return this.#lapse(connection, removalOf(admission))
+    if (!this.holds(admission)) return this.#end(connection, removalOf(admission))
     if (proof !== 'other') this.#watched.set(connection, admission)
     const tokenMs = expiresAtMs - clock.nowMs()
     const leftMs = Math.min(tokenMs, sessionMs || Number.POSITIVE_INFINITY)
     if (leftMs === Number.POSITIVE_INFINITY) return
-    const end = () => this.#lapse(connection, leftMs === tokenMs ? tokenOver : sessionOver)
+    const end = () => this.#end(connection, leftMs === tokenMs ? tokenOver : sessionOver)
     this.#deadlines.set(connection, timers.schedule(leftMs, end))
   }
 
   forget(connection: Admitted): void {
     this.#watched.delete(connection)
-    this.#lapsed.delete(connection)
+    this.#ended.delete(connection)
     this.#deadlines.get(connection)?.cancel()
     this.#deadlines.delete(connection)
   }
@@ -104,13 +104,13 @@ export class Admissions {
     if (names.size === 0 && config === before.config) return
     for (const [connection, admission] of this.#watched) {
       const isInDoubt = admission.proof === 'listed' || names.has(admission.name)
-      if (isInDoubt && !this.holds(admission)) this.#lapse(connection, removalOf(admission))
+      if (isInDoubt && !this.holds(admission)) this.#end(connection, removalOf(admission))
     }
   }
 
-  #lapse(connection: Admitted, lapse: Lapse): void {
+  #end(connection: Admitted, ending: LogInEnd): void {
     this.forget(connection)
-    this.#lapsed.set(connection, lapse)
+    this.#ended.set(connection, ending)
     if (!this.#isEnding) this.#endAfter(0)
   }
 
@@ -118,17 +118,17 @@ export class Admissions {
     this.#isEnding = true
     this.#options.timers.schedule(delayMs, () => {
       let count = 0
-      for (const [connection, lapse] of this.#lapsed) {
+      for (const [connection, ending] of this.#ended) {
         if (count++ === endedAtOnceMax) return this.#endAfter(endEveryMs)
-        this.#lapsed.delete(connection)
-        connection.onLapsed(lapse)
+        this.#ended.delete(connection)
+        connection.onLogInEnded(ending)
       }
       this.#isEnding = false
     })
   }
 }
 
-function removalOf({ proof, name }: Admission): Lapse {
+function removalOf({ proof, name }: Admission): LogInEnd {
   return {
     cause: 'removed',
     text: `${proof === 'delegation' ? 'token' : 'user'} '${name}' is deleted`,

@@ -68,7 +68,7 @@ class Parser {
   }
 
   get #token(): Token {
-    return this.#tokens[this.#at] ?? { kind: 'end', text: '', place: 1 }
+    return this.#tokens[this.#at] ?? { kind: 'end', text: '', column: 1 }
   }
 
   #anyOf(): Condition {
@@ -84,9 +84,9 @@ class Parser {
   }
 
   #single(): Condition {
-    const { place } = this.#token
+    const { column } = this.#token
     if (++this.#depth > filterDepthMax) {
-      throw new FilterError(`more than ${filterDepthMax} levels`, place)
+      throw new FilterError(`more than ${filterDepthMax} levels`, column)
     }
     let condition: Condition
     if (this.#skip('not')) condition = not(this.#single())
@@ -136,10 +136,10 @@ class Parser {
 
   #escape(): string | null {
     if (!this.#skip('escape')) return null
-    const { place } = this.#token
+    const { column } = this.#token
     const escape = this.#text()
     if (Array.from(escape).length === 1) return escape
-    throw new FilterError('expected one character to escape by', place)
+    throw new FilterError('expected one character to escape by', column)
   }
 
   /** Parses a header name and returns its index. Quoted names are taken literally. */
@@ -184,8 +184,8 @@ class Parser {
   }
 
   #expected(what: string): FilterError {
-    const { kind, text, place } = this.#token
+    const { kind, text, column } = this.#token
     const found = kind === 'end' ? 'the end' : text
-    return new FilterError(`expected ${what}, found ${found}`, place)
+    return new FilterError(`expected ${what}, found ${found}`, column)
   }
 }

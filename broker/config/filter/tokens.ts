@@ -7,7 +7,7 @@ export interface Token {
   /** Without quotation marks. */
   readonly text: string
   /** Position in the filter, counted from 1. */
-  readonly place: number
+  readonly column: number
 }
 
 /** Matches one token or white space. A quotation mark inside a text or name is doubled. */
@@ -19,16 +19,16 @@ export function tokensOf(filter: string): readonly Token[] {
   pattern.lastIndex = 0
   for (let at = 0; at < filter.length; at = pattern.lastIndex) {
     const { space, text, quoted, name, number, symbol } = pattern.exec(filter)?.groups ?? {}
-    const place = at + 1
-    if (text !== undefined) tokens.push({ kind: 'text', text: unquoted(text), place })
+    const column = at + 1
+    if (text !== undefined) tokens.push({ kind: 'text', text: unquoted(text), column })
     else if (quoted !== undefined) {
-      tokens.push({ kind: 'quoted-name', text: unquoted(quoted), place })
-    } else if (name !== undefined) tokens.push({ kind: 'name', text: name, place })
-    else if (number !== undefined) tokens.push({ kind: 'number', text: number, place })
-    else if (symbol !== undefined) tokens.push({ kind: 'symbol', text: symbol, place })
+      tokens.push({ kind: 'quoted-name', text: unquoted(quoted), column })
+    } else if (name !== undefined) tokens.push({ kind: 'name', text: name, column })
+    else if (number !== undefined) tokens.push({ kind: 'number', text: number, column })
+    else if (symbol !== undefined) tokens.push({ kind: 'symbol', text: symbol, column })
     else if (space === undefined) throw unknown(filter, at)
   }
-  tokens.push({ kind: 'end', text: '', place: filter.length + 1 })
+  tokens.push({ kind: 'end', text: '', column: filter.length + 1 })
   return tokens
 }
 

@@ -132,7 +132,7 @@ export class GroupCoordinator {
     this.memory = coordinatorMemory(shards, options)
     this.led = new LedPartitions({
       partitionFor: (groupId) => placedPartition(groupId, options),
-      make: (place) => new LedGroups({ ...options, ...place, memory: this.memory }),
+      make: (leadership) => new LedGroups({ ...options, ...leadership, memory: this.memory }),
       upkeep: [
         {
           intervalMs: () => options.config().offsetsRetentionCheckIntervalMs,

@@ -78,7 +78,7 @@ export function groupRecord(
     protocolType: group.protocolType ?? '',
     generation: group.generationId,
     protocol: group.protocolName,
-    leader: group.owesRebalance ? null : group.leaderId,
+    leader: group.needsRebalance ? null : group.leaderId,
     currentStateTimestamp: group.stateTimestampMs ?? -1,
     members: Array.from(group.members.values(), (member) => ({
       memberId: member.memberId,

@@ -35,7 +35,7 @@ export class ShareCoordinator {
     this.led = new LedPartitions({
       // In every cluster, so that Kafka's tools find the state.
       partitionFor: (key) => kafkaPartition(key, partitionCount()),
-      make: (place) => new LedShareState({ ...options, ...place }),
+      make: (leadership) => new LedShareState({ ...options, ...leadership }),
       upkeep: [
         {
           intervalMs: () => config().coldPartitionSnapshotIntervalMs,

@@ -68,7 +68,7 @@ function refused(error: KafkaErrorName): Verdict {
 
 function verdictOn(known: Transaction, event: EndTransactionEvent, nowMs: number): Verdict {
   const isV2 = event.clientVersion >= epochPerTransactionSince
-  if (!mayRecover(known, event)) return isV2 ? judgeV2(known, event) : judge(known, event)
+  if (!mayRecover(known, event)) return isV2 ? decideV2(known, event) : decide(known, event)
   // Kafka's answer to such a commit in version 2, INVALID_TXN_STATE, is fatal for every client.
   const error = isV2 ? 'TRANSACTION_ABORTABLE' : recoveryError(known, 'UNKNOWN_PRODUCER_ID')
   if (event.isCommit) return refused(error)
@@ -79,14 +79,14 @@ function verdictOn(known: Transaction, event: EndTransactionEvent, nowMs: number
 }
 
 /** For clients that keep their epoch across transactions. */
-function judge(known: Transaction, event: EndTransactionEvent): Verdict {
+function decide(known: Transaction, event: EndTransactionEvent): Verdict {
   if (known.producerId !== event.producerId) return refused('INVALID_PRODUCER_ID_MAPPING')
   if (known.producerEpoch !== event.producerEpoch) return refused('PRODUCER_FENCED')
-  return known.state === 'Ongoing' ? { type: 'end' } : judgeRetry(known, event)
+  return known.state === 'Ongoing' ? { type: 'end' } : decideRetry(known, event)
 }
 
 /** A repeated request succeeds only if it asks for the same outcome. */
-function judgeRetry({ state }: Transaction, { isCommit }: EndTransactionEvent): Verdict {
+function decideRetry({ state }: Transaction, { isCommit }: EndTransactionEvent): Verdict {
   if (state === (isCommit ? 'CompleteCommit' : 'CompleteAbort')) return { type: 'done' }
   if (state === (isCommit ? 'PrepareCommit' : 'PrepareAbort')) {
     return refused('CONCURRENT_TRANSACTIONS')
@@ -98,7 +98,7 @@ function judgeRetry({ state }: Transaction, { isCommit }: EndTransactionEvent): 
  * For transaction version 2: a request with the current epoch ends a new transaction, and one with
  * the previous epoch is a retry.
  */
-function judgeV2(known: Transaction, event: EndTransactionEvent): Verdict {
+function decideV2(known: Transaction, event: EndTransactionEvent): Verdict {
   const { producerId, producerEpoch, isCommit } = event
   const wasBumped = known.clientVersion >= epochPerTransactionSince
   const isLastEpoch = wasBumped && known.lastProducerEpoch === producerEpoch
@@ -113,7 +113,7 @@ function judgeV2(known: Transaction, event: EndTransactionEvent): Verdict {
     return refused('INVALID_PRODUCER_ID_MAPPING')
   }
   const isComplete = known.state === 'CompleteCommit' || known.state === 'CompleteAbort'
-  if (isLastEpoch && (isPrepared(known) || isComplete)) return judgeRetry(known, event)
+  if (isLastEpoch && (isPrepared(known) || isComplete)) return decideRetry(known, event)
   if (known.producerEpoch !== producerEpoch) return refused('PRODUCER_FENCED')
   if (known.state === 'Ongoing') return { type: 'end' }
   if (isPrepared(known)) return refused('PRODUCER_FENCED')

@@ -87,7 +87,7 @@ export class MarkerSender {
     const sinceMs = this.#options.clock.monotonicMs()
     for (const [topic, indexes] of partitions) {
       for (const partition of indexes) {
-        this.#place({ owner, job, topic, partition, onWritten, sinceMs, failures: 0 })
+        this.#enqueue({ owner, job, topic, partition, onWritten, sinceMs, failures: 0 })
       }
     }
   }
@@ -108,7 +108,7 @@ export class MarkerSender {
     return this.#isClosed || this.#dropped.has(owner) || this.#dropped.has(job)
   }
 
-  #place(due: Due): void {
+  #enqueue(due: Due): void {
     if (this.#isOver(due)) return
     const leader = this.#options.leaderOf(due.topic, due.partition)
     if (leader === 'gone') {
@@ -133,7 +133,7 @@ export class MarkerSender {
     const delayMs = Math.min(retryMsMin * 2 ** Math.min(due.failures++, 10), retryMsMax)
     const timer = this.#options.timers.schedule(delayMs, () => {
       this.#timers.delete(timer)
-      this.#place(due)
+      this.#enqueue(due)
     })
     this.#timers.add(timer)
   }

@@ -75,7 +75,7 @@ export class TransactionCoordinator {
     })
     this.led = new LedPartitions({
       partitionFor: (transactionalId) => placedPartition(transactionalId, options),
-      make: (place) => new LedTransactions({ ...options, ...place, memory: this.memory }),
+      make: (leadership) => new LedTransactions({ ...options, ...leadership, memory: this.memory }),
       upkeep: [
         {
           intervalMs: () => config().abortTimedOutIntervalMs,

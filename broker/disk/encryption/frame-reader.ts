@@ -29,7 +29,7 @@ export class FrameReader {
   readonly #file: DiskFile
   readonly #cipher: FrameCipher
   readonly #memory: ScratchMemory
-  readonly #places = new KnownPositions()
+  readonly #positions = new KnownPositions()
   #cuts = 0
 
   constructor(file: DiskFile, cipher: FrameCipher, memory: ScratchMemory) {
@@ -41,13 +41,13 @@ export class FrameReader {
   /** Call on truncation: known frames may be gone. */
   forget(): void {
     this.#cuts++
-    this.#places.clear()
+    this.#positions.clear()
   }
 
   /** Fills `target` with the plain bytes from `position` on, all of which lie before `end`. */
   async read(target: Buffer, position: number, end: FramePosition): Promise<void> {
     const cuts = this.#cuts
-    let from = await this.#placeNear(position, end)
+    let from = await this.#positionNear(position, end)
     let filled = 0
     while (filled < target.length && from.at < end.at) {
       const piece = await this.#pieceAt(from.at, end.at, position + target.length - from.position)
@@ -61,7 +61,7 @@ export class FrameReader {
       this.#memory.giveBack(piece.memory)
     }
     target.fill(0, filled)
-    if (cuts === this.#cuts && filled > 0) this.#places.add(from)
+    if (cuts === this.#cuts && filled > 0) this.#positions.add(from)
   }
 
   /** Copies a frame's bytes to the target, with zeros for a gap before it. Returns bytes filled. */
@@ -79,7 +79,7 @@ export class FrameReader {
 
   /** The last frame that begins at or before `position`; undefined if there is none. */
   async frameBefore(position: number, end: FramePosition): Promise<Frame | undefined> {
-    const near = await this.#placeNear(position, end)
+    const near = await this.#positionNear(position, end)
     let found: Frame | undefined
     for (let at = near.at; at < end.at; at = blockStart(at) + blockBytes) {
       const frames = await this.#framesOfBlock(at, end.at)
@@ -102,8 +102,8 @@ export class FrameReader {
   }
 
   /** A frame at or before `position`, no more than a few blocks away. */
-  async #placeNear(position: number, end: FramePosition): Promise<FramePosition> {
-    let { low, high } = this.#places.around(position, firstFrame, end)
+  async #positionNear(position: number, end: FramePosition): Promise<FramePosition> {
+    let { low, high } = this.#positions.around(position, firstFrame, end)
     for (let round = 0; position - low.position >= blockBytes; round++) {
       const [lowBlock, highBlock] = [blockOf(low), blockOf(high)]
       if (highBlock - lowBlock <= 1) break

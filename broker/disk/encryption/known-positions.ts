@@ -4,16 +4,16 @@
 import type { FramePosition } from './frames.ts'
 
 /** Number of readers at different positions of one file that need no search. */
-const placesMax = 16
+const positionsMax = 16
 
 export class KnownPositions {
-  readonly #places: FramePosition[] = []
+  readonly #positions: FramePosition[] = []
   #oldest = 0
 
-  add(place: FramePosition): void {
-    if (this.#places.some(({ at }) => at === place.at)) return
-    this.#places[this.#oldest] = place
-    this.#oldest = (this.#oldest + 1) % placesMax
+  add(position: FramePosition): void {
+    if (this.#positions.some(({ at }) => at === position.at)) return
+    this.#positions[this.#oldest] = position
+    this.#oldest = (this.#oldest + 1) % positionsMax
   }
 
   /** The nearest known places around a position; `first` and `end` are the file's. */
@@ -23,7 +23,7 @@ export class KnownPositions {
     end: FramePosition,
   ): { low: FramePosition; high: FramePosition } {
     let [low, high] = [first, end]
-    for (const place of this.#places) {
+    for (const place of this.#positions) {
       if (place.position > position) {
         if (place.at < high.at) high = place
       } else if (place.at > low.at) {
@@ -34,7 +34,7 @@ export class KnownPositions {
   }
 
   clear(): void {
-    this.#places.length = 0
+    this.#positions.length = 0
     this.#oldest = 0
   }
 }

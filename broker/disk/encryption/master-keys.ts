@@ -31,7 +31,7 @@ export class MasterKeys {
   readonly #keys = new Map<string, KeyObject>()
   #newest: MasterKey
   /** The last error message about the key file, so that it is reported only once. */
-  #trouble = ''
+  #lastError = ''
 
   /** Rejects with a KeyFileError, or the disk's error. */
   static async open(
@@ -81,11 +81,11 @@ export class MasterKeys {
       for (const { id, key } of keys) this.#requireSame(id, key)
       for (const { id, key } of keys) this.#keys.set(id, key)
       this.#newest = keys[0] ?? this.#newest
-      this.#trouble = ''
+      this.#lastError = ''
     } catch (error) {
       const known = error instanceof Error ? error : new Error(String(error))
-      if (known.message !== this.#trouble) this.#onUnusable(known)
-      this.#trouble = known.message
+      if (known.message !== this.#lastError) this.#onUnusable(known)
+      this.#lastError = known.message
     }
   }
 

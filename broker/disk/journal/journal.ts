@@ -119,7 +119,7 @@ export class Journal {
 
   /** False if the disk has no room for the group. */
   async #append(group: readonly Waiter[]): Promise<boolean> {
-    this.requireSound()
+    this.requireIntact()
     try {
       const current = this.#current ?? (await this.#begin())
       const entries = group.map(({ member, entry }) => {
@@ -178,7 +178,7 @@ export class Journal {
 
   async #remove({ name, members }: Generation): Promise<void> {
     await forEachLimited([...members], filesAtOnce, (member) => member.settle())
-    this.requireSound()
+    this.requireIntact()
     if ([...members].some((member) => member.hasFailed)) {
       await replay(this.#disk, this.#directory, name, this.#options.logger)
     }
@@ -205,7 +205,7 @@ export class Journal {
     return this.#failure
   }
 
-  requireSound(): void {
+  requireIntact(): void {
     if (this.#failure !== null) throw this.#failure
   }
 

@@ -99,7 +99,7 @@ export class JournalledFile implements DiskFile, Member {
   }
 
   async #sync(): Promise<void> {
-    this.#journal.requireSound()
+    this.#journal.requireIntact()
     const version = this.#version
     try {
       await this.#file.sync()

@@ -32,10 +32,11 @@ async function identityByLock(path: string): Promise<HolderIdentity> {
 /** For systems without that lock. It would be wrong on Linux, where containers hide processes. */
 export async function identityByProcess(path: string): Promise<HolderIdentity> {
   const { dev, ino } = await stat(path)
-  const place = `${hostname()} ${dev}-${ino} process `
+  const location = `${hostname()} ${dev}-${ino} process `
   return {
-    text: `${place}${process.pid}`,
-    hasEnded: (holder) => holder.startsWith(place) && isGone(Number(holder.slice(place.length))),
+    text: `${location}${process.pid}`,
+    hasEnded: (holder) =>
+      holder.startsWith(location) && isGone(Number(holder.slice(location.length))),
   }
 }
 

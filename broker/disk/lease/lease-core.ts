@@ -95,7 +95,7 @@ export class LeaseCore {
       case 'begin':
         return { do: 'look' }
       case 'seen':
-        return this.wasHeld ? this.#judgeGone(outcome.lease) : this.#judge(outcome.lease, nowMs)
+        return this.wasHeld ? this.#decideGone(outcome.lease) : this.#judge(outcome.lease, nowMs)
       case 'taken':
         return this.#taken(nowMs)
       case 'taken by another':
@@ -179,7 +179,7 @@ export class LeaseCore {
   }
 
   /** Our file is gone. Claimants never remove the newest one: without a later one, retake it. */
-  #judgeGone(lease: SeenLease | null): LeaseStep {
+  #decideGone(lease: SeenLease | null): LeaseStep {
     const isLost = lease !== null && lease.generation > this.#generation
     return isLost ? { do: 'end', why: 'lost' } : this.#takeAgain()
   }

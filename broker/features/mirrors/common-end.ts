@@ -11,18 +11,18 @@ export interface ComparedLog {
   readonly read: (offset: number) => Promise<Buffer>
 }
 
-export interface Parting {
+export interface Divergence {
   /** Both have the same records below it, as far as they have them. */
   readonly commonEnd: number
   /** Our log must be fetched again from here on. */
   readonly cutOffset: number
 }
 
-export async function partingOf(
+export async function divergenceOf(
   ours: ComparedLog,
   theirs: ComparedLog,
   { isCompacted }: { readonly isCompacted: boolean },
-): Promise<Parting> {
+): Promise<Divergence> {
   const commonEnd = await commonEndOf(ours, theirs)
   // Compaction may have removed earlier values for the sake of records that are given up now.
   if (commonEnd !== null && (commonEnd === ours.end || !isCompacted)) {

@@ -56,7 +56,7 @@ const leaderChanges: readonly number[] = [
 export class Fetcher {
   readonly #options: FetcherOptions
   /** In the order of the next request. A partition loses its place when a fetch fails. */
-  readonly #places = new Map<MirroredPartition, SourceLeader>()
+  readonly #sourceLeaders = new Map<MirroredPartition, SourceLeader>()
   readonly #busyLanes = new Set<string>()
   readonly #rate: TokenBucket | null
 
@@ -72,7 +72,7 @@ export class Fetcher {
     const { signal } = this.#options.source
     while (!signal.aborted) {
       await this.#findLeaders()
-      for (const lane of this.#places.values()) {
+      for (const lane of this.#sourceLeaders.values()) {
         // Never rejects.
         if (!this.#busyLanes.has(keyOf(lane))) void this.#fetchFrom(lane)
       }
@@ -82,19 +82,20 @@ export class Fetcher {
 
   async #findLeaders(): Promise<void> {
     const desired = new Set(this.#options.partitions())
-    for (const one of this.#places.keys()) if (!desired.delete(one)) this.#places.delete(one)
+    for (const one of this.#sourceLeaders.keys())
+      if (!desired.delete(one)) this.#sourceLeaders.delete(one)
     if (desired.size === 0) return
     try {
       const names = new Set([...desired].map(({ topic }) => topic))
       const found = await this.#options.source.topics([...names])
       const topics = new Map(found.map((topic) => [topic.name, topic]))
-      for (const partition of desired) this.#place(partition, topics.get(partition.topic))
+      for (const partition of desired) this.#assign(partition, topics.get(partition.topic))
     } catch (error) {
       for (const partition of desired) this.#failed(partition, error)
     }
   }
 
-  #place(partition: MirroredPartition, topic: Topic | undefined): void {
+  #assign(partition: MirroredPartition, topic: Topic | undefined): void {
     if (topic === undefined) {
       return partition.interrupted(
         "the source has no such topic, or hides it from the mirror's user",
@@ -112,21 +113,21 @@ export class Fetcher {
     const { leader = -1, leaderEpoch = -1 } = topic.partitions[partition.leading.index] ?? {}
     partition.interrupted(leader < 0 ? 'it has no leader at the source' : null)
     if (leader >= 0)
-      this.#places.set(partition, { leader, isStored, leaderEpoch, topicId: topic.id })
+      this.#sourceLeaders.set(partition, { leader, isStored, leaderEpoch, topicId: topic.id })
   }
 
   async #fetchFrom(lane: Lane): Promise<void> {
     const { source, clock, onBytes } = this.#options
     this.#busyLanes.add(keyOf(lane))
     while (!source.signal.aborted) {
-      const requested = [...this.#places]
+      const requested = [...this.#sourceLeaders]
         .filter(
-          ([partition, place]) =>
-            place.leader === lane.leader &&
-            place.isStored === lane.isStored &&
+          ([partition, assign]) =>
+            assign.leader === lane.leader &&
+            assign.isStored === lane.isStored &&
             partition.wantsRecords,
         )
-        .map(([partition, place]) => ({ ...place, partition, offset: partition.fetchOffset }))
+        .map(([partition, assign]) => ({ ...assign, partition, offset: partition.fetchOffset }))
       if (requested.length === 0) break
       const bytes = await this.#fetch(lane, requested).catch((error: unknown) => {
         for (const { partition } of requested) this.#failed(partition, error)
@@ -187,20 +188,21 @@ export class Fetcher {
   }
 
   async #take(
-    { partition, offset, ...place }: RequestedPartition,
+    { partition, offset, ...assign }: RequestedPartition,
     answer: Answer,
   ): Promise<number> {
     const { errorCode } = answer
     const bytes = answer.records?.length ?? 0
     try {
-      if (leaderChanges.includes(errorCode)) this.#places.delete(partition)
+      if (leaderChanges.includes(errorCode)) this.#sourceLeaders.delete(partition)
       else if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {
         await partition.outOfRange(await this.#rangeOf(partition))
       } else {
         throwIfError(errorCode, 'the source')
         await partition.take(offset, answer)
         // Partitions take turns at being first.
-        if (bytes > 0 && this.#places.delete(partition)) this.#places.set(partition, place)
+        if (bytes > 0 && this.#sourceLeaders.delete(partition))
+          this.#sourceLeaders.set(partition, assign)
       }
     } catch (error) {
       this.#failed(partition, error)
@@ -219,7 +221,7 @@ export class Fetcher {
 
   #failed(partition: MirroredPartition, error: unknown): void {
     if (this.#options.source.signal.aborted) return
-    this.#places.delete(partition)
+    this.#sourceLeaders.delete(partition)
     partition.interrupted(reasonOf(error))
     if (error instanceof DivergedError) this.#options.onDiverged(partition, error.message)
   }

@@ -10,7 +10,7 @@ import type { Tail } from '@samsa/proto/kafka/mirrors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { wholeLog } from '../../log/partition-log.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
-import { type ComparedLog, partingOf } from './common-end.ts'
+import { type ComparedLog, divergenceOf } from './common-end.ts'
 import type { MirrorContext } from './context.ts'
 import { namesUntil } from './fetcher.ts'
 import { commitWaitMs } from './limits.ts'
@@ -60,13 +60,15 @@ async function tailOf(leading: Leading, topic: Topic | undefined, comparing: Com
   const read = async (offset: number) => (await whole.read({ ...one, offset })).records
   const ours = { start: whole.logStartOffset, end: endOffset, read }
   const theirs = await sourceLog(topic, partition, comparing)
-  const parting = await partingOf(ours, theirs, { isCompacted: log.config.cleanupPolicy.compact })
+  const divergence = await divergenceOf(ours, theirs, {
+    isCompacted: log.config.cleanupPolicy.compact,
+  })
   const problem = whyUncuttable(
     comparing.context.metadata(),
     { topicId, partition },
-    parting.cutOffset,
+    divergence.cutOffset,
   )
-  return { endOffset, ...parting, problem }
+  return { endOffset, ...divergence, problem }
 }
 
 async function sourceLog(

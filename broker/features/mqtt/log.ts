@@ -17,8 +17,8 @@ import { Publisher, type PublisherOptions } from './feed/publisher.ts'
 import { Reader, type ReaderOptions } from './feed/reader.ts'
 import { Routes } from './feed/routes.ts'
 import type { Feed } from './feed/types.ts'
-import type { Counts } from './figures.ts'
 import { Retained, type RetainedOptions } from './retained/retained.ts'
+import type { Counts } from './sys-stats.ts'
 
 type Own = 'routes' | 'leaders' | 'reader' | 'namings' | 'onMissingTopic' | 'budgetBytes'
 

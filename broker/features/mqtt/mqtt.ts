@@ -10,24 +10,24 @@ import { Admin, type AdminOptions } from './admin/admin.ts'
 import { fromAmqp } from './exchanges/convert.ts'
 import { ToExchanges, type ToExchangesOptions } from './exchanges/to-exchanges.ts'
 import type { Publishing } from './feed/types.ts'
-import { Figures, type FiguresOptions } from './figures.ts'
 import { MqttLog, type MqttLogOptions } from './log.ts'
 import { Owners, type OwnersServices } from './owners.ts'
 import { Rights, type RightsServices } from './rights.ts'
 import { Sessions, type SessionsOptions } from './sessions.ts'
+import { SysStats, type SysStatsOptions } from './sys-stats.ts'
 
 type OfParts = MqttLogOptions &
   RightsServices &
   OwnersServices &
   SessionsOptions &
   AdminOptions &
-  FiguresOptions &
+  SysStatsOptions &
   ToExchangesOptions
 
 export interface MqttOptions
   extends Omit<
     OfParts,
-    'exchanges' | 'figures' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'
+    'exchanges' | 'sysStats' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'
   > {
   readonly sessionsWriter: PartitionWriter
   readonly retainedWriter: PartitionWriter
@@ -40,7 +40,7 @@ export class Mqtt {
   readonly owners: Owners
   readonly publisher: Publishing
   readonly sessions: Sessions
-  readonly figures: Figures
+  readonly sysStats: SysStats
   readonly admin: Admin
   readonly registry: MetricsRegistry
   readonly #log: MqttLog
@@ -55,13 +55,13 @@ export class Mqtt {
     const exchanges = new ToExchanges(options)
     this.#log = new MqttLog({ ...options, exchanges, writer: options.retainedWriter })
     const { feed, publisher } = this.#log
-    this.figures = new Figures({ ...options, publisher })
-    const shared = { ...options, rights: this.rights, figures: this.figures, feed, publisher }
+    this.sysStats = new SysStats({ ...options, publisher })
+    const shared = { ...options, rights: this.rights, sysStats: this.sysStats, feed, publisher }
     this.publisher = publisher
     this.sessions = new Sessions({ ...shared, owners: this.owners, writer: options.sessionsWriter })
     this.admin = new Admin({ ...shared, sessions: this.sessions })
-    this.figures.add(() => this.sessions.counts())
-    this.figures.add(() => this.#log.counts())
+    this.sysStats.add(() => this.sessions.counts())
+    this.sysStats.add(() => this.#log.counts())
     this.sessions.onMetadata()
   }
 

@@ -24,9 +24,9 @@ export class Owners {
     return this.#services.authorizer()?.allowsSomething(actor) ?? true
   }
 
-  mayTakeOver(comer: Actor, holder: Actor): boolean {
-    if (comer.principal === holder.principal) return true
-    if (!this.hasRights(comer)) return false
+  mayTakeOver(incoming: Actor, holder: Actor): boolean {
+    if (incoming.principal === holder.principal) return true
+    if (!this.hasRights(incoming)) return false
     return holder.principal === anonymous || this.#isRemoved(holder) || !this.hasRights(holder)
   }
 
@@ -37,8 +37,8 @@ export class Owners {
 }
 
 /** A device that is given a user keeps its queued messages; each is checked when it is sent. */
-export function mayResume(comer: Actor, holder: Actor): boolean {
-  return holder.principal === comer.principal || holder.principal === anonymous
+export function mayResume(incoming: Actor, holder: Actor): boolean {
+  return holder.principal === incoming.principal || holder.principal === anonymous
 }
 
 /**

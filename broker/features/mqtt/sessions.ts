@@ -13,7 +13,6 @@ import { MemoryShares } from '../../runtime/user-shares.ts'
 import type { Entry } from './coordinator/entry.ts'
 import { Shard, type ShardOptions } from './coordinator/shard.ts'
 import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
-import type { Counts } from './figures.ts'
 import { holderOf } from './owners.ts'
 import { Client, type ClientHost } from './session/client.ts'
 import {
@@ -26,6 +25,7 @@ import {
 import { Router } from './session/router.ts'
 import { ShardClient } from './session/shard-client.ts'
 import type { ClientSession, ClientSocket, ConnectRequest } from './session/types.ts'
+import type { Counts } from './sys-stats.ts'
 
 export interface SessionsOptions extends Omit<ShardOptions, 'admit' | 'onLost' | 'endElsewhere'> {
   readonly nodeId: number

@@ -19,7 +19,7 @@ import { Streams, type StreamsOptions } from '../../queues/stream/streams.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
 import { ClusterConnections } from './admin/cluster-connections.ts'
-import { listenersOf, type NodeFigures, type ProcessFigures } from './admin/figures.ts'
+import { listenersOf, type NodeStats, type ProcessStats } from './admin/figures.ts'
 import { MessagingError } from './errors.ts'
 import type { MqttSide } from './publish/mqtt-target.ts'
 import { Publisher } from './publish/publisher.ts'
@@ -48,7 +48,7 @@ export interface MessagingOptions extends RightsOptions, Pick<StreamsOptions, 'r
   readonly lengths: Pick<Push, 'set' | 'remove'>
   readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
   readonly isDiskFull: () => boolean
-  readonly figures: () => Promise<ProcessFigures>
+  readonly figures: () => Promise<ProcessStats>
   readonly mqtt: MqttSide
   readonly quotas: ClientQuotas
   readonly registry: MetricsRegistry
@@ -179,7 +179,7 @@ export class Messaging {
     this.#unsubscribe()
   }
 
-  async #figures({ figures, config }: MessagingOptions): Promise<NodeFigures> {
+  async #figures({ figures, config }: MessagingOptions): Promise<NodeStats> {
     const { sessions, topology } = this
     const churn = { ...sessions.churn, ...topology.churn, queue_deleted: this.#store.deletedQueues }
     return { ...(await figures()), listeners: listenersOf(config()), churn }

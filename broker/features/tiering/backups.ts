@@ -83,7 +83,7 @@ export async function readCopy({ store }: Source, { key }: Listed): Promise<Meta
 }
 
 /** The latest copy of a cluster that is neither damaged nor archived, and why it is not the last. */
-export async function soundCopy(source: Source, name: string) {
+export async function latestIntactCopy(source: Source, name: string) {
   let flaw: ObjectError | null = null
   for (const listed of (await listBackups(source, name)).toReversed()) {
     try {
@@ -99,8 +99,8 @@ export async function soundCopy(source: Source, name: string) {
 }
 
 /** For restores. Deletions must not go by an older copy, which needs other objects. */
-export async function readSoundCopy(source: Source, { name }: Listed): Promise<MetadataCopy> {
-  return (await soundCopy(source, name)).copy
+export async function readIntactCopy(source: Source, { name }: Listed): Promise<MetadataCopy> {
+  return (await latestIntactCopy(source, name)).copy
 }
 
 /** Clusters that share a bucket may have other keys, or a newer release. */
@@ -118,7 +118,7 @@ export async function examine(source: Source, listed: Listed, read = readCopy): 
 /** One after the other, because copies can be large. */
 export async function examineAll(source: Source, listed: readonly Listed[]): Promise<Found[]> {
   const found: Found[] = []
-  for (const one of listed) found.push(await examine(source, one, readSoundCopy))
+  for (const one of listed) found.push(await examine(source, one, readIntactCopy))
   return found
 }
 

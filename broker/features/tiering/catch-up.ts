@@ -9,7 +9,7 @@ import { baseOffset, lastOffset, leaderEpoch, recordCount } from '@samsa/proto/r
 import { encodeEndTransactionMarker } from '@samsa/proto/record/control-batch'
 import { batchAt, type LocalLog } from '../../log/local-log.ts'
 import { decodeSnapshot, encodeSnapshot } from '../../log/producer/producer-snapshot.ts'
-import { floorOf, stateOf, type TieringContext } from './context.ts'
+import { stateOf, type TieringContext, uploadedEndOf } from './context.ts'
 import { isInherited, type Manifest } from './log/formats.ts'
 import { missing } from './log/manifests.ts'
 import { positionOf } from './log/object-reader.ts'
@@ -28,7 +28,7 @@ export interface Elected extends TieringContext {
 export function mayBeBehind(elected: Elected): boolean {
   const state = stateOf(elected)
   if (state === undefined || !(state.isTiered || state.manifest)) return false
-  const isShort = elected.log.logEndOffset < floorOf(state)
+  const isShort = elected.log.logEndOffset < uploadedEndOf(state)
   return isShort || lacksMarkers(elected, state) || mayDiverge(elected, state)
 }
 
@@ -71,7 +71,7 @@ export async function catchUp(elected: Elected): Promise<void> {
   const { log, store, change, logger } = elected
   const state = stateOf(elected)
   if (state === undefined) return
-  const isBehind = log.logEndOffset < floorOf(state) || (await diverges(elected, state))
+  const isBehind = log.logEndOffset < uploadedEndOf(state) || (await diverges(elected, state))
   if (!isBehind && !lacksMarkers(elected, state)) return
   if (state.startOffset >= state.endOffset) {
     return change(() => log.truncateFullyAndStartAt(state.startOffset))

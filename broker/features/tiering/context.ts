@@ -27,7 +27,10 @@ export type RestoreLowering = (
   record: { readonly key: Buffer; readonly value: Buffer },
   restore: {
     readonly restores: number
-    readonly endOf: (place: { readonly topicId: string; readonly partition: number }) => number
+    readonly endOf: (topicPartition: {
+      readonly topicId: string
+      readonly partition: number
+    }) => number
   },
 ) => Buffer | null
 
@@ -85,13 +88,13 @@ export function stateOf({ image, log }: Pick<LedLog, 'image' | 'log'>): RemoteLo
 }
 
 /** Nothing below it is left to upload. */
-export function floorOf({ startOffset, endOffset }: RemoteLog): number {
+export function uploadedEndOf({ startOffset, endOffset }: RemoteLog): number {
   return Math.max(startOffset, endOffset)
 }
 
 /** Whether the disk has deleted records of which the metadata knows no upload. */
 export function hasGap(state: RemoteLog, log: LocalLog): boolean {
-  return state.isTiered && log.logStartOffset > floorOf(state)
+  return state.isTiered && log.logStartOffset > uploadedEndOf(state)
 }
 
 export function isForgotten({ forgotten }: RemoteLog, sequence: number): boolean {

@@ -4,7 +4,7 @@
 
 import type { Span } from '@samsa/controller/bucket/fields'
 import { unfinishedFrom } from '../../log/partition-log.ts'
-import { floorOf, hasGap, type LedLog, stateOf } from './context.ts'
+import { hasGap, type LedLog, stateOf, uploadedEndOf } from './context.ts'
 
 /** May be below the present start. For `finished` see `unfinishedFrom`. */
 export async function retainedStart(
@@ -20,11 +20,13 @@ export async function retainedStart(
   if (!cleanupPolicy.delete || hasGap(state, log)) return state.startOffset
   const oldestMs = retentionMs < 0 ? Number.NEGATIVE_INFINITY : store.clock.nowMs() - retentionMs
   let overBytes =
-    retentionBytes < 0 ? -1 : state.bytes + (await log.bytesFrom(floorOf(state))) - retentionBytes
+    retentionBytes < 0
+      ? -1
+      : state.bytes + (await log.bytesFrom(uploadedEndOf(state))) - retentionBytes
   const isExpired = (span: Span) =>
     span.endOffset <= state.startOffset || span.retainedMs < oldestMs || span.bytes <= overBytes
   let start = state.startOffset
-  if (state.first === null || isExpired(state)) start = floorOf(state)
+  if (state.first === null || isExpired(state)) start = uploadedEndOf(state)
   else if (hasStore && isExpired(state.first)) {
     const contents = await store.manifests.contents(state.manifest)
     for await (const entry of store.manifests.objects(contents, () => true)) {

@@ -18,7 +18,7 @@ export interface Flaw {
   readonly isInMemory: boolean
 }
 
-export interface Doubts {
+export interface InspectionScope {
   readonly readsAll: boolean
   /** An object that a listing lacks is in doubt. */
   readonly lists: boolean
@@ -39,22 +39,22 @@ export class Inspection {
   /** `flaws` lacks some that only a read would find again. */
   hasMore = false
   readonly #led: LedLog
-  readonly #doubts: Doubts
+  readonly #scope: InspectionScope
   #listed: ReadonlySet<string> | null = null
   #isOldest = true
   /** Flaws come in runs, so the object after one is in doubt. */
   #followsFlaw = false
 
-  constructor(led: LedLog, doubts: Doubts) {
+  constructor(led: LedLog, scope: InspectionScope) {
     this.#led = led
-    this.#doubts = doubts
+    this.#scope = scope
   }
 
   /** Goes by offsets, because uploads and retention replace the manifest meanwhile. */
   async run(first: RemoteLog): Promise<void> {
     const { store, image } = this.#led
     const { manifests, bucket } = store
-    if (this.#doubts.lists) {
+    if (this.#scope.lists) {
       const listed = new Set<string>()
       for (const folder of foldersOf(image(), first)) {
         for (const key of await keysOf(bucket, folder)) listed.add(key)
@@ -93,7 +93,7 @@ export class Inspection {
 
   async #data(entry: Entry): Promise<void> {
     const { store, signal } = this.#led
-    const { readsAll, readsOldest, suspects } = this.#doubts
+    const { readsAll, readsOldest, suspects } = this.#scope
     const { key, keyIds, bytes } = entry
     signal.throwIfAborted()
     if (entry.endOffset <= (stateOf(this.#led)?.startOffset ?? 0)) return
@@ -119,7 +119,7 @@ export class Inspection {
     try {
       const keyId = await this.#led.store.bucket.verify(key)
       if (keyId === null) return missing(key)
-      await this.#doubts.onRead(bytes, keyId)
+      await this.#scope.onRead(bytes, keyId)
       return null
     } catch (error) {
       if (error instanceof ObjectError) return error
@@ -138,7 +138,7 @@ export class Inspection {
         : await manifests.has(await manifests.contents(manifest), key)
     if (!isCurrent) return false
     const flaw = { key, defect, reason, entry, isInMemory }
-    const isLost = !isMendable(this.#led, flaw)
+    const isLost = !isRepairable(this.#led, flaw)
     if (isLost) this.lostEnd = Math.max(this.lostEnd, entry?.endOffset ?? 0)
     if (++this.count <= flawsMax || !isLost) this.flaws.push(flaw)
     else this.hasMore ||= defect !== 'missing'
@@ -146,12 +146,12 @@ export class Inspection {
   }
 
   #isLocal(entry: Entry): boolean {
-    return isMendable(this.#led, { entry, isInMemory: false })
+    return isRepairable(this.#led, { entry, isInMemory: false })
   }
 }
 
 /** Whether this broker has what it takes to write the object again. */
-export function isMendable(led: LedLog, flaw: Pick<Flaw, 'entry' | 'isInMemory'>): boolean {
+export function isRepairable(led: LedLog, flaw: Pick<Flaw, 'entry' | 'isInMemory'>): boolean {
   const state = stateOf(led)
   if (flaw.isInMemory && flaw.entry !== null) return true
   if (state?.isTiered !== true) return true

@@ -3,7 +3,7 @@
 
 import type { Throttle } from '../../log/upkeep/throttle.ts'
 import { type LedLog, stateOf } from './context.ts'
-import { type Flaw, Inspection, isMendable } from './inspection.ts'
+import { type Flaw, Inspection, isRepairable } from './inspection.ts'
 import { firstProbeMs, flawsMax, sweepEveryMs } from './limits.ts'
 
 /** `readRate` is shared by all logs of a broker. */
@@ -42,7 +42,7 @@ export class Inspector {
   }
 
   get mendable(): Flaw[] {
-    return this.flaws.filter((flaw) => isMendable(this.#led, flaw))
+    return this.flaws.filter((flaw) => isRepairable(this.#led, flaw))
   }
 
   /** Whether something has happened since the last inspection that it must look into. */
@@ -70,7 +70,7 @@ export class Inspector {
         : `${reported} was unreadable, and is being looked at again`
     }
     const { count, hasMore, lostEnd } = this.#found
-    const lost = this.flaws.find((flaw) => !isMendable(this.#led, flaw))
+    const lost = this.flaws.find((flaw) => !isRepairable(this.#led, flaw))
     const end = Math.max(lostEnd, lost?.entry?.endOffset ?? this.#led.log.logStartOffset)
     const fix =
       lost === undefined
@@ -92,7 +92,7 @@ export class Inspector {
   }
 
   /** Others may hide behind them, such as the objects of a page. */
-  noteMended(flaws: readonly Flaw[]): void {
+  noteRepaired(flaws: readonly Flaw[]): void {
     if (flaws.length === 0) return
     this.verified.mendedCount += flaws.length
     this.#flaws = this.#flaws.filter((one) => flaws.every(({ key }) => key !== one.key))
@@ -123,10 +123,10 @@ export class Inspector {
     const reported = stateOf(this.#led)?.flaws ?? []
     const suspects = new Set([...reported, ...noted, ...this.#flaws.map(({ key }) => key)])
     const lists = misses > this.#listedAt || suspects.size > 0
-    const doubts = { readsAll, readsOldest, suspects, lists }
-    let found = await this.#run(doubts)
+    const scope = { readsAll, readsOldest, suspects, lists }
+    let found = await this.#run(scope)
     if (reported.includes(more) && found.count < flawsMax && !readsAll) {
-      found = await this.#run({ ...doubts, readsAll: true })
+      found = await this.#run({ ...scope, readsAll: true })
     }
     this.#found = found
     this.#flaws = found.flaws
@@ -138,15 +138,15 @@ export class Inspector {
     if (readsAll) this.verified.atMs = beganMs
   }
 
-  async #run(doubts: Omit<ConstructorParameters<typeof Inspection>[1], 'onRead'>) {
+  async #run(scope: Omit<ConstructorParameters<typeof Inspection>[1], 'onRead'>) {
     const { verified } = this
-    if (doubts.readsAll) Object.assign(verified, { bytes: 0, mendedCount: 0, keyIds: new Set() })
+    if (scope.readsAll) Object.assign(verified, { bytes: 0, mendedCount: 0, keyIds: new Set() })
     const onRead = (bytes: number, keyId: string) => {
-      if (doubts.readsAll) verified.bytes += bytes
+      if (scope.readsAll) verified.bytes += bytes
       verified.keyIds.add(keyId)
       return this.#led.readRate.pay(bytes)
     }
-    const inspection = new Inspection(this.#led, { ...doubts, onRead })
+    const inspection = new Inspection(this.#led, { ...scope, onRead })
     const state = stateOf(this.#led)
     if (state?.manifest) await inspection.run(state)
     return inspection

@@ -3,7 +3,7 @@
 
 import { type DeletedTopic, type RemoteLog, remoteLogKey } from '@samsa/controller/bucket/fields'
 import type { LocalLog } from '../../log/local-log.ts'
-import { floorOf, isAppendOnly, type LedLog } from './context.ts'
+import { isAppendOnly, type LedLog, uploadedEndOf } from './context.ts'
 import { missing } from './log/manifests.ts'
 import { upload } from './upload.ts'
 
@@ -21,7 +21,7 @@ export async function uploadRest(
 ): Promise<'done' | 'more' | 'gap'> {
   const { log, store, image } = led
   const state = image().remoteLogs.get(remoteLogKey({ ...topic, partition: log.partition }))
-  if (to <= (state?.manifest ? floorOf(state) : from)) return 'done'
+  if (to <= (state?.manifest ? uploadedEndOf(state) : from)) return 'done'
   if (!state?.manifest && log.logStartOffset > from) return 'gap'
   if (state === undefined) {
     // As a backup, which suits a topic with any configs.
@@ -61,7 +61,7 @@ export async function findDamage(log: LocalLog, isOver: () => boolean): Promise<
 }
 
 function continues({ log }: LedLog, state: RemoteLog): boolean {
-  const floor = floorOf(state)
+  const floor = uploadedEndOf(state)
   if (state.isTiered || floor <= log.logStartOffset) return floor >= log.logStartOffset
   return log.epochForOffset(floor - 1) === state.epochs.at(-1)?.epoch
 }

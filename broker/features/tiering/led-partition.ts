@@ -98,10 +98,10 @@ export class LedPartition {
   inspect(): Promise<boolean> {
     const { log, logger } = this.led
     return this.#attempt('an inspection', async () => {
-      const wasSound = this.inspector.flaws.length === 0
+      const wasIntact = this.inspector.flaws.length === 0
       await this.inspector.inspect()
       const fields = { topic: log.topic, partition: log.partition, reason: this.inspector.problem }
-      if (wasSound && fields.reason !== null) logger.error(fields, 'objects cannot be read')
+      if (wasIntact && fields.reason !== null) logger.error(fields, 'objects cannot be read')
     })
   }
 

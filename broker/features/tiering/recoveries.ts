@@ -3,7 +3,7 @@
 //
 //   NAME/recovery-TIME   a quorum was founded then
 
-import { listBackups, soundCopy } from './backups.ts'
+import { latestIntactCopy, listBackups } from './backups.ts'
 import { type Bucket, BucketError, keysOf } from './bucket/bucket.ts'
 import { markerKey } from './claim.ts'
 
@@ -48,5 +48,5 @@ export async function claimRecovery(bucket: Store, claim: RecoveryClaim): Promis
 async function backedUpRecovery(bucket: Store, name: string): Promise<number> {
   const source = { store: { bucket } }
   if ((await listBackups(source, name)).length === 0) return 0
-  return (await soundCopy(source, name)).copy.header.recoveredAtMs
+  return (await latestIntactCopy(source, name)).copy.header.recoveredAtMs
 }

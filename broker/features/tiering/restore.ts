@@ -4,7 +4,7 @@
 import { isNamed, nameInBucket } from '@samsa/controller/bucket/name'
 import { isNewCluster } from '@samsa/controller/bucket/restore'
 import { imageOfCopy } from '@samsa/controller/recovery/copy'
-import { examineAll, type Found, latestBackups, soundCopy } from './backups.ts'
+import { examineAll, type Found, latestBackups, latestIntactCopy } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
 import { takeName } from './claim.ts'
 import { isKeeper, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
@@ -43,7 +43,7 @@ export async function restoreCluster(
 type Origin = Awaited<ReturnType<typeof latestOf>>
 
 async function latestOf(context: TieringContext, name: string) {
-  const { copy, flaw } = await soundCopy(context, name)
+  const { copy, flaw } = await latestIntactCopy(context, name)
   const notes = flaw === null ? [] : [`An older copy of the metadata was used: ${flaw.message}.`]
   return { image: imageOfCopy(copy), notes }
 }

@@ -35,7 +35,7 @@ export interface RoundsOptions extends TieringContext {
   readonly unpackerOf: (log: LocalLog) => UnpackBatch
 }
 
-type Duty = 'bucket' | 'keys' | 'metadata' | 'deleted topics' | 'retired clusters'
+type RoundTask = 'bucket' | 'keys' | 'metadata' | 'deleted topics' | 'retired clusters'
 
 export class Rounds {
   readonly relatives: Relatives
@@ -53,7 +53,7 @@ export class Rounds {
   #led = new Map<Leading, LedPartition>()
   /** The topics at the last look, to know partitions that have had no records before it. */
   #seen: { readonly topics: MetadataImage['topicsById']; readonly atMs: number }[] = []
-  readonly #problems = new Map<Duty, string>()
+  readonly #problems = new Map<RoundTask, string>()
   #hasStore = false
   #unusableSinceMs: number | null = null
   #hurriedUntilMs = -1
@@ -138,25 +138,28 @@ export class Rounds {
     })
   }
 
-  async #asKeeper(duty: Duty, work: () => Promise<void>): Promise<void> {
-    if (!isKeeper(this.#options)) this.#problems.delete(duty)
-    else if (this.#hasStore && this.#options.replicas().inContact) await this.#attempt(duty, work)
+  async #asKeeper(task: RoundTask, work: () => Promise<void>): Promise<void> {
+    if (!isKeeper(this.#options)) this.#problems.delete(task)
+    else if (this.#hasStore && this.#options.replicas().inContact) await this.#attempt(task, work)
   }
 
-  async #attempt(duty: Duty, work: () => Promise<void>): Promise<boolean> {
+  async #attempt(task: RoundTask, work: () => Promise<void>): Promise<boolean> {
     const { logger, store, image } = this.#options
     // Brokers of a new cluster wait for the first one.
     const isNews = image().backup.sequence > 0 || isKeeper(this.#options)
     try {
       await work()
-      if (this.#problems.delete(duty)) logger.info({ duty }, 'the bucket is in use')
+      if (this.#problems.delete(task)) logger.info({ duty: task }, 'the bucket is in use')
       return true
     } catch (error) {
       const { message } = error as Error
-      if (this.#problems.get(duty) !== message && isNews && !store.aborted) {
-        logger.warn({ duty, reason: message }, 'work on the bucket failed, and will be repeated')
+      if (this.#problems.get(task) !== message && isNews && !store.aborted) {
+        logger.warn(
+          { duty: task, reason: message },
+          'work on the bucket failed, and will be repeated',
+        )
       }
-      this.#problems.set(duty, message)
+      this.#problems.set(task, message)
       return false
     }
   }

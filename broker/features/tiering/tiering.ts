@@ -68,8 +68,8 @@ export class Tiering implements PartitionTiering {
     if (this.#options.url !== null) this.rounds.undo.deleted(leading)
   }
 
-  afterLeaving: PartitionTiering['afterLeaving'] = (place, work) =>
-    this.rounds.undo.afterLeaving(place, work)
+  afterLeaving: PartitionTiering['afterLeaving'] = (leadership, work) =>
+    this.rounds.undo.afterLeaving(leadership, work)
 
   readonly #tier = (log: LocalLog): TieredLog => {
     const { store, image, replicas, isRegistered: isCurrent } = this.#options
@@ -83,9 +83,9 @@ export class Tiering implements PartitionTiering {
       return known.state?.isTiered ? known.state : undefined
     }
     const raiseStart = async (startOffset: number) => {
-      const place = { topicId, partition, leaderEpoch: replica()?.leading?.leaderEpoch ?? -1 }
+      const leadership = { topicId, partition, leaderEpoch: replica()?.leading?.leaderEpoch ?? -1 }
       const start = { isTiered: true, startOffset, completeAtMs: -1, upload: null }
-      await this.#commits.commit({ ...place, ...start })
+      await this.#commits.commit({ ...leadership, ...start })
       replica()?.wakeReaders()
     }
     const wake = () => replica()?.wakeReaders()

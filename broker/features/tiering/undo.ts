@@ -101,9 +101,9 @@ export class Undo {
     const { topicId, index: partition, leaderEpoch } = leading
     const goal = { ...this.#goal(Math.min(waitMs, undoTimeouts.clientMs)), neededEnd }
     await this.#inTurn(log, async () => {
-      const place = { topicId, partition, brokerId, leaderEpoch }
+      const leadership = { topicId, partition, brokerId, leaderEpoch }
       const outcome = await controller
-        .keepTopic({ ...place, cause, localStartOffset: log.logStartOffset })
+        .keepTopic({ ...leadership, cause, localStartOffset: log.logStartOffset })
         .catch((error: unknown) => {
           if (!(error instanceof ControllerError)) throw error
           throw new BrokerError('REQUEST_TIMED_OUT', error.message, { cause: error })
@@ -204,12 +204,12 @@ export class Undo {
   ): Promise<void> {
     const { store, commits } = this.#options
     const { goal, isOver, failure } = run
-    const place = {
+    const leadership = {
       topicId: topic.topicId,
       partition: leading.index,
       leaderEpoch: leading.leaderEpoch,
     }
-    const led = this.#ledLog(leading, place, isOver)
+    const led = this.#ledLog(leading, leadership, isOver)
     const { log } = led
     const has = (name: string, value: RegExp) =>
       topic.configs.some((one) => one.name === name && value.test(one.value))
@@ -233,7 +233,7 @@ export class Undo {
         else if (isWanted && !isWhole) end = 'a transaction is open, or the leader is new'
         else {
           const nothing = { isTiered: false, startOffset: 0, completeAtMs: -1, upload: null }
-          await commits.commit({ ...place, ...nothing }, { isLast: true })
+          await commits.commit({ ...leadership, ...nothing }, { isLast: true })
           end = 'the metadata is behind'
         }
       } catch (error) {
@@ -246,7 +246,7 @@ export class Undo {
 
   #ledLog(
     leading: Led,
-    place: { topicId: string; partition: number; leaderEpoch: number },
+    leadership: { topicId: string; partition: number; leaderEpoch: number },
     isOver: () => boolean,
   ): LedLog {
     const { commits, unpackerOf } = this.#options
@@ -260,7 +260,7 @@ export class Undo {
           if (isOver()) throw new Error('the upload was given up')
         },
       },
-      commit: (change) => commits.commit({ ...change, ...place }),
+      commit: (change) => commits.commit({ ...change, ...leadership }),
       findDamage: () => (damage ??= findDamage(log, isOver)),
       unpack: unpackerOf(log),
       dropped: { bytes: 0, objects: 0 },

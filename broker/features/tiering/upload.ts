@@ -4,7 +4,7 @@
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { decodeSnapshot, encodeSnapshot } from '../../log/producer/producer-snapshot.ts'
 import { ProducerState } from '../../log/producer/producer-state.ts'
-import { changeOf, floorOf, isAppendOnly, keysFor, type LedLog } from './context.ts'
+import { changeOf, isAppendOnly, keysFor, type LedLog, uploadedEndOf } from './context.ts'
 import { type CopyOptions, copyRange } from './log/copy.ts'
 import { abortedBeyond, type Entry, emptyManifest, type Manifest, spanOf } from './log/formats.ts'
 import { writeManifest } from './log/manifest-writer.ts'
@@ -34,7 +34,7 @@ export async function upload(led: LedLog, plan: UploadPlan): Promise<void> {
   const { log, store } = led
   const { state, to, marks, onGap } = plan
   const isRewrite = !state.isTiered && plan.base === null
-  const from = isRewrite ? log.logStartOffset : floorOf(state)
+  const from = isRewrite ? log.logStartOffset : uploadedEndOf(state)
   // Once all its records are deleted, an unclean leader may have had other producers before them.
   const base =
     plan.base?.endOffset === from && state.startOffset < from ? plan.base : emptyManifest(from)

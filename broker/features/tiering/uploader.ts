@@ -8,20 +8,20 @@ import { heldFrom } from '../../log/local-log.ts'
 import { ObjectError } from './bucket/bucket.ts'
 import {
   changeOf,
-  floorOf,
   hasGap,
   isAppendOnly,
   type LedLog,
   type Mode,
   modeOf,
   stateOf,
+  uploadedEndOf,
 } from './context.ts'
-import { isMendable } from './inspection.ts'
+import { isRepairable } from './inspection.ts'
 import type { Inspector } from './inspector.ts'
 import { backupGrowthMax } from './limits.ts'
 import { isInherited, type Manifest } from './log/formats.ts'
-import { mend } from './mend.ts'
 import { reconcile } from './reconcile.ts'
+import { repair } from './repair.ts'
 import { type Mark, upload } from './upload.ts'
 
 const compacted = new Error('compaction has overtaken the backup')
@@ -71,7 +71,7 @@ export class Uploader {
   /** The first offset that is left to upload. */
   get pendingFrom(): number {
     const { state } = this
-    return state?.isTiered || state?.manifest ? floorOf(state) : this.#led.log.logStartOffset
+    return state?.isTiered || state?.manifest ? uploadedEndOf(state) : this.#led.log.logStartOffset
   }
 
   /** Call in each round, once the high watermark is known. */
@@ -184,8 +184,8 @@ export class Uploader {
       return false
     }
     const manifest = await this.#download(state)
-    const isSound = manifest !== null && !hasGap(state, led.log)
-    if (!(isSound && this.#isReconciled) && (await reconcile(led, state, manifest))) return false
+    const isIntact = manifest !== null && !hasGap(state, led.log)
+    if (!(isIntact && this.#isReconciled) && (await reconcile(led, state, manifest))) return false
     this.#isReconciled = true
     const hadOrphans = this.#hasOrphans
     if (mode === null) {
@@ -197,13 +197,13 @@ export class Uploader {
       this.#hasOrphans = true
       const losses = this.#losses
       const { mendable } = this.#inspector
-      const isKept = manifest !== null && (state.isTiered || this.#isMendableBackup(state))
+      const isKept = manifest !== null && (state.isTiered || this.#isRepairableBackup(state))
       const onGap = (offset: number) => this.#check(offset)
       if (isKept && mendable.length > 0)
-        await mend(led, { state, manifest, flaws: mendable, onGap })
+        await repair(led, { state, manifest, flaws: mendable, onGap })
       else await this.#upload(state, mendable.length > 0 ? null : manifest)
       this.#losses -= losses
-      this.#inspector.noteMended(mendable)
+      this.#inspector.noteRepaired(mendable)
     }
     this.#hasOrphans = false
     return !hadOrphans
@@ -214,14 +214,14 @@ export class Uploader {
     if (key === '') return null
     const manifest = await this.#led.store.manifests.download(key).catch((error: unknown) => {
       const flaw = { entry: null, isInMemory: false }
-      if (error instanceof ObjectError && isMendable(this.#led, flaw)) return null
+      if (error instanceof ObjectError && isRepairable(this.#led, flaw)) return null
       throw error
     })
     if (manifest === null && this.#losses === 0) this.noteLoss()
     return manifest
   }
 
-  #isMendableBackup(state: RemoteLog): boolean {
+  #isRepairableBackup(state: RemoteLog): boolean {
     return isAppendOnly(this.#led.log) && this.#continues(state)
   }
 

@@ -15,24 +15,24 @@ import {
 import { compressionIds, compressionType, decompress } from '@samsa/proto/record/compression/codecs'
 import { UnpackLimitError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
-import { type Packing, repacked } from '@samsa/proto/record/repack'
+import { type CompressionOptions, recompressed } from '@samsa/proto/record/repack'
 import { type ProduceRules, unpackProduced, validateProduced } from '@samsa/proto/record/validate'
 import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { collectYoung } from '../../runtime/garbage.ts'
 import { YoungMemory } from '../../runtime/young-memory.ts'
 import {
-  checkedHereMax,
-  packedHereMax,
+  inlineCheckedMax,
+  inlineCompressedBytesMax,
+  inlineDecompressedBytesMax,
   unpackedBytesMax,
   unpackedBytesPerCollection,
-  unpackedHereMax,
   unpackedTimesMax,
 } from '../limits.ts'
 import type { LogConfig } from '../log-config.ts'
 import { throwAsBrokerError } from '../log-errors.ts'
 import type { AppendOrigin } from '../partition-log.ts'
-import { packingFor } from './packing.ts'
+import { compressionFor } from './packing.ts'
 import {
   type CheckedRecords,
   checkQueueRecords,
@@ -76,7 +76,7 @@ export function checkBatch(batch: Buffer, check: BatchCheck): Buffer {
 export function checkSmallBatch(batch: Buffer, check: BatchCheck): Buffer {
   if (isLarge(batch, check.config)) throw new LargeBatchError(check)
   try {
-    return checkOrRestamp(batch, check, unpackedHereMax)
+    return checkOrRestamp(batch, check, inlineDecompressedBytesMax)
   } catch (error) {
     if (!(error instanceof BrokerError && error.cause instanceof UnpackLimitError)) throw error
     throw new LargeBatchError(check)
@@ -85,10 +85,11 @@ export function checkSmallBatch(batch: Buffer, check: BatchCheck): Buffer {
 
 /** Decided by the header only. A batch that is refused for its size needs no other thread. */
 function isLarge(batch: Buffer, config: LogConfig): boolean {
-  if (batch.length > config.maxMessageBytes || batch.length <= packedHereMax) return false
+  if (batch.length > config.maxMessageBytes || batch.length <= inlineCompressedBytesMax)
+    return false
   if (compressionId(batch, 0) !== compressionIds.none) return true
-  const isPacked = packingOf(batch, config) !== null
-  return batch.length > (isPacked ? unpackedHereMax : checkedHereMax)
+  const isPacked = compressionOf(batch, config) !== null
+  return batch.length > (isPacked ? inlineDecompressedBytesMax : inlineCheckedMax)
 }
 
 /** When the clocks of two nodes disagree, the leader's counts: no client could mend the batch. */
@@ -126,7 +127,7 @@ function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number):
   const { config, nowMs } = check
   requireSize(batch, config.maxMessageBytes)
   if (isHolding(batch, 0)) throw new BrokerError('INVALID_RECORD', 'the batch has an unknown bit')
-  const packing = packingOf(batch, config)
+  const packing = compressionOf(batch, config)
   const rules = produceRules(config, nowMs, unpackedBytes)
   const isQueue = hasQueueRules(check)
   let unpacked: Buffer | null
@@ -142,7 +143,7 @@ function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number):
   const changed = isQueue ? queueBatch(batch, unpacked, check) : null
   if (changed !== null) return changed
   if (packing === null) return batch
-  const stored = repacked(batch, unpacked, packing)
+  const stored = recompressed(batch, unpacked, packing)
   requireSize(stored, config.maxMessageBytes)
   return stored
 }
@@ -150,10 +151,10 @@ function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number):
 /** A batch of the broker itself (origin `coordinator`): not validated, only recompressed. */
 function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
   assert(batch.length >= batchHeaderBytes && batchSize(batch, 0) === batch.length, 'one batch')
-  const packing = packingOf(batch, config)
+  const packing = compressionOf(batch, config)
   if (packing === null || isHolding(batch, 0)) return batch
   const content = batch.subarray(batchHeaderBytes)
-  return repacked(batch, decompress(compressionId(batch, 0), content, unpackedBytes), packing)
+  return recompressed(batch, decompress(compressionId(batch, 0), content, unpackedBytes), packing)
 }
 
 /** The batch as a topic with queue features stores it; null if these change nothing. */
@@ -170,11 +171,14 @@ function queueBatch(batch: Buffer, unpacked: Buffer, check: BatchCheck): Buffer 
   if (!isForwarded && !isHiding && found.rewritten === null) return null
   // Uncompressed, consumers can be given the other records without decompression (held-records.ts).
   const compression = isHiding ? 'none' : (compressionType(compressionId(batch, 0)) ?? 'none')
-  const packing = (isHiding ? null : packingOf(batch, config)) ?? { compression, level: undefined }
+  const packing = (isHiding ? null : compressionOf(batch, config)) ?? {
+    compression,
+    level: undefined,
+  }
   const source = found.rewritten ?? batch
   const content = found.rewritten?.subarray(batchHeaderBytes) ?? unpacked
   const isReady = compressionId(source, 0) === compressionIds[packing.compression]
-  const stored = isReady ? source : repacked(source, content, packing)
+  const stored = isReady ? source : recompressed(source, content, packing)
   requireSize(stored, config.maxMessageBytes)
   const isKeyed = found.isAnyNamed && check.hold?.hasKeyedNames === true
   const bits = (isHiding ? batchAttribute.holding : 0) | (isKeyed ? batchAttribute.keyedNames : 0)
@@ -213,6 +217,8 @@ export function unpackedMax({ maxMessageBytes }: LogConfig): number {
 }
 
 /** The compression that the topic requires; null if the batch needs no change. */
-function packingOf(batch: Buffer, config: LogConfig): Packing | null {
-  return isControl(batch, 0) ? null : packingFor(compressionType(compressionId(batch, 0)), config)
+function compressionOf(batch: Buffer, config: LogConfig): CompressionOptions | null {
+  return isControl(batch, 0)
+    ? null
+    : compressionFor(compressionType(compressionId(batch, 0)), config)
 }

@@ -10,7 +10,7 @@ import type { RecordCursor, RecordHeader } from '@samsa/proto/record/record-curs
 import { RecordError } from '@samsa/proto/record/record-error'
 import { recordTimestamp } from '@samsa/proto/record/records'
 import type { LogConfig } from '../log-config.ts'
-import { packingFor } from './packing.ts'
+import { compressionFor } from './packing.ts'
 
 export interface Delivery {
   /** The batch that the records came in. */
@@ -61,7 +61,7 @@ export function checkDelivery(
 
 /** The size after the target's own compression; 0 if it stores the batch as it comes. */
 function storedBytes(record: RecordInput, provided: CompressionType, target: LogConfig): number {
-  const packing = packingFor(provided, target)
+  const packing = compressionFor(provided, target)
   if (packing === null) return 0
   const level = packing.level === undefined ? {} : { compressionLevel: packing.level }
   return encodeBatch([record], { compression: packing.compression, ...level }).length

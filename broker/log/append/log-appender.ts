@@ -23,7 +23,7 @@ import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
-import { relativeOffsetMax, unpackedHereMax } from '../limits.ts'
+import { inlineDecompressedBytesMax, relativeOffsetMax } from '../limits.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import { noRoomError, storageError, throwAsBrokerError } from '../log-errors.ts'
 import type { LogState } from '../log-state.ts'
@@ -142,7 +142,7 @@ export class LogAppender implements WriteHost {
     const firstOffset = state.nextOffset
     let write = alreadyWritten
     for (let at = 0; at < records.length; at += batchSize(records, at)) {
-      const latest = latestTimestampWithin(records, at, unpackedHereMax)
+      const latest = latestTimestampWithin(records, at, inlineDecompressedBytesMax)
       write = this.#add(records, at, batchSize(records, at), { nowMs, latest })
     }
     return new Appended(write, {

@@ -1,14 +1,14 @@
 // The compression in which a topic stores batches (compression.type). Pure.
 
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
-import type { Packing } from '@samsa/proto/record/repack'
+import type { CompressionOptions } from '@samsa/proto/record/repack'
 import type { LogConfig } from '../log-config.ts'
 
 /** Null if the topic stores a batch with this compression as it is. */
-export function packingFor(
+export function compressionFor(
   provided: CompressionType | undefined,
   config: LogConfig,
-): Packing | null {
+): CompressionOptions | null {
   if (config.compressionType === 'producer') return null
   const compression = config.compressionType === 'uncompressed' ? 'none' : config.compressionType
   return compression === provided ? null : { compression, level: levelOf(compression, config) }

@@ -24,7 +24,7 @@ import {
 import { recordTimestamp } from '@samsa/proto/record/records'
 import type { HoldContext, LogConfig } from '../log-config.ts'
 import { checkDelivery, type Delivery } from './delivery-check.ts'
-import { packingFor } from './packing.ts'
+import { compressionFor } from './packing.ts'
 
 export interface QueueCheck {
   readonly config: LogConfig
@@ -127,7 +127,7 @@ function deliveryOf(batch: Buffer, { config, nowMs, isCopy, hold }: QueueCheck):
   if (isCopy === true) return null
   if (config.deliveryTarget === '') return { batch, nowMs, compression: 'none', target: config }
   const headers = compressionType(compressionId(batch, 0)) ?? 'none'
-  const compression = packingFor(headers, config)?.compression ?? headers
+  const compression = compressionFor(headers, config)?.compression ?? headers
   return hold?.target ? { batch, nowMs, compression, target: hold.target } : null
 }
 

@@ -87,7 +87,7 @@ export class BatchCleaner {
     this.recordsRead += recordCount(buffer, at)
     if (isGone) return facts.mustStay ? emptied(buffer, at) : null
     const cursor = recordCursor(buffer, at, this.#rules.unpackedBytesMax)
-    this.#judge(cursor, buffer, at, isMarker, isDue)
+    this.#decide(cursor, buffer, at, isMarker, isDue)
     if (this.#keptCount === 0) return facts.mustStay ? emptied(buffer, at) : null
     this.recordsKept += this.#keptCount
     const waits = this.#hasTombstone || (isMarker && facts.isNeedlessMarker)
@@ -107,7 +107,7 @@ export class BatchCleaner {
     return horizonMs <= horizonMsMax ? horizonMs : null
   }
 
-  #judge(
+  #decide(
     cursor: RecordCursor,
     buffer: Buffer,
     at: number,

@@ -27,8 +27,8 @@ export class SegmentOutput {
 
   constructor(disk: Disk, { directory, baseOffset, indexIntervalBytes }: OutputOptions) {
     const context = { files: new OpenFiles(disk, openFilesMax), pages: new IndexPages() }
-    const birth = { createdMs: 0, jitterMs: 0 }
-    this.#segment = new Segment(context, directory, baseOffset, birth, cleanedSuffix)
+    const creation = { createdMs: 0, jitterMs: 0 }
+    this.#segment = new Segment(context, directory, baseOffset, creation, cleanedSuffix)
     this.#indexIntervalBytes = indexIntervalBytes
   }
 

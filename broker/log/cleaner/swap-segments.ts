@@ -22,9 +22,15 @@ export async function swapSegments(
   const [first] = old
   assert(first !== undefined && !old.includes(segments.active), 'segments that are closed')
   const { disk } = environment.context.files
-  const birth = { createdMs: environment.clock.nowMs(), jitterMs: 0 }
+  const creation = { createdMs: environment.clock.nowMs(), jitterMs: 0 }
   const { directory } = identity
-  const fresh = new Segment(environment.context, directory, first.baseOffset, birth, cleanedSuffix)
+  const fresh = new Segment(
+    environment.context,
+    directory,
+    first.baseOffset,
+    creation,
+    cleanedSuffix,
+  )
   await fresh.load()
   // If the files are not those that were cleaned, the old segments are kept.
   const { path } = fresh.file

@@ -23,31 +23,31 @@ export interface DamageSearch {
 
 export interface Damage {
   /** Position of the first valid batch after the damage; -1 if there is none. */
-  readonly soundBatchAt: number
+  readonly validBatchAt: number
   /** Whether a page in between never reached the device. */
   readonly hasMissingPage: boolean
 }
 
 /** Examines everything from the damage to the segment's end. */
 export async function examineDamage(search: DamageSearch): Promise<Damage> {
-  const soundBatchAt = await findSoundBatch(search)
-  const gapEnd = soundBatchAt < 0 ? search.to : soundBatchAt
+  const validBatchAt = await findValidBatch(search)
+  const gapEnd = validBatchAt < 0 ? search.to : validBatchAt
   const hasMissingPage = await search.file.use((file) => file.hasMissingPage(search.from, gapEnd))
-  return { soundBatchAt, hasMissingPage }
+  return { validBatchAt, hasMissingPage }
 }
 
 /**
  * Tries every byte, because the sizes in damaged headers cannot be trusted. Offsets are not
  * checked: the checksum does not cover them, so they may be what is damaged.
  */
-async function findSoundBatch(search: DamageSearch): Promise<number> {
+async function findValidBatch(search: DamageSearch): Promise<number> {
   for (let start = search.from; start < search.to; start += scanChunkBytes) {
     const end = Math.min(start + scanChunkBytes, search.to)
     const size = Math.min(end + batchHeaderBytes, search.to) - start
     const piece = await readPiece(search.file, start, size)
     for (let at = 0; at < end - start; at++) {
       if (piece[at + batchField.magic] !== batchMagic) continue
-      if (await isSoundBatch(search, piece, at, start + at)) return start + at
+      if (await isValidBatch(search, piece, at, start + at)) return start + at
     }
   }
   return -1
@@ -59,7 +59,7 @@ async function readPiece(file: LogFile, position: number, size: number): Promise
   return buffer.subarray(0, count)
 }
 
-async function isSoundBatch(
+async function isValidBatch(
   search: DamageSearch,
   piece: Buffer,
   at: number,

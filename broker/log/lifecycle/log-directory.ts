@@ -145,7 +145,7 @@ export class LogDirectory implements LogEnvironment {
   async checkSpace(): Promise<void> {
     this.#isCheckingSpace = true
     try {
-      this.#judgeSpace(await this.disk.space(this.path))
+      this.#evaluateSpace(await this.disk.space(this.path))
     } finally {
       this.#isCheckingSpace = false
       this.#spaceCheckedMs = this.clock.monotonicMs()
@@ -162,7 +162,7 @@ export class LogDirectory implements LogEnvironment {
   async space(): Promise<DiskSpace> {
     const space = await this.disk.space(this.path)
     const isDue = this.clock.monotonicMs() - this.#spaceCheckedMs >= spaceCheckIntervalMs
-    if (isDue || !this.full) this.#judgeSpace(space)
+    if (isDue || !this.full) this.#evaluateSpace(space)
     return space
   }
 
@@ -171,7 +171,7 @@ export class LogDirectory implements LogEnvironment {
     return this.#config().logDirReserveBytes ?? fitting
   }
 
-  #judgeSpace(space: DiskSpace): void {
+  #evaluateSpace(space: DiskSpace): void {
     const { usableBytes } = space
     const logDirReserveBytes = this.#reserveOf(space)
     this.#roomBytes = usableBytes - logDirReserveBytes

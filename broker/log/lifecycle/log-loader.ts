@@ -77,7 +77,7 @@ class LogLoader {
   readonly #options: LoadOptions
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
-  #epochsAreSound = true
+  #areEpochsValid = true
   /** Index of the first segment to scan; the number of segments if there is none. */
   #firstUnsafe = 0
 
@@ -165,14 +165,14 @@ class LogLoader {
     } catch (error) {
       if (!(error instanceof CheckpointDamagedError)) throw error
       logger.warn({ path, error }, 'leader epochs are read again from the log')
-      this.#epochsAreSound = false
+      this.#areEpochsValid = false
       this.#epochs.distrustFile()
     }
   }
 
   /** Determines which segments to scan; returns the offset up to which the log is trusted. */
   async #findTrusted(segments: readonly Segment[], listing: LogListing): Promise<number> {
-    this.#firstUnsafe = this.#epochsAreSound ? this.#firstToScan(segments, listing) : 0
+    this.#firstUnsafe = this.#areEpochsValid ? this.#firstToScan(segments, listing) : 0
     const trustedEnd = this.#firstUnsafe < segments.length ? null : await this.#endOf(segments)
     if (trustedEnd !== null) return trustedEnd
     this.#firstUnsafe = Math.min(this.#firstUnsafe, segments.length - 1)
@@ -200,7 +200,7 @@ class LogLoader {
   async #findStart(segments: readonly Segment[]): Promise<RecoveryStart | null> {
     const { context, directory, recoveryPoint } = this.#options
     const segment = segments[this.#firstUnsafe]
-    if (segment === undefined || !this.#epochsAreSound) return null
+    if (segment === undefined || !this.#areEpochsValid) return null
     const log = { directory, segment, recoveryPoint, epochs: this.#epochs }
     return readRecoveryStart(context.files.disk, log)
   }
@@ -313,9 +313,9 @@ class LogLoader {
       from: scan.position,
       to: fileBytes,
     })
-    const isFollowed = damage.soundBatchAt >= 0 || later.some((next) => next.sizeBytes > 0)
+    const isFollowed = damage.validBatchAt >= 0 || later.some((next) => next.sizeBytes > 0)
     if (!isFollowed || damage.hasMissingPage) return
-    if (damage.soundBatchAt < 0 && scan.damage?.isCutShort === true) return
+    if (damage.validBatchAt < 0 && scan.damage?.isCutShort === true) return
     const reason = scan.damage?.reason ?? 'unsound bytes'
     throw new LogDamagedError(segment.file.path, scan.position, scan.nextOffset, reason)
   }

@@ -5,7 +5,7 @@
 import type { Timers } from '../../runtime/clock.ts'
 import type { LogWriter } from '../append/log-writer.ts'
 import type { CurrentEnvironment } from '../current-environment.ts'
-import { standstillMsMax } from '../limits.ts'
+import { writePauseMsMax } from '../limits.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
 import { type CopyPace, LogCopy, onTarget } from './log-copy.ts'
@@ -63,32 +63,32 @@ export class LogMoving {
   async swap(copy: LogCopy, target: MoveTarget): Promise<SwapOutcome> {
     this.#environment.prepare(target.environment)
     let isMoved = false
-    let standstill: Standstill | null = null
+    let writePause: WritePause | null = null
     try {
       await onTarget(() => target.prepare())
       // Wait for file changes in progress first, since they may take long, and pause the writer
       // only then.
       await this.#upkeep.alone(() => Promise.resolve())
       await this.#writer.hold()
-      const held = new Standstill(this.#environment.timers, () => this.#writer.release())
-      standstill = held
+      const held = new WritePause(this.#environment.timers, () => this.#writer.release())
+      writePause = held
       isMoved = await this.#upkeep.alone(() => this.#swap(copy, target, held))
     } finally {
-      standstill?.end()
+      writePause?.end()
       if (!isMoved) this.#environment.stay()
       this.#writer.release()
     }
     if (isMoved) return 'moved'
-    return standstill.aborted ? 'too slow' : 'not ready'
+    return writePause.aborted ? 'too slow' : 'not ready'
   }
 
-  async #swap(copy: LogCopy, target: MoveTarget, standstill: Standstill): Promise<boolean> {
-    if (this.#state.blocked !== null || !this.#environment.online || standstill.aborted)
+  async #swap(copy: LogCopy, target: MoveTarget, writePause: WritePause): Promise<boolean> {
+    if (this.#state.blocked !== null || !this.#environment.online || writePause.aborted)
       return false
-    const isWhole = await Promise.race([copy.complete(standstill), standstill.tooLong])
+    const isWhole = await Promise.race([copy.complete(writePause), writePause.tooLong])
     if (!isWhole || !this.#environment.isPreparedFor(target.environment)) return false
     // From here on the switch cannot be undone.
-    standstill.end()
+    writePause.end()
     const directory = await onTarget(() => target.install())
     // New segments are created there from now on.
     this.#state.relocated(directory)
@@ -100,7 +100,7 @@ export class LogMoving {
 }
 
 /** The pause of writing, with a time limit in case a disk hangs. */
-class Standstill implements CopyPace {
+class WritePause implements CopyPace {
   aborted = false
   readonly tooLong: Promise<false>
   readonly #timer: { cancel(): void }
@@ -108,7 +108,7 @@ class Standstill implements CopyPace {
   constructor(timers: Timers, onTooLong: () => void) {
     const { promise, resolve } = Promise.withResolvers<false>()
     this.tooLong = promise
-    this.#timer = timers.schedule(standstillMsMax, () => {
+    this.#timer = timers.schedule(writePauseMsMax, () => {
       this.aborted = true
       onTooLong()
       resolve(false)

@@ -12,7 +12,7 @@ import {
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { BrokerError } from '../../runtime/errors.ts'
 import { inTimeSlices, TimeSlices } from '../../runtime/time-slices.ts'
-import { recordsPerStep, unpackedHereMax } from '../limits.ts'
+import { inlineDecompressedBytesMax, recordsPerStep } from '../limits.ts'
 import type { UnpackBatch } from '../partition-log.ts'
 import { type ScanOptions, scanBatches } from '../segment/segment-scan.ts'
 
@@ -43,7 +43,7 @@ export async function latestTimes({ unpack, onBatch, ...range }: TimesOptions): 
         const latest =
           unpack === undefined
             ? latestTimestamp(buffer, at)
-            : latestTimestampWithin(buffer, at, unpackedHereMax)
+            : latestTimestampWithin(buffer, at, inlineDecompressedBytesMax)
         if (latest === null) stop.batch = buffer.subarray(at, at + size)
         else onBatch(latest, lastOffset(buffer, at))
         return latest !== null

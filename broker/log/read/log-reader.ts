@@ -21,7 +21,7 @@ import { readExcerpt } from './batch-excerpt.ts'
 import { abortedSince, readForConsumer, type StoredRead } from './consumer-reader.ts'
 import { withoutHeld } from './held-records.ts'
 import { ReadHints } from './read-hints.ts'
-import { type FoundRecord, firstRecordSince, type SoughtRecord } from './time-lookup.ts'
+import { type FoundRecord, firstRecordSince, type TimestampSearch } from './time-lookup.ts'
 import { UnseenRuns } from './unseen-runs.ts'
 
 const allocateNew = (size: number): Buffer => Buffer.allocUnsafe(size)
@@ -143,23 +143,23 @@ export class LogReader {
     return hinted >= 0 ? hinted : (await segment.offsetIndex.lookup(offset)).position
   }
 
-  async firstRecordSince(sought: SoughtRecord): Promise<FoundRecord | null> {
-    const { timestamp } = sought
+  async firstRecordSince(search: TimestampSearch): Promise<FoundRecord | null> {
+    const { timestamp } = search
     for (const segment of this.#segments.all) {
       const largest = await segment.largestTimestamp()
       const mayHold =
         largest === null
-          ? segment.hidesSince(timestamp, sought.unpack)
+          ? segment.hidesSince(timestamp, search.unpack)
           : largest.timestamp >= timestamp
       if (!(await mayHold)) continue
-      const found = await firstRecordSince(segment, sought)
+      const found = await firstRecordSince(segment, search)
       if (found !== null) return found
     }
     return null
   }
 
   async recordWithLargestTimestamp(
-    among: Omit<SoughtRecord, 'timestamp'>,
+    among: Omit<TimestampSearch, 'timestamp'>,
   ): Promise<FoundRecord | null> {
     let best: Timestamp = -1
     let holder: Segment | null = null

@@ -33,7 +33,7 @@ export class ReadHints {
     const hint = at < 0 ? undefined : this.#hints[at]
     if (hint?.segment !== segment) {
       const fresh = { segment, offset, position, formerOffset: offset, formerPosition: position }
-      this.#hints[at < 0 ? this.#nextPlace() : at] = fresh
+      this.#hints[at < 0 ? this.#nextSlot() : at] = fresh
     } else if (hint.offset !== offset) {
       hint.formerOffset = hint.offset
       hint.formerPosition = hint.position
@@ -42,9 +42,9 @@ export class ReadHints {
     }
   }
 
-  #nextPlace(): number {
-    const place = this.#oldest
-    this.#oldest = (place + 1) % readHintsMax
-    return place
+  #nextSlot(): number {
+    const index = this.#oldest
+    this.#oldest = (index + 1) % readHintsMax
+    return index
   }
 }

@@ -9,7 +9,7 @@ import { UnpackLimitError } from '@samsa/proto/record/record-error'
 import { latestTimestampWithin, recordCursor, recordTimestamp } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
-import { packedHereMax, recordsPerStep, unpackedHereMax } from '../limits.ts'
+import { inlineCompressedBytesMax, inlineDecompressedBytesMax, recordsPerStep } from '../limits.ts'
 import type { UnpackBatch } from '../partition-log.ts'
 import type { Segment } from '../segment/segment.ts'
 import { locateBatch } from '../segment/segment-locate.ts'
@@ -21,7 +21,7 @@ export interface FoundRecord {
 }
 
 /** The search: the first record at or after an offset with at least this timestamp. */
-export interface SoughtRecord {
+export interface TimestampSearch {
   readonly timestamp: Timestamp
   readonly fromOffset: number
   readonly unpack: UnpackBatch | undefined
@@ -29,15 +29,15 @@ export interface SoughtRecord {
 
 export async function firstRecordSince(
   segment: Segment,
-  sought: SoughtRecord,
+  search: TimestampSearch,
 ): Promise<FoundRecord | null> {
-  const before = await segment.timeIndex.lastBefore(sought.timestamp)
+  const before = await segment.timeIndex.lastBefore(search.timestamp)
   const indexed = before === null ? segment.baseOffset : before.offset
-  let position = await locateBatch(segment, Math.max(indexed, sought.fromOffset))
+  let position = await locateBatch(segment, Math.max(indexed, search.fromOffset))
   for (;;) {
-    const batch = await nextCandidate(segment, position, sought)
+    const batch = await nextCandidate(segment, position, search)
     if (batch === null) return null
-    const found = await firstInBatch(batch.bytes, sought)
+    const found = await firstInBatch(batch.bytes, search)
     if (found !== null) return found
     position = batch.position + batch.bytes.length
   }
@@ -47,7 +47,7 @@ export async function firstRecordSince(
 async function nextCandidate(
   segment: Segment,
   from: number,
-  { timestamp, fromOffset }: SoughtRecord,
+  { timestamp, fromOffset }: TimestampSearch,
 ): Promise<{ readonly bytes: Buffer; readonly position: number } | null> {
   let candidate: { bytes: Buffer; position: number } | null = null
   await scanBatches({
@@ -58,7 +58,7 @@ async function nextCandidate(
     checkCrc: false,
     onBatch: (buffer, at, position, size) => {
       if (lastOffset(buffer, at) < fromOffset) return true
-      const latest = latestTimestampWithin(buffer, at, unpackedHereMax)
+      const latest = latestTimestampWithin(buffer, at, inlineDecompressedBytesMax)
       if (latest !== null && latest < timestamp) return true
       // The scan ends here and does not reuse its buffer.
       candidate = { bytes: buffer.subarray(at, at + size), position }
@@ -70,20 +70,20 @@ async function nextCandidate(
 
 export async function firstInBatch(
   batch: Buffer,
-  sought: SoughtRecord,
+  search: TimestampSearch,
 ): Promise<FoundRecord | null> {
-  const here = cursorHere(batch, sought.unpack !== undefined)
-  if (here !== null) return inTimeSlices(firstOf(here, batch, sought))
-  const unpacked = (await sought.unpack?.(batch)) ?? batch
-  return inTimeSlices(firstOf(recordCursor(unpacked), batch, sought))
+  const here = cursorHere(batch, search.unpack !== undefined)
+  if (here !== null) return inTimeSlices(firstOf(here, batch, search))
+  const unpacked = (await search.unpack?.(batch)) ?? batch
+  return inTimeSlices(firstOf(recordCursor(unpacked), batch, search))
 }
 
 /** Null if decompressing here would block the event loop and another thread can do it. */
 function cursorHere(batch: Buffer, canLeave: boolean): RecordCursor | null {
   if (!canLeave || compressionId(batch, 0) === compressionIds.none) return recordCursor(batch)
-  if (batchSize(batch, 0) > packedHereMax) return null
+  if (batchSize(batch, 0) > inlineCompressedBytesMax) return null
   try {
-    return recordCursor(batch, 0, unpackedHereMax)
+    return recordCursor(batch, 0, inlineDecompressedBytesMax)
   } catch (error) {
     if (error instanceof UnpackLimitError) return null
     throw error
@@ -93,7 +93,7 @@ function cursorHere(batch: Buffer, canLeave: boolean): RecordCursor | null {
 function* firstOf(
   cursor: RecordCursor,
   batch: Buffer,
-  { timestamp: target, fromOffset }: SoughtRecord,
+  { timestamp: target, fromOffset }: TimestampSearch,
 ): Generator<void, FoundRecord | null, void> {
   const base = baseOffset(batch, 0)
   while (cursor.next()) {

@@ -99,7 +99,7 @@ class Scan {
       this.position + piece.length >= this.#options.to || piece.length < this.nextReadBytes
     let at = 0
     while (at < piece.length) {
-      const size = this.#soundSize(piece, at, isLast)
+      const size = this.#validSize(piece, at, isLast)
       if (size <= 0) break
       if (this.#options.onBatch(piece, at, this.position + at, size) === false) {
         this.position += at
@@ -120,7 +120,7 @@ class Scan {
   }
 
   /** The size of the batch at `at`; 0 if the piece ends within it, -1 if it is invalid. */
-  #soundSize(piece: Buffer, at: number, isLast: boolean): number {
+  #validSize(piece: Buffer, at: number, isLast: boolean): number {
     const rest = piece.length - at
     if (rest < batchHeaderBytes)
       return isLast ? this.#fail('the file ends within a batch header', true) : 0

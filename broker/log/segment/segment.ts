@@ -22,7 +22,7 @@ import type { UnpackBatch } from '../partition-log.ts'
 import { latestTimes } from '../read/hidden-times.ts'
 import { type SegmentContext, SegmentFiles } from './segment-files.ts'
 
-export interface SegmentBirth {
+export interface SegmentCreation {
   readonly createdMs: number
   /** Subtracted from segment.ms, so that segments created together do not roll together. */
   readonly jitterMs: number
@@ -91,12 +91,12 @@ export class Segment extends SegmentFiles {
     context: SegmentContext,
     directory: string,
     firstOffset: number,
-    birth: SegmentBirth,
+    creation: SegmentCreation,
     nameEnd = '',
   ) {
     super(context, directory, firstOffset, nameEnd)
-    this.#createdMs = birth.createdMs
-    this.#jitterMs = birth.jitterMs
+    this.#createdMs = creation.createdMs
+    this.#jitterMs = creation.jitterMs
   }
 
   /** When it was created, loaded or emptied. */

@@ -54,7 +54,7 @@ export class DiskLogCheck implements LogCheck {
     const state = this.#state
     // A log that is being truncated or closed is not checked.
     if (state.blocked !== null) return { bytes: 0, isLast: true, damage: null }
-    if (this.#cuts !== state.cuts || this.#isGone) this.#findPlace()
+    if (this.#cuts !== state.cuts || this.#isGone) this.#findPosition()
     const segment = this.#segment
     if (segment === null) return { bytes: 0, isLast: true, damage: null }
     const to = segment.writtenBytes
@@ -65,7 +65,7 @@ export class DiskLogCheck implements LogCheck {
     // The log was truncated during the read, so the result may be wrong.
     if (this.#isStale) return { bytes: length, isLast: false, damage: null }
     const reason = typeof read === 'string' ? read : this.#take(segment, read, to)
-    return this.#judge(segment, length, reason)
+    return this.#evaluate(segment, length, reason)
   }
 
   /** Unreadable sectors count as damage, like wrong bytes. */
@@ -90,7 +90,7 @@ export class DiskLogCheck implements LogCheck {
   }
 
   /** Finds the segment to continue with after the log changed, and starts at its beginning. */
-  #findPlace(): void {
+  #findPosition(): void {
     const { segments, cuts } = this.#state
     this.#cuts = cuts
     const known = this.#segment
@@ -118,7 +118,7 @@ export class DiskLogCheck implements LogCheck {
   }
 
   /** Reports damage if the batch has failed twice; otherwise reads it again. */
-  #judge(segment: Segment, bytes: number, reason: string | null): CheckedPiece {
+  #evaluate(segment: Segment, bytes: number, reason: string | null): CheckedPiece {
     if (reason === null) return { bytes, isLast: false, damage: null }
     const position = this.#open?.position ?? this.#position
     if (this.#doubtAt === position) {

@@ -76,8 +76,8 @@ export async function restartLog(
   const { segments, identity } = state
   const entries = producers === undefined ? [] : decodeSnapshot(producers)
   for (const segment of segments.removeFrom(0).toReversed()) await segment.remove()
-  const birth = { createdMs: environment.clock.nowMs(), jitterMs: 0 }
-  const fresh = new Segment(environment.context, identity.directory, offset, birth)
+  const creation = { createdMs: environment.clock.nowMs(), jitterMs: 0 }
+  const fresh = new Segment(environment.context, identity.directory, offset, creation)
   if (producers !== undefined) {
     // First, so that no crash leaves a log that begins here without them.
     await state.snapshots.removeAbove(-1)

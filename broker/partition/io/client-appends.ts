@@ -83,9 +83,9 @@ export class ClientAppends {
    * Remembers a batch that was refused with a retriable error (refused-batches.ts). Call it for
    * batches that are refused before they get to `append`, as when this node does not lead.
    */
-  onRefused(place: BatchKey, batch: Buffer | null, error: unknown): void {
+  onRefused(key: BatchKey, batch: Buffer | null, error: unknown): void {
     if (batch === null || batch.length < batchHeaderBytes) return
-    if (isRetriable(error)) this.#refused.add(place, batch)
+    if (isRetriable(error)) this.#refused.add(key, batch)
   }
 
   /** The error for the client. */
@@ -106,11 +106,11 @@ export class ClientAppends {
   #advance(
     leading: Leading,
     request: ClientAppend,
-    sound: Buffer,
+    checked: Buffer,
     passed: Passed,
   ): Append | Promise<Append> {
     try {
-      return this.#append(leading, request, sound, passed)
+      return this.#append(leading, request, checked, passed)
     } catch (error) {
       return this.#checkFirst(leading, request, error)
     }
@@ -130,11 +130,11 @@ export class ClientAppends {
     return checkSchemas(leading.log, stop.batch).then(next, refuse)
   }
 
-  /** `sound` is the batch to append: the result of the check if that is done, else the original. */
+  /** `checked` is the batch to append: the check's result if that is done, else the original. */
   #append(
     leading: Leading,
     { batch, acks, checks }: ClientAppend,
-    sound: Buffer,
+    checked: Buffer,
     passed: Passed,
   ): Append {
     // Checked here even if the caller did: the batch may have waited for its check or transaction.
@@ -151,7 +151,7 @@ export class ClientAppends {
         ? stopForSchemas
         : this.#options.admitOf?.(leading.log, checks?.isBackground === true)
     const append = appendTo(leading, {
-      batch: sound,
+      batch: checked,
       origin: 'client',
       acks,
       checks: { ...checks, check, hold, admit },

@@ -17,7 +17,7 @@ import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
 import { visibleEnd } from './read.ts'
 
 /** A timestamp selects the first record at or after that time. */
-export type Sought = Boundary | 'latest' | 'largest-timestamp' | Timestamp
+export type OffsetSpec = Boundary | 'latest' | 'largest-timestamp' | Timestamp
 type Boundary = 'earliest' | 'earliest-local' | 'last-uploaded' | 'first-pending'
 
 /** Overrides of the topic's config with which `LargeBatches.check` only decompresses a batch. */
@@ -44,22 +44,28 @@ export class LookUps {
    */
   async find(
     partition: Pick<Partition, 'lead'>,
-    sought: Sought,
+    offsetSpec: OffsetSpec,
     committed: boolean,
   ): Promise<TimestampedOffset | null> {
     const { log, isCaughtUp } = await partition.lead()
-    if (typeof sought === 'string' && sought !== 'latest' && sought !== 'largest-timestamp') {
-      const offset = boundaryOf(log, sought)
+    if (
+      typeof offsetSpec === 'string' &&
+      offsetSpec !== 'latest' &&
+      offsetSpec !== 'largest-timestamp'
+    ) {
+      const offset = boundaryOf(log, offsetSpec)
       if (offset < 0) return null
       return { offset, timestamp: -1, leaderEpoch: wholeLog(log).epochForOffset(offset) }
     }
     const end = visibleEnd(log, committed)
-    const found = sought === 'latest' ? null : await this.#recordAt(log, sought)
+    const found = offsetSpec === 'latest' ? null : await this.#recordAt(log, offsetSpec)
     if (found !== null && found.offset < end) return found
     if (!isCaughtUp) {
       throw new BrokerError('OFFSET_NOT_AVAILABLE', 'the high watermark is not known yet')
     }
-    return sought === 'latest' ? { offset: end, timestamp: -1, leaderEpoch: log.latestEpoch } : null
+    return offsetSpec === 'latest'
+      ? { offset: end, timestamp: -1, leaderEpoch: log.latestEpoch }
+      : null
   }
 
   /** Decompresses batches of the log in another thread. */
@@ -71,12 +77,12 @@ export class LookUps {
 
   #recordAt(
     log: PartitionLog,
-    sought: 'largest-timestamp' | Timestamp,
+    offsetSpec: 'largest-timestamp' | Timestamp,
   ): Promise<TimestampedOffset | null> {
     const unpack = this.unpackerOf(log)
-    return sought === 'largest-timestamp'
+    return offsetSpec === 'largest-timestamp'
       ? wholeLog(log).offsetOfMaxTimestamp(unpack)
-      : wholeLog(log).offsetForTimestamp(sought, unpack)
+      : wholeLog(log).offsetForTimestamp(offsetSpec, unpack)
   }
 }
 

@@ -20,9 +20,9 @@ export class RefusedBatches {
   readonly #sequences = new Map<string, number>()
 
   /** `batch` is at least as long as a batch header. */
-  add(place: BatchKey, batch: Buffer): void {
+  add(settingKey: BatchKey, batch: Buffer): void {
     if (producerId(batch, 0) < 0) return
-    const key = keyOf(place, batch)
+    const key = keyOf(settingKey, batch)
     this.#sequences.delete(key)
     this.#sequences.set(key, baseSequence(batch, 0))
     if (this.#sequences.size <= entriesMax) return
@@ -34,10 +34,10 @@ export class RefusedBatches {
    * Whether the gap before this batch is expected: the producer's last refused batch has a lower
    * sequence. If so, this batch becomes the last refused one.
    */
-  excuses(place: BatchKey, batch: Buffer): boolean {
-    const refused = this.#sequences.get(keyOf(place, batch))
+  excuses(key: BatchKey, batch: Buffer): boolean {
+    const refused = this.#sequences.get(keyOf(key, batch))
     if (refused === undefined || refused >= baseSequence(batch, 0)) return false
-    this.add(place, batch)
+    this.add(key, batch)
     return true
   }
 }

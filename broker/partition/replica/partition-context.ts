@@ -45,7 +45,7 @@ export interface PartitionTiering {
   deleted(leading: Led): void
   /** Puts off `work` while that goes on for a log of this name; `isUrgent` cuts it short. */
   afterLeaving<T>(
-    place: { topic: string; index: number; isUrgent: boolean },
+    topicPartition: { topic: string; index: number; isUrgent: boolean },
     work: () => Promise<T>,
   ): Promise<T>
 }

@@ -426,8 +426,8 @@ export class ReplicaManager {
   /** Starts synchronously: a replica that is added again right away gets its log afterwards. */
   #release(topic: string, partition: number, actionOf: LogActionOf): void {
     const release = () => this.logs.release(topic, partition, actionOf)
-    const place = { topic, index: partition, isUrgent: false }
-    const released = this.#options.tiering?.afterLeaving(place, release) ?? release()
+    const topicPartition = { topic, index: partition, isUrgent: false }
+    const released = this.#options.tiering?.afterLeaving(topicPartition, release) ?? release()
     released.catch((error: unknown) => {
       const fields = { topic, partition, error }
       this.#options.logger.error(fields, 'a log could not be removed or set aside')

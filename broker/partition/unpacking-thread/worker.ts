@@ -10,9 +10,9 @@ import type { FromUnpackingThread, ToUnpackingThread } from './messages.ts'
 function checked({ batch, check }: ToUnpackingThread): FromUnpackingThread {
   try {
     const bytes = Buffer.from(batch.buffer, batch.byteOffset, batch.length)
-    const sound = checkBatch(bytes, check)
+    const checked = checkBatch(bytes, check)
     // Usually the batch is unchanged, and its memory is transferred back without a copy.
-    return { type: 'sound', batch: sound === bytes ? batch : new Uint8Array(sound) }
+    return { type: 'sound', batch: checked === bytes ? batch : new Uint8Array(checked) }
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error)
     const cause = error instanceof BrokerError ? error.cause : undefined

@@ -73,8 +73,8 @@ export class Appender {
     ]
     const timestampMs = this.#services.clock.nowMs()
     const batch = encodeBatch([{ key: null, value: null, headers, timestampMs }])
-    const place = { topic, topicId, partition }
-    await this.append({ ...place, acks: Acks.ACKS_ALL, timeoutMs, batch, records: null })
+    const topicPartition = { topic, topicId, partition }
+    await this.append({ ...topicPartition, acks: Acks.ACKS_ALL, timeoutMs, batch, records: null })
   }
 
   #batchOf({ batch, records }: AppendMessage, partition: Partition): Buffer {

@@ -11,7 +11,7 @@ import {
 import { failureOf, StorageError } from './failure.ts'
 import { itemsMax } from './limits.ts'
 import { ledPartition, type PartitionServices, topicNamed } from './partitions.ts'
-import { isCommitted, soughtByPosition, soughtByTime } from './positions.ts'
+import { isCommitted, offsetSpecByPosition, offsetSpecByTime } from './positions.ts'
 
 const notFound = { offset: -1, timestamp: -1, leaderEpoch: -1 }
 
@@ -45,11 +45,11 @@ async function find(
   committed: boolean,
 ): Promise<Omit<ListedOffsetInit, 'partition'>> {
   const led = ledPartition(services, { topic, topicId, partition: query.partition })
-  const sought =
+  const offsetSpec =
     query.at === 'timestampMs'
-      ? soughtByTime(query.timestampMs)
-      : soughtByPosition(query.position ?? Position.POSITION_EARLIEST)
-  const found = await services.lookUps.find(led, sought, committed)
+      ? offsetSpecByTime(query.timestampMs)
+      : offsetSpecByPosition(query.position ?? Position.POSITION_EARLIEST)
+  const found = await services.lookUps.find(led, offsetSpec, committed)
   const { offset, timestamp, leaderEpoch } = found ?? notFound
   return { offset, timestampMs: Number(timestamp), leaderEpoch }
 }

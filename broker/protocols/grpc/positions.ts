@@ -1,10 +1,10 @@
 // Converts positions and timestamps of requests to those of offset look-ups.
 
 import { Isolation, Position } from '@samsa/proto/grpc/gen/storage'
-import type { Sought } from '../../partition/io/look-up.ts'
+import type { OffsetSpec } from '../../partition/io/look-up.ts'
 import { StorageError } from './failure.ts'
 
-export function soughtByPosition(position: number): Sought {
+export function offsetSpecByPosition(position: number): OffsetSpec {
   switch (position) {
     case Position.POSITION_EARLIEST:
       return 'earliest'
@@ -17,7 +17,7 @@ export function soughtByPosition(position: number): Sought {
   }
 }
 
-export function soughtByTime(timestampMs: number): Sought {
+export function offsetSpecByTime(timestampMs: number): OffsetSpec {
   if (timestampMs >= 0) return timestampMs
   throw new StorageError('INVALID_REQUEST', `timestamp ${timestampMs} is before 1970`)
 }

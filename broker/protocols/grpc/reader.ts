@@ -6,7 +6,7 @@
 import { Form, Position, type ReadRequest } from '@samsa/proto/grpc/gen/storage'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { type AbortedTransaction, type PartitionLog, wholeLog } from '../../log/partition-log.ts'
-import type { Sought } from '../../partition/io/look-up.ts'
+import type { OffsetSpec } from '../../partition/io/look-up.ts'
 import { obstacleAt, readForConsumer, recordsIn, visibleEnd } from '../../partition/io/read.ts'
 import { ended, RecordsWait } from '../../partition/io/wait.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
@@ -15,7 +15,7 @@ import { unpackedRecords } from './batches-to-records.ts'
 import { StorageError } from './failure.ts'
 import { responseBytesDefault, responseBytesMax } from './limits.ts'
 import { ledPartition } from './partitions.ts'
-import { isCommitted, soughtByPosition, soughtByTime } from './positions.ts'
+import { isCommitted, offsetSpecByPosition, offsetSpecByTime } from './positions.ts'
 import {
   batchesContent,
   headroomBytes,
@@ -93,7 +93,7 @@ export class Reader {
       case 'timestampMs': {
         // The end is determined first, so that records that arrive meanwhile are not skipped.
         const end = await this.#offsetOf('latest')
-        return (await this.#offsetOf(soughtByTime(request.timestampMs))) ?? end ?? 0
+        return (await this.#offsetOf(offsetSpecByTime(request.timestampMs))) ?? end ?? 0
       }
       case 'group': {
         const { groupId, otherwise } = request.group
@@ -109,12 +109,12 @@ export class Reader {
     if (position === Position.POSITION_MAX_TIMESTAMP) {
       throw new StorageError('INVALID_REQUEST', 'a read starts at an end, an offset or a time')
     }
-    return (await this.#offsetOf(soughtByPosition(position))) ?? 0
+    return (await this.#offsetOf(offsetSpecByPosition(position))) ?? 0
   }
 
-  async #offsetOf(sought: Sought): Promise<number | null> {
+  async #offsetOf(offsetSpec: OffsetSpec): Promise<number | null> {
     const { lookUps } = this.#options.services
-    const found = await lookUps.find(this.#partition, sought, this.#committed)
+    const found = await lookUps.find(this.#partition, offsetSpec, this.#committed)
     return found?.offset ?? null
   }
 

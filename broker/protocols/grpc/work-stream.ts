@@ -286,16 +286,16 @@ export class WorkStream {
 
   /** Drops the partition and tells the member, which may request it again later. */
   async #refuse(
-    place: { readonly topicId: string; readonly partition: number },
+    topicPartition: { readonly topicId: string; readonly partition: number },
     reason: KafkaErrorName,
   ): Promise<void> {
-    const { topicId, partition } = place
+    const { topicId, partition } = topicPartition
     this.#partitions = this.#partitions.filter(
       (one) => one.topicId !== topicId || one.partition !== partition,
     )
     const { sessions } = this.#options.services.sharePartitions
     if (this.#session !== null) sessions.removePartition(this.#session, topicId, partition)
-    const error = failureOf(this.#refusal(place, reason))
+    const error = failureOf(this.#refusal(topicPartition, reason))
     await this.#send({ refused: [{ topicId, partition, error }] })
   }
 

@@ -34,7 +34,7 @@ const pauseMsMax = 1_000
 /** Steps in a row that other batches may spoil; then the next check of retention tries again. */
 const missesMax = 3
 /** Batches under construction are kept by their place, so this one must have its own. */
-const place = { topicId: '', partition: -2, isQuestion: false, producerId: -1, afterOffset: -1 }
+const target = { topicId: '', partition: -2, isQuestion: false, producerId: -1, afterOffset: -1 }
 /** The writes that are under way when a pause begins end within a few commits. */
 const commitWaitsMax = 8
 const noTimeoutMs = 2 ** 31
@@ -107,7 +107,7 @@ export class Carrier {
   async #step(records: readonly StoredRecord[], beforeOffset: number): Promise<boolean> {
     const { leading, feed, appends } = this.#options
     const { log, index } = leading
-    const part = { ...place, offsets: records.map(({ offset }) => offset) }
+    const part = { ...target, offsets: records.map(({ offset }) => offset) }
     const source = { log, index, feed, nowMs: 0, signal: this.#signal, toCarry: records }
     const batch = await readPart(part, source)
     if (batch === null || recordCount(batch, 0) !== records.length) return false

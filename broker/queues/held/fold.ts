@@ -86,8 +86,8 @@ function foldRecords(index: HoldIndex, batches: Buffer, at: number, options: Fol
     const delay = cursor.headerCount === 0 ? null : knownDelay(cursor.headers())
     if (onlyHeld && (delay === null || !isHeldBack(delay, appendedMs))) continue
     const offset = firstOffset + cursor.offsetDelta
-    const place = { offset, appendedMs, firstMs, isKeyed, location: locate(cursor) }
-    const entry = entryOf(cursor, delay, place)
+    const position = { offset, appendedMs, firstMs, isKeyed, location: locate(cursor) }
+    const entry = entryOf(cursor, delay, position)
     if (producer === null) index.add(entry)
     else index.addOpen(producer, entry)
   }
@@ -101,8 +101,8 @@ function foldCarried(index: HoldIndex, batches: Buffer, at: number): void {
     const carried = carriedIn(cursor.headers())
     if (carried === null) continue
     const offset = firstOffset + cursor.offsetDelta
-    const place = { offset, appendedMs: 0, firstMs: 0, isKeyed: true, location: locate(cursor) }
-    index.carry(entryOf(cursor, knownDelay(cursor.headers()), place), carried)
+    const position = { offset, appendedMs: 0, firstMs: 0, isKeyed: true, location: locate(cursor) }
+    index.carry(entryOf(cursor, knownDelay(cursor.headers()), position), carried)
     originals.add(carried.offset)
   }
   index.forgetPartsWith(originals)

@@ -167,8 +167,8 @@ export class HoldIndex {
   #put(entry: HeldEntry, asked: number | null, stored: number | null): void {
     const { offset, dueMs, sizeBytes, keyHash, name, location } = entry
     const sql = 'insert or replace into held values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)'
-    const place = valuesOf(location)
-    this.#file.run(sql, offset, dueMs, sizeBytes, keyHash, name, asked, ...place, stored)
+    const locationValues = valuesOf(location)
+    this.#file.run(sql, offset, dueMs, sizeBytes, keyHash, name, asked, ...locationValues, stored)
     this.#search(asked !== null).add(entry)
   }
 

@@ -221,8 +221,8 @@ export class HoldIndexes {
     return outgoing.missingCount
   }
 
-  #begun(place: IndexLocation): Outgoing {
-    const outgoing = this.#outgoing.get(place.path)?.get(keyOf(place))
+  #begun(location: IndexLocation): Outgoing {
+    const outgoing = this.#outgoing.get(location.path)?.get(keyOf(location))
     if (outgoing !== undefined) return outgoing
     throw new Error('the batch was dropped, or begun by a thread that has ended')
   }

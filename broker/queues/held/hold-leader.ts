@@ -183,8 +183,8 @@ export class HoldLeader {
       for (const planned of (await this.#due(readUntilMs, provided)).parts) {
         if (reachedMs() >= nextDueMs) return
         // The thread keeps unfinished batches by their place, so this one must have its own.
-        const place = { partition: -1, producerId: 0, afterOffset: -1 }
-        const batch = await readPart({ ...planned, ...place }, source)
+        const target = { partition: -1, producerId: 0, afterOffset: -1 }
+        const batch = await readPart({ ...planned, ...target }, source)
         if (batch !== null) freeBuffer(batch)
       }
     } catch (error) {

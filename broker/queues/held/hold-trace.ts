@@ -67,7 +67,7 @@ export function sentEvents(
   const firstOffset = target.lastOffset - part.offsets.length + 1
   return part.offsets.flatMap((offset, index) => {
     if (!isSampled(offset, sampleRate)) return []
-    const place = { topic: target.topic, partition: part.partition, offset: firstOffset + index }
-    return { event, topic, partition, offset, record: traceKey(place) }
+    const position = { topic: target.topic, partition: part.partition, offset: firstOffset + index }
+    return { event, topic, partition, offset, record: traceKey(position) }
   })
 }

@@ -43,8 +43,8 @@ export const dueAsBefore = -1
  */
 export function removalParts(offsets: readonly number[]): Part[] {
   if (offsets.length === 0) return []
-  const place = { topicId: zeroUuid, partition: -1, isQuestion: false }
-  const ended = { ...place, producerId: -1, afterOffset: -1, offsets: [], postponed: [] }
+  const target = { topicId: zeroUuid, partition: -1, isQuestion: false }
+  const ended = { ...target, producerId: -1, afterOffset: -1, offsets: [], postponed: [] }
   return [{ ...ended, offsets }, ended]
 }
 

@@ -35,20 +35,20 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
     signal.throwIfAborted()
     return feed.ask(request)
   }
-  const place = { path: feed.path, topicId: part.topicId, partition: part.partition }
+  const target = { path: feed.path, topicId: part.topicId, partition: part.partition }
   let missing = part.offsets.length
   const readAll = async (reads: readonly Read[]) => {
     const reader = readInPieces(log, reads)
     for (let read = await reader.next(); read.done !== true; ) {
       // The next pieces are read while the thread copies the records out of these.
-      const taking = ask({ type: 'take', ...place, pieces: read.value })
+      const taking = ask({ type: 'take', ...target, pieces: read.value })
       ;[missing, read] = await Promise.all([taking, reader.next()])
     }
   }
-  const begun = await ask({ type: 'begin', ...place, part, index, nowMs, mayBeCarried, toCarry })
+  const begun = await ask({ type: 'begin', ...target, part, index, nowMs, mayBeCarried, toCarry })
   await readAll(begun.reads)
   if (missing > 0) await readAll([{ offsets: begun.offsets.toSorted((a, b) => a - b) }])
-  const built = await ask({ type: 'build', ...place })
+  const built = await ask({ type: 'build', ...target })
   return built === null ? null : Buffer.from(built.buffer, built.byteOffset, built.byteLength)
 }
 

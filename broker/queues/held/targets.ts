@@ -15,7 +15,7 @@ export interface TargetsOptions {
    */
   readonly append: (request: AppendOnceRequest) => Promise<AppendedOnce>
   /** Whether the partition is in this node's metadata. */
-  readonly exists: (place: TopicIdPartition) => boolean
+  readonly exists: (topicPartition: TopicIdPartition) => boolean
   readonly timers: Timers
 }
 

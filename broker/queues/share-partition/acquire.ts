@@ -7,7 +7,7 @@
 
 import { giveUpAvailable } from './give-up.ts'
 import { deliveriesMax, overfullFactor } from './limits.ts'
-import type { Standing } from './select/urgent-records.ts'
+import type { RecordStatus } from './select/urgent-records.ts'
 import type { DeliverySettings, FoundRecords, GiveUpReason } from './types.ts'
 import { dispatcher, isFinal, type Run, type Window, where } from './window.ts'
 
@@ -76,7 +76,11 @@ export function firstFree(window: Window, settings: DeliverySettings): number | 
 }
 
 /** Whether an urgent record can be delivered now, ahead of older ones. */
-export function standingOf(window: Window, offset: number, settings: DeliverySettings): Standing {
+export function recordStatusOf(
+  window: Window,
+  offset: number,
+  settings: DeliverySettings,
+): RecordStatus {
   if (offset < window.start) return 'done'
   const run = window.at(offset)
   if (run !== undefined && isFinal(run.state)) return 'done'

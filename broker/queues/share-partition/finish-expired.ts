@@ -22,7 +22,7 @@ export async function finishExpired(
   if (deliveries === null || log === null || !queue().isEnabled) return
   const { filter, isReadCommitted: committed } = settings()
   await sweep.run({
-    premises: [leaderEpoch, stateEpoch, queue().ttlMs, filter, committed],
+    assumptions: [leaderEpoch, stateEpoch, queue().ttlMs, filter, committed],
     start: Math.max(deliveries.startOffset, log.logStartOffset),
     end: reads.visibleEnd,
     nowMs: clock.nowMs(),

@@ -117,8 +117,8 @@ export const tracedAtOnceMax = 500
 export const settleMsMax = 1_000
 
 /** Batches within these sizes are decompressed on the event loop: see log/limits.ts. */
-export const packedHereMax = 64 * 1024
-export const unpackedHereMax = 256 * 1024
+export const inlineCompressedBytesMax = 64 * 1024
+export const inlineDecompressedBytesMax = 256 * 1024
 
 /** Minimum interval between reports that the state store refuses a share partition. */
 export const refusalLogIntervalMs = 60_000

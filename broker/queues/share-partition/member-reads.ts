@@ -23,8 +23,8 @@ import {
   urgentTriesMax,
 } from './limits.ts'
 import type { Allocate, Backlog, BacklogScans } from './select/backlog-scans.ts'
-import { noRules } from './select/judge.ts'
 import { type QueueRead, QueueReads, type QueueReadsOptions } from './select/queue-reads.ts'
+import { noRules } from './select/record-selector.ts'
 import { select } from './select/select.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 import { clientError } from './store-errors.ts'
@@ -62,7 +62,7 @@ export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
   readonly memberId: string
   /** False once the member has left: nothing is acquired for it. */
   readonly isWanted: () => boolean
-  /** For a dispatcher: see select/judge.ts. */
+  /** For a dispatcher: see select/record-selector.ts. */
   readonly freshFrom?: number
 }
 
@@ -294,7 +294,7 @@ export class MemberReads implements Backlog {
     const deliveries = this.#host.deliveries
     if (deliveries === null || read.recordsMax === 0) return nothing
     const settings = this.#options.settings()
-    const standingOf = (offset: number) => deliveries.standingOf(offset, settings)
+    const recordStatusOf = (offset: number) => deliveries.recordStatusOf(offset, settings)
     // The first ones may have expired or be filtered out, and then the next are still urgent.
     for (let tries = 0; tries < urgentTriesMax; tries++) {
       // A fetch's memory is freed only with its response.
@@ -303,7 +303,7 @@ export class MemberReads implements Backlog {
         ...read,
         allocate,
         startOffset: deliveries.startOffset,
-        standingOf,
+        recordStatusOf,
         tries,
       }
       const urgent = await this.queueReads.readUrgent(log, requested)

@@ -27,10 +27,10 @@ const nothing: Taken = { batches: Buffer.alloc(0), ranges: [], records: 0 }
 
 export function openQueue(
   shares: SharePartitions,
-  place: QueuePartition,
+  topicPartition: QueuePartition,
   user: QueueUser,
 ): OpenQueue | KafkaErrorName {
-  const { groupId, topic, index } = place
+  const { groupId, topic, index } = topicPartition
   const release = shares.keep(groupId)
   shares.existing(groupId, topic.id, index)?.end(notLeader)
   const partition = shares.find(groupId, topic, index, (options) => withQueueRules(options, user))
@@ -39,13 +39,13 @@ export function openQueue(
     return partition
   }
   partition.listeners.add(() => partition.hasEnded && release())
-  return new Queue(partition, shares, place, user)
+  return new Queue(partition, shares, topicPartition, user)
 }
 
 class Queue implements OpenQueue {
   readonly #partition: SharePartition
   readonly #shares: SharePartitions
-  readonly #place: QueuePartition
+  readonly #topicPartition: QueuePartition
   readonly #user: QueueUser
   /** The last take or trim: they run one after the other. */
   #turn: Promise<unknown> = Promise.resolve()
@@ -63,12 +63,12 @@ class Queue implements OpenQueue {
   constructor(
     partition: SharePartition,
     shares: SharePartitions,
-    place: QueuePartition,
+    topicPartition: QueuePartition,
     user: QueueUser,
   ) {
     this.#partition = partition
     this.#shares = shares
-    this.#place = place
+    this.#topicPartition = topicPartition
     this.#user = user
     partition.credit = () => user.credit()
     partition.listeners.add(() => {
@@ -99,7 +99,7 @@ class Queue implements OpenQueue {
   }
 
   get hasRetryDelays(): boolean {
-    return this.#shares.settingsOf(this.#place.groupId).retryDelaysMs !== null
+    return this.#shares.settingsOf(this.#topicPartition.groupId).retryDelaysMs !== null
   }
 
   get #nextOffset(): number | null {
@@ -148,7 +148,7 @@ class Queue implements OpenQueue {
   }
 
   #read({ recordsMax, maxBytes }: { recordsMax: number; maxBytes: number }): Promise<Taken> {
-    const { groupId, topic, index } = this.#place
+    const { groupId, topic, index } = this.#topicPartition
     const partition = this.#partition
     // A leader that is cut off may have a successor.
     if (this.#shares.find(groupId, topic, index) !== partition) partition.end(notLeader)

@@ -1,8 +1,8 @@
 // What others may ask of a share partition's window. Pure; deliveries.ts adds all that changes it.
 
-import { type AcquireRequest, lastNewOffset, standingOf } from './acquire.ts'
+import { type AcquireRequest, lastNewOffset, recordStatusOf } from './acquire.ts'
 import { ready } from './give-up.ts'
-import type { Standing } from './select/urgent-records.ts'
+import type { RecordStatus } from './select/urgent-records.ts'
 import type { DeliverySettings, OffsetRange } from './types.ts'
 import { type Run, type RunWatcher, type Window, where } from './window.ts'
 
@@ -67,8 +67,8 @@ export class WindowView {
     return this.#window.counts.waiting
   }
 
-  standingOf(offset: number, settings: DeliverySettings): Standing {
-    return standingOf(this.#window, offset, settings)
+  recordStatusOf(offset: number, settings: DeliverySettings): RecordStatus {
+    return recordStatusOf(this.#window, offset, settings)
   }
 
   lastNewOffset(request: Omit<AcquireRequest, 'nowMs'>, settings: DeliverySettings): number | null {

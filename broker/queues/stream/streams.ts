@@ -140,11 +140,11 @@ export class Streams {
   #feedOf(stream: StreamSpec, topicId: string): Feed {
     const { read, lookUps, topicConfig, logger } = this.#options
     const { vhost, name: queue, topic } = stream
-    const place = { topicId, partition: 0 }
+    const topicPartition = { topicId, partition: 0 }
     const readFrom = (offset: number, leader: number) => {
       const reads = this.#reads.get(leader) ?? new LimitedTasks(readsAtOnceMax)
       this.#reads.set(leader, reads)
-      const call = { ...place, offset, maxBytes: readBytes, committed: true, waitMs: 0 }
+      const call = { ...topicPartition, offset, maxBytes: readBytes, committed: true, waitMs: 0 }
       return reads.run(() => read(call))
     }
     const retrying = async <Answer>(request: Promise<Answer | null>) => {
@@ -160,7 +160,7 @@ export class Streams {
       topicId,
       cache: this.#cache,
       read: (offset) =>
-        retrying(this.#leaders.ask(place, ({ leader }) => readFrom(offset, leader))),
+        retrying(this.#leaders.ask(topicPartition, ({ leader }) => readFrom(offset, leader))),
       wait: (knownEnd) => retrying(this.#ask({ topicId, knownEnd })),
       parse: (from, answer) =>
         parsePage(from, answer, (batch) =>

@@ -46,8 +46,8 @@ export class TraceWriter {
       records.map((record) => ({ ...record, timestampMs })),
       { producerId, producerEpoch: 0, baseSequence: 0 },
     )
-    const place = { topicId, partition: 0, afterOffset: this.#lastOffset }
-    const { lastOffset, other } = await this.#options.append({ ...place, records: batch })
+    const target = { topicId, partition: 0, afterOffset: this.#lastOffset }
+    const { lastOffset, other } = await this.#options.append({ ...target, records: batch })
     this.#lastOffset = lastOffset
     return other === null
   }

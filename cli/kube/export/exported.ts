@@ -11,7 +11,7 @@ import {
   type ClusterRef,
   derivedName,
   isObjectName,
-  placeOf,
+  qualifiedNameOf,
   textIn,
   titleOf,
 } from '../resource-parts.ts'
@@ -52,7 +52,7 @@ export class Exported {
   constructor(objects: readonly Plain[], chosen: ClusterRef | undefined) {
     const ours = objects.filter(({ apiVersion }) => apiVersion === `${group}/${version}`)
     const cluster = clusterIn(ours, chosen)
-    const { name = '', namespace = chosen?.namespace } = placeOf(cluster)
+    const { name = '', namespace = chosen?.namespace } = qualifiedNameOf(cluster)
     const { clusterId } = partOf(cluster['status'])
     this.#cluster = { name, namespace }
     this.clusterId = typeof clusterId === 'string' ? clusterId : undefined
@@ -64,7 +64,7 @@ export class Exported {
 
   #know(object: Plain): void {
     const [kind, spec] = [String(object['kind']), partOf(object['spec'])]
-    const { name, namespace } = placeOf(object)
+    const { name, namespace } = qualifiedNameOf(object)
     const reference = partOf(spec['clusterRef'])
     if (mayBeSame(namespace, this.#cluster.namespace)) this.#names.add(`${kind}/${name}`)
     const isHere = mayBeSame(reference['namespace'] ?? namespace, this.#cluster.namespace)
@@ -132,9 +132,9 @@ function mayBeSame(one: unknown, other: unknown): boolean {
 }
 
 function clusterIn(objects: readonly Plain[], chosen: ClusterRef | undefined): Plain {
-  const all = objects.filter((one) => one['kind'] === 'KafkaCluster' && placeOf(one).name)
+  const all = objects.filter((one) => one['kind'] === 'KafkaCluster' && qualifiedNameOf(one).name)
   const [only, other] = all.filter((one) => {
-    const { name, namespace } = placeOf(one)
+    const { name, namespace } = qualifiedNameOf(one)
     return chosen === undefined || (name === chosen.name && mayBeSame(namespace, chosen.namespace))
   })
   if (only !== undefined && other === undefined) return only

@@ -92,9 +92,9 @@ export function exportTopology(topology: Topology, topics: Topics, exported: Exp
   }
   exportExchanges(topology, passing, exported)
   for (const policy of sorted(topology.policies)) exportPolicy(policy, false, exported)
-  for (const { component, value, ...place } of sorted(topology.parameters)) {
-    if (component === 'operator_policy') exportPolicy({ ...value, ...place }, true, exported)
-    else exported.leave(`vhost ${place.vhost}`, 'its limits stay in the cluster')
+  for (const { component, value, ...key } of sorted(topology.parameters)) {
+    if (component === 'operator_policy') exportPolicy({ ...value, ...key }, true, exported)
+    else exported.leave(`vhost ${key.vhost}`, 'its limits stay in the cluster')
   }
   reportSettings(topology, exported)
 }

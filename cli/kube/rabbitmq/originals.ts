@@ -11,7 +11,7 @@ import {
   type ClusterRef,
   derivedName,
   isObjectName,
-  placeOf,
+  qualifiedNameOf,
   textIn,
   titleOf,
 } from '../resource-parts.ts'
@@ -74,7 +74,7 @@ export class Originals {
 
   #add(object: Plain): void {
     const kind = String(object['kind'])
-    const { name = '', namespace } = placeOf(object)
+    const { name = '', namespace } = qualifiedNameOf(object)
     const resource = titleOf(object)
     const root = new Fields(object, (finding) => this.#findings.push({ resource, ...finding }))
     root.take('kind')
@@ -120,10 +120,11 @@ export class Originals {
   /** Decoded; null if the input lacks it. */
   secret({ namespace }: Original, name: string): ReadonlyMap<string, string> | null {
     const found = this.#secrets.find((one) => {
-      const place = placeOf(one)
-      const namespaces = [place.namespace, namespace]
+      const location = qualifiedNameOf(one)
+      const namespaces = [location.namespace, namespace]
       return (
-        place.name === name && (place.namespace === namespace || namespaces.includes(undefined))
+        location.name === name &&
+        (location.namespace === namespace || namespaces.includes(undefined))
       )
     })
     if (found === undefined) return null

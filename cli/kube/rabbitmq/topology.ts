@@ -152,8 +152,8 @@ function convertExchanges(originals: Originals): void {
       first.spec.report('note', 'source', text)
     }
     const name = originals.freeName(first, kafkaExchange.kind, source)
-    const place = namesOf(name, source, vhostOf(first))
-    originals.add(first, kafkaExchange, name, { ...place, bindings: bindingsOf(bindings) })
+    const location = namesOf(name, source, vhostOf(first))
+    originals.add(first, kafkaExchange, name, { ...location, bindings: bindingsOf(bindings) })
   }
 }
 

@@ -45,7 +45,7 @@ export function convertUsers(originals: Originals): void {
     ]
     const key = username ? keyOf(one, 'user', username) : referenceTo(one, reference ?? '')
     const account =
-      accounts.get(key) ?? (username ? strangerOf(one, username, originals) : undefined)
+      accounts.get(key) ?? (username ? unknownUserOf(one, username, originals) : undefined)
     const acls = aclsOf(one)
     if (account === undefined) {
       one.spec.report('error', 'userReference', 'must name a User of the input')
@@ -113,7 +113,7 @@ function accountOf(user: Original, originals: Originals) {
   return accountWith(name, { authentication, secretName })
 }
 
-function strangerOf(permission: Original, username: string, originals: Originals): Account {
+function unknownUserOf(permission: Original, username: string, originals: Originals): Account {
   const text = 'is no User of the input: it gets rights, and its password from samsa user add'
   permission.spec.report('note', 'user', text)
   const name = originals.freeName(permission, kafkaUser.kind, username)

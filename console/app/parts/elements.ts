@@ -49,13 +49,13 @@ function Claim(
   return useContext(isStale) ? props.otherwise : props.claim
 }
 
-export interface Figure {
+export interface Stat {
   readonly label: string
   readonly value: ComponentChildren
   readonly tone?: Tone
 }
 
-export function figures(all: readonly Figure[]): JSX.Element {
+export function stats(all: readonly Stat[]): JSX.Element {
   return h(
     'dl',
     { class: 'figures' },

@@ -5,7 +5,7 @@ import { type ComponentChildren, h, type JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { GroupRow, Session, TopicRow } from '../../model.ts'
 import { goTo, type PageLocation, pathTo } from '../address.ts'
-import { logOut, useAnswer } from '../server.ts'
+import { logOut, useApi } from '../server.ts'
 import { isStale, reportStale, useStaleness } from '../staleness.ts'
 import { duration, time, visible } from '../text/format.ts'
 import { failure } from './elements.ts'
@@ -25,12 +25,12 @@ const views = [
 
 export interface FrameProps {
   readonly session: Session
-  readonly place: PageLocation
+  readonly page: PageLocation
   readonly onSession: (session: Session) => void
   readonly children?: ComponentChildren
 }
 
-export function Frame({ session, place, onSession, children }: FrameProps): JSX.Element {
+export function Frame({ session, page, onSession, children }: FrameProps): JSX.Element {
   const [error, setError] = useState<Error>()
   const leave = () => {
     setError(undefined)
@@ -39,7 +39,7 @@ export function Frame({ session, place, onSession, children }: FrameProps): JSX.
     })
   }
   const { answeredMs, report } = useStaleness()
-  const [view] = place.path
+  const [view] = page.path
   const current = view === 'nodes' || view === 'partitions' ? '/' : `/${view ?? ''}`
   return h(
     'div',
@@ -123,8 +123,8 @@ function Finder(): JSX.Element {
   const [text, setText] = useState('')
   const [isOpen, setOpen] = useState(false)
   const [chosen, setChosen] = useState(0)
-  const topics = useAnswer<readonly TopicRow[]>(isOpen ? '/api/topics' : null)
-  const groups = useAnswer<readonly GroupRow[]>(isOpen ? '/api/groups' : null)
+  const topics = useApi<readonly TopicRow[]>(isOpen ? '/api/topics' : null)
+  const groups = useApi<readonly GroupRow[]>(isOpen ? '/api/groups' : null)
   useEffect(() => {
     const focus = (event: KeyboardEvent) => {
       const from = event.target instanceof HTMLElement ? event.target : null

@@ -8,7 +8,7 @@ import { setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
 import { empty, failure, loading, name, state, tabs, useTitle } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { aclText, entityText, quotaText } from '../text/access.ts'
 import { verbs } from '../text/verbs.ts'
 import { userOf } from '../text/words.ts'
@@ -31,7 +31,7 @@ type Open = ReturnType<typeof useDialog>['open']
 
 export function Access({ part = 'rights', query, mayChange }: AccessProps): JSX.Element {
   useTitle('Security')
-  const { data, error, reload } = useAnswer<View>('/api/access')
+  const { data, error, reload } = useApi<View>('/api/access')
   const { dialog, open } = useDialog()
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const change = mayChange ? open : null
@@ -96,7 +96,7 @@ function Question({ query, access }: QuestionProps): JSX.Element {
     type: request.type,
     name: request.type === 'cluster' ? 'kafka-cluster' : request.thing,
   })
-  const answer = useAnswer<RightsAnswer>(isAsked ? `/api/rights?${parameters.toString()}` : null)
+  const answer = useApi<RightsAnswer>(isAsked ? `/api/rights?${parameters.toString()}` : null)
   // Check again when the ACLs are reloaded, as a change may affect the answer.
   const answered = useRef(access)
   useLayoutEffect(() => {

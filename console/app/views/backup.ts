@@ -6,17 +6,17 @@ import {
   code,
   empty,
   failure,
-  figures,
   link,
   loading,
   name as nameOf,
   sentence,
   state,
+  stats,
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { counted, duration, size, time, visible } from '../text/format.ts'
 
 const freshMs = 5_000
@@ -24,7 +24,7 @@ const problemsMax = 20
 
 export function Backup(): JSX.Element {
   useTitle('Backup')
-  const { data, error } = useAnswer<BackupView>('/api/backup', freshMs)
+  const { data, error } = useApi<BackupView>('/api/backup', freshMs)
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   return h(
     'div',
@@ -84,7 +84,7 @@ function summary({ lagMs, maxLagMs, problems, topics }: BucketStatus): JSX.Eleme
   const total = (field: Size) =>
     (topics.every(isWhole) ? '' : 'at least ') +
     size(topics.reduce((sum, topic) => sum + topic[field], 0))
-  return figures([
+  return stats([
     {
       label: 'Behind',
       value: whileFresh(lagMs === null ? 'not known yet' : duration(lagMs)),

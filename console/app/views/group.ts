@@ -8,20 +8,20 @@ import { Chart } from '../parts/chart.ts'
 import { Dialog, useDialog } from '../parts/dialog.ts'
 import {
   empty,
-  type Figure,
   failure,
-  figures,
   link,
   loading,
   name as nameOf,
   notKnown,
   ribbon,
+  type Stat,
+  stats,
   tabs,
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
-import { send, useAnswer } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { count, lagText, lagTrend, short, visible } from '../text/format.ts'
 import { groupState } from './groups.ts'
 import { MoveOffsets } from './move-offsets.ts'
@@ -45,9 +45,9 @@ export interface GroupProps {
 export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX.Element {
   useTitle(name)
   const path = `/api${pathTo('groups', name)}`
-  const { data, error, reload } = useAnswer<GroupView>(path, freshMs)
+  const { data, error, reload } = useApi<GroupView>(path, freshMs)
   const series = `lag:${name}`
-  const history = useAnswer<History>(`/api/history?series=${encodeURIComponent(series)}`, freshMs)
+  const history = useApi<History>(`/api/history?series=${encodeURIComponent(series)}`, freshMs)
   const { dialog, open } = useDialog()
   const isIdle = data?.members.length === 0
   // Not opened with `open`, which keeps the initial props: the dialog must see members leave.
@@ -107,11 +107,11 @@ function Summary({ group, history, series }: SummaryProps): JSX.Element {
   // The number of records is in the path so that the letters are counted again when it changes.
   const records = group.deadLetters?.records ?? null
   const path = `/api${pathTo('groups', groupId)}/dead-letters?records=${records}`
-  const letters = useAnswer<WaitingLetters>(records === null ? null : path).data?.letters ?? null
+  const letters = useApi<WaitingLetters>(records === null ? null : path).data?.letters ?? null
   return h(
     'div',
     null,
-    figures([
+    stats([
       {
         label: 'Lag',
         value: isKnown ? lagText({ lag, isPartial }) : '–',
@@ -150,7 +150,7 @@ function deadLetters(
   { topic, records }: NonNullable<GroupView['deadLetters']>,
   letters: number | null,
   coming: number,
-): Figure {
+): Stat {
   const most = records === null ? 'missing or unreadable' : `up to ${count(records + coming)}`
   const many = letters === null ? most : count(letters + coming)
   const value = h('span', null, link(topic, 'topics', topic), ` ${many}`)
@@ -185,7 +185,7 @@ function GroupSettings({
   readonly mayChange: boolean
 }): JSX.Element | null {
   const path = `/api${pathTo('configs', 'group', groupId)}`
-  const { data, error, reload } = useAnswer<readonly ConfigRow[]>(path)
+  const { data, error, reload } = useApi<readonly ConfigRow[]>(path)
   if (data === undefined) return error === undefined ? loading() : failure(error)
   const kind = type.toLowerCase()
   const configs = data.filter(({ name: one }) => {

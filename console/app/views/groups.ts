@@ -14,7 +14,7 @@ import {
   whileFresh,
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, lagText, lagTrend, visible } from '../text/format.ts'
 
 const freshMs = 10_000
@@ -79,8 +79,8 @@ function topicsOf({ topics }: GroupRow): JSX.Element | string {
 
 export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Element {
   useTitle('Consumer groups')
-  const { data, error } = useAnswer<readonly GroupRow[]>('/api/groups', freshMs)
-  const missing = useAnswer<{ reason: string | null }>('/api/missing-groups', freshMs).data?.reason
+  const { data, error } = useApi<readonly GroupRow[]>('/api/groups', freshMs)
+  const missing = useApi<{ reason: string | null }>('/api/missing-groups', freshMs).data?.reason
   const find = query.get('find') ?? ''
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const rows = data.filter(({ groupId }) => groupId.toLowerCase().includes(find.toLowerCase()))

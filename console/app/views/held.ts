@@ -8,7 +8,7 @@ import { Dialog, useDialog } from '../parts/dialog.ts'
 import { empty, failure, loading, name as nameOf, state } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useTyped } from '../parts/typed.ts'
-import { send, useAnswer } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { count, counted, time, visible } from '../text/format.ts'
 import { unreadText } from '../text/words.ts'
 
@@ -22,9 +22,7 @@ export function Held({ topic, query, mayChange }: HeldProps): JSX.Element {
   const requested = query.get('name') ?? ''
   const path = `/api${pathTo('topics', topic)}/held`
   // Not polled, as the server may have to read each listed record from the log.
-  const { data, error, reload } = useAnswer<HeldView>(
-    `${path}?name=${encodeURIComponent(requested)}`,
-  )
+  const { data, error, reload } = useApi<HeldView>(`${path}?name=${encodeURIComponent(requested)}`)
   const { dialog, open } = useDialog()
   if (data?.count === null) {
     return empty(
@@ -159,7 +157,7 @@ function cancelText(listed: number): string {
 }
 
 function CancelHeld({ path, name, onClose, onDone }: CancelHeldProps): JSX.Element {
-  const { data, error } = useAnswer<HeldView>(`${path}?name=${encodeURIComponent(name)}`)
+  const { data, error } = useApi<HeldView>(`${path}?name=${encodeURIComponent(name)}`)
   return h(
     Dialog,
     {

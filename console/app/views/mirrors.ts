@@ -4,7 +4,7 @@ import { h, type JSX } from 'preact'
 import type { MirrorRow, MirrorsView, MirrorTopicRow } from '../../model.ts'
 import { empty, failure, link, loading, state, useTitle } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, counted, visible } from '../text/format.ts'
 
 const freshMs = 5_000
@@ -12,7 +12,7 @@ const linesMax = 20
 
 export function Mirrors(): JSX.Element {
   useTitle('Mirrors')
-  const { data, error } = useAnswer<MirrorsView>('/api/mirrors', freshMs)
+  const { data, error } = useApi<MirrorsView>('/api/mirrors', freshMs)
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   return h(
     'div',

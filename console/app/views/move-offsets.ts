@@ -24,21 +24,21 @@ interface Previewed {
   readonly moves: readonly OffsetMove[]
 }
 
-const places = ['Timestamp', 'Earliest', 'Latest', 'Specific offset'] as const
+const targets = ['Timestamp', 'Earliest', 'Latest', 'Specific offset'] as const
 
 export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps): JSX.Element {
-  const [place, setPlace] = useState<string>(places[0])
+  const [target, setTarget] = useState<string>(targets[0])
   const [at, setAt] = useState('')
   const [offset, setOffset] = useState('0')
   const [topic, setTopic] = useState('')
   const [previewed, setPreviewed] = useState<Previewed>()
   const path = `/api${pathTo('groups', group)}`
   const requested =
-    place === places[1]
+    target === targets[1]
       ? 'earliest'
-      : place === places[2]
+      : target === targets[2]
         ? 'latest'
-        : place === places[3]
+        : target === targets[3]
           ? offset
           : isoOf(at)
   // The inputs may have changed while the preview was on its way.
@@ -75,8 +75,8 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
           { class: 'hint' },
           'The group has active members. You can preview a reset; to apply it, stop them first.',
         ),
-    field({ label: 'Reset to', value: place, onInput: changed(setPlace), choices: places }),
-    place === places[0]
+    field({ label: 'Reset to', value: target, onInput: changed(setTarget), choices: targets }),
+    target === targets[0]
       ? field({
           label: 'Timestamp',
           type: 'datetime-local',
@@ -86,7 +86,7 @@ export function MoveOffsets({ group, isIdle, onClose, onDone }: MoveOffsetsProps
           hint: 'Each partition is reset to its first message at or after this time',
         })
       : null,
-    place === places[3]
+    target === targets[3]
       ? field({ label: 'Offset', value: offset, onInput: changed(setOffset) })
       : null,
     field({

@@ -24,7 +24,7 @@ import {
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useTyped } from '../parts/typed.ts'
-import { send, useAnswer } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { count, duration, size, visible } from '../text/format.ts'
 
 const freshMs = 5_000
@@ -143,10 +143,7 @@ export function Mqtt(props: MqttProps): JSX.Element {
 function listView<Item, Row>(list: List<Item, Row>): (props: MqttProps) => JSX.Element {
   const { label, path, search, keyOf, removal } = list
   return ({ query, mayChange }) => {
-    const { data, error, reload } = useAnswer<MqttPage<Item>>(
-      `${path}?${query.toString()}`,
-      freshMs,
-    )
+    const { data, error, reload } = useApi<MqttPage<Item>>(`${path}?${query.toString()}`, freshMs)
     const { dialog, open } = useDialog()
     const columns = [...list.columns]
     if (mayChange && removal !== undefined) {
@@ -208,7 +205,7 @@ function Controls({ search, query, next }: ControlsProps): JSX.Element {
 }
 
 function Rules(): JSX.Element {
-  const { data, error } = useAnswer<readonly MqttRule[]>('/api/mqtt/rules', freshMs)
+  const { data, error } = useApi<readonly MqttRule[]>('/api/mqtt/rules', freshMs)
   if (data === undefined) return failure(error) ?? loading()
   const hint = ['The first match decides. Add rules by ', code('samsa mqtt add-rule'), '.']
   const table = h(Table<MqttRule>, {
@@ -225,7 +222,7 @@ function Rules(): JSX.Element {
 }
 
 function Exchanges(): JSX.Element | null {
-  const { data, error } = useAnswer<readonly MqttExchangeRule[]>('/api/mqtt/exchanges', freshMs)
+  const { data, error } = useApi<readonly MqttExchangeRule[]>('/api/mqtt/exchanges', freshMs)
   if (data === undefined || data.length === 0) return failure(error) ?? null
   return h(Table<MqttExchangeRule>, {
     label: 'Exchanges',

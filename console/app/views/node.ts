@@ -7,18 +7,18 @@ import { pathTo } from '../address.ts'
 import {
   empty,
   failure,
-  figures,
   loading,
   name,
   notKnown,
   sentence,
   state,
+  stats,
   tabs,
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, size, visible } from '../text/format.ts'
 import { partitionTable } from './partitions.ts'
 import { Settings } from './settings.ts'
@@ -33,7 +33,7 @@ export interface NodeProps {
 
 export function Node({ id, part = 'partitions', mayChange }: NodeProps): JSX.Element {
   useTitle(`Broker ${id}`)
-  const { data, error } = useAnswer<BrokerView>(`/api${pathTo('brokers', id)}`, freshMs)
+  const { data, error } = useApi<BrokerView>(`/api${pathTo('brokers', id)}`, freshMs)
   const status = data?.node.state
   return h(
     'div',
@@ -73,7 +73,7 @@ function summary({ node, isController, problems }: BrokerView): JSX.Element {
   return h(
     'div',
     null,
-    figures([
+    stats([
       { label: 'Address', value: name(address ?? notKnown) },
       ...(rack === null ? [] : [{ label: 'Rack', value: name(rack) }]),
       { label: 'Roles', value: roles.map(role).join(', ') },
@@ -117,7 +117,7 @@ function directories({ directories: working, node }: BrokerView): JSX.Element {
 
 function BrokerSettings({ id, mayChange }: Omit<NodeProps, 'part'>): JSX.Element | null {
   const path = `/api${pathTo('configs', 'broker', id)}`
-  const { data, error, reload } = useAnswer<readonly ConfigRow[]>(path)
+  const { data, error, reload } = useApi<readonly ConfigRow[]>(path)
   if (data === undefined) return error === undefined ? loading() : failure(error)
   return h(Settings, { type: 'broker', name: id, configs: data, mayChange, onDone: reload })
 }

@@ -17,7 +17,7 @@ import {
   whileFresh,
 } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, duration, short, size, time, visible } from '../text/format.ts'
 
 const freshMs = 5_000
@@ -26,11 +26,11 @@ const reportedAgeMs = 30_000
 
 export function Overview(): JSX.Element {
   useTitle('Overview')
-  const { data, error } = useAnswer<View>('/api/overview', freshMs)
+  const { data, error } = useApi<View>('/api/overview', freshMs)
   const series = ['recordsIn', 'recordsOut', 'bytesIn', 'bytesOut', 'lag', 'disk']
     .map((one) => `series=${one}`)
     .join('&')
-  const history = useAnswer<History>(data === undefined ? null : `/api/history?${series}`, freshMs)
+  const history = useApi<History>(data === undefined ? null : `/api/history?${series}`, freshMs)
   if (data === undefined) return error === undefined ? loading() : refused(error)
   return h(
     'div',

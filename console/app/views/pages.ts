@@ -158,11 +158,11 @@ function useOutcomes(
     let isAsking = false
     const keyOf = ({ partition, offset }: RecordOutcome) => `${partition}-${offset}`
     const update = async () => {
-      const places = open.current.map(({ partition, offset }) => ({ partition, offset }))
+      const positions = open.current.map(({ partition, offset }) => ({ partition, offset }))
       const path = `/api${pathTo('topics', topic)}/outcomes`
-      const found = await send<RecordOutcome[]>(path, { places })
-      const byPlace = new Map(found.map((one) => [keyOf(one), one]))
-      setRows((old) => old.map((row) => ({ ...row, ...byPlace.get(keyOf(row)) })))
+      const found = await send<RecordOutcome[]>(path, { places: positions })
+      const byPosition = new Map(found.map((one) => [keyOf(one), one]))
+      setRows((old) => old.map((row) => ({ ...row, ...byPosition.get(keyOf(row)) })))
       setError(undefined)
     }
     const timer = window.setInterval(() => {

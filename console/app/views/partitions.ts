@@ -14,7 +14,7 @@ import {
   whileFresh,
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { counted, size } from '../text/format.ts'
 
 const freshMs = 5_000
@@ -30,7 +30,7 @@ export function ProblemPartitions(props: { readonly part: string | undefined }):
   const { part = 'underReplicated' } = props
   useTitle('Partitions')
   const path = `/api/partitions?problem=${encodeURIComponent(part)}`
-  const { data, error } = useAnswer<PartitionList>(path, freshMs)
+  const { data, error } = useApi<PartitionList>(path, freshMs)
   const parent = h('a', { href: '/', class: 'parent' }, 'Overview')
   return h(
     'div',

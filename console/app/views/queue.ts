@@ -6,9 +6,9 @@ import { useState } from 'preact/hooks'
 import type { BindingInfo, ConsumerInfo, GroupView, QueueDescription } from '../../model.ts'
 import { pathTo } from '../address.ts'
 import { Dialog, field, useDialog } from '../parts/dialog.ts'
-import { empty, failure, figures, link, loading, name, tabs, useTitle } from '../parts/elements.ts'
+import { empty, failure, link, loading, name, stats, tabs, useTitle } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
-import { send, useAnswer } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { count, visible } from '../text/format.ts'
 import { counts, countText, kindOf, queueTable, rates, rateText } from './queues.ts'
 
@@ -32,7 +32,7 @@ export function Queue({ vhost, queue, part = 'bindings', mayChange }: QueueProps
   useTitle(queue)
   const page = pathTo('queues', vhost, queue)
   const path = `/api${page}`
-  const { data, error, reload } = useAnswer<QueueDescription>(path, freshMs)
+  const { data, error, reload } = useApi<QueueDescription>(path, freshMs)
   const { dialog, open } = useDialog()
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const ready = data.queue.messages_ready
@@ -63,18 +63,18 @@ export function Queue({ vhost, queue, part = 'bindings', mayChange }: QueueProps
 }
 
 function Summary({ queue, deadLetterQueues }: QueueDescription): JSX.Element {
-  const { samsa_store: store, message_stats: stats } = queue
+  const { samsa_store: store, message_stats: messageStats } = queue
   const groupPath = store && queue.type !== 'stream' ? `/api${pathTo('groups', store.group)}` : null
-  const group = useAnswer<GroupView>(groupPath, freshMs)
+  const group = useApi<GroupView>(groupPath, freshMs)
   const held = group.data?.backlog?.held
   const dead = deadLetterQueues.reduce((sum, { messages = Number.NaN }) => sum + messages, 0)
-  return figures([
+  return stats([
     ...counts.map(({ title, key }) => ({ label: title, value: countText(queue[key]) })),
     ...(held === undefined ? [] : [{ label: 'Delayed', value: count(held) }]),
     ...(deadLetterQueues.length === 0
       ? []
       : [{ label: 'Dead letters', value: countText(Number.isNaN(dead) ? undefined : dead) }]),
-    ...rates.map(({ title, key }) => ({ label: title, value: rateText(stats?.[key]) })),
+    ...rates.map(({ title, key }) => ({ label: title, value: rateText(messageStats?.[key]) })),
     { label: 'Virtual host', value: name(queue.vhost) },
     { label: 'Messages', value: store ? link(store.topic, 'topics', store.topic) : kindOf(queue) },
     ...(store && group.data

@@ -14,7 +14,7 @@ import {
   useTitle,
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, short } from '../text/format.ts'
 
 const freshMs = 5_000
@@ -83,7 +83,7 @@ export function queueTable(label: string, rows: readonly QueueRow[]): JSX.Elemen
 
 export function Queues({ query }: { readonly query: URLSearchParams }): JSX.Element {
   useTitle('Queues')
-  const { data, error } = useAnswer<readonly QueueRow[]>('/api/queues', freshMs)
+  const { data, error } = useApi<readonly QueueRow[]>('/api/queues', freshMs)
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const find = query.get('find') ?? ''
   const rows = data.filter((row) => row.name.toLowerCase().includes(find.toLowerCase()))

@@ -49,14 +49,14 @@ export function list(
 }
 
 function rowOf(row: RecordRow, chosen: string | null): JSX.Element {
-  const place = `${row.partition}-${row.offset}`
+  const position = `${row.partition}-${row.offset}`
   const show = () =>
-    setQuery({ record: place === chosen ? null : place }, { replace: chosen !== null })
+    setQuery({ record: position === chosen ? null : position }, { replace: chosen !== null })
   const query = new URLSearchParams(location.search)
-  query.set('record', place)
+  query.set('record', position)
   return h(
     'tr',
-    { key: place, class: place === chosen ? 'chosen' : undefined, onClick: show },
+    { key: position, class: position === chosen ? 'chosen' : undefined, onClick: show },
     h('td', { class: 'time' }, time(row.timestampMs, Date.now(), true)),
     h('td', { class: 'number' }, row.partition),
     h(
@@ -121,10 +121,10 @@ function Download({ topic, rows }: DownloadProps): JSX.Element {
   const [isBusy, setBusy] = useState(false)
   const [error, setError] = useState<Error>()
   const save = () => {
-    const places = rows.map(({ partition, offset }) => ({ partition, offset }))
+    const positions = rows.map(({ partition, offset }) => ({ partition, offset }))
     setBusy(true)
     setError(undefined)
-    void download(`/api${pathTo('topics', topic)}/lines`, { places }, `${topic}.jsonl`)
+    void download(`/api${pathTo('topics', topic)}/lines`, { places: positions }, `${topic}.jsonl`)
       .catch(setError)
       .finally(() => setBusy(false))
   }

@@ -6,7 +6,7 @@ import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { Part, RecordRow, WholeRecord } from '../../model.ts'
 import { pathTo, setQuery } from '../address.ts'
 import { failure, loading } from '../parts/elements.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { fromBase64, hexLineBytes, hexLines, textOf } from '../text/bytes.ts'
 import { draftOf, type RecordDraft } from '../text/draft.ts'
 import { duration, size, time, visible } from '../text/format.ts'
@@ -17,18 +17,18 @@ import { Trace } from './trace.ts'
 export interface RecordPanelProps {
   readonly topic: string
   /** '3-120': partition and offset. */
-  readonly place: string
+  readonly position: string
   readonly rows: readonly RecordRow[]
   /** Opens the dialog that sends the record again; null if the console is read-only. */
   readonly onAgain: ((again: RecordDraft | Letter) => void) | null
 }
 
-export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): JSX.Element {
-  const [partition = '', offset = ''] = place.split('-')
+export function RecordPanel({ topic, position, rows, onAgain }: RecordPanelProps): JSX.Element {
+  const [partition = '', offset = ''] = position.split('-')
   const at = `partition=${partition}&offset=${offset}`
   const path = `/api${pathTo('topics', topic)}`
-  const { data, error } = useAnswer<WholeRecord>(`${path}/record?${at}`)
-  const index = rows.findIndex((row) => `${row.partition}-${row.offset}` === place)
+  const { data, error } = useApi<WholeRecord>(`${path}/record?${at}`)
+  const index = rows.findIndex((row) => `${row.partition}-${row.offset}` === position)
   // The list learns when an open transaction has ended.
   const record = data && { ...data, ...(rows[index] && { transaction: rows[index].transaction }) }
   const go = (to: number) => {
@@ -96,7 +96,7 @@ export function RecordPanel({ topic, place, rows, onAgain }: RecordPanelProps): 
         ? loading()
         : null
       : whole(record, `${path}/download?${at}`, onAgain),
-    record && h(Trace, { key: place, path: `${path}/trace?${at}` }),
+    record && h(Trace, { key: position, path: `${path}/trace?${at}` }),
   )
 }
 
@@ -129,7 +129,7 @@ function whole(
     record.transaction === null
       ? null
       : h('p', { class: 'story' }, uncommitted[record.transaction]),
-    storyOf(record),
+    recordNoteOf(record),
     headers.length === 0 ? null : h('h3', { class: 'bytes' }, 'Headers'),
     headers.length === 0
       ? null
@@ -155,14 +155,14 @@ const uncommitted = {
   open: 'Its transaction, or one before it, is open: consumers with read_committed wait for it.',
 }
 
-function storyOf({ story }: WholeRecord): JSX.Element | null {
+function recordNoteOf({ story }: WholeRecord): JSX.Element | null {
   if (story === null) return null
   if (story.kind === 'due') {
     const isOver = story.atMs <= Date.now()
     return h('p', { class: 'story' }, `${isOver ? 'Was' : 'Is'} due at ${time(story.atMs, 0)}.`)
   }
-  const { group, topic, place, reason } = story
-  const record = place === null ? '' : `?record=${place.partition}-${place.offset}`
+  const { group, topic, place: position, reason } = story
+  const record = position === null ? '' : `?record=${position.partition}-${position.offset}`
   return h(
     'p',
     { class: 'story' },

@@ -86,7 +86,7 @@ export function Records(props: RecordsProps): JSX.Element {
         ? null
         : h(RecordPanel, {
             topic,
-            place: chosen,
+            position: chosen,
             rows: pages.rows,
             onAgain: mayChange ? again : null,
           }),
@@ -109,10 +109,10 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
     from === 'newest' || from === 'oldest' ? from : /^\d+$/.test(from) ? 'offset' : 'time'
   const start = kind === 'time' ? localTime(from) : kind === 'offset' ? from : ''
   const [shown, setShown] = useState(kind)
-  const [place, setPlace] = useState(start)
+  const [position, setSelected] = useState(start)
   useLayoutEffect(() => {
     setShown(kind)
-    setPlace(start)
+    setSelected(start)
   }, [kind, start])
   const isCommitted = query.get('isolation') === 'read_committed'
   const [find, setFind] = useTyped(query.get('find') ?? '')
@@ -120,14 +120,14 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
   const [field, setField] = useTyped(query.get('field') ?? '')
   const apply = (event?: Event) => {
     event?.preventDefault()
-    const at = shown === 'time' ? new Date(place) : null
+    const at = shown === 'time' ? new Date(position) : null
     const chosen =
-      shown === 'newest' || (shown !== 'oldest' && place === '')
+      shown === 'newest' || (shown !== 'oldest' && position === '')
         ? null
         : shown === 'oldest'
           ? shown
           : at === null
-            ? place
+            ? position
             : Number.isNaN(at.getTime())
               ? null
               : at.toISOString()
@@ -137,11 +137,11 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
     const value = (event.target as HTMLSelectElement).value
     setShown(value)
     // Clear the input, or an offset such as 37 would be read as a time (the year 2037).
-    setPlace('')
+    setSelected('')
     if (value === 'newest' || value === 'oldest')
       setQuery({ from: value === 'newest' ? null : value, record: null })
   }
-  const onPlace = (event: Event) => setPlace((event.target as HTMLInputElement).value)
+  const onPosition = (event: Event) => setSelected((event.target as HTMLInputElement).value)
   return h(
     'form',
     { class: 'filters', onSubmit: apply },
@@ -158,8 +158,8 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
           type: 'datetime-local',
           step: 1,
           'aria-label': 'Timestamp',
-          value: place,
-          onInput: onPlace,
+          value: position,
+          onInput: onPosition,
         })
       : null,
     shown === 'offset'
@@ -168,8 +168,8 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
           min: 0,
           'aria-label': 'Offset',
           placeholder: 'Offset',
-          value: place,
-          onInput: onPlace,
+          value: position,
+          onInput: onPosition,
         })
       : null,
     partitions > 1

@@ -5,7 +5,7 @@ import type { RedrivePreview } from '../../model.ts'
 import { pathTo } from '../address.ts'
 import { Dialog } from '../parts/dialog.ts'
 import { failure, sentence } from '../parts/elements.ts'
-import { send, useAnswer } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { shellWord, visible } from '../text/format.ts'
 
 export interface Letter {
@@ -28,7 +28,7 @@ export function Redrive({ topic, letter, onClose, onDone }: RedriveProps): JSX.E
   const { group, source, partition, offset } = letter
   const path = `/api${pathTo('topics', topic)}/redrive`
   const query = `group=${encodeURIComponent(group)}&partition=${partition}&offset=${offset}`
-  const { data, error } = useAnswer<RedrivePreview>(`${path}?${query}`)
+  const { data, error } = useApi<RedrivePreview>(`${path}?${query}`)
   const effect =
     `The original message will be produced to ${visible(source)} again, for every group of ` +
     'that topic. The dead letter stays here, and is marked as redriven.'

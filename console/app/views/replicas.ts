@@ -9,7 +9,7 @@ import { checkbox, Dialog, field, useDialog } from '../parts/dialog.ts'
 import { code, failure } from '../parts/elements.ts'
 import { changeTable, usePreview, warning } from '../parts/preview.ts'
 import { Table } from '../parts/table.ts'
-import { send, useAnswer } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { counted, size, visible } from '../text/format.ts'
 
 const freshMs = 5_000
@@ -95,7 +95,7 @@ export interface ReassignmentsProps {
 }
 
 export function Reassignments({ topic, mayChange, onDone }: ReassignmentsProps): JSX.Element {
-  const { data = [], error, reload } = useAnswer<readonly Reassignment[]>(pathOf(topic), freshMs)
+  const { data = [], error, reload } = useApi<readonly Reassignment[]>(pathOf(topic), freshMs)
   const { dialog, open } = useDialog()
   const cancelled = () => {
     reload()

@@ -8,16 +8,16 @@ import {
   code,
   empty,
   failure,
-  figures,
   link,
   loading,
   name,
   nameFilter,
   notKnown,
+  stats,
   useTitle,
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, visible } from '../text/format.ts'
 
 const freshMs = 15_000
@@ -28,7 +28,7 @@ const columns: readonly Column<string>[] = [
 
 export function Subjects({ query }: { readonly query: URLSearchParams }): JSX.Element {
   useTitle('Schemas')
-  const { data, error } = useAnswer<readonly string[]>('/api/schemas', freshMs)
+  const { data, error } = useApi<readonly string[]>('/api/schemas', freshMs)
   const heading = h('h1', null, 'Schemas')
   if (data === undefined) return page(heading, failure(error) ?? loading())
   const find = query.get('find') ?? ''
@@ -55,7 +55,7 @@ const tags = { '+': 'ins', '-': 'del', ' ': 'span' } as const
 export function Subject({ subject, query }: SubjectProps): JSX.Element {
   useTitle(visible(subject))
   const path = `${pathTo('api', 'schemas', subject)}?${query.toString()}`
-  const { data: answer, error } = useAnswer<SubjectView>(path, freshMs)
+  const { data: answer, error } = useApi<SubjectView>(path, freshMs)
   // The page stays while another version loads, so that the keyboard keeps its place.
   const last = useRef(answer)
   if (answer !== undefined || error !== undefined) last.current = answer
@@ -83,7 +83,7 @@ export function Subject({ subject, query }: SubjectProps): JSX.Element {
   return page(
     heading,
     failure(error),
-    figures([
+    stats([
       { label: 'Version', value: data.version },
       { label: 'Schema ID', value: data.id },
       { label: 'Format', value: data.type },

@@ -5,12 +5,12 @@ import type { TopicAccess as Answer, TopicRights } from '../../model.ts'
 import { pathTo } from '../address.ts'
 import { empty, failure, loading, name as nameOf } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { verbOf } from '../text/verbs.ts'
 import { userOf } from '../text/words.ts'
 
 export function TopicAccess({ topic }: { readonly topic: string }): JSX.Element | null {
-  const { data, error } = useAnswer<Answer>(`/api${pathTo('topics', topic)}/access`)
+  const { data, error } = useApi<Answer>(`/api${pathTo('topics', topic)}/access`)
   if (data === undefined) return error === undefined ? loading() : failure(error)
   if (data.reason !== null) return empty('Access to this topic is not restricted.', data.reason)
   if (data.rights.length === 0) {

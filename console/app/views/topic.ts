@@ -10,18 +10,18 @@ import { useDialog } from '../parts/dialog.ts'
 import {
   empty,
   failure,
-  figures,
   link,
   loading,
   name as nameOf,
   notKnown,
   ribbon,
+  stats,
   tabs,
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, lagText, short, size } from '../text/format.ts'
 import { retentionText } from '../text/words.ts'
 import { Held } from './held.ts'
@@ -45,7 +45,7 @@ const freshMs = 10_000
 export function Topic({ name, part = 'records', query, mayChange }: TopicProps): JSX.Element {
   useTitle(name)
   const path = `/api${pathTo('topics', name)}`
-  const { data, error, reload } = useAnswer<TopicView>(path, freshMs)
+  const { data, error, reload } = useApi<TopicView>(path, freshMs)
   const { dialog, open } = useDialog()
   // The key of the tabs that load their own data, so that they load it again after a change.
   const [key, setChanges] = useState(0)
@@ -174,7 +174,7 @@ function summary({ partitions, configs, tiers }: TopicView): JSX.Element {
   const tier = (label: string, tierBytes: number) => {
     return { label, value: least(tiers?.reportedCount === partitions.length) + size(tierBytes) }
   }
-  return figures([
+  return stats([
     {
       label: 'Messages',
       value: counted === 0 ? notKnown : least(counted === partitions.length) + count(records),
@@ -210,7 +210,7 @@ function summary({ partitions, configs, tiers }: TopicView): JSX.Element {
 
 function Partitions({ topic }: { readonly topic: TopicView }): JSX.Element {
   const series = `topic:${topic.name}`
-  const history = useAnswer<History>(`/api/history?series=${encodeURIComponent(series)}`, freshMs)
+  const history = useApi<History>(`/api/history?series=${encodeURIComponent(series)}`, freshMs)
   const most = Math.max(1, ...topic.partitions.map(({ start, end }) => (end ?? 0) - (start ?? 0)))
   return h(
     'div',

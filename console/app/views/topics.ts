@@ -6,7 +6,7 @@ import { pathTo, setQuery } from '../address.ts'
 import { checkbox, useDialog } from '../parts/dialog.ts'
 import { empty, failure, link, loading, nameFilter, state, useTitle } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { count, short, size } from '../text/format.ts'
 import { NewTopic } from './new-topic.ts'
 
@@ -71,7 +71,7 @@ export interface TopicsProps {
 
 export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
   useTitle('Topics')
-  const { data, error } = useAnswer<readonly TopicRow[]>('/api/topics', freshMs)
+  const { data, error } = useApi<readonly TopicRow[]>('/api/topics', freshMs)
   const { dialog, open } = useDialog()
   const find = query.get('find') ?? ''
   const isInternal = query.get('internal') === '1'

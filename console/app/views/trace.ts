@@ -4,12 +4,12 @@ import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Trace as Traced, TracedEvent } from '../../model.ts'
 import { failure } from '../parts/elements.ts'
-import { useAnswer } from '../server.ts'
+import { useApi } from '../server.ts'
 import { time, visible } from '../text/format.ts'
 
 export function Trace({ path }: { readonly path: string }): JSX.Element {
   const [isAsked, setAsked] = useState(false)
-  const { data, error, reload } = useAnswer<Traced>(isAsked ? path : null)
+  const { data, error, reload } = useApi<Traced>(isAsked ? path : null)
   const onClick = isAsked ? reload : () => setAsked(true)
   return h(
     'section',

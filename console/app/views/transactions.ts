@@ -5,7 +5,7 @@ import type { OpenRow, TransactionRow, TransactionsView } from '../../model.ts'
 import { Dialog, useDialog } from '../parts/dialog.ts'
 import { empty, failure, link, loading, name, state, useTitle } from '../parts/elements.ts'
 import { Table } from '../parts/table.ts'
-import { send, useAnswer } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { count, counted, duration, visible } from '../text/format.ts'
 
 const freshMs = 10_000
@@ -19,7 +19,7 @@ const manyHang =
 
 export function Transactions({ mayChange }: { readonly mayChange: boolean }): JSX.Element {
   useTitle('Transactions')
-  const { data, error, reload } = useAnswer<TransactionsView>('/api/transactions', freshMs)
+  const { data, error, reload } = useApi<TransactionsView>('/api/transactions', freshMs)
   const { dialog, open } = useDialog()
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const hanging = data.open.filter(({ isHanging }) => isHanging)

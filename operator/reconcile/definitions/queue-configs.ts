@@ -65,8 +65,8 @@ export async function keepConfigs(
   const namer = namerOf(pass, cluster, store.topic)
   if (namer !== null) former.topic.clear()
   if (!isEmpty(ofTopic) && (namer !== null || spec.arguments?.['x-topic'] !== undefined)) {
-    const place = namer ?? 'a KafkaTopic'
-    return bad('Refused', `move topicConfig to ${place}, which is for topic ${store.topic}`)
+    const location = namer ?? 'a KafkaTopic'
+    return bad('Refused', `move topicConfig to ${location}, which is for topic ${store.topic}`)
   }
   const derived = streamConfigs.find((key) => key in ofTopic)
   if (store.isStream && derived !== undefined) {

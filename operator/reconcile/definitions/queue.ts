@@ -56,18 +56,19 @@ export const queueRow: Row<KafkaQueue> = {
     const present = await management.find<QueueInfo>(pass, urlOf(queue) + query)
     if (present === null) return null
     const { samsa_store: store, messages, consumers } = present
-    const doomed = store === null || store.is_adopted === true ? null : store.topic
+    const toDelete = store === null || store.is_adopted === true ? null : store.topic
     const queuesOn = (topic: string) =>
       [...pass.queuesOn(topic)].filter((one) => one.metadata.uid !== queue.metadata.uid)
     const user =
-      doomed &&
-      (namerOf(pass, pass.cluster, doomed) ?? readerOf({ ...pass, queuesOn }, pass.cluster, doomed))
+      toDelete &&
+      (namerOf(pass, pass.cluster, toDelete) ??
+        readerOf({ ...pass, queuesOn }, pass.cluster, toDelete))
     if (user) return await pass.handOver(`${user}, which needs its topic`)
     if ((deleteIfEmpty && messages !== 0) || (deleteIfUnused && consumers !== 0)) {
       const has = `${pass.what} has ${messages} messages and ${consumers} consumers`
       return bad('DeletionBlocked', `${has}: it waits by deleteIfEmpty or deleteIfUnused`)
     }
-    await pass.announce(doomed === null ? pass.what : `${pass.what} with its topic ${doomed}`)
+    await pass.announce(toDelete === null ? pass.what : `${pass.what} with its topic ${toDelete}`)
     const conditions = `?if-empty=${deleteIfEmpty}&if-unused=${deleteIfUnused}`
     await management.remove(pass, urlOf(queue) + conditions)
     return null

@@ -8,12 +8,12 @@ import { bad, type Finding, withReplaced } from '../../status/conditions.ts'
 import {
   homeOf,
   isStaying,
+  nonTenantRefusal,
   olderRival,
   recordWithCluster,
-  strangerRefusal,
 } from '../cluster-ref.ts'
 import { finalize, type Holding, keepFinalizer, nounOf } from '../deletion.ts'
-import { holdOf } from '../hold.ts'
+import { suspensionOf } from '../suspension.ts'
 import { isOwnVhost, outsideTenant, tenantOf, vhostRule } from '../tenant-limits.ts'
 import type { TopicReconcilerOptions } from '../topic-reconciler.ts'
 import { writeStatus } from '../write-status.ts'
@@ -86,7 +86,7 @@ async function leave(job: Job, cluster: KafkaCluster | undefined): Promise<Outco
 
 async function keep(job: Job, cluster: KafkaCluster | undefined): Promise<Outcome> {
   const { row, resource, signal } = job
-  const hold = holdOf(row.definition, resource, cluster)
+  const hold = suspensionOf(row.definition, resource, cluster)
   if (hold !== null) return { finding: hold }
   if (cluster === undefined) {
     const { name } = resource.spec.clusterRef
@@ -166,7 +166,7 @@ function refusalOf(job: Job, cluster: KafkaCluster): Finding | null {
 function nameRefusal({ row, what }: Job, one: DefinitionResource, cluster: KafkaCluster) {
   const { namespace } = one.metadata
   const tenant = tenantOf(cluster, namespace)
-  if (tenant === undefined) return strangerRefusal(cluster, namespace)
+  if (tenant === undefined) return nonTenantRefusal(cluster, namespace)
   if (row.isWithin(tenant, one)) return null
   const { vhost = '/' } = row.identity(one)
   const isMisnamed = vhost.startsWith(tenant.prefix) && !isOwnVhost(tenant, vhost)

@@ -32,18 +32,18 @@ function write(output: Output, type: Type, json: unknown, name: string): void {
   // A logical type also accepts its underlying number.
   const read = typeof json === 'string' ? logical?.read(json) : undefined
   if (logical !== undefined && typeof json === 'string' && read === undefined) {
-    throw misfit(name, logical.form)
+    throw mismatch(name, logical.form)
   }
   const value = Buffer.isBuffer(read) ? widened(read, type) : (read ?? json)
   switch (type.kind) {
     case 'null':
-      if (value !== null) throw misfit(name, 'null')
+      if (value !== null) throw mismatch(name, 'null')
       return
     case 'boolean':
-      if (typeof value !== 'boolean') throw misfit(name, 'true or false')
+      if (typeof value !== 'boolean') throw mismatch(name, 'true or false')
       return writer.bytes(Buffer.of(value ? 1 : 0))
     case 'array': {
-      if (!Array.isArray(value)) throw misfit(name, 'an array')
+      if (!Array.isArray(value)) throw mismatch(name, 'an array')
       return writer.items(value, (one, index) =>
         write(output, type.items, one, `${name}[${index}]`),
       )
@@ -122,7 +122,7 @@ function writePlain(writer: AvroWriter, type: Type, value: unknown, name: string
       const isWhole = typeof value === 'bigint' || Number.isInteger(value)
       const number = isWhole ? BigInt(value as bigint | number) : null
       if (number === null || BigInt.asIntN(bits, number) !== number) {
-        throw misfit(name, `a whole number of ${bits} bits`)
+        throw mismatch(name, `a whole number of ${bits} bits`)
       }
       return writer.long(number)
     }
@@ -130,22 +130,22 @@ function writePlain(writer: AvroWriter, type: Type, value: unknown, name: string
     case 'double': {
       const number =
         typeof value === 'string' && /^-?(?:NaN|Infinity)$/.test(value) ? +value : value
-      if (typeof number !== 'number' && typeof number !== 'bigint') throw misfit(name, 'a number')
+      if (typeof number !== 'number' && typeof number !== 'bigint') throw mismatch(name, 'a number')
       return type.kind === 'float' ? writer.float(Number(number)) : writer.double(Number(number))
     }
     case 'string':
-      if (typeof value !== 'string') throw misfit(name, 'a string')
+      if (typeof value !== 'string') throw mismatch(name, 'a string')
       return writer.sized(Buffer.from(value))
     case 'fixed': {
       const { size } = type
       const bytes = bytesOf(value, name)
-      if (bytes.length !== size) throw misfit(name, `${size} bytes`)
+      if (bytes.length !== size) throw mismatch(name, `${size} bytes`)
       return writer.bytes(bytes)
     }
     case 'enum': {
       const { symbols } = type
       const index = typeof value === 'string' ? symbols.indexOf(value) : -1
-      if (index < 0) throw misfit(name, `one of ${symbols.join(', ')}`)
+      if (index < 0) throw mismatch(name, `one of ${symbols.join(', ')}`)
       return writer.long(index)
     }
     default:
@@ -156,7 +156,7 @@ function writePlain(writer: AvroWriter, type: Type, value: unknown, name: string
 function bytesOf(value: unknown, name: string): Buffer {
   if (Buffer.isBuffer(value)) return value
   if (typeof value !== 'string' || /[^\0-\xff]/.test(value)) {
-    throw misfit(name, 'bytes: a string of characters up to \\u00ff')
+    throw mismatch(name, 'bytes: a string of characters up to \\u00ff')
   }
   return Buffer.from(value, 'latin1')
 }
@@ -171,9 +171,9 @@ function widened(bytes: Buffer, type: Type): Buffer {
 
 function objectOf(value: unknown, name: string): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return { ...value }
-  throw misfit(name, 'an object')
+  throw mismatch(name, 'an object')
 }
 
-function misfit(name: string, requested: string): SchemaError {
+function mismatch(name: string, requested: string): SchemaError {
   return new SchemaError(`${name} is not ${requested}`)
 }

@@ -41,29 +41,29 @@ export class AvroParser {
     throw new SchemaError(`the type ${missing} is unknown: define it, or add it to the references`)
   }
 
-  /** `place` is for errors. */
-  #type(json: Json | undefined, namespace: string, place: string): Type {
+  /** `path` is for errors. */
+  #type(json: Json | undefined, namespace: string, path: string): Type {
     if (typeof json === 'string') return this.#byName(json, namespace)
     if (Array.isArray(json)) {
-      const branches = json.map((one) => this.#type(one, namespace, place))
-      if (json.some(Array.isArray)) throw new SchemaError(`${place} has a union within a union`)
-      checkUnique(branches.map(nameOf), `the union of ${place}`)
+      const branches = json.map((one) => this.#type(one, namespace, path))
+      if (json.some(Array.isArray)) throw new SchemaError(`${path} has a union within a union`)
+      checkUnique(branches.map(nameOf), `the union of ${path}`)
       return { kind: 'union', branches, properties: new Map() }
     }
-    if (!(json instanceof Map)) throw needs(place, 'a type: a name, an object or an array')
-    const kind = requiredText(json, 'type', place)
+    if (!(json instanceof Map)) throw needs(path, 'a type: a name, an object or an array')
+    const kind = requiredText(json, 'type', path)
     if (isPrimitive(kind)) return { kind, ...annotations(json, kind) }
     if (kind === 'array' || kind === 'map') {
       const key = kind === 'array' ? 'items' : 'values'
-      if (!json.has(key)) throw needs(`the ${kind} of ${place}`, `"${key}"`)
+      if (!json.has(key)) throw needs(`the ${kind} of ${path}`, `"${key}"`)
       return {
         kind,
-        items: this.#type(json.get(key), namespace, place),
+        items: this.#type(json.get(key), namespace, path),
         ...annotations(json, kind),
       }
     }
     if (!['record', 'error', 'enum', 'fixed'].includes(kind)) return this.#byName(kind, namespace)
-    const declared = requiredText(json, 'name', `the ${kind} of ${place}`)
+    const declared = requiredText(json, 'name', `the ${kind} of ${path}`)
     const name = fullName(declared, textAt(json, 'namespace') ?? namespace)
     if (isPrimitive(name)) throw new SchemaError(`a type may not be named ${name}`)
     const aliases = aliasesOf(json, name).map((one) => fullName(one, namespaceOf(name)))
@@ -85,19 +85,19 @@ export class AvroParser {
     if (!(json instanceof Map)) throw needs(record, 'an object for each field')
     const name = requiredText(json, 'name', `a field of ${record}`)
     checkName(name)
-    const place = `${record}.${name}`
-    const type = this.#type(json.get('type'), namespaceOf(record), place)
+    const path = `${record}.${name}`
+    const type = this.#type(json.get('type'), namespaceOf(record), path)
     const order = json.has('order') ? textAt(json, 'order')?.toLowerCase() : 'ascending'
     if (order !== 'ascending' && order !== 'descending' && order !== 'ignore') {
-      throw needs(place, '"order" as ascending, descending or ignore')
+      throw needs(path, '"order" as ascending, descending or ignore')
     }
     return {
       name,
       type,
       order,
-      default: defaultOf(json.get('default'), type, place),
+      default: defaultOf(json.get('default'), type, path),
       doc: textAt(json, 'doc'),
-      aliases: aliasesOf(json, place),
+      aliases: aliasesOf(json, path),
       properties: without(json, fieldKeys),
     }
   }
@@ -151,10 +151,10 @@ function annotations(json: JsonObject, kind: string): Annotated {
 }
 
 /** The default of a float or a double may be a string, as JSON has no NaN. */
-function defaultOf(json: Json | undefined, { kind }: Type, place: string): Json | undefined {
+function defaultOf(json: Json | undefined, { kind }: Type, path: string): Json | undefined {
   if (typeof json !== 'string' || (kind !== 'float' && kind !== 'double')) return json
   const number = json.trim() === '' ? Number.NaN : Number(json)
-  if (Number.isNaN(number) && json !== 'NaN') throw needs(place, 'a number as its default')
+  if (Number.isNaN(number) && json !== 'NaN') throw needs(path, 'a number as its default')
   return new JsonNumber(javaDouble(number))
 }
 
@@ -199,25 +199,25 @@ function checkName(name: string): void {
   )
 }
 
-function checkUnique(names: readonly string[], place: string): void {
+function checkUnique(names: readonly string[], path: string): void {
   const unseen = new Set(names)
   const repeated = names.find((name) => !unseen.delete(name))
-  if (repeated !== undefined) throw new SchemaError(`${place} has ${repeated} twice`)
+  if (repeated !== undefined) throw new SchemaError(`${path} has ${repeated} twice`)
 }
 
-function aliasesOf(json: JsonObject, place: string): string[] {
-  return json.has('aliases') ? [...new Set(texts(json, 'aliases', place))] : []
+function aliasesOf(json: JsonObject, path: string): string[] {
+  return json.has('aliases') ? [...new Set(texts(json, 'aliases', path))] : []
 }
 
-function texts(json: JsonObject, key: string, place: string): string[] {
+function texts(json: JsonObject, key: string, path: string): string[] {
   const list = json.get(key)
   if (Array.isArray(list) && list.every((one) => typeof one === 'string')) return list
-  throw needs(place, `"${key}" as an array of strings`)
+  throw needs(path, `"${key}" as an array of strings`)
 }
 
-function requiredText(json: JsonObject, key: string, place: string): string {
+function requiredText(json: JsonObject, key: string, path: string): string {
   const text = textAt(json, key)
-  if (text === undefined) throw needs(place, `"${key}" as a string`)
+  if (text === undefined) throw needs(path, `"${key}" as a string`)
   return text
 }
 
@@ -230,6 +230,6 @@ function without(json: JsonObject, keys: readonly string[]): JsonObject {
   return new Map([...json].filter(([key]) => !keys.includes(key)))
 }
 
-function needs(place: string, what: string): SchemaError {
-  return new SchemaError(`${place} needs ${what}`)
+function needs(path: string, what: string): SchemaError {
+  return new SchemaError(`${path} needs ${what}`)
 }

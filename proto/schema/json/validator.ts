@@ -141,6 +141,6 @@ function described(errors: readonly ErrorObject[]): string {
   )
   const name =
     params['additionalProperty'] ?? params['unevaluatedProperty'] ?? params['propertyName']
-  const place = instancePath.slice(1).replaceAll('/', '.') || 'the record'
-  return name === undefined ? `${place} ${message}` : `${place} may not have the property ${name}`
+  const path = instancePath.slice(1).replaceAll('/', '.') || 'the record'
+  return name === undefined ? `${path} ${message}` : `${path} may not have the property ${name}`
 }

@@ -52,7 +52,7 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     tools('topics', ['--create', '--topic', topic, '--replica-assignment', assignment])
 
   /** Leader and replicas of each partition, as kafka-topics shows them. */
-  async function placesOf(topic: string): Promise<{ leader: string; replicas: string }[]> {
+  async function startOffsetsOf(topic: string): Promise<{ leader: string; replicas: string }[]> {
     const rows = lines(await tools('topics', ['--describe', '--topic', topic])).slice(1)
     return rows.map((row) => {
       const [, leader = '', replicas = ''] = /Leader: (\S+)\tReplicas: (\S+)/.exec(row) ?? []
@@ -82,12 +82,12 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     await cluster.node(2).stop()
     await cluster.node(2).start()
     await waitForAllInSync('elected')
-    expect((await placesOf('elected'))[0]?.leader).toBe('1')
+    expect((await startOffsetsOf('elected'))[0]?.leader).toBe('1')
 
     const preferred = ['--election-type', 'preferred', '--topic', 'elected', '--partition', '0']
     const elected = await tools('leaderElection', preferred)
     expect(elected.text).toContain('Successfully completed leader election (PREFERRED)')
-    expect((await placesOf('elected'))[0]?.leader).toBe('2')
+    expect((await startOffsetsOf('elected'))[0]?.leader).toBe('2')
     const again = await tools('leaderElection', preferred)
     expect(again.text).toContain('Valid replica already elected for partitions elected-0')
     const unclean = ['--election-type', 'unclean', '--topic', 'elected', '--partition', '1']
@@ -131,7 +131,7 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     }
     expect(verified).toContain('Clearing topic-level throttles on topic moved')
     const wanted = proposed.partitions.map(({ replicas }) => replicas.join(','))
-    expect((await placesOf('moved')).map(({ replicas }) => replicas)).toEqual(wanted)
+    expect((await startOffsetsOf('moved')).map(({ replicas }) => replicas)).toEqual(wanted)
     expect(await configs()).not.toContain('throttled')
     const read = await readWithJava(cluster.bootstrap, 'moved', values.length)
     expect(read.map(({ value }) => value.toString()).sort()).toEqual(values.sort())
@@ -165,7 +165,7 @@ conformanceSuite("Kafka's cluster admin tools", ['java'], () => {
     expect(cancelled.text).toContain('Successfully cancelled partition reassignment for: stuck-0')
     expect(await list()).toContain('No partition reassignments found.')
     await cluster.node(3).start()
-    expect((await placesOf('stuck'))[0]?.replicas).toBe('1,2')
+    expect((await startOffsetsOf('stuck'))[0]?.replicas).toBe('1,2')
   })
 
   const quorum = async () =>

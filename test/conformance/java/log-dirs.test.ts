@@ -60,7 +60,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
   })
 
   /** Current and future directories of a topic's replicas, as kafka-log-dirs shows them. */
-  async function placesOf(topic: string) {
+  async function startOffsetsOf(topic: string) {
     const rows = lines(await tools('logDirs', ['--describe', '--topic-list', topic]))
     const { brokers } = JSON.parse(rows.at(-1) ?? '') as Described
     return brokers.flatMap(({ logDirs }) =>
@@ -72,7 +72,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     await tools('topics', ['--create', '--topic', topic, '--partitions', '1'])
     const input = `${valuesOf(valueBytes).join('\n')}\n`
     await tools('consoleProducer', ['--topic', topic], { input })
-    return (await placesOf(topic))[0]?.logDir ?? ''
+    return (await startOffsetsOf(topic))[0]?.logDir ?? ''
   }
 
   async function expectRecords(topic: string, valueBytes = 500): Promise<void> {
@@ -112,7 +112,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
       what: 'the move',
       timeoutMs,
     })
-    const places = await placesOf('moved')
+    const places = await startOffsetsOf('moved')
     expect(places).toMatchObject([{ logDir: target, isFuture: false, offsetLag: 0 }])
     expect(holdersOf('moved')).toEqual([target])
     await expectRecords('moved')
@@ -126,14 +126,14 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     expect(begun.text).toContain('replica-alter-dir throttle limit was set to 1000 B/s')
     const verified = await verify(plan)
     expect(verified).toContain('Reassignment of replica throttled-0-1 is still in progress')
-    const places = await placesOf('throttled')
+    const places = await startOffsetsOf('throttled')
     const future = places.find(({ isFuture }) => isFuture)
     expect(places.length).toBe(2)
     expect(future).toMatchObject({ logDir: target })
     expect(future?.offsetLag).toBeGreaterThan(recordCount / 2)
     expect(future?.offsetLag).toBeLessThanOrEqual(recordCount)
     expect(await ask('throttled', 0, before)).toBe(errorCodes.NONE)
-    expect(await placesOf('throttled')).toMatchObject([{ logDir: before, isFuture: false }])
+    expect(await startOffsetsOf('throttled')).toMatchObject([{ logDir: before, isFuture: false }])
     expect(await verify(plan)).toContain('Clearing broker-level throttles on broker 1')
   })
 
@@ -157,7 +157,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
       timeoutMs,
     })
     await tools('topics', ['--create', '--topic', 'fenced-out', '--partitions', '6'])
-    const used = (await placesOf('fenced-out')).map(({ logDir }) => logDir)
+    const used = (await startOffsetsOf('fenced-out')).map(({ logDir }) => logDir)
     expect(used).toHaveLength(6)
     expect(used).not.toContain(cordoned)
     await tools('configs', [...alterBroker, '--delete-config', 'cordoned.log.dirs'])
@@ -170,7 +170,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
       const topic = `later-${index}`
       expect(await ask(topic, 0, path)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       await tools('topics', ['--create', '--topic', topic, '--partitions', '1'])
-      expect(await placesOf(topic)).toMatchObject([{ logDir: path, isFuture: false }])
+      expect(await startOffsetsOf(topic)).toMatchObject([{ logDir: path, isFuture: false }])
     }
   })
 

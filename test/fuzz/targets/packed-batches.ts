@@ -5,7 +5,7 @@
 import { batchField, batchHeaderBytes, updateCrc } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { RecordError } from '@samsa/proto/record/record-error'
-import { repacked } from '@samsa/proto/record/repack'
+import { recompressed } from '@samsa/proto/record/repack'
 import { type ProduceRules, unpackProduced, validateProduced } from '@samsa/proto/record/validate'
 import { compressFrameSync } from 'lz4-napi'
 import type { Random } from '../../simulation/shared/random.ts'
@@ -55,10 +55,10 @@ function packed(random: Random): Buffer {
   const inside = random.chance(0.3) ? mutate(random, content) : content
   const compression = random.pick(compressions)
   if (compression !== 'lz4' || random.chance(0.5)) {
-    return repacked(plain, inside, { compression, level: undefined })
+    return recompressed(plain, inside, { compression, level: undefined })
   }
   // Adds content and block checksums, as Go clients do.
-  const header = repacked(plain, inside, { compression, level: undefined })
+  const header = recompressed(plain, inside, { compression, level: undefined })
   const frame = compressFrameSync(inside, { contentChecksum: true, blockChecksums: true })
   return withLength(Buffer.concat([header.subarray(0, batchHeaderBytes), frame]))
 }

@@ -3,9 +3,9 @@
 // repeats one.
 
 import { Deliveries } from '@samsa/broker/queues/share-partition/deliveries'
-import { Judge } from '@samsa/broker/queues/share-partition/select/judge'
 import { KeyReader } from '@samsa/broker/queues/share-partition/select/keys'
 import { QueueReads } from '@samsa/broker/queues/share-partition/select/queue-reads'
+import { RecordSelector } from '@samsa/broker/queues/share-partition/select/record-selector'
 import { RedriveNotes } from '@samsa/kafka-client/redrive-notes'
 import * as fc from 'fast-check'
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
@@ -52,7 +52,10 @@ const mistakes: [string, () => void, RegExp][] = [
   [
     'hands out whole batches without looking into them',
     () => {
-      vi.spyOn(Judge.prototype, 'isKnown').mockImplementation(function (this: Judge, batch) {
+      vi.spyOn(RecordSelector.prototype, 'isKnown').mockImplementation(function (
+        this: RecordSelector,
+        batch,
+      ) {
         return this.ranges.push(batch) > 0
       })
     },

@@ -160,7 +160,7 @@ export class Cluster {
       writer: this.#writer(call),
       topicConfig: () => ({ segmentBytes: this.segmentBytes }),
       feed: this.topics.feed(call),
-      figures: { messages: async () => [] },
+      sysStats: { messages: async () => [] },
       publisher: this.topics.publisher(call),
       producerIds: { next: () => call(() => ++this.#lastId, 'unsure') },
       owners: new Owners({ authorizer: () => null, metadata: () => image }),

@@ -124,7 +124,7 @@ export class Topics {
       hasExchange: () => this.hasRules,
       passOn: (message) => call(() => this.passOn(message)),
       topicsOf: () => ['mqtt'],
-      placeOf: ({ name }) => ({ topicId: 'mqtt', partition: sourceOf(name) }),
+      partitionFor: ({ name }) => ({ topicId: 'mqtt', partition: sourceOf(name) }),
       publish: (message, clientId, onDone) => {
         this.append(message, clientId, 0)
         void call(() => null).then(onDone)

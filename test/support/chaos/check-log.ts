@@ -5,17 +5,17 @@ import type { Anomaly, AnomalyKind } from './anomaly.ts'
 import { type EventOf, type HistoryEvent, parseValue, valueOf } from './history.ts'
 
 /** A record and its offset, as reported to a producer or consumer. */
-interface Sighting {
+interface SurveyResult {
   readonly offset: number
   readonly value: string
   readonly by: string
 }
 
 interface PartitionView {
-  readonly acked: Sighting[]
+  readonly acked: SurveyResult[]
   /** Values acknowledged without an offset. */
   readonly ackedSomewhere: string[]
-  readonly polled: Sighting[]
+  readonly polled: SurveyResult[]
   readonly finals: EventOf<'final'>[]
   /** Values that may be in the log: they were sent and not definitely refused. */
   readonly sent: Set<string>
@@ -85,7 +85,7 @@ function valuesOf({ producer, first, count }: { producer: string; first: number;
 }
 
 /** All records ever seen with an offset. */
-function* sightings({ acked, polled, finals }: PartitionView): Generator<Sighting> {
+function* sightings({ acked, polled, finals }: PartitionView): Generator<SurveyResult> {
   yield* acked
   yield* polled
   for (const { copy, records } of finals) {
@@ -95,7 +95,7 @@ function* sightings({ acked, polled, finals }: PartitionView): Generator<Sightin
 
 /** An offset always has the same record. */
 function* offsetsAreConsistent(view: PartitionView): Generator<Finding> {
-  const seen = new Map<number, Sighting>()
+  const seen = new Map<number, SurveyResult>()
   for (const sighting of sightings(view)) {
     const first = seen.get(sighting.offset)
     if (first === undefined) seen.set(sighting.offset, sighting)
@@ -110,7 +110,7 @@ function* offsetsAreConsistent(view: PartitionView): Generator<Finding> {
 
 /** A record has a single offset. */
 function* valuesAreUnique(view: PartitionView): Generator<Finding> {
-  const seen = new Map<string, Sighting>()
+  const seen = new Map<string, SurveyResult>()
   for (const sighting of sightings(view)) {
     const first = seen.get(sighting.value)
     if (first === undefined) seen.set(sighting.value, sighting)

@@ -117,7 +117,7 @@ export class ShareMember {
   }
 
   acknowledge(type: AckType, records: readonly Pick<SharedRecord, 'place'>[]): Promise<unknown> {
-    const places = records.map(({ place }) => place)
+    const places = records.map(({ place: topicPartition }) => topicPartition)
     return this.#process.tell('acknowledge', this.#name, type, ...places)
   }
 

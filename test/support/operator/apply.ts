@@ -29,12 +29,12 @@ export async function applyToStage(
   const { client, server } = stage
   // Ahead, so that new queues need not settle.
   const wallMs = () => Date.now() + 10_000
-  const onTrouble = (error: unknown) => stage.failures.push(error)
+  const onError = (error: unknown) => stage.failures.push(error)
   const options = {
     client,
     wallMs,
     adminOf: () => admin,
-    events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble }),
+    events: new EventRecorder({ client, instance: 'test', wallMs, onError }),
     clusterOf: () => server.store.get(clusterPlace) as never,
     usersNamed: () => [],
     topicsNamed: () => [],

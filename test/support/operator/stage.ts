@@ -126,9 +126,9 @@ export class Stage {
 
   async pass(): Promise<number | null> {
     const { client } = this
-    const onTrouble = (error: unknown) => this.failures.push(error)
+    const onError = (error: unknown) => this.failures.push(error)
     const wallMs = () => this.nowMs
-    const events = new EventRecorder({ client, instance: 'test', wallMs, onTrouble })
+    const events = new EventRecorder({ client, instance: 'test', wallMs, onError })
     const options = {
       client,
       events,

@@ -54,7 +54,7 @@ export async function contentOf(bootstrap: string): Promise<Content> {
     const lines = (await text('consume', '--topic', name, ...all)).split('\n').filter(Boolean)
     records[name] = lines
       .map(placed)
-      .toSorted(byPlace)
+      .toSorted(byPosition)
       .map(({ line }) => line)
   }
   const offsets: Record<string, unknown> = {}
@@ -91,6 +91,6 @@ function placed(line: string): Placed {
   return { partition, offset, line }
 }
 
-function byPlace(a: Placed, b: Placed): number {
+function byPosition(a: Placed, b: Placed): number {
   return a.partition - b.partition || a.offset - b.offset
 }

@@ -4,7 +4,7 @@ import { acquiredRecords } from '@samsa/kafka-client/share-records'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { describe, expect, it } from 'vitest'
 
-const place = { topic: 't', topicId: 'id', partition: 0, brokerId: 1 }
+const source = { topic: 't', topicId: 'id', partition: 0, brokerId: 1 }
 const batch = (baseOffset: number, count: number) =>
   encodeBatch(
     Array.from({ length: count }, (_, index) => ({
@@ -21,7 +21,7 @@ describe('acquiredRecords', () => {
   it('returns the records in the acquired ranges, with their delivery counts', () => {
     const batches = Buffer.concat([batch(10, 5), batch(15, 5)])
     const ranges = [range(11, 12), range(14, 16, 3)]
-    const { records, gaps } = acquiredRecords(place, batches, ranges)
+    const { records, gaps } = acquiredRecords(source, batches, ranges)
     expect(records.map(({ offset, deliveryCount }) => [offset, deliveryCount])).toEqual([
       [11, 1],
       [12, 1],
@@ -34,13 +34,13 @@ describe('acquiredRecords', () => {
 
   it('returns acquired offsets without a record as gaps', () => {
     const batches = Buffer.concat([batch(0, 2), batch(4, 1)])
-    const { records, gaps } = acquiredRecords(place, batches, [range(0, 6)])
+    const { records, gaps } = acquiredRecords(source, batches, [range(0, 6)])
     expect(records.map(({ offset }) => offset)).toEqual([0, 1, 4])
     expect(gaps).toEqual([2, 3, 5, 6])
   })
 
   it('refuses a range large enough to exhaust memory', () => {
     const ranges = [range(0, Number.MAX_SAFE_INTEGER - 1)]
-    expect(() => acquiredRecords(place, batch(0, 1), ranges)).toThrow('at once')
+    expect(() => acquiredRecords(source, batch(0, 1), ranges)).toThrow('at once')
   })
 })

@@ -79,7 +79,7 @@ export class LogIn {
     const timer = timers.schedule(logInTimeoutMs, () => {
       if (!session.isKnown) connection.close(null)
     })
-    const admitted = { onLapsed: () => this.#end(connection, session) }
+    const admitted = { onLogInEnded: () => this.#end(connection, session) }
     this.#admitted.set(connection, admitted)
     const onClosed = () => {
       timer.cancel()

@@ -47,7 +47,7 @@ export class ClassicGroup {
    * members lack their assignments until it rebalances. Its record has no field for the state, so
    * this is stored as members without a leader.
    */
-  owesRebalance = false
+  needsRebalance = false
   readonly members = new Map<string, ClassicMember>()
   /** Member ids by group.instance.id. */
   readonly staticMembers = new Map<string, string>()
@@ -205,7 +205,7 @@ export class ClassicGroup {
   }
 
   /** The member of a request; a static member may rejoin without its member id. */
-  memberBehind(memberId: string, groupInstanceId: string | null): ClassicMember | undefined {
+  memberOfRequest(memberId: string, groupInstanceId: string | null): ClassicMember | undefined {
     if (memberId !== '' || groupInstanceId === null) return this.members.get(memberId)
     return this.members.get(this.staticMembers.get(groupInstanceId) ?? '')
   }

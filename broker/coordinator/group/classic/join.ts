@@ -51,7 +51,7 @@ export function joinGroup(step: Step, event: JoinGroupEvent): void {
   }
   const group = step.state.classicGroup(groupId) ?? newGroup(step, event)
   if (group === null) return
-  const member = group.memberBehind(memberId, request.groupInstanceId)
+  const member = group.memberOfRequest(memberId, request.groupInstanceId)
   const former = memberId === unknownMemberId ? member : undefined
   if (!accepts(step, group, member)) {
     if (member !== undefined) removeMember(step, group, member)

@@ -25,7 +25,7 @@ export function loadedGroup(groupId: string, metadata: GroupMetadata): ClassicGr
     metadata.leader !== null && group.members.has(metadata.leader)
       ? metadata.leader
       : group.leaderId
-  group.owesRebalance = metadata.leader === null && group.members.size > 0
+  group.needsRebalance = metadata.leader === null && group.members.size > 0
   group.persisted = true
   group.updateSubscribedTopics()
   return group
@@ -58,5 +58,5 @@ export function onGroupLoaded(step: Step, group: ClassicGroup): void {
   for (const member of group.members.values()) extendSession(step, group, member)
   // The limit may have been lowered. Members can commit their offsets before some are refused.
   const isTooLarge = group.members.size > step.config.maxSize
-  if (isTooLarge || group.owesRebalance) prepareRebalance(step, group)
+  if (isTooLarge || group.needsRebalance) prepareRebalance(step, group)
 }

@@ -11,7 +11,7 @@ export const classicMemory: MemoryRules<ClassicGroup> = {
     totalBytes(members, memberBytes) + namesBytes(pendingMembers.keys()),
   keptBytes: ({ protocolType }) => protocolTypeBytes(protocolType),
   replacedProtocolsBytes(group, { memberId, groupInstanceId }) {
-    const member = group.memberBehind(memberId, groupInstanceId)
+    const member = group.memberOfRequest(memberId, groupInstanceId)
     return member === undefined ? null : protocolsBytes(member.protocols)
   },
 }

@@ -29,7 +29,7 @@ export function prepareRebalance(step: Step, group: ClassicGroup): void {
   group.syncDeadlineMs = noDeadline
   const isInitial = group.state === 'Empty'
   group.transitionTo('PreparingRebalance', step.now.wallMs)
-  group.owesRebalance = false
+  group.needsRebalance = false
   group.newMemberAdded = false
   if (isInitial) {
     const delayMs = step.config.initialRebalanceDelayMs

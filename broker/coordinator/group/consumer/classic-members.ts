@@ -118,8 +118,8 @@ function checkJoin(
     throw new BrokerError('MESSAGE_TOO_LARGE', 'The protocols are larger than could be stored.')
   }
   const sizeMax = Math.min(step.config.consumer.maxSize, membersPerGroupMax)
-  const place = group.placeOf(memberId, request.groupInstanceId)
-  if (group.members.size >= sizeMax && !group.members.has(place)) {
+  const memberKey = group.effectiveMemberId(memberId, request.groupInstanceId)
+  if (group.members.size >= sizeMax && !group.members.has(memberKey)) {
     throw new BrokerError('GROUP_MAX_SIZE_REACHED', 'The consumer group is full.')
   }
   const [first] = request.protocols

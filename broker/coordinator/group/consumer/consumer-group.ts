@@ -114,7 +114,7 @@ export class ConsumerGroup {
   }
 
   /** The current member id for a request: a static member may rejoin with a new one. */
-  placeOf(memberId: string, instanceId: string | null): string {
+  effectiveMemberId(memberId: string, instanceId: string | null): string {
     return instanceId === null ? memberId : (this.staticMember(instanceId)?.memberId ?? memberId)
   }
 

@@ -80,7 +80,7 @@ function classicGroup(step: Step, { group, leaving, rebalances }: Downgrade): Cl
   }
   classic.state = 'Stable'
   classic.previousState = 'Stable'
-  classic.owesRebalance = rebalances
+  classic.needsRebalance = rebalances
   classic.persisted = true
   classic.updateSubscribedTopics()
   return classic

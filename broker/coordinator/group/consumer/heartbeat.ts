@@ -54,7 +54,7 @@ function beat(
   const memberId = request.memberId === '' ? uuid : request.memberId
   checkSize(group, {
     kind: 'consumer',
-    memberId: group.placeOf(memberId, request.instanceId),
+    memberId: group.effectiveMemberId(memberId, request.instanceId),
     maxSize: step.config.consumer.maxSize,
   })
   const assignorBefore = assignorOf(step, group)

@@ -9,7 +9,7 @@ import type { ConsumerMember } from './consumer-member.ts'
 export const consumerMemory: MemoryRules<ConsumerGroup> = {
   membersBytes: ({ members }) => totalBytes(members, memberBytes),
   replacedProtocolsBytes(group, { memberId, groupInstanceId }) {
-    const member = group.members.get(group.placeOf(memberId, groupInstanceId))
+    const member = group.members.get(group.effectiveMemberId(memberId, groupInstanceId))
     return member === undefined ? null : protocolsBytes(member.classic?.protocols ?? [])
   },
 }

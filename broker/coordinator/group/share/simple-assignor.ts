@@ -20,7 +20,7 @@ interface Slot {
   sharedBy: number
 }
 
-interface Seat {
+interface MemberLoad {
   readonly member: SharingMember
   /** Number of partitions that the member should get. */
   readonly desired: number
@@ -77,46 +77,50 @@ function slotsOf(topics: readonly string[], partitions: Partitions): Slot[] {
   )
 }
 
-function divide(members: readonly SharingMember[], slots: readonly Slot[]): Seat[] {
+function divide(members: readonly SharingMember[], slots: readonly Slot[]): MemberLoad[] {
   if (slots.length === 0 || members.length === 0) return []
   const sharing = Math.ceil(members.length / slots.length)
   const upTo = (index: number) => Math.ceil((sharing * slots.length * index) / members.length)
-  const seats = members.map((member, index) => ({
+  const loads = members.map((member, index) => ({
     member,
     desired: upTo(index + 1) - upTo(index),
     slots: new Set<Slot>(),
   }))
   const byTopic = Map.groupBy(slots, ({ topicId }) => topicId)
-  for (const seat of seats) keepOwn(seat, byTopic, sharing)
-  handOut(seats, slots, sharing)
-  return seats
+  for (const load of loads) keepOwn(load, byTopic, sharing)
+  handOut(loads, slots, sharing)
+  return loads
 }
 
 /** Keeps the member's previous partitions as far as there is room. */
-function keepOwn(seat: Seat, byTopic: ReadonlyMap<string, readonly Slot[]>, sharing: number): void {
-  for (const [topicId, partitions] of seat.member.target) {
+function keepOwn(
+  load: MemberLoad,
+  byTopic: ReadonlyMap<string, readonly Slot[]>,
+  sharing: number,
+): void {
+  for (const [topicId, partitions] of load.member.target) {
     for (const slot of byTopic.get(topicId) ?? []) {
-      if (seat.slots.size >= seat.desired) return
-      if (slot.sharedBy < sharing && partitions.has(slot.partition)) take(seat, slot)
+      if (load.slots.size >= load.desired) return
+      if (slot.sharedBy < sharing && partitions.has(slot.partition)) take(load, slot)
     }
   }
 }
 
-function take(seat: Seat, slot: Slot): void {
-  seat.slots.add(slot)
+function take(load: MemberLoad, slot: Slot): void {
+  load.slots.add(slot)
   slot.sharedBy++
 }
 
 /** Assigns partitions that lack members, in turn to members that have too few partitions. */
-function handOut(seats: readonly Seat[], slots: readonly Slot[], sharing: number): void {
-  let waiting = seats.filter(({ slots: had, desired }) => had.size < desired)
+function handOut(loads: readonly MemberLoad[], slots: readonly Slot[], sharing: number): void {
+  let waiting = loads.filter(({ slots: had, desired }) => had.size < desired)
   let next = 0
   for (const slot of slots) {
     // Skip members that already have the partition; there may be no others.
     for (let tried = 0; slot.sharedBy < sharing && tried < waiting.length; tried++) {
-      const seat = waiting[next++ % waiting.length]
-      if (seat === undefined || seat.slots.has(slot) || seat.slots.size >= seat.desired) continue
-      take(seat, slot)
+      const load = waiting[next++ % waiting.length]
+      if (load === undefined || load.slots.has(slot) || load.slots.size >= load.desired) continue
+      take(load, slot)
     }
     if (next < waiting.length) continue
     next = 0

@@ -22,7 +22,7 @@ export interface OutboxOptions {
   readonly writes: WriteQueue
   /** Of the sessions' topic. */
   readonly batchBytesMax: () => number
-  readonly publisher: Pick<Publishing, 'placeOf' | 'hasExchange' | 'passOn'>
+  readonly publisher: Pick<Publishing, 'partitionFor' | 'hasExchange' | 'passOn'>
   readonly targets: Pick<Targets, 'deliver'>
   /** Undefined once the signal has aborted. */
   readonly nextProducerId: () => Promise<number | undefined>
@@ -86,7 +86,7 @@ export class Outbox {
     from: Pick<OutboxItem, 'clientId' | 'packetId'>,
     session: { save(record: KeyValueRecord): void },
   ): OutboxItem | MqttError {
-    const found = this.#options.publisher.placeOf(message, from.clientId)
+    const found = this.#options.publisher.partitionFor(message, from.clientId)
     if (found instanceof MqttError) return found
     const place = { topicId: found.topicId, partition: found.partition }
     if (from.packetId !== 0 && this.#laneOf(place).bytes > laneBytesMax) {

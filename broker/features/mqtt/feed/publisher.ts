@@ -124,7 +124,7 @@ export class Publisher implements Publishing {
     )
   }
 
-  placeOf(message: Message, clientId: string): TopicIdPartition | MqttError {
+  partitionFor(message: Message, clientId: string): TopicIdPartition | MqttError {
     const source = this.#sourceOf(message.name, toRecord(message, clientId, 0))
     if (source instanceof MqttError) return source
     return this.#options.exchanges.refusalOf(message.name) ?? source.place

@@ -93,7 +93,7 @@ export interface Publishing {
    */
   publish(message: Message, clientId: string, onDone: (error: MqttError | null) => void): void
   /** Where the message belongs, or why it cannot be stored: for wills and QoS 2. */
-  placeOf(message: Message, clientId: string): TopicIdPartition | MqttError
+  partitionFor(message: Message, clientId: string): TopicIdPartition | MqttError
   hasExchange(name: string): boolean
   /** The second half of `publish`, for a message that `appendOnce` has stored. */
   passOn(message: Message): Promise<MqttError | null>

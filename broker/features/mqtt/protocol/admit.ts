@@ -70,7 +70,8 @@ export async function admit(node: MqttOptions, connect: Connect, peer: Peer): Pr
 export function keptWill(node: NodeContext, actor: Actor, will: Will | null): Will | null {
   if (will === null) return null
   const { clientId, host: remoteHost } = actor
-  const place = writeRefusal(node, actor, will.name) ?? node.mqtt.publisher.placeOf(will, clientId)
+  const place =
+    writeRefusal(node, actor, will.name) ?? node.mqtt.publisher.partitionFor(will, clientId)
   if (!(place instanceof MqttError)) return will
   if (place.reason !== reasons.notAuthorized && place.reason !== reasons.packetTooLarge) return will
   node.totals.messages.published++

@@ -15,8 +15,8 @@ import type { Delivery, Message } from '@samsa/proto/mqtt/message'
 import type { Connect, Disconnect, Packet } from '@samsa/proto/mqtt/packets'
 import { PacketParser } from '@samsa/proto/mqtt/parser'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
-import type { Admitted, Lapse } from '../../../access/security/admissions.ts'
-import { greetingMaxMs } from '../../../network/limits.ts'
+import type { Admitted, LogInEnd } from '../../../access/security/admissions.ts'
+import { handshakeTimeoutMs } from '../../../network/limits.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import { PushConnection, type PushHandler } from '../../../network/push-connection.ts'
 import { atIterationEnd } from '../../../runtime/iteration-end.ts'
@@ -260,7 +260,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
     return { version: this.#parser.version ?? 4, packetBytesMax: 0, wantsReasonStrings: true }
   }
 
-  onLapsed({ cause, text }: Lapse): void {
+  onLogInEnded({ cause, text }: LogInEnd): void {
     const reason = cause === 'removed' ? reasons.notAuthorized : reasons.maximumConnectTime
     this.end(new MqttError(this.isConnected ? reason : reasons.notAuthorized, text))
   }
@@ -272,7 +272,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
     if (client === undefined || !this.isConnected || this.#hasClientLeft) {
       const isLoggingIn =
         this.#state === 'connecting' && client === undefined && !this.#hasClientLeft
-      if (this.#silentMs <= (isLoggingIn ? logInMsMax : greetingMaxMs)) return
+      if (this.#silentMs <= (isLoggingIn ? logInMsMax : handshakeTimeoutMs)) return
       if (this.#state !== 'connecting') return this.#close()
       this.end(new MqttError(reasons.serverUnavailable, 'connecting took too long: try again'))
     } else if (client.keepAliveSeconds === 0 || this.flow.isPaused) {

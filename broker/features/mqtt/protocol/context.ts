@@ -19,7 +19,7 @@ export interface MqttOptions {
   >
   readonly mqtt: Pick<
     Mqtt,
-    'figures' | 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'
+    'sysStats' | 'owners' | 'publisher' | 'ready' | 'registry' | 'rights' | 'sessions'
   >
   readonly logger: Logger
 }

@@ -42,7 +42,7 @@ export class MqttServer implements ProtocolServer {
     const connected = () => [...this.#connections].filter((one) => one.isConnected).length
     const totals = registerMqttMetrics(options.mqtt.registry, connected)
     const traffic = new Traffic(totals)
-    options.mqtt.figures.add(() => ({ ...traffic.counts(), 'clients/connected': connected() }))
+    options.mqtt.sysStats.add(() => ({ ...traffic.counts(), 'clients/connected': connected() }))
     this.#node = {
       ...options,
       arrivals: arrivals(memory.network.largeFrameBytes),

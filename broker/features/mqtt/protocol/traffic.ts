@@ -1,6 +1,6 @@
 // The traffic of this node's connections as $SYS shows it. Owns the moving averages. Pure.
 
-import type { Counts } from '../figures.ts'
+import type { Counts } from '../sys-stats.ts'
 import type { Totals } from './metrics.ts'
 
 const windowsMinutes = [1, 5, 15]

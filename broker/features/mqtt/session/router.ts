@@ -19,8 +19,8 @@ import type {
   RetainedQuery,
   SourceId,
 } from '../feed/types.ts'
-import type { Figures } from '../figures.ts'
 import type { Actor, Rights } from '../rights.ts'
+import type { SysStats } from '../sys-stats.ts'
 import { FilterTrie } from './filter-trie.ts'
 import { figuresMs, keptPagesMax, retryMs, sliceSteps, unfollowMs } from './limits.ts'
 import type { Session, SessionHost } from './session.ts'
@@ -28,7 +28,7 @@ import type { Subscribed } from './subscriptions.ts'
 
 export interface RouterOptions {
   readonly feed: Feed
-  readonly figures: Pick<Figures, 'messages'>
+  readonly sysStats: Pick<SysStats, 'messages'>
   readonly rights: Pick<Rights, 'mayReceive' | 'mayPublish'>
   readonly clock: Clock
   /** For expiry: wall time that one wrong clock cannot advance (peer/cluster-time.ts). */
@@ -247,7 +247,7 @@ export class Router implements SessionHost {
   }
 
   async #offerFigures(): Promise<void> {
-    const messages = this.trie.hasFirstLevel(sys) ? await this.#options.figures.messages() : []
+    const messages = this.trie.hasFirstLevel(sys) ? await this.#options.sysStats.messages() : []
     for (const message of messages) {
       if (this.#steps > sliceSteps) await this.#yield()
       if (this.#stopListening === null) return
@@ -281,11 +281,11 @@ export class Router implements SessionHost {
   }
 
   async #withFigures({ filter, after }: RetainedQuery, stored: Promise<RetainedPage>) {
-    const [{ messages, next }, all] = await Promise.all([stored, this.#options.figures.messages()])
-    const figures = all.filter(
+    const [{ messages, next }, all] = await Promise.all([stored, this.#options.sysStats.messages()])
+    const sysStats = all.filter(
       ({ name }) => name > after && name <= (next ?? name) && matches(filter, name),
     )
-    return { messages: [...messages, ...figures].sort((a, b) => (a.name < b.name ? -1 : 1)), next }
+    return { messages: [...messages, ...sysStats].sort((a, b) => (a.name < b.name ? -1 : 1)), next }
   }
 
   #pass<Read extends Pick<Page, 'messages'> | null>(

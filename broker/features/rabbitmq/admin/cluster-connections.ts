@@ -5,7 +5,7 @@ import type { MetadataImage } from '@samsa/controller/image'
 import type { Gateway, Links } from '../../../peer/gateway/service.ts'
 import type { ConnectionView } from '../session/types.ts'
 import { unlessUnknown } from './errors.ts'
-import type { NodeFigures } from './figures.ts'
+import type { NodeStats } from './figures.ts'
 import { answerTimeoutMs, detailsTimeoutMs } from './limits.ts'
 
 /** Connections that meet all conditions given. */
@@ -29,7 +29,7 @@ interface NodeAnswer {
   readonly views: ConnectionView[]
   readonly alarm: string | null
   /** An earlier release has none. */
-  readonly figures?: NodeFigures
+  readonly figures?: NodeStats
 }
 
 interface OwnConnections {
@@ -46,7 +46,7 @@ export class ClusterConnections {
     gateway: Gateway,
     sessions: OwnConnections,
     image: () => MetadataImage,
-    figures: () => Promise<NodeFigures>,
+    figures: () => Promise<NodeStats>,
   ) {
     this.#image = image
     this.#links = gateway.serve<never, ConnectionQuery, NodeAnswer>('admin', {
@@ -72,7 +72,7 @@ export class ClusterConnections {
   }
 
   /** By node; lacks those that do not answer. */
-  async figures(): Promise<Map<number, NodeFigures>> {
+  async figures(): Promise<Map<number, NodeStats>> {
     const responses = this.#askAll({ name: '', wantsFigures: true, timeoutMs: detailsTimeoutMs })
     const answers = await Promise.all(responses.map((answer) => answer.catch(unlessUnknown)))
     return new Map(answers.flatMap((one) => (one?.figures ? [[one.nodeId, one.figures]] : [])))

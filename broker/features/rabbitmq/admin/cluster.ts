@@ -7,7 +7,7 @@ import { type Call, needing, nodeName, type Routes } from './call.ts'
 import { findConnections } from './connections.ts'
 import { ApiError, found, unlessUnknown } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
-import { memoryJson, type NodeFigures, nodeJson } from './figures.ts'
+import { memoryJson, type NodeStats, nodeJson } from './figures.ts'
 import { audited } from './permissions.ts'
 import { sumOf, visibleQueues } from './queues.ts'
 
@@ -108,7 +108,7 @@ async function overview(call: Call) {
   }
 }
 
-function ofAllNodes(figures: ReadonlyMap<number, NodeFigures>) {
+function ofAllNodes(figures: ReadonlyMap<number, NodeStats>) {
   const churn_rates: Record<string, number> = {}
   for (const { churn } of figures.values()) {
     for (const [name, count] of Object.entries(churn))

@@ -3,7 +3,7 @@
 
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 
-export interface ProcessFigures {
+export interface ProcessStats {
   readonly pid: number
   readonly uptimeMs: number
   readonly processors: number
@@ -25,7 +25,7 @@ export interface Churn {
   queue_deleted: number
 }
 
-export interface NodeFigures extends ProcessFigures {
+export interface NodeStats extends ProcessStats {
   readonly listeners: ReturnType<typeof listenersOf>
   readonly churn: Readonly<Churn>
 }
@@ -41,7 +41,7 @@ export function listenersOf({ listeners, listenerProtocols }: BrokerConfig) {
   })
 }
 
-export function nodeJson(figures: NodeFigures) {
+export function nodeJson(figures: NodeStats) {
   const { memory, disk, churn } = figures
   return {
     os_pid: String(figures.pid),
@@ -68,7 +68,7 @@ const ofErlang = `atom code connection_channels connection_other connection_read
   plugins queue_procs quorum_ets quorum_queue_procs reserved_unallocated
   stream_queue_coordinator_procs stream_queue_procs stream_queue_replica_reader_procs`.split(/\s+/)
 
-export function memoryJson({ memory: { rss, heapUsed, heapTotal, external } }: NodeFigures) {
+export function memoryJson({ memory: { rss, heapUsed, heapTotal, external } }: NodeStats) {
   return {
     ...Object.fromEntries(ofErlang.map((name) => [name, 0])),
     other_proc: heapUsed,

@@ -38,13 +38,13 @@ export const planUser: Planner = async ({ call, name, fields }) => {
   const [principal, secret] = [principalOf(name), secretOf(fields)]
   const remarks = tagRemarks(call, name, fields)
   const tags = fields.words('tags')
-  const limits = userLimitsIn(name, fields.object('limits')).filter(([place, limit]) => {
-    const known = settingOf(call, place)
-    if (known && known.value !== limit?.value) remarks.push(`its own ${place.key} stays`)
+  const limits = userLimitsIn(name, fields.object('limits')).filter(([key, limit]) => {
+    const known = settingOf(call, key)
+    if (known && known.value !== limit?.value) remarks.push(`its own ${key.key} stays`)
     return known === undefined && limit !== undefined
   })
   const setLimits = async () => {
-    for (const [place, limit] of limits) await change(call, place, limit)
+    for (const [key, limit] of limits) await change(call, key, limit)
   }
   const limiting = limits.length > 0 ? setLimits : null
   if (await hasSecret(call, name, secret)) return { create: limiting, remarks }
@@ -117,8 +117,8 @@ export const planTopicPermission: Planner = (item) => {
   const { call, fields } = item
   const user = fields.name('user')
   checkUser(item, user)
-  const { place, patterns } = topicPermissionOrFix(call, user, fields)
-  const known = settingOf(call, place)
+  const { place: key, patterns } = topicPermissionOrFix(call, user, fields)
+  const known = settingOf(call, key)
   if (known !== undefined && (known.write !== patterns.write || known.read !== patterns.read)) {
     throw new ApiError(400, 'the user has another topic permission for this exchange, which stays')
   }
@@ -128,7 +128,7 @@ export const planTopicPermission: Planner = (item) => {
     (acl) => acl.permissionType === permissionTypes.DENY && denials.has(aclKey(acl)),
   )
   return {
-    create: known === undefined ? () => change(call, place, patterns) : null,
+    create: known === undefined ? () => change(call, key, patterns) : null,
     remarks: isDenied ? ['an ACL denies the whole exchange: delete it by samsa acl remove'] : [],
   }
 }

@@ -27,9 +27,9 @@ export const userSettingRoutes: Routes = {
     (call, user, exchange) => existing(call, user, exchange)[0],
   ),
   'PUT topic-permissions/:vhost/:user': needing('ALTER', async (call, user) => {
-    const { place, patterns } = topicPermissionIn(call, user, call.body())
-    const hasExisted = settingOf(call, place) !== undefined
-    await change(call, place, patterns)
+    const { place: key, patterns } = topicPermissionIn(call, user, call.body())
+    const hasExisted = settingOf(call, key) !== undefined
+    await change(call, key, patterns)
     return putAnswer(hasExisted)
   }),
   'DELETE topic-permissions/:vhost/:user': needing('ALTER', deleteTopicPermissions),
@@ -47,22 +47,22 @@ export const userSettingRoutes: Routes = {
   ),
 }
 
-export function settingOf<Kind extends SettingKind>({ messaging }: Call, place: SettingKey<Kind>) {
-  return messaging.catalog.users.get(place)
+export function settingOf<Kind extends SettingKind>({ messaging }: Call, key: SettingKey<Kind>) {
+  return messaging.catalog.users.get(key)
 }
 
 /** `undefined` removes it. */
 export async function change<Kind extends SettingKind>(
   call: Call,
-  place: SettingKey<Kind>,
+  key: SettingKey<Kind>,
   value: SettingValues[Kind] | undefined,
 ): Promise<void> {
-  if (isDeepStrictEqual(settingOf(call, place), value)) return
-  await call.messaging.topology.setUserSetting(call.actor, place, value)
+  if (isDeepStrictEqual(settingOf(call, key), value)) return
+  await call.messaging.topology.setUserSetting(call.actor, key, value)
 }
 
 export async function removeSettings(call: Call, user: string): Promise<void> {
-  for (const place of call.messaging.catalog.users.all(user)) await change(call, place, undefined)
+  for (const key of call.messaging.catalog.users.all(user)) await change(call, key, undefined)
 }
 
 /** The wording of a permission is left out: it only mirrors ACLs. */
@@ -80,28 +80,28 @@ function settingViews({ messaging }: Call, user: string) {
  */
 export async function changeIfPossible<Kind extends 'tags' | 'wording'>(
   call: Call,
-  place: SettingKey<Kind>,
+  key: SettingKey<Kind>,
   value: SettingValues[Kind] | undefined,
 ): Promise<string[]> {
   try {
-    await change(call, place, value)
+    await change(call, key, value)
     return []
   } catch (error) {
     if (!(error instanceof MessagingError) || error.reply !== 'PRECONDITION_FAILED') throw error
-    await change(call, place, undefined)
-    return [`its ${place.kind} cannot be stored: ${error.reason}`]
+    await change(call, key, undefined)
+    return [`its ${key.kind} cannot be stored: ${error.reason}`]
   }
 }
 
 export function topicPermissionIn({ actor: { vhost } }: Call, user: string, fields: Fields) {
   principalOf(user)
-  const place = { kind: 'topicPermission', user, vhost, key: fields.name('exchange') } as const
+  const key = { kind: 'topicPermission', user, vhost, key: fields.name('exchange') } as const
   const patterns: KeyPatterns = { write: fields.text('write'), read: fields.text('read') }
   for (const pattern of Object.values(patterns)) {
-    const problem = patternProblem(keyPattern(pattern, place))
+    const problem = patternProblem(keyPattern(pattern, key))
     if (problem !== null) throw new ApiError(400, `'${pattern}' ${problem}`)
   }
-  return { place, patterns }
+  return { place: key, patterns }
 }
 
 export function topicPermissionViews(call: Call, only?: string) {
@@ -139,7 +139,7 @@ export function userLimitsIn(user: string, fields: Fields) {
 }
 
 async function setLimits(call: Call, user: string, fields: Fields): Promise<void> {
-  for (const [place, limit] of userLimitsIn(user, fields)) await change(call, place, limit)
+  for (const [key, limit] of userLimitsIn(user, fields)) await change(call, key, limit)
 }
 
 export function limitsOf({ messaging }: Call, user: string): Record<string, number> {

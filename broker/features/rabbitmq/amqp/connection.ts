@@ -23,7 +23,7 @@ import type { Logger } from '@samsa/proto/logger'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { Reader } from '@samsa/proto/wire/reader'
 import { withTimeout } from '@samsa/proto/with-timeout'
-import type { Admitted, Lapse } from '../../../access/security/admissions.ts'
+import type { Admitted, LogInEnd } from '../../../access/security/admissions.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import { PushConnection } from '../../../network/push-connection.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
@@ -112,7 +112,7 @@ export class AmqpConnection implements Admitted {
     this.#closeTimer = this.#options.services.timers.schedule(closeMaxMs, () => this.#socket.end())
   }
 
-  onLapsed({ text }: Lapse): void {
+  onLogInEnded({ text }: LogInEnd): void {
     this.fail(new MessagingError('CONNECTION_FORCED', text))
   }
 

@@ -46,10 +46,10 @@ function withNotes(message: Routed): MessageRecord {
   return { ...record, headers: [...record.headers, { key: notesHeader, value }] }
 }
 
-export function storedMessage(record: MessageRecord, place: RecordOrigin): Routed {
+export function storedMessage(record: MessageRecord, origin: RecordOrigin): Routed {
   const notes = headerText(record, notesHeader)
   const path = listIn(notes, 'path')
-  const message = { ...recordToMessage(record, place), path, isRepeat: isRepeat(record) }
+  const message = { ...recordToMessage(record, origin), path, isRepeat: isRepeat(record) }
   const bcc = listIn(notes, 'bcc').map(textField)
   return bcc.length === 0 ? message : withHeader(message, 'BCC', { type: 'A', value: bcc })
 }

@@ -13,7 +13,7 @@ import {
   overdraftMaxMs,
   unstoredBytesMax,
 } from './limits.ts'
-import type { Client, Wire } from './types.ts'
+import type { Client, Transport } from './types.ts'
 
 export interface FlowServices {
   readonly publishing: Publishing
@@ -26,7 +26,7 @@ export interface FlowServices {
   isDiskFull(): boolean
 }
 
-interface FlowEvents extends Pick<Wire, 'roomBytes' | 'onFlow'>, Pick<Sender, 'evict'> {
+interface FlowEvents extends Pick<Transport, 'roomBytes' | 'onFlow'>, Pick<Sender, 'evict'> {
   onRoom(): void
   /** It is about to use the node's memory for large messages. May close the flow. */
   onLargeMessage(): void

@@ -10,20 +10,20 @@ import { Channel } from './channel.ts'
 import type { NodeContext, SessionContext } from './context.ts'
 import { Flow } from './flow.ts'
 import { getsAtOnceMax } from './limits.ts'
-import type { ChannelEvents, Client, ConnectionView, Wire } from './types.ts'
+import type { ChannelEvents, Client, ConnectionView, Transport } from './types.ts'
 
 export class Session {
   readonly name: string
   readonly actor: Required<Actor>
   readonly flow: Flow
   readonly #context: SessionContext
-  readonly #wire: Wire
+  readonly #wire: Transport
   readonly #onClosed: () => void
   readonly #connectedAtMs: number
   readonly #channels = new Set<Channel>()
   #closed: Promise<void> | null = null
 
-  constructor(node: NodeContext, client: Client, wire: Wire, onClosed: () => void) {
+  constructor(node: NodeContext, client: Client, wire: Transport, onClosed: () => void) {
     const { peer, principal, vhost } = client
     const { host, listener } = peer
     this.name = `${host}:${peer.port} -> ${peer.localHost}:${peer.localPort}`

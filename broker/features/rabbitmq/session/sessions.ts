@@ -15,7 +15,7 @@ import { DirectReplies, type DirectRepliesOptions } from './direct-replies.ts'
 import { arrivingFreeBytes, channelsMax, closeMaxMs, messageBytesMax } from './limits.ts'
 import { registerSessionMetrics } from './metrics.ts'
 import { Session } from './session.ts'
-import type { Client, ConnectionView, Wire } from './types.ts'
+import type { Client, ConnectionView, Transport } from './types.ts'
 import { VhostCounts } from './vhost-counts.ts'
 
 export interface SessionsOptions extends SessionServices, DirectRepliesOptions {
@@ -60,7 +60,7 @@ export class Sessions {
     })
   }
 
-  open(client: Client, wire: Wire): Session {
+  open(client: Client, wire: Transport): Session {
     if (this.#isClosed) throw shutdownError()
     if (!this.#node.catalog.hasVhost(client.vhost)) {
       throw new MessagingError('NOT_ALLOWED', `vhost ${client.vhost} not found`)

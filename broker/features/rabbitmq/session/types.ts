@@ -20,7 +20,7 @@ export interface Client {
 }
 
 /** The connection under a session. */
-export interface Wire {
+export interface Transport {
   /** What it can still take of deliveries. Call `Flow.onRoom` when that is above 0 again. */
   roomBytes(): number
   /** `Flow.isPaused` or `blockedBy` has changed; may be called within a publish. */

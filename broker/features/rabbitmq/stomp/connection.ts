@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream'
 import type { Logger } from '@samsa/proto/logger'
 import { encodeFrame, type Frame, StompError } from '@samsa/proto/stomp/frame'
 import { FrameParser } from '@samsa/proto/stomp/parser'
-import type { Admitted, Lapse } from '../../../access/security/admissions.ts'
+import type { Admitted, LogInEnd } from '../../../access/security/admissions.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import { PushConnection } from '../../../network/push-connection.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
@@ -76,7 +76,7 @@ export class StompConnection implements Admitted {
     this.#fail(shutdownError())
   }
 
-  onLapsed({ text }: Lapse): void {
+  onLogInEnded({ text }: LogInEnd): void {
     this.#fail(new MessagingError('CONNECTION_FORCED', text))
   }
 

@@ -232,14 +232,14 @@ export class Topology {
   /** `undefined` removes it. */
   async setUserSetting<Kind extends SettingKind>(
     actor: Actor,
-    place: SettingKey<Kind>,
+    key: SettingKey<Kind>,
     value: SettingValues[Kind] | undefined,
   ): Promise<void> {
     const { catalog, store } = this.#options
     const requester = this.#administrator(actor, value === undefined ? 'user.clear' : 'user.set')
-    if (value !== undefined) return await store.put(settingRecord(place, value), requester)
-    const vhost = place.vhost ?? defaultVhost
-    await store.remove(catalog.definition('userSetting', vhost, settingName(place)), requester)
+    if (value !== undefined) return await store.put(settingRecord(key, value), requester)
+    const vhost = key.vhost ?? defaultVhost
+    await store.remove(catalog.definition('userSetting', vhost, settingName(key)), requester)
   }
 
   async #putPolicies(

@@ -49,13 +49,19 @@ export function settingName({ kind, user, key = '' }: SettingKey): string {
 }
 
 export function settingRecord<Kind extends SettingKind>(
-  place: SettingKey<Kind>,
+  settingKey: SettingKey<Kind>,
   value: SettingValues[Kind],
 ): RecordOf<'userSetting'> {
-  const { kind, user, vhost = defaultVhost, key = '' } = place
+  const { kind, user, vhost = defaultVhost, key = '' } = settingKey
   const table = tableFromJson({ ...value })
   checkArguments(table, new Map(), `user '${user}'`)
-  return { type: 'userSetting', ...commonFields(vhost, settingName(place), table), kind, user, key }
+  return {
+    type: 'userSetting',
+    ...commonFields(vhost, settingName(settingKey), table),
+    kind,
+    user,
+    key,
+  }
 }
 
 /** With RabbitMQ's variables. Their values are text, so that no name widens a pattern. */
@@ -98,8 +104,8 @@ export class UserSettings {
     deleteIn(this.#keyMatchers, `User:${user}`, idOf(kind, vhost, key))
   }
 
-  get<Kind extends SettingKind>(place: SettingKey<Kind>): SettingValues[Kind] | undefined {
-    const { kind, user, vhost = defaultVhost, key = '' } = place
+  get<Kind extends SettingKind>(settingKey: SettingKey<Kind>): SettingValues[Kind] | undefined {
+    const { kind, user, vhost = defaultVhost, key = '' } = settingKey
     const setting = this.#byUser.get(user)?.get(idOf(kind, vhost, key))
     return setting?.value as SettingValues[Kind] | undefined
   }

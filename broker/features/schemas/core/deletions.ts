@@ -47,13 +47,13 @@ export const deletions = {
     const [live, what] = [shown(all), `Subject '${subject}'`]
     if (permanent && live.length > 0) refuse('subjectNotSoftDeleted', `${what} ${softFirst}`)
     if (!permanent && live.length === 0) refuse('subjectSoftDeleted', `${what} ${softAlready}`)
-    const doomed = permanent ? all : live
-    refuseIfReferenced(call, doomed)
-    if (permanent) erase(call, doomed)
+    const toDelete = permanent ? all : live
+    refuseIfReferenced(call, toDelete)
+    if (permanent) erase(call, toDelete)
     // Up to the highest of all, because compaction lets this record replace an earlier one.
     else call.changes.push(deleteSubjectRecord(versionAmong(all, latest)))
     dropSettings(call, subject)
-    return doomed.map(({ version }) => version)
+    return toDelete.map(({ version }) => version)
   },
 
   deleteContext(call, request) {
@@ -77,9 +77,9 @@ function deletableSubject(call: Call, name: string): string {
 }
 
 /** A soft-deleted schema is still served, so what it needs cannot be deleted permanently. */
-function refuseIfReferenced(call: Call, doomed: readonly Version[]): void {
-  const leaving = new Set(doomed)
-  for (const one of doomed) {
+function refuseIfReferenced(call: Call, toDelete: readonly Version[]): void {
+  const leaving = new Set(toDelete)
+  for (const one of toDelete) {
     const referrers = shown(call.state.referrersTo(one), { deleted: one.deleted })
     const referrer = referrers.find((other) => !leaving.has(other))
     if (referrer === undefined) continue

@@ -129,11 +129,12 @@ function identifiersFor({ state }: Call, schema: Placed): { id: number; guid: st
   const [usual, distinct] = [guidFor(schema), distinctGuidFor(schema)]
   const hasText = (one: Version) => one.schema === schema.schema && typeOf(one) === typeOf(schema)
   const isSame = (one: Version) => hasText(one) && contractText(one) === contract
-  const twin = state
+  const duplicate = state
     .withGuid(distinct)
     .find((one) => prefixOf(one.subject) === prefix && isSame(one))
   // A faulty registry may have given that id to another schema, too.
-  if (twin && state.withId(prefix, twin.id).every(hasText)) return { id: twin.id, guid: twin.guid }
+  if (duplicate && state.withId(prefix, duplicate.id).every(hasText))
+    return { id: duplicate.id, guid: duplicate.guid }
   const guid = state.withGuid(usual).every(isSame) ? usual : distinct
   return { id: state.highestId(prefix) + 1, guid }
 }
@@ -145,17 +146,17 @@ async function imported(call: Call, offer: Offer): Promise<Version> {
   call.rights.demandCluster()
   const candidate = new Candidate(call, offer, true)
   let holders = state.withId(prefixOf(subject), id)
-  let twin = await candidate.findIn(holders)
-  const [relative] = twin || holders.length === 0 ? [] : await candidate.relativesIn(holders)
+  let duplicate = await candidate.findIn(holders)
+  const [relative] = duplicate || holders.length === 0 ? [] : await candidate.relativesIn(holders)
   if (relative?.isDamaged) {
     const { schema } = await candidate.printed()
     const damaged = relative.version.schema
     holders = holders.map((one) =>
       one.schema === damaged ? rewrite(call, { ...one, schema }) : one,
     )
-    twin = { ...relative.version, schema }
+    duplicate = { ...relative.version, schema }
   }
-  if (twin === undefined && holders.length > 0) {
+  if (duplicate === undefined && holders.length > 0) {
     refuse('notPermitted', `Id ${id} belongs to another schema: import into another context.`)
   }
   const known = holders.findLast((one) => one.subject === subject && fits(requested, one.version))
@@ -165,7 +166,7 @@ async function imported(call: Call, offer: Offer): Promise<Version> {
     const what = `Version ${version} of subject '${subject}'`
     refuse('notPermitted', `${what} has another id: delete it permanently first.`)
   }
-  if (twin !== undefined) return add(call, { ...twin, subject, version })
+  if (duplicate !== undefined) return add(call, { ...duplicate, subject, version })
   const schema = await candidate.printed()
   const guid = provided.guid?.toLowerCase() || guidFor(schema)
   if (!/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(guid)) {

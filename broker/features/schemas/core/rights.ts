@@ -46,9 +46,13 @@ export class SubjectRights {
     return this.#has('DESCRIBE', subject) || this.reaches('DESCRIBE', subject)
   }
 
-  mayReadVersion(place: SubjectVersion): boolean {
-    if (this.#has('DESCRIBE', place.subject)) return true
-    return this.#isLent('DESCRIBE', place.subject, this.#basis.state.referrersTo(place))
+  mayReadVersion(subjectVersion: SubjectVersion): boolean {
+    if (this.#has('DESCRIBE', subjectVersion.subject)) return true
+    return this.#isLent(
+      'DESCRIBE',
+      subjectVersion.subject,
+      this.#basis.state.referrersTo(subjectVersion),
+    )
   }
 
   /** The versions must be of one subject. */
@@ -71,8 +75,8 @@ export class SubjectRights {
     if (this.#has('DESCRIBE', subject) || !this.mayRead(subject)) this.demand('DESCRIBE', subject)
   }
 
-  demandVersion(place: SubjectVersion): void {
-    if (!this.mayReadVersion(place)) this.demand('DESCRIBE', place.subject)
+  demandVersion(subjectVersion: SubjectVersion): void {
+    if (!this.mayReadVersion(subjectVersion)) this.demand('DESCRIBE', subjectVersion.subject)
   }
 
   /** `isSecret`: the caller has not named the subject, and must not learn its name. */

@@ -87,8 +87,8 @@ export class State {
   }
 
   /** Also if its record cannot be read. */
-  isTaken(place: SubjectVersion): boolean {
-    return this.#sizes.has(versionRecord(place, null).key)
+  isTaken(subjectVersion: SubjectVersion): boolean {
+    return this.#sizes.has(versionRecord(subjectVersion, null).key)
   }
 
   /** The records after which no deletion can make an id free again. */
@@ -127,9 +127,9 @@ export class State {
     switch (key.keytype) {
       case 'SCHEMA': {
         if (!isInt32(key.version)) return false
-        const place = { subject, version: key.version }
-        this.#account(versionRecord(place, null), record.key, value)
-        return value !== undefined && this.#replayVersion(place, value, timestampMs)
+        const subjectVersion = { subject, version: key.version }
+        this.#account(versionRecord(subjectVersion, null), record.key, value)
+        return value !== undefined && this.#replayVersion(subjectVersion, value, timestampMs)
       }
       case 'CONFIG': {
         this.#account(configRecord(subject, null), record.key, value)
@@ -181,25 +181,33 @@ export class State {
     if (id > this.highestId(prefix)) this.#highestIds.set(prefix, id)
   }
 
-  #replayVersion(place: SubjectVersion, value: Fields | null, timestampMs?: number): boolean {
-    const highest = this.versionsOf(place.subject).at(-1)?.version ?? 0
-    const before = place.version > highest ? undefined : this.at(place)
+  #replayVersion(
+    subjectVersion: SubjectVersion,
+    value: Fields | null,
+    timestampMs?: number,
+  ): boolean {
+    const highest = this.versionsOf(subjectVersion.subject).at(-1)?.version ?? 0
+    const before = subjectVersion.version > highest ? undefined : this.at(subjectVersion)
     if (before !== undefined) this.#remove(before)
     if (value === null) return true
-    if (isInt32(value.id)) this.#sawId(place.subject, value.id)
+    if (isInt32(value.id)) this.#sawId(subjectVersion.subject, value.id)
     if (!isVersion(value)) return false
     const guid = recordedGuid(value)
     const ts = typeof value.ts === 'number' ? value.ts : timestampMs
-    const stored = Object.assign(value, place, { guid, ts, deleted: value.deleted === true })
+    const stored = Object.assign(value, subjectVersion, {
+      guid,
+      ts,
+      deleted: value.deleted === true,
+    })
     for (const [index, key] of this.#entriesOf(stored)) {
       const list = index.get(key)
       if (list === undefined) index.set(key, [stored])
       else list.push(stored)
     }
-    const versions = this.#bySubject.get(place.subject)
-    if (place.version < highest) versions?.sort((a, b) => a.version - b.version)
+    const versions = this.#bySubject.get(subjectVersion.subject)
+    if (subjectVersion.version < highest) versions?.sort((a, b) => a.version - b.version)
     if (versions?.length === 1) this.#sortedSubjects = null
-    this.contexts.add(contextOf(place.subject))
+    this.contexts.add(contextOf(subjectVersion.subject))
     this.versionCount++
     return true
   }

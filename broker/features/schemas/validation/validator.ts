@@ -11,7 +11,7 @@ import { recordCursor } from '@samsa/proto/record/records'
 import type { SchemaId } from '@samsa/proto/schema/framed'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { nameStrategies, type SchemaRule } from '../../../config/schema-validation.ts'
-import { packedHereMax, unpackedHereMax } from '../../../log/limits.ts'
+import { inlineCompressedBytesMax, inlineDecompressedBytesMax } from '../../../log/limits.ts'
 import type { LogConfig } from '../../../log/log-config.ts'
 import { throwAsBrokerError } from '../../../log/log-errors.ts'
 import type { PartitionLog } from '../../../log/partition-log.ts'
@@ -127,7 +127,9 @@ function rulesOf(topic: string, { schemaValidation }: LogConfig): Rule[] {
 function smallRecords(batch: Buffer): Buffer | null {
   if (compressionId(batch, 0) === compressionIds.none) return batch.subarray(batchHeaderBytes)
   try {
-    return batch.length > packedHereMax ? null : recordCursor(batch, 0, unpackedHereMax).payload
+    return batch.length > inlineCompressedBytesMax
+      ? null
+      : recordCursor(batch, 0, inlineDecompressedBytesMax).payload
   } catch (error) {
     if (error instanceof UnpackLimitError) return null
     throw error

@@ -47,7 +47,7 @@ export class FolderStore implements Store {
       const temporary = this.#path(temporaryPrefix + randomUUID())
       try {
         writeSynced(temporary, 'wx', parts)
-        this.#place(temporary, key)
+        this.#moveIntoPlace(temporary, key)
       } catch (error) {
         ignoring(absent, () => unlinkSync(temporary))
         throw error
@@ -87,7 +87,7 @@ export class FolderStore implements Store {
     return join(this.#root, key)
   }
 
-  #place(temporary: string, key: string): void {
+  #moveIntoPlace(temporary: string, key: string): void {
     for (let attempt = 1; ; attempt++) {
       try {
         // One by one, because a recursive mkdir would make the root, too.

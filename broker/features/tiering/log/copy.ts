@@ -12,7 +12,7 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { checkCrc } from '@samsa/proto/record/batches'
 import { latestTimestampWithin } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
-import { unpackedHereMax } from '../../../log/limits.ts'
+import { inlineDecompressedBytesMax } from '../../../log/limits.ts'
 import { batchAt, type LocalLog } from '../../../log/local-log.ts'
 import type { UnpackBatch } from '../../../log/partition-log.ts'
 import type { ProducerState } from '../../../log/producer/producer-state.ts'
@@ -135,7 +135,7 @@ async function scan(records: Buffer, offset: number, options: CopyOptions) {
       if (epoch > known) epochs.push({ epoch, startOffset: first })
     }
     const latest =
-      latestTimestampWithin(records, at, unpackedHereMax) ??
+      latestTimestampWithin(records, at, inlineDecompressedBytesMax) ??
       (await latestInside(records.subarray(at, at + batchSize(records, at)), options.unpack))
     if (latest > maxTimestamp) maxTimestamp = latest
     endOffset = next

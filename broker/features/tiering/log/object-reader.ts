@@ -8,11 +8,15 @@ import {
   recordCount,
 } from '@samsa/proto/record/batch'
 import { latestTimestampWithin } from '@samsa/proto/record/records'
-import { unpackedHereMax } from '../../../log/limits.ts'
+import { inlineDecompressedBytesMax } from '../../../log/limits.ts'
 import type { ReadOptions } from '../../../log/partition-log.ts'
 import type { StoredRead } from '../../../log/read/consumer-reader.ts'
 import { withoutHeld } from '../../../log/read/held-records.ts'
-import { type FoundRecord, firstInBatch, type SoughtRecord } from '../../../log/read/time-lookup.ts'
+import {
+  type FoundRecord,
+  firstInBatch,
+  type TimestampSearch,
+} from '../../../log/read/time-lookup.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
 import type { DataObject } from './formats.ts'
 
@@ -51,16 +55,16 @@ export function readObject(object: DataObject, options: ReadOptions): StoredRead
 
 export async function firstInObject(
   object: DataObject,
-  sought: SoughtRecord,
+  search: TimestampSearch,
 ): Promise<(FoundRecord & { readonly leaderEpoch: number }) | null> {
   const { records } = object
   const slices = new TimeSlices()
-  const from = positionOf(object, sought.fromOffset)
+  const from = positionOf(object, search.fromOffset)
   for (let at = from; at < records.length; at += batchSize(records, at)) {
     if (slices.isOver) await slices.next()
-    const latest = latestTimestampWithin(records, at, unpackedHereMax)
-    if (latest !== null && latest < sought.timestamp) continue
-    const found = await firstInBatch(records.subarray(at, at + batchSize(records, at)), sought)
+    const latest = latestTimestampWithin(records, at, inlineDecompressedBytesMax)
+    if (latest !== null && latest < search.timestamp) continue
+    const found = await firstInBatch(records.subarray(at, at + batchSize(records, at)), search)
     if (found !== null) return { ...found, leaderEpoch: leaderEpoch(records, at) }
   }
   return null

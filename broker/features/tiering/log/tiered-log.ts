@@ -115,8 +115,8 @@ export class TwoTiers implements TieredLog {
       entry.baseOffset < localStart
     const contents = await store.manifests.contents(state.manifest)
     for await (const entry of store.manifests.objects(contents, mayHave)) {
-      const sought = { timestamp, fromOffset, unpack }
-      const found = await store.withObject(entry, (object) => firstInObject(object, sought))
+      const search = { timestamp, fromOffset, unpack }
+      const found = await store.withObject(entry, (object) => firstInObject(object, search))
       if (found !== null) return found
     }
     return null

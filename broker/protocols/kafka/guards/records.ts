@@ -55,8 +55,8 @@ export const fetch: Guard<'fetch'> = (request, rights, context) => {
     return name === null || rights.can('READ', 'TOPIC', name)
   })
   // The topics stay in the client's fetch session, with an error in each response.
-  const judged = { ...request, refusedTopics }
-  return { request: judged }
+  const authorized = { ...request, refusedTopics }
+  return { request: authorized }
 }
 
 export const listOffsets: Guard<'listOffsets'> = (request, rights) => {

@@ -74,8 +74,8 @@ export const shareFetch: Guard<'shareFetch'> = (request, rights, context) => {
       const name = topicNameOf({ name: null, topicId }, context)
       return name !== null && !rights.can('READ', 'TOPIC', name)
     })
-  const judged = { ...request, refusedTopics }
-  return { request: judged }
+  const authorized = { ...request, refusedTopics }
+  return { request: authorized }
 }
 
 export const shareAcknowledge: Guard<'shareAcknowledge'> = (request, rights, context) => {

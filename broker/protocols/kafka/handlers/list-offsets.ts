@@ -8,7 +8,7 @@
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { TimestampedOffset } from '../../../log/partition-log.ts'
-import type { Sought } from '../../../partition/io/look-up.ts'
+import type { OffsetSpec } from '../../../partition/io/look-up.ts'
 import { BrokerError, errorCodeOf } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Handler, RequestOf } from './handler.ts'
@@ -53,7 +53,7 @@ export const listOffsets: Handler<'listOffsets'> = async (request, services, con
         }
         const found = await services.lookUps.find(
           partition,
-          soughtBy(requested.timestamp),
+          offsetSpecOf(requested.timestamp),
           committed,
         )
         return row(requested, found ?? notFound, 'NONE')
@@ -99,7 +99,7 @@ function codeOf(error: unknown, apiVersion: number): number {
   return isNew ? errorCodes.LEADER_NOT_AVAILABLE : code
 }
 
-function soughtBy(timestamp: Timestamp): Sought {
+function offsetSpecOf(timestamp: Timestamp): OffsetSpec {
   switch (timestamp) {
     case latest:
       return 'latest'

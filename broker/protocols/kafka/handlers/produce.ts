@@ -215,8 +215,8 @@ class ProduceWork {
    * (partition/io/refused-batches.ts).
    */
   #refuse({ partition, batch, result }: TransactionalBatch, error: unknown): void {
-    const place = { topicId: partition.topicId, partition: partition.index }
-    this.#services.appends.onRefused(place, batch, error)
+    const topicPartition = { topicId: partition.topicId, partition: partition.index }
+    this.#services.appends.onRefused(topicPartition, batch, error)
     this.#answer.fail(result, error)
   }
 

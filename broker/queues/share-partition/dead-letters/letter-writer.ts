@@ -161,16 +161,16 @@ export class DeadLetterWriter {
       if (letters.records.length === 0) return letters.ranges
       const producer = { producerId: this.#producerId, producerEpoch: 0, baseSequence: 0 }
       const records = encodeBatch(letters.records, producer)
-      const place = { topicId: topic.id, partition: this.#origin.partition % topic.partitions }
+      const target = { topicId: topic.id, partition: this.#origin.partition % topic.partitions }
       // Up to three tries: the first may return an earlier leader's batch, and the second may
       // report that this batch is no longer in the log.
       for (let tries = 0; tries < 3 && !this.#isClosed; tries++) {
-        const afterOffset = this.#lastAt(place)
-        const { lastOffset, other } = await topics.append({ ...place, records, afterOffset })
+        const afterOffset = this.#lastAt(target)
+        const { lastOffset, other } = await topics.append({ ...target, records, afterOffset })
         const done = other === null ? letters.ranges : among(due, offsetsIn(other, this.#origin))
         const refusal = done.length === 0 ? await this.#refusal() : null
         if (refusal !== null) return refusal
-        this.#last = { ...place, offset: lastOffset }
+        this.#last = { ...target, offset: lastOffset }
         if (other === null) metrics.of(this.#origin.group).deadLetters += letters.records.length
         if (done.length > 0) return done
       }
@@ -194,8 +194,8 @@ export class DeadLetterWriter {
   }
 
   #lastAt({ topicId, partition }: Pick<AppendOnceRequest, 'topicId' | 'partition'>): number {
-    const { offset, ...place } = this.#last
-    return place.topicId === topicId && place.partition === partition ? offset : -1
+    const { offset, ...target } = this.#last
+    return target.topicId === topicId && target.partition === partition ? offset : -1
   }
 
   async #build(

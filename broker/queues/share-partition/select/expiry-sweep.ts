@@ -15,7 +15,7 @@ export interface Looked {
 
 export interface Sweep {
   /** What is known holds only while these stay the same. */
-  readonly premises: readonly unknown[]
+  readonly assumptions: readonly unknown[]
   /** The group's start offset. */
   readonly start: number
   /** The visible end of the log. */
@@ -33,7 +33,7 @@ interface Section {
 }
 
 export class ExpirySweep {
-  #premises: readonly unknown[] = []
+  #assumptions: readonly unknown[] = []
   #start = 0
   /** The first offset that was never read. */
   #end = 0
@@ -49,13 +49,14 @@ export class ExpirySweep {
   }
 
   async #run(sweep: Sweep): Promise<void> {
-    const { premises, start } = sweep
-    const holds = start >= this.#start && premises.every((one, at) => one === this.#premises[at])
+    const { assumptions, start } = sweep
+    const holds =
+      start >= this.#start && assumptions.every((one, at) => one === this.#assumptions[at])
     this.#sections = this.#sections.filter(
       ({ end, dueMs }) => holds && end > start && dueMs < Infinity,
     )
     this.#end = holds ? Math.max(this.#end, start) : start
-    this.#premises = premises
+    this.#assumptions = assumptions
     this.#start = start
     for (const section of this.#sections) {
       if (section.dueMs < sweep.nowMs && !(await lookAgain(section, sweep))) return

@@ -30,13 +30,13 @@ import {
 } from '../limits.ts'
 import type { FoundRange, FoundRecords } from '../types.ts'
 import { reusing } from './backlog-scans.ts'
-import { noRules, type SelectionRules } from './judge.ts'
 import { KeyReader } from './keys.ts'
 import { PriorityReader } from './priorities.ts'
 import { readBatches } from './read-batches.ts'
+import { noRules, type SelectionRules } from './record-selector.ts'
 import { type Selected, select } from './select.ts'
 import { StrictPriorities } from './strict-priorities.ts'
-import { type Standing, type Urgent, UrgentRecords } from './urgent-records.ts'
+import { type RecordStatus, type Urgent, UrgentRecords } from './urgent-records.ts'
 
 export interface QueueReadsOptions {
   readonly queue: () => QueueConfig & Pick<SelectionRules, 'earlierTtl'>
@@ -53,7 +53,7 @@ export interface ReadRecords<Found = FoundRecords> {
 }
 
 export interface QueueRead extends ConsumerRead {
-  /** Set by a dispatcher (judge.ts). Its buffers are kept, so they must not be changed. */
+  /** Set by a dispatcher (record-selector.ts). Its buffers are kept: do not change them. */
   readonly freshFrom?: number | undefined
   /** Set if keys are needed, from this offset on. */
   readonly keysFrom?: number | undefined
@@ -68,7 +68,7 @@ export interface UrgentRead extends QueueRead {
   readonly recordsMax: number
   /** The group's start offset; earlier records are not scanned. */
   readonly startOffset: number
-  readonly standingOf: (offset: number) => Standing
+  readonly recordStatusOf: (offset: number) => RecordStatus
   /** Earlier reads for this response, all of whose records were given up. */
   readonly tries: number
 }
@@ -159,7 +159,7 @@ export class QueueReads {
       this.#inRow = 0
       return null
     }
-    const offsets = this.#urgent.next(countMaxOf(read), read.standingOf)
+    const offsets = this.#urgent.next(countMaxOf(read), read.recordStatusOf)
     if (offsets.length === 0) return null
     const urgent = await this.#readAt(offsets, log, read)
     if (urgent.found.batches.some(({ skipReason }) => skipReason === undefined)) this.#inRow++
@@ -176,7 +176,7 @@ export class QueueReads {
         // A read from the page cache may not yield to the event loop.
         if (strict.end < end) await nextIteration()
       }
-      const offsets = strict.next(countMaxOf(read), read.standingOf)
+      const offsets = strict.next(countMaxOf(read), read.recordStatusOf)
       if (offsets !== null) return offsets.length === 0 ? null : this.#readAt(offsets, log, read)
     }
   }

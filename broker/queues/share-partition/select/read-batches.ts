@@ -8,7 +8,7 @@ import { RecordError, UnpackLimitError } from '@samsa/proto/record/record-error'
 import type { UnpackBatch } from '../../../log/partition-log.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
-import { packedHereMax, unpackedHereMax } from '../limits.ts'
+import { inlineCompressedBytesMax, inlineDecompressedBytesMax } from '../limits.ts'
 import type { FoundBatch } from '../types.ts'
 
 export interface BatchReader {
@@ -104,9 +104,9 @@ class Reading {
     const codec = compressionId(this.#records, batch.at)
     const content = this.#bytesOf(batch).subarray(batchHeaderBytes)
     if (codec === compressionIds.none) return content
-    if (content.length > packedHereMax) return undefined
+    if (content.length > inlineCompressedBytesMax) return undefined
     try {
-      return decompress(codec, content, unpackedHereMax)
+      return decompress(codec, content, inlineDecompressedBytesMax)
     } catch (error) {
       if (error instanceof UnpackLimitError) return undefined
       if (error instanceof RecordError) return null

@@ -9,7 +9,7 @@ export const stepHeaderBytes = 4096
 
 export class RecordHeaders {
   /** Index of each name, keyed by its bytes as Latin-1: one look-up for any number of names. */
-  readonly #places: ReadonlyMap<string, number>
+  readonly #indexes: ReadonlyMap<string, number>
   readonly #nameSizes: ReadonlySet<number>
   /** For each name, the index of its first occurrence in the list. */
   readonly #firsts: readonly number[]
@@ -20,15 +20,15 @@ export class RecordHeaders {
   #at = 0
 
   constructor(names: readonly string[]) {
-    const places = new Map<string, number>()
+    const indexes = new Map<string, number>()
     this.#firsts = names.map((name, index) => {
       const text = Buffer.from(name).toString('latin1')
-      const first = places.get(text) ?? index
-      places.set(text, first)
+      const first = indexes.get(text) ?? index
+      indexes.set(text, first)
       return first
     })
-    this.#places = places
-    this.#nameSizes = new Set(Array.from(places.keys(), ({ length }) => length))
+    this.#indexes = indexes
+    this.#nameSizes = new Set(Array.from(indexes.keys(), ({ length }) => length))
     this.#starts = names.map(() => 0)
     this.#sizes = names.map(() => -1)
   }
@@ -56,14 +56,14 @@ export class RecordHeaders {
    * the header is missing or its value is null.
    */
   text(index: number, bytesMax = Number.POSITIVE_INFINITY): string | null {
-    const place = this.#firsts[index] ?? index
-    const [start = 0, size = -1] = [this.#starts[place], this.#sizes[place]]
+    const slot = this.#firsts[index] ?? index
+    const [start = 0, size = -1] = [this.#starts[slot], this.#sizes[slot]]
     return size < 0 ? null : this.#payload.toString('utf8', start, start + Math.min(size, bytesMax))
   }
 
   #nameAt(at: number, size: number): number {
     if (!this.#nameSizes.has(size)) return -1
-    return this.#places.get(this.#payload.toString('latin1', at, at + size)) ?? -1
+    return this.#indexes.get(this.#payload.toString('latin1', at, at + size)) ?? -1
   }
 
   #varint(): number {

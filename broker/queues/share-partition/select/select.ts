@@ -2,8 +2,8 @@
 
 import type { UnpackBatch } from '../../../log/partition-log.ts'
 import type { FoundBatch, FoundRecords } from '../types.ts'
-import { Judge, type SelectionRules } from './judge.ts'
 import { readBatches } from './read-batches.ts'
+import { RecordSelector, type SelectionRules } from './record-selector.ts'
 
 export interface Selected extends FoundRecords {
   /** When the first of the deliverable records expires. */
@@ -16,7 +16,7 @@ export async function select(
   rules: SelectionRules,
   unpack: UnpackBatch,
 ): Promise<Selected> {
-  const judge = new Judge(records, rules)
-  await readBatches(found.batches, records, judge, unpack)
-  return { ...found, batches: judge.ranges, nextExpiryMs: judge.nextExpiryMs }
+  const selector = new RecordSelector(records, rules)
+  await readBatches(found.batches, records, selector, unpack)
+  return { ...found, batches: selector.ranges, nextExpiryMs: selector.nextExpiryMs }
 }

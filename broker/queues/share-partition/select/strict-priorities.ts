@@ -3,7 +3,7 @@
 // that a long backlog of one hides no higher one.
 
 import { urgentRecordsMax } from '../limits.ts'
-import { freeAmong, type Standing, type Urgent } from './urgent-records.ts'
+import { freeAmong, type RecordStatus, type Urgent } from './urgent-records.ts'
 
 interface Level {
   readonly offsets: number[]
@@ -46,13 +46,16 @@ export class StrictPriorities implements Urgent {
   }
 
   /** Null if the log must be scanned again first, from `end`. No scan may be in progress. */
-  next(countMax: number, standingOf: (offset: number) => Standing): readonly number[] | null {
+  next(
+    countMax: number,
+    recordStatusOf: (offset: number) => RecordStatus,
+  ): readonly number[] | null {
     for (const level of this.#levels) {
-      const free = freeAmong(level.offsets, countMax, standingOf)
+      const free = freeAmong(level.offsets, countMax, recordStatusOf)
       if (free.length > 0) return free
       if (level.room > 0) continue
       // Records that were never delivered are held only by a full window: more would not help.
-      if (standingOf(Number.MAX_SAFE_INTEGER) === 'held') break
+      if (recordStatusOf(Number.MAX_SAFE_INTEGER) === 'held') break
       level.room = this.#room
       return null
     }

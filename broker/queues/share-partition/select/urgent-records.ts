@@ -10,7 +10,7 @@ export function priorityOf(text: string | null): number {
 }
 
 /** A record's status in its group: deliverable now, not deliverable now, or finished. */
-export type Standing = 'free' | 'held' | 'done'
+export type RecordStatus = 'free' | 'held' | 'done'
 
 /** What a scan fills. */
 export interface Urgent {
@@ -54,11 +54,11 @@ export class UrgentRecords implements Urgent {
   }
 
   /** Up to `countMax` deliverable offsets, ascending, of the highest priority that has any. */
-  next(countMax: number, standingOf: (offset: number) => Standing): readonly number[] {
+  next(countMax: number, recordStatusOf: (offset: number) => RecordStatus): readonly number[] {
     for (let priority = 9; priority > 0; priority--) {
       const offsets = this.#offsets[priority] ?? []
       const { length } = offsets
-      const free = freeAmong(offsets, countMax, standingOf)
+      const free = freeAmong(offsets, countMax, recordStatusOf)
       this.#count -= length - offsets.length
       if (free.length > 0) return free
     }
@@ -70,16 +70,16 @@ export class UrgentRecords implements Urgent {
 export function freeAmong(
   offsets: number[],
   countMax: number,
-  standingOf: (offset: number) => Standing,
+  recordStatusOf: (offset: number) => RecordStatus,
 ): readonly number[] {
   const free: number[] = []
   let [seen, kept] = [0, 0]
   for (const offset of offsets) {
     if (free.length >= countMax) break
     seen++
-    const standing = standingOf(offset)
-    if (standing === 'free') free.push(offset)
-    if (standing !== 'done') offsets[kept++] = offset
+    const status = recordStatusOf(offset)
+    if (status === 'free') free.push(offset)
+    if (status !== 'done') offsets[kept++] = offset
   }
   offsets.splice(kept, seen - kept)
   return free

@@ -46,8 +46,8 @@ beforeEach(async () => {
   cluster = new FakeCluster(server.store)
   failures = []
   const client = connect(server)
-  const onTrouble = (error: unknown) => failures.push(error)
-  const events = new EventRecorder({ client, instance: 'test', wallMs: Date.now, onTrouble })
+  const onError = (error: unknown) => failures.push(error)
+  const events = new EventRecorder({ client, instance: 'test', wallMs: Date.now, onError })
   options = {
     client,
     events,

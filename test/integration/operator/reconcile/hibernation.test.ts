@@ -1,7 +1,7 @@
 // A hibernated cluster has no pods, and loses nothing.
 
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { holdOf } from '../../../../operator/reconcile/hold.ts'
+import { suspensionOf } from '../../../../operator/reconcile/suspension.ts'
 import { kafkaTopic } from '../../../../operator/resources/kafka-topic.ts'
 import { clusterPlace, poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
 
@@ -43,7 +43,7 @@ it('stops brokers before controllers, and wakes as the same cluster', async () =
   expect(stage.condition('QuorumHealthy')?.status).toBe('Unknown')
   expect(stage.status()).toMatchObject({ readyBrokers: 0, clusterId: 'cluster-id' })
   const cluster = stage.server.store.get(clusterPlace) as never
-  expect(holdOf(kafkaTopic, { metadata: {}, spec: {} } as never, cluster)?.reason).toBe(
+  expect(suspensionOf(kafkaTopic, { metadata: {}, spec: {} } as never, cluster)?.reason).toBe(
     'Hibernated',
   )
 

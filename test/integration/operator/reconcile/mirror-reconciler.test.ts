@@ -46,7 +46,7 @@ async function pass() {
     wallMs,
     adminOf: () => admin,
     clusterOf: () => server.store.get(clusterPlace) as unknown as KafkaCluster,
-    events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble() {} }),
+    events: new EventRecorder({ client, instance: 'test', wallMs, onError() {} }),
     deletionTimeouts: new DeletionTimeouts(),
   }
   await reconcileMirror(options, mirror(), new AbortController().signal)

@@ -55,7 +55,7 @@ async function start(settings: readonly string[]) {
     topicsNamed: () => [],
     claiming: () => [],
     usersNamed: () => [],
-    events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble() {} }),
+    events: new EventRecorder({ client, instance: 'test', wallMs, onError() {} }),
     deletionTimeouts: new DeletionTimeouts(),
   }
   const apply = async (kind: keyof typeof reconcilers, name: string, fields: object) => {

@@ -36,7 +36,7 @@ const reconcilers = { KafkaTopic: reconcileTopic, KafkaUser: reconcileUser }
 type Kind = keyof typeof reconcilers
 
 const collectionOf = (kind: Kind) => `samsa.io/v1/${kind.toLowerCase()}s`
-const placeOf = (kind: Kind, name: string, namespace = 'team') => ({
+const locationOf = (kind: Kind, name: string, namespace = 'team') => ({
   collection: collectionOf(kind),
   namespace,
   name,
@@ -45,7 +45,7 @@ const placeOf = (kind: Kind, name: string, namespace = 'team') => ({
 /** Creates the resource if there is a spec, reconciles it, and returns its condition Ready. */
 async function pass(kind: Kind, name: string, spec?: object, namespace?: string) {
   const [{ client }, { store }, wallMs] = [stage, stage.server, () => stage.nowMs]
-  const place = placeOf(kind, name, namespace)
+  const place = locationOf(kind, name, namespace)
   if (spec !== undefined) {
     const whole = { clusterRef: { name: 'c', namespace: 'ns' }, ...spec }
     store.create(place, { apiVersion: 'samsa.io/v1', kind, metadata: {}, spec: whole })
@@ -61,7 +61,7 @@ async function pass(kind: Kind, name: string, spec?: object, namespace?: string)
       all<KafkaTopic>('KafkaTopic').filter((topic) => nameInKafka(topic) === one),
     usersNamed: (one: string) =>
       all<KafkaUser>('KafkaUser').filter((user) => claimedName(user) === one),
-    events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble() {} }),
+    events: new EventRecorder({ client, instance: 'test', wallMs, onError() {} }),
     deletionTimeouts: new DeletionTimeouts(),
   }
   await reconcilers[kind](options, store.get(place) as never, new AbortController().signal)
@@ -153,14 +153,14 @@ it('takes from a namespace what it had before its limits, and deletes no topic',
   await pass('KafkaUser', 'team-app', { authentication, superUser: true })
   const password = { valueFrom: { name: 'missing', key: 'password' } }
   const { store } = stage.server
-  store.mergePatch(placeOf('KafkaUser', 'team-app'), { spec: { authentication: { password } } })
+  store.mergePatch(locationOf('KafkaUser', 'team-app'), { spec: { authentication: { password } } })
   expect(granted()).toContain('kafka-cluster')
 
   stage.change(specWith({ tenants }))
   for (const name of ['alice', 'team-app']) await pass('KafkaUser', name)
   expect(granted()).toEqual([])
   expect([...stage.cluster.scram.keys()]).toEqual(['team-app'])
-  store.delete(placeOf('KafkaTopic', 'orders'))
+  store.delete(locationOf('KafkaTopic', 'orders'))
   stage.nowMs += 60_000
   expect(await pass('KafkaTopic', 'orders')).toBeUndefined()
   expect(stage.cluster.topics.has('orders')).toBe(true)

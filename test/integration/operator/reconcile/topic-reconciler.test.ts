@@ -24,19 +24,19 @@ let owner: KafkaCluster | undefined
 let options: TopicReconcilerOptions
 let nowMs: number
 
-const place = (name: string, namespace = 'ns') => ({ collection, namespace, name })
+const target = (name: string, namespace = 'ns') => ({ collection, namespace, name })
 const topic = (name: string, namespace?: string) =>
-  server.store.get(place(name, namespace)) as unknown as KafkaTopic
+  server.store.get(target(name, namespace)) as unknown as KafkaTopic
 
 function create(name: string, spec: object, namespace?: string): void {
   const body = { apiVersion: 'samsa.io/v1', kind: 'KafkaTopic', metadata: {}, spec }
-  server.store.create(place(name, namespace), body as unknown as Json)
+  server.store.create(target(name, namespace), body as unknown as Json)
 }
 
 async function pass(name: string, namespace?: string): Promise<string | undefined> {
   const { signal } = new AbortController()
   await reconcileTopic(options, topic(name, namespace), signal)
-  return server.store.find(place(name, namespace)) === undefined
+  return server.store.find(target(name, namespace)) === undefined
     ? 'gone'
     : topic(name, namespace).status?.conditions?.[0]?.reason
 }
@@ -78,7 +78,7 @@ beforeEach(async () => {
       (server.store.list(collection) as unknown as KafkaTopic[]).filter(
         (one) => nameInKafka(one) === name,
       ),
-    events: new EventRecorder({ client, instance: 'test', wallMs: Date.now, onTrouble: () => {} }),
+    events: new EventRecorder({ client, instance: 'test', wallMs: Date.now, onError: () => {} }),
     deletionTimeouts: new DeletionTimeouts(),
     wallMs: () => nowMs,
   }
@@ -94,7 +94,7 @@ describe('a KafkaTopic', () => {
     create('t', { clusterRef, partitions: 2, replicas: 3, config })
     expect(await pass('t')).toBe('Ready')
     expect(cluster.topics.get('t')?.config).toEqual({ 'retention.ms': '5', preallocate: 'false' })
-    server.store.mergePatch(place('t'), { spec: { partitions: 6, config: null } })
+    server.store.mergePatch(target('t'), { spec: { partitions: 6, config: null } })
     expect(await pass('t')).toBe('Ready')
     expect(topic('t').status).toMatchObject({ partitions: 6, replicas: 3, observedGeneration: 2 })
     expect(cluster.topics.get('t')?.config).toEqual({})
@@ -128,7 +128,7 @@ describe('a KafkaTopic', () => {
       return {}
     })
     const groups = ['odd', 'even'].map((name) => ({ name, config: { 'share.filter': 'a = 1' } }))
-    server.store.mergePatch(place('t'), { spec: { replicas: 3, groups } })
+    server.store.mergePatch(target('t'), { spec: { replicas: 3, groups } })
     expect(await pass('t')).toBe('Refused')
     expect(topic('t').status?.conditions?.[0]?.message).toBe(refused)
     expect([...cluster.groups.keys()]).toEqual(['even'])
@@ -138,7 +138,7 @@ describe('a KafkaTopic', () => {
   it('changes its replication factor', async () => {
     create('t', { clusterRef, partitions: 2, replicas: 1 })
     await pass('t')
-    server.store.mergePatch(place('t'), { spec: { replicas: 3 } })
+    server.store.mergePatch(target('t'), { spec: { replicas: 3 } })
     expect(await pass('t')).toBe('Reassigning')
     expect(await pass('t')).toBe('Ready')
     expect(cluster.topics.get('t')?.replicas.map((ids) => ids.length)).toEqual([3, 3])
@@ -151,7 +151,7 @@ describe('a KafkaTopic', () => {
     }
     create('t', { clusterRef, partitions: 2, replicas: 1 })
     await pass('t')
-    server.store.mergePatch(place('t'), { spec: { replicas: 2 } })
+    server.store.mergePatch(target('t'), { spec: { replicas: 2 } })
     await pass('t')
     expect(cluster.topics.get('t')?.replicas.map(String)).toEqual(['0,2', '0,2'])
   })
@@ -159,7 +159,7 @@ describe('a KafkaTopic', () => {
   it('reports too few brokers or a missing cluster', async () => {
     create('t', { clusterRef, partitions: 1, replicas: 1 })
     await pass('t')
-    server.store.mergePatch(place('t'), { spec: { replicas: 9 } })
+    server.store.mergePatch(target('t'), { spec: { replicas: 9 } })
     expect(await pass('t')).toBe('TooFewBrokers')
     create('lost', { clusterRef: { name: 'nobody' } })
     expect(await pass('lost')).toBe('ClusterNotFound')
@@ -210,12 +210,12 @@ describe('a KafkaTopic', () => {
   it('keeps its topic when deleted, unless deletionPolicy is Delete', async () => {
     create('t', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Retain' })
     await pass('t')
-    server.store.delete(place('t'))
-    expect(server.store.find(place('t'))).toBeUndefined()
+    server.store.delete(target('t'))
+    expect(server.store.find(target('t'))).toBeUndefined()
     expect(cluster.topics.has('t')).toBe(true)
     create('d', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Delete' })
     await pass('d')
-    server.store.delete(place('d'))
+    server.store.delete(target('d'))
     expect(await pass('d')).toBe('DeletionDelayed')
     nowMs = Date.now() + 20_000
     expect(await pass('d')).toBe('gone')
@@ -229,14 +229,14 @@ describe('a KafkaTopic', () => {
     create('d', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Delete' })
     await pass('d')
     owner = undefined
-    server.store.delete(place('d'))
+    server.store.delete(target('d'))
     expect(await pass('d')).toBe('gone')
   })
 
   it('is deleted after 30 s if its cluster does not answer, leaving the topic', async () => {
     create('d', { clusterRef, partitions: 1, replicas: 1, deletionPolicy: 'Delete' })
     await pass('d')
-    server.store.delete(place('d'))
+    server.store.delete(target('d'))
     options = {
       ...options,
       adminOf: () => {
@@ -266,7 +266,7 @@ describe('a KafkaTopic', () => {
 
 describe('a KafkaTopic for a topic that exists', () => {
   const config = { 'retention.ms': '-1', 'segment.ms': '1000' }
-  const change = (spec: Json) => server.store.mergePatch(place('t'), { spec })
+  const change = (spec: Json) => server.store.mergePatch(target('t'), { spec })
   const warnings = () => events('RecordsWillBeDeleted')
 
   beforeEach(() => cluster.createTopic({ name: 't', partitions: 2, replicas: 1, config }))
@@ -328,7 +328,7 @@ describe('a KafkaTopic for a topic that exists', () => {
 
   it('owns all configs if an earlier release has reconciled it', async () => {
     create('t', { clusterRef })
-    server.store.mergePatch(place('t'), { status: { topicId: 't' } }, 'status')
+    server.store.mergePatch(target('t'), { status: { topicId: 't' } }, 'status')
     await pass('t')
     expect(cluster.topics.get('t')?.config).toEqual({})
   })
@@ -337,9 +337,9 @@ describe('a KafkaTopic for a topic that exists', () => {
     const [name, compact] = ['__consumer_offsets', { 'cleanup.policy': 'compact' }]
     await cluster.createTopic({ name, partitions: 1, replicas: 1, config: compact })
     create('t', { clusterRef, topicName: name, pruneAdopted: true, deletionPolicy: 'Delete' })
-    server.store.mergePatch(place('t'), { metadata: { finalizers: ['samsa.io/topic'] } })
+    server.store.mergePatch(target('t'), { metadata: { finalizers: ['samsa.io/topic'] } })
     expect(await pass('t')).toBe('InternalTopic')
-    server.store.delete(place('t'))
+    server.store.delete(target('t'))
     expect(await pass('t')).toBe('gone')
     expect(cluster.topics.get(name)?.config).toEqual(compact)
   })
@@ -348,7 +348,7 @@ describe('a KafkaTopic for a topic that exists', () => {
 describe('a deleted KafkaTopic with deletionPolicy Delete', () => {
   const config = { 'retention.ms': '-1' }
   const renamed = () => create('new', { clusterRef, topicName: 't' })
-  const pruned = () => server.store.delete(place('old'))
+  const pruned = () => server.store.delete(target('old'))
 
   beforeEach(async () => {
     create('old', { clusterRef, topicName: 't', config, deletionPolicy: 'Delete' })
@@ -363,7 +363,7 @@ describe('a deleted KafkaTopic with deletionPolicy Delete', () => {
       step()
       for (const { metadata } of server.store.list(collection)) await pass(metadata.name)
     }
-    expect(server.store.find(place('old'))).toBeUndefined()
+    expect(server.store.find(target('old'))).toBeUndefined()
     expect(await pass('new')).toBe('Ready')
     expect(topic('new').status).toMatchObject({ topicId: 't', adoptedConfigs: config })
     expect(events('TopicHandedOver')).toEqual([
@@ -383,8 +383,8 @@ describe('a deleted KafkaTopic with deletionPolicy Delete', () => {
     create('elsewhere', { clusterRef: { name: 'other' }, topicName: 't' })
     create('t', { clusterRef: { name: 'c', namespace: 'ns' } }, 'apps')
     renamed()
-    server.store.mergePatch(place('new'), { metadata: { finalizers: ['example.org/other'] } })
-    server.store.delete(place('new'))
+    server.store.mergePatch(target('new'), { metadata: { finalizers: ['example.org/other'] } })
+    server.store.delete(target('new'))
     pruned()
     nowMs += 60_000
     expect(await pass('old')).toBe('gone')
@@ -392,11 +392,11 @@ describe('a deleted KafkaTopic with deletionPolicy Delete', () => {
   })
 
   it('waits for deletionDelaySeconds, in which Retain saves the topic', async () => {
-    server.store.mergePatch(place('old'), { spec: { deletionDelaySeconds: 600 } })
+    server.store.mergePatch(target('old'), { spec: { deletionDelaySeconds: 600 } })
     pruned()
     nowMs += 500_000
     expect(await pass('old')).toBe('DeletionDelayed')
-    server.store.mergePatch(place('old'), { spec: { deletionPolicy: 'Retain' } })
+    server.store.mergePatch(target('old'), { spec: { deletionPolicy: 'Retain' } })
     expect(await pass('old')).toBe('gone')
     expect(cluster.topics.has('t')).toBe(true)
   })
@@ -406,7 +406,7 @@ describe('a deleted KafkaTopic with deletionPolicy Delete', () => {
     const atOnce = { deletionPolicy: 'Delete', deletionDelaySeconds: 0 }
     create('u', { clusterRef: { name: 'c', namespace: 'ns' }, ...atOnce }, 'apps')
     await pass('u', 'apps')
-    server.store.delete(place('u', 'apps'))
+    server.store.delete(target('u', 'apps'))
     expect(await pass('u', 'apps')).toBe('gone')
     const kinds = events('DeletingTopic').map((text) => text.split(':')[0])
     expect(kinds).toEqual(['KafkaCluster', 'KafkaTopic'])
@@ -445,7 +445,7 @@ describe('a KafkaTopic whose topic was deleted by someone else', () => {
 
   it('starts empty only by an annotation for the very topic that has vanished', async () => {
     const annotations = { 'samsa.io/recreate-topic': 't' }
-    server.store.mergePatch(place('t'), { metadata: { annotations } })
+    server.store.mergePatch(target('t'), { metadata: { annotations } })
     await cluster.deleteBackedUp('t')
     expect(await pass('t')).toBe('Ready')
     await cluster.deleteBackedUp('t')
@@ -468,9 +468,9 @@ describe('a KafkaTopic whose topic was deleted by someone else', () => {
 
 describe('a KafkaTopic that is held', () => {
   const newer = (subresource?: 'status') => () =>
-    server.store.mergePatch(place('t'), { [subresource ?? 'spec']: { later: 1 } }, subresource)
+    server.store.mergePatch(target('t'), { [subresource ?? 'spec']: { later: 1 } }, subresource)
   const ignore = (paths: string) => () =>
-    server.store.mergePatch(place('t'), {
+    server.store.mergePatch(target('t'), {
       metadata: { annotations: { 'samsa.io/ignore-fields': paths } },
     })
   const resume = () => changeCluster({})
@@ -494,9 +494,9 @@ describe('a KafkaTopic that is held', () => {
     create('t', { clusterRef, partitions: 1, deletionPolicy: 'Delete', deletionDelaySeconds: 0 })
     await pass('t')
     hold()
-    server.store.mergePatch(place('t'), { spec: { partitions: 5, config: { 'retention.ms': 1 } } })
+    server.store.mergePatch(target('t'), { spec: { partitions: 5, config: { 'retention.ms': 1 } } })
     expect(await pass('t')).toBe(reason)
-    server.store.delete(place('t'))
+    server.store.delete(target('t'))
     expect(await pass('t')).toBe(reason)
     expect(cluster.topics.get('t')).toMatchObject({ replicas: [[0]] })
     expect(cluster.topics.get('t')?.config).toEqual({})

@@ -66,13 +66,13 @@ const listeners = [
 beforeEach(async () => {
   stage = await Stage.open()
   stage.create(specOf({ listeners }))
-  const onTrouble = (error: unknown) => stage.failures.push(error)
+  const onError = (error: unknown) => stage.failures.push(error)
   const wallMs = () => stage.nowMs
   const all = () => stage.server.store.list(collection) as unknown as KafkaUser[]
   options = {
     client: stage.client,
     adminOf: () => stage.cluster,
-    events: new EventRecorder({ client: stage.client, instance: 'test', wallMs, onTrouble }),
+    events: new EventRecorder({ client: stage.client, instance: 'test', wallMs, onError }),
     clusterOf: (namespace, name) =>
       stage.server.store.find({ ...clusterPlace, namespace, name }) as unknown as
         | KafkaCluster

@@ -149,11 +149,11 @@ async function userOfGivenAuthority(): Promise<() => Promise<string | undefined>
   const body = { apiVersion: 'samsa.io/v1', kind: 'KafkaUser', metadata: {}, spec }
   stage.server.store.create(user, body)
   const wallMs = () => stage.nowMs
-  const onTrouble = (error: unknown) => stage.failures.push(error)
+  const onError = (error: unknown) => stage.failures.push(error)
   const options = {
     client,
     adminOf: () => stage.cluster,
-    events: new EventRecorder({ client, instance: 'test', wallMs, onTrouble }),
+    events: new EventRecorder({ client, instance: 'test', wallMs, onError }),
     clusterOf: () => stage.server.store.get(clusterPlace) as unknown as KafkaCluster,
     usersNamed: () => [],
     deletionTimeouts: new DeletionTimeouts(),

@@ -14,7 +14,7 @@ import {
   writeInt64,
 } from '@samsa/proto/record/batch'
 import { type BatchOptions, encodeBatch } from '@samsa/proto/record/batch-builder'
-import { repacked } from '@samsa/proto/record/repack'
+import { recompressed } from '@samsa/proto/record/repack'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { describe, expect, it, vi } from 'vitest'
 import { appendAll, FakeTime, openLog, openManager } from '../../../support/disk/log-fixture.ts'
@@ -199,7 +199,7 @@ describe('large compressed batches without a max timestamp', () => {
     log.updateHighWatermark(log.logEndOffset)
     const unpack = vi.fn<UnpackBatch>(async (batch) => {
       const content = zlib.unzipSync(batch.subarray(batchHeaderBytes))
-      return repacked(batch, content, { compression: 'none', level: undefined })
+      return recompressed(batch, content, { compression: 'none', level: undefined })
     })
     const unpackedHere = vi.spyOn(zlib, 'gunzipSync')
     expect(await log.offsetForTimestamp(6, unpack)).toMatchObject({ offset: 1, timestamp: 7 })

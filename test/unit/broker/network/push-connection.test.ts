@@ -1,7 +1,7 @@
 // A connection that pushes, on a stream whose client reads only when the test says so.
 
 import { Duplex } from 'node:stream'
-import { farewellMaxMs, greetingMaxMs, unsentBytesMax } from '@samsa/broker/network/limits'
+import { closeTimeoutMs, handshakeTimeoutMs, unsentBytesMax } from '@samsa/broker/network/limits'
 import { PushConnection } from '@samsa/broker/network/push-connection'
 import { expect, it, vi } from 'vitest'
 import { FakeTime } from '../../../support/fake-time.ts'
@@ -43,7 +43,7 @@ it('stops reading for unread answers, but not for unread deliveries', async () =
 
 it('closes a client that does not log in', () => {
   const { time, stream } = open()
-  time.advance(greetingMaxMs)
+  time.advance(handshakeTimeoutMs)
   expect(stream.destroyed).toBe(true)
 })
 
@@ -51,7 +51,7 @@ it('counts silence, except while it does not read or the node stalls', async () 
   const { wire, time, stream } = open()
   wire.keepAlive({ frame, sendMs: 0, silenceMs: 1000 })
   wire.pause()
-  time.advance(2 * greetingMaxMs)
+  time.advance(2 * handshakeTimeoutMs)
   wire.resume()
   time.stall(10_000)
   time.advance(500)
@@ -78,7 +78,7 @@ it('sends the last frames, and does not wait long for the client', () => {
   wire.send(Buffer.from('bye'))
   wire.end()
   expect([writes, stream.destroyed]).toEqual([['bye'], false])
-  time.advance(farewellMaxMs)
+  time.advance(closeTimeoutMs)
   expect(stream.destroyed).toBe(true)
 })
 

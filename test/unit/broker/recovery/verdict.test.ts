@@ -1,7 +1,7 @@
 // A quorum is founded again only if it cannot go on by itself.
 
 import { expect, it } from 'vitest'
-import { judge } from '../../../../broker/recovery/verdict.ts'
+import { decideRecovery } from '../../../../broker/recovery/verdict.ts'
 import { emptyImage } from '../../../../controller/image/draft.ts'
 import { copyOf } from '../../../../controller/recovery/copy.ts'
 
@@ -20,9 +20,9 @@ it.each([
   ['lost', [voter('a', { hasLeader: true }), voter('b'), { recoveredAtMs: 1 }]],
   ['mixed', [voter('a', { hasLeader: true, clusterId: 'new' }), {}]],
 ])('finds it %s with %j', (kind, headers) => {
-  const sightings = headers.map((fields, nodeId) => {
+  const results = headers.map((fields, nodeId) => {
     const { header } = copyOf(emptyImage, { nodeId, clusterId: 'ours', offset: 5, ...fields })
     return { source: `node ${nodeId}`, nodeId, header, problem: null }
   })
-  expect(judge(sightings).kind).toBe(kind)
+  expect(decideRecovery(results).kind).toBe(kind)
 })

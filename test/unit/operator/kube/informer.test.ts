@@ -41,7 +41,7 @@ const informerOf = (timers: Timers) =>
     onChange: (key, now, before) => {
       changes.push(`${key} ${now === null ? 'gone' : before === null ? 'new' : 'changed'}`)
     },
-    onTrouble: (error) => troubles.push(error),
+    onError: (error) => troubles.push(error),
     timers,
     random: () => 0.5,
   })

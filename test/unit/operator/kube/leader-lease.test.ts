@@ -27,7 +27,7 @@ function candidate(identity: string): LeaderLease {
     random: Math.random,
     onElected: () => log.push(`${identity} elected`),
     onLost: () => log.push(`${identity} lost`),
-    onTrouble: () => {},
+    onError: () => {},
   })
   leases.push(lease)
   lease.start()
@@ -103,7 +103,7 @@ describe('the lease of the operator', () => {
       random: () => 0.5,
       onElected: () => events.push('elected'),
       onLost: () => events.push('lost'),
-      onTrouble: () => {},
+      onError: () => {},
     })
     lease.start()
     await settled()
@@ -193,7 +193,7 @@ describe('the lease on a fake clock', () => {
       random: () => 0.5,
       onElected: () => events.push(`${identity} elected`),
       onLost: () => events.push(`${identity} lost`),
-      onTrouble: () => {},
+      onError: () => {},
     })
     lease.start()
     return lease

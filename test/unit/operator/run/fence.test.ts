@@ -42,7 +42,7 @@ beforeEach(async () => {
     random: () => 0.5,
     onElected: () => {},
     onLost: () => {},
-    onTrouble: () => {},
+    onError: () => {},
   })
   lease.start()
   await waitFor(() => lease.isLeader, { what: 'the lease', timeoutMs: 5_000 })

@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest'
 
 function received(given: Record<string, string>) {
   const headers = Object.entries(given).map(([key, text]) => ({ key, value: Buffer.from(text) }))
-  const place = { queue: 'orders', partition: 2, offset: 7 }
-  return recordToMessage({ key: Buffer.of(0xff), value: null, headers }, place)
+  const origin = { queue: 'orders', partition: 2, offset: 7 }
+  return recordToMessage({ key: Buffer.of(0xff), value: null, headers }, origin)
 }
 
 describe('messages as records', () => {

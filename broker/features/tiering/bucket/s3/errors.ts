@@ -67,7 +67,7 @@ export class S3Error extends BucketError {
   readonly status: number | null
   readonly isTransient: boolean
 
-  constructor(cause: unknown, { what, right }: Purpose, place: string) {
+  constructor(cause: unknown, { what, right }: Purpose, location: string) {
     const failure = cause as Failure
     const { httpStatusCode: status = null, ...notes } = failure.$metadata ?? {}
     const code = failure.code ?? failure.name
@@ -75,7 +75,7 @@ export class S3Error extends BucketError {
     const isOwn = cause instanceof BucketError
     const text = `${status === null ? '' : `${status} `}${code}: ${line}`
     const reason = isOwn ? `: ${failure.message}` : ` (${text}): ${fixFor(failure, code, right)}`
-    super(`cannot ${what} in ${place}${reason}`, { cause })
+    super(`cannot ${what} in ${location}${reason}`, { cause })
     this.code = code
     this.status = status
     const isRepaired = notes.clockSkewCorrected === true || notes.credentialsInvalidated === true

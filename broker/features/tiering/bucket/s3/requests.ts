@@ -55,7 +55,7 @@ export class Requests {
       try {
         return await this.#attempt(send)
       } catch (cause) {
-        const error = new S3Error(cause, purpose, this.#settings.place)
+        const error = new S3Error(cause, purpose, this.#settings.location)
         const nowMs = performance.now()
         if (error.status === null) this.#areAuthoritiesStale = true
         if (error.status === 503 || error.status === 429) this.#slowUntilMs = nowMs + slowMs

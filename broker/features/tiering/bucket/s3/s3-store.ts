@@ -54,7 +54,9 @@ export class S3Store implements Store {
       if (next === '' || next === token) break
       token = next
     }
-    throw new BucketError(`the listing of ${prefix}* in ${this.#settings.place} does not advance`)
+    throw new BucketError(
+      `the listing of ${prefix}* in ${this.#settings.location} does not advance`,
+    )
   }
 
   async remove(keys: readonly string[]): Promise<void> {

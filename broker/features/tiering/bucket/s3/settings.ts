@@ -38,6 +38,6 @@ export function s3Settings(
     caFile,
     checksum,
     /** For messages: an origin has no password. */
-    place: url === null ? access.url : `${access.url} at ${url.origin}`,
+    location: url === null ? access.url : `${access.url} at ${url.origin}`,
   }
 }

@@ -1,6 +1,6 @@
 // Where a failing back cuts: it keeps no record that the source lacks, and little is copied.
 
-import { type ComparedLog, partingOf } from '@samsa/broker/features/mirrors/common-end'
+import { type ComparedLog, divergenceOf } from '@samsa/broker/features/mirrors/common-end'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { keylessBatch } from '../../../../support/batches.ts'
@@ -49,7 +49,7 @@ it('cuts where the logs part, or copies all if that cannot be seen', async () =>
       ]
       const isSeen = Math.max(ours.start, theirs.start) < sum(common)
       const anew = Math.min(ours.start, theirs.start)
-      expect(await partingOf(ours, theirs, { isCompacted })).toEqual({
+      expect(await divergenceOf(ours, theirs, { isCompacted })).toEqual({
         commonEnd: isSeen ? sum(common) : anew,
         cutOffset: isSeen && !(isCompacted && a.length > 0) ? sum(common) : anew,
       })

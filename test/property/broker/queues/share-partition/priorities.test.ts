@@ -2,7 +2,7 @@
 // all records are eventually finished.
 
 import {
-  type Standing,
+  type RecordStatus,
   UrgentRecords,
 } from '@samsa/broker/queues/share-partition/select/urgent-records'
 import * as fc from 'fast-check'
@@ -13,7 +13,7 @@ import { loaded, openSharePartitions, takeFrom } from '../../../../support/share
 it('offers the earliest available records of the highest available priority', () => {
   const record = fc.record({
     priority: fc.nat(9),
-    standings: fc.array(fc.constantFrom<Standing>('free', 'held', 'done'), { minLength: 4 }),
+    standings: fc.array(fc.constantFrom<RecordStatus>('free', 'held', 'done'), { minLength: 4 }),
   })
   fc.assert(
     fc.property(fc.array(record), fc.integer({ min: 1, max: 5 }), (records, countMax) => {
@@ -21,7 +21,7 @@ it('offers the earliest available records of the highest available priority', ()
       for (const [offset, { priority }] of records.entries()) urgent.add(offset, priority)
       const done = new Set<number>()
       for (let round = 0; round < 4; round++) {
-        const standingOf = (offset: number): Standing => {
+        const recordStatusOf = (offset: number): RecordStatus => {
           const standing = records[offset]?.standings[round] ?? 'done'
           if (standing === 'done') done.add(offset)
           return done.has(offset) ? 'done' : standing
@@ -33,7 +33,7 @@ it('offers the earliest available records of the highest available priority', ()
         )
         const highest = Math.max(...free.map(({ priority }) => priority))
         const expected = free.filter(({ priority }) => priority === highest)
-        expect(urgent.next(countMax, standingOf)).toEqual(
+        expect(urgent.next(countMax, recordStatusOf)).toEqual(
           expected.slice(0, countMax).map(({ offset }) => offset),
         )
       }

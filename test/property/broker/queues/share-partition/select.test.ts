@@ -7,14 +7,14 @@ import { compressionId } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decompress } from '@samsa/proto/record/compression/codecs'
 import { batchRecords, decodeRecords } from '@samsa/proto/record/records'
-import { repacked } from '@samsa/proto/record/repack'
+import { recompressed } from '@samsa/proto/record/repack'
 import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { queueBatch, recordOf, startMs } from '../../../../support/queue-records.ts'
 
 const unpack = async (batch: Buffer) => {
   const content = decompress(compressionId(batch, 0), batch.subarray(61), 1 << 26)
-  return repacked(batch, content, { compression: 'none', level: undefined })
+  return recompressed(batch, content, { compression: 'none', level: undefined })
 }
 
 const ttl = fc.constantFrom(null, '', '0', '5', '50', '500', '1e3', '-7', '9'.repeat(16), ' 5')

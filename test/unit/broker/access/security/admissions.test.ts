@@ -1,6 +1,6 @@
 // When log-ins lapse, on a clock that the test advances.
 
-import { type Admission, Admissions, type Lapse } from '@samsa/broker/access/security/admissions'
+import { type Admission, Admissions, type LogInEnd } from '@samsa/broker/access/security/admissions'
 import type { MetadataImage } from '@samsa/controller/image'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { expect, it } from 'vitest'
@@ -36,7 +36,9 @@ function setUp() {
   }
   const ended: string[] = []
   const connect = (name: string, terms: Partial<Admission> = {}) => {
-    const connection = { onLapsed: ({ cause }: Lapse) => void ended.push(`${name} ${cause}`) }
+    const connection = {
+      onLogInEnded: ({ cause }: LogInEnd) => void ended.push(`${name} ${cause}`),
+    }
     admissions.watch(connection, { proof: 'stored', name, listener: 'SASL_PLAINTEXT', ...terms })
     return connection
   }

@@ -199,7 +199,7 @@ it('repeats the figures to those who subscribe to them, and queues none', async 
   let count = 0
   const form = { topic: 'mqtt', offset: -1, publisher: '', expiresAtMs: Number.POSITIVE_INFINITY }
   const messages = async () => [{ ...message('$SYS/n', String(++count), 0, true), ...form }]
-  const cluster = new Cluster(1, { figures: { messages } })
+  const cluster = new Cluster(1, { sysStats: { messages } })
   const other = await subscriber(cluster, 'other', '#')
   const device = await subscriber(cluster, 'one', '$SYS/#')
   await cluster.run(10_000)

@@ -169,8 +169,8 @@ it.each([
     s.bucket.isDown = true
     s.metadata.deleteTopic()
     await s.world.sleep(5000)
-    const place = { topic: 't', index: 0, isUrgent: false }
-    const atRemoval = leader.tiering.afterLeaving(place, async () => kept(s))
+    const leadership = { topic: 't', index: 0, isUrgent: false }
+    const atRemoval = leader.tiering.afterLeaving(leadership, async () => kept(s))
     s.bucket.isDown = false
     expect(await atRemoval).toMatchObject([{ cause: '', pending: [] }])
     expect(await restore(s)).toEqual(range(0, 15))

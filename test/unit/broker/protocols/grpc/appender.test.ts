@@ -19,9 +19,9 @@ function appendBehind(pendingBytes: number) {
     replicas: { leader: () => partition, mayWrite: () => true, logs: { pendingBytes } },
     appends: { append: () => ({ write }) },
   } as unknown as Services
-  const place = { topic: 'events', topicId: '', partition: 0 }
+  const topicPartition = { topic: 'events', topicId: '', partition: 0 }
   const content = { batch: batchOf(['one']), records: null }
-  const message = { ...place, ...content, acks: Acks.ACKS_NONE, timeoutMs: 0 }
+  const message = { ...topicPartition, ...content, acks: Acks.ACKS_NONE, timeoutMs: 0 }
   return { write, answer: new Appender(services).append(message) }
 }
 

@@ -60,8 +60,8 @@ function addControl(batch: Buffer): void {
 
 function part(offsets: readonly number[], postponed: Part['postponed'] = []): Part {
   const topicId = 'A'.repeat(21).concat('Q')
-  const place = { topicId, partition: 0, isQuestion: false }
-  return { ...place, producerId: 5, afterOffset: 7, offsets, postponed }
+  const location = { topicId, partition: 0, isQuestion: false }
+  return { ...location, producerId: 5, afterOffset: 7, offsets, postponed }
 }
 
 const journal = (...parts: Part[]) => addControl(journalBatch(parts, appendedMs))

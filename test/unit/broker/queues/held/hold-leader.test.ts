@@ -291,8 +291,8 @@ it('drops an unfinished batch when the leadership ends', async () => {
 
 it('drops an unfinished batch when its index is closed', () => {
   const indexes = new HoldIndexes()
-  const place = { path: 'held.index', topicId: 'orders', partition: 0 }
-  indexes.answer({ type: 'begin', ...place, part: underWay, index: 0, nowMs: 0 })
-  indexes.answer({ type: 'close', path: place.path })
-  expect(() => indexes.answer({ type: 'build', ...place })).toThrow('was dropped')
+  const target = { path: 'held.index', topicId: 'orders', partition: 0 }
+  indexes.answer({ type: 'begin', ...target, part: underWay, index: 0, nowMs: 0 })
+  indexes.answer({ type: 'close', path: target.path })
+  expect(() => indexes.answer({ type: 'build', ...target })).toThrow('was dropped')
 })

@@ -19,7 +19,7 @@ import {
   takeFrom,
 } from '../../../../support/share-partition.ts'
 
-const place = { groupId: 'group', topic: sharedTopic as unknown as TopicImage, index: 0 }
+const topicPartition = { groupId: 'group', topic: sharedTopic as unknown as TopicImage, index: 0 }
 const range = (first: number, last = first) => [{ first, last }]
 
 async function stage(given: Partial<QueueRules> = {}, settings: Partial<ShareGroupSettings> = {}) {
@@ -40,7 +40,7 @@ async function stage(given: Partial<QueueRules> = {}, settings: Partial<ShareGro
     }),
   }
   const open = async () => {
-    const opened = openQueue(parts.sharePartitions, place, user)
+    const opened = openQueue(parts.sharePartitions, topicPartition, user)
     if (typeof opened === 'string') throw new Error(opened)
     await settled()
     return opened

@@ -89,7 +89,7 @@ function imageOf({ index, isr }: Pick<Place, 'index' | 'isr'>, leader = 1): Part
 
 const topics: readonly TopicImage[] = ['events', 'users'].map((name) => {
   const own = places.filter(({ topic }) => topic === name)
-  const partitions = own.map((place) => imageOf(place))
+  const partitions = own.map((topicPartition) => imageOf(topicPartition))
   if (name === 'events') partitions.push(imageOf({ index: elsewhere, isr: [1, 2] }, 2))
   return { name, id: own[0]?.topicId ?? '', partitions }
 })
@@ -120,20 +120,20 @@ class World {
       lagTimeMaxMs: () => 30_000,
       askForIsr: () => undefined,
     }
-    for (const place of places) {
-      const { topic, topicId: id, index, config } = place
+    for (const topicPartition of places) {
+      const { topic, topicId: id, index, config } = topicPartition
       const log = await manager.getOrCreate(topic, id, index, { ...logConfig, ...config })
       const leading = new Leading({
         topic,
         topicId: id,
         index,
-        image: imageOf(place),
+        image: imageOf(topicPartition),
         log,
         context: context as PartitionContext,
         onAppended: () => undefined,
         onAdvance: () => undefined,
       })
-      this.#logs.set(place, log)
+      this.#logs.set(topicPartition, log)
       this.#leaders.set(`${topic}-${index}`, leading)
     }
     return this

@@ -65,7 +65,7 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
     mqtt: {
       registry: new Registry(),
       ready,
-      figures: { add() {} },
+      sysStats: { add() {} },
       owners: { hasRights: () => true },
       rights: {
         mayPublish: () => true,

@@ -13,7 +13,7 @@ import type { LogMessage, Publishing } from './feed/types.ts'
 /** By their names below $SYS/broker. Those of all brokers add up. */
 export type Counts = Record<string, number>
 
-export interface FiguresOptions {
+export interface SysStatsOptions {
   readonly image: () => MetadataImage
   readonly gateway: Gateway
   readonly publisher: Pick<Publishing, 'topicOf'>
@@ -27,13 +27,13 @@ export interface FiguresOptions {
 const answerTimeoutMs = 1_000
 const cachedMs = 1_000
 
-export class Figures {
-  readonly #options: FiguresOptions
+export class SysStats {
+  readonly #options: SysStatsOptions
   readonly #links: Links<never, object, Counts>
   readonly #counters: (() => Counts)[] = []
   #last: { readonly messages: Promise<LogMessage[]>; readonly untilMs: number } | null = null
 
-  constructor(options: FiguresOptions) {
+  constructor(options: SysStatsOptions) {
     this.#options = options
     this.#links = options.gateway.serve<never, object, Counts>('mqtt-figures', {
       onCall: () => sumOf(this.#counters.map((count) => count())),
@@ -56,12 +56,12 @@ export class Figures {
 
   async #gather(): Promise<LogMessage[]> {
     const { version, uptimeMs, publisher } = this.#options
-    const figures = {
+    const sysStats = {
       version: `samsa version ${version}`,
       uptime: `${Math.floor(uptimeMs() / 1000)} seconds`,
       ...(await this.#sums()),
     }
-    return Object.entries<string | number>(figures).map(([figure, value]) => {
+    return Object.entries<string | number>(sysStats).map(([figure, value]) => {
       const name = `$SYS/broker/${figure}`
       const text = figure.startsWith('load/') ? Number(value).toFixed(2) : String(value)
       return { ...form, name, payload: Buffer.from(text), topic: publisher.topicOf(name) }

@@ -9,7 +9,7 @@ import { unknownFields } from '../resources/unknown-fields.ts'
 import { bad, type Finding, unknown } from '../status/conditions.ts'
 
 /** For a topic, user or mirror; null if the operator may act. */
-export function holdOf(
+export function suspensionOf(
   definition: ResourceDefinition,
   resource: Resource<unknown, unknown>,
   cluster: KafkaCluster | undefined,

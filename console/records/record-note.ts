@@ -4,9 +4,11 @@
 import type { ReadRecord } from '@samsa/kafka-client/records'
 import { deadLetterHeaders, headerText } from '@samsa/proto/record/dead-letter'
 import { dueMs, knownDelay } from '@samsa/proto/record/delay'
-import type { Story } from '../model.ts'
+import type { RecordNote } from '../model.ts'
 
-export function storyOf(record: Pick<ReadRecord, 'headers' | 'timestampMs'>): Story | null {
+export function recordNoteOf(
+  record: Pick<ReadRecord, 'headers' | 'timestampMs'>,
+): RecordNote | null {
   const { headers, timestampMs } = record
   const read = (name: keyof typeof deadLetterHeaders) => {
     return headerText(headers, deadLetterHeaders[name])
@@ -14,8 +16,8 @@ export function storyOf(record: Pick<ReadRecord, 'headers' | 'timestampMs'>): St
   const [group, topic] = [read('group'), read('topic')]
   if (group !== null && topic !== null) {
     const [partition, offset] = [read('partition'), read('offset')].map(wholeNumber)
-    const isPlace = typeof partition === 'number' && typeof offset === 'number'
-    const place = isPlace ? { partition, offset } : null
+    const isPosition = typeof partition === 'number' && typeof offset === 'number'
+    const place = isPosition ? { partition, offset } : null
     return { kind: 'given up', group, topic, place, reason: read('reason') }
   }
   const atMs = dueOf(headers, Number(timestampMs))

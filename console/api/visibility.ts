@@ -8,14 +8,14 @@ import { type Survey, takeSurvey } from '../history/survey.ts'
 import type { Call } from '../http/routes.ts'
 import type { Event } from '../model.ts'
 
-export interface Sight {
+export interface Visibility {
   readonly topic: (name: string) => boolean
   readonly group: (groupId: string) => boolean
 }
 
-const everything: Sight = { topic: () => true, group: () => true }
+const everything: Visibility = { topic: () => true, group: () => true }
 
-export async function sightOf({ seen, isOther }: Call): Promise<Sight> {
+export async function visibilityOf({ seen, isOther }: Call): Promise<Visibility> {
   if (!isOther) return everything
   const topics = await seen.topics()
   const groups = new Set((await seen.groups()).map(({ groupId }) => groupId))
@@ -69,7 +69,7 @@ export async function maySeeTrend(
   return read.every(({ topic }) => topics.has(topic))
 }
 
-export function maySee(sight: Sight, { subject }: Event): boolean {
+export function maySee(visibility: Visibility, { subject }: Event): boolean {
   if (subject === null) return true
-  return subject.kind === 'topic' ? sight.topic(subject.name) : sight.group(subject.name)
+  return subject.kind === 'topic' ? visibility.topic(subject.name) : visibility.group(subject.name)
 }

@@ -8,7 +8,7 @@ import { type CopyOptions, copyRange } from './log/copy.ts'
 import type { Entry, Manifest } from './log/formats.ts'
 import { writeManifest, writePage } from './log/manifest-writer.ts'
 
-export interface MendPlan {
+export interface RepairPlan {
   readonly state: RemoteLog
   readonly manifest: Manifest
   /** Mendable ones. */
@@ -16,7 +16,7 @@ export interface MendPlan {
   readonly onGap: CopyOptions['onGap']
 }
 
-export async function mend(led: LedLog, { state, manifest, flaws, onGap }: MendPlan) {
+export async function repair(led: LedLog, { state, manifest, flaws, onGap }: RepairPlan) {
   const { log, store } = led
   const newKey = keysFor(led, state, state.sequence + 1)
   const byKey = new Map(flaws.map((flaw) => [flaw.key, flaw]))

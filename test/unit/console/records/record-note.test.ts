@@ -1,6 +1,6 @@
 // The descriptions shown for dead letters and held records.
 
-import { storyOf } from '@samsa/console/records/story'
+import { recordNoteOf } from '@samsa/console/records/record-note'
 import { expect, it } from 'vitest'
 
 const recordOf = (headers: Readonly<Record<string, string>>) => ({
@@ -16,7 +16,7 @@ const given = {
 }
 
 it('links a dead letter to its original record', () => {
-  expect(storyOf(recordOf(given))).toEqual({
+  expect(recordNoteOf(recordOf(given))).toEqual({
     kind: 'given up',
     group: 'mailers',
     topic: 'mails',
@@ -27,15 +27,15 @@ it('links a dead letter to its original record', () => {
 
 it('links only to the topic if the offset header is invalid', () => {
   const odd = { ...given, '__dlq.errors.offset': '<b>1</b>' }
-  expect(storyOf(recordOf(odd))).toMatchObject({ topic: 'mails', place: null })
+  expect(recordNoteOf(recordOf(odd))).toMatchObject({ topic: 'mails', place: null })
 })
 
 it('says when a record is due', () => {
-  expect(storyOf(recordOf({ 'x-delay-ms': '500' }))).toEqual({ kind: 'due', atMs: 1_500 })
-  expect(storyOf(recordOf({ 'x-deliver-at': '9000' }))).toEqual({ kind: 'due', atMs: 9_000 })
+  expect(recordNoteOf(recordOf({ 'x-delay-ms': '500' }))).toEqual({ kind: 'due', atMs: 1_500 })
+  expect(recordNoteOf(recordOf({ 'x-deliver-at': '9000' }))).toEqual({ kind: 'due', atMs: 9_000 })
 })
 
 it('returns null for ordinary records and for invalid headers', () => {
-  expect(storyOf(recordOf({ 'x-delay-ms': 'soon' }))).toBeNull()
-  expect(storyOf(recordOf({}))).toBeNull()
+  expect(recordNoteOf(recordOf({ 'x-delay-ms': 'soon' }))).toBeNull()
+  expect(recordNoteOf(recordOf({}))).toBeNull()
 })

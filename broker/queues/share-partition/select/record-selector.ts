@@ -35,7 +35,7 @@ export const noRules: SelectionRules = { nowMs: -Infinity, ttlMs: Infinity, filt
 
 const ttlHeaderBytes = Buffer.from(ttlHeader)
 
-export class Judge implements BatchReader {
+export class RecordSelector implements BatchReader {
   readonly ranges: FoundRange[] = []
   /** When the first of the deliverable records expires. */
   nextExpiryMs = Number.POSITIVE_INFINITY
