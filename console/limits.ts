@@ -18,14 +18,14 @@ export const endIdleMs = 60_000
 export const passwordCheckMs = 60_000
 export const passwordCheckTimeoutMs = 3_000
 /** Concurrent requests per user, and how many more may wait. */
-export const questionsAtOnce = 4
+export const concurrentUserRequestsMax = 4
 export const questionsWaitingMax = 30
 /** How long the topics and groups that a user may see are cached. */
 export const seenKeptMs = 15_000
 /** How long one user's listing of the whole cluster may hold up the next one. */
 export const listingTurnMs = 3_000
 /** Concurrent log-ins; the cluster delays those that fail. */
-export const logInsAtOnce = 5
+export const concurrentLogInsMax = 5
 
 /** Records per page, and the bytes and time that a page may spend when a filter skips many. */
 export const pageRecordsMax = 100
@@ -36,9 +36,9 @@ export const listedRecordsMax = 5_000
 export const fileBytesMax = 16 * 1024 * 1024
 export const fileTimeMs = 30_000
 /** Concurrent reads; each holds a batch in memory, which may have several megabytes. */
-export const readsAtOnce = 3
+export const concurrentReadsMax = 3
 /** Fewer for one logged-in user, whose reads may wait long for a quota or a silent broker. */
-export const readsPerUserMax = readsAtOnce - 1
+export const readsPerUserMax = concurrentReadsMax - 1
 /** Bytes shown of a value in a list, and of an opened one; a download has the whole value. */
 export const previewBytes = 300
 export const shownBytesMax = 512 * 1024
@@ -71,11 +71,11 @@ export const auditedTextMax = 256
  * survey, and that after `quietAfterMs` without visitors.
  */
 export const surveyMs = 10_000
-export const secondLookMs = 2_000
+export const secondPollMs = 2_000
 export const quietSurveyMs = 60_000
 export const quietAfterMs = 5 * 60_000
-/** Periodic surveys after the first three take at most this share of the time, on any cluster. */
-export const surveyShare = 0.05
+/** Periodic surveys after the first three take at most this fraction of the time. */
+export const surveyFraction = 0.05
 
 /** Points per chart, and how far back they reach. */
 export const pointsMax = 360
@@ -86,7 +86,7 @@ export const seriesMax = 6_000
 export const paceMs = 5 * 60_000
 export const eventsMax = 200
 /** Events of one survey that are listed individually. */
-export const eventsAtOnceMax = 20
+export const eventsPerSurveyMax = 20
 
 /** A broker or controller that takes longer for a small request is shown as not answering. */
 export const promptAnswerMs = 5_000

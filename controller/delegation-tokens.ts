@@ -21,7 +21,7 @@ const renewersMax = 100
 /** Length of all principals of a token together; every node keeps them in memory. */
 const namesLengthMax = 16_384
 /** Tokens removed by one sweep; the next one continues. */
-const removedAtOnceMax = 5_000
+const removedPerSweepMax = 5_000
 
 export function createDelegationToken(
   image: MetadataImage,
@@ -87,7 +87,7 @@ export function expireDelegationToken(
 export function removeExpiredTokens(image: MetadataImage, nowMs: number): Decision<number> {
   const ended = [...image.delegationTokens.values()]
     .filter((token) => hasEnded(token, nowMs))
-    .slice(0, removedAtOnceMax)
+    .slice(0, removedPerSweepMax)
   const records = ended.map(
     ({ tokenId }): NewRecord => ({ type: 'removeDelegationToken', tokenId }),
   )

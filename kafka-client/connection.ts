@@ -28,7 +28,7 @@ import {
   TimeoutError,
 } from './errors.ts'
 import { FrameReader } from './frames.ts'
-import { connectTimeoutMs, logInAgainAfter } from './limits.ts'
+import { connectTimeoutMs, reauthenticateAfter } from './limits.ts'
 import { type ClientLogIn, type ClientSecurity, noSecurity } from './security.ts'
 import { version } from './version.ts'
 
@@ -82,7 +82,7 @@ export class Connection {
   #nextCorrelationId = 0
   #versions: ReadonlyMap<number, VersionRange> = new Map()
   /** When to log in again, before the broker ends the session (KIP-368). */
-  #logInAgainAtMs = Number.POSITIVE_INFINITY
+  #reauthenticateAtMs = Number.POSITIVE_INFINITY
   #loggingIn: Promise<void> | null = null
   #throttledUntilMs = 0
   /** Whether the broker answered any request except ApiVersions, which needs no log-in. */
@@ -168,15 +168,15 @@ export class Connection {
     body: Body<N>,
     options: RequestOptions,
   ): Promise<Answer<N>> {
-    if (this.#user !== null && performance.now() >= this.#logInAgainAtMs) {
-      this.#loggingIn ??= this.#logInAgain(this.#user, options.timeoutMs)
+    if (this.#user !== null && performance.now() >= this.#reauthenticateAtMs) {
+      this.#loggingIn ??= this.#reauthenticate(this.#user, options.timeoutMs)
       await this.#loggingIn
     }
     return await this.#request(api, body, options)
   }
 
   /** Other requests wait: the broker accepts none between the steps of a log-in. */
-  async #logInAgain(user: ClientLogIn, timeoutMs: number): Promise<void> {
+  async #reauthenticate(user: ClientLogIn, timeoutMs: number): Promise<void> {
     try {
       await this.#logIn(user, timeoutMs)
     } catch (error) {
@@ -328,8 +328,10 @@ export class Connection {
       return Buffer.from(response.authBytes)
     })
     // Set only after the last step, as other requests must wait until then.
-    this.#logInAgainAtMs =
-      lifetimeMs > 0 ? performance.now() + lifetimeMs * logInAgainAfter : Number.POSITIVE_INFINITY
+    this.#reauthenticateAtMs =
+      lifetimeMs > 0
+        ? performance.now() + lifetimeMs * reauthenticateAfter
+        : Number.POSITIVE_INFINITY
   }
 
   async #negotiate(timeoutMs: number): Promise<void> {

@@ -198,13 +198,13 @@ export function problemsOf(
       add(`controller-${id}`, `controller ${id} is down`, fixes.controller)
   }
   const { leaderless, offline, belowMinInsync, underReplicated } = health
-  const say = (key: keyof typeof fixes, count: number, what: string) => {
+  const report = (key: keyof typeof fixes, count: number, what: string) => {
     if (count > 0) add(key, `${counted(count, 'partition')} ${what}`, fixes[key])
   }
-  say('leaderless', leaderless, 'without a leader')
-  say('offline', offline, 'offline at the leader, whose log says why')
-  say('belowMinInsync', belowMinInsync, 'with fewer replicas in sync than min.insync.replicas')
-  say('underReplicated', underReplicated, 'with replicas out of sync')
+  report('leaderless', leaderless, 'without a leader')
+  report('offline', offline, 'offline at the leader, whose log says why')
+  report('belowMinInsync', belowMinInsync, 'with fewer replicas in sync than min.insync.replicas')
+  report('underReplicated', underReplicated, 'with replicas out of sync')
   return problems
 }
 

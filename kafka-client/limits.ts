@@ -16,7 +16,7 @@ export const goneCheckMs = 1_000
 
 /** Fractions of its lifetime after which a token is renewed, and a session logs in again. */
 export const newTokenAfter = 0.8
-export const logInAgainAfter = 0.85
+export const reauthenticateAfter = 0.85
 /** Timeout of a token request, and size limit of the answer. */
 export const tokenTimeoutMs = 10_000
 export const tokenAnswerBytesMax = 131_072

@@ -31,11 +31,11 @@ export interface DiskUse {
   readonly isFull: boolean
 }
 
-/** Twice the largest share that brokers reserve by default, so that a warning comes first. */
-const freeShareMin = 0.2
+/** Twice the largest fraction that brokers reserve by default, so that a warning comes first. */
+const freeFractionMin = 0.2
 
 export function isFilling({ totalBytes, usableBytes }: DiskUse): boolean {
-  return totalBytes > 0 && usableBytes < totalBytes * freeShareMin
+  return totalBytes > 0 && usableBytes < totalBytes * freeFractionMin
 }
 
 export function usedPercent({ totalBytes, usableBytes }: DiskUse): number {

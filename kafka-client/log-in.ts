@@ -18,34 +18,34 @@ const nonceBytes = 24
 const iterationsMin = 4096
 const iterationsMax = 1_000_000
 
-export async function logIn(user: ClientLogIn, say: SendMessage): Promise<void> {
-  if (user.mechanism === 'OAUTHBEARER') return await logInByToken(user, say)
+export async function logIn(user: ClientLogIn, send: SendMessage): Promise<void> {
+  if (user.mechanism === 'OAUTHBEARER') return await logInByToken(user, send)
   if (user.mechanism === 'PLAIN') {
-    await say(Buffer.from(`\0${user.username}\0${user.password}`))
+    await send(Buffer.from(`\0${user.username}\0${user.password}`))
     return
   }
-  await logInByScram(user, user.mechanism === 'SCRAM-SHA-256' ? 'sha256' : 'sha512', say)
+  await logInByScram(user, user.mechanism === 'SCRAM-SHA-256' ? 'sha256' : 'sha512', send)
 }
 
-async function logInByToken({ token, extensions = [] }: BearerLogIn, say: SendMessage) {
+async function logInByToken({ token, extensions = [] }: BearerLogIn, send: SendMessage) {
   const more = extensions.map(({ name, value }) => `${name}=${value}\x01`).join('')
-  const status = await say(Buffer.from(`n,,\x01auth=Bearer ${await token()}\x01${more}\x01`))
+  const status = await send(Buffer.from(`n,,\x01auth=Bearer ${await token()}\x01${more}\x01`))
   if (status.length === 0) return
   // After an error status the client must send this message to end the exchange.
-  await say(Buffer.from([1]))
+  await send(Buffer.from([1]))
   throw new AuthenticationError(`the broker does not take the token: ${status.toString('utf8')}`)
 }
 
 async function logInByScram(
   { username, password, isToken }: PasswordLogIn,
   hash: 'sha256' | 'sha512',
-  say: SendMessage,
+  send: SendMessage,
 ): Promise<void> {
   const hmac = (key: Buffer, text: string) => createHmac(hash, key).update(text).digest()
   const nonce = randomBytes(nonceBytes).toString('base64url')
   const name = username.replace(/=/g, '=3D').replace(/,/g, '=2C')
   const bare = `n=${name},r=${nonce}${isToken ? ',tokenauth=true' : ''}`
-  const serverFirst = (await say(Buffer.from(`n,,${bare}`))).toString('utf8')
+  const serverFirst = (await send(Buffer.from(`n,,${bare}`))).toString('utf8')
   const match = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(serverFirst)
   const [, both = '', salt = '', count = ''] = match ?? []
   const iterations = Number(count)
@@ -60,7 +60,7 @@ async function logInByScram(
   const message = `${bare},${serverFirst},${withoutProof}`
   const signature = hmac(createHash(hash).update(clientKey).digest(), message)
   const proof = Buffer.from(clientKey.map((byte, index) => byte ^ (signature[index] ?? 0)))
-  const final = await say(Buffer.from(`${withoutProof},p=${proof.toString('base64')}`))
+  const final = await send(Buffer.from(`${withoutProof},p=${proof.toString('base64')}`))
   // Proves that the broker knows the password, too, and is no impostor.
   const shown = Buffer.from(/^v=([^,]+)/.exec(final.toString('utf8'))?.[1] ?? '', 'base64')
   const expected = hmac(hmac(salted, 'Server Key'), message)

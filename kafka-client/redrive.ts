@@ -260,12 +260,12 @@ function partOf(
   if (headerText(headers, deadLetterHeaders.group) !== group) return null
   const topic = sourceOf(headers)
   const reason = headerText(headers, deadLetterHeaders.reason) ?? 'unknown'
-  const isAsked =
+  const isRequested =
     (topics.length === 0 || topics.includes(topic)) &&
     (reasons.length === 0 || reasons.includes(reason)) &&
     timestampMs >= fromMs &&
     timestampMs < toMs
-  if (!isAsked) return null
+  if (!isRequested) return null
   const key = JSON.stringify([topic, reason])
   const known = parts.get(key)
   if (known !== undefined) return known

@@ -191,7 +191,7 @@ export class ControllerNode {
     this.#lock = lock
     this.#lease = lease
     void lock.lost.then(onFault)
-    await this.#succession.giveWay(this.#options.directoryId, () => this.#askQuorums())
+    await this.#succession.yieldProcessor(this.#options.directoryId, () => this.#askQuorums())
     await this.#succession.open()
     await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
     const [listener = ownListener] = this.#options.config.controllerListeners

@@ -28,13 +28,13 @@ export async function askQuorums(options: RivalsOptions): Promise<QuorumIdentity
     .sort((a, b) => b.recoveredAtMs - a.recoveredAtMs)
 }
 
-/** Repeats `look` until the signal aborts; it must not reject. */
-export function watchQuorums(signal: AbortSignal, look: () => Promise<void>): void {
+/** Repeats `poll` until the signal aborts; it must not reject. */
+export function watchQuorums(signal: AbortSignal, poll: () => Promise<void>): void {
   let timer: { cancel(): void } | undefined
   const schedule = (delayMs: number) => {
     if (signal.aborted) return
     timer = systemTimers.schedule(delayMs, () => {
-      void look().then(() => schedule(Math.min(2 * delayMs, pauseMs.max)))
+      void poll().then(() => schedule(Math.min(2 * delayMs, pauseMs.max)))
     })
   }
   signal.addEventListener('abort', () => timer?.cancel())

@@ -58,7 +58,7 @@ export class Succession {
    * Call before `open`. A recovery gives way to one that its plan has not seen and that runs
    * already, because clients may have used that for long.
    */
-  async giveWay(
+  async yieldProcessor(
     directoryId: string,
     askQuorums: () => Promise<readonly QuorumIdentity[]>,
   ): Promise<void> {

@@ -6,8 +6,8 @@ import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
 import type { ProducerIdBlock } from '@samsa/controller/requests'
 
-/** The next block is fetched when this share of the current one is left, as in Kafka. */
-const prefetchShare = 0.1
+/** The next block is fetched when this fraction of the current one is left, as in Kafka. */
+const prefetchFraction = 0.1
 
 /**
  * A block this far below the cluster's next id is given up: the controller has skipped the ids that
@@ -42,7 +42,7 @@ export class ProducerIds {
   }
 
   #isLow(): boolean {
-    return this.#end - this.#next <= this.#blockSize * prefetchShare
+    return this.#end - this.#next <= this.#blockSize * prefetchFraction
   }
 
   /** Whether an id is available; switches to the prefetched block if necessary. */

@@ -13,9 +13,9 @@ export const immediateBytesMax = 256 * 1024
 /** Larger writes are limited to `largeBytesPerMs`: at most a quarter of the event loop's time. */
 const smallBytesMax = 16 * 1024
 const largeBytesPerMs = 384 * 1024
-const lookIntervalMs = 100
+const checkIntervalMs = 100
 /** Small compared with the 40 MB between the kernel's thresholds in a container of 512 MB. */
-const lookIntervalBytes = 4 * 1024 * 1024
+const checkIntervalBytes = 4 * 1024 * 1024
 /** Many times the duration of a normal write. */
 const slowMs = 4
 /** After a slow write the pool is used this many times as long: its cause seldom lasts longer. */
@@ -70,10 +70,10 @@ export class ImmediateWrites {
     this.#bytes += bytes
     if (bytes > immediateBytesMax) return false
     const beganMs = this.#options.monotonicMs()
-    if (beganMs - this.#lookedMs >= lookIntervalMs || this.#bytes >= lookIntervalBytes) {
+    if (beganMs - this.#lookedMs >= checkIntervalMs || this.#bytes >= checkIntervalBytes) {
       // The check uses the pool, too: if the last one is still pending, the disk may be hanging.
       if (this.#isLooking) return false
-      void this.#look(beganMs)
+      void this.#check(beganMs)
     }
     if (this.#isDiskBehind || this.#flushes > 0 || beganMs < this.#restsUntilMs) return false
     if (bytes > smallBytesMax && !this.#isLargeDue(bytes, beganMs)) return false
@@ -139,11 +139,11 @@ export class ImmediateWrites {
     }
   }
 
-  async #look(nowMs: number): Promise<void> {
+  async #check(nowMs: number): Promise<void> {
     this.#lookedMs = nowMs
     this.#bytes = 0
     // Checks may be so frequent that too few writes lie between them for an average.
-    if (nowMs - this.#countedSinceMs >= lookIntervalMs) {
+    if (nowMs - this.#countedSinceMs >= checkIntervalMs) {
       this.#countedSinceMs = nowMs
       this.#count = 0
       this.#spentMs = 0

@@ -35,7 +35,7 @@ import { type CompareOptions, type Comparison, compareImport } from './compare.t
 import { checkpointOf, isSegment, type KafkaLog, readKafkaDirectory } from './kafka-directory.ts'
 import { checkTarget, type DirectoryImport, type ImportPlan, metadataFilesOf } from './plan.ts'
 
-const copiesAtOnce = 4
+const concurrentCopiesMax = 4
 
 export interface ImportOptions extends CompareOptions {
   readonly onCopied: (bytes: number) => void
@@ -91,22 +91,26 @@ async function copyDirectory(
   { image }: ImportPlan,
   options: ImportOptions,
 ): Promise<void> {
-  await forEachLimited(from.logs, copiesAtOnce, async ({ folder, files, topic, topicId }) => {
-    const target = join(to, folder)
-    await disk.makeDirectory(target)
-    const requested = new Set(files.map(({ name }) => name))
-    for (const name of await disk.list(target)) {
-      if (!requested.has(name)) await disk.remove(join(target, name))
-    }
-    for (const { name, sizeBytes } of files) {
-      options.signal.throwIfAborted()
-      await copyUnlessSame(join(from.path, folder, name), join(target, name))
-      options.onCopied(sizeBytes)
-    }
-    // With an id that no topic has, it is kept as a stray.
-    const id = topicId ?? image.topicsByName.get(topic)?.id ?? randomUuid()
-    await writePartitionMetadata(disk, target, { topicId: id }, 'durable')
-  })
+  await forEachLimited(
+    from.logs,
+    concurrentCopiesMax,
+    async ({ folder, files, topic, topicId }) => {
+      const target = join(to, folder)
+      await disk.makeDirectory(target)
+      const requested = new Set(files.map(({ name }) => name))
+      for (const name of await disk.list(target)) {
+        if (!requested.has(name)) await disk.remove(join(target, name))
+      }
+      for (const { name, sizeBytes } of files) {
+        options.signal.throwIfAborted()
+        await copyUnlessSame(join(from.path, folder, name), join(target, name))
+        options.onCopied(sizeBytes)
+      }
+      // With an id that no topic has, it is kept as a stray.
+      const id = topicId ?? image.topicsByName.get(topic)?.id ?? randomUuid()
+      await writePartitionMetadata(disk, target, { topicId: id }, 'durable')
+    },
+  )
   for (const name of [logStartOffsetFile, highWatermarkFile, cleanerCheckpointFile]) {
     const offsets = await checkpointOf(from.path, name, options.logger)
     await new OffsetCheckpoint(disk, to, name).write(() => offsets)

@@ -70,8 +70,8 @@ export const producerBatchesMax = 5
 
 /** A producer in one log: 460 bytes with one batch, 810 with five (70,000 of them, Node 24). */
 export const producerBytes = 810
-/** Share of the heap's limit for the producers of all logs. */
-export const producersHeapShare = 1 / 2
+/** Fraction of the heap's limit for the producers of all logs. */
+export const producersHeapFraction = 1 / 2
 /**
  * Even for lack of memory, a producer is kept this long after its last batch came: the default time
  * for which librdkafka retries one, and longer than Java's.
@@ -83,7 +83,7 @@ export const producersCountedForMs = 1000
 /**
  * Logs opened or recovered at the same time at start: enough for the thread pool's four threads.
  */
-export const openLogsAtOnce = 8
+export const concurrentLogOpensMax = 8
 
 /** Recovery snapshots that wait in memory to share one write of the recovery points. */
 export const recoverySnapshotsPerCheckpoint = 64
@@ -94,13 +94,13 @@ export const retentionLogsPerCheckpoint = 128
 export const cleanerChecksPerTurn = 128
 
 /** Logs closed at the same time: files in use stay open, also beyond the limit of open files. */
-export const closeLogsAtOnce = 32
+export const concurrentLogClosesMax = 32
 /**
  * Logs created, and logs deleted, at the same time, which leaves threads for clients. While a topic
  * of 2,000 partitions was created, a producer had a p99 of 5 ms with 2, and 8 to 12 ms with 8
  * (2-core VM).
  */
-export const logChangesAtOnce = 2
+export const concurrentLogChangesMax = 2
 /**
  * This many new logs of a directory, as for the internal topics, are created as fast as possible.
  * That takes processor time from clients, so further ones are paced.
@@ -131,7 +131,7 @@ export const moveRequestsMax = 10_000
 export const spaceCheckIntervalMs = 1000
 /** The reserve unless one is configured: 256 MiB would leave nothing of a small volume. */
 export const reserveBytesMax = 256 * 1024 * 1024
-export const reserveShareMax = 0.1
+export const reserveFractionMax = 0.1
 
 /** Kafka's limit for the length of a folder's name. */
 export const directoryNameMax = 255

@@ -65,7 +65,7 @@ export interface LogManagerOptions {
    * num.replica.alter.log.dirs.threads: concurrent moves of replicas. Default: the number of
    * directories.
    */
-  readonly movesAtOnce?: number
+  readonly concurrentMovesMax?: number
   /** The limit of the heap, of which producers get a share. Default: no limit. */
   readonly heapBytesMax?: number
   /** The initial limit of open files. Default: `openFilesReserved`. */

@@ -230,8 +230,8 @@ export class PushConnection {
 }
 
 export function joinedIfTiny(buffers: readonly Buffer[]): readonly Buffer[] {
-  const isWorthIt = buffers.length > 1 && bytesOf(buffers) < buffers.length * joinedAverageBytesMax
-  return isWorthIt ? [Buffer.concat(buffers)] : buffers
+  const shouldJoin = buffers.length > 1 && bytesOf(buffers) < buffers.length * joinedAverageBytesMax
+  return shouldJoin ? [Buffer.concat(buffers)] : buffers
 }
 
 function bytesOf(buffers: readonly Buffer[]): number {

@@ -71,7 +71,7 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
       cleanWorker: thread,
       heapBytesMax: options.heapBytesMax,
       openFilesMax: options.openFilesMax,
-      movesAtOnce: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
+      concurrentMovesMax: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
     })
   return startReads.during(open)
 }

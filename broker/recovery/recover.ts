@@ -29,7 +29,7 @@ export interface RecoveryOptions extends Omit<SurveyOptions, 'keys' | 'isStopped
 }
 
 export interface RecoveryPlan {
-  readonly sightings: readonly SurveyResult[]
+  readonly results: readonly SurveyResult[]
   readonly unheard: readonly SurveyResult[]
   readonly verdict: Verdict
   readonly isStopped: boolean
@@ -63,8 +63,8 @@ export async function withRecoveryPlan(
     const isStopped = lock !== null
     const paths = options.paths.concat(chosen ?? [])
     const found = await survey({ ...options, paths, keys, isStopped })
-    const { sightings, newest } = found
-    const decision = decideRecovery(sightings)
+    const { results, newest } = found
+    const decision = decideRecovery(results)
     const isOverruled = chosen !== undefined && decision.kind === 'whole'
     const verdict: Verdict = isOverruled ? { kind: 'lost' } : decision
     const base =
@@ -72,8 +72,8 @@ export async function withRecoveryPlan(
     const isNeeded = verdict.kind === 'lost' && base !== null
     const founding = isNeeded ? await foundingOf(base, found, identity, { ...options, keys }) : null
     await use({
-      sightings,
-      unheard: unheard(sightings, config.nodeId),
+      results,
+      unheard: unheard(results, config.nodeId),
       verdict,
       isStopped,
       founding,
@@ -98,7 +98,7 @@ async function lockIfStopped({ config, logger }: RecoveryOptions): Promise<Direc
 
 async function foundingOf(
   { source, copy }: NonNullable<Survey['newest']>,
-  { sightings, newest, brokers }: Survey,
+  { results, newest, brokers }: Survey,
   { clusterId, directoryId }: NodeIdentity,
   { config, chosen, keys }: RecoveryOptions & Pick<SurveyOptions, 'keys'>,
 ): Promise<Founding> {
@@ -107,7 +107,7 @@ async function foundingOf(
       `${config.metadataLogDir} belongs to cluster ${clusterId}, ${source} to ${copy.header.clusterId}`,
     )
   }
-  const headers = sightings.flatMap(({ header }) => header ?? [])
+  const headers = results.flatMap(({ header }) => header ?? [])
   const highest = (field: 'recoveredAtMs' | 'epoch' | 'offset') =>
     Math.max(...headers.map((header) => header[field]))
   const base = imageOfCopy(copy)
@@ -124,7 +124,7 @@ async function foundingOf(
   const leastMs = Math.max(nowMs, seenAtMs + 1, rivalAtMs + 1, highest('offset') + 1)
   const recoveredAtMs = foundingTime(nodeId, leastMs)
   // A chosen file may be old, and its disks gone.
-  const current = sightings.flatMap((one) => (one.source === chosen ? [] : (one.header ?? [])))
+  const current = results.flatMap((one) => (one.source === chosen ? [] : (one.header ?? [])))
   const { image, perils } = refound(base, {
     nowMs,
     recoveredAtMs,

@@ -29,7 +29,7 @@ import { brokerCopyFile, nextQuorumFile, readCopyFile } from './copy-file.ts'
 import { storedCopy } from './stored-copy.ts'
 
 /** Each holds a whole copy in memory. */
-const fetchesAtOnce = 4
+const concurrentFetchesMax = 4
 
 export interface SurveyResult {
   /** An address or a path. */
@@ -53,7 +53,7 @@ export interface SurveyOptions {
 }
 
 export interface Survey {
-  readonly sightings: readonly SurveyResult[]
+  readonly results: readonly SurveyResult[]
   /** The addresses at which brokers have answered. */
   readonly brokers: readonly Address[]
   /** Null if no source has metadata. */
@@ -72,7 +72,7 @@ export function survey(options: SurveyOptions): Promise<Survey> {
 
 class Surveyor {
   readonly #options: SurveyOptions
-  readonly #sightings = new Map<string, SurveyResult>()
+  readonly #results = new Map<string, SurveyResult>()
   readonly #brokers: Address[] = []
   #newest: Survey['newest'] = null
 
@@ -83,28 +83,28 @@ class Surveyor {
   async run(): Promise<Survey> {
     const { config, logger, isStopped, paths } = this.#options
     const { nodeId, logDirs } = config
-    if (isStopped) await this.#look(metadataLogPath(config), { nodeId }, () => ownLog(config))
+    if (isStopped) await this.#inspect(metadataLogPath(config), { nodeId }, () => ownLog(config))
     if (config.isBroker)
-      await this.#look(logDirs.join(), { nodeId }, () => storedCopy(config, logger))
+      await this.#inspect(logDirs.join(), { nodeId }, () => storedCopy(config, logger))
     for (const path of paths)
-      await this.#look(path, { nodeId: null }, () => copyAtPath(path, logger))
+      await this.#inspect(path, { nodeId: null }, () => copyAtPath(path, logger))
     // A newer copy may name more nodes.
-    for (let targets = this.#unasked(); targets.length > 0; targets = this.#unasked()) {
-      await forEachLimited(targets, fetchesAtOnce, async (target) => {
+    for (let targets = this.#unqueried(); targets.length > 0; targets = this.#unqueried()) {
+      await forEachLimited(targets, concurrentFetchesMax, async (target) => {
         const { address } = target
-        await this.#look(addressText(address), target, () => this.#fetch(address))
-        const { header } = this.#sightings.get(addressText(address)) ?? {}
+        await this.#inspect(addressText(address), target, () => this.#fetch(address))
+        const { header } = this.#results.get(addressText(address)) ?? {}
         if (header?.directoryIds.length) this.#brokers.push(address)
       })
     }
     return {
-      sightings: [...this.#sightings.values()],
+      results: [...this.#results.values()],
       brokers: this.#brokers,
       newest: this.#newest,
     }
   }
 
-  #unasked(): Target[] {
+  #unqueried(): Target[] {
     const { config, addresses, isStopped } = this.#options
     const ownPort = config.controllerListeners[0]?.port ?? 0
     const image = this.#newest === null ? emptyImage : imageOfCopy(this.#newest.copy)
@@ -119,7 +119,7 @@ class Surveyor {
     ]
     const distinct = new Map(all.map((target) => [addressText(target.address), target]))
     return [...distinct]
-      .filter(([source]) => !this.#sightings.has(source))
+      .filter(([source]) => !this.#results.has(source))
       .map(([, target]) => target)
       .filter(({ nodeId, address }) => address.port > 0 && !(isStopped && nodeId === config.nodeId))
   }
@@ -135,7 +135,7 @@ class Surveyor {
     }
   }
 
-  async #look(
+  async #inspect(
     source: string,
     { nodeId, isBroker = false }: Omit<Target, 'address'>,
     read: () => Promise<MetadataCopy>,
@@ -143,13 +143,13 @@ class Surveyor {
     try {
       const copy = await read()
       const { header } = copy
-      this.#sightings.set(source, { source, nodeId: header.nodeId, header, problem: null })
+      this.#results.set(source, { source, nodeId: header.nodeId, header, problem: null })
       const isNewest = this.#newest === null || compareCopies(header, this.#newest.copy.header) > 0
       if (header.offset >= 0 && isNewest) this.#newest = { source, copy }
     } catch (error) {
       const { message } = error as Error
       const problem = message.includes('ECONNREFUSED') ? 'nothing listens there' : message
-      this.#sightings.set(source, {
+      this.#results.set(source, {
         source,
         nodeId,
         header: null,

@@ -6,8 +6,8 @@ import { BrokerError } from './errors.ts'
 
 /** Least interval between recounts of a full budget, because each visits all the state. */
 const recountMs = 1_000
-/** A recount is also due when this share of the limit was admitted since the last one. */
-const recountShare = 1 / 8
+/** A recount is also due when this fraction of the limit was admitted since the last one. */
+const recountFraction = 1 / 8
 /** Least interval between reports of refusals, because refused clients retry at once. */
 const reportMs = 60_000
 
@@ -67,7 +67,7 @@ export class MemoryBudget {
     if (bytes <= 0) return true
     const isDue =
       this.#countedAtMs === null ||
-      this.#admittedBytes > this.bytesMax * recountShare ||
+      this.#admittedBytes > this.bytesMax * recountFraction ||
       (this.#bytes + bytes > bytesMax() && monotonicMs - this.#countedAtMs >= recountMs)
     if (isDue) {
       this.#countedBytes = this.count()

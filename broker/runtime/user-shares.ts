@@ -4,11 +4,11 @@
 
 import { MemoryBudget, type MemoryBudgetOptions } from './memory-budget.ts'
 
-const reserveShare = 1 / 4
+const reserveFraction = 1 / 4
 
 /** The most that all users may hold together, if the one who asks would then hold `own`. */
 function totalMaxFor(own: number, budget: number): number {
-  return budget + Math.max(0, budget - own) * reserveShare
+  return budget + Math.max(0, budget - own) * reserveFraction
 }
 
 /** For what is counted as it comes and goes: channels, or the bytes of requests. */

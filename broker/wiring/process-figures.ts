@@ -4,7 +4,7 @@ import { availableParallelism, totalmem } from 'node:os'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import type { ProcessStats } from '../features/rabbitmq/admin/figures.ts'
-import { reserveBytesMax, reserveShareMax } from '../log/limits.ts'
+import { reserveBytesMax, reserveFractionMax } from '../log/limits.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import { descriptorLimit } from '../node/descriptor-shares.ts'
 
@@ -18,7 +18,7 @@ export async function processFigures(
     .toSorted((a, b) => a.usableBytes - b.usableBytes)
   const fitting = Math.min(
     reserveBytesMax,
-    Math.floor((fullest?.totalBytes ?? 0) * reserveShareMax),
+    Math.floor((fullest?.totalBytes ?? 0) * reserveFractionMax),
   )
   const { rss, heapUsed, heapTotal, external } = process.memoryUsage()
   return {

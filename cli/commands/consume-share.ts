@@ -20,7 +20,7 @@ export interface ShareSourceOptions {
   readonly topics: readonly string[]
   readonly ack: Ack
   readonly io: Io
-  readonly say: (line: string) => void
+  readonly print: (line: string) => void
 }
 
 const recordsAtOnceMax = 500
@@ -49,7 +49,7 @@ export class ShareSource implements Source {
   #answers: Answers | undefined
 
   constructor(cluster: Cluster, options: ShareSourceOptions) {
-    const { groupId, topics, say, io } = options
+    const { groupId, topics, print, io } = options
     this.#cluster = cluster
     this.#options = options
     this.#consumer = new ShareConsumer(cluster, {
@@ -61,7 +61,7 @@ export class ShareSource implements Source {
         const what = `${counted(records, 'record')} of ${topic}-${partition}`
         io.stderr.write(`samsa: ${what} may be delivered again: ${why}\n`)
       },
-      onRetrying: say,
+      onRetrying: print,
     })
     this.#renewing = this.#renewLater()
   }
@@ -95,9 +95,9 @@ export class ShareSource implements Source {
   }
 
   async printNext(printer: RecordPrinter, limits: NextLimits): Promise<boolean> {
-    const isAsked = this.#options.ack === 'ask'
-    const recordsMax = isAsked ? 1 : Math.min(limits.recordsMax, recordsAtOnceMax)
-    const isExact = isAsked || limits.recordsMax !== Infinity
+    const isRequested = this.#options.ack === 'ask'
+    const recordsMax = isRequested ? 1 : Math.min(limits.recordsMax, recordsAtOnceMax)
+    const isExact = isRequested || limits.recordsMax !== Infinity
     const records = await this.#consumer.poll(limits.timeoutMs, { recordsMax, isExact })
     for (const record of records) await printer.print(record)
     await printer.flush()

@@ -109,7 +109,7 @@ Examples:
   samsa consume -t orders -n 10 --schema-registry http://registry:8081
   samsa consume -t 'orders-*' -o beginning -n 10 -f '%t-%p %o: %s\\n'`,
   async run(values) {
-    const invocation = { ...values, options: withWordsOfRpk(values.options) }
+    const invocation = { ...values, options: withRpkSyntax(values.options) }
     const { options, positionals, cluster, io } = invocation
     const format = recordFormatter(invocation.json ? 'json' : options.format, {
       delimiter: parseSeparator('--delimiter', options.delimiter),
@@ -128,7 +128,7 @@ Examples:
     const topics = await expandTopics(cluster, named)
     const registry = await registryOf(invocation)
     // Also with --quiet, where there is no progress line to print above.
-    const report = options.quiet ? warnerOf(io) : (line: string): void => progress.say(line)
+    const report = options.quiet ? warnerOf(io) : (line: string): void => progress.print(line)
     // The length-prefixed format prints raw bytes, so it is never decoded.
     const decoder =
       registry === null || options.format === 'length-prefixed'
@@ -137,9 +137,9 @@ Examples:
     const printer = new RecordPrinter(io, format, decoder)
     const shown = options.quiet ? undefined : io
     const progress = new Progress(shown, 'read', () => printer.amount, !io.stdoutIsTerminal)
-    const source = open(topics, (line) => progress.say(line))
+    const source = open(topics, (line) => progress.print(line))
     if (io.stderrIsTerminal && startOf(invocation) === undefined && options.group === undefined) {
-      progress.say('reading only new records; --from beginning reads those that are there')
+      progress.print('reading only new records; --from beginning reads those that are there')
     }
     const run = new ConsumeRun(source, printer, options, io)
     try {
@@ -153,11 +153,11 @@ Examples:
 })
 
 type Consume = ClientInvocation<typeof consumeOptions>
-/** Opens the source once the topics are known; `say` tells the user why a request is retried. */
-type OpenSource = (topics: readonly string[], say: (line: string) => void) => Source
+/** Opens the source once the topics are known; `print` tells the user why a request is retried. */
+type OpenSource = (topics: readonly string[], print: (line: string) => void) => Source
 
 /** `-f json`, and a range of offsets in `-o`: `:end`, `10:20`. */
-function withWordsOfRpk(values: ConsumeValues): ConsumeValues {
+function withRpkSyntax(values: ConsumeValues): ConsumeValues {
   const isJson = values.template === 'json'
   const options: ConsumeValues = isJson
     ? { ...values, format: 'json', template: undefined }
@@ -190,7 +190,7 @@ function shareSource({ options, cluster, io }: Consume): OpenSource {
     const flagName = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
     throw new UsageError(`--${flagName} cannot go with --share: ${why}`)
   }
-  return (topics, say) => new ShareSource(cluster, { groupId, topics, ack, io, say })
+  return (topics, print) => new ShareSource(cluster, { groupId, topics, ack, io, print })
 }
 
 function logSource(invocation: Consume): OpenSource {
@@ -236,17 +236,17 @@ function consumerOptions(invocation: Consume) {
   }
 }
 
-function template({ template: options, format, show }: ConsumeValues): Buffer | undefined {
-  if (options === undefined) return undefined
+function template({ template: pattern, format, show }: ConsumeValues): Buffer | undefined {
+  if (pattern === undefined) return undefined
   if (format !== 'line' || show !== undefined) {
     throw new UsageError('--template goes with neither --format nor --show')
   }
-  return parseSeparator('--template', options)
+  return parseSeparator('--template', pattern)
 }
 
-function fieldsToShow(options: string | undefined): ShownField[] {
-  if (options === undefined) return []
-  return options.split(',').map((name) => {
+function fieldsToShow(list: string | undefined): ShownField[] {
+  if (list === undefined) return []
+  return list.split(',').map((name) => {
     const field = shownFields.find((candidate) => candidate === name)
     if (field !== undefined) return field
     throw new UsageError(`--show '${name}' is none of ${shownFields.join(', ')}`)

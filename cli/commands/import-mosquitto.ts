@@ -28,7 +28,7 @@ interface Item extends Omit<ImportedUser, 'outcome'> {
 }
 
 const expiryConfig = 'samsa.mqtt.session.expiry.ms'
-const aclsAtOnceMax = 1_000
+const aclsPerRequestMax = 1_000
 
 export async function importMosquitto(cluster: Cluster, options: Options, io: Io): Promise<void> {
   const { execute, unrestrictedUsers } = options
@@ -42,8 +42,8 @@ export async function importMosquitto(cluster: Cluster, options: Options, io: Io
   const accepted = imported.filter(({ outcome }) => outcome === 'new' || outcome === 'exists')
   const rights = planAcls(files, settings, new Set(accepted.map(({ name }) => name)), known)
   const added = execute ? rights.added : []
-  for (let at = 0; at < added.length; at += aclsAtOnceMax) {
-    await addAcls(cluster, added.slice(at, at + aclsAtOnceMax))
+  for (let at = 0; at < added.length; at += aclsPerRequestMax) {
+    await addAcls(cluster, added.slice(at, at + aclsPerRequestMax))
   }
   const items = [
     ...imported.map((user): Item => ({ kind: 'user', ...user })),

@@ -129,7 +129,7 @@ Examples:
     const options = { ...invocation.options, topic }
     const names = { key: options.keySchema, value: options.valueSchema }
     // Also with --quiet, where there is no progress line to print above.
-    const warn = options.quiet ? warnerOf(io) : (line: string) => progress.say(`warning: ${line}`)
+    const warn = options.quiet ? warnerOf(io) : (line: string) => progress.print(`warning: ${line}`)
     const readRecords = inputReader(options, await recordEncoders(invocation, topic, names), warn)
     const headers = [...options.header.map(headerOf), ...laterHeaders(options)]
     if (options.cancel.length > 0 && files.length > 0) {
@@ -143,16 +143,16 @@ Examples:
     const isCreated = !options.quiet && (await isMissing(cluster, topic))
     const producer = await Producer.open(cluster, {
       ...producerOptions(options),
-      onRetrying: (reason) => progress.say(reason),
+      onRetrying: (reason) => progress.print(reason),
     })
     const isTyped = files.length === 0 && options.cancel.length === 0 && isTerminal(io.stdin)
     const shown = options.quiet ? undefined : io
     const progress = new Progress(shown, 'sent', () => producer.sent, !isTyped)
-    const say = (line: string) => progress.say(line)
-    const complete = completer(options, headers, producer.partitionCount, say)
+    const print = (line: string) => progress.print(line)
+    const complete = completer(options, headers, producer.partitionCount, print)
     try {
-      if (isCreated) say(await createdLine(cluster, topic))
-      if (isTyped) say('type the records; Ctrl-D ends the input')
+      if (isCreated) print(await createdLine(cluster, topic))
+      if (isTyped) print('type the records; Ctrl-D ends the input')
       addCancels(producer, options.cancel)
       for (const file of files) await checkFile(file, readRecords(), io.signal)
       for (const input of options.cancel.length > 0 ? [] : inputs(files, io)) {
@@ -180,7 +180,7 @@ type ProduceValues = Values<typeof produceOptions> & { readonly topic: string }
 function inputReader(
   options: ProduceValues,
   encoders: RecordEncoders,
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): () => RecordReader {
   if (options.keySeparator !== undefined && options.keyPattern !== undefined) {
     throw new UsageError('give one of --key-separator and --key-pattern')
@@ -202,7 +202,7 @@ function inputReader(
   const isText = !options.raw && /^[\t\r\n -~]+$/.test(delimiter.toString('latin1'))
   const warned = new Set<string>()
   const warn = (warning: string) => {
-    if (!warned.has(warning)) say(warning)
+    if (!warned.has(warning)) print(warning)
     warned.add(warning)
   }
   const settings: LineInputOptions = {
@@ -242,7 +242,7 @@ function completer(
   options: ProduceValues,
   headers: readonly Header[],
   partitionCount: number,
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): (record: NewRecord) => NewRecord {
   const commonKey = options.key === undefined ? null : Buffer.from(options.key)
   let isReported = false
@@ -251,7 +251,7 @@ function completer(
     const isThere = record.partition === undefined || record.partition < partitionCount
     if (!isThere && !isReported) {
       isReported = true
-      say(
+      print(
         `the input names partition ${record.partition}, and ${options.topic} has ` +
           `${partitionCount}: such records go to partitions by their keys`,
       )

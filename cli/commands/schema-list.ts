@@ -1,6 +1,6 @@
 // `samsa schema list` and `get`: the subjects of a schema registry, their versions and schemas.
 
-import { requestsAtOnce } from '@samsa/kafka-client/schema-registry/limits'
+import { concurrentRequestsMax } from '@samsa/kafka-client/schema-registry/limits'
 import { ifAbsent } from '@samsa/kafka-client/schema-registry/registry'
 import { linesOf, typeOf, type Version } from '@samsa/kafka-client/schema-registry/version'
 import { forEachLimited } from '@samsa/proto/limited-tasks'
@@ -40,7 +40,7 @@ export const schemaList = defineClientCommand({
     const registry = await neededRegistry(invocation)
     const subjects = positionals.length > 0 ? positionals : await registry.subjects(options)
     const found = subjects.map((subject) => ({ subject, rows: [] as Row[] }))
-    await forEachLimited(found, requestsAtOnce, async ({ subject, rows }) => {
+    await forEachLimited(found, concurrentRequestsMax, async ({ subject, rows }) => {
       const all = await registry.versions(subject, options)
       const live = new Set(
         options.deleted ? await registry.versions(subject).catch(ifAbsent([])) : all,

@@ -95,7 +95,7 @@ async function keptTopics(
   io: Io,
   { name, id }: { name: string; id: string | undefined },
 ) {
-  const look = async () => {
+  const poll = async () => {
     const { deletedTopics, needsLevel } = await requireBucket(cluster)
     const named = deletedTopics.filter((one) => one.name === name)
     const topic = named.find(({ topicId }) => id === undefined || topicId === id)
@@ -103,9 +103,9 @@ async function keptTopics(
     return { named, isOpen: isRecent && !topic.isWhole && !needsLevel }
   }
   await waitWithProgress(io, lastUploadMs, async () =>
-    (await look()).isOpen ? [{ text: `the last records of topic ${name}` }] : [],
+    (await poll()).isOpen ? [{ text: `the last records of topic ${name}` }] : [],
   )
-  return (await look()).named
+  return (await poll()).named
 }
 
 function whyNotInto(name: string, deleted: DeletedTopic): string {

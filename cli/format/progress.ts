@@ -44,7 +44,7 @@ export class Progress {
   }
 
   /** Prints a permanent line next to the progress line. */
-  say(line: string): void {
+  print(line: string): void {
     this.#clear()
     this.#io?.stderr.write(`${line}\n`)
   }

@@ -57,7 +57,7 @@ function contentOf({ header, problem }: SurveyResult): string {
 
 async function carryOut(plan: RecoveryPlan, options: RecoverArguments, io: Io): Promise<void> {
   const { founding } = plan
-  const rows = plan.sightings.toSorted((a, b) => (a.nodeId ?? -1) - (b.nodeId ?? -1))
+  const rows = plan.results.toSorted((a, b) => (a.nodeId ?? -1) - (b.nodeId ?? -1))
   await printTable(io, columns, rows)
   const outcome = founding === null ? [whyNot(plan.verdict)] : consequencesOf(founding)
   for (const line of outcome) await note(io, line)

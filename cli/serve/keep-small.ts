@@ -13,14 +13,14 @@ export function keepSmall(): () => void {
   const collect = globalThis.gc
   if (collect === undefined) return () => undefined
   let usedBytes = 0
-  const look = () => {
+  const check = () => {
     if (heapBytes() < usedBytes + garbageBytes) return
     // A last-resort collection returns the memory to the system.
     collect({ type: 'major', flavor: 'last-resort' })
     usedBytes = heapBytes()
   }
   // Checked after each V8 collection: a timer is late in a burst, and wakes an idle process.
-  const observer = new PerformanceObserver(look)
+  const observer = new PerformanceObserver(check)
   observer.observe({ entryTypes: ['gc'] })
   return () => observer.disconnect()
 }

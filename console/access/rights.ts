@@ -57,7 +57,7 @@ export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer
 const onlySuper = 'Only as a super user.'
 
 /** Corrects a refusal by the ACLs with what the brokers themselves say of this user. */
-export function withBrokersWord(answer: RightsAnswer, isAllowed: boolean): RightsAnswer {
+export function withBrokersDecision(answer: RightsAnswer, isAllowed: boolean): RightsAnswer {
   if (!isAllowed) return { ...answer, verdict: 'No.' }
   const reason =
     answer.verdict === onlySuper

@@ -21,7 +21,7 @@ import {
   type ScramName,
   scramNumbers,
 } from '@samsa/kafka-client/users'
-import { answerOf, type Question, rightsOn, withBrokersWord } from '../access/rights.ts'
+import { answerOf, type Question, rightsOn, withBrokersDecision } from '../access/rights.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, textField, textOrNull, wordField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
@@ -100,7 +100,7 @@ async function rights({ cluster, query, user }: Call): Promise<RightsAnswer> {
     const answer = answerOf(await listAcls(cluster, {}), question)
     const isOwn = user !== null && question.principal === `User:${user}`
     const isAllowed = isOwn && !answer.isAllowed ? await mayItself(cluster, question) : null
-    return isAllowed === null ? answer : withBrokersWord(answer, isAllowed)
+    return isAllowed === null ? answer : withBrokersDecision(answer, isAllowed)
   } catch (error) {
     if (!isUnchecked(error)) throw error
     return { isAllowed: true, verdict: 'Yes.', reason: everybody, because: null }

@@ -32,7 +32,7 @@ const describedMax = 100
 /** Maximum partitions whose producers are requested. */
 const requestedMax = 200
 /** Partitions per request for end offsets; a request stays in memory until it is answered. */
-const comparedAtOnce = 1_000
+const partitionsPerRequestMax = 1_000
 const idle = new Set(['Empty', 'CompleteCommit', 'CompleteAbort', 'Dead'])
 /** Kafka's default of transaction.max.timeout.ms: coordinators end all older transactions. */
 const oldMs = 15 * 60_000
@@ -119,8 +119,12 @@ async function heldPartitions(
   let unread = 0
   const all = await allPartitions(cluster)
   const held: PartitionWithLeader[] = []
-  for (let from = 0; from < all.length && held.length < requestedMax; from += comparedAtOnce) {
-    const led = all.slice(from, from + comparedAtOnce)
+  for (
+    let from = 0;
+    from < all.length && held.length < requestedMax;
+    from += partitionsPerRequestMax
+  ) {
+    const led = all.slice(from, from + partitionsPerRequestMax)
     const stable = await logEnds(cluster, led, latestTimestamp, 'read_committed')
     const ends = await logEnds(cluster, led, latestTimestamp)
     for (const one of led) {

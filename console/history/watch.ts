@@ -5,17 +5,17 @@
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { setTimeout } from '@samsa/proto/timers'
 import {
-  eventsAtOnceMax,
   eventsMax,
+  eventsPerSurveyMax,
   historyMs,
   paceMs,
   pointsMax,
   quietAfterMs,
   quietSurveyMs,
-  secondLookMs,
+  secondPollMs,
   seriesMax,
+  surveyFraction,
   surveyMs,
-  surveyShare,
 } from '../limits.ts'
 import type { Event, LastingProblem } from '../model.ts'
 import { problemsIn } from './problems.ts'
@@ -27,7 +27,7 @@ import { Timeline } from './timeline.ts'
 /** Topic configs are requested again after this many surveys. */
 const freshConfigsEvery = 60
 
-/** A chart needs two rates, and so three surveys. Until then `surveyShare` does not apply. */
+/** A chart needs two rates, and so three surveys. Until then `surveyFraction` does not apply. */
 const looksForChart = 3
 
 /** The pause follows the quickest of this many surveys: one that waited for a broker is no measure. */
@@ -99,9 +99,9 @@ export class Watch {
     const wasQuiet = this.#isQuiet()
     this.#lastAskedMs = Date.now()
     await this.#options.checkPulse?.()
-    if (wasQuiet || this.#failure !== null || this.#taken < this.#wanted) await this.#lookNow()
+    if (wasQuiet || this.#failure !== null || this.#taken < this.#wanted) await this.#pollNow()
     // That survey may have started before a change.
-    if (this.#failure === null && this.#taken < this.#wanted) await this.#lookNow()
+    if (this.#failure === null && this.#taken < this.#wanted) await this.#pollNow()
     if (this.#failure !== null) throw this.#failure
     if (this.#latest === null) throw new ClientError('there is no data from the cluster yet')
     return this.#latest
@@ -125,7 +125,7 @@ export class Watch {
   start(): void {
     if (this.#isClosed || this.#running !== undefined) return
     const startMs = performance.now()
-    this.#running = this.#look().finally(() => {
+    this.#running = this.#poll().finally(() => {
       this.#running = undefined
       if (this.#isClosed) return
       const lastMs = this.#failure === null ? performance.now() - startMs : 0
@@ -133,21 +133,21 @@ export class Watch {
       const tookMs = Math.min(...this.#tookMs)
       // Rates need two surveys and a user is waiting, so the second one comes early.
       const wantedMs =
-        this.#measured === null ? secondLookMs : this.#isQuiet() ? quietSurveyMs : surveyMs
+        this.#measured === null ? secondPollMs : this.#isQuiet() ? quietSurveyMs : surveyMs
       const pauseMs =
-        this.#looks < looksForChart ? wantedMs : Math.max(wantedMs, tookMs / surveyShare)
+        this.#looks < looksForChart ? wantedMs : Math.max(wantedMs, tookMs / surveyFraction)
       this.#timer = setTimeout(() => this.start(), pauseMs)
     })
   }
 
   /** Waits for the survey in progress, or starts one. */
-  async #lookNow(): Promise<void> {
+  async #pollNow(): Promise<void> {
     clearTimeout(this.#timer)
     this.start()
     await this.#running
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const known = this.#looks++ % freshConfigsEvery === 0 ? null : this.#latest
     const number = this.#looks
     try {
@@ -210,7 +210,7 @@ export class Watch {
   }
 
   #report(changes: readonly Event[], timeMs: number): void {
-    const reported = changes.slice(0, eventsAtOnceMax)
+    const reported = changes.slice(0, eventsPerSurveyMax)
     const more = changes.length - reported.length
     const rest: Event[] =
       more > 0

@@ -12,15 +12,15 @@ import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { setInterval } from '@samsa/proto/timers'
 import { HttpError } from '../http/errors.ts'
 import {
+  concurrentLogInsMax,
+  concurrentReadsMax,
+  concurrentUserRequestsMax,
   endIdleMs,
   idleMs,
-  logInsAtOnce,
   passwordCheckMs,
   passwordCheckTimeoutMs,
   peopleMax,
-  questionsAtOnce,
   questionsWaitingMax,
-  readsAtOnce,
   readsPerUserMax,
 } from '../limits.ts'
 import { Listings } from './listings.ts'
@@ -67,7 +67,7 @@ export class People {
   readonly #options: PeopleOptions
   readonly #sessions = new Map<string, SessionEntry>()
   readonly #listings = new Listings()
-  readonly #reading = new LimitedTasks(readsAtOnce)
+  readonly #reading = new LimitedTasks(concurrentReadsMax)
   /** The user that all visitors share if the console has no log-in. */
   readonly #everybody: Person | null
   readonly #ending: NodeJS.Timeout
@@ -140,7 +140,7 @@ export class People {
     const { mechanism, security } = this.#options
     if (mechanism === null) throw new HttpError(409, 'this console has no log-in')
     this.#endIdle(nowMs)
-    if (this.#loggingIn >= logInsAtOnce) throw new HttpError(429, tooMany)
+    if (this.#loggingIn >= concurrentLogInsMax) throw new HttpError(429, tooMany)
     this.#loggingIn++
     let logIn: PasswordLogIn | null = { mechanism, username, password, isToken: false }
     const own: ClientSecurity = {
@@ -231,7 +231,7 @@ const everybodyFactor = 10
 type Limits = Pick<Person, 'requests' | 'waitingMax' | 'reading'>
 
 function limitsOf(reading: Person['reading'], factor = 1): Limits {
-  const requests = new LimitedTasks(questionsAtOnce * factor)
+  const requests = new LimitedTasks(concurrentUserRequestsMax * factor)
   return { requests, waitingMax: questionsWaitingMax * factor, reading }
 }
 

@@ -35,8 +35,8 @@ export function assignDirectories(
     const context = partitionContextOf(image, topic, topicDefaults)
     const known = directoryOfReplica(partition, brokerId)
     // A replica whose old directory is offline was created again, empty, in the new one.
-    const begunAnew = known !== undefined && !isOnline(broker, known) && known !== directoryId
-    const target = begunAnew ? { directories, emptyReplica: brokerId } : { directories }
+    const isRecreated = known !== undefined && !isOnline(broker, known) && known !== directoryId
+    const target = isRecreated ? { directories, emptyReplica: brokerId } : { directories }
     const change = changePartition(partition, target, context)
     if (change !== null) records.push(change)
     return result('NONE')

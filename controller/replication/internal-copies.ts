@@ -29,7 +29,7 @@ export interface InternalTopicCopies {
 }
 
 /** Partitions copied at the same time, so that client traffic has priority. */
-const copiedAtOnceMax = 10
+const concurrentCopiesMax = 10
 
 /**
  * Whether every partition has all the replicas that the brokers allow, and none is being
@@ -95,7 +95,7 @@ export function growInternalTopics(
       }
       const added = load.choose(partition, brokers, copies.replicationFactor)
       if (added.length === 0 || partition.leader === noLeader) continue
-      if (underWay + begun >= copiedAtOnceMax) continue
+      if (underWay + begun >= concurrentCopiesMax) continue
       const replicas = load.add(partition, added)
       const target = { replicas, addingReplicas: added.toSorted((a, b) => a - b) }
       const change = changePartition(partition, target, context)

@@ -9,7 +9,7 @@ import { encodeAccess } from './access.ts'
 import { changeMirror, changeOnAll, type MirrorSettings, putMirror } from './requests.ts'
 
 /** Each takes some round trips to the source, within one request to a broker here. */
-const partitionsAtOnce = 25
+const concurrentPartitionsMax = 25
 
 export interface FailBackPlan {
   /** The topics that are here already have the state `stopped`. */
@@ -90,7 +90,7 @@ async function compare(
   while (left.length > 0) {
     const topics: string[] = []
     let count = 0
-    while (left.length > 0 && count < partitionsAtOnce) {
+    while (left.length > 0 && count < concurrentPartitionsMax) {
       const topic = left.pop()
       topics.push(topic?.name ?? '')
       count += topic?.partitions.length ?? 0

@@ -26,7 +26,7 @@ export interface SpreadOptions<R extends PlanReplica> {
 }
 
 /** Two directories are balanced when they differ by less than this fraction of the larger one. */
-const evenShare = 0.1
+const evenFraction = 0.1
 
 /**
  * Balances the bytes in each broker's directories with few moves, each from the fullest to the
@@ -71,7 +71,8 @@ function spreadOn<R extends PlanReplica>(
   for (;;) {
     const [from, to] = [fullest(loads), emptiest(loads)]
     const gapBytes = from.bytes - to.bytes
-    const replica = gapBytes > from.bytes * evenShare ? nearest(from.movable, gapBytes) : undefined
+    const replica =
+      gapBytes > from.bytes * evenFraction ? nearest(from.movable, gapBytes) : undefined
     if (replica === undefined) break
     from.movable.delete(replica)
     from.bytes -= replica.sizeBytes

@@ -4,7 +4,7 @@ import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { prefixOf } from '@samsa/proto/schema/subjects'
 import { ClientError } from '../client-error.ts'
 import type { Contents, ImportPlan, Stored } from './import-plan.ts'
-import { requestsAtOnce } from './limits.ts'
+import { concurrentRequestsMax } from './limits.ts'
 import {
   type Config,
   ifAbsent,
@@ -29,7 +29,7 @@ export async function readContents(
     configs.set(context, await registry.config(context, { inherited: true }))
   }
   let done = 0
-  await forEachLimited(subjects, requestsAtOnce, async (subject) => {
+  await forEachLimited(subjects, concurrentRequestsMax, async (subject) => {
     // In this order, or a version that is registered in between would seem deleted.
     const all = await registry.versions(subject, { deleted: true })
     const live = new Set(await registry.versions(subject).catch(ifAbsent([])))

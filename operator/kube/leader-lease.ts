@@ -30,10 +30,10 @@ export interface LeaseOptions {
   readonly onError: (error: unknown) => void
 }
 
-/** Share of the lease duration in which the leader may act; the rest lets its requests end. */
-const renewShare = 2 / 3
-/** Request timeout as a share of the lease duration; leaves time for a second request. */
-const answerShare = 1 / 3
+/** Fraction of the lease duration in which the leader may act; the rest lets its requests end. */
+const renewFraction = 2 / 3
+/** Request timeout as a fraction of the lease duration; leaves time for a second request. */
+const answerFraction = 1 / 3
 
 interface Lease extends KubeObject {
   readonly spec?: {
@@ -107,7 +107,7 @@ export class LeaderLease {
 
   async #tryOnce(): Promise<void> {
     if (this.#held !== null) return this.#renew(this.#held)
-    const present = await this.#look()
+    const present = await this.#poll()
     if (this.#isFree(present)) await this.#write(present)
   }
 
@@ -117,7 +117,7 @@ export class LeaderLease {
     } catch (error) {
       // Changed by someone else, or by an earlier request of ours whose response was lost.
       if (!isConflict(error) && !isNotFound(error)) throw error
-      const now = await this.#look()
+      const now = await this.#poll()
       // It has expired meanwhile: a new election is needed.
       if (this.#held === null) throw error
       if (now !== null && now.spec?.holderIdentity !== this.#options.identity) {
@@ -127,7 +127,7 @@ export class LeaderLease {
     }
   }
 
-  #look(): Promise<Lease | null> {
+  #poll(): Promise<Lease | null> {
     const { client, namespace, name } = this.#options
     return this.#ask((signal) => client.get<Lease>(kinds.lease, namespace, name, signal))
   }
@@ -147,7 +147,7 @@ export class LeaderLease {
   /** Rejects after a timeout; the request may still be carried out. */
   #ask<T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { timers, durationMs } = this.#options
-    const requestTimeoutMs = Math.round(durationMs * answerShare)
+    const requestTimeoutMs = Math.round(durationMs * answerFraction)
     const giveUp = new AbortController()
     return new Promise((resolve, reject) => {
       const timer = timers.schedule(requestTimeoutMs, () => {
@@ -203,7 +203,7 @@ export class LeaderLease {
 
   #hold(lease: Lease, askedAtMs: number): void {
     const { durationMs, timers, onElected } = this.#options
-    const heldUntilMs = askedAtMs + durationMs * renewShare
+    const heldUntilMs = askedAtMs + durationMs * renewFraction
     const leftMs = heldUntilMs - timers.nowMs()
     // This process was suspended before it saw the response: another may have the lease.
     if (leftMs <= 0) return this.#lose('the answer was seen too late')

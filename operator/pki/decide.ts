@@ -10,8 +10,8 @@ const dayMs = 86_400_000
  * kubelet).
  */
 export const trustDelayMs = 5 * 60_000
-/** When only this share of the renewal time is left, the maintenance window is ignored. */
-const urgentShare = 1 / 3
+/** When only this fraction of the renewal time is left, the maintenance window is ignored. */
+const urgentFraction = 1 / 3
 
 export interface AuthorityFacts {
   /** The authority that signs now; null if it is missing or unreadable. It may have expired. */
@@ -52,7 +52,7 @@ export function decideAuthority(
   }
   const leftMs = active.untilMs - nowMs
   if (!isForced && leftMs > renewalDays * dayMs) return { type: 'keep' }
-  const isUrgent = leftMs < renewalDays * dayMs * urgentShare
+  const isUrgent = leftMs < renewalDays * dayMs * urgentFraction
   if (isWindowOpen || isUrgent || isForced) return { type: 'make-next' }
   return { type: 'wait', what: 'a renewal is due and waits for a window' }
 }
@@ -86,6 +86,6 @@ export function leafDue(
   const renewalMs = Math.min(renewalDays * dayMs, (leaf.untilMs - leaf.fromMs) / 2)
   const leftMs = leaf.untilMs - nowMs
   if (leftMs > renewalMs) return null
-  const isUrgent = leftMs < renewalMs * urgentShare
+  const isUrgent = leftMs < renewalMs * urgentFraction
   return isWindowOpen || isUrgent ? 'it runs out' : null
 }

@@ -125,7 +125,7 @@ export async function reconcileCluster(
     // The prefix could not be stored, so topics, users and later passes expect the old names.
     if (!isKept) cluster = named(former ?? name)
   }
-  const pass = await look(options, cluster, signal)
+  const pass = await observe(options, cluster, signal)
   return runSteps(options, { ...pass, noReturn: await whyPodsCannotReturn(pass) })
 }
 
@@ -155,7 +155,7 @@ const reconciling = new Map<string, Finding>([
   ['Progressing', good('Reconciling', 'the spec has changed')],
 ])
 
-async function look(
+async function observe(
   options: ClusterReconcilerOptions,
   cluster: KafkaCluster,
   signal: AbortSignal,
@@ -261,7 +261,7 @@ async function ask(
 async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<number | null> {
   const findings = new Map<string, Finding>()
   const status: Partial<Status> = {}
-  let againMs: number | null = null
+  let requeueAfterMs: number | null = null
   /** How long to wait before calling the API server again; null if it answered all steps. */
   let busyMs: number | null = null
   for (const step of steps) {
@@ -269,7 +269,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
     if (result.busyMs !== null) busyMs = Math.max(busyMs ?? 0, result.busyMs)
     findings.set(step.condition, result.finding)
     Object.assign(status, result.status)
-    againMs = sooner(againMs, result.againMs)
+    requeueAfterMs = sooner(requeueAfterMs, result.requeueAfterMs)
   }
   const isReady = [...findings.values()].every((finding) => finding.status === 'True')
   const worst = [...findings].find(([, finding]) => finding.status !== 'True')
@@ -307,7 +307,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
     ...(version !== undefined && { version }),
   }
   await writeStatus(options, pass.cluster, findings, fields, pass.signal)
-  return busyMs ?? againMs
+  return busyMs ?? requeueAfterMs
 }
 
 function degraded({ live }: Pass): Finding {
@@ -336,10 +336,10 @@ async function runStep(
     if (isUnavailable(error)) {
       const finding = known(pass.cluster, step) ?? unknown('ApiServerBusy', text)
       const askedMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0
-      return { finding, againMs: null, busyMs: Math.max(stepRetryMs, askedMs) }
+      return { finding, requeueAfterMs: null, busyMs: Math.max(stepRetryMs, askedMs) }
     }
     const reason = timeout.aborted ? 'TimedOut' : 'Failed'
-    return { finding: bad(reason, text), againMs: stepRetryMs, busyMs: null }
+    return { finding: bad(reason, text), requeueAfterMs: stepRetryMs, busyMs: null }
   }
 }
 

@@ -23,7 +23,7 @@ export const mirrorFinalizer = 'samsa.io/mirror'
 
 /** No watch reports the lag, or a changed Secret. */
 const lagCheckMs = 15_000
-const againMs = 3_000
+const requeueAfterMs = 3_000
 const linesMax = 100
 
 export type MirrorReconcilerOptions = Omit<TopicReconcilerOptions, 'topicsNamed' | 'queuesOn'>
@@ -63,7 +63,7 @@ export async function reconcileMirror(
   const report = { findings: new Map([['Ready', finding]]), fields }
   await writeStatus(options, kinds.kafkaMirror, mirror, report, signal)
   if (finding.reason === 'Promoted') return null
-  return finding.status === 'True' || finding.reason === 'Refused' ? lagCheckMs : againMs
+  return finding.status === 'True' || finding.reason === 'Refused' ? lagCheckMs : requeueAfterMs
 }
 
 function findingOf(error: unknown): Finding {
@@ -166,7 +166,7 @@ async function finalize(
   } catch (error) {
     if (!(error instanceof AdminError)) throw error
     // After a while the mirror is left in the cluster, so that the namespace is not blocked.
-    if (!deletionTimeouts.isOver(uid, wallMs())) return againMs
+    if (!deletionTimeouts.isOver(uid, wallMs())) return requeueAfterMs
     const note = `mirror ${name} stays in the cluster: ${error.message}`
     await events.record(mirror, {
       type: 'Warning',

@@ -27,7 +27,7 @@ export const topicFinalizer = 'samsa.io/topic'
 /** How often to check for changes made directly in the cluster. */
 const driftCheckMs = 120_000
 const restoreCheckMs = 15_000
-const againMs = 2_000
+const requeueAfterMs = 2_000
 
 export interface TopicReconcilerOptions extends DeletionOptions, TopicIndex {
   readonly clusterOf: (namespace: string, name: string) => KafkaCluster | undefined
@@ -35,7 +35,7 @@ export interface TopicReconcilerOptions extends DeletionOptions, TopicIndex {
 
 interface Outcome {
   readonly finding: Finding
-  readonly againMs: number | null
+  readonly requeueAfterMs: number | null
   readonly status?: Partial<NonNullable<KafkaTopic['status']>>
   readonly loss?: TopicLoss | null
 }
@@ -59,7 +59,7 @@ export async function reconcileTopic(
     const { topicId: _id, adoptedConfigs: _configs, ...fields } = outcome.status ?? {}
     await writeStatus(options, kinds.kafkaTopic, topic, { ...report, fields }, signal)
   }
-  return outcome.againMs
+  return outcome.requeueAfterMs
 }
 
 function findingsOf({ status }: KafkaTopic, { finding, loss }: Outcome): Map<string, Finding> {
@@ -98,7 +98,7 @@ async function leave(
   signal: AbortSignal,
 ): Promise<Outcome | null> {
   const finding = await finalize(options, holdingOf(options, topic, signal), cluster, signal)
-  return finding && { finding, againMs }
+  return finding && { finding, requeueAfterMs }
 }
 
 async function keep(
@@ -108,16 +108,16 @@ async function keep(
   signal: AbortSignal,
 ): Promise<Outcome> {
   const hold = suspensionOf(kafkaTopic, topic, cluster)
-  if (hold !== null) return { finding: hold, againMs: driftCheckMs }
+  if (hold !== null) return { finding: hold, requeueAfterMs: driftCheckMs }
   if (cluster === undefined) {
     const { name } = topic.spec.clusterRef
     return {
       finding: bad('ClusterNotFound', `there is no KafkaCluster ${name}`),
-      againMs: driftCheckMs,
+      requeueAfterMs: driftCheckMs,
     }
   }
   const refusal = refusalOf(options, topic, cluster)
-  if (refusal !== null) return { finding: refusal, againMs: driftCheckMs }
+  if (refusal !== null) return { finding: refusal, requeueAfterMs: driftCheckMs }
   await keepFinalizer(options, holdingOf(options, topic, signal), signal)
   const admin = options.adminOf(cluster)
   try {
@@ -129,7 +129,7 @@ async function keep(
     const { loss } = kept
     if (loss !== null) await recordWithCluster(options.events, topic, cluster, topicLost(loss))
     if (loss?.reason === 'TopicVanished') {
-      return { finding: bad(loss.reason, loss.note), againMs: restoreCheckMs }
+      return { finding: bad(loss.reason, loss.note), requeueAfterMs: restoreCheckMs }
     }
     const problem = kept.problem ?? (await keepGroups(admin, topic, signal))
     const target = { admin, client: options.client, cluster }
@@ -137,7 +137,7 @@ async function keep(
   } catch (error) {
     if (signal.aborted || isUnavailable(error)) throw error
     const text = error instanceof Error ? error.message : String(error)
-    return { finding: unknown('ClusterUnreachable', text), againMs }
+    return { finding: unknown('ClusterUnreachable', text), requeueAfterMs }
   }
 }
 
@@ -177,7 +177,7 @@ async function moveReplicas(
   }
   const refusal = problem === null ? null : bad('Refused', problem)
   if (reassigning === 0) {
-    return { finding: refusal ?? good('Ready'), againMs: driftCheckMs, status }
+    return { finding: refusal ?? good('Ready'), requeueAfterMs: driftCheckMs, status }
   }
   const live = await admin.describe(signal)
   const { name, namespace } = cluster.metadata
@@ -190,9 +190,9 @@ async function moveReplicas(
     topic.spec.replicas ?? 1,
   )
   if (plan.problem !== null) {
-    return { finding: bad('TooFewBrokers', plan.problem), againMs: driftCheckMs, status }
+    return { finding: bad('TooFewBrokers', plan.problem), requeueAfterMs: driftCheckMs, status }
   }
   if (live.reassigning === 0) await admin.reassign(plan.moves, null, signal)
   const text = `replicas of ${reassigning} partitions are being changed`
-  return { finding: refusal ?? bad('Reassigning', text), againMs, status }
+  return { finding: refusal ?? bad('Reassigning', text), requeueAfterMs, status }
 }

@@ -44,15 +44,15 @@ export const rotateAnnotation = 'samsa.io/rotate'
 const rotationAnnotation = 'samsa.io/rotation'
 
 const checkMs = 600_000
-const againMs = 10_000
-const deleteAgainMs = 2_000
+const requeueAfterMs = 10_000
+const deleteRequeueMs = 2_000
 const dayMs = 86_400_000
 
 interface Outcome {
   readonly credentials: Finding
   /** The problem with the user's access to the brokers; null if there is none. */
   readonly access?: Finding | null
-  readonly againMs: number
+  readonly requeueAfterMs: number
   /** Undefined: unchanged. */
   readonly status?: Partial<NonNullable<KafkaUser['status']>> | undefined
 }
@@ -73,7 +73,7 @@ export async function reconcileUser(
     ['CredentialsReady', credentials],
   ])
   await writeStatus(options, kinds.kafkaUser, user, { findings, fields: outcome.status }, signal)
-  return outcome.againMs
+  return outcome.requeueAfterMs
 }
 
 /**
@@ -86,7 +86,7 @@ async function leave(
   signal: AbortSignal,
 ): Promise<Outcome | null> {
   const problem = await letGo(options, user, signal)
-  return problem === null ? null : { credentials: problem, againMs: deleteAgainMs }
+  return problem === null ? null : { credentials: problem, requeueAfterMs: deleteRequeueMs }
 }
 
 async function keep(
@@ -97,19 +97,19 @@ async function keep(
   const home = homeOf(user)
   const cluster = options.clusterOf(home.namespace, home.name)
   const hold = suspensionOf(kafkaUser, user, cluster)
-  if (hold !== null) return { credentials: hold, againMs: checkMs }
+  if (hold !== null) return { credentials: hold, requeueAfterMs: checkMs }
   if (cluster === undefined) {
     const credentials = bad('ClusterNotFound', `there is no KafkaCluster ${home.name}`)
-    return { credentials, againMs: checkMs }
+    return { credentials, requeueAfterMs: checkMs }
   }
   const refusal = nameRefusal(user, cluster) ?? conflictOf(options, user, cluster)
   // Remove the user from the brokers if its name or credentials are outdated, its namespace is no
   // longer allowed, or its name belongs to another KafkaUser.
   const isOver = refusal !== null || isKnownOtherwise(user)
   const problem = isOver ? await dropAccess(options, user, cluster, signal) : null
-  if (problem !== null) return { credentials: problem, againMs }
+  if (problem !== null) return { credentials: problem, requeueAfterMs }
   const known = isOver ? {} : user.status
-  if (refusal !== null) return { credentials: refusal, againMs, status: known }
+  if (refusal !== null) return { credentials: refusal, requeueAfterMs, status: known }
   const { authentication } = user.spec
   if (authentication === undefined) {
     const credentials = good('NoCredentials', 'the spec asks for none')
@@ -117,7 +117,7 @@ async function keep(
     return {
       credentials,
       access: access.problem,
-      againMs: againAfter(access),
+      requeueAfterMs: requeueAfter(access),
       status: access.known,
     }
   }
@@ -130,14 +130,14 @@ async function keep(
   if (!isOurs) {
     const text = `Secret ${secretName} is there and not of this KafkaUser: it is left alone`
     // Soon: it may be that of a KafkaUser that is about to be pruned.
-    return { credentials: unlimited ?? bad('SecretConflict', text), againMs, status: known }
+    return { credentials: unlimited ?? bad('SecretConflict', text), requeueAfterMs, status: known }
   }
   const make = authentication.type === 'tls' ? certificateOf : passwordSecret
   const created = await make(options, { user, cluster, present, signal })
   if (created.problem !== null) {
     return {
       credentials: unlimited ?? bad('NoCredentials', created.problem),
-      againMs,
+      requeueAfterMs,
       status: known,
     }
   }
@@ -152,12 +152,13 @@ async function keep(
   return {
     credentials: good('CredentialsReady', `in Secret ${secretName}`),
     access: access.problem ?? (refused === null ? null : bad(templateRefused, refused)),
-    againMs: againAfter(access),
+    requeueAfterMs: requeueAfter(access),
     status: { ...access.known, secretName, ...until },
   }
 }
 
-const againAfter = ({ problem }: Access) => (problem?.status === 'Unknown' ? againMs : checkMs)
+const requeueAfter = ({ problem }: Access) =>
+  problem?.status === 'Unknown' ? requeueAfterMs : checkMs
 
 /**
  * Two KafkaUsers with one name in a cluster would be the same principal, with the rights of both.

@@ -51,13 +51,13 @@ const topicPassTimeoutMs = 30_000
 /** Every resource is reconciled again after this time, even without a change. */
 const resyncMs = 120_000
 const retry = { retryMinMs: 250, retryMaxMs: 60_000 }
-const clustersAtOnce = 4
+const concurrentClustersMax = 4
 /** Many at once, because their requests to a cluster are sent together (cluster/batch.ts). */
-const topicsAtOnce = 64
-const usersAtOnce = 8
-const mirrorsAtOnce = 4
+const concurrentTopicsMax = 64
+const concurrentUsersMax = 8
+const concurrentMirrorsMax = 4
 /** Of each kind. */
-const definitionsAtOnce = 8
+const concurrentDefinitionsMax = 8
 
 /** Whether the cluster did not answer in its last pass. */
 function isUnreachable(cluster: KafkaCluster | undefined): boolean {
@@ -83,32 +83,32 @@ export class Term {
     const onError = (error: unknown) => log.warn({ error }, 'an event was not recorded')
     this.#events = new EventRecorder({ client, instance, wallMs, onError })
     this.#clusters = this.#queue('KafkaCluster', {
-      concurrency: clustersAtOnce,
+      concurrency: concurrentClustersMax,
       isSlow: (key) => isUnreachable(watches.cluster(key)),
       passTimeoutMs: clusterPassTimeoutMs,
       work: (key, signal) => this.#reconcileCluster(key, signal),
     })
     this.#topics = this.#queue('KafkaTopic', {
-      concurrency: topicsAtOnce,
+      concurrency: concurrentTopicsMax,
       isSlow: (key) => this.#isOfUnreachable(watches.topic(key)),
       passTimeoutMs: topicPassTimeoutMs,
       work: (key, signal) => this.#reconcileTopic(key, signal),
     })
     this.#users = this.#queue('KafkaUser', {
-      concurrency: usersAtOnce,
+      concurrency: concurrentUsersMax,
       isSlow: (key) => this.#isOfUnreachable(watches.user(key)),
       passTimeoutMs: topicPassTimeoutMs,
       work: (key, signal) => this.#reconcileUser(key, signal),
     })
     this.#mirrors = this.#queue('KafkaMirror', {
-      concurrency: mirrorsAtOnce,
+      concurrency: concurrentMirrorsMax,
       isSlow: (key) => this.#isOfUnreachable(watches.mirror(key)),
       passTimeoutMs: clusterPassTimeoutMs,
       work: (key, signal) => this.#reconcileMirror(key, signal),
     })
     for (const row of rows) {
       const queue = this.#queue(row.kind.kind, {
-        concurrency: definitionsAtOnce,
+        concurrency: concurrentDefinitionsMax,
         isSlow: (key) => this.#isOfUnreachable(watches.definitions.get(row, key)),
         // An exchange may have a thousand bindings to make.
         passTimeoutMs: clusterPassTimeoutMs,

@@ -11,12 +11,12 @@ import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts
 import { bad, good } from '../status/conditions.ts'
 import { keepBudget } from './disruption.ts'
 import { keepNodesPolicy } from './network-policies.ts'
-import { applyOwn, nameTaken, takenAgainMs } from './own-objects.ts'
+import { applyOwn, nameTaken, takenRequeueMs } from './own-objects.ts'
 import { applyRoutes, deleteOtherRoutes } from './routes.ts'
 import type { Pass, Step } from './step.ts'
 
 /** A node port is released shortly after its Service is deleted. */
-const refusedAgainMs = 1_000
+const refusedRequeueMs = 1_000
 const portRefused = 'NodePortRefused'
 
 export const access: Step = {
@@ -34,18 +34,22 @@ export const access: Step = {
       // Keep the listeners in the status: the next pass reads the node ports from there.
       const ports = `the node ports that ${withoutPort.join(', ')} had are taken`
       const message = [ports, ...taken, ...refused].join('; ')
-      return { finding: bad(portRefused, message), againMs: refusedAgainMs }
+      return { finding: bad(portRefused, message), requeueAfterMs: refusedRequeueMs }
     }
     const status = { listeners: statusesOf(pass, created) }
-    const againMs = Math.min(budget.againMs, routed.againMs ?? budget.againMs)
+    const requeueAfterMs = Math.min(
+      budget.requeueAfterMs,
+      routed.requeueAfterMs ?? budget.requeueAfterMs,
+    )
     if (taken.length > 0) {
       const finding = bad(nameTaken, [...taken, ...refused].join('; '))
-      return { finding, againMs: Math.min(takenAgainMs, againMs), status }
+      return { finding, requeueAfterMs: Math.min(takenRequeueMs, requeueAfterMs), status }
     }
-    if (refused.length > 0) return { finding: bad('Refused', refused.join('; ')), againMs, status }
+    if (refused.length > 0)
+      return { finding: bad('Refused', refused.join('; ')), requeueAfterMs, status }
     const count = nodes.filter(({ pool }) => hasRole(pool, 'broker')).length
     const finding = routed.finding ?? good('ServicesApplied', `${count} brokers can be reached`)
-    return { finding, againMs, status }
+    return { finding, requeueAfterMs, status }
   },
 }
 

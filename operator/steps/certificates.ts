@@ -43,10 +43,10 @@ import { notServed, unservedBy } from './served-certificates.ts'
 import type { Pass, Step } from './step.ts'
 
 const dayMs = 86_400_000
-const againMs = 60_000
+const requeueAfterMs = 60_000
 const hourMs = 3_600_000
 /** Brokers read their files every second. */
-const unservedAgainMs = 2_000
+const unservedRequeueMs = 2_000
 
 /** Annotation set by users on the Secret of an authority to renew it now. */
 const forceRenew = 'samsa.io/force-renew'
@@ -89,18 +89,18 @@ export const certificates: Step = {
     }
     const { problems, waiting } = outcome
     if (problems.length > 0) {
-      return { finding: bad('CertificateProblem', problems.join('; ')), againMs }
+      return { finding: bad('CertificateProblem', problems.join('; ')), requeueAfterMs }
     }
     const checks = pass.nodes.map((node) => unservedBy(pass, node, kept.get(node) ?? {}))
     const unserved = (await Promise.all(checks)).filter((text) => text !== null)
     if (unserved.length > 0) {
-      return { finding: bad(notServed, unserved.join('; ')), againMs: unservedAgainMs }
+      return { finding: bad(notServed, unserved.join('; ')), requeueAfterMs: unservedRequeueMs }
     }
     const untilMs = cluster?.untilMs ?? pass.nowMs
     const until = new Date(untilMs).toISOString().slice(0, 10)
     const more = waiting.length > 0 ? `; ${waiting.join('; ')}` : ''
     const finding = good('CertificatesReady', `the authority is good until ${until}${more}`)
-    return { finding, againMs: waiting.length > 0 ? againMs : hourMs }
+    return { finding, requeueAfterMs: waiting.length > 0 ? requeueAfterMs : hourMs }
   },
 }
 

@@ -23,13 +23,13 @@ import { decoded, encoded } from '../pki/authority.ts'
 import { digestOf, randomSecret, scramCredential } from '../pki/password.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { keepPolicy } from './network-policies.ts'
-import { applyOwn, isOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
+import { applyOwn, isOwn, nameTaken, takenRequeueMs, takenText } from './own-objects.ts'
 import { keepConsoleAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
 /** Annotation of the console's Secret: a digest of the password last sent to the brokers. */
 const appliedAnnotation = 'samsa.io/applied'
-const againMs = 5_000
+const requeueAfterMs = 5_000
 
 /** Rights for the charts only; reading records and all changes use the logged-in user's rights. */
 const rights = [
@@ -49,21 +49,24 @@ export const webConsole: Step = {
     if (cluster.spec.console === undefined) return takeAway(pass, present)
     if (present !== null && !isOwn(cluster, present)) {
       const finding = bad(nameTaken, takenText(cluster, kinds.secret, present))
-      return { finding, againMs: takenAgainMs }
+      return { finding, requeueAfterMs: takenRequeueMs }
     }
     const listener = consoleListener(cluster)
     if (listener === null) {
       const text =
         'no listener has authentication scram-sha-512, scram-sha-256 or none, and no proxyProtocol'
-      return { finding: bad('NoListener', text), againMs: null }
+      return { finding: bad('NoListener', text), requeueAfterMs: null }
     }
     const trusted = await trustedOf(pass, listener)
     if (trusted === undefined) {
-      return { finding: bad('NoAuthority', 'the CA of the brokers does not exist yet'), againMs }
+      return {
+        finding: bad('NoAuthority', 'the CA of the brokers does not exist yet'),
+        requeueAfterMs,
+      }
     }
     const user = await keepUser(pass, listener, present)
     if (user === null) {
-      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
+      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), requeueAfterMs }
     }
     const { password } = user
     const settings = consoleSettings({ listener, trusted, password })
@@ -155,7 +158,8 @@ async function keepPods(pass: Pass, listener: Listener, digest: string): Promise
   const account = await keepConsoleAccount(pass, taken)
   const refusal = await keepPolicy(pass, consolePolicy(cluster, listener), taken)
   const status = { console: { url: consoleUrl(cluster, listener) } }
-  if (refusal !== null) return { finding: bad('Refused', refusal), againMs: takenAgainMs, status }
+  if (refusal !== null)
+    return { finding: bad('Refused', refusal), requeueAfterMs: takenRequeueMs, status }
   let finding: Finding | null = null
   if (account !== null) {
     const desired = consoleDeployment({ cluster, listener, image, account, digest })
@@ -166,13 +170,13 @@ async function keepPods(pass: Pass, listener: Listener, digest: string): Promise
     } catch (error) {
       if (!(error instanceof KubeError) || isUnavailable(error)) throw error
       const text = `Deployment ${desired.metadata.name} is refused: ${error.message}`
-      return { finding: bad('Refused', text), againMs: takenAgainMs, status }
+      return { finding: bad('Refused', text), requeueAfterMs: takenRequeueMs, status }
     }
   }
   if (finding === null || taken.length > 0) {
-    return { finding: bad(nameTaken, taken.join('; ')), againMs: takenAgainMs, status }
+    return { finding: bad(nameTaken, taken.join('; ')), requeueAfterMs: takenRequeueMs, status }
   }
-  return { finding, againMs: null, status }
+  return { finding, requeueAfterMs: null, status }
 }
 
 interface Deployment extends KubeObject {
@@ -211,7 +215,7 @@ function findingOf({ metadata, spec, status }: Deployment, namespace: string, ur
 async function takeAway(pass: Pass, secret: Secret | null): Promise<StepResult> {
   const { cluster, client, signal } = pass
   const finding = good('NotAskedFor')
-  if (secret === null || !isOwnedBy(cluster, secret)) return { finding, againMs: null }
+  if (secret === null || !isOwnedBy(cluster, secret)) return { finding, requeueAfterMs: null }
   const { namespace, name } = secret.metadata
   for (const kind of [kinds.deployment, kinds.networkPolicy, kinds.serviceAccount]) {
     const present = await client.get(kind, namespace, name, signal)
@@ -220,7 +224,7 @@ async function takeAway(pass: Pass, secret: Secret | null): Promise<StepResult> 
     }
   }
   // Keep the Secret until the user is removed from the brokers: it marks the pending cleanup.
-  if (!(await dropUser(pass))) return { finding, againMs }
+  if (!(await dropUser(pass))) return { finding, requeueAfterMs }
   await client.delete(kinds.secret, secret, {}, signal)
-  return { finding, againMs: null }
+  return { finding, requeueAfterMs: null }
 }

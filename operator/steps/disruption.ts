@@ -19,10 +19,10 @@ import type { Pass } from './step.ts'
  * caught up. It grows with the time: a broker may be down for days, and a failed zone affects many
  * clusters at once.
  */
-const closedAgainMs = 2_000
-const closedAgainShare = 0.1
+const closedRequeueMs = 2_000
+const closedRequeueFraction = 0.1
 /** Polling interval while one eviction is allowed. */
-const openAgainMs = 30_000
+const openRequeueMs = 30_000
 
 export function disruptionOf(pass: Pass): Disruption {
   const { cluster, nodes, surplus, pods, live } = pass
@@ -55,7 +55,7 @@ export async function openIfForced(
 
 export interface KeptBudget {
   /** When to check again. */
-  readonly againMs: number
+  readonly requeueAfterMs: number
   /** Error of the API server; null if the budget was applied. */
   readonly refusal: string | null
 }
@@ -63,7 +63,7 @@ export interface KeptBudget {
 export async function keepBudget(pass: Pass, taken: string[]): Promise<KeptBudget> {
   const { minAvailable, blockedBy } = disruptionOf(pass)
   const refusal = await applyBudget(pass, minAvailable, taken)
-  return { againMs: blockedBy.length > 0 ? untilOpen(pass) : openAgainMs, refusal }
+  return { requeueAfterMs: blockedBy.length > 0 ? untilOpen(pass) : openRequeueMs, refusal }
 }
 
 /** Some clusters have policies against such budgets; the other steps must not fail for that. */
@@ -86,8 +86,8 @@ async function applyBudget(
 function untilOpen({ cluster, nowMs }: Pass): number {
   const before = cluster.status?.conditions?.find(({ type }) => type === 'DisruptionAllowed')
   const sinceMs = before?.status === 'False' ? Date.parse(before.lastTransitionTime) : nowMs
-  const laterMs = Math.round((nowMs - sinceMs) * closedAgainShare)
-  return Math.min(openAgainMs, Math.max(closedAgainMs, laterMs))
+  const laterMs = Math.round((nowMs - sinceMs) * closedRequeueFraction)
+  return Math.min(openRequeueMs, Math.max(closedRequeueMs, laterMs))
 }
 
 /**

@@ -13,17 +13,17 @@ import { withMachines } from './machines.ts'
 import { isRebalancing, startsMoves } from './rebalance.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
-const againMs = 2_000
+const requeueAfterMs = 2_000
 /** Checked less often: the user has to act first. */
-const notEmptyAgainMs = 30_000
+const notEmptyRequeueMs = 30_000
 
 export const drain: Step = {
   condition: 'ScaleSettled',
   async run(pass) {
     const leaving = [...pass.surplus.map(({ id }) => id), ...tracelessBrokers(pass)]
-    if (leaving.length === 0) return { finding: good('ScaleSettled'), againMs: null }
+    if (leaving.length === 0) return { finding: good('ScaleSettled'), requeueAfterMs: null }
     if (pass.live === null) {
-      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
+      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), requeueAfterMs }
     }
     const { clusterId } = pass.live
     const others = clusterIdsOf(pass.claims.filter((one) => leaving.includes(nodeIdOf(one) ?? -1)))
@@ -31,17 +31,17 @@ export const drain: Step = {
       // The volumes belong to another cluster than the one that answers: keep their data.
       const nodes = `nodes ${leaving.join(', ')} are of cluster ${others.join(', ')}`
       const message = `${nodes}, and cluster ${clusterId} answers: they are kept`
-      return { finding: bad('AnotherCluster', message), againMs: notEmptyAgainMs }
+      return { finding: bad('AnotherCluster', message), requeueAfterMs: notEmptyRequeueMs }
     }
     const holding = await drained(pass, leaving)
     if (holding !== null) return holding
     for (const id of leaving) {
       if (pass.live.quorum.voters.includes(id)) {
-        return { finding: bad('Draining', `node ${id} still votes`), againMs }
+        return { finding: bad('Draining', `node ${id} still votes`), requeueAfterMs }
       }
       await remove(pass, id)
     }
-    return { finding: bad('Removing', `nodes ${leaving.join(', ')} are going`), againMs }
+    return { finding: bad('Removing', `nodes ${leaving.join(', ')} are going`), requeueAfterMs }
   },
 }
 
@@ -64,10 +64,10 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
       'rebalance.onScaleDown is false'
     const event = { type: 'Warning', reason: 'BrokersNotEmpty', action: 'Scale' } as const
     await pass.events.record(cluster, { ...event, note: message })
-    return { finding: bad('BrokersNotEmpty', message), againMs: notEmptyAgainMs }
+    return { finding: bad('BrokersNotEmpty', message), requeueAfterMs: notEmptyRequeueMs }
   }
   const danger = whyNothingMoves(pass)
-  if (live.reassigning === 0 && danger !== null) return { finding: danger, againMs }
+  if (live.reassigning === 0 && danger !== null) return { finding: danger, requeueAfterMs }
   // The moves of a rebalance also empty these brokers, and a second plan would replace them.
   if (live.reassigning === 0 && !startsMoves(pass, live)) {
     const coming = pass.nodes
@@ -81,7 +81,7 @@ async function drained(pass: Pass, leaving: readonly number[]): Promise<StepResu
         down.length > 0
           ? `broker ${down.join(', ')} is down`
           : 'give it fewer replicas, or keep the brokers'
-      return { finding: bad('CannotDrain', `${plan.problem}: ${advice}`), againMs }
+      return { finding: bad('CannotDrain', `${plan.problem}: ${advice}`), requeueAfterMs }
     }
     const throttle = cluster.spec.rebalance?.throttleBytesPerSecond ?? null
     await admin.reassign(plan.moves, throttle, signal)
@@ -112,7 +112,7 @@ function draining({ cluster }: Pass, movingPartitions: number, message: string):
     ...(brokers !== undefined && { brokers }),
     ...(request !== undefined && { request }),
   } as const
-  return { finding: bad('Draining', message), againMs, status: { rebalance } }
+  return { finding: bad('Draining', message), requeueAfterMs, status: { rebalance } }
 }
 
 async function remove(pass: Pass, id: number): Promise<void> {

@@ -10,19 +10,22 @@ import { ignoredRestore } from './backup.ts'
 import { checkConfig, isDynamicConfig } from './node-config.ts'
 import type { Pass, Step } from './step.ts'
 
-const againMs = 5_000
+const requeueAfterMs = 5_000
 
 export const dynamicConfig: Step = {
   condition: 'ConfigApplied',
   async run(pass) {
     const { problem, ignored } = checkConfig(pass)
-    if (problem !== null) return { finding: bad('InvalidConfig', problem), againMs: null }
+    if (problem !== null) return { finding: bad('InvalidConfig', problem), requeueAfterMs: null }
     const rules = mqttRules(pass)
     if (rules instanceof RuleError) {
-      return { finding: bad('InvalidConfig', `spec.mqtt.rules: ${rules.message}`), againMs: null }
+      return {
+        finding: bad('InvalidConfig', `spec.mqtt.rules: ${rules.message}`),
+        requeueAfterMs: null,
+      }
     }
     if (pass.live === null) {
-      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
+      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), requeueAfterMs }
     }
     const desired = desiredDefaults(pass)
     if (rules !== '') desired[rulesConfig] = rules
@@ -42,7 +45,7 @@ export const dynamicConfig: Step = {
     }
     const fields = [...withoutEffect(pass.cluster), ...ignoredRestore(pass), ...idleRules(pass)]
     const finding = await applied(pass, [...fields, ...ignored])
-    return { finding, againMs: null }
+    return { finding, requeueAfterMs: null }
   },
 }
 

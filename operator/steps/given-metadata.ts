@@ -20,7 +20,7 @@ export const secretMetadata: Step = {
     const before = status?.conditions?.find(({ type }) => type === secretMetadata.condition)
     const isCurrent = before?.status === 'True' && before.observedGeneration === metadata.generation
     // One look for each generation finds what an earlier template has left.
-    if (spec.template === undefined && isCurrent) return { finding: done, againMs: null }
+    if (spec.template === undefined && isCurrent) return { finding: done, requeueAfterMs: null }
     const ofCaCert = merged(secret ?? {}, clusterCaCert ?? {}) as MetadataTemplate
     for (const present of await ownSecrets(pass)) {
       const isCaCert = present.metadata.name === `${metadata.name}-cluster-ca-cert`
@@ -30,9 +30,9 @@ export const secretMetadata: Step = {
         present,
         isCaCert ? ofCaCert : secret,
       )
-      if (problem !== null) return { finding: bad(templateRefused, problem), againMs: null }
+      if (problem !== null) return { finding: bad(templateRefused, problem), requeueAfterMs: null }
     }
-    return { finding: done, againMs: null }
+    return { finding: done, requeueAfterMs: null }
   },
 }
 

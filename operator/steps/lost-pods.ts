@@ -17,7 +17,7 @@ const leaseMs = 15_000
  * force-deleted only if it uses leases on its volumes, which keep the next pod from writing while
  * the old one renews them, and once the cluster has fenced the node.
  */
-export async function forceAwayLost(pass: Pass): Promise<void> {
+export async function forceDeleteLostPods(pass: Pass): Promise<void> {
   const { cluster, pods: present, live, client, events, nowMs, signal } = pass
   const { lostNodeTimeoutSeconds } = cluster.spec
   if (live === null || lostNodeTimeoutSeconds === 0) return
@@ -50,26 +50,26 @@ const ageMinMs = 30_000
  * Deletes ended pods: Kubernetes keeps them, and with them their names. Returns when to check
  * again; null if there are none left.
  */
-export async function takeAwayEnded(pass: Pass): Promise<number | null> {
+export async function deleteEndedPods(pass: Pass): Promise<number | null> {
   const { cluster, pods: present, client, events, nowMs, signal } = pass
-  let againMs: number | null = null
+  let requeueAfterMs: number | null = null
   for (const [id, one] of present) {
     const { creationTimestamp = '', deletionTimestamp, name } = one.metadata
     if (!hasEnded(one) || deletionTimestamp !== undefined) continue
     if (whyPodStays(pass, id) !== null) continue
     if (nowMs - Date.parse(creationTimestamp) < ageMinMs) {
-      againMs = ageMinMs
+      requeueAfterMs = ageMinMs
       continue
     }
     await client.delete(kinds.pod, one, {}, signal)
     const note = `${name} has ended: ${one.status?.reason ?? one.status?.phase}`
     await events.record(cluster, { type: 'Warning', reason: 'PodEnded', action: 'Replace', note })
   }
-  return againMs
+  return requeueAfterMs
 }
 
 /** Pods that wait for an abandoned cluster must start again, with a config that founds one. */
-export async function takeAwayAbandoned(pass: Pass): Promise<void> {
+export async function deleteAbandonedPods(pass: Pass): Promise<void> {
   const { cluster, clusterId, pods: present, client, events, signal } = pass
   if (clusterId !== null) return
   for (const one of present.values()) {

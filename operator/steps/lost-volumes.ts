@@ -20,7 +20,7 @@ export function nodesLosingVolumes({ claims }: Pass): ReadonlySet<number> {
 /** Why the node's pod must be neither deleted nor evicted; null if it may be. */
 export function whyPodStays(pass: Pass, id: number): string | null {
   const pod = pass.pods.get(id)
-  if (pod === undefined || !pass.claims.some(isDoomedOf(id))) return null
+  if (pod === undefined || !pass.claims.some(isDeletedClaimOf(id))) return null
   const why = whyNeeded(id, nodesLosingVolumes(pass), ownFacts(pass))
   return why === null ? null : `pod ${pod.metadata.name} holds a deleted claim, and ${why}`
 }
@@ -33,7 +33,7 @@ export function whyNothingMoves(pass: Pass): Finding | null {
   return bad('ClaimDeleted', `node ${node.id} has a deleted claim: save or replace it first`)
 }
 
-const isDoomedOf = (id: number) => (claim: VolumeClaim) =>
+const isDeletedClaimOf = (id: number) => (claim: VolumeClaim) =>
   isBeingDeleted(claim) && nodeIdOf(claim) === id
 
 /** The worst danger to the cluster's data, given the nodes that report an empty volume. */
@@ -61,7 +61,7 @@ function reserveCommand(volumes: readonly string[]): string {
 
 function deletedClaims(pass: Pass): Finding | null {
   const held = [...pass.pods].flatMap(([id, pod]) =>
-    pass.claims.filter(isDoomedOf(id)).map((claim) => ({ id, pod, claim })),
+    pass.claims.filter(isDeletedClaimOf(id)).map((claim) => ({ id, pod, claim })),
   )
   if (held.length === 0) return null
   const names = held.map(({ claim }) => claim.metadata.name)
@@ -85,7 +85,7 @@ function anotherCluster({ cluster, live, clusterId }: Pass): Finding | null {
   const found = `this is cluster ${clusterId}, but the nodes run cluster ${live.clusterId}`
   return bad(
     'AnotherCluster',
-    `${found}: give them their own volumes back. ${anew(cluster, clusterId)}`,
+    `${found}: give them their own volumes back. ${startOverAdvice(cluster, clusterId)}`,
   )
 }
 
@@ -114,10 +114,16 @@ function lostMajority(pass: Pass, empty: ReadonlySet<number>): Finding | null {
   const recover =
     'Otherwise, if a node has kept its volume, go on from its metadata: kubectl samsa recover, or ' +
     `the annotation ${annotationKeys.recover}=true`
-  return bad('VolumesLost', `${cause}. ${restore}. ${recover}. ${anew(cluster, clusterId)}`)
+  return bad(
+    'VolumesLost',
+    `${cause}. ${restore}. ${recover}. ${startOverAdvice(cluster, clusterId)}`,
+  )
 }
 
-function anew({ spec: { bucket, restore } }: Pass['cluster'], clusterId: string): string {
+function startOverAdvice(
+  { spec: { bucket, restore } }: Pass['cluster'],
+  clusterId: string,
+): string {
   const steps =
     'delete its remaining claims and their pods, and annotate the KafkaCluster ' +
     `${annotationKeys.abandon}=${clusterId}`

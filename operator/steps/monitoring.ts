@@ -12,14 +12,14 @@ import { bad, good } from '../status/conditions.ts'
 import { applyOwn, currentName, isOwn, nameTaken, takenText } from './own-objects.ts'
 import type { Pass, Step } from './step.ts'
 
-const againMs = 60_000
+const requeueAfterMs = 60_000
 
 export const monitoring: Step = {
   condition: 'MonitoringReady',
   async run(pass) {
     const { cluster } = pass
     const tokenTaken = await keepToken(pass)
-    if (tokenTaken !== null) return { finding: bad('SecretTaken', tokenTaken), againMs }
+    if (tokenTaken !== null) return { finding: bad('SecretTaken', tokenTaken), requeueAfterMs }
     const isWanted = cluster.spec.metrics?.podMonitor ?? false
     const wasThere = cluster.status?.conditions?.some(
       ({ type, reason }) => type === 'MonitoringReady' && reason === 'PodMonitorApplied',
@@ -29,15 +29,15 @@ export const monitoring: Step = {
         const taken: string[] = []
         const monitor = podMonitor(pass, await currentName(pass, kinds.podMonitor))
         await applyOwn(pass, kinds.podMonitor, monitor, taken)
-        if (taken.length > 0) return { finding: bad(nameTaken, taken.join('; ')), againMs }
-        return { finding: good('PodMonitorApplied'), againMs: null }
+        if (taken.length > 0) return { finding: bad(nameTaken, taken.join('; ')), requeueAfterMs }
+        return { finding: good('PodMonitorApplied'), requeueAfterMs: null }
       }
       if (wasThere === true) await deletePodMonitor(pass)
-      return { finding: good('NotAskedFor'), againMs: null }
+      return { finding: good('NotAskedFor'), requeueAfterMs: null }
     } catch (error) {
       if (!(error instanceof KubeError) || isUnavailable(error)) throw error
       const message = `the PodMonitor cannot be kept: ${error.message}`
-      return { finding: bad('PodMonitorRefused', message), againMs }
+      return { finding: bad('PodMonitorRefused', message), requeueAfterMs }
     }
   },
 }

@@ -11,7 +11,7 @@ import type { Pass } from './step.ts'
 /** Reason of conditions that report such objects. */
 export const nameTaken = 'NameTaken'
 /** Polling interval: foreign objects are not watched. */
-export const takenAgainMs = 60_000
+export const takenRequeueMs = 60_000
 
 /** Owned by the cluster, or without owner but labelled for it (deleted owner, or a backup). */
 export function isOwn(cluster: KafkaCluster, present: KubeObject): boolean {

@@ -17,10 +17,10 @@ import { announceFixedLoss } from './announce-loss.ts'
 import { closeBudget } from './disruption.ts'
 import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { followTemplate } from './given-metadata.ts'
-import { forceAwayLost, takeAwayAbandoned, takeAwayEnded } from './lost-pods.ts'
+import { deleteAbandonedPods, deleteEndedPods, forceDeleteLostPods } from './lost-pods.ts'
 import { nodesLosingVolumes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig, memoryProblemOf } from './node-config.ts'
-import { applyOwn, nameTaken, takenAgainMs, takenText } from './own-objects.ts'
+import { applyOwn, nameTaken, takenRequeueMs, takenText } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
 import { recoverIfRequested } from './recovery.ts'
 import { keepServiceAccount } from './service-account.ts'
@@ -29,10 +29,10 @@ import { replaceable, unknownFields } from './try-pods.ts'
 import { type HeldBack, heldBack } from './update-policy.ts'
 
 /** Polling interval of a rolling update: no watch reports replicas and voters catching up. */
-const rollingAgainMs = 1_000
+const rollingRequeueMs = 1_000
 const parallelMax = 3
 /** Retry interval for a refused pod: no watch reports free capacity in a ResourceQuota. */
-const refusedAgainMs = 5_000
+const refusedRequeueMs = 5_000
 /** Kubernetes takes a deleted pod out of a quota's figures within seconds. */
 const quotaSettlesMs = 60_000
 
@@ -43,7 +43,7 @@ export const pods: Step = {
     if (waitsFor.length > 0 && isNew(pass)) {
       // The pods would have to be replaced once the addresses are known. Services are watched.
       const finding = bad('WaitingForAddresses', waitsFor.join('; '))
-      return { finding, againMs: null, status: countsOf(pass, []) }
+      return { finding, requeueAfterMs: null, status: countsOf(pass, []) }
     }
     const taken: string[] = []
     const refused: string[] = []
@@ -61,12 +61,12 @@ export const pods: Step = {
       .filter(({ node }) => desired.has(node.id))
       .map((one) => rolloutNode(pass, one))
     await giveUpClaims(pass)
-    await forceAwayLost(pass)
+    await forceDeleteLostPods(pass)
     if (unconfigured.size === 0 && problem === null) {
-      await takeAwayAbandoned(pass)
+      await deleteAbandonedPods(pass)
       await recoverIfRequested(pass)
     }
-    const endedAgainMs = await takeAwayEnded(pass)
+    const endedRequeueMs = await deleteEndedPods(pass)
     const [unknownAddress] = waitsFor
     const held =
       unknownAddress === undefined ? heldBack(pass) : { why: unknownAddress, forMs: null }
@@ -90,20 +90,20 @@ export const pods: Step = {
     const restart = isValid ? await replaceable(pass, dueFacts, refused) : []
     const isAlone = create.length + restart.length === 0 || (await closeBudget(pass))
     for (const one of facts.filter(({ node }) => create.includes(node.id))) {
-      await bringBack(pass, problem === null ? one : withFormerConfig(one), { taken, refused })
+      await recreatePod(pass, problem === null ? one : withFormerConfig(one), { taken, refused })
     }
     if (decision.blockedBy.length > 0) await reportBlocked(pass, decision)
     if (isAlone) for (const id of restart) await replacePod(pass, nodes, id)
     const heldMs = isHeld(decision, held) ? held.forMs : pollMs(decision)
-    const againMs = sooner(heldMs, endedAgainMs)
+    const requeueAfterMs = sooner(heldMs, endedRequeueMs)
     const outcome = result(pass, nodes, decision)
     if (problem !== null) {
-      return { ...outcome, finding: bad('InvalidConfig', problem), againMs: endedAgainMs }
+      return { ...outcome, finding: bad('InvalidConfig', problem), requeueAfterMs: endedRequeueMs }
     }
-    if (taken.length + refused.length === 0) return { ...outcome, againMs }
+    if (taken.length + refused.length === 0) return { ...outcome, requeueAfterMs }
     const finding = bad(taken.length > 0 ? nameTaken : 'Refused', [...taken, ...refused].join('; '))
-    const laterMs = refused.length > 0 ? refusedAgainMs : sooner(againMs, takenAgainMs)
-    return { ...outcome, finding, againMs: laterMs }
+    const laterMs = refused.length > 0 ? refusedRequeueMs : sooner(requeueAfterMs, takenRequeueMs)
+    return { ...outcome, finding, requeueAfterMs: laterMs }
   },
 }
 
@@ -166,7 +166,7 @@ function isHeld({ create, blockedBy }: RolloutDecision, held: HeldBack | null): 
 }
 
 function pollMs({ remaining, create }: RolloutDecision): number | null {
-  return remaining > 0 || create.length > 0 ? rollingAgainMs : null
+  return remaining > 0 || create.length > 0 ? rollingRequeueMs : null
 }
 
 function sooner(a: number | null, b: number | null): number | null {
@@ -230,7 +230,7 @@ interface Problems {
  * A node is better off with its former pod than with none. A quota may still count the pod that is
  * being replaced, and falling back at once would replace the node again and again.
  */
-async function bringBack(pass: Pass, facts: PodFacts, problems: Problems): Promise<void> {
+async function recreatePod(pass: Pass, facts: PodFacts, problems: Problems): Promise<void> {
   const isTooSmall = memoryProblemOf(pass) !== null
   const refusal = isTooSmall ? '' : await createPod(pass, facts, problems)
   if (refusal === null) return
@@ -294,7 +294,7 @@ function result(
   pass: Pass,
   nodes: readonly RolloutNode[],
   decision: RolloutDecision,
-): Omit<StepResult, 'againMs'> {
+): Omit<StepResult, 'requeueAfterMs'> {
   const { next, reason, remaining, blockedBy } = decision
   const ready = nodes.filter(({ state }) => state === 'ready')
   const before = pass.cluster.status?.rollout

@@ -8,14 +8,14 @@ import { bad, good } from '../status/conditions.ts'
 import { whyNothingMoves } from './lost-volumes.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
-const againMs = 1_000
+const requeueAfterMs = 1_000
 
 export const quorum: Step = {
   condition: 'QuorumHealthy',
   async run(pass) {
     const { live } = pass
     if (live === null) {
-      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), againMs }
+      return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), requeueAfterMs }
     }
     const { voters, leaderId, caughtUp } = live.quorum
     const status = { voters, leader: leaderId }
@@ -23,10 +23,14 @@ export const quorum: Step = {
     const change = nextChange(pass)
     if (change === null) return { ...settled(pass, lagging), status }
     if (change.type === 'wait') {
-      return { finding: bad('VotersChanging', change.what), againMs, status }
+      return { finding: bad('VotersChanging', change.what), requeueAfterMs, status }
     }
     await carryOut(pass, change)
-    return { finding: bad('VotersChanging', `${change.type} voter ${change.id}`), againMs, status }
+    return {
+      finding: bad('VotersChanging', `${change.type} voter ${change.id}`),
+      requeueAfterMs,
+      status,
+    }
   },
 }
 
@@ -79,16 +83,16 @@ async function carryOut(
 function settled({ live }: Pass, lagging: readonly number[]): StepResult {
   const count = live?.quorum.voters.length ?? 0
   if (live === null || live.quorum.leaderId < 0) {
-    return { finding: bad('NoLeader', 'the quorum has no leader'), againMs }
+    return { finding: bad('NoLeader', 'the quorum has no leader'), requeueAfterMs }
   }
   if (lagging.length === 0) {
     return {
       finding: good('QuorumHealthy', `${count} voters, all level with the leader`),
-      againMs: null,
+      requeueAfterMs: null,
     }
   }
   const message = `voters behind the leader: ${lagging.join(', ')}`
   const isMajority = lagging.length < count / 2
   const finding = isMajority ? good('VotersLagging', message) : bad('MajorityLagging', message)
-  return { finding, againMs }
+  return { finding, requeueAfterMs }
 }

@@ -14,21 +14,26 @@ import { whyNothingMoves } from './lost-volumes.ts'
 import { withMachines } from './machines.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
-const againMs = 2_000
+const requeueAfterMs = 2_000
 
 export const rebalance: Step = {
   condition: 'Balanced',
   async run(pass) {
     const { live, adminProblem } = pass
-    if (live === null) return { finding: bad('ClusterUnreachable', adminProblem ?? ''), againMs }
+    if (live === null)
+      return { finding: bad('ClusterUnreachable', adminProblem ?? ''), requeueAfterMs }
     const { brokers, request, added, isWanted } = demandOf(pass)
     const done = { state: 'Done', brokers, ...(request !== undefined && { request }) } as const
     if (added.length === 0) {
-      return { finding: good('Balanced'), againMs: null, status: { rebalance: done } }
+      return { finding: good('Balanced'), requeueAfterMs: null, status: { rebalance: done } }
     }
     if (!isWanted) {
       const message = `brokers ${added.join(', ')} are left empty: rebalance.onScaleUp is false`
-      return { finding: good('NotWanted', message), againMs: null, status: { rebalance: done } }
+      return {
+        finding: good('NotWanted', message),
+        requeueAfterMs: null,
+        status: { rebalance: done },
+      }
     }
     return spread(pass, added, done)
   },
@@ -38,10 +43,10 @@ function demandOf({ cluster, nodes }: Pass) {
   const brokers = nodes.filter(({ pool }) => hasRole(pool, 'broker')).map(({ id }) => id)
   const before = cluster.status?.rebalance
   const request = cluster.metadata.annotations?.[annotationKeys.rebalance]
-  const isAsked = request !== undefined && request !== before?.request
-  const known = isAsked ? [] : before?.brokers
+  const isRequested = request !== undefined && request !== before?.request
+  const known = isRequested ? [] : before?.brokers
   const added = brokers.filter((id) => known?.includes(id) === false)
-  const isWanted = isAsked || cluster.spec.rebalance?.onScaleUp !== false
+  const isWanted = isRequested || cluster.spec.rebalance?.onScaleUp !== false
   return { brokers, request, added, isWanted }
 }
 
@@ -73,7 +78,7 @@ async function spread(
   done: { readonly state: 'Done'; readonly brokers: readonly number[] },
 ): Promise<StepResult> {
   const { live, admin, cluster, signal, events } = pass
-  if (live === null) return { finding: bad('ClusterUnreachable', ''), againMs }
+  if (live === null) return { finding: bad('ClusterUnreachable', ''), requeueAfterMs }
   // The status changes only at the end, so that another operator can continue.
   const { brokers: known = [], request } = cluster.status?.rebalance ?? {}
   const before = {
@@ -83,7 +88,7 @@ async function spread(
   } as const
   const waiting = (reason: string, message: string): StepResult => ({
     finding: bad(reason, message),
-    againMs,
+    requeueAfterMs,
     status: { rebalance: { ...before, movingPartitions: live.reassigning, message } },
   })
   const absent = absentOf(live, added)
@@ -103,7 +108,7 @@ async function spread(
   }
   await admin.removeThrottles(signal)
   const finding = good('Balanced', `brokers ${added.join(', ')} have taken their share`)
-  return { finding, againMs: null, status: { rebalance: done } }
+  return { finding, requeueAfterMs: null, status: { rebalance: done } }
 }
 
 /** Replication factors of internal topics, as the controller derives them from the config. */

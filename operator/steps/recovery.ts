@@ -24,14 +24,14 @@ export async function recoverIfRequested(pass: Pass): Promise<void> {
   }
   const id = founderId(reached)
   const pod = pass.pods.get(id)
-  const isAsked = pod?.metadata.annotations?.[annotationKeys.recover] === request
+  const isRequested = pod?.metadata.annotations?.[annotationKeys.recover] === request
   const run = pod?.status?.initContainerStatuses?.find(({ name }) => name === recoveryContainerName)
-  const { exitCode, message = '' } = (isAsked && run?.state?.terminated) || {}
+  const { exitCode, message = '' } = (isRequested && run?.state?.terminated) || {}
   if (exitCode === 0) return finish(pass, message.trim().replaceAll('\n', '; '))
   // A recovered quorum may answer before the pod's status has the report.
-  if (hasLeader(pass) && !isAsked)
+  if (hasLeader(pass) && !isRequested)
     return finish(pass, 'nothing to recover: the quorum has a leader')
-  if (pod === undefined || isAsked || pod.metadata.deletionTimestamp !== undefined) return
+  if (pod === undefined || isRequested || pod.metadata.deletionTimestamp !== undefined) return
 
   const stays = whyPodStays(pass, id)
   if (stays !== null) return recordEvent(pass, 'RecoveryWaits', stays)

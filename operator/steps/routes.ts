@@ -12,8 +12,8 @@ import { bad, type Finding } from '../status/conditions.ts'
 import { applyOwn, isOwn, nameTaken } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
-const waitingAgainMs = 5_000
-const servedAgainMs = 60_000
+const waitingRequeueMs = 5_000
+const servedRequeueMs = 60_000
 /** The routes of all brokers usually have the same problem. */
 const problemsReportedMax = 3
 
@@ -21,7 +21,7 @@ export interface KeptRoutes {
   /** Null if all routes are served. */
   readonly finding: Finding | null
   /** Null if the cluster has none. */
-  readonly againMs: number | null
+  readonly requeueAfterMs: number | null
 }
 
 /** `isInUse` tells the Services that stay for brokers that are being removed. */
@@ -57,7 +57,7 @@ export async function applyRoutes(
   services: readonly KubeObject[],
 ): Promise<KeptRoutes> {
   const { desired, problems } = routes(pass.cluster, pass.reached)
-  if (desired.length + problems.length === 0) return { finding: null, againMs: null }
+  if (desired.length + problems.length === 0) return { finding: null, requeueAfterMs: null }
   const own = new Set(services.map(({ metadata }) => metadata.name))
   const findings = problems.map((problem) => bad('InvalidHost', problem))
   for (const kind of Object.values(routeKinds)) {
@@ -68,11 +68,11 @@ export async function applyRoutes(
     }
   }
   const [first] = findings
-  if (first === undefined) return { finding: null, againMs: servedAgainMs }
+  if (first === undefined) return { finding: null, requeueAfterMs: servedRequeueMs }
   const reported = findings.slice(0, problemsReportedMax).map(({ message }) => message)
   if (findings.length > reported.length)
     reported.push(`and ${findings.length - reported.length} more`)
-  return { finding: bad(first.reason, reported.join('; ')), againMs: waitingAgainMs }
+  return { finding: bad(first.reason, reported.join('; ')), requeueAfterMs: waitingRequeueMs }
 }
 
 const definitionMissing = 'GatewayApiMissing'

@@ -53,7 +53,7 @@ export interface Pass {
 export interface StepResult {
   readonly finding: Finding
   /** When to run again; null: after a watched change, or at the periodic resync. */
-  readonly againMs: number | null
+  readonly requeueAfterMs: number | null
   /** The step's fields of the status. */
   readonly status?: Partial<NonNullable<KafkaCluster['status']>>
 }

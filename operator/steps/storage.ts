@@ -28,10 +28,10 @@ import { volumeLoss, whyNotAbandoned } from './lost-volumes.ts'
 import type { Pass, Step } from './step.ts'
 import { grownSize, spaceFinding, type VolumeSpace, volumeSpace } from './volume-space.ts'
 
-const unknownAgainMs = 2_000
-const growingAgainMs = 5_000
+const unknownRequeueMs = 2_000
+const growingRequeueMs = 5_000
 /** Checked less often: the user has to act first. */
-const problemAgainMs = 30_000
+const problemRequeueMs = 30_000
 
 interface Outcome {
   readonly spaces: readonly VolumeSpace[]
@@ -55,24 +55,27 @@ export const storage: Step = {
     const loss = volumeLoss(pass, await emptyControllers(pass))
     if (loss !== null) {
       await warn(pass, loss.reason, loss.message)
-      return { finding: loss, againMs: problemAgainMs }
+      return { finding: loss, requeueAfterMs: problemRequeueMs }
     }
     const { spaces, problems, growing } = outcome
     const space = spaceFinding(spaces)
     if (space !== null && space.status !== 'Unknown') await warn(pass, space.reason, space.message)
     if (space?.status === 'False') {
       const message = [space.message, ...problems].join('; ')
-      return { finding: { ...space, message }, againMs: growingAgainMs }
+      return { finding: { ...space, message }, requeueAfterMs: growingRequeueMs }
     }
     if (problems.length > 0) {
-      return { finding: bad('VolumeProblem', problems.join('; ')), againMs: problemAgainMs }
+      return {
+        finding: bad('VolumeProblem', problems.join('; ')),
+        requeueAfterMs: problemRequeueMs,
+      }
     }
     if (growing.length > 0) {
       const message = `growing: ${growing.join(', ')}`
-      return { finding: bad('VolumesGrowing', message), againMs: growingAgainMs }
+      return { finding: bad('VolumesGrowing', message), requeueAfterMs: growingRequeueMs }
     }
-    const againMs = space?.status === 'Unknown' ? unknownAgainMs : null
-    return { finding: space ?? good('VolumesReady'), againMs }
+    const requeueAfterMs = space?.status === 'Unknown' ? unknownRequeueMs : null
+    return { finding: space ?? good('VolumesReady'), requeueAfterMs }
   },
 }
 

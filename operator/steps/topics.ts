@@ -7,14 +7,15 @@ import { deletingRecords, topicLost } from '../kube/event-recorder.ts'
 import { bad, good } from '../status/conditions.ts'
 import type { Step } from './step.ts'
 
-const againMs = 5_000
+const requeueAfterMs = 5_000
 
 export const topics: Step = {
   condition: 'TopicsReady',
   async run({ cluster, live, adminProblem, admin, events, signal }) {
     const desired = cluster.spec.topics ?? []
-    if (desired.length === 0) return { finding: good('NoTopics'), againMs: null }
-    if (live === null) return { finding: bad('ClusterUnreachable', adminProblem ?? ''), againMs }
+    if (desired.length === 0) return { finding: good('NoTopics'), requeueAfterMs: null }
+    if (live === null)
+      return { finding: bad('ClusterUnreachable', adminProblem ?? ''), requeueAfterMs }
     const problems: string[] = []
     const differences: string[] = []
     const announce = (note: string) => events.record(cluster, deletingRecords(note))
@@ -37,12 +38,20 @@ export const topics: Step = {
     }
     const status = { topics: known }
     if (problems.length > 0) {
-      return { finding: bad('TopicProblem', problems.join('; ')), againMs, status }
+      return { finding: bad('TopicProblem', problems.join('; ')), requeueAfterMs, status }
     }
     // Not a failure: the topics work, and clusters that were Ready under 0.1.0 must stay so.
     if (differences.length > 0) {
-      return { finding: good('ReplicasDiffer', differences.join('; ')), againMs: null, status }
+      return {
+        finding: good('ReplicasDiffer', differences.join('; ')),
+        requeueAfterMs: null,
+        status,
+      }
     }
-    return { finding: good('TopicsReady', `${desired.length} topics`), againMs: null, status }
+    return {
+      finding: good('TopicsReady', `${desired.length} topics`),
+      requeueAfterMs: null,
+      status,
+    }
   },
 }

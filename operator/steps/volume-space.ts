@@ -12,7 +12,7 @@ import type { Pass } from './step.ts'
 const askWithinMs = 5_000
 const growthFactor = 1.5
 /** A file system has a little less than its volume; with much less it has not been resized yet. */
-const resizedShareMin = 0.8
+const resizedFractionMin = 0.8
 const mebibyte = 1024 * 1024
 
 export interface VolumeSpace {
@@ -56,7 +56,7 @@ export function grownSize(claim: VolumeClaim, space: VolumeSpace | undefined): s
   const [requestedBytes, maxBytes] = [quantityBytes(requested), quantityBytes(maxSize)]
   const hasBytes = quantityBytes(claim.status?.capacity?.storage ?? '0')
   if (typeof disk === 'string' || !(disk.isFull || isFilling(disk))) return requested
-  const isResizing = hasBytes < requestedBytes || disk.totalBytes < hasBytes * resizedShareMin
+  const isResizing = hasBytes < requestedBytes || disk.totalBytes < hasBytes * resizedFractionMin
   if (isResizing || hasBytes >= maxBytes) return requested
   const nextMi = Math.ceil((hasBytes * growthFactor) / mebibyte)
   return nextMi * mebibyte < maxBytes ? `${nextMi}Mi` : maxSize

@@ -157,30 +157,30 @@ export class WorkQueue {
     const deadline = timers.schedule(passTimeoutMs, () =>
       abort.abort(new PassTimeoutError(`${item.key}: no end after ${passTimeoutMs} ms`)),
     )
-    let againMs: number | null = null
+    let requeueAfterMs: number | null = null
     try {
-      againMs = await untilAborted(work(item.key, abort.signal), abort.signal)
+      requeueAfterMs = await untilAborted(work(item.key, abort.signal), abort.signal)
       item.failures = 0
     } catch (error) {
-      if (error instanceof PreemptedError) againMs = 0
+      if (error instanceof PreemptedError) requeueAfterMs = 0
       else {
         item.failures++
         onFailure(item.key, error, item.failures)
-        againMs = this.#retryDelayMs(item.failures)
+        requeueAfterMs = this.#retryDelayMs(item.failures)
       }
     } finally {
       deadline.cancel()
       item.abort = null
     }
-    this.#after(item, againMs)
+    this.#after(item, requeueAfterMs)
   }
 
-  #after(item: Item, againMs: number | null): void {
+  #after(item: Item, requeueAfterMs: number | null): void {
     item.state = 'waiting'
     if (this.#closed || this.#items.get(item.key) !== item) return
     if (item.isDirty) return this.#enqueue(item)
     const { resyncMs, timers } = this.#options
-    const delayMs = Math.min(againMs ?? resyncMs, resyncMs)
+    const delayMs = Math.min(requeueAfterMs ?? resyncMs, resyncMs)
     item.timer = timers.schedule(delayMs, () => {
       item.timer = null
       this.#enqueue(item)

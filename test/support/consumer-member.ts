@@ -55,14 +55,14 @@ export class TestMember {
   /** Sends a heartbeat, and processes the response if there is one already. */
   beat(): void {
     const isJoin = this.epoch === 0
-    const saysAll = isJoin || this.#isFull
+    const isFullRequest = isJoin || this.#isFull
     this.#isFull = false
     this.#send({
       memberEpoch: this.epoch,
-      rebalanceTimeoutMs: saysAll ? (this.options.rebalanceTimeoutMs ?? 60_000) : -1,
-      subscribedTopicNames: saysAll ? (this.#topics?.slice() ?? null) : null,
-      subscribedTopicRegex: saysAll ? (this.options.regex ?? null) : null,
-      serverAssignor: saysAll ? (this.options.assignor ?? null) : null,
+      rebalanceTimeoutMs: isFullRequest ? (this.options.rebalanceTimeoutMs ?? 60_000) : -1,
+      subscribedTopicNames: isFullRequest ? (this.#topics?.slice() ?? null) : null,
+      subscribedTopicRegex: isFullRequest ? (this.options.regex ?? null) : null,
+      serverAssignor: isFullRequest ? (this.options.assignor ?? null) : null,
       topicPartitions: isJoin ? [] : this.#ownedTopics(),
     })
     this.receive()

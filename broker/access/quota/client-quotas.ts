@@ -200,7 +200,7 @@ export class ClientQuotas {
    * Refunds what `mutate` charged for partitions that were not created; returns the remaining
    * delay.
    */
-  giveBack(client: QuotaClient, partitions: number, nowMs: number): number {
+  refund(client: QuotaClient, partitions: number, nowMs: number): number {
     return this.#sharesOf(client, nowMs).mutation?.spend(-partitions, nowMs) ?? 0
   }
 

@@ -40,7 +40,7 @@ export interface AdmissionsOptions {
 }
 
 /** A whole fleet can have one user, so its connections end in steps. */
-const endedAtOnceMax = 250
+const endedPerStepMax = 250
 const endEveryMs = 10
 
 const sessionOver: LogInEnd = {
@@ -119,7 +119,7 @@ export class Admissions {
     this.#options.timers.schedule(delayMs, () => {
       let count = 0
       for (const [connection, ending] of this.#ended) {
-        if (count++ === endedAtOnceMax) return this.#endAfter(endEveryMs)
+        if (count++ === endedPerStepMax) return this.#endAfter(endEveryMs)
         this.#ended.delete(connection)
         connection.onLogInEnded(ending)
       }

@@ -1,7 +1,7 @@
 // The two budgets of memory that all shards of a group coordinator share.
 
 import { MemoryBudget, type Shortage } from '../../runtime/memory-budget.ts'
-import { membersBytesMax, membersHeapShare, offsetsHeapShare } from './limits.ts'
+import { membersBytesMax, membersHeapFraction, offsetsHeapFraction } from './limits.ts'
 import { MemberMemory } from './member-memory.ts'
 import { countOffsetsBytes } from './offsets/count-memory.ts'
 import type { ShardState } from './shard-state.ts'
@@ -26,12 +26,12 @@ export function coordinatorMemory(
   return {
     members: new MemberMemory(
       () => shards().flatMap(({ groups }) => [...groups.values()]),
-      Math.min(membersBytesMax, Math.floor(heapBytesMax * membersHeapShare)),
+      Math.min(membersBytesMax, Math.floor(heapBytesMax * membersHeapFraction)),
       (shortage) => onFull('members', shortage),
     ),
     offsets: new MemoryBudget({
       count: () => shards().reduce((bytes, state) => bytes + countOffsetsBytes(state), 0),
-      bytesMax: Math.floor(heapBytesMax * offsetsHeapShare),
+      bytesMax: Math.floor(heapBytesMax * offsetsHeapFraction),
       onFull: (shortage) => onFull('offsets', shortage),
     }),
   }

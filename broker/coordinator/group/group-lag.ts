@@ -11,7 +11,7 @@ import type { CommittedTopic } from './led-groups.ts'
 /** Only the largest lags are exported, since Prometheus stores a series for each. */
 const seriesMax = 1_000
 /** Topics queried concurrently; each takes a request to every leader of its partitions. */
-const topicsAtOnce = 50
+const concurrentTopicsMax = 50
 /** How long a scrape waits for fresh values; later results appear in the next scrape. */
 const waitMsMax = 1_000
 
@@ -114,8 +114,8 @@ async function largest<T>(
   find: (topic: T) => Promise<Lag[]>,
 ): Promise<Lag[]> {
   const lags: Lag[] = []
-  for (let at = 0; at < topics.length; at += topicsAtOnce) {
-    const found = await Promise.all(topics.slice(at, at + topicsAtOnce).map(find))
+  for (let at = 0; at < topics.length; at += concurrentTopicsMax) {
+    const found = await Promise.all(topics.slice(at, at + concurrentTopicsMax).map(find))
     lags.push(...found.flat())
   }
   return lags.sort((a, b) => b.records - a.records).slice(0, seriesMax)

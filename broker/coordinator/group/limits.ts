@@ -30,21 +30,21 @@ export const memberProtocolsBytesMax = 4 * 1024 * 1024
  */
 export const membersBytesMax = 512 * 1024 * 1024
 
-/** Share of the heap's limit for those members, if that is less. */
-export const membersHeapShare = 1 / 4
+/** Fraction of the heap's limit for those members, if that is less. */
+export const membersHeapFraction = 1 / 4
 
 /**
  * Share of the heap's limit for the groups that one node coordinates, without their members, and
  * for their committed and pending offsets. 1 GiB holds five million offsets without metadata.
  */
-export const offsetsHeapShare = 1 / 2
+export const offsetsHeapFraction = 1 / 2
 
 /**
  * Share of the offsets' limit by which offsets of open transactions may exceed it, if they replace
  * committed offsets that are at least as large. With members and offsets at their limits too,
  * groups take seven eighths of the heap.
  */
-export const pendingReserveShare = 1 / 4
+export const pendingReserveFraction = 1 / 4
 
 /**
  * Memory of a protocol besides its name and metadata, which may be empty: 248 bytes of heap,

@@ -3,8 +3,8 @@
 /** Transactional ids of one partition of `__transaction_state`. */
 export const transactionalIdsPerPartitionMax = 100_000
 
-/** Share of the heap's limit for the transactional ids that one node coordinates. */
-export const transactionalIdsHeapShare = 1 / 2
+/** Fraction of the heap's limit for the transactional ids that one node coordinates. */
+export const transactionalIdsHeapFraction = 1 / 2
 
 /**
  * Memory of a transactional id between its transactions. The overhead was measured with 70,000 of

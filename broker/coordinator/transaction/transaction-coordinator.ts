@@ -18,7 +18,7 @@ import type {
   VerifyPartitionsEvent,
 } from './events.ts'
 import { LedTransactions } from './led-transactions.ts'
-import { transactionalIdsHeapShare } from './limits.ts'
+import { transactionalIdsHeapFraction } from './limits.ts'
 import type { MarkerSender } from './marker-sender.ts'
 import { refusedProducer } from './step.ts'
 import { isPrepared, type Transaction } from './transaction.ts'
@@ -63,7 +63,7 @@ export class TransactionCoordinator {
     const { config, timers } = options
     this.memory = new MemoryBudget({
       count: () => [...this.led.all()].reduce((bytes, led) => bytes + led.countBytes(), 0),
-      bytesMax: Math.floor(options.heapBytesMax * transactionalIdsHeapShare),
+      bytesMax: Math.floor(options.heapBytesMax * transactionalIdsHeapFraction),
       onFull: (shortage) => {
         options.onFull(shortage)
         // Remove expired ids early: the regular check may be an hour away. Deferred, because this

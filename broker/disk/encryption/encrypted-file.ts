@@ -141,7 +141,7 @@ export class EncryptedFile implements DiskFile {
     if (isWritten) this.#end = frames.end
     // A copy: thousands of files may wait for the disk, and scratch buffers are large.
     else this.#built = { buffers, frames: { ...frames, stored: Buffer.from(frames.stored) } }
-    this.#memory.giveBack(memory)
+    this.#memory.release(memory)
     return isWritten
   }
 

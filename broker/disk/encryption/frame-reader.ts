@@ -58,7 +58,7 @@ export class FrameReader {
         if (filled === target.length) break
       }
       if (filled < target.length) from = { position: position + filled, at: pieceEnd(piece) }
-      this.#memory.giveBack(piece.memory)
+      this.#memory.release(piece.memory)
     }
     target.fill(0, filled)
     if (cuts === this.#cuts && filled > 0) this.#positions.add(from)
@@ -121,7 +121,7 @@ export class FrameReader {
   /** The frames from `at` to the end of its block. */
   async #framesOfBlock(at: number, endAt: number): Promise<readonly Frame[]> {
     const piece = await this.#pieceAt(at, endAt, 1)
-    this.#memory.giveBack(piece.memory)
+    this.#memory.release(piece.memory)
     return piece.frames
   }
 

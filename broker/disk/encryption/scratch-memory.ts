@@ -13,7 +13,7 @@ export class ScratchMemory {
   }
 
   /** Optional: a buffer that is not returned is garbage-collected. */
-  giveBack(memory: Buffer): void {
+  release(memory: Buffer): void {
     if (this.#free.length < keptMax) this.#free.push(memory)
   }
 }

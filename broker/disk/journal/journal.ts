@@ -10,8 +10,8 @@ import type { Disk, DiskFile } from '../disk.ts'
 import { isDiskFull } from '../disk-errors.ts'
 import { type Entry, encodeGroup, journalName, journalPrefix } from './journal-format.ts'
 import {
+  concurrentFilesMax,
   directSyncsMax,
-  filesAtOnce,
   groupEntriesMax,
   journalAgeMaxMs,
   journalBytesMax,
@@ -177,7 +177,7 @@ export class Journal {
   }
 
   async #remove({ name, members }: Generation): Promise<void> {
-    await forEachLimited([...members], filesAtOnce, (member) => member.settle())
+    await forEachLimited([...members], concurrentFilesMax, (member) => member.settle())
     this.requireIntact()
     if ([...members].some((member) => member.hasFailed)) {
       await replay(this.#disk, this.#directory, name, this.#options.logger)

@@ -14,4 +14,4 @@ export const journalBytesMax = 32 * 1024 * 1024
 /** By then Linux writes the files back anyway (vm.dirty_expire_centisecs). */
 export const journalAgeMaxMs = 30_000
 /** Files synced at a time when a journal ends; leaves threads for appends. */
-export const filesAtOnce = 2
+export const concurrentFilesMax = 2

@@ -7,7 +7,7 @@ import type { Logger } from '@samsa/proto/logger'
 import type { Disk } from '../disk.ts'
 import { FileDamagedError } from '../disk-errors.ts'
 import { decodeJournal, type Entry, readablePrefix } from './journal-format.ts'
-import { filesAtOnce } from './limits.ts'
+import { concurrentFilesMax } from './limits.ts'
 
 const segmentInFolder = /^(?!\.\.\/)[^/]+\/[^/]+\.log$/
 
@@ -24,7 +24,7 @@ export async function replay(
   }
   const { entries, isDamaged } = decodeJournal(journal, await disk.readFile(path))
   const byFile = Map.groupBy(entries, ({ name }) => name)
-  await forEachLimited([...byFile], filesAtOnce, async ([name, own]) => {
+  await forEachLimited([...byFile], concurrentFilesMax, async ([name, own]) => {
     if (segmentInFolder.test(name) && (await restore(disk, join(directory, name), own))) return
     logger.warn({ path, segment: name }, 'a segment of the journal is missing or too short')
   })

@@ -169,7 +169,7 @@ export class DirectoryLease {
   async #carryOut(step: LeaseStep): Promise<LeaseOutcome> {
     switch (step.do) {
       case 'look':
-        return this.#look()
+        return this.#poll()
       case 'take': {
         const { formerMayWrite } = this.#core
         const identity = this.#options.identity?.text ?? ''
@@ -191,7 +191,7 @@ export class DirectoryLease {
     }
   }
 
-  async #look(): Promise<LeaseOutcome> {
+  async #poll(): Promise<LeaseOutcome> {
     const found = await this.#files.newest()
     if (found === null) return { kind: 'seen', lease: null }
     const isFree = found.isReleased || this.#options.identity?.hasEnded(found.identity) === true

@@ -14,7 +14,7 @@ export const fetchWaitMs = 500
 export const commitWaitMs = 1_000
 
 /** Topics or groups in one DescribeConfigs: some milliseconds of decoding. */
-export const configsAtOnce = 100
+export const configsPerRequestMax = 100
 /** Keeps a request to the controller, and its append, small. */
 export const definitionsPerRequest = 500
 

@@ -8,7 +8,7 @@ import { throwIfError } from '@samsa/kafka-client/errors'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { acceptedOverrides } from '../../config/alter.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
-import { configsAtOnce } from './limits.ts'
+import { configsPerRequestMax } from './limits.ts'
 import { ifServed, type Source } from './source.ts'
 
 export interface GroupConfigs {
@@ -37,8 +37,8 @@ export async function readGroupConfigs(
   const names = listed.filter((name) => !isSkipped.has(name))
   const groups: FollowConfigs['groups'][number][] = []
   const leftOut: string[] = []
-  for (let from = 0; from < names.length; from += configsAtOnce) {
-    const part = names.slice(from, from + configsAtOnce)
+  for (let from = 0; from < names.length; from += configsPerRequestMax) {
+    const part = names.slice(from, from + configsPerRequestMax)
     const results = await describe(cluster, resourceTypes.group, part)
     for (const name of part) {
       const result = results.find(({ resourceName }) => resourceName === name)

@@ -16,7 +16,7 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { followedInternals } from './as-source.ts'
 import type { MirrorContext } from './context.ts'
 import { followedConfigs, keepingConfigs } from './followed-configs.ts'
-import { configsAtOnce } from './limits.ts'
+import { configsPerRequestMax } from './limits.ts'
 import { named, type Source } from './source.ts'
 import { describe } from './source-configs.ts'
 import type { ExtrasRead } from './source-extras.ts'
@@ -81,8 +81,8 @@ export async function readTopics(
   if (!hasConfigs) {
     found.leftOut.push('the configs of topics, for which the source has no API: all records stay')
   }
-  for (let from = 0; from < chosen.length; from += configsAtOnce) {
-    const part = chosen.slice(from, from + configsAtOnce)
+  for (let from = 0; from < chosen.length; from += configsPerRequestMax) {
+    const part = chosen.slice(from, from + configsPerRequestMax)
     const requested = part.map(({ name }) => name)
     const results = hasConfigs
       ? await describe(source.cluster, resourceTypes.topic, requested)

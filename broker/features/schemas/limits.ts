@@ -14,8 +14,8 @@ export const skippedIds = 10_000
 /** The schemas in one answer of a list. */
 export const listCharsMax = 16 * mebibyte
 
-/** From this share of the heap on nothing is added; more than twice as much is not loaded. */
-export const heapShare = 1 / 4
+/** From this fraction of the heap on nothing is added; more than twice as much is not loaded. */
+export const heapFraction = 1 / 4
 /** Estimates of memory besides texts: for a record's index entries, and each value of its JSON. */
 export const recordOverheadBytes = 300
 export const valueOverheadBytes = 64

@@ -10,7 +10,7 @@ import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { isDeletion, type Reply } from './core/decide.ts'
 import { type Refusal, refuse } from './errors.ts'
 import { Leader, type LeaderOptions, type Question } from './leader.ts'
-import { heapShare, retryTimeoutMs } from './limits.ts'
+import { heapFraction, retryTimeoutMs } from './limits.ts'
 import { Ownership, type OwnershipOptions } from './ownership.ts'
 import { SchemaThreads } from './thread/schema-threads.ts'
 import type { AnswerOf, AskRegistry } from './types.ts'
@@ -33,7 +33,7 @@ export class Registry {
   readonly #links: Links<never, Question, Reply>
 
   constructor(options: RegistryOptions, threads = new SchemaThreads(options.timers)) {
-    const bytesMax = Math.floor(options.heapBytesMax * heapShare)
+    const bytesMax = Math.floor(options.heapBytesMax * heapFraction)
     this.#options = options
     this.#threads = threads
     this.#ownership = new Ownership(options)

@@ -3,8 +3,8 @@
 const hourMs = 3_600_000
 
 /** Partitions that upload together; most of a small upload is waiting. */
-export const partitionsAtOnce = 32
-export const sweepsAtOnce = 4
+export const concurrentPartitionsMax = 32
+export const concurrentSweepsMax = 4
 
 /** Commits wait this long for others: each change of the metadata wakes every fetch session. */
 export const commitGatherMs = 50
@@ -55,7 +55,7 @@ export const restoreSettleMs = 5_000
 export const flawsMax = 32
 /** The oldest object of a log is read this long after an election, and then daily. */
 export const firstProbeMs = hourMs
-export const inspectionsAtOnce = 4
+export const concurrentInspectionsMax = 4
 /** Of one broker, unless `samsa backup verify` names another. */
 export const inspectionBytesPerSecond = 64 * 1024 * 1024
 

@@ -18,12 +18,12 @@ import { isKeeper, modeOf, stateOf, type TieringContext } from './context.ts'
 import { DeletedTopics } from './deleted-topics.ts'
 import { LedPartition } from './led-partition.ts'
 import {
+  concurrentInspectionsMax,
+  concurrentPartitionsMax,
+  concurrentSweepsMax,
   hurriedRoundMs,
   inspectionBytesPerSecond,
-  inspectionsAtOnce,
-  partitionsAtOnce,
   retryMs,
-  sweepsAtOnce,
 } from './limits.ts'
 import { MetadataBackup } from './metadata-backup.ts'
 import { Relatives } from './relatives.ts'
@@ -44,10 +44,10 @@ export class Rounds {
   readonly #claim: Claim
   readonly #metadata: MetadataBackup
   readonly #deletedTopics: DeletedTopics
-  readonly #uploads = new LimitedTasks(partitionsAtOnce)
-  readonly #inspections = new LimitedTasks(inspectionsAtOnce)
+  readonly #uploads = new LimitedTasks(concurrentPartitionsMax)
+  readonly #inspections = new LimitedTasks(concurrentInspectionsMax)
   /** Readings of all objects take hours, and must not hold up the others. */
-  readonly #verifications = new LimitedTasks(inspectionsAtOnce)
+  readonly #verifications = new LimitedTasks(concurrentInspectionsMax)
   readonly #readRate: Throttle
   #readBytesPerSecond = inspectionBytesPerSecond
   #led = new Map<Leading, LedPartition>()
@@ -87,7 +87,7 @@ export class Rounds {
       this.#repeat(async () => {
         await this.#lookAround()
         await this.#asKeeper('retired clusters', () => this.relatives.removeRetired())
-        await forEachLimited(this.partitions(), sweepsAtOnce, async (one) => {
+        await forEachLimited(this.partitions(), concurrentSweepsMax, async (one) => {
           if (this.#hasStore) await one.sweep()
         })
         await this.#asKeeper('deleted topics', () => this.#deletedTopics.round())

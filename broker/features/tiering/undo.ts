@@ -12,7 +12,7 @@ import { BrokerError } from '../../runtime/errors.ts'
 import type { Commits } from './commits.ts'
 import { type LedLog, modeOf, orThrow, type TieringContext } from './context.ts'
 import { findDamage, uploadRest } from './last-upload.ts'
-import { partitionsAtOnce, retryMs, undoTimeouts } from './limits.ts'
+import { concurrentPartitionsMax, retryMs, undoTimeouts } from './limits.ts'
 
 interface UndoOptions extends TieringContext {
   readonly commits: Commits
@@ -48,7 +48,7 @@ interface Leaving {
 export class Undo {
   readonly #options: UndoOptions
   readonly #health: StoreHealth
-  readonly #uploads = new LimitedTasks(partitionsAtOnce)
+  readonly #uploads = new LimitedTasks(concurrentPartitionsMax)
   /** The latest upload of each log that has one; it never rejects. */
   readonly #busy = new Map<LocalLog, Promise<void>>()
   /** The logs of deleted topics, by name and partition. */

@@ -6,13 +6,13 @@ import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { replaceFile } from '../../disk/atomic-file.ts'
 import { encodeCleanMark } from '../checkpoint/clean-mark.ts'
 import { cleanShutdownFile } from '../file-names.ts'
-import { closeLogsAtOnce } from '../limits.ts'
+import { concurrentLogClosesMax } from '../limits.ts'
 import type { LogDirectoryDescription, StrayLog } from '../log-manager.ts'
 import type { ReplicaMove } from '../move/replica-move.ts'
 import type { LogDirectory } from './log-directory.ts'
 
 export async function closeDirectory(directory: LogDirectory, brokerEpoch: number): Promise<void> {
-  const tasks = new LimitedTasks(closeLogsAtOnce)
+  const tasks = new LimitedTasks(concurrentLogClosesMax)
   const closing = [...directory.logs.values()].map((log) => tasks.run(() => log.close()))
   const outcomes = await Promise.allSettled(closing)
   const failed = outcomes.find((outcome) => outcome.status === 'rejected')

@@ -25,7 +25,7 @@ import {
   partitionDirectoryName,
   partitionMetadataFile,
 } from '../file-names.ts'
-import { openLogsAtOnce } from '../limits.ts'
+import { concurrentLogOpensMax } from '../limits.ts'
 import type { DamagedLog, LogManagerOptions } from '../log-manager.ts'
 import type { LogIdentity } from '../log-state.ts'
 import { findSharedSegments, type SharedSegments } from '../segment/shared-segments.ts'
@@ -119,7 +119,7 @@ class DirectoryOpener {
     await this.#removeDeleted(names)
     // Not `join` for each: its result is a dozen linked strings, which a log would keep.
     const prefix = join(path, sep)
-    await forEachLimited(partitions, openLogsAtOnce, (folder) =>
+    await forEachLimited(partitions, concurrentLogOpensMax, (folder) =>
       this.#openLog(logNameOf(folder), prefix + folder),
     )
     await this.#directory.checkSpace()

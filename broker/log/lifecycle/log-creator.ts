@@ -7,7 +7,7 @@ import { isDiskFull } from '../../disk/disk-errors.ts'
 import { partitionMetadataText, writePartitionMetadata } from '../checkpoint/partition-metadata.ts'
 import { DiskPartitionLog } from '../disk-partition-log.ts'
 import { partitionDirectoryName, partitionMetadataFile } from '../file-names.ts'
-import { logChangesAtOnce, newLogsPacedAtOnce, newLogsUnpacedMax } from '../limits.ts'
+import { concurrentLogChangesMax, newLogsPacedAtOnce, newLogsUnpacedMax } from '../limits.ts'
 import type { LogConfig } from '../log-config.ts'
 import { storageError } from '../log-errors.ts'
 import type { TopicId } from '../partition-log.ts'
@@ -34,7 +34,7 @@ export class LogCreator {
   /** Number of logs being created in each directory. */
   readonly #creating = new Map<LogDirectory, number>()
   /** By topic: a small one does not wait for the thousands of partitions of another. */
-  readonly #folders = new FairTasks(logChangesAtOnce)
+  readonly #folders = new FairTasks(concurrentLogChangesMax)
   readonly #paced = new FairTasks(newLogsPacedAtOnce)
 
   constructor(options: LogCreatorOptions) {

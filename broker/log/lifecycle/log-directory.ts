@@ -15,7 +15,7 @@ import {
   logStartOffsetFile,
   recoveryPointFile,
 } from '../file-names.ts'
-import { reserveBytesMax, reserveShareMax, spaceCheckIntervalMs } from '../limits.ts'
+import { reserveBytesMax, reserveFractionMax, spaceCheckIntervalMs } from '../limits.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogManagerConfig } from '../log-manager.ts'
 import type { SegmentContext } from '../segment/segment-files.ts'
@@ -119,7 +119,7 @@ export class LogDirectory implements LogEnvironment {
   }
 
   get fullReason(): string | null {
-    if (this.#fullReason !== null) this.#lookAtSpace()
+    if (this.#fullReason !== null) this.#checkSpace()
     return this.#fullReason
   }
 
@@ -129,11 +129,11 @@ export class LogDirectory implements LogEnvironment {
 
   noteWritten(bytes: number): void {
     this.#roomBytes -= bytes
-    this.#lookAtSpace()
+    this.#checkSpace()
   }
 
   /** Checks the free space at most once per interval, or at once when it may be used up. */
-  #lookAtSpace(): void {
+  #checkSpace(): void {
     if (this.#isCheckingSpace || !this.online) return
     const isDue = this.clock.monotonicMs() - this.#spaceCheckedMs >= spaceCheckIntervalMs
     if (!isDue && (this.#roomBytes > 0 || this.full)) return
@@ -167,7 +167,7 @@ export class LogDirectory implements LogEnvironment {
   }
 
   #reserveOf({ totalBytes }: DiskSpace): number {
-    const fitting = Math.min(reserveBytesMax, Math.floor(totalBytes * reserveShareMax))
+    const fitting = Math.min(reserveBytesMax, Math.floor(totalBytes * reserveFractionMax))
     return this.#config().logDirReserveBytes ?? fitting
   }
 

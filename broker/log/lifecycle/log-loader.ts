@@ -141,7 +141,7 @@ class LogLoader {
       const next = segments[index + 1]
       segment.isShared = true
       if (next !== undefined) await cutLateWrites(segment, next)
-      else if (segment.sizeBytes === 0) await segment.makeAnew()
+      else if (segment.sizeBytes === 0) await segment.recreate()
     }
   }
 

@@ -16,7 +16,7 @@ import {
   partitionDirectoryName,
 } from '../file-names.ts'
 import { IndexPages } from '../index/index-pages.ts'
-import { logChangesAtOnce, openFilesReserved } from '../limits.ts'
+import { concurrentLogChangesMax, openFilesReserved } from '../limits.ts'
 import type { LogConfig } from '../log-config.ts'
 import { storageError } from '../log-errors.ts'
 import type {
@@ -109,7 +109,7 @@ class DiskLogManager implements LogManager {
   /** Runs the creations and deletions of one partition one after the other. */
   readonly #changes = new Map<string, SerialTasks>()
   /** Limits the file operations of deletions and moves: a topic may have thousands of partitions. */
-  readonly #fileWork = new LimitedTasks(logChangesAtOnce)
+  readonly #fileWork = new LimitedTasks(concurrentLogChangesMax)
   /** Separate, because removing hundreds of gigabytes may take seconds. */
   readonly #removals = new SerialTasks()
   readonly #background: Background
@@ -134,7 +134,7 @@ class DiskLogManager implements LogManager {
     this.#moves = new ReplicaMoves({
       ...options,
       fileWork: this.#fileWork,
-      atOnceMax: options.movesAtOnce ?? options.logDirs.length,
+      atOnceMax: options.concurrentMovesMax ?? options.logDirs.length,
       bytesPerSecond: () => options.config().moveBytesPerSecond,
       newUnique,
       removeLater: (path, delayMs) => this.#removeLater(path, delayMs),

@@ -4,7 +4,7 @@
 
 import type { Logger } from '@samsa/proto/logger'
 import { MemoryBudget } from '../../runtime/memory-budget.ts'
-import { producerBytes, producersCountedForMs, producersHeapShare } from '../limits.ts'
+import { producerBytes, producersCountedForMs, producersHeapFraction } from '../limits.ts'
 
 interface ProducersOfLog {
   readonly producerCount: number
@@ -28,7 +28,7 @@ export class ProducerMemory extends MemoryBudget {
 
   constructor({ logs, heapBytesMax, logger }: ProducerMemoryOptions) {
     super({
-      bytesMax: Math.floor(heapBytesMax * producersHeapShare),
+      bytesMax: Math.floor(heapBytesMax * producersHeapFraction),
       count: () => {
         let count = 0
         for (const log of logs()) count += log.producerCount

@@ -368,7 +368,7 @@ export class Segment extends SegmentFiles {
     this.#doubtfulBytes = position
     if (position === 0) {
       this.#createdMs = now
-      if (this.isShared) await this.makeAnew()
+      if (this.isShared) await this.recreate()
     }
     this.#firstTimestamp = await this.#readFirstTimestamp()
     await this.#readLastBatches()
@@ -404,7 +404,7 @@ export class Segment extends SegmentFiles {
   }
 
   /** Replaces an empty file, which another process may have open, by a new one. */
-  async makeAnew(): Promise<void> {
+  async recreate(): Promise<void> {
     await this.file.close()
     await this.disk.remove(this.file.path)
     await this.make()

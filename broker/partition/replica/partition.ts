@@ -294,8 +294,8 @@ export class Partition implements PartitionIdentity {
     if (offset === null) return
     const fields = { topic: this.topic, partition: this.index, from: log.logEndOffset, to: offset }
     this.#context.logger.warn(fields, 'the log is cut: the source of its mirror lacks what follows')
-    const isAnew = offset <= wholeLog(log).logStartOffset
-    const cut = isAnew ? log.truncateFullyAndStartAt(offset) : log.truncateTo(offset)
+    const isRecreated = offset <= wholeLog(log).logStartOffset
+    const cut = isRecreated ? log.truncateFullyAndStartAt(offset) : log.truncateTo(offset)
     this.#noteChange(cut)
     await cut
   }

@@ -25,11 +25,11 @@ const [joinEpoch, leaveEpoch] = [0, -1]
 const apiVersion = 1
 const forGood = new AbortController().signal
 /** Errors that require rejoining: the coordinator moved, or fenced a silent member. */
-const joinAgain: ReadonlySet<number> = new Set([
+const rejoin: ReadonlySet<number> = new Set([
   errorCodes.UNKNOWN_MEMBER_ID,
   errorCodes.FENCED_MEMBER_EPOCH,
 ])
-const joinAgainAfterMs = 500
+const rejoinAfterMs = 500
 
 export class ShareMembership {
   readonly #options: ShareMembershipOptions
@@ -64,9 +64,9 @@ export class ShareMembership {
   async #heartbeat(): Promise<number> {
     const answer = await this.#ask(this.#epoch)
     const { errorCode, errorMessage, assignment } = answer
-    if (this.#epoch !== joinEpoch && joinAgain.has(errorCode)) {
+    if (this.#epoch !== joinEpoch && rejoin.has(errorCode)) {
       this.#epoch = joinEpoch
-      return joinAgainAfterMs
+      return rejoinAfterMs
     }
     if (errorCode !== errorCodes.NONE) throw this.#refused(errorCode, errorMessage ?? null)
     this.#epoch = answer.memberEpoch

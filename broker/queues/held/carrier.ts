@@ -28,7 +28,7 @@ export interface CarrierOptions {
 /** One batch of copies: a few milliseconds of work for the index, and half the smallest segment. */
 const step = { recordsMax: 2_000, bytesMax: 512 * 1024 }
 /** Copies must free twice their size: a log full of waiting records would be copied in vain. */
-const copiedShareMax = 0.5
+const copiedFractionMax = 0.5
 /** Longest pause of the log's writers; it usually ends after one round of replication. */
 const pauseMsMax = 1_000
 /** Steps in a row that other batches may spoil; then the next check of retention tries again. */
@@ -80,7 +80,7 @@ export class Carrier {
     const pending = feed.status?.pending ?? 0
     if (offset === this.#declined.offset && pending > this.#declined.pending * 0.9) return
     const copiedBytes = await feed.ask({ type: 'weigh', path: feed.path, beforeOffset: offset })
-    if (copiedBytes > bytes * copiedShareMax) {
+    if (copiedBytes > bytes * copiedFractionMax) {
       this.#declined = { offset, pending }
       return
     }

@@ -3,7 +3,7 @@
 
 import type { StatementSync } from 'node:sqlite'
 import { DueMarks, type Mark } from './due-marks.ts'
-import { giveWay } from './give-way.ts'
+import { yieldProcessor } from './give-way.ts'
 
 export interface DueRecord extends Mark {
   readonly sizeBytes: number
@@ -92,7 +92,7 @@ export class DueSearch {
     statement.setReturnArrays(true)
     const rows = statement.iterate(...values) as unknown as Iterable<DueRow>
     for (const [offset, dueMs, sizeBytes, keyHash] of rows) {
-      giveWay()
+      yieldProcessor()
       found.records.push({ offset, dueMs, sizeBytes, keyHash })
       found.bytes += sizeBytes
       if (found.records.length >= limit || found.bytes > bytesMax) return false

@@ -44,11 +44,11 @@ const yielder = new Yielder(
  * Whether the work that follows gives way. Deliveries that keep up with their due times should not:
  * their steps are short, and each yield to a busy thread, such as V8's compiler, makes them late.
  */
-export function setGivingWay(isEnabled: boolean): void {
+export function setYielding(isEnabled: boolean): void {
   yielder.isEnabled = isEnabled
 }
 
 /** Call often during long work; usually it only reads the clock. */
-export function giveWay(): void {
+export function yieldProcessor(): void {
   yielder.yieldIfDue()
 }

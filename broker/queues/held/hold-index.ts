@@ -271,11 +271,11 @@ export class HoldIndex {
 
   #endQuestion(
     offset: number,
-    isAsked: boolean,
+    isRequested: boolean,
     { atMs, intervalMs, max }: Omit<QuestionTimes, 'firstMs'> & { readonly atMs: number },
   ): void {
     const committed = 'asked = null, due = 0 where offset = ? and asked = -1'
-    if (this.#reschedule(committed, offset) || !isAsked) return
+    if (this.#reschedule(committed, offset) || !isRequested) return
     const asked = `
       asked = asked + 1, due = case when asked + 1 < ? then ? else ? end
       where offset = ? and asked is not null`

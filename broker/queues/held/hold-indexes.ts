@@ -6,7 +6,7 @@ import { assertNever } from '../../runtime/assert.ts'
 import type { TraceEvent } from '../trace/event.ts'
 import type { DueQuery } from './due-search.ts'
 import { type FoldOptions, fold } from './fold.ts'
-import { giveWay, setGivingWay } from './give-way.ts'
+import { setYielding, yieldProcessor } from './give-way.ts'
 import type { HoldIndex } from './hold-index.ts'
 import { HoldTrace, type Traced } from './hold-trace.ts'
 import type { HoldPosition, ListedRecord, SentPart } from './index-entries.ts'
@@ -122,9 +122,9 @@ export class HoldIndexes {
 
   answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
     const isBulk = request.type === 'fold' && (request.batches?.length ?? 0) > shortFoldBytesMax
-    setGivingWay(isBulk || this.#bursting.has(request.path))
+    setYielding(isBulk || this.#bursting.has(request.path))
     // Waking this thread may have preempted the thread that sent the request.
-    giveWay()
+    yieldProcessor()
     try {
       return this.#answer(request)
     } catch (error) {

@@ -56,7 +56,7 @@ const never = Number.POSITIVE_INFINITY
 /** In effect no timeout: the wait for a commit ends with the leadership. */
 const noTimeoutMs = 2 ** 31
 /** Fraction of a batch for records; the rest is for added headers and the batch header. */
-const spareShare = 0.8
+const spareFraction = 0.8
 /**
  * Longest wait of the next plan for a batch that is being built, so that a slow read does not delay
  * the other targets.
@@ -224,7 +224,7 @@ export class HoldLeader {
       only,
       busy: provided.busy.filter(isHere).map(({ partition }) => partition),
       first: (this.leading.index + this.#rotation) % partitionCount,
-      bytesMax: Math.min(batchBytesMax * spareShare, partBytesMax),
+      bytesMax: Math.min(batchBytesMax * spareFraction, partBytesMax),
       limits: new Map(provided.limits.filter(isHere).map((one) => [one.partition, one.records])),
     }
     // No due time is worth a wake-up then: the end of a part in flight causes the next plan.

@@ -3,7 +3,7 @@
 // which are folded again, but is never torn. Owns the connection and its statements.
 
 import { DatabaseSync, type StatementSync } from 'node:sqlite'
-import { giveWay } from './give-way.ts'
+import { yieldProcessor } from './give-way.ts'
 import type { HoldPosition } from './index-entries.ts'
 import { formatVersion, type Row, schema, type Value } from './index-tables.ts'
 
@@ -79,7 +79,7 @@ export class IndexFile {
   }
 
   statement(sql: string): StatementSync {
-    giveWay()
+    yieldProcessor()
     const known = this.#statements.get(sql)
     if (known !== undefined) return known
     const statement = this.#db.prepare(sql)

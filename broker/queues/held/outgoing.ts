@@ -24,7 +24,7 @@ import { RecordError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { addToTimestamp } from '@samsa/proto/record/timestamp'
 import { carriedHeader, carriedIn } from './carried.ts'
-import { giveWay } from './give-way.ts'
+import { yieldProcessor } from './give-way.ts'
 import type { SentPart } from './index-entries.ts'
 import { checksummer, isIntact, type Location } from './locations.ts'
 import type { StoredRecord } from './stored-offsets.ts'
@@ -129,7 +129,7 @@ export class Outgoing {
 
   /** Most records come in order. They are not kept as objects, which would outlive minor GCs. */
   #add(offset: number, record: RecordInput, compression: CompressionType): void {
-    giveWay()
+    yieldProcessor()
     const { offsets } = this.#part
     this.#missing.delete(offset)
     if (offset !== offsets[this.#next]) {

@@ -3,7 +3,7 @@
 import {
   limitBytesPerLock,
   memoryBytesMax,
-  memoryShare,
+  memoryFraction,
   nodeLocksMax,
   receiverLocksMax,
   receiverLocksMin,
@@ -15,7 +15,7 @@ export class MessageBudget {
   usedBytes = 0
 
   constructor(limitBytes: number) {
-    this.bytesMax = Math.min(memoryBytesMax, Math.floor(limitBytes * memoryShare))
+    this.bytesMax = Math.min(memoryBytesMax, Math.floor(limitBytes * memoryFraction))
   }
 
   /** A queue may have as much as stays free, so that a few long ones do not stop the others. */

@@ -39,8 +39,8 @@ export const reopenMs = 10
 /** How long the other nodes have to confirm a leader, and the pause before it asks again. */
 export const confirmMs = 3_000
 
-/** All queues in the memory of a node: a share of its memory limit, up to the maximum. */
-export const memoryShare = 1 / 8
+/** All queues in the memory of a node: a fraction of its memory limit, up to the maximum. */
+export const memoryFraction = 1 / 8
 export const memoryBytesMax = 256 * 1024 * 1024
 
 /** An estimate of the objects that a message in memory needs. */
@@ -50,8 +50,8 @@ export const messageOverheadBytes = 400
 export const putBatchBytes = 256 * 1024
 
 /** The pause before a record that has found no room in memory is sent again. It doubles. */
-export const putAgainMsMin = 10
-export const putAgainMsMax = 1_000
+export const putRetryMsMin = 10
+export const putRetryMsMax = 1_000
 
 /** Least time between two warnings that a queue in memory has no room. */
 export const crowdedWarnEveryMs = 60_000

@@ -6,7 +6,7 @@ import { BatchBuilder, type RecordInput } from '@samsa/proto/record/batch-builde
 import { batchRecords } from '@samsa/proto/record/records'
 import type { Timers } from '../../runtime/clock.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
-import { putAgainMsMax, putAgainMsMin, putBatchBytes } from './limits.ts'
+import { putBatchBytes, putRetryMsMax, putRetryMsMin } from './limits.ts'
 import type { PushLink } from './messages.ts'
 import type { PutResult } from './types.ts'
 
@@ -95,7 +95,7 @@ export class Puts {
       if (lane.retryMs === 0)
         lane.unsent = lane.unsent.flatMap((one) => blockingPart(one, 0, nonBlocking))
       const longerMs = refusedAt > 0 ? 0 : 2 * lane.retryMs
-      lane.retryMs = Math.min(Math.max(longerMs, putAgainMsMin), putAgainMsMax)
+      lane.retryMs = Math.min(Math.max(longerMs, putRetryMsMin), putRetryMsMax)
     } else if (lane.refused.length === 0) lane.retryMs = 0
     if (lane.inFlight === 0) this.#goOn(lane)
     for (const [index, { onDone }] of answered.entries()) onDone(resultOf(index))

@@ -2,7 +2,7 @@
 // window. Exists only if the topic sets queue.trace.sample.
 
 import { isSampled, type TraceEvent, type TraceStage } from '../trace/event.ts'
-import { tracedAtOnceMax } from './limits.ts'
+import { tracedPerChangeMax } from './limits.ts'
 import type { GiveUpReason } from './types.ts'
 import { type DeliveryState, noOwner, type Run, type RunWatcher } from './window.ts'
 
@@ -46,7 +46,7 @@ export class DeliveryTrace implements RunWatcher {
     const entry = { event, topic, partition, group, ...(member === undefined ? {} : { member }) }
     const { deliveries } = after
     let count = 0
-    for (let offset = after.first; offset <= after.last && count < tracedAtOnceMax; offset++) {
+    for (let offset = after.first; offset <= after.last && count < tracedPerChangeMax; offset++) {
       if (!isSampled(offset, sampleRate)) continue
       emit(deliveries > 0 ? { ...entry, offset, deliveries } : { ...entry, offset })
       count++

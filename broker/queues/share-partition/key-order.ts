@@ -2,7 +2,7 @@
 // is stored. Pure. Owns the chains of unfinished records, as far as their keys were read. They are
 // not stored: a new leader reads the keys of the unfinished records again.
 
-import { blockedShareMax } from './limits.ts'
+import { blockedFractionMax } from './limits.ts'
 import type { FoundRecords, OffsetRange } from './types.ts'
 import { isFinal, type Run, sizeOf, type Window, where } from './window.ts'
 
@@ -56,7 +56,7 @@ export class KeyOrder {
 
   #hasRoomAt(offset: number): boolean {
     const { end, runCount, runsMax, counts } = this.#window
-    if (this.size >= runsMax || counts.blocked >= runsMax * blockedShareMax) return false
+    if (this.size >= runsMax || counts.blocked >= runsMax * blockedFractionMax) return false
     return offset < end || runCount < runsMax
   }
 

@@ -22,8 +22,8 @@ export const overfullFactor = 1.5
 /** A stored run has up to 31 bytes, and redeliveries and locks can double their number. */
 export const stateBytesPerRun = 80
 
-/** Records that wait behind another of their key, as a share of the window's limit of runs. */
-export const blockedShareMax = 1 / 4
+/** Records that wait behind another of their key, as a fraction of the window's limit of runs. */
+export const blockedFractionMax = 1 / 4
 
 /** Keys that one read adds to the order, in one step. */
 export const keysPerReadMax = 2_000
@@ -108,7 +108,7 @@ export const expirySweepKeptMs = 600_000
 export const expiryCheckEveryMs = 2_000
 
 /** Trace events for one state change of a run. */
-export const tracedAtOnceMax = 500
+export const tracedPerChangeMax = 500
 
 /**
  * When a group's lag is requested: the time limit for loading the state, and again for finishing

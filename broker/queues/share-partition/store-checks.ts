@@ -10,7 +10,7 @@ export class StoreChecks {
   readonly #check: () => Promise<boolean>
   #begunMs = Number.NEGATIVE_INFINITY
   #timer: { cancel(): void } | null = null
-  #isAsked = false
+  #isRequested = false
   #isRunning = false
   #isClosed = false
 
@@ -24,7 +24,7 @@ export class StoreChecks {
   }
 
   ask(): void {
-    this.#isAsked = true
+    this.#isRequested = true
     if (this.#isClosed || this.#isRunning || this.#timer !== null) return
     const { clock, timers } = this.#time
     const delayMs = this.#begunMs + storeCheckEveryMs - clock.monotonicMs()
@@ -34,12 +34,12 @@ export class StoreChecks {
 
   async #run(): Promise<void> {
     this.#timer = null
-    this.#isAsked = false
+    this.#isRequested = false
     this.#isRunning = true
     this.#begunMs = this.#time.clock.monotonicMs()
     const isAnswered = await this.#check()
     this.#isRunning = false
-    if (this.#isAsked || !isAnswered) this.ask()
+    if (this.#isRequested || !isAnswered) this.ask()
   }
 
   close(): void {

@@ -17,7 +17,7 @@ import type { QueueStats } from '../push/types.ts'
 import type { StreamConsumer } from './consumer.ts'
 import { Feed } from './feed.ts'
 import { answerHere, type LogAnswer, type LogCall, type StreamLeaderOptions } from './leader.ts'
-import { cachedBytesMax, cachedShare, readBytes, readsAtOnceMax } from './limits.ts'
+import { cachedBytesMax, cachedFraction, concurrentReadsMax, readBytes } from './limits.ts'
 import { PageCache, parsePage } from './pages.ts'
 import { StreamReceiver } from './receiver.ts'
 import type { Start, StreamSpec } from './types.ts'
@@ -61,7 +61,7 @@ export class Streams {
       },
     })
     const limitBytes = config().memory.limitBytes ?? Number.POSITIVE_INFINITY
-    this.#cache = new PageCache(Math.min(cachedBytesMax, limitBytes * cachedShare))
+    this.#cache = new PageCache(Math.min(cachedBytesMax, limitBytes * cachedFraction))
   }
 
   has(queueId: string): boolean {
@@ -142,7 +142,7 @@ export class Streams {
     const { vhost, name: queue, topic } = stream
     const topicPartition = { topicId, partition: 0 }
     const readFrom = (offset: number, leader: number) => {
-      const reads = this.#reads.get(leader) ?? new LimitedTasks(readsAtOnceMax)
+      const reads = this.#reads.get(leader) ?? new LimitedTasks(concurrentReadsMax)
       this.#reads.set(leader, reads)
       const call = { ...topicPartition, offset, maxBytes: readBytes, committed: true, waitMs: 0 }
       return reads.run(() => read(call))

@@ -9,7 +9,7 @@ import type { MatchAnswer, MatchRequest } from './matcher.ts'
 const entry = threadEntry(import.meta.url, 'pattern-thread')
 
 /** Texts per message to the thread: copied in 0.1 ms. Other patterns can run between messages. */
-const textsAtOnce = 500
+const textsPerMessageMax = 500
 
 export interface Matches {
   /** The error in the pattern; null if it is valid. */
@@ -31,8 +31,8 @@ export class Patterns {
   readonly match: MatchPattern = async (pattern, texts) => {
     const found: string[] = []
     // At least once: without texts, this validates the pattern.
-    for (let from = 0; from === 0 || from < texts.length; from += textsAtOnce) {
-      const some = texts.slice(from, from + textsAtOnce)
+    for (let from = 0; from === 0 || from < texts.length; from += textsPerMessageMax) {
+      const some = texts.slice(from, from + textsPerMessageMax)
       const { problem, matching } = await this.#ask({ pattern, texts: some })
       if (problem !== null) return { problem, texts: [] }
       for (const index of matching) found.push(some[index] as string)

@@ -14,12 +14,12 @@ export interface Previewing<T> {
 }
 
 export function usePreview<T>(path: string, input: object): Previewing<T> {
-  const [last, setLast] = useState<{ readonly asked: string; readonly found: T }>()
-  const asked = JSON.stringify(input)
-  const found = last?.asked === asked ? last.found : undefined
+  const [last, setLast] = useState<{ readonly inputJson: string; readonly found: T }>()
+  const inputJson = JSON.stringify(input)
+  const found = last?.inputJson === inputJson ? last.found : undefined
   const step: Previewing<T>['step'] = async (apply) => {
     if (found === undefined) {
-      setLast({ asked, found: await send<T>(path, input) })
+      setLast({ inputJson, found: await send<T>(path, input) })
       return 'stay'
     }
     try {

@@ -129,7 +129,7 @@ function useWindow(
   const [seen, setSeen] = useState({ from: 0, to: wholeMax })
   useEffect(() => {
     if (rows <= wholeMax) return undefined
-    const look = () => {
+    const check = () => {
       const top = body.current?.getBoundingClientRect().top ?? 0
       const first = Math.floor(-top / rowPx) - beyondRows
       // Move the window in steps, so that most scroll events render nothing.
@@ -137,12 +137,12 @@ function useWindow(
       const to = from + Math.ceil(innerHeight / rowPx / beyondRows + 3) * beyondRows
       setSeen((old) => (old.from === from && old.to === to ? old : { from, to }))
     }
-    look()
-    addEventListener('scroll', look, { passive: true })
-    addEventListener('resize', look)
+    check()
+    addEventListener('scroll', check, { passive: true })
+    addEventListener('resize', check)
     return () => {
-      removeEventListener('scroll', look)
-      removeEventListener('resize', look)
+      removeEventListener('scroll', check)
+      removeEventListener('resize', check)
     }
   }, [rows])
   if (rows <= wholeMax) return { from: 0, to: rows }

@@ -89,14 +89,14 @@ function Question({ query, access }: QuestionProps): JSX.Element {
   // The form follows the URL, and an answer is shown only below the question that it belongs to.
   useLayoutEffect(() => setGiven(request), [JSON.stringify(request)])
   const isSame = JSON.stringify(provided) === JSON.stringify(request)
-  const isAsked = request.user !== '' && (request.thing !== '' || request.type === 'cluster')
+  const isRequested = request.user !== '' && (request.thing !== '' || request.type === 'cluster')
   const parameters = new URLSearchParams({
     user: request.user,
     operation: verbs.get(request.verb) ?? 'Read',
     type: request.type,
     name: request.type === 'cluster' ? 'kafka-cluster' : request.thing,
   })
-  const answer = useApi<RightsAnswer>(isAsked ? `/api/rights?${parameters.toString()}` : null)
+  const answer = useApi<RightsAnswer>(isRequested ? `/api/rights?${parameters.toString()}` : null)
   // Check again when the ACLs are reloaded, as a change may affect the answer.
   const answered = useRef(access)
   useLayoutEffect(() => {

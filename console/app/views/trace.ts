@@ -8,9 +8,9 @@ import { useApi } from '../server.ts'
 import { time, visible } from '../text/format.ts'
 
 export function Trace({ path }: { readonly path: string }): JSX.Element {
-  const [isAsked, setAsked] = useState(false)
-  const { data, error, reload } = useApi<Traced>(isAsked ? path : null)
-  const onClick = isAsked ? reload : () => setAsked(true)
+  const [isRequested, setAsked] = useState(false)
+  const { data, error, reload } = useApi<Traced>(isRequested ? path : null)
+  const onClick = isRequested ? reload : () => setAsked(true)
   return h(
     'section',
     { class: 'bytes' },
@@ -19,11 +19,15 @@ export function Trace({ path }: { readonly path: string }): JSX.Element {
       null,
       h('h3', null, 'Trace'),
       h('span', { class: 'space' }),
-      h('button', { type: 'button', class: 'quiet', onClick }, isAsked ? 'Reload' : 'Show trace'),
+      h(
+        'button',
+        { type: 'button', class: 'quiet', onClick },
+        isRequested ? 'Reload' : 'Show trace',
+      ),
     ),
     failure(error),
     data?.events.length ? h('dl', { class: 'headers' }, data.events.map(line)) : null,
-    isAsked && error === undefined ? h('p', { class: 'hint' }, hintOf(data)) : null,
+    isRequested && error === undefined ? h('p', { class: 'hint' }, hintOf(data)) : null,
   )
 }
 

@@ -26,7 +26,7 @@ export const definitionFinalizer = 'samsa.io/definition'
 /** How often to check for changes made directly in the cluster. */
 const driftCheckMs = 120_000
 /** By the reason of Ready. A resource that is waited for also starts a pass when it changes. */
-const againMs = new Map([
+const requeueAfterMs = new Map([
   ['ClusterUnreachable', 2_000],
   ['DeletionDelayed', 2_000],
   ['Settling', 1_000],
@@ -76,7 +76,7 @@ export async function reconcileDefinition(
     { findings, fields },
     signal,
   )
-  return againMs.get(finding.reason) ?? driftCheckMs
+  return requeueAfterMs.get(finding.reason) ?? driftCheckMs
 }
 
 async function leave(job: Job, cluster: KafkaCluster | undefined): Promise<Outcome | null> {

@@ -133,19 +133,19 @@ async function commands(): Promise<void> {
 }
 
 async function logIns(tokens: readonly string[]): Promise<void> {
-  const say = (mechanism: string, text: string) =>
+  const print = (mechanism: string, text: string) =>
     withClient(ports.sasl, async (client) => {
       await hear(client.send('saslHandshake', 1, { mechanism }))
       await hear(client.send('saslAuthenticate', 2, { authBytes: Buffer.from(text) }))
     })
   for (const token of [...tokens, 'canary.of.nobody']) {
     secrets.add(token)
-    await say('OAUTHBEARER', `n,,\x01auth=Bearer ${token}\x01\x01`)
+    await print('OAUTHBEARER', `n,,\x01auth=Bearer ${token}\x01\x01`)
   }
-  await say('OAUTHBEARER', 'canary')
-  await say('PLAIN', 'canary')
-  await say('PLAIN', 'other\0paul\0canary-of-paul')
-  await say('SCRAM-SHA-256', 'canary')
+  await print('OAUTHBEARER', 'canary')
+  await print('PLAIN', 'canary')
+  await print('PLAIN', 'other\0paul\0canary-of-paul')
+  await print('SCRAM-SHA-256', 'canary')
   // Even a frame in the wrong protocol must not leak.
   await withClient(ports.sasl, async (client) => {
     const ended = new Promise<void>((resolve) => client.onClosed(resolve))

@@ -5,9 +5,9 @@ import { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { Writable } from 'node:stream'
 import {
-  questionsAtOnce,
+  concurrentReadsMax,
+  concurrentUserRequestsMax,
   questionsWaitingMax,
-  readsAtOnce,
   stalledAnswerMs,
 } from '@samsa/console/limits'
 import { Console } from '@samsa/console/server'
@@ -94,12 +94,12 @@ it('a session that floods the console gets 429 and does not block another', asyn
   const [busy, other] = [await logIn(), await logIn()]
   const held = Promise.withResolvers<never[]>()
   const list = vi.spyOn(Cluster.prototype, 'listTopics').mockReturnValue(held.promise)
-  const served = questionsAtOnce + questionsWaitingMax
+  const served = concurrentUserRequestsMax + questionsWaitingMax
   const asked = Array.from({ length: served + 2 }, async () => {
     return (await ask({ url: '/api/topics', cookie: busy })).statusCode
   })
   expect(await Promise.race(asked)).toBe(429)
-  expect(list).toHaveBeenCalledTimes(questionsAtOnce)
+  expect(list).toHaveBeenCalledTimes(concurrentUserRequestsMax)
   expect(await mayAsk(other)).toBe(true)
   held.resolve([])
   const answered = (await Promise.all(asked)).filter((status) => status === 200)
@@ -109,12 +109,12 @@ it('a session that floods the console gets 429 and does not block another', asyn
 it('unread responses count as open requests until the browser disconnects', async () => {
   const cookie = await logIn()
   const list = vi.spyOn(Cluster.prototype, 'listTopics').mockResolvedValue([])
-  const browsers = Array.from({ length: questionsAtOnce + 1 }, () => {
+  const browsers = Array.from({ length: concurrentUserRequestsMax + 1 }, () => {
     return new Writable({ write: () => undefined })
   })
   const asked = browsers.map((browser) => ask({ url: '/api/topics', cookie, browser }))
   await new Promise(setImmediate)
-  expect(list).toHaveBeenCalledTimes(questionsAtOnce)
+  expect(list).toHaveBeenCalledTimes(concurrentUserRequestsMax)
   expect(browsers[0]).toHaveProperty('setTimeout.mock.calls', [[stalledAnswerMs]])
   for (const browser of browsers) browser.destroy()
   await Promise.all(asked)
@@ -137,7 +137,7 @@ it("one user's slow reads do not block the reads of another user", async () => {
     return ask({ url: `/api/topics/${name}/record?partition=0&offset=0`, cookie })
   }
   const asked = slow.flatMap((cookie) =>
-    Array.from({ length: readsAtOnce }, () => read('slow', cookie)),
+    Array.from({ length: concurrentReadsMax }, () => read('slow', cookie)),
   )
   asked.push(read('orders', other))
   await new Promise(setImmediate)

@@ -1,7 +1,7 @@
 // Limits of log-ins by password.
 
 /** Keys are derived on Node's four threads, which disks need, too. One takes about 5 ms. */
-export const derivationsAtOnceMax = 2
+export const concurrentDerivationsMax = 2
 
 /**
  * Different passwords that wait for a derivation: from all addresses, and from one, which may be a

@@ -12,8 +12,8 @@ import { isLoopback } from '../../../config/checks.ts'
 import { digest } from '../digest.ts'
 import { scramKeysOf, scramMechanismOf, scramMechanisms } from '../sasl/scram.ts'
 import {
+  concurrentDerivationsMax,
   credentialCharsMax,
-  derivationsAtOnceMax,
   waitingMax,
   waitingPerHostMax,
 } from './limits.ts'
@@ -39,7 +39,7 @@ export class Passwords {
   readonly #remembered = new WeakMap<Derived, string>()
   /** By digest of the attempt. */
   readonly #waiting = new Map<string, Promise<Verdict>>()
-  readonly #derivations = new FairTasks(derivationsAtOnceMax)
+  readonly #derivations = new FairTasks(concurrentDerivationsMax)
   /** Used for unknown users, so that refusing them takes as long. */
   readonly #madeUp: ScramCredential = {
     name: '',

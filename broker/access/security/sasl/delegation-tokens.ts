@@ -10,7 +10,7 @@ import { type ScramMechanism, scramKeysOf, scramMechanisms, type TokenCredential
 
 const derive = promisify(pbkdf2)
 /** Otherwise a burst of log-ins would take all cores, and the threads that disks need. */
-const derivationsAtOnce = 2
+const concurrentDerivationsMax = 2
 const saltBytes = 20
 
 export interface DelegationTokensOptions {
@@ -22,7 +22,7 @@ export interface DelegationTokensOptions {
 
 export class DelegationTokens {
   readonly #options: DelegationTokensOptions
-  readonly #derivations = new LimitedTasks(derivationsAtOnce)
+  readonly #derivations = new LimitedTasks(concurrentDerivationsMax)
   #indexed: MetadataImage['delegationTokens'] | null = null
   /** For the tokens of #indexed: id to HMAC, and HMAC to id, in base64. */
   #hmacs = new Map<string, string>()

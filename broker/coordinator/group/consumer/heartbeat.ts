@@ -142,12 +142,12 @@ function answer(
   request: ConsumerHeartbeatRequest,
   { groupId, before, member }: { groupId: string; before: ConsumerMember; member: ConsumerMember },
 ): ConsumerHeartbeatResponse {
-  const saysAll =
+  const isFullRequest =
     request.rebalanceTimeoutMs !== -1 &&
     (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) &&
     request.topicPartitions !== null
   const mustReport =
-    saysAll ||
+    isFullRequest ||
     request.memberEpoch === joinEpoch ||
     !samePartitions(before.assigned, member.assigned)
   return {

@@ -1,7 +1,7 @@
 // Decides whether a group or a commit has room in memory. A commit that replaces an offset with one
 // that is not larger has room at the limit, so that running consumers go on.
 
-import { pendingReserveShare } from '../limits.ts'
+import { pendingReserveFraction } from '../limits.ts'
 import type { Step } from '../step.ts'
 import {
   groupBytes,
@@ -31,7 +31,7 @@ export function admitOffset(step: Step, groupId: string, change: OffsetChange): 
  */
 export function admitPendingOffset(step: Step, groupId: string, change: OffsetChange): boolean {
   const { offsetMemory: memory, now } = step
-  const share = growthOf(step, groupId, change) > 0 ? 1 : 1 + pendingReserveShare
+  const share = growthOf(step, groupId, change) > 0 ? 1 : 1 + pendingReserveFraction
   const bytes = pendingGroupBytes(groupId) + changeBytes(change)
   return memory.admit(bytes, now, memory.bytesMax * share)
 }

@@ -16,7 +16,7 @@ import type { Feed, LogMessage, Publishing, RetainedPage } from '../feed/types.t
 import type { Actor, Rights } from '../rights.ts'
 import type { Sessions } from '../sessions.ts'
 import { type ImportUsersOptions, importUsers } from './import-users.ts'
-import { previewBytesMax, requestsAtOnceMax } from './limits.ts'
+import { concurrentRequestsMax, previewBytesMax } from './limits.ts'
 import { firstPage } from './page.ts'
 import { endSessionsOf, importUsersOf } from './requests.ts'
 import { SessionList } from './session-list.ts'
@@ -41,7 +41,7 @@ const deletion = {
 export class Admin {
   readonly #options: AdminOptions
   readonly #list: SessionList
-  readonly #requests = new FairTasks(requestsAtOnceMax)
+  readonly #requests = new FairTasks(concurrentRequestsMax)
 
   constructor(options: AdminOptions) {
     this.#options = options

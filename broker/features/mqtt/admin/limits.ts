@@ -1,7 +1,7 @@
 // Limits of the lists and changes that people ask for.
 
 /** Others wait, and users take turns. */
-export const requestsAtOnceMax = 4
+export const concurrentRequestsMax = 4
 export const answerTimeoutMs = 5_000
 
 /** Of a page; for sessions, of each broker's part of it. */

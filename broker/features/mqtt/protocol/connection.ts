@@ -52,7 +52,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   #silentMs = 0
   #hasClientLeft = false
   #isTakenOver = false
-  /** Since the last `#lookAtInput`. */
+  /** Since the last `#checkInput`. */
   #hasHeard = false
   #disconnect: Disconnect | null = null
 
@@ -294,11 +294,11 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
     if (this.#state !== 'connected') return this.end(error)
     if (this.#isTakenOver) return
     this.#isTakenOver = true
-    const look = () => this.#lookAtInput()
-    afterLastPackets(this.#node.services.timers, look, () => this.end(error))
+    const check = () => this.#checkInput()
+    afterLastPackets(this.#node.services.timers, check, () => this.end(error))
   }
 
-  #lookAtInput(): Input {
+  #checkInput(): Input {
     const isBusy = this.#hasHeard || this.#held !== null || this.#isWaking || this.flow.isPaused
     this.#hasHeard = false
     if (this.isOver) return 'empty'

@@ -10,10 +10,10 @@ export type Input = 'busy' | 'partial' | 'empty'
 /** Between two checks the sockets are read, even if the node stalls. */
 const quietMsMin = { empty: 2 * lastPacketsCheckMs, partial: restOfPacketMs }
 
-export function afterLastPackets(timers: Timers, look: () => Input, onDone: () => void): void {
+export function afterLastPackets(timers: Timers, recheck: () => Input, onDone: () => void): void {
   let [waitedMs, quietMs] = [0, 0]
   const check = () => {
-    const input = look()
+    const input = recheck()
     waitedMs += lastPacketsCheckMs
     quietMs = input === 'busy' ? 0 : quietMs + lastPacketsCheckMs
     if (waitedMs >= lastPacketsMsMax || (input !== 'busy' && quietMs >= quietMsMin[input])) onDone()

@@ -30,5 +30,5 @@ export const tickMs = 500
 /** Clients that are logged as refused or disconnected for one reason; the rest only at debug. */
 export const loggedPerMinuteMax = 10
 /** A node that stops disconnects this many clients at a time. */
-export const drainedAtOnceMax = 250
+export const drainedPerStepMax = 250
 export const drainEveryMs = 10

@@ -16,7 +16,7 @@ import { MqttConnection } from './connection.ts'
 import type { MqttOptions, NodeContext } from './context.ts'
 import {
   drainEveryMs,
-  drainedAtOnceMax,
+  drainedPerStepMax,
   inputFreeBytes,
   loggedPerMinuteMax,
   tickMs,
@@ -78,7 +78,7 @@ export class MqttServer implements ProtocolServer {
   drain(): void {
     this.#timer?.cancel()
     this.#acceptor.drain()
-    for (const connection of [...this.#connections].slice(0, drainedAtOnceMax)) {
+    for (const connection of [...this.#connections].slice(0, drainedPerStepMax)) {
       this.#connections.delete(connection)
       connection.drain()
     }

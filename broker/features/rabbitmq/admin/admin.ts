@@ -19,7 +19,7 @@ import { ApiError } from './errors.ts'
 import { exchangeRoutes } from './exchanges.ts'
 import { checkedName, Fields } from './fields.ts'
 import { healthRoutes } from './health.ts'
-import { bodyBytesMax, requestsAtOnceMax } from './limits.ts'
+import { bodyBytesMax, concurrentRequestsMax } from './limits.ts'
 import { withColumns } from './lists.ts'
 import { messageRoutes } from './messages.ts'
 import { parameterRoutes } from './parameters.ts'
@@ -54,7 +54,7 @@ export class Admin {
   readonly #services: AdminServices
   readonly #messaging: Messaging
   readonly #counts: Counts
-  readonly #requests = new FairTasks(requestsAtOnceMax)
+  readonly #requests = new FairTasks(concurrentRequestsMax)
 
   constructor(services: AdminServices, messaging: Messaging) {
     this.#services = services

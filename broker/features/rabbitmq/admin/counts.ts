@@ -6,7 +6,7 @@ import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { QueueSpec, QueueStats, Queues } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
-import { answerTimeoutMs, countsAtOnceMax } from './limits.ts'
+import { answerTimeoutMs, concurrentCountsMax } from './limits.ts'
 
 export const totals = [
   ['publish', 'published'],
@@ -43,7 +43,7 @@ export class Counts {
   /** Lacks the queues whose leaders do not answer. */
   async of(queues: readonly QueueSpec[]): Promise<Map<QueueSpec, Counted>> {
     const counted = new Map<QueueSpec, Counted>()
-    await forEachLimited(queues, Math.min(queues.length, countsAtOnceMax), async (queue) => {
+    await forEachLimited(queues, Math.min(queues.length, concurrentCountsMax), async (queue) => {
       try {
         const stats = await this.#queues.stats(queue.id, answerTimeoutMs)
         counted.set(queue, { ...this.#sample(queue, stats), stats })

@@ -16,7 +16,7 @@ import type { Fields } from './fields.ts'
 import { denialsOf, type Grantee, grantsOf, principalOf } from './grants.ts'
 import { importedReading } from './import-patterns.ts'
 import type { Item, Planner } from './import-plan.ts'
-import { aclsAtOnceMax } from './limits.ts'
+import { aclsPerRequestMax } from './limits.ts'
 import { type Reading, readingOf, scopesOf } from './patterns.ts'
 import {
   allowedTo,
@@ -170,10 +170,10 @@ export const planPermission: Planner = async (item) => {
     throw new ApiError(400, 'the user has other ACLs in this vhost, which stay')
   }
   const all = [...denialsFor(item, grantee), ...acls]
-  if (all.length > aclsAtOnceMax) {
+  if (all.length > aclsPerRequestMax) {
     throw new ApiError(
       400,
-      `it needs more than ${aclsAtOnceMax} ACLs: use prefixes in its patterns`,
+      `it needs more than ${aclsPerRequestMax} ACLs: use prefixes in its patterns`,
     )
   }
   const create = async () => {

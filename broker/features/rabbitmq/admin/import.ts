@@ -17,7 +17,7 @@ import {
   planQueue,
   planVhost,
 } from './import-topology.ts'
-import { importsAtOnceMax } from './limits.ts'
+import { concurrentImportsMax } from './limits.ts'
 
 /** `names` are the fields that name an item in the report. */
 type Step = readonly [list: string, kind: string, names: readonly string[], plan: Planner]
@@ -90,7 +90,7 @@ export async function importDefinitions(call: Call, file: Fields, execute: boole
   let hasFailed = false
   for (const { plan, items } of stagesOf(call, file)) {
     const first = report.length
-    await forEachLimited([...items.entries()], importsAtOnceMax, async ([index, item]) => {
+    await forEachLimited([...items.entries()], concurrentImportsMax, async ([index, item]) => {
       const { fields, ...about } = item
       if (slices.isOver) await slices.next()
       if (hasFailed) return

@@ -6,18 +6,18 @@ export const bodyBytesMax = 1024 * 1024
 export const definitionsBytesMax = 16 * 1024 * 1024
 
 /** Further requests wait, and users take turns. */
-export const requestsAtOnceMax = 32
+export const concurrentRequestsMax = 32
 
 /** After this time a queue's counts, or a broker's connections, are unknown. */
 export const answerTimeoutMs = 5_000
 /** The same for details that can be left out: monitors give up after 3 s. */
 export const detailsTimeoutMs = 2_000
 /** High, because queues without a leader each take the whole time. */
-export const countsAtOnceMax = 500
+export const concurrentCountsMax = 500
 /** What the controller takes in one request. */
-export const aclsAtOnceMax = 10_000
+export const aclsPerRequestMax = 10_000
 /** Changes that are under way together share writes of the metadata log. */
-export const importsAtOnceMax = 32
+export const concurrentImportsMax = 32
 
 /** As in RabbitMQ. */
 export const pageSizeMax = 500

@@ -22,7 +22,7 @@ import {
 import { ApiError, found } from './errors.ts'
 import type { Fields } from './fields.ts'
 import { type Grantee, grantsOf, patternsIn, principalOf, scopeOf } from './grants.ts'
-import { aclsAtOnceMax } from './limits.ts'
+import { aclsPerRequestMax } from './limits.ts'
 import { covers, isAll, scopesOf } from './patterns.ts'
 import { change, changeIfPossible, settingOf } from './user-settings.ts'
 
@@ -211,8 +211,8 @@ export function grant(
 }
 
 export async function revoke(call: Call, acls: readonly AclBinding[], whose: string) {
-  for (let from = 0; from < acls.length; from += aclsAtOnceMax) {
-    const filters = acls.slice(from, from + aclsAtOnceMax)
+  for (let from = 0; from < acls.length; from += aclsPerRequestMax) {
+    const filters = acls.slice(from, from + aclsPerRequestMax)
     const what = `delete ${filters.length} ACLs of ${whose}`
     await audited(call, what, call.services.controller.deleteAcls({ filters }))
   }

@@ -18,8 +18,8 @@ import { createDelayedTopic, delayedGroup } from './delayed-topic.ts'
 import {
   delayMsMax,
   dueBytesMax,
-  offerAgainMsMax,
-  offerAgainMsMin,
+  offerRetryMsMax,
+  offerRetryMsMin,
   slowTargetMs,
 } from './limits.ts'
 import type { Miss } from './offers.ts'
@@ -152,7 +152,7 @@ export class Delays {
   #consume(queueId: string): void {
     const again = () => {
       if (this.#isClosed || queueId !== this.#topicId) return
-      this.#retry = this.#options.timers.schedule(offerAgainMsMin, () => this.#consume(queueId))
+      this.#retry = this.#options.timers.schedule(offerRetryMsMin, () => this.#consume(queueId))
     }
     const consumerOptions = { prefetch: 0, isAutoAck: false, isExclusive: false, priority: 0 }
     const deliver = (due: QueueMessage, lock: Lock) => void this.#route(copyOf(due), lock)
@@ -183,7 +183,7 @@ export class Delays {
     if (results.every((result) => result === 'stored')) lock.settle('accept')
     else if (results.includes('invalid')) {
       this.#warn(new Error(`${delayedTopic} refuses a message, which stays until its next leader`))
-    } else timers.schedule(offerAgainMsMin, () => lock.settle('requeue'))
+    } else timers.schedule(offerRetryMsMin, () => lock.settle('requeue'))
     timer?.cancel()
     makeRoom()
   }
@@ -196,8 +196,8 @@ export class Delays {
     const attempt = Number(headerText(due, attemptHeader))
     const holdFor = ({ target, outcome }: Miss) => {
       // It is never dropped, but offered ever more rarely to a queue that must be changed for it.
-      const delayMsMost = outcome === 'invalid' ? delayMsMax : offerAgainMsMax
-      const delayMs = Math.min(offerAgainMsMin * 2 ** attempt, delayMsMost)
+      const delayMsMost = outcome === 'invalid' ? delayMsMax : offerRetryMsMax
+      const delayMs = Math.min(offerRetryMsMin * 2 ** attempt, delayMsMost)
       const wait = { targetId: target.id, delayMs, attempt: attempt + 1 }
       // If this node fails before it accepts the original, that can reach the queue before this.
       const again = { ...message, isRepeat: true }

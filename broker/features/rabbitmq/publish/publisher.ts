@@ -8,7 +8,7 @@ import type { Catalog } from '../topology/catalog.ts'
 import { Copies } from './copies.ts'
 import { DeadLetters, type DeadLettersOptions } from './dead-letters.ts'
 import { Delays, type DelaysOptions } from './delays.ts'
-import { ownBudgetShare } from './limits.ts'
+import { ownBudgetFraction } from './limits.ts'
 import { type MqttSide, mqttTarget } from './mqtt-target.ts'
 import { type Miss, Offers } from './offers.ts'
 import type { Publishing, PublishWaiter } from './publishing.ts'
@@ -44,11 +44,11 @@ export class Publisher implements Publishing {
       })
     this.#options = options
     this.#copies = copies(1, { isBlocking: true })
-    this.#offers = new Offers(copies(ownBudgetShare, { isBlocking: false }), options.clock)
+    this.#offers = new Offers(copies(ownBudgetFraction, { isBlocking: false }), options.clock)
     this.deadLetters = new DeadLetters({
       ...options,
       offers: this.#offers,
-      copies: copies(ownBudgetShare, { isBlocking: true }),
+      copies: copies(ownBudgetFraction, { isBlocking: true }),
     })
     this.#delays = new Delays(options, (...due) => this.#passOn(...due))
   }

@@ -26,7 +26,7 @@ export const overdraftMaxMs = 1000
 export const arrivingFreeBytes = 128 * KiB
 
 /** Of one connection. Each can add a whole message to a socket that is nearly full. */
-export const getsAtOnceMax = 4
+export const concurrentGetsMax = 4
 /** Direct replies have no queue to wait in: they are dropped beyond this much that is unsent. */
 export const unsentReplyBytesMax = 16 * MiB
 /** The least time between two searches for a channel's overdue deliveries. */

@@ -9,7 +9,7 @@ import type { Actor } from '../topology/model.ts'
 import { Channel } from './channel.ts'
 import type { NodeContext, SessionContext } from './context.ts'
 import { Flow } from './flow.ts'
-import { getsAtOnceMax } from './limits.ts'
+import { concurrentGetsMax } from './limits.ts'
 import type { ChannelEvents, Client, ConnectionView, Transport } from './types.ts'
 
 export class Session {
@@ -38,7 +38,7 @@ export class Session {
       },
       evict: (reason) => this.force(new MessagingError('RESOURCE_ERROR', reason)),
     })
-    const gets = new LimitedTasks(getsAtOnceMax)
+    const gets = new LimitedTasks(concurrentGetsMax)
     this.#context = { node, client, actor: this.actor, flow: this.flow, gets }
     this.#wire = wire
     this.#onClosed = onClosed

@@ -25,7 +25,7 @@ export const spreadTimeoutMs = 20_000
 export const updateDefinitionsMax = 500
 
 /** A broker's changes at the controller. Thousands of queues can expire at the same moment. */
-export const changesAtOnceMax = 8
+export const concurrentChangesMax = 8
 
 /** Pause before an update is repeated, or a name that another broker took is looked up again. */
 export const retryMs = 50

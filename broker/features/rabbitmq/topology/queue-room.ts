@@ -11,7 +11,7 @@ import { preconditionFailed } from '../errors.ts'
  */
 const queueBytes = 12 * 1024
 const replicaBytes = 36 * 1024
-const heapShare = 0.5
+const heapFraction = 0.5
 
 export interface QueueCounts {
   /** All that the cluster has or is making, with the new one. */
@@ -25,7 +25,7 @@ export function checkQueueRoom(
   { queues, newTopics }: QueueCounts,
   heapBytesMax: number,
 ): void {
-  const bytesMax = heapBytesMax * heapShare
+  const bytesMax = heapBytesMax * heapFraction
   const fits = (replicas: number) =>
     queues * queueBytes + (replicas + newTopics) * replicaBytes <= bytesMax
   // Counting takes a look at every queue, so it waits until the limit is near.

@@ -19,7 +19,7 @@ import type { Rights } from '../rights.ts'
 import { auditFields } from './audit.ts'
 import type { Catalog } from './catalog.ts'
 import { levelOf } from './level.ts'
-import { changesAtOnceMax, spreadTimeoutMs } from './limits.ts'
+import { concurrentChangesMax, spreadTimeoutMs } from './limits.ts'
 import type { Actor } from './model.ts'
 import { checkQueueRoom } from './queue-room.ts'
 import { SoftState } from './soft-state.ts'
@@ -57,7 +57,7 @@ export class DefinitionStore {
   readonly #deletions = new Set<Promise<void>>()
   /** New queues that wait for the controller. */
   #newQueues = 0
-  readonly #requests = new FairTasks(changesAtOnceMax)
+  readonly #requests = new FairTasks(concurrentChangesMax)
 
   constructor(options: StoreOptions) {
     this.#options = options

@@ -16,7 +16,7 @@ import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { Counter, type MetricsRegistry } from '../../../runtime/prometheus.ts'
 import { RegistryError } from '../errors.ts'
 import type { OperationName, RequestOf } from '../types.ts'
-import { bodyBytesMax, requestsAtOnceMax, requestsWaitingMax, urlCharsMax } from './limits.ts'
+import { bodyBytesMax, concurrentRequestsMax, requestsWaitingMax, urlCharsMax } from './limits.ts'
 import { parametersOf } from './parameters.ts'
 import { type Call, routes } from './routes.ts'
 
@@ -28,8 +28,8 @@ export interface RegistryApiOptions extends Pick<BrokerServices, 'audit' | 'meta
 export class RegistryApi {
   readonly #options: RegistryApiOptions
   /** Apart, so that consumers never wait behind schemas that take long to compare. */
-  readonly #reads = new FairTasks(requestsAtOnceMax)
-  readonly #others = new FairTasks(requestsAtOnceMax)
+  readonly #reads = new FairTasks(concurrentRequestsMax)
+  readonly #others = new FairTasks(concurrentRequestsMax)
   readonly #answered: InstanceType<typeof Counter>
 
   constructor(options: RegistryApiOptions) {

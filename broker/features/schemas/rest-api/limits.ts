@@ -8,6 +8,6 @@ export const urlCharsMax = 16 * 1024
 export const depthMax = 8
 
 /** Of reads, and of other requests. Further ones wait, and users take turns. */
-export const requestsAtOnceMax = 32
+export const concurrentRequestsMax = 32
 /** Of one user, whose requests stay when their connections close. Further ones get a 503. */
 export const requestsWaitingMax = 2_000

@@ -12,6 +12,6 @@ export const knownCharsMin = 1024
 export const chunkRecordsMax = 2_000
 export const chunkBytesMax = 256 * 1024
 /** Large batches that are in memory decompressed. */
-export const unpackedAtOnceMax = 2
+export const concurrentDecompressionsMax = 2
 /** Of the reason for a refusal, which may quote a schema or a record. */
 export const reasonCharsMax = 500

@@ -22,7 +22,7 @@ import { TimeSlices } from '../../../runtime/time-slices.ts'
 import type { SchemaThreads } from '../thread/schema-threads.ts'
 import { type Group, nextChunk } from './chunks.ts'
 import { KnownSchemas, type KnownSchemasOptions } from './known-schemas.ts'
-import { reasonCharsMax, unpackedAtOnceMax } from './limits.ts'
+import { concurrentDecompressionsMax, reasonCharsMax } from './limits.ts'
 
 export interface ValidatorOptions extends KnownSchemasOptions {
   readonly topicConfig: (topic: string) => LogConfig
@@ -37,7 +37,7 @@ type Rule = SchemaRule & { readonly topic: string }
 export class Validator {
   readonly #options: ValidatorOptions
   readonly #known: KnownSchemas
-  readonly #large = new FairTasks(unpackedAtOnceMax)
+  readonly #large = new FairTasks(concurrentDecompressionsMax)
   readonly #refused: InstanceType<typeof Counter>
 
   constructor(options: ValidatorOptions) {

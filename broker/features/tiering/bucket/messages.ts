@@ -39,10 +39,10 @@ export type FromBucketThread =
 
 const movedBytesMin = 256 * 1024
 /** A smaller view probably shares its memory with others that are still in use. */
-const movedShareMin = 7 / 8
+const movedFractionMin = 7 / 8
 
 function isMovable({ length, buffer }: Uint8Array): boolean {
-  if (length < movedBytesMin || length < buffer.byteLength * movedShareMin) return false
+  if (length < movedBytesMin || length < buffer.byteLength * movedFractionMin) return false
   return buffer instanceof ArrayBuffer && !isMarkedAsUntransferable(buffer)
 }
 

@@ -20,7 +20,7 @@ export const indexIntervalBytes = 32 * 1024
 export const epochsMax = 16
 
 /** Downloads of each kind that run together. */
-export const downloadsAtOnce = 8
+export const concurrentDownloadsMax = 8
 
 /** How far a reader's next objects are downloaded ahead. */
 export const ahead = { objects: 8, bytes: 16 * MiB }

@@ -10,7 +10,7 @@ import {
   type Manifest,
   parseKey,
 } from './formats.ts'
-import { cachedEntriesMax, downloadsAtOnce } from './limits.ts'
+import { cachedEntriesMax, concurrentDownloadsMax } from './limits.ts'
 
 export class MissingObjectError extends ObjectError {}
 
@@ -26,7 +26,7 @@ export interface Listed {
 
 export class Manifests {
   readonly #bucket: Pick<Bucket, 'get' | 'list'>
-  readonly #downloads = new LimitedTasks(downloadsAtOnce)
+  readonly #downloads = new LimitedTasks(concurrentDownloadsMax)
   /** The least recently used comes first. */
   readonly #cached = new Map<string, Contents>()
   #cachedEntries = 0

@@ -4,7 +4,7 @@
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import type { DataObject, Entry } from './formats.ts'
-import { cacheIdleMs, downloadsAtOnce, kept } from './limits.ts'
+import { cacheIdleMs, concurrentDownloadsMax, kept } from './limits.ts'
 
 export interface ObjectCacheOptions {
   readonly download: (entry: Entry) => Promise<DataObject>
@@ -34,7 +34,7 @@ export class ObjectCache {
   readonly #slots = new Map<string, Slot>()
   /** Those that wait for room, in order. */
   readonly #waiting = new Map<string, Slot>()
-  readonly #downloads = new LimitedTasks(downloadsAtOnce)
+  readonly #downloads = new LimitedTasks(concurrentDownloadsMax)
   #bytes = 0
   #timer: { cancel(): void } | null = null
   #isClosed = false

@@ -9,7 +9,7 @@ import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Bucket, Verifier } from '../bucket/bucket.ts'
 import { type DataObject, decodeData, type Entry } from './formats.ts'
-import { downloadsAtOnce, type Layout, layout } from './limits.ts'
+import { concurrentDownloadsMax, type Layout, layout } from './limits.ts'
 import { Manifests, missing } from './manifests.ts'
 import { ObjectCache } from './object-cache.ts'
 
@@ -70,8 +70,8 @@ export class RemoteStore {
       bytesMax: () => config().cacheBytes,
     })
     const fitting = Math.ceil(config().cacheBytes / 4 / this.layout.objectBytes)
-    this.uploads = new LimitedTasks(Math.min(fitting, downloadsAtOnce))
-    this.#uncached = new LimitedTasks(Math.min(fitting, downloadsAtOnce))
+    this.uploads = new LimitedTasks(Math.min(fitting, concurrentDownloadsMax))
+    this.#uncached = new LimitedTasks(Math.min(fitting, concurrentDownloadsMax))
     this.copyRate = new Throttle(this, () => config().copyBytesPerSecond)
     this.#fetchRate = new Throttle(this, () => config().fetchBytesPerSecond)
   }

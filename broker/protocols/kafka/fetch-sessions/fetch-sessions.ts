@@ -148,7 +148,7 @@ export class FetchSessions {
     const slots = this.#options.slots()
     if (size > this.#partitionsMax || slots <= 0) return false
     while (this.#entries.size >= slots || this.#partitionCount + size > this.#partitionsMax) {
-      const victim = this.#leastWorth(size, nowMs)
+      const victim = this.#evictable(size, nowMs)
       if (victim === null) return false
       this.#remove(victim)
       this.#evictedCount++
@@ -157,7 +157,7 @@ export class FetchSessions {
   }
 
   /** A session that may be evicted for a new one of that size. */
-  #leastWorth(size: number, nowMs: number): Entry | null {
+  #evictable(size: number, nowMs: number): Entry | null {
     const [oldest] = this.#entries.values()
     if (oldest !== undefined && nowMs - oldest.usedMs > sessionSafeMs) return oldest
     let smallest: Entry | null = null

@@ -50,7 +50,7 @@ export const createPartitions: Handler<'createPartitions'> = async (request, ser
   if (reply.type === 'answered') {
     const counts = new Map(topics.map(({ name, count }) => [name, count]))
     for (const { name, error } of reply.answer) {
-      if (error !== 'NONE') quota.giveBack(added(name, counts.get(name) ?? 0))
+      if (error !== 'NONE') quota.refund(added(name, counts.get(name) ?? 0))
     }
   }
   const results =

@@ -43,7 +43,7 @@ export const createTopics: Handler<'createTopics'> = async (request, services, c
     return { throttleTimeMs: quota.throttleTimeMs, topics: [...failed, ...refused] }
   }
   for (const { name, error } of reply.answer) {
-    if (error !== 'NONE') quota.giveBack(paid.get(name) ?? 0)
+    if (error !== 'NONE') quota.refund(paid.get(name) ?? 0)
   }
   const response = await mapInTimeSlices(reply.answer, (result) => topicOf(result, config))
   return { throttleTimeMs: quota.throttleTimeMs, topics: [...response, ...refused] }

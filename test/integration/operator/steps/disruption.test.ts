@@ -113,9 +113,9 @@ it('the requeue delay grows the longer the budget forbids evictions', async () =
   if (topic !== undefined) topic.isr = (ids) => ids.slice(1)
   expect(await stage.pass()).toBe(2_000)
   stage.nowMs += 100_000
-  const againMs = await stage.pass()
-  expect(againMs).toBeGreaterThan(9_000)
-  expect(againMs).toBeLessThan(12_000)
+  const requeueAfterMs = await stage.pass()
+  expect(requeueAfterMs).toBeGreaterThan(9_000)
+  expect(requeueAfterMs).toBeLessThan(12_000)
   stage.nowMs += 86_400_000
   expect(await stage.pass()).toBe(30_000)
 })

@@ -18,7 +18,7 @@ it.each([1_000, 4_000, 30_000])('renews locks of %i ms in time, until it ends', 
   const stream = new PassThrough()
   const { signal } = new AbortController()
   const io = { stdin: stream, stdout: stream, stderr: stream, signal, stderrIsTerminal: false }
-  const options = { groupId: 'workers', topics: ['jobs'], io, say: () => undefined }
+  const options = { groupId: 'workers', topics: ['jobs'], io, print: () => undefined }
   const source = new ShareSource(fakeCluster({}), { ...options, ack: 'ask' })
   // The first fetch response tells the duration.
   known.mockReturnValue(lockMs)

@@ -7,7 +7,7 @@ import { FakeTime } from '../../../support/fake-time.ts'
 interface Pass {
   readonly key: string
   readonly signal: AbortSignal
-  done(againMs?: number): void
+  done(requeueAfterMs?: number): void
   fail(error: Error): void
 }
 
@@ -29,7 +29,12 @@ function setUp(concurrency = 2) {
     random: () => 1,
     work: (key, signal) =>
       new Promise((resolve, reject) => {
-        passes.push({ key, signal, done: (againMs) => resolve(againMs ?? null), fail: reject })
+        passes.push({
+          key,
+          signal,
+          done: (requeueAfterMs) => resolve(requeueAfterMs ?? null),
+          fail: reject,
+        })
       }),
     onFailure: (_key, error) => failures.push(error),
   })

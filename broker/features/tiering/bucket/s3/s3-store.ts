@@ -89,8 +89,8 @@ export class S3Store implements Store {
     return this.#requests.run(purpose, async (client, signal) => {
       const page = await client.list(this.#whole(prefix), from, signal)
       const names = (page.Contents ?? []).map(({ Key = '' }) => Key)
-      const isAsked = names.every((name) => name.startsWith(this.#whole(prefix)))
-      if (page.IsTruncated === undefined || !isAsked) {
+      const isRequested = names.every((name) => name.startsWith(this.#whole(prefix)))
+      if (page.IsTruncated === undefined || !isRequested) {
         throw new BucketError(`the answer is not that listing: ${notS3}`)
       }
       const keys = names.map((name) => name.slice(this.#settings.prefix.length)).filter(isKey)

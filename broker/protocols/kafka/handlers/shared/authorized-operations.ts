@@ -34,10 +34,10 @@ const allGroupOperations = bits('READ', 'DELETE', 'DESCRIBE', 'DESCRIBE_CONFIGS'
 /** Adds the operations to described groups, if requested. */
 export function withGroupOperations<G extends { readonly errorCode: number }>(
   groups: readonly G[],
-  isAsked: boolean,
+  isRequested: boolean,
 ): (G | (G & { readonly authorizedOperations: number }))[] {
   return groups.map((group) =>
-    isAsked && group.errorCode === errorCodes.NONE
+    isRequested && group.errorCode === errorCodes.NONE
       ? { ...group, authorizedOperations: allGroupOperations }
       : group,
   )

@@ -37,10 +37,10 @@ export class MutationQuota {
   }
 
   /** Refunds an item that failed for another reason, as in Kafka. */
-  giveBack(partitions: number): void {
+  refund(partitions: number): void {
     const { quotas, clock } = this.#services
     if (partitions <= 0 || !quotas.enforced) return
-    const owedMs = quotas.giveBack(this.#context, partitions, clock.monotonicMs())
+    const owedMs = quotas.refund(this.#context, partitions, clock.monotonicMs())
     this.throttleTimeMs = Math.min(this.throttleTimeMs, owedMs)
   }
 }

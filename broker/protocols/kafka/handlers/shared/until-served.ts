@@ -5,7 +5,7 @@ import type { CoordinatorPartitions } from '../../../../coordinator/led-partitio
 import type { Services } from '../../services.ts'
 
 const servedWithinMs = 3_000
-const lookAgainMsMin = 10
+const recheckMsMin = 10
 
 /**
  * Spares the client an error and a retry while this node is becoming the coordinator, as it is
@@ -26,7 +26,7 @@ export async function untilServed(
   }
   const endMs = clock.monotonicMs() + servedWithinMs
   // Exponential back-off: all clients of a starting node wait here while it loads its state.
-  for (let waitMs = lookAgainMsMin; keys.some(isAwaited); waitMs *= 2) {
+  for (let waitMs = recheckMsMin; keys.some(isAwaited); waitMs *= 2) {
     const leftMs = endMs - clock.monotonicMs()
     if (leftMs <= 0) return
     await new Promise<void>((resolve) => timers.schedule(Math.min(waitMs, leftMs), resolve))

@@ -1,6 +1,10 @@
 // Creating many logs at once: who waits for whom, and what a crash leaves.
 
-import { logChangesAtOnce, newLogsPacedAtOnce, newLogsUnpacedMax } from '@samsa/broker/log/limits'
+import {
+  concurrentLogChangesMax,
+  newLogsPacedAtOnce,
+  newLogsUnpacedMax,
+} from '@samsa/broker/log/limits'
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import { describe, expect, it } from 'vitest'
 import {
@@ -55,7 +59,7 @@ describe('while a topic of 200 partitions is created', () => {
     }
     const logs = createWide(manager, 200)
     await turns(400)
-    expect(begun).toBe(logChangesAtOnce)
+    expect(begun).toBe(concurrentLogChangesMax)
     synced.resolve()
     await Promise.all(logs)
   })

@@ -2,7 +2,7 @@
 
 import { DirectoryLockedError } from '@samsa/broker/disk/directory-lock'
 import { ForeignDirectoryError } from '@samsa/broker/log/checkpoint/meta-properties'
-import { closeLogsAtOnce } from '@samsa/broker/log/limits'
+import { concurrentLogClosesMax } from '@samsa/broker/log/limits'
 import { describe, expect, it } from 'vitest'
 import {
   appendAll,
@@ -45,7 +45,7 @@ describe('a log directory', () => {
   it('does not open the files of all its logs at once to close them', async () => {
     const disk = new MemoryDisk()
     const manager = await openManager(disk)
-    for (let index = 0; index < 3 * closeLogsAtOnce; index++) {
+    for (let index = 0; index < 3 * concurrentLogClosesMax; index++) {
       const log = await manager.getOrCreate('wide', topicId, index, logConfig)
       await log.append(batchOf(['x']), client).written
     }
@@ -61,7 +61,7 @@ describe('a log directory', () => {
     })
     await manager.close()
     expect(count).toBe(0)
-    expect(most).toBeLessThanOrEqual(before + 3 * closeLogsAtOnce)
+    expect(most).toBeLessThanOrEqual(before + 3 * concurrentLogClosesMax)
   })
 
   it.each([

@@ -1,6 +1,6 @@
 // The limit on the producers of all logs of a node.
 
-import { producerBytes, producerKeptMsMin, producersHeapShare } from '@samsa/broker/log/limits'
+import { producerBytes, producerKeptMsMin, producersHeapFraction } from '@samsa/broker/log/limits'
 import type { AppendOptions, PartitionLog } from '@samsa/broker/log/partition-log'
 import { expect, it, onTestFinished } from 'vitest'
 import {
@@ -19,7 +19,7 @@ const refusal = expect.objectContaining({ kafkaError: 'NOT_ENOUGH_REPLICAS' })
 
 /** Opens two logs on a node with memory for `producersMax` producers. */
 async function open(producersMax: number, options: OpenOptions = {}, disk = new MemoryDisk()) {
-  const heapBytesMax = (producersMax * producerBytes) / producersHeapShare
+  const heapBytesMax = (producersMax * producerBytes) / producersHeapFraction
   const manager = await openManager(disk, { ...options, heapBytesMax })
   onTestFinished(() => manager.close())
   return { manager, one: await openLog(manager), other: await openLog(manager, {}, 1) }

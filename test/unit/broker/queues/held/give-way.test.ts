@@ -1,6 +1,6 @@
 // When the index's thread yields its processor.
 
-import { setGivingWay, Yielder } from '@samsa/broker/queues/held/give-way'
+import { setYielding, Yielder } from '@samsa/broker/queues/held/give-way'
 import { HoldIndexes } from '@samsa/broker/queues/held/hold-indexes'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { expect, it, vi } from 'vitest'
@@ -42,7 +42,7 @@ it('does not yield while it is disabled', () => {
 it('gives way while it indexes in bulk or has a backlog, and not while it keeps up', () => {
   const path = ':memory:'
   const indexes = new HoldIndexes()
-  const givesWay = () => vi.mocked(setGivingWay).mock.lastCall?.[0]
+  const givesWay = () => vi.mocked(setYielding).mock.lastCall?.[0]
   indexes.answer({ type: 'open', path, isNew: false })
   const records = Array.from({ length: 100 }, () => ({ key: null, value: Buffer.alloc(1_000) }))
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
