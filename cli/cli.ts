@@ -61,10 +61,10 @@ function isHelp(word: string | undefined): boolean {
   return word === '--help' || word === '-h'
 }
 
-function outputOf({ isService, outlivesReader }: CommandEntry, { stdout }: Io): Io['stdout'] {
+function outputOf({ isService, ignoresClosedStdout }: CommandEntry, { stdout }: Io): Io['stdout'] {
   // A service keeps running when its stdout is closed.
   if (isService === true) return ignoringErrors(stdout)
-  return outlivesReader === true ? ignoringClose(stdout) : stdout
+  return ignoresClosedStdout === true ? ignoringClose(stdout) : stdout
 }
 
 /** The error line for the user. Bugs keep their stack trace. */

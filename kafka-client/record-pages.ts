@@ -65,7 +65,7 @@ interface Read<T> {
 }
 
 /** The records, bytes and deadline of a page so far, and its damaged batches. */
-interface Spent {
+interface PageUsage {
   scanned: number
   bytes: number
   untilMs: number
@@ -73,7 +73,7 @@ interface Spent {
 }
 
 export async function readPage<T>(cluster: Cluster, request: PageRequest<T>): Promise<Page<T>> {
-  const spent: Spent = {
+  const spent: PageUsage = {
     scanned: 0,
     bytes: 0,
     untilMs: Number.POSITIVE_INFINITY,
@@ -131,7 +131,7 @@ export function merged<T>(
   return { records, next }
 }
 
-function isSpent(spent: Spent, { bytesMax }: { readonly bytesMax: number }): boolean {
+function isSpent(spent: PageUsage, { bytesMax }: { readonly bytesMax: number }): boolean {
   return spent.bytes >= bytesMax || performance.now() >= spent.untilMs
 }
 
@@ -139,7 +139,7 @@ async function readOn<T>(
   cluster: Cluster,
   request: PageRequest<T>,
   { partition, at, end }: PartitionRange,
-  spent: Spent,
+  spent: PageUsage,
 ): Promise<Read<T>> {
   const kept: Kept<T>[] = []
   let next = at
@@ -163,7 +163,7 @@ async function readBack<T>(
   cluster: Cluster,
   request: PageRequest<T>,
   { partition, at, start }: PartitionRange,
-  spent: Spent,
+  spent: PageUsage,
 ): Promise<Read<T>> {
   let found: Kept<T>[] = []
   let to = at
@@ -177,21 +177,21 @@ async function readBack<T>(
     if (window === undefined) break
     found = [...window, ...found]
     to = from
-    size = spent.bytes - bytesBefore < windowBytesWanted ? size * 4 : size
+    size = spent.bytes - bytesBefore < windowBytesNeeded ? size * 4 : size
   }
   const last = found.slice(-request.limit).toReversed()
   const oldest = last.at(-1)
   return { kept: last, next: found.length > last.length && oldest ? oldest.offset : to }
 }
 
-const windowBytesWanted = 4 * 1024 * 1024
+const windowBytesNeeded = 4 * 1024 * 1024
 
 interface Window {
   readonly partition: number
   readonly from: number
   readonly to: number
   readonly mayStop: boolean
-  readonly spent: Spent
+  readonly spent: PageUsage
 }
 
 /**
@@ -225,7 +225,7 @@ async function keeperOf<T>(
   cluster: Cluster,
   request: PageRequest<T>,
   chunk: Chunk,
-  spent: Spent,
+  spent: PageUsage,
 ): Promise<(record: ReadRecord, kept: Kept<T>[]) => void> {
   const isReported = request.reportsUncommitted === true && request.isolation === 'read_uncommitted'
   const committed = { topic: request.topic, isolation: 'read_committed' } as const
@@ -246,7 +246,11 @@ function ofDamaged(error: unknown): null {
 }
 
 /** Reports a damaged batch in `spent`; the page continues after this chunk. */
-function* recordsOf(chunk: Chunk, isolation: IsolationLevel, spent: Spent): Generator<ReadRecord> {
+function* recordsOf(
+  chunk: Chunk,
+  isolation: IsolationLevel,
+  spent: PageUsage,
+): Generator<ReadRecord> {
   try {
     for (const record of readRecords(chunk, isolation, unpackedBytesMax)) {
       spent.scanned++
@@ -265,7 +269,7 @@ const unpackedBytesMax = 48 * 1024 * 1024
 interface PartitionOffset {
   readonly partition: number
   readonly offset: number
-  readonly spent: Spent
+  readonly spent: PageUsage
 }
 
 /**
@@ -333,7 +337,7 @@ export async function readRecord(
   { partition, offset }: { readonly partition: number; readonly offset: number },
 ): Promise<ReadRecord | undefined> {
   await cluster.topic(topic)
-  const spent: Spent = { scanned: 0, bytes: 0, untilMs: Number.POSITIVE_INFINITY, damaged: [] }
+  const spent: PageUsage = { scanned: 0, bytes: 0, untilMs: Number.POSITIVE_INFINITY, damaged: [] }
   const request = { topic, isolation: 'read_uncommitted' } as const
   const chunk = await fetchAt(cluster, request, { partition, offset, spent })
   if (chunk === undefined) return undefined

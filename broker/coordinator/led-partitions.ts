@@ -23,7 +23,7 @@ export interface CoordinatorPartition<Request> {
 }
 
 /** A periodic task for each partition. */
-export interface Upkeep<P> {
+export interface PeriodicTask<P> {
   readonly intervalMs: () => number
   readonly act: (partition: P) => void
 }
@@ -38,7 +38,7 @@ export interface LedPartitionsOptions<P> {
   /** The partition of a key. */
   readonly partitionFor: (key: string) => number
   readonly make: (leadership: { readonly partition: number; readonly leaderEpoch: number }) => P
-  readonly upkeep: readonly Upkeep<P>[]
+  readonly periodicTasks: readonly PeriodicTask<P>[]
   readonly timers: Timers
 }
 
@@ -51,7 +51,7 @@ export class LedPartitions<Request, P extends CoordinatorPartition<Request>> {
   readonly #options: LedPartitionsOptions<P>
   readonly #led = new Map<number, Led<P>>()
   /** Running timers by task; started with the first election. */
-  readonly #upkeep = new Map<Upkeep<P>, { cancel(): void }>()
+  readonly #periodicTasks = new Map<PeriodicTask<P>, { cancel(): void }>()
   #isClosed = false
 
   constructor(options: LedPartitionsOptions<P>) {
@@ -74,7 +74,8 @@ export class LedPartitions<Request, P extends CoordinatorPartition<Request>> {
     known?.partition.close()
     const created = this.#options.make({ partition, leaderEpoch })
     this.#led.set(partition, { partition: created, leaderEpoch })
-    if (this.#upkeep.size === 0) for (const task of this.#options.upkeep) this.#schedule(task)
+    if (this.#periodicTasks.size === 0)
+      for (const task of this.#options.periodicTasks) this.#schedule(task)
     await created.load()
   }
 
@@ -109,22 +110,22 @@ export class LedPartitions<Request, P extends CoordinatorPartition<Request>> {
 
   close(): void {
     this.#isClosed = true
-    for (const timer of this.#upkeep.values()) timer.cancel()
+    for (const timer of this.#periodicTasks.values()) timer.cancel()
     for (const partition of this.#led.keys()) this.onResigned(partition)
   }
 
-  #schedule(task: Upkeep<P>): void {
+  #schedule(task: PeriodicTask<P>): void {
     const timer = this.#options.timers.schedule(task.intervalMs(), () =>
-      this.#actOn([...this.all()], task),
+      this.#runFor([...this.all()], task),
     )
-    this.#upkeep.set(task, timer)
+    this.#periodicTasks.set(task, timer)
   }
 
   /**
    * Runs the task for one partition per iteration of the event loop, so that requests are handled
    * in between.
    */
-  #actOn(partitions: P[], task: Upkeep<P>): void {
+  #runFor(partitions: P[], task: PeriodicTask<P>): void {
     if (this.#isClosed) return
     const next = partitions.pop()
     if (next === undefined) {
@@ -132,6 +133,6 @@ export class LedPartitions<Request, P extends CoordinatorPartition<Request>> {
       return
     }
     task.act(next)
-    setImmediate(() => this.#actOn(partitions, task))
+    setImmediate(() => this.#runFor(partitions, task))
   }
 }

@@ -13,13 +13,13 @@ import {
 } from './share/state-records.ts'
 
 /** Returns the new value; null if it stays. Throws a DecodeError. */
-export type Lowering = (
+export type PositionLowering = (
   record: { readonly key: Buffer; readonly value: Buffer },
   endOf: (topic: string, partition: number) => number,
 ) => Buffer | null
 
 /** Topics are named by their names. */
-export const loweredOffset: Lowering = ({ key, value }, endOf) => {
+export const loweredOffset: PositionLowering = ({ key, value }, endOf) => {
   const record = readClassicRecord(decodeGroupRecordKey(key), value)
   if (record?.type !== 'offset' || record.value === null) return null
   const offset = endOf(record.key.topic, record.key.partition)
@@ -29,7 +29,7 @@ export const loweredOffset: Lowering = ({ key, value }, endOf) => {
 }
 
 /** Topics are named by their ids. */
-export const loweredShareState: Lowering = (record, endOf) => {
+export const loweredShareState: PositionLowering = (record, endOf) => {
   const decoded = decodeStateKey(record.key)
   if (decoded === undefined) return null
   const { key, type } = decoded

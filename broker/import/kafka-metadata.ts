@@ -76,7 +76,7 @@ async function readBatches(
     if (damage === null) return
     const head = Buffer.alloc(batchHeaderBytes)
     await opened.read(head, 0, head.length, position)
-    if (mayBeTorn && (damage.isCutShort || head.every((byte) => byte === 0))) return
+    if (mayBeTorn && (damage.isIncomplete || head.every((byte) => byte === 0))) return
     throw new ImportError(
       `${path} is damaged at byte ${position} (${damage.reason}): start Kafka, which repairs it ` +
         'from the other controllers, and stop it again',

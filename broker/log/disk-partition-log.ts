@@ -14,6 +14,10 @@ import type { LogConfig } from './log-config.ts'
 import type { LogEnvironment } from './log-environment.ts'
 import { storageError } from './log-errors.ts'
 import { type LogIdentity, LogState } from './log-state.ts'
+import { DiskLogCheck } from './maintenance/log-check.ts'
+import { LogMaintenance } from './maintenance/log-maintenance.ts'
+import { producersAt } from './maintenance/log-truncation.ts'
+import { decideRetention, endOf, wholeLimits } from './maintenance/retention.ts'
 import { LogMoving } from './move/log-moving.ts'
 import type {
   ActiveProducer,
@@ -41,17 +45,13 @@ import type { GuardedBatch, TransactionGuard } from './producer/transaction-guar
 import { LogReader } from './read/log-reader.ts'
 import type { FoundRecord } from './read/time-lookup.ts'
 import { RecoverySnapshots } from './recovery/take-snapshot.ts'
-import { DiskLogCheck } from './upkeep/log-check.ts'
-import { producersAt } from './upkeep/log-truncation.ts'
-import { LogUpkeep } from './upkeep/log-upkeep.ts'
-import { decideRetention, endOf, wholeLimits } from './upkeep/retention.ts'
 
 export class DiskPartitionLog implements LocalLog {
   readonly #state: LogState
   readonly #environment: CurrentEnvironment
   readonly #reader: LogReader
   readonly #appender: LogAppender
-  readonly #upkeep: LogUpkeep
+  readonly #maintenance: LogMaintenance
   readonly cleaning: LogCleaning
   readonly moving: LogMoving
   readonly recoverySnapshots: RecoverySnapshots
@@ -67,12 +67,12 @@ export class DiskPartitionLog implements LocalLog {
     this.#state = new LogState(identity, config, loaded)
     this.#environment = environment
     this.#reader = new LogReader(this.#state.segments)
-    this.#upkeep = new LogUpkeep(this.#state, environment, this.#reader)
-    this.#appender = new LogAppender(this.#state, environment, this.#upkeep)
-    this.#upkeep.attach(this.#appender.writer)
-    this.cleaning = new LogCleaning(this.#state, environment, this.#upkeep)
-    this.moving = new LogMoving(this.#state, environment, this.#upkeep, this.#appender.writer)
-    this.recoverySnapshots = new RecoverySnapshots(this.#state, environment, this.#upkeep)
+    this.#maintenance = new LogMaintenance(this.#state, environment, this.#reader)
+    this.#appender = new LogAppender(this.#state, environment, this.#maintenance)
+    this.#maintenance.attach(this.#appender.writer)
+    this.cleaning = new LogCleaning(this.#state, environment, this.#maintenance)
+    this.moving = new LogMoving(this.#state, environment, this.#maintenance, this.#appender.writer)
+    this.recoverySnapshots = new RecoverySnapshots(this.#state, environment, this.#maintenance)
   }
 
   get topic(): string {
@@ -148,7 +148,7 @@ export class DiskPartitionLog implements LocalLog {
   }
 
   saveAssignedEpoch(): Promise<void> {
-    return this.#upkeep.change(() => {
+    return this.#maintenance.change(() => {
       const { identity } = this.#state
       const { disk } = this.#environment.context.files
       return writePartitionMetadata(disk, identity.directory, identity)
@@ -172,11 +172,11 @@ export class DiskPartitionLog implements LocalLog {
   }
 
   get onOverdue(): ((overdue: Overdue) => void) | null {
-    return this.#upkeep.onOverdue
+    return this.#maintenance.onOverdue
   }
 
   set onOverdue(listener: ((overdue: Overdue) => void) | null) {
-    this.#upkeep.onOverdue = listener
+    this.#maintenance.onOverdue = listener
   }
 
   get undo(): LogUndo | null {
@@ -246,7 +246,7 @@ export class DiskPartitionLog implements LocalLog {
   async producersAt(offset: number): Promise<ProducerState> {
     const { first } = this.#state.segments
     // Retention may still be writing the snapshot that stands for the segments before it.
-    await this.#upkeep.alone(async () => {})
+    await this.#maintenance.runExclusively(async () => {})
     const producers = await this.#look(() => producersAt(this.#state, this.#environment, offset))
     if (first.baseOffset === this.#state.segments.first.baseOffset) return producers
     throw storageError(`${this.directory} lost segments while its producers were read`)
@@ -273,11 +273,11 @@ export class DiskPartitionLog implements LocalLog {
     // Records that arrive during the decision are not old.
     const ends = state.segments.all.map((_, index) => endOf(state, index))
     const nowMs = this.#environment.clock.nowMs()
-    const isWanted = () => first === state.segments.first
+    const shouldContinue = () => first === state.segments.first
     const limits = wholeLimits(state, finished)
-    const old = await this.#look(() => decideRetention(state, nowMs, isWanted, limits))
+    const old = await this.#look(() => decideRetention(state, nowMs, shouldContinue, limits))
     if (old.overdue !== undefined) this.onOverdue?.(old.overdue)
-    return isWanted() ? (ends[old.count - 1] ?? -1) : -1
+    return shouldContinue() ? (ends[old.count - 1] ?? -1) : -1
   }
 
   readTail(options: TailOptions): LogRead | null {
@@ -368,15 +368,15 @@ export class DiskPartitionLog implements LocalLog {
         `records before ${beforeOffset} of ${this.topic}-${this.partition} are not all committed`,
       )
     }
-    return this.#upkeep.deleteRecords(beforeOffset)
+    return this.#maintenance.deleteRecords(beforeOffset)
   }
 
   truncateTo(offset: number): Promise<void> {
-    return this.#upkeep.truncateTo(offset)
+    return this.#maintenance.truncateTo(offset)
   }
 
   truncateFullyAndStartAt(offset: number, producers?: Buffer): Promise<void> {
-    return this.#upkeep.restartAt(offset, producers)
+    return this.#maintenance.restartAt(offset, producers)
   }
 
   check(): LogCheck {
@@ -420,24 +420,24 @@ export class DiskPartitionLog implements LocalLog {
   }
 
   flush(): Promise<void> {
-    return this.#upkeep.flush()
+    return this.#maintenance.flush()
   }
 
-  /** Ends early when `isWanted` returns false. */
-  expireSegments(isWanted: () => boolean): Promise<boolean> {
-    return this.#upkeep.expireSegments(isWanted)
+  /** Ends early when `shouldContinue` returns false. */
+  expireSegments(shouldContinue: () => boolean): Promise<boolean> {
+    return this.#maintenance.expireSegments(shouldContinue)
   }
 
   applyRetention(): Promise<number> {
-    return this.#upkeep.applyRetention()
+    return this.#maintenance.applyRetention()
   }
 
   close(): Promise<void> {
-    return this.#upkeep.close()
+    return this.#maintenance.close()
   }
 
   /** Takes the log out of service for good, without flushing its data. */
   retire(): Promise<void> {
-    return this.#upkeep.retire()
+    return this.#maintenance.retire()
   }
 }

@@ -429,13 +429,13 @@ export class Connection {
       this.#mute = null
       this.#advance()
     }
-    const goOn = () => {
+    const proceed = () => {
       if (heldMs === allMs) return end()
       mute.holdsReceived = false
       mute.timer = setTimeout(end, allMs - heldMs)
       this.#advance()
     }
-    const mute = { timer: setTimeout(goOn, heldMs), holdsReceived: true, untilMs: nowMs + allMs }
+    const mute = { timer: setTimeout(proceed, heldMs), holdsReceived: true, untilMs: nowMs + allMs }
     this.#mute = mute
     this.#heldBackUntilMs = nowMs + heldMs
   }

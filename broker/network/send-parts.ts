@@ -156,14 +156,15 @@ function sendNow(socket: Socket, parts: readonly ResponsePart[], cursor: Cursor)
 /** Resolves in a later event-loop iteration, when the socket has room, has failed or is closed. */
 function nextTurn(socket: Socket): Promise<void> {
   return new Promise((resolve) => {
-    const goOn = () => {
-      socket.off('close', goOn)
+    const proceed = () => {
+      socket.off('close', proceed)
       resolve()
     }
-    // The listener also keeps `goOn` from being collected.
-    socket.on('close', goOn)
+    // The listener also keeps `proceed` from being collected.
+    socket.on('close', proceed)
     const descriptor = descriptorOf(socket)
-    if (descriptor === null || native.whenWritable?.(descriptor, goOn) !== true) setImmediate(goOn)
+    if (descriptor === null || native.whenWritable?.(descriptor, proceed) !== true)
+      setImmediate(proceed)
   })
 }
 

@@ -17,8 +17,8 @@ import {
 } from '../log/checkpoint/meta-properties.ts'
 import { cleanShutdownFile } from '../log/file-names.ts'
 import { randomUuid } from '../runtime/uuid.ts'
+import { requireCluster } from './configured-cluster.ts'
 import { refuseForeignDirectory } from './foreign-directory.ts'
-import { requireCluster } from './given-cluster.ts'
 import { refuseUnfinishedImport, takeOverImported } from './import-marks.ts'
 
 export interface NodeIdentity {
@@ -29,13 +29,16 @@ export interface NodeIdentity {
   readonly previousBrokerEpoch: number
 }
 
-export async function readIdentity(config: BrokerConfig, givenId?: string): Promise<NodeIdentity> {
+export async function readIdentity(
+  config: BrokerConfig,
+  configuredId?: string,
+): Promise<NodeIdentity> {
   const { metadataLogDir, nodeId } = config
-  const found = await checkDirectories(config, givenId)
+  const found = await checkDirectories(config, configuredId)
   await takeOverImported([metadataLogDir, ...config.logDirs])
   const directoryId = found.directoryId ?? (await newDirectoryId(metadataLogDir, nodeId, found))
   return {
-    clusterId: found.clusterId ?? givenId ?? null,
+    clusterId: found.clusterId ?? configuredId ?? null,
     directoryId,
     previousBrokerEpoch: await cleanStopEpoch(config.logDirs),
   }
@@ -44,7 +47,7 @@ export async function readIdentity(config: BrokerConfig, givenId?: string): Prom
 /** Only reads. Rejects if they are not for this node; returns what the metadata's says. */
 export async function checkDirectories(
   config: BrokerConfig,
-  givenId: string | undefined,
+  configuredId: string | undefined,
 ): Promise<Partial<MetaProperties>> {
   const { metadataLogDir, logDirs, nodeId } = config
   const directories = new Set([metadataLogDir, ...logDirs])
@@ -52,7 +55,7 @@ export async function checkDirectories(
   for (const directory of directories) await refuseForeignDirectory(directory)
   const found = (await readMetaProperties(nodeDisk, metadataLogDir)) ?? {}
   requireOwner(found, metadataLogDir, nodeId)
-  if (givenId !== undefined) requireCluster(found.clusterId ?? givenId, givenId)
+  if (configuredId !== undefined) requireCluster(found.clusterId ?? configuredId, configuredId)
   if (!config.isBroker) return found
   if (new Set(logDirs.map((path) => resolve(path))).size < logDirs.length) {
     throw new ConfigError(`log.dirs=${logDirs.join()} names a directory twice`)
@@ -61,7 +64,7 @@ export async function checkDirectories(
     // An unreadable directory goes offline when the logs are opened.
     const ofLogs = await readMetaProperties(nodeDisk, directory).catch(() => null)
     requireOwner(ofLogs, directory, nodeId)
-    const clusterId = found.clusterId ?? givenId
+    const clusterId = found.clusterId ?? configuredId
     if (clusterId !== undefined) requireMember(ofLogs, directory, clusterId)
   }
   return found

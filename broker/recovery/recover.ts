@@ -21,7 +21,7 @@ import { systemClock } from '../runtime/system-time.ts'
 import { nextQuorumFile, replacedQuorumFile, writeCopyFile } from './copy-file.ts'
 import { askBucket, type ClaimResult } from './referee.ts'
 import { copyAtPath, type Survey, type SurveyOptions, type SurveyResult, survey } from './survey.ts'
-import { decideRecovery, directoriesOf, unheard, type Verdict } from './verdict.ts'
+import { decideRecovery, directoriesOf, unanswered, type Verdict } from './verdict.ts'
 
 export interface RecoveryOptions extends Omit<SurveyOptions, 'keys' | 'isStopped'> {
   /** A file to found the quorum from, in place of the newest copy. */
@@ -30,7 +30,7 @@ export interface RecoveryOptions extends Omit<SurveyOptions, 'keys' | 'isStopped
 
 export interface RecoveryPlan {
   readonly results: readonly SurveyResult[]
-  readonly unheard: readonly SurveyResult[]
+  readonly unanswered: readonly SurveyResult[]
   readonly verdict: Verdict
   readonly isStopped: boolean
   /** Null unless the verdict is `lost`. */
@@ -40,9 +40,9 @@ export interface RecoveryPlan {
 export interface Founding {
   readonly source: string
   readonly header: CopyHeader
-  readonly perils: Refounded['perils']
+  readonly risks: Refounded['risks']
   /** What the bucket knows of other recoveries. */
-  readonly ruling: ClaimResult
+  readonly claimResult: ClaimResult
   /** Records this recovery in the bucket, unless another was first and this does not insist. */
   claim(insists: boolean): Promise<ClaimResult>
   /** Only for a stopped node. */
@@ -73,7 +73,7 @@ export async function withRecoveryPlan(
     const founding = isNeeded ? await foundingOf(base, found, identity, { ...options, keys }) : null
     await use({
       results,
-      unheard: unheard(results, config.nodeId),
+      unanswered: unanswered(results, config.nodeId),
       verdict,
       isStopped,
       founding,
@@ -117,15 +117,15 @@ async function foundingOf(
     const claim = { name: nameInBucket(base), seenAtMs, recoveredAtMs, insists }
     return askBucket({ config, brokers, credentials: keys.toBrokers }, claim)
   }
-  const ruling = await ask(0, false)
+  const claimResult = await ask(0, false)
   const nowMs = Math.floor(systemClock.nowMs())
-  const rivalAtMs = ruling.kind === 'taken' ? ruling.atMs : 0
+  const rivalAtMs = claimResult.kind === 'taken' ? claimResult.atMs : 0
   const { nodeId } = config
   const leastMs = Math.max(nowMs, seenAtMs + 1, rivalAtMs + 1, highest('offset') + 1)
   const recoveredAtMs = foundingTime(nodeId, leastMs)
   // A chosen file may be old, and its disks gone.
   const current = results.flatMap((one) => (one.source === chosen ? [] : (one.header ?? [])))
-  const { image, perils } = refound(base, {
+  const { image, risks } = refound(base, {
     nowMs,
     recoveredAtMs,
     newest: chosen === undefined || newest === null ? undefined : imageOfCopy(newest.copy),
@@ -140,6 +140,6 @@ async function foundingOf(
     await writeCopyFile(nodeDisk, join(folder, nextQuorumFile), next)
   }
   const claim = async (insists: boolean) =>
-    ruling.kind === 'unknown' ? ruling : ask(recoveredAtMs, insists)
-  return { source, header: copy.header, perils, ruling, claim, execute }
+    claimResult.kind === 'unknown' ? claimResult : ask(recoveredAtMs, insists)
+  return { source, header: copy.header, risks, claimResult, claim, execute }
 }

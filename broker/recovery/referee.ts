@@ -44,7 +44,7 @@ export function serveClaims(server: GrpcServer, config: BrokerConfig): void {
   server.add(Recoveries, { claim })
 }
 
-export interface Referees {
+export interface BucketAccess {
   readonly config: BrokerConfig
   /** The brokers that have answered. */
   readonly brokers: readonly Address[]
@@ -57,8 +57,8 @@ export type ClaimResult =
   | { readonly kind: 'unknown'; readonly reason: string }
 
 /** Asks one after the other, until one has reached the bucket. */
-export async function askBucket(referees: Referees, claim: RecoveryClaim): Promise<ClaimResult> {
-  const { config, brokers, credentials } = referees
+export async function askBucket(access: BucketAccess, claim: RecoveryClaim): Promise<ClaimResult> {
+  const { config, brokers, credentials } = access
   const ways = [
     ...(config.isBroker ? [() => claimHere(config, claim)] : []),
     ...brokers.map((address) => () => claimThrough(address, credentials, claim)),

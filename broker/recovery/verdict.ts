@@ -36,7 +36,7 @@ export function decideRecovery(results: readonly SurveyResult[]): Verdict {
 }
 
 /** The silent sources that no answer stands for: they may have a newer copy, or a quorum. */
-export function unheard(results: readonly SurveyResult[], ownId: number): SurveyResult[] {
+export function unanswered(results: readonly SurveyResult[], ownId: number): SurveyResult[] {
   const headers = results.flatMap(({ header }) => header ?? [])
   return results.filter(({ nodeId, isSilentBroker = false }) => {
     // A controller that has restarted does not know that its last entries were committed, however

@@ -77,7 +77,7 @@ export class OnDemandThread<Request, Answer> {
     if (job === undefined) {
       const { timers, idleMsMax = idleMsMaxDefault } = this.#options
       if (idleMsMax === Number.POSITIVE_INFINITY) return
-      this.#timer = timers.schedule(idleMsMax, () => void this.#dismiss())
+      this.#timer = timers.schedule(idleMsMax, () => void this.#stopThread())
       return
     }
     try {
@@ -89,7 +89,7 @@ export class OnDemandThread<Request, Answer> {
       this.#worker.postMessage(request, this.#options.moved?.(request) ?? [])
       this.#limitCpu(this.#worker, job)
     } catch (error) {
-      this.#breakOff(job, error)
+      this.#abort(job, error)
     }
   }
 
@@ -106,8 +106,8 @@ export class OnDemandThread<Request, Answer> {
       startMs ??= usedMs
       if (usedMs - startMs <= cpuMsMax) return this.#limitCpu(worker, job, startMs)
       // Native code ends late, and such threads must not pile up.
-      await this.#dismiss()
-      this.#breakOff(job, new ThreadEndedError(false))
+      await this.#stopThread()
+      this.#abort(job, new ThreadEndedError(false))
     }
     this.#timer = timers.schedule(cpuCheckMs, () => void check())
   }
@@ -126,13 +126,13 @@ export class OnDemandThread<Request, Answer> {
     worker.on('exit', () => {
       if (this.#worker !== worker) return
       this.#worker = null
-      this.#breakOff(this.#jobs[0], new ThreadEndedError(false))
+      this.#abort(this.#jobs[0], new ThreadEndedError(false))
     })
     return worker
   }
 
   /** Fails only the current request; the others continue with a new thread. */
-  #breakOff(job: Job<Request, Answer> | undefined, error: unknown): void {
+  #abort(job: Job<Request, Answer> | undefined, error: unknown): void {
     if (job === undefined || this.#jobs[0] !== job) return
     this.#jobs.shift()
     job.reject(error)
@@ -144,10 +144,10 @@ export class OnDemandThread<Request, Answer> {
     this.#isClosed = true
     this.#timer?.cancel()
     for (const { reject } of this.#jobs.splice(0)) reject(new ThreadEndedError(true))
-    await this.#dismiss()
+    await this.#stopThread()
   }
 
-  async #dismiss(): Promise<void> {
+  async #stopThread(): Promise<void> {
     const worker = this.#worker
     // Requests that arrive before it has ended use a new thread.
     this.#worker = null

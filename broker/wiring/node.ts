@@ -7,7 +7,7 @@ import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { nativeState, turnOffNative } from '@samsa/proto/record/native'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { ControllerThread } from '../controller-thread/controller-thread.ts'
-import { checkGivenCluster, requireImport } from '../node/given-cluster.ts'
+import { checkConfiguredCluster, requireImport } from '../node/configured-cluster.ts'
 import { heapBytesMax } from '../node/heap-limit.ts'
 import { type NodeIdentity, readIdentity } from '../node/identity.ts'
 import { type OpenedKeys, openKeys } from '../node/node-keys.ts'
@@ -28,7 +28,7 @@ export interface NodeOptions {
   readonly clusterId?: string | undefined
   readonly logger: Logger
   /** The audit log; `logger` by default. */
-  readonly auditEvents?: Logger
+  readonly auditLogger?: Logger
   /** Called when samsa.log.level changes at run time. */
   readonly onLogLevel?: (level: string) => void
   /** Aborts the start, even while it waits for other nodes. */
@@ -114,7 +114,7 @@ class Node {
     // Cannot reject: nothing has been closed yet.
     void this.#opened.add(() => keys.close())
     this.#file = options.config
-    this.#auditLog = new AuditLog(this.#file, this.#registry, options.auditEvents ?? options.logger)
+    this.#auditLog = new AuditLog(this.#file, this.#registry, options.auditLogger ?? options.logger)
     void this.#opened.add(() => this.#auditLog.audit.close())
     this.#link = {
       config: options.config,
@@ -155,8 +155,9 @@ class Node {
     const http = await this.#openHttp(cluster)
     await copies.serveCopyUntil(cluster.client.start(), link)
     if (stored.offset < 0) requireImport(this.#file, cluster.client.image())
-    const { clusterId: givenId } = this.#options
-    if (givenId !== undefined) await checkGivenCluster(this.#file, cluster.client.image(), givenId)
+    const { clusterId: configuredId } = this.#options
+    if (configuredId !== undefined)
+      await checkConfiguredCluster(this.#file, cluster.client.image(), configuredId)
     const broker = this.#file.isBroker ? await this.#makeBroker(Broker, cluster) : null
     const opened = await broker?.start()
     if (this.#closing !== null) throw new Error('the node was closed while it started')

@@ -62,7 +62,7 @@ export interface CommandEntry {
    * Whether it continues after the reader has closed stdout. For commands that print before they
    * have made all their changes or reported the failed ones.
    */
-  readonly outlivesReader?: boolean
+  readonly ignoresClosedStdout?: boolean
   load(): Promise<Command>
 }
 

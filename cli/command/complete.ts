@@ -82,11 +82,11 @@ function ofCommand(
   }
   // The topic of `produce` is followed by files.
   const [first = '', rest] = command.positionals.split(' ')
-  const isFirstGiven = args.slice(0, -1).some((word, at) => {
+  const isFirstProvided = args.slice(0, -1).some((word, at) => {
     if (word.startsWith('-')) return /^(-t|--topic)/.test(word)
     return valuedOption(options, args[at - 1] ?? '') === undefined
   })
-  return valuesOf('', rest !== undefined && isFirstGiven ? rest : first)
+  return valuesOf('', rest !== undefined && isFirstProvided ? rest : first)
 }
 
 function valuedOption(options: OptionTable, word: string) {

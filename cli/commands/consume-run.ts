@@ -91,7 +91,7 @@ export class ConsumeRun {
     if (unread.length > 0) throw unreadableError(unread)
   }
 
-  throwIfShort(): void {
+  throwIfIncomplete(): void {
     const { maxMessages, timeout } = this.#options
     const { records } = this.#printer.amount
     const isShort = maxMessages !== undefined && records < maxMessages

@@ -148,7 +148,7 @@ Examples:
       progress.close()
     }
     if (!options.quiet) await note(io, progress.summary())
-    run.throwIfShort()
+    run.throwIfIncomplete()
   },
 })
 

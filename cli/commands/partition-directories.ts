@@ -15,7 +15,7 @@ import { type ClientInvocation, defineClientCommand } from '../command/client-co
 import { flag, integers, type OptionTable, text } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, printJson } from '../format/print.ts'
-import { cancel, carryOut } from './partition-directory-moves.ts'
+import { cancel, executeMoves } from './partition-directory-moves.ts'
 import {
   directoriesJson,
   printMoves,
@@ -65,7 +65,7 @@ Examples:
     else await printMoves(io, directories, moves)
     if (moves.length === 0) return
     if (!values.execute && !values.yes) return json ? undefined : await note(io, executeHint)
-    await carryOut(cluster, io, moves, { ...values, json })
+    await executeMoves(cluster, io, moves, { ...values, json })
   },
 })
 

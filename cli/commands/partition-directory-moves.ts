@@ -26,7 +26,7 @@ const pollMs = 1000
 const rateConfig = 'replica.alter.log.dirs.io.max.bytes.per.second'
 
 /** Starts all moves first, then throws if some were refused. */
-export async function carryOut(
+export async function executeMoves(
   cluster: Cluster,
   io: Io,
   moves: readonly Move[],

@@ -52,7 +52,7 @@ export async function noteTieredMoves(cluster: Cluster, io: Io, plan: Plan): Pro
 }
 
 /** Starts all moves first, then throws if some were refused. */
-export async function carryOut(
+export async function executeMoves(
   cluster: Cluster,
   io: Io,
   plan: Plan,

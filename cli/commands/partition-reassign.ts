@@ -13,7 +13,7 @@ import {
   type Reassignment,
 } from '@samsa/kafka-client/partitions'
 import type { Plan } from '@samsa/kafka-client/plan/model'
-import { givenPlan, makePlan } from '@samsa/kafka-client/plan/plan'
+import { makePlan, providedPlan } from '@samsa/kafka-client/plan/plan'
 import { removeThrottles } from '@samsa/kafka-client/throttles'
 import { fileText } from '@samsa/proto/text'
 import { isChosen, type PartitionChoice, parsePartitions } from '../command/arguments.ts'
@@ -25,7 +25,7 @@ import { planJson, printPlan } from '../format/plan.ts'
 import { parsePlanFile } from '../format/plan-file.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 import {
-  carryOut,
+  executeMoves,
   noteTieredMoves,
   removeThrottlesOf,
   throwRefused,
@@ -75,7 +75,7 @@ Examples:
     await noteTieredMoves(cluster, io, plan)
     if (plan.moves.length === 0) return
     if (!values.execute && !values.yes) return json ? undefined : await note(io, executeHint)
-    await carryOut(cluster, io, plan, { ...values, json })
+    await executeMoves(cluster, io, plan, { ...values, json })
   },
 })
 
@@ -87,7 +87,7 @@ async function planFor(
     if (values.missingReplicas) throw new UsageError('give one of --plan and --missing-replicas')
     if (choices.length > 0) throw new UsageError('--plan says which partitions: name no topics')
     const requested = parsePlanFile(readPlan(values.plan))
-    return givenPlan(await survey(cluster), requested)
+    return providedPlan(await survey(cluster), requested)
   }
   if (choices.length === 0 && !values.missingReplicas) {
     throw new UsageError('name topics, or give --plan or --missing-replicas')

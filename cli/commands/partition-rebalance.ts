@@ -6,7 +6,7 @@ import { defineClientCommand } from '../command/client-command.ts'
 import { flag, integers } from '../command/options.ts'
 import { planJson, printPlan } from '../format/plan.ts'
 import { note, printJson } from '../format/print.ts'
-import { carryOut, noteTieredMoves } from './partition-moves.ts'
+import { executeMoves, noteTieredMoves } from './partition-moves.ts'
 import { executeHint, moveOptions } from './partition-options.ts'
 import { checkChoices, survey, targetsOf } from './partition-survey.ts'
 
@@ -41,6 +41,6 @@ Examples:
     await noteTieredMoves(cluster, io, plan)
     if (plan.moves.length === 0) return
     if (!options.execute && !options.yes) return json ? undefined : await note(io, executeHint)
-    await carryOut(cluster, io, plan, { ...options, json })
+    await executeMoves(cluster, io, plan, { ...options, json })
   },
 })

@@ -35,7 +35,7 @@ export function recoverQuorum(options: RecoverArguments, io: Io): Promise<void> 
     const addresses = sources.filter(isAddress).flatMap(parseAddresses)
     const paths = sources.filter((source) => !isAddress(source))
     const survey = { config, logger, addresses, paths, chosen: options.use }
-    return withRecoveryPlan(survey, (plan) => carryOut(plan, options, io))
+    return withRecoveryPlan(survey, (plan) => execute(plan, options, io))
   })
 }
 
@@ -55,16 +55,16 @@ function contentOf({ header, problem }: SurveyResult): string {
   return `a copy of ${new Date(header.savedAtMs).toISOString()}`
 }
 
-async function carryOut(plan: RecoveryPlan, options: RecoverArguments, io: Io): Promise<void> {
+async function execute(plan: RecoveryPlan, options: RecoverArguments, io: Io): Promise<void> {
   const { founding } = plan
   const rows = plan.results.toSorted((a, b) => (a.nodeId ?? -1) - (b.nodeId ?? -1))
   await printTable(io, columns, rows)
   const outcome = founding === null ? [whyNot(plan.verdict)] : consequencesOf(founding)
   for (const line of outcome) await note(io, line)
   if (founding !== null) {
-    const obstacle = obstacleOf(plan, options) ?? objectionOf(founding.ruling, options)
+    const obstacle = obstacleOf(plan, options) ?? claimProblemOf(founding.claimResult, options)
     if (!options.execute) return note(io, obstacle ?? '--execute founds the quorum')
-    const refusal = obstacle ?? objectionOf(await founding.claim(options.ignoreBucket), options)
+    const refusal = obstacle ?? claimProblemOf(await founding.claim(options.ignoreBucket), options)
     if (refusal !== null) throw new CommandError(`nothing was changed: ${refusal}`)
     await founding.execute()
     await note(io, 'done: start this node, and then make the others voters by samsa quorum add')
@@ -89,7 +89,7 @@ function whyNot(verdict: Verdict): string {
   throw new CommandError('no copy of the metadata was found: name a broker by --from')
 }
 
-function consequencesOf({ source, header, perils }: Founding): string[] {
+function consequencesOf({ source, header, risks }: Founding): string[] {
   const { clusterId, offset, topicCount, savedAtMs } = header
   const since = savedAtMs === 0 ? 'that offset' : new Date(savedAtMs).toISOString()
   const about = (partitions: readonly string[], what: string) =>
@@ -97,9 +97,9 @@ function consequencesOf({ source, header, perils }: Founding): string[] {
       ? []
       : [`${counted(partitions.length, 'partition')} ${what}: ${someOf(partitions)}`]
   const atRisk = [
-    ...about(perils.lost, 'with NO replica left, until samsa partition elect --unclean'),
-    ...about(perils.behind, 'with only replicas that may LACK acknowledged records'),
-    ...about(perils.waiting, 'waiting for a broker that did not answer'),
+    ...about(risks.lost, 'with NO replica left, until samsa partition elect --unclean'),
+    ...about(risks.behind, 'with only replicas that may LACK acknowledged records'),
+    ...about(risks.waiting, 'waiting for a broker that did not answer'),
   ]
   return [
     `cluster ${clusterId} goes on from ${source}: offset ${offset}, ${counted(topicCount, 'topic')}`,
@@ -108,15 +108,15 @@ function consequencesOf({ source, header, perils }: Founding): string[] {
   ]
 }
 
-function objectionOf(ruling: ClaimResult, { force, ignoreBucket }: RecoverArguments) {
-  if (ignoreBucket || ruling.kind === 'free') return null
+function claimProblemOf(claimResult: ClaimResult, { force, ignoreBucket }: RecoverArguments) {
+  if (ignoreBucket || claimResult.kind === 'free') return null
   // A recovery that has heard every node does not wait for the store.
-  if (ruling.kind === 'unknown' && !force) return null
+  if (claimResult.kind === 'unknown' && !force) return null
   const risk = 'if you are sure that no other quorum runs or will start, go on by --ignore-bucket'
-  if (ruling.kind === 'unknown') {
-    return `the bucket cannot be asked about other recoveries (${ruling.reason}): ${risk}`
+  if (claimResult.kind === 'unknown') {
+    return `the bucket cannot be asked about other recoveries (${claimResult.reason}): ${risk}`
   }
-  const at = new Date(ruling.atMs).toISOString()
+  const at = new Date(claimResult.atMs).toISOString()
   return `the bucket knows another recovery, of ${at}: join its controller, or ${risk}`
 }
 
@@ -124,12 +124,12 @@ function obstacleOf(plan: RecoveryPlan, { force, members }: RecoverArguments) {
   if (!plan.isStopped) return 'this node is running: stop it before --execute'
   // The metadata still names controllers that were removed.
   const ids = members?.split(',').map(Number)
-  const unheard = plan.unheard.filter(
+  const unanswered = plan.unanswered.filter(
     ({ nodeId }) => nodeId === null || (ids?.includes(nodeId) ?? true),
   )
-  if (unheard.length === 0 || force) return null
+  if (unanswered.length === 0 || force) return null
   return (
     'a node that does not answer may have newer metadata: start it, name its log directory by ' +
-    `--from, or go on without it by --force (${someOf(unheard.map(({ source }) => source))})`
+    `--from, or go on without it by --force (${someOf(unanswered.map(({ source }) => source))})`
   )
 }

@@ -35,7 +35,7 @@ export function memoryLimitBytes(
 }
 
 /** The limit for each of the nodes that share one. They also share their code, so less may do. */
-export function shareOf(limitBytes: number | null, nodes: number): number | null {
+export function limitPerNode(limitBytes: number | null, nodes: number): number | null {
   return limitBytes === null ? null : Math.max(memoryLimitBytesMin, Math.floor(limitBytes / nodes))
 }
 

@@ -7,7 +7,7 @@ import { withTimeout } from '@samsa/proto/with-timeout'
 import { type Io, write } from '../command/io.ts'
 import { CommandError } from '../errors.ts'
 import type { Beside } from './beside.ts'
-import { memoryLimitBytes, shareOf } from './memory-limit.ts'
+import { limitPerNode, memoryLimitBytes } from './memory-limit.ts'
 import { type ExitStatus, NodeProcess } from './node-process.ts'
 
 export interface ClusterNode {
@@ -41,7 +41,7 @@ export async function serveCluster(
   nodes: readonly ClusterNode[],
   { addresses, bucket, hint, io, beside }: ServeClusterOptions,
 ): Promise<void> {
-  const limitBytes = shareOf(memoryLimitBytes(io.env), nodes.length)
+  const limitBytes = limitPerNode(memoryLimitBytes(io.env), nodes.length)
   // Each node prints the same report before its ready line.
   const report = new Set<string>()
   const processes = nodes.map(({ id, configFile }) => {

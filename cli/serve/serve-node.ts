@@ -108,13 +108,13 @@ async function start(
       logger.level = level
     }
     // Has its own level, so that samsa.log.level does not suppress audit events.
-    const auditEvents = logger.child({ name: 'samsa.audit' }, { level: 'info' })
+    const auditLogger = logger.child({ name: 'samsa.audit' }, { level: 'info' })
     const nodeOptions = env?.['NODE_OPTIONS'] ?? ''
     return await startNode({
       config,
       clusterId,
       logger,
-      auditEvents,
+      auditLogger,
       onLogLevel,
       signal,
       nodeOptions,

@@ -66,7 +66,7 @@ interface Condition {
   readonly part: (typeof parts)[number]
   readonly path: readonly string[]
   readonly operator: (typeof operators)[number]
-  readonly wanted: string
+  readonly needle: string
 }
 
 function parseCondition(text: string): Condition {
@@ -86,7 +86,7 @@ function parseCondition(text: string): Condition {
     part: part ?? 'value',
     path: part === undefined ? names : names.slice(1),
     operator,
-    wanted: folded(expected.replace(/^(["'])(.*)\1$/, '$2')),
+    needle: folded(expected.replace(/^(["'])(.*)\1$/, '$2')),
   }
 }
 
@@ -133,10 +133,10 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /** A record without the field matches no condition, not even '!='. */
-function holds({ operator, wanted }: Condition, values: readonly string[]): boolean {
+function holds({ operator, needle }: Condition, values: readonly string[]): boolean {
   const texts = values.map(folded)
-  if (operator === '~') return texts.some((one) => one.includes(wanted))
-  const signs = texts.map((one) => compare(one, wanted))
+  if (operator === '~') return texts.some((one) => one.includes(needle))
+  const signs = texts.map((one) => compare(one, needle))
   if (operator === '!=') return signs.length > 0 && !signs.includes('=')
   return signs.some((sign) => sign !== null && operator.includes(sign))
 }

@@ -246,10 +246,10 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     await node.start()
     await node.delivered()
     this.#transport.expect(membersOf(node.status.configuration))
-    this.#joinIfWanted(node)
+    this.#joinIfNeeded(node)
   }
 
-  #joinIfWanted(node: RaftNode): void {
+  #joinIfNeeded(node: RaftNode): void {
     const { autoJoin, ownAddress, clusterId, events, nodeId, voters } = this.#options
     const isVoter = () => votersOf(node.status.configuration).has(this.id)
     const isFollowing = () =>

@@ -32,7 +32,7 @@ export type PartitionRisk = 'waiting' | 'behind' | 'lost'
 export interface Refounded {
   readonly image: MetadataImage
   /** Partitions as topic:index. */
-  readonly perils: Readonly<Record<PartitionRisk, readonly string[]>>
+  readonly risks: Readonly<Record<PartitionRisk, readonly string[]>>
 }
 
 export function refound(copy: MetadataImage, options: Refounding): Refounded {
@@ -45,13 +45,13 @@ export function refound(copy: MetadataImage, options: Refounding): Refounded {
     draft.brokers.set(broker.id, { ...broker, fenced: true })
   }
 
-  const perils: Record<PartitionRisk, string[]> = { waiting: [], behind: [], lost: [] }
+  const risks: Record<PartitionRisk, string[]> = { waiting: [], behind: [], lost: [] }
   for (const topic of copy.topicsById.values()) {
     for (const partition of topic.partitions) {
       const { isr, peril: risk } = electable(partition, (id) =>
         survivalOf(id, partition, copy, options),
       )
-      if (risk !== null) perils[risk].push(`${topic.name}:${partition.index}`)
+      if (risk !== null) risks[risk].push(`${topic.name}:${partition.index}`)
       const known = options.newest?.topicsById.get(topic.id)?.partitions[partition.index]
       const leaderEpoch = Math.max(partition.leaderEpoch, known?.leaderEpoch ?? 0)
       draft.setPartition(topic, {
@@ -68,7 +68,7 @@ export function refound(copy: MetadataImage, options: Refounding): Refounded {
   // Brokers that still run take a snapshot only if it is ahead of them. No cluster keeps up one
   // record a millisecond.
   const offset = Math.max(copy.offset + epochGap, options.recoveredAtMs)
-  return { image: draft.finish(offset, -1).image, perils }
+  return { image: draft.finish(offset, -1).image, risks }
 }
 
 type Survival = 'survived' | 'lost' | 'unknown'

@@ -228,7 +228,7 @@ export class BrokerSessions {
   #step(input: SessionInput): void {
     const effects = this.#tracker.step(this.#options.clock.nowMs(), input)
     this.#endRest()
-    for (const effect of effects) this.#carryOut(effect)
+    for (const effect of effects) this.#execute(effect)
     for (const session of this.#open.values()) this.#answerIfChanged(session)
   }
 
@@ -263,7 +263,7 @@ export class BrokerSessions {
     stream.end()
   }
 
-  #carryOut(effect: SessionEffect): void {
+  #execute(effect: SessionEffect): void {
     const { brokerId, epoch } = effect
     const { controller } = this.#options
     switch (effect.type) {

@@ -61,7 +61,7 @@ export function makePlan(request: PlanRequest): Plan {
 }
 
 /** A plan written by the user: checks it and computes its effects. */
-export function givenPlan(
+export function providedPlan(
   request: Pick<PlanRequest, 'brokers' | 'partitions'>,
   desired: readonly { topic: string; index: number; replicas: readonly number[] }[],
 ): Plan {

@@ -74,7 +74,7 @@ export class SchemaRegistry {
     const url = path`/subjects/${subject}/versions/${version}?deleted=${deleted}`
     const what = `${version === 'latest' ? '' : `version ${version} of `}subject ${subject}`
     const found = await this.#definition<Version>(url, what)
-    if (![found.id, found.version].every(Number.isInteger)) throw strange()
+    if (![found.id, found.version].every(Number.isInteger)) throw unexpectedResponse()
     return { ...found, subject }
   }
 
@@ -109,7 +109,7 @@ export class SchemaRegistry {
     const { status, body } = await response
     const answer = jsonIn(body)
     if (status === 200) {
-      if (answer === null) throw strange()
+      if (answer === null) throw unexpectedResponse()
       return answer as T
     }
     if (status === 404 && method === 'GET') {
@@ -122,16 +122,16 @@ export class SchemaRegistry {
   async #definition<T extends Definition>(url: string, what: string): Promise<T> {
     const found = await this.ask<T>('GET', url, what)
     const references = found.references ?? []
-    if (!Array.isArray(references)) throw strange()
+    if (!Array.isArray(references)) throw unexpectedResponse()
     const texts = [found.schema, ...references.flatMap((one) => [one?.name, one?.subject])]
-    if (texts.some((one) => typeof one !== 'string')) throw strange()
+    if (texts.some((one) => typeof one !== 'string')) throw unexpectedResponse()
     return found
   }
 
   async #list<T>(url: string, what: string, type: 'string' | 'number'): Promise<T[]> {
     const found = await this.ask('GET', url, what)
     if (Array.isArray(found) && found.every((one) => typeof one === type)) return found
-    throw strange()
+    throw unexpectedResponse()
   }
 }
 
@@ -149,7 +149,7 @@ function jsonIn(body: Buffer): { readonly message?: unknown } | null {
   }
 }
 
-function strange(): ClientError {
+function unexpectedResponse(): ClientError {
   return new ClientError(
     "that is not a schema registry with Confluent's API: Apicurio's is at /apis/ccompat/v7",
   )

@@ -40,11 +40,11 @@ export class Batch<Item, Result> {
     this.#timer = null
     const calls = this.#waiting
     this.#waiting = []
-    if (calls.length > 0) void this.#carryOut(calls)
+    if (calls.length > 0) void this.#execute(calls)
   }
 
   /** Never rejects. */
-  async #carryOut(calls: readonly Waiting<Item, Result>[]): Promise<void> {
+  async #execute(calls: readonly Waiting<Item, Result>[]): Promise<void> {
     try {
       const results = await this.#options.run(calls.map(({ item }) => item))
       for (const [index, call] of calls.entries()) call.resolve(results[index] as Result)

@@ -16,7 +16,7 @@ export const issuerPem = (listener: string) => `listener-${listener}-issuer.pem`
 export const isListenerPem = (file: string) => file.startsWith('listener-')
 
 /** The files in a node's Secret that come from Secrets of the user. */
-export function givenFilesOf({ name, certificate, authentication }: Listener): string[] {
+export function providedFilesOf({ name, certificate, authentication }: Listener): string[] {
   return [
     ...(certificate === undefined ? [] : [listenerPem(name)]),
     ...(authentication?.tlsTrustedCertificates === undefined ? [] : [issuerPem(name)]),

@@ -3,9 +3,9 @@
 // when a pod is created, and charts put checksums there to cause a restart.
 
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import type { MetadataTemplate } from './given-metadata.ts'
 import type { NodePool } from './names.ts'
 import { asObject, isRecord } from './template.ts'
+import type { MetadataTemplate } from './template-metadata.ts'
 
 /** Read from running pods by autoscalers, the descheduler, Prometheus and Velero. */
 const liveKey =

@@ -5,10 +5,9 @@ import { createHash } from 'node:crypto'
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { encryptionVolumes } from './encryption.ts'
-import { withGivenMetadata } from './given-metadata.ts'
 import { imageOf, type NodeImage, pullSecretsOf } from './image.ts'
 import { identityPem, nodesAuthority, operatorAuthority } from './inner-security.ts'
-import { certificatesDir, clientsAuthority, givenFilesOf, nodePem } from './listener-security.ts'
+import { certificatesDir, clientsAuthority, nodePem, providedFilesOf } from './listener-security.ts'
 import { metricsTokenSource } from './metrics-access.ts'
 import {
   annotationKeys,
@@ -31,6 +30,7 @@ import { type Recovery, recoveryParts } from './recovery.ts'
 import { restrictedContainer, restrictedPod } from './security-context.ts'
 import { dataRoot, type NodeProperties } from './server-properties.ts'
 import { asObject, merged, withTemplate } from './template.ts'
+import { withTemplateMetadata } from './template-metadata.ts'
 
 export const containerName = 'samsa'
 /** Time for a stopping node to hand over its leaderships and then close its logs. */
@@ -133,7 +133,7 @@ export function pod(facts: PodFacts): KubeObject {
     metadata: { ...metadata, annotations },
     spec: whole,
   }
-  const labelled = withGivenMetadata(built, liveMetadata(cluster, node.pool))
+  const labelled = withTemplateMetadata(built, liveMetadata(cluster, node.pool))
   const usual = withTemplate(labelled, node.pool.template?.pod) as DesiredPod
   const own = usual.spec.containers.find((one) => one.name === containerName) ?? {}
   const recovery = facts.recovery ? recoveryParts(facts.recovery, own, facts.image.name) : {}
@@ -233,7 +233,7 @@ function certificateSources(owner: KafkaCluster, pod: string): unknown {
         ['tls.key', 'tls.key'],
         [nodePem, nodePem],
         ...listenersOf(owner)
-          .flatMap(givenFilesOf)
+          .flatMap(providedFilesOf)
           .map((file): [string, string] => [file, file]),
       ]),
       source(`${cluster}-cluster-ca-cert`, [['ca.crt', 'cluster-ca.crt']]),

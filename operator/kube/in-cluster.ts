@@ -26,7 +26,7 @@ export function inClusterAccess({
   const tokenPath = join(folder, 'token')
   if (host === undefined || env['KUBECONFIG'] !== undefined || !existsSync(tokenPath)) return null
   const server = `https://${host.includes(':') ? `[${host}]` : host}:${port}`
-  const material = new Fresh(nowMs, async () => ({
+  const material = new Cached(nowMs, async () => ({
     token: (await readFile(tokenPath, 'utf8')).trim(),
     authority: await readFile(join(folder, 'ca.crt')),
   }))
@@ -42,7 +42,7 @@ export function inClusterAccess({
 }
 
 /** Caches a value for a while. If a read fails, the previous value stays in use. */
-class Fresh<T> {
+class Cached<T> {
   readonly #nowMs: () => number
   readonly #read: () => Promise<T>
   #known: T | null = null

@@ -135,11 +135,11 @@ export class LeaderLease {
   async #write(before: Lease | null): Promise<void> {
     const { client, timers } = this.#options
     const askedAtMs = timers.nowMs()
-    const mine = this.#mine(before)
+    const ownLease = this.#ownLease(before)
     const written = await this.#ask((signal) =>
       before === null
-        ? client.create<Lease>(kinds.lease, mine, signal)
-        : client.replace<Lease>(kinds.lease, mine, signal),
+        ? client.create<Lease>(kinds.lease, ownLease, signal)
+        : client.replace<Lease>(kinds.lease, ownLease, signal),
     )
     this.#hold(written, askedAtMs)
   }
@@ -181,7 +181,7 @@ export class LeaderLease {
     return nowMs >= this.#observed.untilMs
   }
 
-  #mine(before: Lease | null): Lease {
+  #ownLease(before: Lease | null): Lease {
     const { namespace, name, identity, durationMs, wallMs } = this.#options
     const now = microTime(wallMs())
     const isRenewal = before?.spec?.holderIdentity === identity

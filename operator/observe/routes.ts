@@ -38,11 +38,11 @@ export function whyNotServed(route: Route): string | null {
     const hasAddress = (route.status?.loadBalancer?.ingress ?? []).length > 0
     return hasAddress ? null : 'has no address yet: check `class`, and that its controller runs'
   }
-  const reasons = (route.spec?.parentRefs ?? []).flatMap((one) => objectionOf(route, one) ?? [])
+  const reasons = (route.spec?.parentRefs ?? []).flatMap((one) => rejectionOf(route, one) ?? [])
   return reasons[0] ?? null
 }
 
-function objectionOf({ metadata, status }: Route, parent: ParentRef): string | null {
+function rejectionOf({ metadata, status }: Route, parent: ParentRef): string | null {
   const keyOf = ({ kind = 'Gateway', namespace = metadata.namespace, ...ref }: ParentRef) =>
     [kind, namespace, ref.name, ref.sectionName, ref.port].join('/')
   const conditions = (status?.parents ?? [])

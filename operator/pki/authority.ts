@@ -35,7 +35,7 @@ const above = 'above.crt'
  * An authority provided by the user, under the key names that we use. cert-manager stores it as
  * `tls.crt` and `tls.key`; its `ca.crt` is the signing authority, possibly itself.
  */
-export function givenAuthority(data: SecretData): SecretData {
+export function providedAuthority(data: SecretData): SecretData {
   const { 'tls.crt': chain, 'tls.key': key, 'ca.crt': root = '' } = data
   if (data['ca.key'] !== undefined || chain === undefined || key === undefined) return data
   const [own = '', ...others] = splitBundle(chain)

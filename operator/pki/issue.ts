@@ -35,8 +35,8 @@ const skewMs = 5 * 60_000
 const serverAuth = '1.3.6.1.5.5.7.3.1'
 const clientAuth = '1.3.6.1.5.5.7.3.2'
 
-type Library = typeof import('@peculiar/x509')
-let loading: Promise<Library> | undefined
+type X509Library = typeof import('@peculiar/x509')
+let loading: Promise<X509Library> | undefined
 
 /**
  * Loads the library. That blocks the process for a moment, so it must not happen while the lease
@@ -46,7 +46,7 @@ export async function prepareIssuing(): Promise<void> {
   await library()
 }
 
-function library(): Promise<Library> {
+function library(): Promise<X509Library> {
   loading ??= (async () => {
     await import('reflect-metadata')
     const x509 = await import('@peculiar/x509')

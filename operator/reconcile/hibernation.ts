@@ -11,7 +11,7 @@ import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import type { Pass } from '../steps/step.ts'
 import { ownPods } from './restored-pods.ts'
 
-type Where = Pick<Pass, 'cluster' | 'client' | 'events' | 'signal'>
+type PassContext = Pick<Pass, 'cluster' | 'client' | 'events' | 'signal'>
 
 export interface Hibernation {
   readonly findings: ReadonlyMap<string, Finding>
@@ -22,7 +22,7 @@ export interface Hibernation {
 const ofRunning = ['PodsReady', 'QuorumHealthy', 'ConsoleReady', 'Degraded', 'BackupReady']
 
 /** Pods and claims are watched, so it needs no polling. */
-export async function hibernate(where: Where): Promise<Hibernation> {
+export async function hibernate(where: PassContext): Promise<Hibernation> {
   const { cluster, client, events, signal } = where
   const { name, namespace } = cluster.metadata
   const selected = { namespace, labelSelector: `${labelKeys.cluster}=${name}` }
@@ -51,7 +51,7 @@ export async function hibernate(where: Where): Promise<Hibernation> {
   return { findings: findingsOf(pods.length), status: stoppedStatus(cluster) }
 }
 
-async function stopConsole({ cluster, client, signal }: Where): Promise<void> {
+async function stopConsole({ cluster, client, signal }: PassContext): Promise<void> {
   if (cluster.status?.console === undefined && cluster.spec.console === undefined) return
   const { namespace } = cluster.metadata
   const present = await client.get(kinds.deployment, namespace, consoleName(cluster), signal)

@@ -9,10 +9,10 @@ import type { Pod } from '../observe/pods.ts'
 import { nodeIdOf, poolOf } from '../observe/volumes.ts'
 import type { Pass } from '../steps/step.ts'
 
-type Where = Pick<Pass, 'cluster' | 'client' | 'events' | 'signal'>
+type PassContext = Pick<Pass, 'cluster' | 'client' | 'events' | 'signal'>
 
 /** Those of the pods with the cluster's label that belong to it. */
-export async function ownPods(where: Where, labelled: readonly Pod[]): Promise<Pod[]> {
+export async function ownPods(where: PassContext, labelled: readonly Pod[]): Promise<Pod[]> {
   const own: Pod[] = []
   for (const pod of labelled) {
     const now = isOrphan(where, pod) ? await adopt(where, pod) : pod
@@ -22,7 +22,7 @@ export async function ownPods(where: Where, labelled: readonly Pod[]): Promise<P
 }
 
 /** A copy, as by `kubectl debug`, has another name; a pod of someone else has no restart hash. */
-function isOrphan({ cluster }: Where, pod: Pod): boolean {
+function isOrphan({ cluster }: PassContext, pod: Pod): boolean {
   const { name, annotations = {}, ownerReferences = [] } = pod.metadata
   const [id, pool] = [nodeIdOf(pod), poolOf(pod)]
   if (id === null || pool === null || ownerReferences.length > 0) return false
@@ -30,7 +30,7 @@ function isOrphan({ cluster }: Where, pod: Pod): boolean {
   return isNamed && annotationKeys.restartHash in annotations
 }
 
-async function adopt({ cluster, client, events, signal }: Where, pod: Pod): Promise<Pod> {
+async function adopt({ cluster, client, events, signal }: PassContext, pod: Pod): Promise<Pod> {
   const { name, resourceVersion } = pod.metadata
   const patch = { metadata: { resourceVersion, ownerReferences: [ownerOf(cluster)] } }
   try {

@@ -9,11 +9,11 @@ import { kinds, type Secret } from '../kube/objects.ts'
 import { isOwn } from '../steps/own-objects.ts'
 import type { Pass } from '../steps/step.ts'
 
-type Where = Pick<Pass, 'cluster' | 'client' | 'signal'>
+type PassContext = Pick<Pass, 'cluster' | 'client' | 'signal'>
 
 /** Leaves out nodes whose pool is not known. */
 export async function withPools(
-  where: Where,
+  where: PassContext,
   surplus: readonly KnownNode[],
 ): Promise<ClusterNode[]> {
   const nodes: ClusterNode[] = []
@@ -27,7 +27,7 @@ export async function withPools(
 }
 
 async function recordedPool(
-  { cluster, client, signal }: Where,
+  { cluster, client, signal }: PassContext,
   { id, pool: name }: KnownNode,
 ): Promise<NodePool | null> {
   const { metadata } = cluster

@@ -10,8 +10,8 @@ import {
   decoded,
   encoded,
   formerAuthorities,
-  givenAuthority,
   isSameData,
+  providedAuthority,
   type SecretData,
 } from '../pki/authority.ts'
 import { leafDue } from '../pki/decide.ts'
@@ -22,7 +22,7 @@ import { isPair, readCertificate } from '../pki/read.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type KafkaUser, kafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
-import { followTemplate, templateRefused } from '../steps/given-metadata.ts'
+import { followTemplate, templateRefused } from '../steps/template-metadata.ts'
 import { clusterKeyOf, homeOf, olderRival } from './cluster-ref.ts'
 import { suspensionOf } from './suspension.ts'
 import {
@@ -238,7 +238,7 @@ async function certificateOf(
   const authorityName =
     cluster.spec.certificates?.clients?.secretName ?? `${clusterName}-clients-ca`
   const find = (name: string) => client.get<Secret>(kinds.secret, namespace, name, signal)
-  const authority = givenAuthority(decoded((await find(authorityName))?.data))
+  const authority = providedAuthority(decoded((await find(authorityName))?.data))
   const bundle = decoded((await find(`${clusterName}-cluster-ca-cert`))?.data)['ca.crt']
   const signer = readCertificate(authority['ca.crt'])
   const { 'ca.crt': certificate = '', 'ca.key': key = '' } = authority
@@ -250,8 +250,8 @@ async function certificateOf(
   const { validityDays = 365, renewalDays = 30 } = user.spec.authentication ?? {}
   const before = decoded(present?.data)
   const leaf = readCertificate(before['user.crt'])
-  const isGiven = cluster.spec.certificates?.clients?.generate === false
-  const trusted = isGiven ? await find(`${clusterName}-clients-ca-cert`) : null
+  const isProvided = cluster.spec.certificates?.clients?.generate === false
+  const trusted = isProvided ? await find(`${clusterName}-clients-ca-cert`) : null
   const policy = {
     authority: signer,
     former: formerAuthorities(signer, trusted, nowMs),

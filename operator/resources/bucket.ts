@@ -68,7 +68,7 @@ export const bucketRules = [
   },
 ]
 
-export const givenBucket = object(
+export const configuredBucket = object(
   {
     url: required(text({ description: 'Its name and prefix.' })),
     encrypted: required(flag({ description: 'Whether brokers have keys for its objects.' })),

@@ -1,7 +1,7 @@
 // KafkaCluster: a complete cluster in one resource, its spec and status. Parts of the spec are in
 // the files beside it.
 
-import { bucket, bucketRules, givenBucket, restore, restored } from './bucket.ts'
+import { bucket, bucketRules, configuredBucket, restore, restored } from './bucket.ts'
 import { clusterName } from './cluster-name.ts'
 import {
   certificates,
@@ -273,7 +273,7 @@ const status = object({
     },
     { description: 'The console for browsers.' },
   ),
-  bucket: givenBucket,
+  bucket: configuredBucket,
   restore: restored,
   rollout,
   rebalance: object(

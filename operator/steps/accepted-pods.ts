@@ -1,11 +1,11 @@
 // Lets a lost pod return while Kubernetes refuses the pods of the spec. Each node's Secret keeps
 // the templates, the resources and the image with which the node last had a pod.
 
-import { metadataPatch } from '../desired/given-metadata.ts'
 import { annotationKeys, podName } from '../desired/names.ts'
 import { liveMetadata, restartingTemplate } from '../desired/pod-metadata.ts'
 import { containerName, currentHashes, type PodFacts, pod } from '../desired/pods.ts'
 import { isRecord } from '../desired/template.ts'
+import { metadataPatch } from '../desired/template-metadata.ts'
 import { kinds, type Secret } from '../kube/objects.ts'
 import { decoded } from '../pki/authority.ts'
 import type { Pass } from './step.ts'

@@ -2,10 +2,10 @@
 // of the same name that does not belong to the cluster stays unchanged, and the condition names it.
 
 import { exposedAddresses } from '../desired/addresses.ts'
-import { withKindMetadata } from '../desired/given-metadata.ts'
 import { listenerStatuses } from '../desired/listener-status.ts'
 import { hasRole, isOwnedBy, labelKeys } from '../desired/names.ts'
 import { services } from '../desired/network.ts'
+import { withKindMetadata } from '../desired/template-metadata.ts'
 import { isInvalid, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
 import { bad, good } from '../status/conditions.ts'

@@ -15,7 +15,7 @@ export function announceDynamicLoss(
   pass: Pass,
   present: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const fixed = givenConfigs(pass).filter(([name]) => !isDynamicConfig(name))
+  const fixed = specConfigs(pass).filter(([name]) => !isDynamicConfig(name))
   return announce(pass, { ...Object.fromEntries(fixed), ...present })
 }
 
@@ -32,11 +32,11 @@ export async function announceFixedLoss(pass: Pass): Promise<void> {
   const fixed = parseProperties(text)
     .filter(({ key }) => !isDynamicConfig(key))
     .map(({ key, value }) => [key, value] as const)
-  const dynamic = givenConfigs(pass).filter(([key]) => isDynamicConfig(key))
+  const dynamic = specConfigs(pass).filter(([key]) => isDynamicConfig(key))
   await announce(pass, Object.fromEntries([...fixed, ...dynamic]))
 }
 
-const givenConfigs = ({ cluster }: Pass) => Object.entries(configTexts(cluster.spec.config))
+const specConfigs = ({ cluster }: Pass) => Object.entries(configTexts(cluster.spec.config))
 
 async function announce(
   { cluster, events }: Pass,

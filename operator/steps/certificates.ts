@@ -25,8 +25,8 @@ import {
   decoded,
   encoded,
   formerAuthorities,
-  givenAuthority,
   isSameData,
+  providedAuthority,
   type SecretData,
   trustedSince,
   withTrusted,
@@ -36,9 +36,13 @@ import { type KeyPair, makeAuthority, makeLeaf } from '../pki/issue.ts'
 import { trustStoreFiles } from '../pki/pkcs12.ts'
 import { type CertificateFacts, isPair, readCertificate } from '../pki/read.ts'
 import { bad, good } from '../status/conditions.ts'
-import { filesFor, type GivenCertificates, givenCertificates } from './given-certificates.ts'
 import { takenText } from './own-objects.ts'
 import { leavingNodes } from './pod-facts.ts'
+import {
+  filesFor,
+  type ProvidedCertificates,
+  providedCertificates,
+} from './provided-certificates.ts'
 import { notServed, unservedBy } from './served-certificates.ts'
 import type { Pass, Step } from './step.ts'
 
@@ -74,8 +78,8 @@ export const certificates: Step = {
     const outcome: Outcome = { problems: [], waiting: [] }
     const windows = pass.cluster.spec.certificates?.windows ?? []
     outcome.problems.push(...windows.flatMap((window) => problemOf(window) ?? []))
-    const given = await givenCertificates(pass, outcome.problems)
-    const cluster = await keepAuthority(pass, 'cluster', outcome, given.authorities)
+    const provided = await providedCertificates(pass, outcome.problems)
+    const cluster = await keepAuthority(pass, 'cluster', outcome, provided.authorities)
     await keepAuthority(pass, 'clients', outcome)
     const inner = await keepAuthority(pass, 'nodes', outcome)
     await keepAuthority(pass, 'operator', outcome)
@@ -84,7 +88,7 @@ export const certificates: Step = {
       const name = podName(pass.cluster.metadata.name, node)
       const identity = { name: `${name}-identity`, hosts: identityHosts(pass.cluster, node) }
       if (inner !== null) await keepLeaf(pass, inner, { node, ...identity }, outcome)
-      const shown = { name: `${name}-tls`, hosts: shownHosts(pass, node), given }
+      const shown = { name: `${name}-tls`, hosts: shownHosts(pass, node), given: provided }
       kept.set(node, cluster && (await keepLeaf(pass, cluster, { node, ...shown }, outcome)))
     }
     const { problems, waiting } = outcome
@@ -108,8 +112,8 @@ const isForClients = (role: Role) => role === 'cluster' || role === 'clients'
 const bundleName = ({ cluster }: Pass, role: Role) => `${cluster.metadata.name}-${role}-ca-cert`
 
 function policyOf({ cluster }: Pass, role: Role) {
-  const given = isForClients(role) ? cluster.spec.certificates?.[role] : undefined
-  const { generate = true, validityDays = 365, renewalDays = 30, secretName } = given ?? {}
+  const provided = isForClients(role) ? cluster.spec.certificates?.[role] : undefined
+  const { generate = true, validityDays = 365, renewalDays = 30, secretName } = provided ?? {}
   return { generate, validityDays, renewalDays, secretName }
 }
 
@@ -146,7 +150,7 @@ async function keepAuthority(
   const before = keys === null ? null : decoded(keys.data)
   const now = generate
     ? await renewed(pass, role, { name: keysName, keys, before, bundle }, outcome)
-    : before && givenAuthority(before)
+    : before && providedAuthority(before)
   if (now === null) {
     outcome.problems.push(`Secret ${keysName} with the given authority is not there`)
     return null
@@ -278,7 +282,7 @@ interface LeafRequest {
   readonly name: string
   readonly hosts: readonly string[]
   /** Certificates provided for its listeners. */
-  readonly given?: GivenCertificates
+  readonly given?: ProvidedCertificates
 }
 
 /** Returns what the Secret has; null after a problem. */
@@ -312,7 +316,7 @@ async function keepLeaf(
 async function renewedLeaf(
   pass: Pass,
   signer: Signer,
-  { node, hosts, given }: LeafRequest,
+  { node, hosts, given: provided }: LeafRequest,
   before: SecretData,
 ): Promise<SecretData | null> {
   const { cluster, nowMs } = pass
@@ -327,16 +331,18 @@ async function renewedLeaf(
     isWindowOpen: isWindowOpen(pass),
   }
   const { 'tls.crt': crt = '', 'tls.key': key = '', [nodePem]: pem = '' } = before
-  const withGiven = (own: SecretData) =>
-    given === undefined ? own : { ...own, ...filesFor(pass, given, before, own[nodePem] ?? '') }
+  const withProvided = (own: SecretData) =>
+    provided === undefined
+      ? own
+      : { ...own, ...filesFor(pass, provided, before, own[nodePem] ?? '') }
   if (leafDue(leaf, policy, nowMs) === null) {
-    const data = withGiven({ 'tls.crt': crt, 'tls.key': key, [nodePem]: pem })
+    const data = withProvided({ 'tls.crt': crt, 'tls.key': key, [nodePem]: pem })
     return isSameData(data, before) ? null : data
   }
   const request = { commonName: podName(cluster.metadata.name, node), hosts, fromMs: nowMs }
   const created = await makeLeaf(signer, { ...request, untilMs: nowMs + validityDays * dayMs })
   const both = `${created.key.trimEnd()}\n${created.certificate}`
-  return withGiven({ 'tls.crt': created.certificate, 'tls.key': created.key, [nodePem]: both })
+  return withProvided({ 'tls.crt': created.certificate, 'tls.key': created.key, [nodePem]: both })
 }
 
 function secret(

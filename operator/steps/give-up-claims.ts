@@ -35,7 +35,7 @@ export async function giveUpClaims(pass: Pass): Promise<void> {
       continue
     }
     const refusal = whyKept(pass, id)
-    if (refusal === null) await carryOut(pass, id, claims)
+    if (refusal === null) await execute(pass, id, claims)
     else await warn(pass, 'ClaimKept', refusal)
   }
 }
@@ -70,7 +70,7 @@ function whyKept(pass: Pass, id: number): string | null {
 }
 
 /** Claims first: if the operator stops in between, a claim that the pod holds tells what is left. */
-async function carryOut(pass: Pass, id: number, claims: readonly VolumeClaim[]): Promise<void> {
+async function execute(pass: Pass, id: number, claims: readonly VolumeClaim[]): Promise<void> {
   const { client, pods, live, signal } = pass
   const loss = lastRecords(id, unreliable(pass), live?.partitions ?? [])
   const effect = loss ?? 'other nodes have all its data'

@@ -1,9 +1,9 @@
 // Step: the Secret with the token for the nodes' metrics, and the PodMonitor for the Prometheus
 // operator if the spec asks for it. Objects that do not belong to the cluster stay unchanged.
 
-import { withGivenMetadata } from '../desired/given-metadata.ts'
 import { metricsSecretName, needsToken, tokenKey } from '../desired/metrics-access.ts'
 import { clusterLabels, isOwnedBy, labelKeys, ownedMetadata } from '../desired/names.ts'
+import { withTemplateMetadata } from '../desired/template-metadata.ts'
 import { isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds, type Secret } from '../kube/objects.ts'
 import { encoded } from '../pki/authority.ts'
@@ -89,5 +89,5 @@ function podMonitor({ cluster }: Pass, name: string): KubeObject {
       ],
     },
   }
-  return withGivenMetadata(monitor, cluster.spec.template?.podMonitor)
+  return withTemplateMetadata(monitor, cluster.spec.template?.podMonitor)
 }

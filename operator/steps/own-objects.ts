@@ -1,9 +1,9 @@
 // Applies objects of a cluster. An object of the same name that does not belong to the cluster
 // stays unchanged, and is reported so that the user can rename one of them.
 
-import { withKindMetadata } from '../desired/given-metadata.ts'
 import { clusterLabels, isOwnedBy, isRestored } from '../desired/names.ts'
 import { prefixOf, suffixedName } from '../desired/object-prefix.ts'
+import { withKindMetadata } from '../desired/template-metadata.ts'
 import type { Kind, KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { Pass } from './step.ts'

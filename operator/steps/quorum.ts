@@ -25,7 +25,7 @@ export const quorum: Step = {
     if (change.type === 'wait') {
       return { finding: bad('VotersChanging', change.what), requeueAfterMs, status }
     }
-    await carryOut(pass, change)
+    await execute(pass, change)
     return {
       finding: bad('VotersChanging', `${change.type} voter ${change.id}`),
       requeueAfterMs,
@@ -65,7 +65,7 @@ function nextChange(pass: Pass): Change | null {
   return { type: 'remove', id, directoryId: voterDirectories.get(id) ?? '' }
 }
 
-async function carryOut(
+async function execute(
   { admin, cluster, nodes, events, signal }: Pass,
   change: Exclude<Change, { type: 'wait' }>,
 ): Promise<void> {

@@ -1,7 +1,6 @@
 // Step: creates volume claims and grows them, also in use and when they fill; adopts those that a
 // removed node or a deleted cluster of the same name left. Never shrinks or deletes a volume.
 
-import { type MetadataTemplate, withGivenMetadata } from '../desired/given-metadata.ts'
 import {
   annotationKeys,
   type ClusterNode,
@@ -10,6 +9,7 @@ import {
   ownerOf,
 } from '../desired/names.ts'
 import { unprunable, volumeClaims } from '../desired/pods.ts'
+import { type MetadataTemplate, withTemplateMetadata } from '../desired/template-metadata.ts'
 import { isConflict, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type KubeObject, kinds } from '../kube/objects.ts'
 import { viewOf } from '../observe/pods.ts'
@@ -23,9 +23,9 @@ import {
 } from '../observe/volumes.ts'
 import { bad, good } from '../status/conditions.ts'
 import { emptyControllers } from './empty-volumes.ts'
-import { followTemplate } from './given-metadata.ts'
 import { volumeLoss, whyNotAbandoned } from './lost-volumes.ts'
 import type { Pass, Step } from './step.ts'
+import { followTemplate } from './template-metadata.ts'
 import { grownSize, spaceFinding, type VolumeSpace, volumeSpace } from './volume-space.ts'
 
 const unknownRequeueMs = 2_000
@@ -139,7 +139,7 @@ async function makeOrAdopt(
   const { name, namespace, labels } = desired.metadata
   const present = await client.get<VolumeClaim>(kinds.volumeClaim, namespace, name, signal)
   if (present === null) {
-    await client.create(kinds.volumeClaim, withGivenMetadata(desired, template), signal)
+    await client.create(kinds.volumeClaim, withTemplateMetadata(desired, template), signal)
     // A node whose pod exists is only getting a further volume.
     const id = nodeIdOf(desired) ?? -1
     const hasRun = clusterId !== null && cluster.status?.nodes?.some((node) => node.id === id)

@@ -4,7 +4,7 @@
 import { DecodeError } from '../wire/errors.ts'
 import { Reader } from '../wire/reader.ts'
 import { emptyTable, encodeValue } from './field-table.ts'
-import { greetingFrameBytesMax } from './limits.ts'
+import { handshakeFrameBytesMax } from './limits.ts'
 import { type Message, type Properties, readProperties, writeProperties } from './message.ts'
 import { type MethodInput, writeMethod } from './methods.ts'
 import { AmqpWriter } from './writer.ts'
@@ -31,7 +31,7 @@ export interface Frame {
 /** Cuts a stream into frames. They are views of its chunks, unless they span several. */
 export class FrameReader {
   /** Like RabbitMQ, it tolerates clients that do not count a frame's own eight bytes. */
-  payloadBytesMax = greetingFrameBytesMax
+  payloadBytesMax = handshakeFrameBytesMax
   #chunk = noBytes
   #at = 0
   #begun: AmqpWriter | null = null
@@ -47,7 +47,7 @@ export class FrameReader {
     const chunk = this.#chunk
     const start = this.#at
     if (this.#begun === null) {
-      const end = start + this.#bytesWanted(chunk, start)
+      const end = start + this.#bytesNeeded(chunk, start)
       if (end <= chunk.length) {
         this.#at = end
         return frameIn(chunk, start, end)
@@ -55,11 +55,11 @@ export class FrameReader {
     }
     while (this.#at < chunk.length) {
       this.#begun ??= new AmqpWriter()
-      const missing = this.#bytesWanted(this.#begun.toBuffer(), 0) - this.#begun.size
+      const missing = this.#bytesNeeded(this.#begun.toBuffer(), 0) - this.#begun.size
       this.#begun.bytes(chunk.subarray(this.#at, this.#at + missing))
       this.#at += missing
       const bytes = this.#begun.toBuffer()
-      if (bytes.length < this.#bytesWanted(bytes, 0)) continue
+      if (bytes.length < this.#bytesNeeded(bytes, 0)) continue
       this.#begun = null
       return frameIn(bytes, 0, bytes.length)
     }
@@ -68,7 +68,7 @@ export class FrameReader {
   }
 
   /** The size of the frame at `start`; the least possible while that is not known. */
-  #bytesWanted(bytes: Buffer, start: number): number {
+  #bytesNeeded(bytes: Buffer, start: number): number {
     if (bytes.length - start < startBytes) return overheadBytes
     const size = bytes.readUInt32BE(start + 3)
     if (size <= this.payloadBytesMax) return size + overheadBytes

@@ -9,6 +9,6 @@ export const tableDepthMax = 32
 /** The smallest frame size that peers may agree on. */
 export const frameBytesMin = 4096
 /** The limit until they have agreed, as in RabbitMQ. */
-export const greetingFrameBytesMax = 8192
+export const handshakeFrameBytesMax = 8192
 /** The largest, as in RabbitMQ. Properties must fit one frame, so it bounds tables, too. */
 export const frameBytesMax = 131_072

@@ -18,7 +18,7 @@ const msMax = 1e15 - 1
 
 interface Kind {
   /** Completes "it must be". */
-  readonly wanted: string
+  readonly requested: string
   /** The plain value; undefined if the value has no clear meaning. */
   readonly plain: (value: Buffer) => Buffer | number | undefined
   /** A null value is allowed. */
@@ -33,23 +33,23 @@ function wholeMs(ms: number | null): number | undefined {
 }
 
 const duration: Kind = {
-  wanted: 'a number of milliseconds, 0 or more',
+  requested: 'a number of milliseconds, 0 or more',
   plain: (value) => wholeMs(numberIn(value)),
 }
 const time: Kind = {
-  wanted: 'milliseconds since 1970, or a time such as 2030-01-31T18:00:00Z',
+  requested: 'milliseconds since 1970, or a time such as 2030-01-31T18:00:00Z',
   plain: (value) => wholeMs(timeMsIn(value)),
 }
 const priority: Kind = {
-  wanted: `a whole number from 0 to ${priorityMax}`,
+  requested: `a whole number from 0 to ${priorityMax}`,
   plain: (value) => {
     const number = numberIn(value) ?? -1
     return Number.isInteger(number) && number >= 0 ? Math.min(number, priorityMax) : undefined
   },
 }
-const name: Kind = { wanted: 'a name', plain: (value) => (value.length > 0 ? value : undefined) }
+const name: Kind = { requested: 'a name', plain: (value) => (value.length > 0 ? value : undefined) }
 const cancel: Kind = {
-  wanted: 'yes, or left out',
+  requested: 'yes, or left out',
   plain: (value) => (/^(?:false|no|0)$/i.test(textIn(value) ?? '') ? undefined : value),
 }
 
@@ -104,10 +104,12 @@ export function plainHeaders(
 
 function plainValue({ key, value }: RecordHeader, kind: Kind): Buffer | null {
   if (value === null) {
-    return kind.mayBeNull === true ? null : refuse(`${key} has no value: it must be ${kind.wanted}`)
+    return kind.mayBeNull === true
+      ? null
+      : refuse(`${key} has no value: it must be ${kind.requested}`)
   }
   const plain = kind.plain(value)
-  if (plain === undefined) return refuse(`${key} is ${shown(value)}: it must be ${kind.wanted}`)
+  if (plain === undefined) return refuse(`${key} is ${shown(value)}: it must be ${kind.requested}`)
   if (typeof plain !== 'number') return plain
   const digits = String(plain)
   return value.toString('latin1') === digits ? value : Buffer.from(digits)

@@ -37,7 +37,7 @@ export class BadRecordsError extends RecordError {
 }
 
 /** A codec's output would exceed its limit. */
-export class MuchInsideError extends Error {
+export class DecompressedSizeError extends Error {
   constructor(sizeBytes: number, allowedBytes: number) {
     super(`${sizeBytes} bytes inside, ${allowedBytes} allowed`)
   }

@@ -76,7 +76,7 @@ function readNull(reader: Reader, allowNull: boolean): null {
 }
 
 /** The text, cut to `bytesMax`. */
-function cut(text: string, bytesMax: number): string {
+function truncated(text: string, bytesMax: number): string {
   if (text.length * 3 <= bytesMax || Buffer.byteLength(text) <= bytesMax) return text
   // A character cut in the middle becomes a replacement character of three bytes.
   return Buffer.from(text).toString('utf8', 0, bytesMax - 3)
@@ -185,7 +185,8 @@ export const errorText = withNull<string, string>('', ({ flexible }, allowNull) 
   const plain = stringCodec(flexible, allowNull)
   return {
     ...plain,
-    write: (writer, value) => plain.write(writer, value === null ? null : cut(value, textBytesMax)),
+    write: (writer, value) =>
+      plain.write(writer, value === null ? null : truncated(value, textBytesMax)),
   }
 })
 /** A string with an int16 length even in flexible versions, such as the client id in a header. */

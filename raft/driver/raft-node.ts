@@ -221,7 +221,7 @@ export class RaftNode {
     this.#isTickDue = false
     try {
       const voter = known(this.#voter, 'a voter')
-      for (const effect of voter.stepAll(this.#setup.clock.nowMs(), inputs)) this.#carryOut(effect)
+      for (const effect of voter.stepAll(this.#setup.clock.nowMs(), inputs)) this.#execute(effect)
       this.#setTimer(voter.nextDeadlineMs)
     } catch (error) {
       this.#fail(error)
@@ -244,7 +244,7 @@ export class RaftNode {
     this.#timer = { dueMs, cancel }
   }
 
-  #carryOut(effect: Effect): void {
+  #execute(effect: Effect): void {
     const { storage } = this.#setup
     switch (effect.type) {
       case 'persist':

@@ -140,9 +140,11 @@ export class PeerLink {
     const stream = openBidiStream(this.#client, Raft.exchange)
     this.#stream = stream
     stream.on('data', () => this.#opened(stream, address))
-    stream.on('error', (error: ServiceError) => this.#broke(stream, address, error))
-    stream.on('end', () => this.#broke(stream, address, null))
-    this.#cancelTimeout = clock.after(openTimeoutMs, () => this.#broke(stream, address, null))
+    stream.on('error', (error: ServiceError) => this.#onStreamError(stream, address, error))
+    stream.on('end', () => this.#onStreamError(stream, address, null))
+    this.#cancelTimeout = clock.after(openTimeoutMs, () =>
+      this.#onStreamError(stream, address, null),
+    )
     stream.write({ hello: this.#setup.hello() })
   }
 
@@ -167,7 +169,7 @@ export class PeerLink {
     })
   }
 
-  #broke(stream: Stream, address: Address, error: ServiceError | null): void {
+  #onStreamError(stream: Stream, address: Address, error: ServiceError | null): void {
     if (stream !== this.#stream) return
     const wasThere = this.#state === 'open' || this.#isSuspected
     this.#disconnect()

@@ -275,7 +275,7 @@ export async function takeFrom(
     allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
     sendsFiles: false,
     memberId: `member-${owner}`,
-    isWanted: () => true,
+    isNeeded: () => true,
   })
   const offsets = ranges.flatMap(({ firstOffset, lastOffset }) =>
     Array.from({ length: lastOffset - firstOffset + 1 }, (_, index) => firstOffset + index),

@@ -38,9 +38,9 @@ export class StompClient {
   }
 
   /** The first unread frame that is wanted; the command CLOSED once there are no more. */
-  async next(isWanted: (frame: Received) => boolean = () => true): Promise<Received> {
+  async next(isNeeded: (frame: Received) => boolean = () => true): Promise<Received> {
     for (;;) {
-      const at = this.#frames.findIndex(isWanted)
+      const at = this.#frames.findIndex(isNeeded)
       const [frame] = at < 0 ? [] : this.#frames.splice(at, 1)
       if (frame !== undefined) return frame
       if (this.socket.destroyed) return { command: 'CLOSED', body: '' }

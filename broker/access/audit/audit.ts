@@ -75,11 +75,11 @@ export class Audit {
 }
 
 function bounded(event: AuditEvent): AuditEvent {
-  for (const text of Object.values(event)) if (text.length > fieldCharsMax) return cut(event)
+  for (const text of Object.values(event)) if (text.length > fieldCharsMax) return truncated(event)
   return event
 }
 
-function cut(event: AuditEvent): AuditEvent {
+function truncated(event: AuditEvent): AuditEvent {
   const short = (text: string) =>
     text.length > fieldCharsMax ? `${text.slice(0, fieldCharsMax)}...` : text
   const fields = Object.entries(event).map(([name, text]) => [name, short(text)])

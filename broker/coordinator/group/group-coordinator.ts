@@ -133,7 +133,7 @@ export class GroupCoordinator {
     this.led = new LedPartitions({
       partitionFor: (groupId) => placedPartition(groupId, options),
       make: (leadership) => new LedGroups({ ...options, ...leadership, memory: this.memory }),
-      upkeep: [
+      periodicTasks: [
         {
           intervalMs: () => options.config().offsetsRetentionCheckIntervalMs,
           act: (partition) => partition.feed({ type: 'expireOffsets' }),

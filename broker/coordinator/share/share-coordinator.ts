@@ -36,7 +36,7 @@ export class ShareCoordinator {
       // In every cluster, so that Kafka's tools find the state.
       partitionFor: (key) => kafkaPartition(key, partitionCount()),
       make: (leadership) => new LedShareState({ ...options, ...leadership }),
-      upkeep: [
+      periodicTasks: [
         {
           intervalMs: () => config().coldPartitionSnapshotIntervalMs,
           act: (states) => states.feed({ type: 'tidy' }),

@@ -131,9 +131,9 @@ export class ShareStateShard implements Core {
         return this.#onWritten(step, event)
       case 'loaded':
         this.#reportUnreadable(step)
-        return this.#tidy(step)
+        return this.#cleanUp(step)
       case 'tidy':
-        return this.#tidy(step)
+        return this.#cleanUp(step)
       default:
         return this.#onRequest(step, event)
     }
@@ -274,7 +274,7 @@ export class ShareStateShard implements Core {
     this.#dropEmpty(entry)
   }
 
-  #tidy(step: Step): void {
+  #cleanUp(step: Step): void {
     const { now, config, hasPartition } = step
     let snapshots = 0
     for (const entry of this.#entries.values()) {

@@ -26,7 +26,8 @@ export function initProducer(step: Step, event: InitProducerEvent): void {
   const entry = step.state.entries.get(transactionalId)
   const known = entry?.transaction
   if (entry === undefined || known === undefined || known === null) return begin(step, event)
-  if (event.expected !== null && !mayBe(known, event.expected)) return refuse('PRODUCER_FENCED')
+  if (event.expected !== null && !isLastProducer(known, event.expected))
+    return refuse('PRODUCER_FENCED')
   switch (known.state) {
     case 'PrepareCommit':
     case 'PrepareAbort':
@@ -41,7 +42,7 @@ export function initProducer(step: Step, event: InitProducerEvent): void {
         later.respond(token, refusedProducer(answer))
       })
     default:
-      return goOn(step, event, entry, known)
+      return bumpEpoch(step, event, entry, known)
   }
 }
 
@@ -74,7 +75,7 @@ function begin(step: Step, event: InitProducerEvent): void {
     clientVersion: 0,
     knowsAbortableError: false,
   }
-  give(step, event, entry, first)
+  writeAndRespond(step, event, entry, first)
 }
 
 function isCurrent(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
@@ -82,14 +83,14 @@ function isCurrent(known: Transaction, { producerId, producerEpoch }: ProducerId
 }
 
 /** Whether the request comes from the last producer with this id, or repeats its request. */
-function mayBe(known: Transaction, expected: ProducerIdAndEpoch): boolean {
+function isLastProducer(known: Transaction, expected: ProducerIdAndEpoch): boolean {
   if (expected.producerId === known.producerId) return true
   const { previousProducerId, producerEpoch, lastProducerEpoch } = known
   const hasNewId = expected.producerId === previousProducerId && producerEpoch === 0
   return hasNewId && expected.producerEpoch === lastProducerEpoch
 }
 
-function goOn(step: Step, event: InitProducerEvent, entry: Entry, known: Transaction): void {
+function bumpEpoch(step: Step, event: InitProducerEvent, entry: Entry, known: Transaction): void {
   const { expected, timeoutMs } = event
   const reset = {
     timeoutMs,
@@ -107,24 +108,34 @@ function goOn(step: Step, event: InitProducerEvent, entry: Entry, known: Transac
     }
     // A retry after a lost response gets the same epoch again, as no other producer came in
     // between. After a transaction the epoch belongs to its markers and is skipped.
-    if (known.state === 'Empty') return give(step, event, entry, { ...known, ...reset })
+    if (known.state === 'Empty') return writeAndRespond(step, event, entry, { ...known, ...reset })
   }
   if (!isEpochExhausted(known.producerEpoch)) {
     const producerEpoch = known.producerEpoch + 1
-    return give(step, event, entry, { ...known, ...reset, producerEpoch, lastProducerEpoch })
+    return writeAndRespond(step, event, entry, {
+      ...known,
+      ...reset,
+      producerEpoch,
+      lastProducerEpoch,
+    })
   }
   const producerId = step.needProducerId(event)
   if (producerId === undefined) return
   const rotated = { producerId, previousProducerId: known.producerId, producerEpoch: 0 }
-  give(step, event, entry, { ...known, ...reset, ...rotated, lastProducerEpoch })
+  writeAndRespond(step, event, entry, { ...known, ...reset, ...rotated, lastProducerEpoch })
 }
 
-function give(step: Step, { token }: InitProducerEvent, entry: Entry, provided: Transaction): void {
-  step.write(entry, provided, (later, error) => {
+function writeAndRespond(
+  step: Step,
+  { token }: InitProducerEvent,
+  entry: Entry,
+  transaction: Transaction,
+): void {
+  step.write(entry, transaction, (later, error) => {
     if (error !== null && entry.transaction === null) {
-      later.state.entries.delete(provided.transactionalId)
+      later.state.entries.delete(transaction.transactionalId)
     }
-    const { producerId, producerEpoch } = provided
+    const { producerId, producerEpoch } = transaction
     later.respond(
       token,
       error === null

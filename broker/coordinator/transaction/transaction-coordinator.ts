@@ -76,7 +76,7 @@ export class TransactionCoordinator {
     this.led = new LedPartitions({
       partitionFor: (transactionalId) => placedPartition(transactionalId, options),
       make: (leadership) => new LedTransactions({ ...options, ...leadership, memory: this.memory }),
-      upkeep: [
+      periodicTasks: [
         {
           intervalMs: () => config().abortTimedOutIntervalMs,
           act: (transactions) => transactions.feed({ type: 'abortTimedOut' }),

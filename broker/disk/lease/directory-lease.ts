@@ -74,7 +74,7 @@ export class DirectoryLease {
     while (!lease.#core.wasHeld) {
       if (step.do === 'take') lease.#clock = new HolderClock()
       // A failed start loses nothing, so disk errors go to the caller.
-      const outcome = await lease.#carryOut(step)
+      const outcome = await lease.#execute(step)
       step = lease.#core.next(outcome, performance.now())
     }
     lease.#untilMs = lease.#core.untilMs
@@ -149,7 +149,7 @@ export class DirectoryLease {
   /** Null if the disk has failed permanently. */
   async #attempt(step: LeaseStep): Promise<LeaseOutcome | null> {
     try {
-      const outcome = await this.#carryOut(step)
+      const outcome = await this.#execute(step)
       if (step.do !== 'wait') this.#refusedSinceMs = null
       return outcome
     } catch (error) {
@@ -166,7 +166,7 @@ export class DirectoryLease {
     }
   }
 
-  async #carryOut(step: LeaseStep): Promise<LeaseOutcome> {
+  async #execute(step: LeaseStep): Promise<LeaseOutcome> {
     switch (step.do) {
       case 'look':
         return this.#poll()

@@ -108,7 +108,7 @@ export class LeaseCore {
         if (outcome.hasCreated) this.#halfTaken()
         return { do: 'wait', ms: this.#times.renewMs }
       case 'waited':
-        return this.wasHeld ? this.#goOn(nowMs) : { do: 'look' }
+        return this.wasHeld ? this.#proceed(nowMs) : { do: 'look' }
       default:
         return assertNever(outcome)
     }
@@ -166,7 +166,7 @@ export class LeaseCore {
     return { do: 'wait', ms: Math.max(0, this.#beganMs + this.#times.renewMs - nowMs) }
   }
 
-  #goOn(nowMs: number): LeaseStep {
+  #proceed(nowMs: number): LeaseStep {
     if (nowMs >= this.#untilMs) return this.#takeAgain()
     return { do: 'renew', generation: this.#generation }
   }

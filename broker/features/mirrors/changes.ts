@@ -107,7 +107,7 @@ async function put(change: MirrorChange, context: MirrorContext): Promise<Mirror
   const { controller } = context
   const { name, source, pattern, bytesPerSecond, followsRights, access } = change
   const { sourceClusterId, topics, users, ...remarks } = await withSource(change, context, (at) =>
-    tryOut(change, at),
+    dryRun(change, at),
   )
   const validateOnly = change.action !== 'put'
   const settings = { name, source, pattern, bytesPerSecond, followsRights }
@@ -172,7 +172,7 @@ async function withSource<T>(
   }
 }
 
-async function tryOut(change: MirrorChange, at: FailBack & ExtrasRead) {
+async function dryRun(change: MirrorChange, at: FailBack & ExtrasRead) {
   const { source, context, extras, isUpgraded } = at
   const failsBack = change.action === 'plan-back'
   if (failsBack && !isUpgraded) throw new Error('to fail back, upgrade all nodes here first')

@@ -27,7 +27,7 @@ export type Access = 'describe' | 'create' | 'delete' | 'write' | 'read'
 export type Guarded = Named & Partial<Pick<Queue, 'topic' | 'isAdopted'>>
 
 /** A right on `instead` does as well, unless either is denied. */
-type Need = readonly [Operation, ResourceType, name: string, instead?: string | null]
+type RequiredRight = readonly [Operation, ResourceType, name: string, instead?: string | null]
 type Audited = Omit<Actor, 'vhost'>
 
 /** Has only what allow.everyone.if.no.acl.found gives. */
@@ -41,10 +41,10 @@ const operations = {
   read: 'READ',
 } as const
 
-function needsOf(access: Access, what: Guarded): Need[] {
+function needsOf(access: Access, what: Guarded): RequiredRight[] {
   const [operation, resource] = [operations[access], resourceName(what)]
   const instead = what.isAdopted ? null : queueOnlyResource(what)
-  const needs: Need[] = [[operation, 'TOPIC', resource, instead]]
+  const needs: RequiredRight[] = [[operation, 'TOPIC', resource, instead]]
   if (what.kind === 'exchange' || (access !== 'read' && access !== 'write')) return needs
   if (access === 'read')
     needs.push(['READ', 'GROUP', resource + groupSuffix, instead && instead + groupSuffix])
@@ -53,7 +53,7 @@ function needsOf(access: Access, what: Guarded): Need[] {
   return needs
 }
 
-function meets(authorizer: Authorizer, caller: Caller, need: Need): boolean {
+function meets(authorizer: Authorizer, caller: Caller, need: RequiredRight): boolean {
   const [operation, type, name, instead] = need
   if (authorizer.allows(caller, operation, type, name)) {
     return !instead || !authorizer.denies(caller, operation, type, instead)
@@ -114,7 +114,7 @@ export class Rights {
   }
 
   checkOnCluster(actor: Audited, operation: Operation, api: string): void {
-    const need: Need = [operation, 'CLUSTER', clusterResource]
+    const need: RequiredRight = [operation, 'CLUSTER', clusterResource]
     if (!this.#decide(actor, need, api)) throw refusal(actor, `access to ${api}`, need)
   }
 
@@ -129,7 +129,7 @@ export class Rights {
     if (exchange !== '') this.check(actor, 'write', target, api)
     if (exchange !== '' || authorizer === null) return
     const any = vhostPrefix(vhost) + wildcard
-    const all: Need = ['WRITE', 'TOPIC', any, any === wildcard ? queueOnlyPrefix : null]
+    const all: RequiredRight = ['WRITE', 'TOPIC', any, any === wildcard ? queueOnlyPrefix : null]
     if (!this.#decide(actor, all, api)) throw refusal(actor, 'forwarding to any queue', all)
     // So much must not follow from allow.everyone.if.no.acl.found, nor override a denial.
     if (meets(authorizer, nobody, all)) this.checkOnCluster(actor, 'ALTER', api)
@@ -146,7 +146,7 @@ export class Rights {
     this.#options.audit.record({ event: 'change', principal, host, listener, ...change })
   }
 
-  #decide(actor: Audited, need: Need, api: string): boolean {
+  #decide(actor: Audited, need: RequiredRight, api: string): boolean {
     const [operation, type, name] = need
     const { audit } = this.#options
     const authorizer = this.#options.authorizer()
@@ -169,7 +169,7 @@ export function withoutRights({ principal, vhost }: Actor, what: string): Messag
   return new MessagingError('NOT_ALLOWED', why)
 }
 
-function refusal({ principal }: Caller, access: string, [operation, type, name]: Need) {
+function refusal({ principal }: Caller, access: string, [operation, type, name]: RequiredRight) {
   const user = principal.replace(/^User:/, '')
   const fix = `it needs ${operation} on the ${type.toLowerCase()} '${name}'`
   return new MessagingError('ACCESS_REFUSED', `${access} refused for user '${user}': ${fix}`)

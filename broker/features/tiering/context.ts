@@ -78,8 +78,8 @@ export function modeOf(cluster: Cluster, topic: string, config: LogConfig): Mode
   if (config.tiering !== null) return 'tiered'
   if (topic === transactionTopic) return null
   if (config.cleanupPolicy.compact || topic === shareStateTopic) return 'backup'
-  const isWanted = topic === delayedTopic ? hasFullLevel(cluster.image()) : backsUpAll(cluster)
-  return isWanted ? 'backup' : null
+  const isNeeded = topic === delayedTopic ? hasFullLevel(cluster.image()) : backsUpAll(cluster)
+  return isNeeded ? 'backup' : null
 }
 
 export function stateOf({ image, log }: Pick<LedLog, 'image' | 'log'>): RemoteLog | undefined {

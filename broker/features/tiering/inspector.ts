@@ -1,7 +1,7 @@
 // Knows which objects of a led log are unreadable, and decides when to look again. The log counts
 // as backed up only while this knows of no flaw, and has no reason to doubt.
 
-import type { Throttle } from '../../log/upkeep/throttle.ts'
+import type { Throttle } from '../../log/maintenance/throttle.ts'
 import { type LedLog, stateOf } from './context.ts'
 import { type Flaw, Inspection, isRepairable } from './inspection.ts'
 import { firstProbeMs, flawsMax, sweepEveryMs } from './limits.ts'

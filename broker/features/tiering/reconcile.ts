@@ -14,7 +14,7 @@ import {
   type TieringContext,
 } from './context.ts'
 import { emptyManifest, folderOf, isInherited, type Manifest, ownerOf } from './log/formats.ts'
-import { cutManifest, writeManifest } from './log/manifest-writer.ts'
+import { truncateManifest, writeManifest } from './log/manifest-writer.ts'
 import { type Listed, missing } from './log/manifests.ts'
 
 /** `manifest` is null if the bucket lacks it. Resolves with whether `state` is outdated. */
@@ -55,7 +55,11 @@ export async function reconcile(
           )
     const isOfUse = later !== null && later.endOffset >= state.endOffset
     const upTo = Math.max(state.endOffset, log.logStartOffset)
-    const repaired = joined(led, state, isOfUse ? await cutManifest(store, later, upTo) : manifest)
+    const repaired = joined(
+      led,
+      state,
+      isOfUse ? await truncateManifest(store, later, upTo) : manifest,
+    )
     const written = await writeManifest(store, keysFor(led, state, sequence), repaired)
     const { startOffset } = repaired
     await led.commit({ ...changeOf(state, { ...written, ...next }), startOffset, completeAtMs: -1 })

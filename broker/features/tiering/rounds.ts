@@ -5,8 +5,8 @@ import type { MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
 import { forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { LocalLog } from '../../log/local-log.ts'
+import { Throttle } from '../../log/maintenance/throttle.ts'
 import type { UnpackBatch } from '../../log/partition-log.ts'
-import { Throttle } from '../../log/upkeep/throttle.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -85,7 +85,7 @@ export class Rounds {
         await mapInTimeSlices(this.partitions(), (one) => one.expire(this.#hasStore))
       }),
       this.#repeat(async () => {
-        await this.#lookAround()
+        await this.#refreshRelatives()
         await this.#asKeeper('retired clusters', () => this.relatives.removeRetired())
         await forEachLimited(this.partitions(), concurrentSweepsMax, async (one) => {
           if (this.#hasStore) await one.sweep()
@@ -129,7 +129,7 @@ export class Rounds {
     this.#unusableSinceMs = this.#hasStore ? null : (this.#unusableSinceMs ?? store.monotonicMs())
   }
 
-  async #lookAround(): Promise<void> {
+  async #refreshRelatives(): Promise<void> {
     if (!this.#hasStore) return
     const { store, logger } = this.#options
     // Only for the status: a deletion looks again, and reports its failure.

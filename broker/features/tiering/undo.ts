@@ -25,7 +25,7 @@ interface StoreHealth {
   unusableMs(): number
 }
 
-interface Goal {
+interface Deadline {
   /** The end of the records that are removed; by default that is all. */
   readonly neededEnd?: number
   /** An upload gives up at the earlier of these two. The first moves on with each commit. */
@@ -40,7 +40,7 @@ export interface Removal {
 }
 
 interface Leaving {
-  readonly goal: Goal
+  readonly goal: Deadline
   /** In order. */
   readonly waiting: (() => void)[]
 }
@@ -87,9 +87,9 @@ export class Undo {
     const log = leading.log as LocalLog
     const [topic] = this.#afterConfigs(log)
     if (topic === undefined || this.#busy.has(log) || !leading.isCaughtUp) return
-    const goal = this.#goal(undoTimeouts.retentionMs)
+    const deadline = this.#deadline(undoTimeouts.retentionMs)
     // It reports its own errors.
-    void this.#inTurn(log, () => this.#complete(leading, topic, goal))
+    void this.#inTurn(log, () => this.#complete(leading, topic, deadline))
   }
 
   /** Before records are removed. Rejects if not even what the bucket has can be kept. */
@@ -97,9 +97,9 @@ export class Undo {
     const { cause, waitMs, neededEnd } = removal
     const { image, store, controller, nodeId: brokerId, logger } = this.#options
     const log = leading.log as LocalLog
-    if (!hasFullLevel(image()) || !this.#isWanted(log)) return
+    if (!hasFullLevel(image()) || !this.#isNeeded(log)) return
     const { topicId, index: partition, leaderEpoch } = leading
-    const goal = { ...this.#goal(Math.min(waitMs, undoTimeouts.clientMs)), neededEnd }
+    const deadline = { ...this.#deadline(Math.min(waitMs, undoTimeouts.clientMs)), neededEnd }
     await this.#inTurn(log, async () => {
       const leadership = { topicId, partition, brokerId, leaderEpoch }
       const outcome = await controller
@@ -121,11 +121,11 @@ export class Undo {
       if (topic === undefined || store.aborted) return
       // After a start or one failed request the store may answer any moment.
       if (this.#health.unusableMs() < undoTimeouts.stallMs)
-        await this.#complete(leading, topic, goal)
+        await this.#complete(leading, topic, deadline)
     })
   }
 
-  #isWanted(log: LocalLog): boolean {
+  #isNeeded(log: LocalLog): boolean {
     const { deletedTopicMs } = this.#options.store.config()
     return deletedTopicMs > 0 && modeOf(this.#options, log.topic, log.config) !== null
   }
@@ -136,7 +136,7 @@ export class Undo {
     const topic = this.#options.image().restorableTopics.get(leading.topicId)
     const name = `${log.topic}/${leading.index}`
     if (!topic?.pending.some(({ partition }) => partition === leading.index)) return
-    const leaving = { goal: this.#goal(Number.POSITIVE_INFINITY), waiting: [] }
+    const leaving = { goal: this.#deadline(Number.POSITIVE_INFINITY), waiting: [] }
     this.#leaving.set(name, leaving)
     // It reports its own errors.
     void this.#inTurn(log, () => this.#complete(leading, topic, leaving.goal)).then(() => {
@@ -153,12 +153,13 @@ export class Undo {
   ): Promise<T> {
     const leaving = this.#leaving.get(`${topic}/${index}`)
     if (leaving === undefined) return work()
-    const { goal, waiting } = leaving
-    if (isUrgent) goal.endMs = Math.min(goal.endMs, this.#goal(undoTimeouts.clientMs).endMs)
+    const { goal: deadline, waiting } = leaving
+    if (isUrgent)
+      deadline.endMs = Math.min(deadline.endMs, this.#deadline(undoTimeouts.clientMs).endMs)
     return new Promise((resolve) => waiting.push(() => resolve(work())))
   }
 
-  #goal(waitMs: number): Goal {
+  #deadline(waitMs: number): Deadline {
     const nowMs = this.#options.store.monotonicMs()
     return { stallMs: nowMs + undoTimeouts.stallMs, endMs: nowMs + waitMs }
   }
@@ -173,12 +174,13 @@ export class Undo {
   }
 
   /** Never rejects. A partition that it gives up stays pending, which the status shows. */
-  async #complete(leading: Led, topic: DeletedTopic, goal: Goal): Promise<void> {
+  async #complete(leading: Led, topic: DeletedTopic, deadline: Deadline): Promise<void> {
     const { store, logger } = this.#options
-    const isLate = () => store.aborted || store.monotonicMs() >= Math.min(goal.stallMs, goal.endMs)
+    const isLate = () =>
+      store.aborted || store.monotonicMs() >= Math.min(deadline.stallMs, deadline.endMs)
     const failure = { reason: 'the bucket has not answered in time', isEnded: false }
     const isOver = () => failure.isEnded || isLate() || !this.#isPending(topic, leading.index)
-    const uploading = this.#upload(leading, topic, { goal, isOver, failure })
+    const uploading = this.#upload(leading, topic, { goal: deadline, isOver, failure })
     // A request to the store can take minutes.
     while (!isOver()) await Promise.race([uploading, store.pause(retryMs)])
     failure.isEnded = true
@@ -197,13 +199,13 @@ export class Undo {
     leading: Led,
     topic: DeletedTopic,
     run: {
-      goal: Goal
+      goal: Deadline
       isOver: () => boolean
       failure: { reason: string; isEnded: boolean }
     },
   ): Promise<void> {
     const { store, commits } = this.#options
-    const { goal, isOver, failure } = run
+    const { goal: deadline, isOver, failure } = run
     const leadership = {
       topicId: topic.topicId,
       partition: leading.index,
@@ -215,9 +217,9 @@ export class Undo {
       topic.configs.some((one) => one.name === name && value.test(one.value))
     // The log of a deleted topic may have lost its configs by now.
     const hadBucket = has('remote.storage.enable', /true/i) || has('cleanup.policy', /compact/)
-    const isWanted = this.#isWanted(log) || (hadBucket && store.config().deletedTopicMs > 0)
+    const isNeeded = this.#isNeeded(log) || (hadBucket && store.config().deletedTopicMs > 0)
     const range = { from: log.logStartOffset, to: log.lastStableOffset }
-    const isWhole = leading.isCaughtUp && range.to >= (goal.neededEnd ?? log.highWatermark)
+    const isWhole = leading.isCaughtUp && range.to >= (deadline.neededEnd ?? log.highWatermark)
     const step = async () => {
       led.signal.throwIfAborted()
       if (!this.#health.isUsable()) throw new Error('the bucket cannot be used')
@@ -226,11 +228,11 @@ export class Undo {
     let end = has('remote.log.copy.disable', /true/i) ? 'its uploads are paused' : null
     while (end === null && !isOver()) {
       try {
-        const result = isWanted ? await this.#uploads.run(step) : 'done'
-        goal.stallMs = store.monotonicMs() + undoTimeouts.stallMs
+        const result = isNeeded ? await this.#uploads.run(step) : 'done'
+        deadline.stallMs = store.monotonicMs() + undoTimeouts.stallMs
         if (result === 'more') continue
         if (result === 'gap') end = 'they have left the disk'
-        else if (isWanted && !isWhole) end = 'a transaction is open, or the leader is new'
+        else if (isNeeded && !isWhole) end = 'a transaction is open, or the leader is new'
         else {
           const nothing = { isTiered: false, startOffset: 0, completeAtMs: -1, upload: null }
           await commits.commit({ ...leadership, ...nothing }, { isLast: true })

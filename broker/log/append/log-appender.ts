@@ -36,7 +36,7 @@ import { LogWriter, type WriteCycle, type WriteHost } from './log-writer.ts'
 import { alreadyWritten, type PendingWrite } from './pending-write.ts'
 
 /** The file operations that appends trigger. */
-export interface AppendUpkeep {
+export interface AppendMaintenance {
   /** Creates the next segment and closes the previous one in the background. */
   roll(nowMs: number, baseOffset: number): Segment
   /** Writes what must precede a batch, such as its leader epoch; undefined if there is nothing. */
@@ -53,14 +53,14 @@ export class LogAppender implements WriteHost {
   onWritten: ((batches: WrittenBatches) => void) | null = null
   readonly #state: LogState
   readonly #environment: LogEnvironment
-  readonly #upkeep: AppendUpkeep
+  readonly #maintenance: AppendMaintenance
   /** Whether followers may have batches beyond the log's end. */
   #isSentAhead = false
 
-  constructor(state: LogState, environment: LogEnvironment, upkeep: AppendUpkeep) {
+  constructor(state: LogState, environment: LogEnvironment, maintenance: AppendMaintenance) {
     this.#state = state
     this.#environment = environment
-    this.#upkeep = upkeep
+    this.#maintenance = maintenance
     this.writer = new LogWriter(this, environment.writeScheduler)
   }
 
@@ -220,7 +220,7 @@ export class LogAppender implements WriteHost {
     }
     const { active } = state.segments
     const segment = active.mustRoll(facts, nowMs, state.config)
-      ? this.#upkeep.roll(
+      ? this.#maintenance.roll(
           nowMs,
           Math.max(active.nextBaseOffset(state.nextOffset), last - relativeOffsetMax),
         )
@@ -237,11 +237,11 @@ export class LogAppender implements WriteHost {
   }
 
   beforeWrite(cycle: WriteCycle): Promise<void> | undefined {
-    return this.#upkeep.beforeWrite(cycle)
+    return this.#maintenance.beforeWrite(cycle)
   }
 
   beforePublish(cycle: WriteCycle): Promise<void> | undefined {
-    const syncing = this.#upkeep.syncAfter(cycle)
+    const syncing = this.#maintenance.syncAfter(cycle)
     // Saving a new epoch needs room on the disk, so its first write may yet be undone.
     if (syncing !== undefined && this.#state.epochs.isSavedBelow(cycle.endOffset)) {
       this.#isSentAhead = this.onWritten !== null
@@ -253,7 +253,7 @@ export class LogAppender implements WriteHost {
   publish(cycle: WriteCycle): void {
     this.#state.published(cycle.endOffset)
     this.#environment.noteWritten(cycle.bytes)
-    this.#upkeep.onPublished(cycle)
+    this.#maintenance.onPublished(cycle)
     this.#isSentAhead = false
     this.#reportWritten(cycle)
   }
@@ -270,7 +270,7 @@ export class LogAppender implements WriteHost {
     // and leader epoch.
     if (isDiskFull(cause) && this.#environment.online && !this.#isSentAhead) {
       this.#environment.noteFull(cause)
-      await this.#upkeep.rollBack()
+      await this.#maintenance.rollBack()
       throw noRoomError(identity.directory, cause)
     }
     this.#environment.fail(cause)

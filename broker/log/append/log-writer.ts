@@ -176,7 +176,7 @@ export class LogWriter {
     this.#countPending(-cycle.bytes)
     this.#host.publish(cycle)
     this.#queue.shift()
-    this.#goOn()
+    this.#proceed()
     cycle.write.end(null)
   }
 
@@ -186,11 +186,11 @@ export class LogWriter {
     const failed = this.#queue
     this.#queue = []
     this.#countPending(-this.#pendingBytes)
-    this.#goOn()
+    this.#proceed()
     for (const { write } of failed) write.end(error)
   }
 
-  #goOn(): void {
+  #proceed(): void {
     this.#busy = false
     this.#schedule()
   }

@@ -92,7 +92,7 @@ export class CleanerThread {
     if (message.type === 'done') return job.resolve(message.result)
     if (message.type === 'failed') return job.reject(new CleanFailedError(message.error))
     try {
-      post(worker, { type: 'swapped', goesOn: await job.host.swap(message.group) })
+      post(worker, { type: 'swapped', shouldContinue: await job.host.swap(message.group) })
     } catch (error) {
       this.#end(worker, error as Error)
     }

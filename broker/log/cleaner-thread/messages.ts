@@ -12,7 +12,7 @@ export type ToCleanerThread =
       readonly encryption: SharedEncryption
     }
   /** The answer to `swap`: whether to continue. */
-  | { readonly type: 'swapped'; readonly goesOn: boolean }
+  | { readonly type: 'swapped'; readonly shouldContinue: boolean }
   /** Cancels the current job. */
   | { readonly type: 'abort' }
 

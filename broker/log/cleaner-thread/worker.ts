@@ -25,7 +25,7 @@ function post(message: FromCleanerThread): void {
 class JobHost implements CleanHost {
   aborted = false
   readonly #seed: number
-  #swapped: ((goesOn: boolean) => void) | null = null
+  #swapped: ((shouldContinue: boolean) => void) | null = null
 
   constructor(seed: number) {
     this.#seed = seed
@@ -38,8 +38,8 @@ class JobHost implements CleanHost {
     })
   }
 
-  answer(goesOn: boolean): void {
-    this.#swapped?.(goesOn)
+  answer(shouldContinue: boolean): void {
+    this.#swapped?.(shouldContinue)
     this.#swapped = null
   }
 
@@ -96,7 +96,7 @@ parentPort?.on('message', (message: ToCleanerThread) => {
       void clean(diskWith(message.encryption), message.job, host)
       return
     case 'swapped':
-      return host?.answer(message.goesOn)
+      return host?.answer(message.shouldContinue)
     case 'abort':
       return host?.abort()
   }

@@ -119,8 +119,8 @@ export class BatchCleaner {
     this.#hasTombstone = false
     const first = baseOffset(buffer, at)
     while (cursor.next()) {
-      const stays = isMarker || this.#stays(cursor, first + cursor.offsetDelta, isDue)
-      if (!stays) continue
+      const isRetained = isMarker || this.#isRetained(cursor, first + cursor.offsetDelta, isDue)
+      if (!isRetained) continue
       const slot = this.#keptCount * keptFields
       this.#kept[slot] = cursor.recordStart
       this.#kept[slot + 1] = cursor.recordEnd
@@ -131,7 +131,7 @@ export class BatchCleaner {
     }
   }
 
-  #stays(cursor: RecordCursor, offset: number, isDue: boolean): boolean {
+  #isRetained(cursor: RecordCursor, offset: number, isDue: boolean): boolean {
     const { lastOffsetOf, knownTo } = this.#rules
     if (offset > knownTo) return true
     // Records without a key, from before the log was compacted, are removed.

@@ -14,7 +14,7 @@ import {
 } from '@samsa/proto/record/batch'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { Disk } from '../../disk/disk.ts'
-import { Throttle } from '../upkeep/throttle.ts'
+import { Throttle } from '../maintenance/throttle.ts'
 import { BatchCleaner } from './batch-cleaner.ts'
 import { BatchPieces } from './batch-pieces.ts'
 import type {

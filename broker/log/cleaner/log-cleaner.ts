@@ -9,7 +9,7 @@ import type { Clock, Timers } from '../../runtime/clock.ts'
 import { nextIteration } from '../../runtime/time-slices.ts'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { cleanerChecksPerTurn } from '../limits.ts'
-import { Background } from '../upkeep/background.ts'
+import { Background } from '../maintenance/background.ts'
 import type { CleanLimits, CleanResult, CleanWorker } from './clean-job.ts'
 import { type CleanPlan, dirtyRatio } from './clean-plan.ts'
 import { CleanerStats } from './cleaner-stats.ts'
@@ -89,14 +89,14 @@ export class LogCleaner {
     return this.#runs.run(() => this.#cleanDue())
   }
 
-  get #isWanted(): boolean {
+  get #isNeeded(): boolean {
     return !this.#isStopping && this.#options.config().enabled
   }
 
   async #cleanDue(): Promise<void> {
     /** Logs that are left to the next run, as when their disk is full. */
     const postponed = new Set<DiskPartitionLog>()
-    while (this.#isWanted) {
+    while (this.#isNeeded) {
       const due = (await this.#dueLogs()).filter((log) => !postponed.has(log))
       if (due.length === 0) return
       const cleaned = await this.#cleanSome(due, postponed)
@@ -118,7 +118,7 @@ export class LogCleaner {
       const plan = this.#isCleanable(log)
         ? await log.cleaning.plan(clock.nowMs()).catch(() => null)
         : null
-      if (!this.#isWanted) break
+      if (!this.#isNeeded) break
       if (plan?.isDue === true && (await this.#clean({ log, plan }))) cleaned.push(log)
       else postponed.add(log)
       if (clock.monotonicMs() >= endMs) break
@@ -183,7 +183,7 @@ export class LogCleaner {
       logger.info({ topic, partition, ...logFields(result), tookMs }, 'a log was compacted')
       return true
     } catch (error) {
-      // LogUpkeep wraps disk errors.
+      // LogMaintenance wraps disk errors.
       const causes = [error, error instanceof Error ? error.cause : undefined]
       const isHalfSwapped = cleaning.uncleanable !== null
       // The log, or its segments, were deleted meanwhile.

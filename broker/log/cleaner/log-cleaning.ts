@@ -21,8 +21,8 @@ import type {
 import { type CleanPlan, planClean } from './clean-plan.ts'
 import { swapSegments } from './swap-segments.ts'
 
-/** The parts of LogUpkeep that cleaning uses. */
-export interface CleaningUpkeep {
+/** The parts of LogMaintenance that cleaning uses. */
+export interface CleaningMaintenance {
   /** Flushes all segments but the active one to the device. */
   flushClosed(): Promise<void>
   /** Runs a change of the log's files after the earlier ones. */
@@ -34,16 +34,16 @@ export interface CleaningUpkeep {
 export class LogCleaning {
   readonly #state: LogState
   readonly #environment: LogEnvironment
-  readonly #upkeep: CleaningUpkeep
+  readonly #maintenance: CleaningMaintenance
   /** When the first tombstone or marker in the clean part may be removed; null if there is none. */
   #nextHorizonMs: number | null
   /** The error because of which the log is no longer cleaned; else null. */
   uncleanable: Error | null = null
 
-  constructor(state: LogState, environment: LogEnvironment, upkeep: CleaningUpkeep) {
+  constructor(state: LogState, environment: LogEnvironment, maintenance: CleaningMaintenance) {
     this.#state = state
     this.#environment = environment
-    this.#upkeep = upkeep
+    this.#maintenance = maintenance
     // The horizons of earlier cleanings are unknown, but none is later than this.
     this.#nextHorizonMs =
       state.cleanedTo > 0 ? environment.clock.nowMs() + state.config.deleteRetentionMs : null
@@ -64,7 +64,7 @@ export class LogCleaning {
   async plan(nowMs: number): Promise<CleanPlan> {
     const { recoveryPoint, segments } = this.#state
     // A record must not be removed before the one that supersedes it is on the device.
-    if (recoveryPoint < segments.active.baseOffset) await this.#upkeep.flushClosed()
+    if (recoveryPoint < segments.active.baseOffset) await this.#maintenance.flushClosed()
     return planClean(this.#state, this.#nextHorizonMs, nowMs)
   }
 
@@ -119,7 +119,13 @@ export class LogCleaning {
     const onHalfSwapped = (error: unknown) => {
       this.uncleanable = error instanceof Error ? error : new Error(String(error))
     }
-    return new CleaningUnderWay(this.#state, this.#environment, this.#upkeep, plan, onHalfSwapped)
+    return new CleaningUnderWay(
+      this.#state,
+      this.#environment,
+      this.#maintenance,
+      plan,
+      onHalfSwapped,
+    )
   }
 
   /** Records how far the log is clean. After a crash before `save`, that part is cleaned again. */
@@ -129,14 +135,14 @@ export class LogCleaning {
   }
 
   save(): Promise<void> {
-    return this.#upkeep.change(() => this.#environment.checkpointCleanerOffsets())
+    return this.#maintenance.change(() => this.#environment.checkpointCleanerOffsets())
   }
 }
 
 export class CleaningUnderWay {
   readonly #state: LogState
   readonly #environment: LogEnvironment
-  readonly #upkeep: CleaningUpkeep
+  readonly #maintenance: CleaningMaintenance
   readonly #cuts: number
   readonly #directory: string
   /** In order; replaced segments are updated. */
@@ -152,14 +158,14 @@ export class CleaningUnderWay {
   constructor(
     state: LogState,
     environment: LogEnvironment,
-    upkeep: CleaningUpkeep,
+    maintenance: CleaningMaintenance,
     plan: CleanPlan,
     onHalfSwapped: (error: unknown) => void,
   ) {
     this.#onHalfSwapped = onHalfSwapped
     this.#state = state
     this.#environment = environment
-    this.#upkeep = upkeep
+    this.#maintenance = maintenance
     this.#cuts = state.cuts
     this.#directory = state.identity.directory
     this.#segments = plan.segments
@@ -176,7 +182,7 @@ export class CleaningUnderWay {
 
   /** False if the log has changed; then nothing was done. */
   async swap(group: CleanedGroup): Promise<boolean> {
-    return this.#upkeep.change(async () => {
+    return this.#maintenance.change(async () => {
       if (this.isVoid) return false
       this.#isSwapping = true
       try {
@@ -198,7 +204,7 @@ export class CleaningUnderWay {
     })
     const first = this.#segments.findIndex((segment) => segment === old[0])
     this.#segments = this.#segments.toSpliced(first, old.length, fresh)
-    this.#upkeep.removeLater(old)
+    this.#maintenance.removeLater(old)
   }
 }
 

@@ -3,7 +3,7 @@
 
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { DiskPartitionLog } from '../disk-partition-log.ts'
-import type { Background } from '../upkeep/background.ts'
+import type { Background } from '../maintenance/background.ts'
 
 export interface AssignedEpochsOptions {
   readonly background: Background

@@ -22,7 +22,7 @@ import { Segment } from '../segment/segment.ts'
 import type { SegmentContext } from '../segment/segment-files.ts'
 import { SegmentList } from '../segment/segment-list.ts'
 import { type ScanResult, scanBatches } from '../segment/segment-scan.ts'
-import { cutLateWrites } from '../segment/shared-segments.ts'
+import { truncateLateWrites } from '../segment/shared-segments.ts'
 import { examineDamage } from './damage.ts'
 import { type LogListing, listLog } from './log-listing.ts'
 
@@ -140,7 +140,7 @@ class LogLoader {
       if (!shared.has(segment.baseOffset)) continue
       const next = segments[index + 1]
       segment.isShared = true
-      if (next !== undefined) await cutLateWrites(segment, next)
+      if (next !== undefined) await truncateLateWrites(segment, next)
       else if (segment.sizeBytes === 0) await segment.recreate()
     }
   }
@@ -226,7 +226,12 @@ class LogLoader {
       if (index < this.#firstUnsafe) continue
       if (index > this.#firstUnsafe) {
         if (this.#isApart(segment, endOffset)) {
-          this.#warnOfCut(segment, 0, endOffset, `the segment before it ends at ${endOffset}`)
+          this.#warnOfTruncation(
+            segment,
+            0,
+            endOffset,
+            `the segment before it ends at ${endOffset}`,
+          )
           return { endOffset, cutAt: index }
         }
         await this.#takeSnapshot(snapshots, segment.baseOffset)
@@ -283,7 +288,7 @@ class LogLoader {
     if (scan.damage === null) return { nextOffset: scan.nextOffset, isCut: false }
     await this.#requireTornTail(segment, scan, fileBytes, later)
     await segment.file.truncate(scan.position)
-    this.#warnOfCut(segment, scan.position, scan.nextOffset, scan.damage.reason)
+    this.#warnOfTruncation(segment, scan.position, scan.nextOffset, scan.damage.reason)
     return { nextOffset: scan.nextOffset, isCut: true }
   }
 
@@ -315,12 +320,12 @@ class LogLoader {
     })
     const isFollowed = damage.validBatchAt >= 0 || later.some((next) => next.sizeBytes > 0)
     if (!isFollowed || damage.hasMissingPage) return
-    if (damage.validBatchAt < 0 && scan.damage?.isCutShort === true) return
+    if (damage.validBatchAt < 0 && scan.damage?.isIncomplete === true) return
     const reason = scan.damage?.reason ?? 'unsound bytes'
     throw new LogDamagedError(segment.file.path, scan.position, scan.nextOffset, reason)
   }
 
-  #warnOfCut(segment: Segment, position: number, offset: number, reason: string): void {
+  #warnOfTruncation(segment: Segment, position: number, offset: number, reason: string): void {
     const fields = { path: segment.file.path, position, offset, reason }
     this.#options.logger.warn(fields, 'the log is cut where a crash left it torn')
   }

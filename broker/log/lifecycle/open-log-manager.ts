@@ -26,14 +26,14 @@ import type {
   LogManager,
   LogManagerOptions,
 } from '../log-manager.ts'
+import { Background } from '../maintenance/background.ts'
+import { startRecurringTasks } from '../maintenance/recurring-tasks.ts'
 import { MoveRequests, type PlacedLog } from '../move/move-requests.ts'
 import { ReplicaMoves } from '../move/replica-moves.ts'
 import type { PartitionLog, TopicId } from '../partition-log.ts'
 import { ProducerMemory } from '../producer/producer-memory.ts'
 import { OpenFiles } from '../segment/open-files.ts'
 import { StrayLogs } from '../stray/stray-logs.ts'
-import { Background } from '../upkeep/background.ts'
-import { startRecurringTasks } from '../upkeep/recurring-tasks.ts'
 import { AssignedEpochs } from './assigned-epochs.ts'
 import { closeDirectory, describeDirectory } from './directory-closer.ts'
 import { type LockedDirectory, lockDirectory, openDirectory } from './directory-opener.ts'
@@ -210,7 +210,7 @@ class DiskLogManager implements LogManager {
       config,
       online: () => this.#online,
       logs: () => this.#known(),
-      isWanted: () => this.#closing === null,
+      shouldContinue: () => this.#closing === null,
     })
     this.cleaner.start()
   }

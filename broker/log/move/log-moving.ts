@@ -10,12 +10,12 @@ import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
 import { type CopyPace, LogCopy, onTarget } from './log-copy.ts'
 
-/** The parts of LogUpkeep that a move uses. */
-export interface MovingUpkeep {
+/** The parts of LogMaintenance that a move uses. */
+export interface MovingMaintenance {
   /** Flushes all segments but the active one to the device. */
   flushClosed(): Promise<void>
   /** Runs alone among the changes of the log's files. */
-  alone<T>(work: () => Promise<T>): Promise<T>
+  runExclusively<T>(work: () => Promise<T>): Promise<T>
 }
 
 /** The log directory that a log moves to. */
@@ -35,18 +35,18 @@ export type SwapOutcome = 'moved' | 'not ready' | 'too slow'
 export class LogMoving {
   readonly #state: LogState
   readonly #environment: CurrentEnvironment
-  readonly #upkeep: MovingUpkeep
+  readonly #maintenance: MovingMaintenance
   readonly #writer: LogWriter
 
   constructor(
     state: LogState,
     environment: CurrentEnvironment,
-    upkeep: MovingUpkeep,
+    maintenance: MovingMaintenance,
     writer: LogWriter,
   ) {
     this.#state = state
     this.#environment = environment
-    this.#upkeep = upkeep
+    this.#maintenance = maintenance
     this.#writer = writer
   }
 
@@ -56,7 +56,7 @@ export class LogMoving {
 
   /** One step of the copy; true once little is missing. */
   step(copy: LogCopy, pace: CopyPace): Promise<boolean> {
-    return copy.step(pace, () => this.#upkeep.flushClosed())
+    return copy.step(pace, () => this.#maintenance.flushClosed())
   }
 
   /** Switches to the copy, if the log is ready and the disks are fast enough. */
@@ -68,11 +68,11 @@ export class LogMoving {
       await onTarget(() => target.prepare())
       // Wait for file changes in progress first, since they may take long, and pause the writer
       // only then.
-      await this.#upkeep.alone(() => Promise.resolve())
+      await this.#maintenance.runExclusively(() => Promise.resolve())
       await this.#writer.hold()
       const held = new WritePause(this.#environment.timers, () => this.#writer.release())
       writePause = held
-      isMoved = await this.#upkeep.alone(() => this.#swap(copy, target, held))
+      isMoved = await this.#maintenance.runExclusively(() => this.#swap(copy, target, held))
     } finally {
       writePause?.end()
       if (!isMoved) this.#environment.stay()

@@ -11,7 +11,7 @@ import type { DiskPartitionLog } from '../disk-partition-log.ts'
 import { futureDirectoryName, partitionDirectoryName } from '../file-names.ts'
 import type { LogDirectory } from '../lifecycle/log-directory.ts'
 import { storageError } from '../log-errors.ts'
-import { Throttle, type ThrottledWork } from '../upkeep/throttle.ts'
+import { Throttle, type ThrottledWork } from '../maintenance/throttle.ts'
 import { blameFor, type MovePace, ReplicaMove } from './replica-move.ts'
 
 export interface ReplicaMovesOptions {
@@ -29,7 +29,7 @@ export interface ReplicaMovesOptions {
   readonly onMoved: (log: DiskPartitionLog) => void
 }
 
-export interface Way {
+export interface MoveRoute {
   readonly log: DiskPartitionLog
   readonly from: LogDirectory
   readonly to: LogDirectory
@@ -87,7 +87,7 @@ export class ReplicaMoves {
    * Starts moving a log. Resolves once a restart after kill -9 would continue the move. Rejects
    * with KAFKA_STORAGE_ERROR.
    */
-  async begin({ log, from, to }: Way): Promise<void> {
+  async begin({ log, from, to }: MoveRoute): Promise<void> {
     if (this.#isStopping) return
     await this.#requireRoom(log, to)
     const unique = this.#options.newUnique()
@@ -104,7 +104,7 @@ export class ReplicaMoves {
   }
 
   /** Restarts a move whose folder exists already; its content is discarded. */
-  async goOn(way: Way & { readonly folder: string }): Promise<void> {
+  async goOn(way: MoveRoute & { readonly folder: string }): Promise<void> {
     const name = partitionDirectoryName(way.log.topic, way.log.partition)
     // After a crash there may be two folders for one log.
     await this.end(name)
@@ -137,12 +137,12 @@ export class ReplicaMoves {
     const { logger, onMoved, clock } = this.#options
     const fields = { topic: log.topic, partition: log.partition, from: from.path, to: to.path }
     const startedMs = clock.monotonicMs()
-    const isWanted = () => !entry.isEnded && !this.#isStopping
-    if (!isWanted()) return
+    const shouldContinue = () => !entry.isEnded && !this.#isStopping
+    if (!shouldContinue()) return
     entry.hasBegun = true
     logger.info(fields, 'a replica moves to another log directory')
     try {
-      if (await move.run(this.#paceOf(to, isWanted, entry.ending.promise))) {
+      if (await move.run(this.#paceOf(to, shouldContinue, entry.ending.promise))) {
         const tookMs = clock.monotonicMs() - startedMs
         logger.info({ ...fields, bytes: log.sizeBytes, tookMs }, 'a replica has moved')
         this.#entries.delete(name)
@@ -155,7 +155,7 @@ export class ReplicaMoves {
       const reason = blameFor(error, to)
       // The move may have been cancelled because the log is being deleted; then there is nothing to
       // report.
-      if (isWanted()) {
+      if (shouldContinue()) {
         logger.warn({ ...fields, reason, error }, 'a replica could not move and stays where it is')
         entry.isEnded = true
       }
@@ -172,11 +172,11 @@ export class ReplicaMoves {
     })
   }
 
-  #paceOf(to: LogDirectory, isWanted: () => boolean, ending: Promise<void>): MovePace {
+  #paceOf(to: LogDirectory, shouldContinue: () => boolean, ending: Promise<void>): MovePace {
     const { bytesPerSecond } = this.#options
     return {
       get aborted() {
-        return !isWanted()
+        return !shouldContinue()
       },
       // At most a tenth of a second's share, so that a cancellation is noticed soon.
       pieceBytes: () => Math.ceil(bytesPerSecond() / 10),

@@ -6,11 +6,11 @@ import type { LogDirectory } from '../lifecycle/log-directory.ts'
 import { recoverySnapshotsPerCheckpoint } from '../limits.ts'
 import type { RecoverySnapshotConfig, TakenSnapshot } from './take-snapshot.ts'
 
-/** Ends early when `isWanted` returns false. */
+/** Ends early when `shouldContinue` returns false. */
 export async function snapshotLogs(
   directory: LogDirectory,
   config: RecoverySnapshotConfig,
-  isWanted: () => boolean,
+  shouldContinue: () => boolean,
 ): Promise<void> {
   const taken = new Map<DiskPartitionLog, TakenSnapshot>()
   const warnOf = (log: DiskPartitionLog) => (error: unknown) => {
@@ -22,12 +22,12 @@ export async function snapshotLogs(
     // First, because recovery ignores a snapshot beyond the checkpoint.
     await directory.checkpointRecoveryPoints()
     for (const [log, snapshot] of taken) {
-      if (isWanted()) await log.recoverySnapshots.save(snapshot).catch(warnOf(log))
+      if (shouldContinue()) await log.recoverySnapshots.save(snapshot).catch(warnOf(log))
     }
     taken.clear()
   }
   for (const log of Array.from(directory.logs.values())) {
-    if (!isWanted()) return
+    if (!shouldContinue()) return
     if (!log.recoverySnapshots.isDue(config)) continue
     const snapshot = await log.recoverySnapshots.take().catch(warnOf(log))
     if (snapshot !== null) taken.set(log, snapshot)

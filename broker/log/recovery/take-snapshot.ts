@@ -6,9 +6,9 @@ import { replaceFile } from '../../disk/atomic-file.ts'
 import { recoverySnapshotFile } from '../file-names.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import type { LogState } from '../log-state.ts'
+import type { LogMaintenance } from '../maintenance/log-maintenance.ts'
 import { encodeSnapshot } from '../producer/producer-snapshot.ts'
 import { locateBatch } from '../segment/segment-locate.ts'
-import type { LogUpkeep } from '../upkeep/log-upkeep.ts'
 import { fingerprintOf } from './fingerprint.ts'
 import { encodeRecoverySnapshot, type RecoverySnapshot } from './snapshot-format.ts'
 
@@ -27,14 +27,14 @@ export interface TakenSnapshot extends RecoverySnapshot {
 export class RecoverySnapshots {
   readonly #state: LogState
   readonly #environment: LogEnvironment
-  readonly #upkeep: LogUpkeep
+  readonly #maintenance: LogMaintenance
   /** What the file covers. A move to another directory leaves the file behind. */
   #saved: { content: object; identity: object; sizeBytes: number } | null = null
 
-  constructor(state: LogState, environment: LogEnvironment, upkeep: LogUpkeep) {
+  constructor(state: LogState, environment: LogEnvironment, maintenance: LogMaintenance) {
     this.#state = state
     this.#environment = environment
-    this.#upkeep = upkeep
+    this.#maintenance = maintenance
   }
 
   isDue({ intervalMs, bytesMin }: RecoverySnapshotConfig): boolean {
@@ -63,12 +63,12 @@ export class RecoverySnapshots {
     const prefix = segment.markPrefix()
     const leaderEpoch = epochs.epochFor(endOffset - 1)
     const producers = encodeSnapshot(this.#state.producers.entries())
-    await this.#upkeep.flush()
-    await this.#upkeep.change(async () => {
+    await this.#maintenance.flush()
+    await this.#maintenance.change(async () => {
       if (this.#isActive(content)) await segment.syncIndexes()
     })
     // Not by `change`: a damaged batch must not take the directory offline.
-    return this.#upkeep.alone(async () => {
+    return this.#maintenance.runExclusively(async () => {
       if (!this.#isActive(content)) return null
       const lastBatchPosition = await locateBatch(segment, endOffset - 1)
       const fingerprint = await fingerprintOf(segment, prefix, lastBatchPosition)
@@ -79,7 +79,7 @@ export class RecoverySnapshots {
   }
 
   save(snapshot: TakenSnapshot): Promise<void> {
-    return this.#upkeep.change(async () => {
+    return this.#maintenance.change(async () => {
       const { content, sizeBytes } = snapshot
       if (!this.#isActive(content)) return
       const { identity } = this.#state

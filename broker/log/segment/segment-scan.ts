@@ -42,7 +42,7 @@ export interface ScanResult {
 export interface ScanDamage {
   readonly reason: string
   /** The file ends within a batch, as after an interrupted write. */
-  readonly isCutShort: boolean
+  readonly isIncomplete: boolean
 }
 
 export async function scanBatches(options: ScanOptions): Promise<ScanResult> {
@@ -143,8 +143,8 @@ class Scan {
     return size
   }
 
-  #fail(reason: string, isCutShort = false): -1 {
-    this.#damage = { reason, isCutShort }
+  #fail(reason: string, isIncomplete = false): -1 {
+    this.#damage = { reason, isIncomplete }
     return -1
   }
 }

@@ -396,7 +396,7 @@ export class Segment extends SegmentFiles {
   }
 
   /** Truncates a closed segment after its last batch. */
-  async cutTail(position: number): Promise<void> {
+  async truncateTail(position: number): Promise<void> {
     await this.file.truncate(position)
     this.sizeBytes = position
     this.writtenBytes = position

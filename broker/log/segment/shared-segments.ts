@@ -83,7 +83,7 @@ async function write(disk: Disk, path: string, shared: SharedSegments): Promise<
 }
 
 /** Truncates bytes that were appended to the segment after the next one had begun. */
-export async function cutLateWrites(segment: Segment, next: Segment): Promise<void> {
+export async function truncateLateWrites(segment: Segment, next: Segment): Promise<void> {
   const { position: indexed } = await segment.offsetIndex.lookup(next.baseOffset - 1)
   for (const from of new Set([indexed, 0])) {
     const scan = await scanBatches({
@@ -96,7 +96,7 @@ export async function cutLateWrites(segment: Segment, next: Segment): Promise<vo
     })
     // Truncate only if the batches end exactly where the next segment begins.
     if (scan.nextOffset !== next.baseOffset) continue
-    if (scan.position < segment.sizeBytes) await segment.cutTail(scan.position)
+    if (scan.position < segment.sizeBytes) await segment.truncateTail(scan.position)
     return
   }
 }

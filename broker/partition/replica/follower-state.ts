@@ -186,7 +186,7 @@ export class FollowerState {
       // The leader's log starts within its first batch. The follower gets the whole batch, so its
       // log starts where the batch does.
       this.#startsAt = logEndOffset
-      return this.#cut('restart', first, this.#producers)
+      return this.#truncate('restart', first, this.#producers)
     }
     this.#producers = undefined
     // The high watermark and log start are applied once the records are written.
@@ -223,10 +223,10 @@ export class FollowerState {
     // epoch below, and ask the leader again (KIP-279).
     const end = own.epoch === epoch ? Math.min(own.endOffset, endOffset) : own.endOffset
     const offset = own.epoch < 0 ? endOffset : end
-    return this.#cut('truncate', Math.min(offset, log.logEndOffset))
+    return this.#truncate('truncate', Math.min(offset, log.logEndOffset))
   }
 
-  #cut(type: 'truncate' | 'restart', offset: number, producers?: Buffer): FollowerEffect[] {
+  #truncate(type: 'truncate' | 'restart', offset: number, producers?: Buffer): FollowerEffect[] {
     this.#phase = 'truncating'
     return [{ type, follow: this.#follow, offset, ...(producers && { producers }) }]
   }
@@ -256,7 +256,8 @@ export class FollowerState {
     this.#producers = leader.producers
     // With epochs, the logs may diverge before the leader's end, and within a batch.
     const isBehindEnd = leader.logEndOffset < logEndOffset && leader.logEndOffset >= logStartOffset
-    if (isBehindEnd && this.#log.latestEpoch < 0) return this.#cut('truncate', leader.logEndOffset)
-    return this.#cut('restart', leader.logStartOffset, leader.producers)
+    if (isBehindEnd && this.#log.latestEpoch < 0)
+      return this.#truncate('truncate', leader.logEndOffset)
+    return this.#truncate('restart', leader.logStartOffset, leader.producers)
   }
 }

@@ -124,7 +124,7 @@ export class Following implements LinkSubscriber {
 
   #step(input: FollowerInput): void {
     if (this.#hasEnded) return
-    for (const effect of this.#state.step(input)) this.#carryOut(effect)
+    for (const effect of this.#state.step(input)) this.#execute(effect)
     const { link, log } = this.#options
     if (log.logStartOffset === this.#reportedLogStart) return
     this.#reportedLogStart = log.logStartOffset
@@ -137,7 +137,7 @@ export class Following implements LinkSubscriber {
     })
   }
 
-  #carryOut(effect: FollowerEffect): void {
+  #execute(effect: FollowerEffect): void {
     const { link, log } = this.#options
     switch (effect.type) {
       case 'follow':
@@ -163,7 +163,7 @@ export class Following implements LinkSubscriber {
         break
       case 'truncate':
       case 'restart':
-        this.#cut(effect)
+        this.#truncate(effect)
         break
       case 'retry':
         this.#retryLater(effect)
@@ -212,7 +212,7 @@ export class Following implements LinkSubscriber {
     logger[severity](fields, 'what the leader sent could not be taken over; it is asked for again')
   }
 
-  #cut(effect: FollowerEffect & { type: 'truncate' | 'restart' }): void {
+  #truncate(effect: FollowerEffect & { type: 'truncate' | 'restart' }): void {
     const { type, follow, offset } = effect
     const producers = effect.type === 'restart' ? effect.producers : undefined
     const { log, context, leaderEpoch } = this.#options
@@ -250,10 +250,10 @@ export class Following implements LinkSubscriber {
       context.logger.info(fields, 'the log is cut: the new leader does not have what follows')
     }
     // The log itself waits for its pending writes.
-    const cut =
+    const truncate =
       type === 'truncate' ? log.truncateTo(offset) : log.truncateFullyAndStartAt(offset, producers)
-    this.#options.onChange(cut)
-    cut.then(
+    this.#options.onChange(truncate)
+    truncate.then(
       () => {
         this.#options.onAdvance()
         this.#step({ type: 'truncated', follow })

@@ -265,10 +265,10 @@ export class LeaderState {
    */
   #isWaitedFor(nowMs: number, follower: Follower): boolean {
     if (this.#isr.maximal.includes(follower.id)) return true
-    return this.#mayJoin(follower) && this.#keepsUp(nowMs, follower)
+    return this.#mayJoin(follower) && this.#isKeepingUp(nowMs, follower)
   }
 
-  #keepsUp(nowMs: number, { logEndOffset, caughtUpMs }: Follower): boolean {
+  #isKeepingUp(nowMs: number, { logEndOffset, caughtUpMs }: Follower): boolean {
     if (logEndOffset >= this.#logEndOffset) return true
     return nowMs - caughtUpMs <= this.#options.lagTimeMaxMs()
   }
@@ -309,7 +309,7 @@ export class LeaderState {
     const { committed } = this.#isr
     const desired = committed.filter((id) => {
       const follower = this.#followers.get(id)
-      return follower === undefined || this.#keepsUp(nowMs, follower)
+      return follower === undefined || this.#isKeepingUp(nowMs, follower)
     })
     let isNew = desired.length < committed.length || this.#image.recovering
     for (const follower of this.#followers.values()) {

@@ -268,7 +268,7 @@ export class Partition implements PartitionIdentity {
         return change
       },
     })
-    if (!catchingUp && this.#dueCut(log) === null) return this.#beginToLead(log)
+    if (!catchingUp && this.#dueTruncation(log) === null) return this.#beginToLead(log)
     this.#isCatchingUp = true
     const lead = () => {
       if (isOver()) return
@@ -276,28 +276,31 @@ export class Partition implements PartitionIdentity {
       this.#beginToLead(log)
     }
     // Not awaited: neither the node's start nor a request may wait for the store.
-    const ready = (catchingUp ?? atRest).then(() => this.#cut(log, isOver))
+    const ready = (catchingUp ?? atRest).then(() => this.#truncate(log, isOver))
     void ready.then(lead, () => undefined)
   }
 
   /** Null unless the log still has records that a failing back gave up (docs/MIRRORS.md). */
-  #dueCut(log: PartitionLog): number | null {
+  #dueTruncation(log: PartitionLog): number | null {
     const { topic, index } = this
-    const cut = this.#context.isMirrored(topic) ? this.#context.cutOf?.(topic, index) : undefined
-    const isDue = cut && log.latestEpoch < cut.leaderEpoch && log.logEndOffset > cut.offset
-    return isDue ? cut.offset : null
+    const truncate = this.#context.isMirrored(topic)
+      ? this.#context.cutOf?.(topic, index)
+      : undefined
+    const isDue =
+      truncate && log.latestEpoch < truncate.leaderEpoch && log.logEndOffset > truncate.offset
+    return isDue ? truncate.offset : null
   }
 
   /** A failure takes the log's directory offline, and so ends the leadership. */
-  async #cut(log: PartitionLog, isOver: () => boolean): Promise<void> {
-    const offset = isOver() ? null : this.#dueCut(log)
+  async #truncate(log: PartitionLog, isOver: () => boolean): Promise<void> {
+    const offset = isOver() ? null : this.#dueTruncation(log)
     if (offset === null) return
     const fields = { topic: this.topic, partition: this.index, from: log.logEndOffset, to: offset }
     this.#context.logger.warn(fields, 'the log is cut: the source of its mirror lacks what follows')
     const isRecreated = offset <= wholeLog(log).logStartOffset
-    const cut = isRecreated ? log.truncateFullyAndStartAt(offset) : log.truncateTo(offset)
-    this.#noteChange(cut)
-    await cut
+    const truncate = isRecreated ? log.truncateFullyAndStartAt(offset) : log.truncateTo(offset)
+    this.#noteChange(truncate)
+    await truncate
   }
 
   #beginToLead(log: PartitionLog): void {

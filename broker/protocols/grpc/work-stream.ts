@@ -256,12 +256,12 @@ export class WorkStream {
         sendsFiles: false,
         allocatableBytes: () => maxBytes,
         release: () => undefined,
-        isWanted: () => this.#isOpen && services.sharePartitions.sessions.isOpen(session),
+        isNeeded: () => this.#isOpen && services.sharePartitions.sessions.isOpen(session),
         signal,
       },
       services,
     )
-    for (const [partition, records] of taken) await this.#give(session, partition, records)
+    for (const [partition, records] of taken) await this.#sendTaken(session, partition, records)
     const failed = found.filter(({ error }) => error !== null)
     for (const { key, error } of failed) if (error !== null) await this.#refuse(key, error)
   }
@@ -308,7 +308,7 @@ export class WorkStream {
     return new StorageError(error, errorByName(error).text, { context: { leader } })
   }
 
-  async #give(session: ShareSession, from: SharePartition, taken: Taken): Promise<void> {
+  async #sendTaken(session: ShareSession, from: SharePartition, taken: Taken): Promise<void> {
     const { services, shareBytes } = this.#options
     const { topicId, partition } = from.key
     services.metrics.onFetched(from.topic, taken.batches.length, taken.records)

@@ -4,7 +4,7 @@
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { Persister } from '../../coordinator/share/persister.ts'
-import { Background } from '../../log/upkeep/background.ts'
+import { Background } from '../../log/maintenance/background.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { deleteFinished } from './finished.ts'

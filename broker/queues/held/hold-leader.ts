@@ -88,7 +88,7 @@ export class HoldLeader {
 
   /** Records were committed, or the target has changed. */
   wake(): void {
-    this.#carryOut(this.#deliveries?.wake() ?? [])
+    this.#execute(this.#deliveries?.wake() ?? [])
   }
 
   end(): void {
@@ -117,7 +117,7 @@ export class HoldLeader {
     if (open === null || this.#isOver) return
     this.#carrier = new Carrier(this.#options, this.#end.signal)
     this.#deliveries = new Deliveries(open.producerId)
-    this.#carryOut(this.#deliveries.start(open.parts))
+    this.#execute(this.#deliveries.start(open.parts))
   }
 
   /** Retries until `work` succeeds; returns null once the leadership has ended. */
@@ -136,7 +136,7 @@ export class HoldLeader {
     return null
   }
 
-  #carryOut(effects: readonly DeliveryEffect[]): void {
+  #execute(effects: readonly DeliveryEffect[]): void {
     if (this.#isOver) return
     for (const effect of effects) {
       if (effect.type === 'sleep') this.#sleep(effect.ms)
@@ -168,7 +168,7 @@ export class HoldLeader {
     const nextDueInMs = wakeAtMs === never ? null : Math.max(wakeAtMs - nowMs, 1)
     this.#rotation++
     const removed = feed.status?.removed ?? []
-    this.#carryOut(this.#deliveries?.planned({ parts, nextDueInMs, removed }, nowMs) ?? [])
+    this.#execute(this.#deliveries?.planned({ parts, nextDueInMs, removed }, nowMs) ?? [])
   }
 
   /** Builds the batches of the records that are due soon, and discards them. */
@@ -234,7 +234,7 @@ export class HoldLeader {
 
   async #journal(parts: readonly Part[]): Promise<void> {
     const isWritten = await this.#committed(parts)
-    if (isWritten !== null) this.#carryOut(this.#deliveries?.journaled(parts, isWritten) ?? [])
+    if (isWritten !== null) this.#execute(this.#deliveries?.journaled(parts, isWritten) ?? [])
   }
 
   /**
@@ -298,7 +298,7 @@ export class HoldLeader {
         this.#trace(part, records, result.lastOffset)
       }
       if (records !== null) freeBuffer(records)
-      this.#carryOut(this.#deliveries?.sent(part, result, reachedMs()) ?? [])
+      this.#execute(this.#deliveries?.sent(part, result, reachedMs()) ?? [])
     } catch (error) {
       if (!this.#isOver) throw error
     }

@@ -26,17 +26,17 @@ export class HoldTrace implements HoldWatcher {
   }
 
   onAdded({ offset, kind, dueMs }: HeldEntry): void {
-    if (dueMs === 0 || !this.#isWanted(offset)) return
+    if (dueMs === 0 || !this.#isNeeded(offset)) return
     this.#trace({ event: 'held', offset, ...(kind === 'record' && { until: timeOf(dueMs) }) })
   }
 
   onRemoved(offset: number, by: HeldEntry): void {
-    if (!this.#isWanted(offset)) return
+    if (!this.#isNeeded(offset)) return
     const record = traceKey({ ...this.#traced, offset: by.offset })
     this.#trace({ event: removals[by.kind] ?? 'replaced', offset, record })
   }
 
-  #isWanted(offset: number): boolean {
+  #isNeeded(offset: number): boolean {
     return this.events.length < foldedEventsMax && isSampled(offset, this.#traced.sampleRate)
   }
 

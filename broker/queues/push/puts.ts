@@ -97,12 +97,12 @@ export class Puts {
       const longerMs = refusedAt > 0 ? 0 : 2 * lane.retryMs
       lane.retryMs = Math.min(Math.max(longerMs, putRetryMsMin), putRetryMsMax)
     } else if (lane.refused.length === 0) lane.retryMs = 0
-    if (lane.inFlight === 0) this.#goOn(lane)
+    if (lane.inFlight === 0) this.#proceed(lane)
     for (const [index, { onDone }] of answered.entries()) onDone(resultOf(index))
     for (const { onDone } of nonBlocking) onDone('crowded')
   }
 
-  #goOn(lane: Lane): void {
+  #proceed(lane: Lane): void {
     if (lane.refused.length > 0) lane.unsent = [...lane.refused.splice(0), ...lane.unsent]
     if (lane.unsent.length === 0) this.#lanes.delete(lane.queueId)
     else if (lane.retryMs === 0) this.#sendSoon(lane)

@@ -93,7 +93,7 @@ export interface Consumer {
   cancel(): void
 }
 
-export interface Got {
+export interface GetResult {
   readonly message: QueueMessage
   readonly lock: Lock
   /** Messages that are left. */
@@ -104,7 +104,7 @@ export interface Got {
 export interface Receiver {
   /** `exclusive`: the queue has an exclusive consumer, or any if this one is exclusive. */
   consume(queueId: string, options: ConsumerOptions): Promise<Consumer | 'exclusive'>
-  get(queueId: string): Promise<Got | null>
+  get(queueId: string): Promise<GetResult | null>
   /** Unsettled messages of all its consumers together; 0: no limit. */
   setPrefetch(prefetch: number): void
   /** Call when the socket has room again. */

@@ -133,6 +133,6 @@ export function givenUp(
   reason: DeadLetterReason,
   { deadLetters = null }: DeliverySettings,
 ): Outcome {
-  const isWanted = deadLetters !== null && (reason !== 'expired' || deadLetters.takesExpired)
-  return isWanted ? { state: 'archiving', reason } : archived
+  const isNeeded = deadLetters !== null && (reason !== 'expired' || deadLetters.takesExpired)
+  return isNeeded ? { state: 'archiving', reason } : archived
 }

@@ -65,7 +65,7 @@ export async function fetchRecords(
       await takeRecords(request, isLast, taken)
       if (taken.size === 0) request.release()
       // A fetch whose session has ended returns, and passes its wake-up on to the next.
-      if (isLast || taken.size > 0 || !request.isWanted()) return taken
+      if (isLast || taken.size > 0 || !request.isNeeded()) return taken
       await entry.woken
     }
   } finally {

@@ -26,7 +26,7 @@ export async function finishExpired(
     start: Math.max(deliveries.startOffset, log.logStartOffset),
     end: reads.visibleEnd,
     nowMs: clock.nowMs(),
-    look: async (offset) => {
+    scan: async (offset) => {
       if (clock.monotonicMs() >= endMs || !deliveries.mayExpireAhead) return null
       const read = { offset, maxBytes: aheadReadBytes, minOneBatch: true, committed }
       // A fetch that makes the same read reports its error.
@@ -82,7 +82,7 @@ async function finishOldest(reads: MemberReads, clock: Clock, endMs: number): Pr
       maxBytes: selectedBytesMax,
       allocate: allocateNew,
       sendsFiles: false,
-      isWanted: () => true,
+      isNeeded: () => true,
     })
   }
 }

@@ -61,7 +61,7 @@ export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
   readonly sendsFiles: boolean
   readonly memberId: string
   /** False once the member has left: nothing is acquired for it. */
-  readonly isWanted: () => boolean
+  readonly isNeeded: () => boolean
   /** For a dispatcher: see select/record-selector.ts. */
   readonly freshFrom?: number
 }
@@ -310,7 +310,7 @@ export class MemberReads implements Backlog {
       if (urgent === null) break
       const taken = this.#acquire(urgent.found, urgent.records, request)
       if (deliveries.awaitsMark) return unmarked
-      if (taken.records > 0 || !request.isWanted()) return taken
+      if (taken.records > 0 || !request.isNeeded()) return taken
     }
     return nothing
   }
@@ -338,7 +338,7 @@ export class MemberReads implements Backlog {
 
   #lock(found: FoundRecords, request: TakeRequest): Acquired {
     const deliveries = this.#host.deliveries
-    if (deliveries === null || this.#host.hasEnded || !request.isWanted()) return nothing
+    if (deliveries === null || this.#host.hasEnded || !request.isNeeded()) return nothing
     const { clock, settings, metrics } = this.#options
     const { owner, recordsMax, batchSize, isRecordLimited, isUnseen = false } = request
     const nowMs = clock.monotonicMs()

@@ -162,7 +162,7 @@ class Queue implements OpenQueue {
       freshFrom: Math.max(this.#freshFrom, partition.deliveries?.endOffset ?? 0),
       allocate: (sizeBytes) => Buffer.allocUnsafe(sizeBytes),
       sendsFiles: false,
-      isWanted: () => !this.#isClosed,
+      isNeeded: () => !this.#isClosed,
     })
   }
 

@@ -15,9 +15,9 @@ export function withQueueRules(
   const overlay = <T>(base: () => T, change: (base: T, rules: QueueRules) => T) => {
     let last: { given: T; rules: QueueRules; result: T } | null = null
     return () => {
-      const [given, rules] = [base(), user.settings()]
-      if (last === null || last.given !== given || last.rules !== rules) {
-        last = { given, rules, result: change(given, rules) }
+      const [provided, rules] = [base(), user.settings()]
+      if (last === null || last.given !== provided || last.rules !== rules) {
+        last = { given: provided, rules, result: change(provided, rules) }
       }
       return last.result
     }
@@ -25,7 +25,7 @@ export function withQueueRules(
   return {
     ...options,
     isQueue: () => true,
-    letterWriter: (given, deliveries) => new QueueLetters(given, deliveries, user),
+    letterWriter: (provided, deliveries) => new QueueLetters(provided, deliveries, user),
     settings: overlay(options.settings, groupSettings),
     queue: overlay(options.queue, (queue, { ttlMs, earlierTtl }) => {
       const topicTtlMs = queue.isEnabled ? queue.ttlMs : Infinity

@@ -91,8 +91,8 @@ export class RunPages<Run extends { first: number; last: number }> {
   /** Changes the offsets of the range, then merges neighbours that are alike. */
   update(range: OffsetRange, change: (run: Run) => void): void {
     this.#edit(range, (runs) => {
-      const from = cut(runs, range.first)
-      const to = cut(runs, range.last + 1)
+      const from = splitAt(runs, range.first)
+      const to = splitAt(runs, range.last + 1)
       for (const run of runs.slice(from, to)) change(run)
       this.#join(runs, from, to)
     })
@@ -101,8 +101,8 @@ export class RunPages<Run extends { first: number; last: number }> {
   /** The range must be at the start or at the end. */
   remove({ first, last }: OffsetRange, onRemoved: (run: Run) => void): void {
     this.#edit({ first, last }, (runs) => {
-      const from = cut(runs, first)
-      for (const run of runs.splice(from, cut(runs, last + 1) - from)) onRemoved(run)
+      const from = splitAt(runs, first)
+      for (const run of runs.splice(from, splitAt(runs, last + 1) - from)) onRemoved(run)
     })
   }
 
@@ -162,7 +162,7 @@ function indexAt(runs: readonly OffsetRange[], offset: number): number {
 }
 
 /** Splits the run with the offset, if any, and returns the index of the run that begins there. */
-function cut(runs: { first: number; last: number }[], offset: number): number {
+function splitAt(runs: { first: number; last: number }[], offset: number): number {
   const index = indexAt(runs, offset)
   const run = runs[index]
   if (run === undefined || run.first >= offset) return index

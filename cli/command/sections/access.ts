@@ -23,7 +23,7 @@ export const access: CommandGroup = {
     {
       name: 'user remove',
       summary: 'Remove SCRAM passwords of users.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/user-remove.ts')).userRemove,
     },
     {

@@ -30,26 +30,26 @@ export const cluster: CommandGroup = {
     {
       name: 'partition reassign',
       summary: 'Move partitions to other brokers, or change their number of replicas.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/partition-reassign.ts')).partitionReassign,
     },
     {
       name: 'partition rebalance',
       summary: 'Spread replicas and leaders evenly over the brokers.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/partition-rebalance.ts')).partitionRebalance,
     },
     {
       name: 'partition directories',
       summary: 'Show the log directory of each replica, or move replicas between them.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () =>
         (await import('../../commands/partition-directories.ts')).partitionDirectories,
     },
     {
       name: 'partition elect',
       summary: 'Elect preferred leaders, or any live replica where none is in sync.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/partition-elect.ts')).partitionElect,
     },
     {
@@ -75,37 +75,37 @@ export const cluster: CommandGroup = {
     {
       name: 'quorum recover',
       summary: 'Found a new quorum after controllers have lost their disks.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/quorum-recover.ts')).quorumRecover,
     },
     {
       name: 'bucket check',
       summary: 'Try the rights, the reach and the checksums of a bucket.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/bucket-check.ts')).bucketCheck,
     },
     {
       name: 'bucket clusters',
       summary: 'List the clusters of a bucket, or remove one that is gone.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/bucket-clusters.ts')).bucketClusters,
     },
     {
       name: 'backup status',
       summary: 'Show how far the backup is behind, and what it lacks.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/backup-status.ts')).backupStatus,
     },
     {
       name: 'backup now',
       summary: 'Bring the backup up to date, and wait for that.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/backup-now.ts')).backupNow,
     },
     {
       name: 'backup verify',
       summary: 'Read all objects of the backup, and upload again what is unreadable.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/backup-verify.ts')).backupVerify,
     },
     {

@@ -24,7 +24,7 @@ export const everyday: CommandGroup = {
     {
       name: 'topic create',
       summary: 'Create topics.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/topic-create.ts')).topicCreate,
     },
     {
@@ -40,7 +40,7 @@ export const everyday: CommandGroup = {
     {
       name: 'topic alter',
       summary: 'Add partitions to topics, or change their configs.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/topic-alter.ts')).topicAlter,
     },
     {
@@ -51,13 +51,13 @@ export const everyday: CommandGroup = {
     {
       name: 'topic delete',
       summary: 'Delete topics with all their records.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/topic-delete.ts')).topicDelete,
     },
     {
       name: 'topic restore',
       summary: 'Bring a deleted topic back from the bucket.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/topic-restore.ts')).topicRestore,
     },
     {
@@ -83,7 +83,7 @@ export const everyday: CommandGroup = {
     {
       name: 'group delete',
       summary: 'Delete groups that have no members, or their offsets of a topic.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/group-delete.ts')).groupDelete,
     },
     {
@@ -99,7 +99,7 @@ export const everyday: CommandGroup = {
     {
       name: 'config check',
       summary: 'Tell what a node would make of each key of a server.properties.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/config-check.ts')).configCheck,
     },
     {

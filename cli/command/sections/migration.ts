@@ -8,7 +8,7 @@ export const migration: CommandGroup = {
     {
       name: 'import',
       summary: "Take over a stopped Kafka's data, RabbitMQ's definitions, or schemas.",
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/import.ts')).importCommand,
     },
     {
@@ -24,7 +24,7 @@ export const migration: CommandGroup = {
     {
       name: 'mirror promote',
       summary: "Make a mirror's topics writable, once nothing is behind.",
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/mirror-promote.ts')).mirrorPromote,
     },
     {

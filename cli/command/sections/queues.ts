@@ -28,7 +28,7 @@ export const queues: CommandGroup = {
     {
       name: 'queue redrive',
       summary: 'Send the dead letters in a queue back to their queues.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/queue-change.ts')).queueRedrive,
     },
     {
@@ -44,7 +44,7 @@ export const queues: CommandGroup = {
     {
       name: 'group redrive',
       summary: 'Send the dead letters of a share group back to their topics.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/group-redrive.ts')).groupRedrive,
     },
     {

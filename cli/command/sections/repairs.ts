@@ -28,13 +28,13 @@ export const repairs: CommandGroup = {
     {
       name: 'log adopt',
       summary: 'Serve the records of stray logs again, as a topic.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/log-adopt.ts')).logAdopt,
     },
     {
       name: 'log remove',
       summary: 'Delete stray logs with their records.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/log-strays.ts')).logRemove,
     },
     {

@@ -18,7 +18,7 @@ export const schemas: CommandGroup = {
     {
       name: 'schema check',
       summary: 'Fail if a schema is invalid, or not compatible with its subject.',
-      outlivesReader: true,
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/schema-change.ts')).schemaCheck,
     },
     {

@@ -88,7 +88,7 @@ function previewOf(preview: Preview | null): JSX.Element {
   return h('span', { class: preview.kind }, visible(preview.text))
 }
 
-export function foot(pages: Pages, isBack: boolean, topic: string): JSX.Element | null {
+export function footer(pages: Pages, isBack: boolean, topic: string): JSX.Element | null {
   const { rows, last, isLoading, isFull, scanned, unread, more } = pages
   if (last === undefined) return null
   const looked = scanned > rows.length ? `, ${count(scanned)} scanned` : ''

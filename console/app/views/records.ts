@@ -10,7 +10,7 @@ import { useTyped } from '../parts/typed.ts'
 import type { RecordDraft } from '../text/draft.ts'
 import { unreadText } from '../text/words.ts'
 import { usePages } from './pages.ts'
-import { foot, list } from './record-list.ts'
+import { footer, list } from './record-list.ts'
 import { RecordPanel } from './record-panel.ts'
 import { type Letter, Redrive } from './redrive.ts'
 import { SendRecord } from './send-record.ts'
@@ -81,7 +81,7 @@ export function Records(props: RecordsProps): JSX.Element {
     h(
       'div',
       { class: chosen === null ? 'reading' : 'reading open' },
-      h('div', { class: 'list' }, list(pages, chosen, topic), foot(pages, isBack, topic)),
+      h('div', { class: 'list' }, list(pages, chosen, topic), footer(pages, isBack, topic)),
       chosen === null
         ? null
         : h(RecordPanel, {

@@ -2,7 +2,7 @@
 // file and its native module is loaded when first used, because most brokers see one codec or none.
 // Input is untrusted: decompress neither returns nor tries to allocate more than its limit.
 
-import { MuchInsideError, RecordError, UnpackLimitError } from '../record-error.ts'
+import { DecompressedSizeError, RecordError, UnpackLimitError } from '../record-error.ts'
 import type { Codec } from './codec.ts'
 import { gzip } from './gzip.ts'
 import { lz4 } from './lz4.ts'
@@ -59,7 +59,7 @@ export function compress(type: CompressionType, bytes: Buffer, level?: number): 
 
 /** Whether the output limit was exceeded; node:zlib reports that by an error code. */
 function isLimit(error: unknown): boolean {
-  if (error instanceof MuchInsideError) return true
+  if (error instanceof DecompressedSizeError) return true
   return error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE'
 }
 

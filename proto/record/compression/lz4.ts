@@ -5,7 +5,7 @@
 // reader's output is freed only when the event loop turns, so each further output would need fresh
 // pages.
 
-import { MuchInsideError } from '../record-error.ts'
+import { DecompressedSizeError } from '../record-error.ts'
 import type { Codec } from './codec.ts'
 import { lazyModule } from './lazy-module.ts'
 
@@ -20,7 +20,7 @@ const flag = {
   contentChecksum: 0x04,
   contentSize: 0x08,
   blockChecksum: 0x10,
-  ownBlocks: 0x20,
+  independentBlocks: 0x20,
 }
 const blockStored = 0x8000_0000
 /** A byte of a match length stands for at most 255 bytes of output. */
@@ -70,7 +70,7 @@ export const lz4: Codec = {
     let frame = walkFrame(bytes, 'bound')
     if (frame.outputBytes > outputBytesMax) frame = walkFrame(bytes, 'count')
     if (frame.outputBytes > outputBytesMax) {
-      throw new MuchInsideError(frame.outputBytes, outputBytesMax)
+      throw new DecompressedSizeError(frame.outputBytes, outputBytesMax)
     }
     const isPlain = plainHeaders.has(bytes.readUIntBE(headerPosition, 3))
     const output =
@@ -85,7 +85,7 @@ export const lz4: Codec = {
   checkForReaders(bytes) {
     const { flags } = walkFrame(bytes, 'check')
     // Java's reader unpacks each block by itself.
-    if ((flags & flag.ownBlocks) === 0) throw new Error('its blocks depend on each other')
+    if ((flags & flag.independentBlocks) === 0) throw new Error('its blocks depend on each other')
   },
 
   compress(bytes) {

@@ -4,7 +4,7 @@
 //
 // Stream: 82 'SNAPPY' 00, int32 version, int32 compatible version; blocks of int32 size, raw block.
 
-import { MuchInsideError } from '../record-error.ts'
+import { DecompressedSizeError } from '../record-error.ts'
 import type { Codec } from './codec.ts'
 import { lazyModule } from './lazy-module.ts'
 
@@ -24,7 +24,7 @@ export const snappy: Codec = {
     const blocks = streamBlocks(bytes)
     let size = 0
     for (const block of blocks) size += blockOutputSize(block)
-    if (size > outputBytesMax) throw new MuchInsideError(size, outputBytesMax)
+    if (size > outputBytesMax) throw new DecompressedSizeError(size, outputBytesMax)
     return Buffer.concat(
       blocks.map((block) => uncompressBlock(block, outputBytesMax)),
       size,
@@ -70,7 +70,7 @@ function streamBlocks(bytes: Buffer): Buffer[] {
 
 function uncompressBlock(block: Buffer, outputBytesMax: number): Buffer {
   const size = blockOutputSize(block)
-  if (size > outputBytesMax) throw new MuchInsideError(size, outputBytesMax)
+  if (size > outputBytesMax) throw new DecompressedSizeError(size, outputBytesMax)
   // Without copying, each block would be memory outside the heap with a finalizer of its own.
   return native().uncompressSync(block, copied) as Buffer
 }

@@ -141,15 +141,15 @@ function propertyIn(all: readonly Rules[], name: string): Rules[] {
   })
 }
 
-function patternsIn(rules: Rules, isWanted: (pattern: string) => boolean): Rules[] {
-  return [...(rules.patternProperties ?? [])].flatMap(([key, one]) => (isWanted(key) ? one : []))
+function patternsIn(rules: Rules, isNeeded: (pattern: string) => boolean): Rules[] {
+  return [...(rules.patternProperties ?? [])].flatMap(([key, one]) => (isNeeded(key) ? one : []))
 }
 
 /** Properties that neither side names. Any two patterns may match the same name. */
 function otherProperties(reader: Rules, writer: Writer, { compare }: Comparer): Problems {
   const patterns = reader.patternProperties ?? new Map<string, Rules>()
-  const unionOf = (rules: Rules, isWanted: (pattern: string) => boolean): Part => {
-    const [matching, others] = [patternsIn(rules, isWanted), rules.additionalProperties ?? anything]
+  const unionOf = (rules: Rules, isNeeded: (pattern: string) => boolean): Part => {
+    const [matching, others] = [patternsIn(rules, isNeeded), rules.additionalProperties ?? anything]
     return matching.length === 0 ? others : [...matching, others]
   }
   const matched = [...patterns].flatMap(([key, rules]) => {

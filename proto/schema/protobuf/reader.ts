@@ -21,11 +21,11 @@ export class ExactReader extends protobuf.BufferReader {
   }
 
   override fixed64(): never {
-    return this.#eight().readBigUInt64LE() as never
+    return this.#fixed64().readBigUInt64LE() as never
   }
 
   override sfixed64(): never {
-    return this.#eight().readBigInt64LE() as never
+    return this.#fixed64().readBigInt64LE() as never
   }
 
   #varint(): bigint {
@@ -39,7 +39,7 @@ export class ExactReader extends protobuf.BufferReader {
     throw new RangeError('a number has too many bytes')
   }
 
-  #eight(): Buffer {
+  #fixed64(): Buffer {
     if (this.len - this.pos < 8) throw new RangeError('it ends within a number')
     this.pos += 8
     return Buffer.from(this.buf.subarray(this.pos - 8, this.pos))

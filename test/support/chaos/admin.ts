@@ -91,7 +91,7 @@ export class Admin {
   async partitionsWhere(
     topic: string,
     patienceMs: number,
-    isWanted: (partitions: readonly PartitionStatus[]) => boolean,
+    isNeeded: (partitions: readonly PartitionStatus[]) => boolean,
   ): Promise<readonly PartitionStatus[]> {
     let last: readonly PartitionStatus[] = []
     try {
@@ -99,7 +99,7 @@ export class Admin {
         async () => {
           for (const node of this.#nodes.filter(({ isRunning }) => isRunning)) {
             last = await new Admin([node]).partitions(topic, 2_000).catch(() => [])
-            if (last.length === 0 || !isWanted(last)) return undefined
+            if (last.length === 0 || !isNeeded(last)) return undefined
           }
           return last
         },

@@ -306,7 +306,7 @@ const queues = [
   ),
   part('queues/backlog', [...wholeLog, 'broker/config', 'broker/partition/io', 'proto/record']),
   part('queues/backlog/backlog-checks.ts', [
-    'broker/log/upkeep/background.ts',
+    'broker/log/maintenance/background.ts',
     'broker/queues/backlog',
   ]),
   part('queues/share-partition/dead-letters/letter-topics.ts', ['controller/image.ts']),

@@ -88,7 +88,7 @@ function divide(members: readonly SharingMember[], slots: readonly Slot[]): Memb
   }))
   const byTopic = Map.groupBy(slots, ({ topicId }) => topicId)
   for (const load of loads) keepOwn(load, byTopic, sharing)
-  handOut(loads, slots, sharing)
+  assignRemaining(loads, slots, sharing)
   return loads
 }
 
@@ -112,7 +112,11 @@ function take(load: MemberLoad, slot: Slot): void {
 }
 
 /** Assigns partitions that lack members, in turn to members that have too few partitions. */
-function handOut(loads: readonly MemberLoad[], slots: readonly Slot[], sharing: number): void {
+function assignRemaining(
+  loads: readonly MemberLoad[],
+  slots: readonly Slot[],
+  sharing: number,
+): void {
   let waiting = loads.filter(({ slots: had, desired }) => had.size < desired)
   let next = 0
   for (const slot of slots) {

@@ -96,7 +96,7 @@ function joinInvalidity(request: StreamsHeartbeatRequest): string | null {
 
 function tasksInvalidity(request: StreamsHeartbeatRequest): string | null {
   const { memberEpoch, activeTasks, standbyTasks, warmupTasks } = request
-  const given = [activeTasks, standbyTasks, warmupTasks].filter((ids) => ids !== null)
-  if (memberEpoch <= leaveEpoch || given.length === 0 || given.length === 3) return null
+  const provided = [activeTasks, standbyTasks, warmupTasks].filter((ids) => ids !== null)
+  if (memberEpoch <= leaveEpoch || provided.length === 0 || provided.length === 3) return null
   return 'If one task-type is non-null, all must be non-null.'
 }

@@ -36,7 +36,7 @@ export class Presence {
     this.#options = options
   }
 
-  isWanted(clientId: string): boolean {
+  isNeeded(clientId: string): boolean {
     return this.#options.publisher.hasRule(nameOf(clientId))
   }
 
@@ -46,7 +46,7 @@ export class Presence {
     const { clientId, principal, host } = actor
     // A connection that is not stored came before the rule, and is forgotten with each round.
     if (share !== null || connection === null || entry.persisted === 'nothing') return
-    if (!this.isWanted(clientId)) return
+    if (!this.isNeeded(clientId)) return
     const { outbox, clock } = this.#options
     const who = { clientId, user: principal.slice('User:'.length), host, broker: connection.nodeId }
     const payload = Buffer.from(JSON.stringify({ event, ...who, timeMs: clock.nowMs() }))

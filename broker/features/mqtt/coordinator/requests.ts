@@ -27,7 +27,7 @@ export interface RequestContext {
   readonly answer: OnAnswer
 }
 
-export function carryOut(
+export function executeRequest(
   requested: RequestContext,
   request: Exclude<Request, { type: 'close' }>,
   message: Message | undefined,

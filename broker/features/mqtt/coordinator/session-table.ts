@@ -23,7 +23,7 @@ import { type Connection, fromStored, type Stored, toStored } from './records.ts
 export interface TableHost extends EntryHost {
   readonly clock: Clock
   readonly owners: Pick<Owners, 'hasRights' | 'mayTakeOver'>
-  readonly presence: Pick<Presence, 'isWanted' | 'report'>
+  readonly presence: Pick<Presence, 'isNeeded' | 'report'>
   /** For sessions without an expiry of their own; -1 for never. */
   readonly expiryMs: number
   /** Whether the metadata shows the process of the connection as a broker in service. */
@@ -41,9 +41,9 @@ interface Arrival {
   readonly sinceMs: number
 }
 
-type Whose = Pick<Route, 'key' | 'clientId'>
+type SessionKey = Pick<Route, 'key' | 'clientId'>
 
-const idOf = ({ key, clientId }: Whose) => `${key}\0${clientId}`
+const idOf = ({ key, clientId }: SessionKey) => `${key}\0${clientId}`
 const takenOver = [reasons.sessionTakenOver, 'Another connection uses this client id.'] as const
 const givenUp = [reasons.serverUnavailable, 'The cluster has given this connection up.'] as const
 
@@ -79,7 +79,7 @@ export class SessionTable {
     return entry
   }
 
-  member({ key, clientId }: Whose): Member | undefined {
+  member({ key, clientId }: SessionKey): Member | undefined {
     return this.entries.get(key)?.member(clientId)
   }
 
@@ -110,11 +110,11 @@ export class SessionTable {
     this.admit(route)
   }
 
-  #arrivalsOf(whose: Whose): readonly Arrival[] {
+  #arrivalsOf(whose: SessionKey): readonly Arrival[] {
     return this.#arrivals.get(idOf(whose)) ?? []
   }
 
-  #setArrivals(whose: Whose, arrivals: readonly Arrival[]): void {
+  #setArrivals(whose: SessionKey, arrivals: readonly Arrival[]): void {
     if (arrivals.length === 0) this.#arrivals.delete(idOf(whose))
     else this.#arrivals.set(idOf(whose), arrivals)
   }
@@ -123,7 +123,7 @@ export class SessionTable {
    * Lets a waiting connection in, once the one before has closed and its will is in the log.
    * Otherwise a retained "offline" could replace the new connection's "online".
    */
-  admit(whose: Whose): void {
+  admit(whose: SessionKey): void {
     const [arrival, ...later] = this.#arrivalsOf(whose)
     const before = this.member(whose)
     if (arrival === undefined || before?.state.connection) return
@@ -142,7 +142,7 @@ export class SessionTable {
   #connect({ route, attach, will }: Arrival): void {
     const { actor, share, expirySeconds, willDelaySeconds: delaySeconds } = attach
     const known = this.member(route)
-    const ofClean = will || this.#host.presence.isWanted(actor.clientId) ? 'connection' : 'nothing'
+    const ofClean = will || this.#host.presence.isNeeded(actor.clientId) ? 'connection' : 'nothing'
     const persisted = share !== null || expirySeconds > 0 ? 'session' : ofClean
     if (!known && (this.entries.get(route.key)?.members.length ?? 0) >= shareMembersMax) {
       const text = `A shared subscription has at most ${shareMembersMax} members.`

@@ -32,7 +32,7 @@ import { Outbox, type OutboxItem } from './outbox.ts'
 import { Peer, Route } from './peer.ts'
 import { fromBroker, Presence } from './presence.ts'
 import { type Connection, readStored, record } from './records.ts'
-import { carryOut, type RequestHost } from './requests.ts'
+import { executeRequest, type RequestHost } from './requests.ts'
 import { SessionTable, type TableHost } from './session-table.ts'
 import { fitting, WriteQueue } from './write-queue.ts'
 
@@ -242,7 +242,7 @@ export class Shard implements TableHost, RequestHost {
       this.table.close(route, request)
       answer([])
     } else if (member === undefined) answer([])
-    else carryOut({ host: this, member, answer }, request, message)
+    else executeRequest({ host: this, member, answer }, request, message)
   }
 
   isAlive({ nodeId, incarnationId }: Connection): boolean {

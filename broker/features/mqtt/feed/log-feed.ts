@@ -61,25 +61,25 @@ export class LogFeed implements Feed {
     const { routes, leaders, namings, logger } = this.#options
     let from = start
     let isStopped = false
-    const isWanted = () => !isStopped && !leaders.isClosed && routes.source(id) !== undefined
+    const isNeeded = () => !isStopped && !leaders.isClosed && routes.source(id) !== undefined
     const step = async () => {
       if (typeof from !== 'number') {
         from = startOf(await namings.of(id), routes.source(id)?.topic ?? '', from)
-        if (isWanted()) await onPage({ from, to: from, messages: [] })
+        if (isNeeded()) await onPage({ from, to: from, messages: [] })
       }
       const page = this.#cached(id, from) ?? (await this.#poll(id, from))
       if (page === null) return leaders.pause()
-      if (page.to === from || !isWanted()) return
+      if (page.to === from || !isNeeded()) return
       await onPage(partOf(page, { from, to: page.to }))
       from = page.to
     }
     const onError = async (error: unknown) => {
-      if (!isWanted()) return
+      if (!isNeeded()) return
       logger.warn({ ...routes.describe(id), error }, "MQTT's subscribers wait for a partition")
       await leaders.pause()
     }
     const run = async () => {
-      while (isWanted()) await step().catch(onError)
+      while (isNeeded()) await step().catch(onError)
     }
     // It never rejects, and must not call back before this returns.
     void Promise.resolve().then(run)

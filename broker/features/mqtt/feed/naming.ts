@@ -39,11 +39,11 @@ export function isName({ spans }: Naming, topic: string, key: string, offset: nu
   return false
 }
 
-/** Where subscriptions begin that were there before their rules. `isWanted` is given filters. */
-export function startOf(naming: Naming, topic: string, isWanted: (filter: string) => boolean) {
+/** Where subscriptions begin that were there before their rules. `isNeeded` is given filters. */
+export function startOf(naming: Naming, topic: string, isNeeded: (filter: string) => boolean) {
   const { origin, spans } = naming
-  if (spans.length === 0 || isWanted(topic)) return origin
-  const requested = spans.filter((span) => isPresent(span) && isWanted(span.filter))
+  if (spans.length === 0 || isNeeded(topic)) return origin
+  const requested = spans.filter((span) => isPresent(span) && isNeeded(span.filter))
   const latest = Math.max(...spans.map(({ from }) => from))
   return Math.max(origin, Math.min(latest, ...requested.map(({ from }) => from)))
 }

@@ -55,7 +55,7 @@ export interface RetainedPage {
 }
 
 /** Whether a subscription overlaps the filter. A source is read from where such a rule began. */
-export type IsWanted = (filter: string) => boolean
+export type IsNeeded = (filter: string) => boolean
 
 /** Promises outlast changes of leaders, and reject with a BrokerError after 30 s of failures. */
 export interface Feed {
@@ -71,7 +71,7 @@ export interface Feed {
    */
   follow(
     source: SourceId,
-    from: number | IsWanted,
+    from: number | IsNeeded,
     onPage: (page: Page) => void | Promise<void>,
   ): () => void
   /** The first page of a range that `follow` has passed; null if the source is gone. */

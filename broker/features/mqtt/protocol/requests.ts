@@ -35,7 +35,7 @@ interface Unanswered {
 }
 
 /** Requests on different ways could overtake each other, so only one is in use at a time. */
-type Way = 'publisher' | 'session' | 'subscribe' | 'alone'
+type Channel = 'publisher' | 'session' | 'subscribe' | 'alone'
 
 export class Requests {
   readonly client: Client
@@ -45,7 +45,7 @@ export class Requests {
   #first: Unanswered | null = null
   #last: Unanswered | null = null
   #bytes = 0
-  #way: Way = 'publisher'
+  #way: Channel = 'publisher'
   /** The conflict keys of the SUBSCRIBEs that have started since it was last idle. */
   #subscribing: Set<string> | null = null
   #aliases: string[] | null = null
@@ -78,7 +78,7 @@ export class Requests {
     return true
   }
 
-  #wayOf(request: Request): Way {
+  #wayOf(request: Request): Channel {
     if (request.type === 'publish') return request.qos === 2 ? 'session' : 'publisher'
     if (request.type === 'subscribe') return this.#conflicts(request) ? 'alone' : 'subscribe'
     const isPublishing = this.#way === 'publisher' || this.#way === 'session'

@@ -78,7 +78,7 @@ export function readEnd(backlog: Backlog, first: Range): number {
 }
 
 /** For a record of QoS 0 that the session does not get. Returns whether the backlog has changed. */
-export function passOver(backlog: Backlog, source: SourceId): boolean {
+export function skipRecord(backlog: Backlog, source: SourceId): boolean {
   const last = lastRange(backlog, source)
   if (last === undefined || last.isPassed) return false
   last.isPassed = true

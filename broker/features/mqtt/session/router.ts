@@ -11,7 +11,7 @@ import { nextIteration } from '../../../runtime/time-slices.ts'
 import { unexpired } from '../feed/records.ts'
 import type {
   Feed,
-  IsWanted,
+  IsNeeded,
   LogMessage,
   Page,
   Positions,
@@ -71,11 +71,11 @@ export class Router implements SessionHost {
 
   /** Call when the stored sessions are in the trie. */
   start(positions: Positions): void {
-    this.#followWanted(positions)
+    this.#followNeeded(positions)
     if (this.trie.hasFirstLevel(sys)) this.#offerFiguresLater()
     this.#stopListening = this.#options.feed.onChange(() => {
       this.#keepOnly(new Set(this.#options.feed.sources()))
-      this.#followWanted({})
+      this.#followNeeded({})
       // Messages under a removed rule may be on their way.
       this.#unfollowLater()
       for (const check of this.#waiting) check()
@@ -83,14 +83,14 @@ export class Router implements SessionHost {
   }
 
   /** Without a position, the source has got its rule after the subscriptions began. */
-  #followWanted(positions: Positions): void {
+  #followNeeded(positions: Positions): void {
     const known = new Map<string, boolean>()
-    const isWanted: IsWanted = (filter) => {
+    const isNeeded: IsNeeded = (filter) => {
       const found = known.get(filter) ?? [...this.#filters()].some((own) => overlaps(own, filter))
       known.set(filter, found)
       return found
     }
-    for (const source of this.#wanted()) this.#follow(source, positions[source] ?? isWanted)
+    for (const source of this.#neededSources()) this.#follow(source, positions[source] ?? isNeeded)
   }
 
   *#filters(): Generator<string> {
@@ -163,18 +163,18 @@ export class Router implements SessionHost {
     return [...sources]
   }
 
-  #wanted(): Set<SourceId> {
+  #neededSources(): Set<SourceId> {
     const { feed } = this.#options
-    const wanted = new Set<SourceId>()
+    const neededSources = new Set<SourceId>()
     const { length } = feed.sources()
     for (const filter of this.#filters()) {
-      for (const source of feed.sources(filter)) wanted.add(source)
-      if (wanted.size === length) break
+      for (const source of feed.sources(filter)) neededSources.add(source)
+      if (neededSources.size === length) break
     }
-    return wanted
+    return neededSources
   }
 
-  #follow(source: SourceId, from: number | IsWanted): void {
+  #follow(source: SourceId, from: number | IsNeeded): void {
     if (this.#followed.has(source)) return
     const followed: Followed = {
       position: typeof from === 'number' ? from : -1,
@@ -187,7 +187,7 @@ export class Router implements SessionHost {
   #unfollowLater(): void {
     this.#unfollowTimer?.cancel()
     this.#unfollowTimer = this.#options.timers.schedule(unfollowMs, () => {
-      if (this.#waiting.size === 0) this.#keepOnly(this.#wanted())
+      if (this.#waiting.size === 0) this.#keepOnly(this.#neededSources())
       this.#unfollowTimer = null
       if (this.#followed.size > 0) this.#unfollowLater()
     })

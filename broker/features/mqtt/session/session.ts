@@ -20,13 +20,13 @@ import {
   type Backlog,
   backlogBytes,
   filterBytes,
-  passOver,
   prepend,
   type Range,
   type RetainedCursor,
   readEnd,
   recordCount,
   skipGaps,
+  skipRecord,
   trimmed,
 } from './backlog.ts'
 import type { FilterTrie } from './filter-trie.ts'
@@ -170,7 +170,7 @@ export class Session {
     )
       return
     if (!this.#owner.receivers.some((one) => isKeptFor(one, delivery))) {
-      if (passOver(this.backlog, source)) this.#owner.onBacklogChanged?.()
+      if (skipRecord(this.backlog, source)) this.#owner.onBacklogChanged?.()
       return
     }
     append(this.backlog, source, message.offset, this.version)

@@ -18,7 +18,7 @@ import {
 } from '../topology/names.ts'
 import { ApiError } from './errors.ts'
 import type { Fields } from './fields.ts'
-import { covers, isAll, patternOf, type Reading, type Scope, scopesOf } from './patterns.ts'
+import { covers, isAll, type ParsedPattern, patternOf, type Scope, scopesOf } from './patterns.ts'
 
 const operationsOf = {
   configure: [operations.CREATE, operations.DELETE],
@@ -44,16 +44,16 @@ export function principalOf(user: string): string {
 export function grantsOf(
   grantee: Grantee,
   fields: Fields,
-  read: (pattern: string) => Reading = scopesOf,
+  read: (pattern: string) => ParsedPattern = scopesOf,
 ) {
   const { user, vhost } = grantee
   const acls: AclBinding[] = []
   const remarks = new Set<string>()
   for (const permission of ['configure', 'write', 'read'] as const) {
     const pattern = fields.text(permission)
-    const reading = read(pattern)
-    const scopes = [...reading.scopes, ...(reading.listed ?? [])]
-    if (!reading.isExact) remarks.add(narrowing(pattern, reading))
+    const parsed = read(pattern)
+    const scopes = [...parsed.scopes, ...(parsed.listed ?? [])]
+    if (!parsed.isExact) remarks.add(narrowing(pattern, parsed))
     if (
       permission === 'write' &&
       !scopes.some(isAll) &&
@@ -77,7 +77,7 @@ export function grantsOf(
   return { acls, remarks: [...remarks] }
 }
 
-function narrowing(pattern: string, { scopes, listed }: Reading): string {
+function narrowing(pattern: string, { scopes, listed }: ParsedPattern): string {
   if (listed === undefined) return `'${pattern}' is narrowed to '${patternOf(scopes)}'`
   const simple = scopes.length > 0 ? `'${patternOf(scopes)}' and ` : ''
   return (

@@ -33,7 +33,7 @@ export const healthRoutes: Routes = {
   'GET health/checks/is-in-service': inCluster,
   'GET health/checks/ready-to-serve-clients': inCluster,
   'GET health/checks/metadata-store/initialized': inCluster,
-  'GET health/checks/node-is-quorum-critical': needing('DESCRIBE', check(endangered)),
+  'GET health/checks/node-is-quorum-critical': needing('DESCRIBE', check(quorumCriticalQueues)),
   'GET health/checks/port-listener/:port': check(({ services }, name) => {
     const ports = listenersOf(services.config()).map(({ port }) => port)
     const missing = Number(name)
@@ -69,7 +69,7 @@ function alarmProblem(all: readonly { nodeId: number; alarm: string }[]): Proble
 }
 
 /** The queues that could confirm nothing without this node. As in RabbitMQ, a single node has none. */
-function endangered({ services, messaging: { catalog } }: Call): Problem | null {
+function quorumCriticalQueues({ services, messaging: { catalog } }: Call): Problem | null {
   const image = services.metadata()
   if (image.brokers.size === 1) return null
   const queues = catalog.vhosts().flatMap((vhost) => catalog.queues(vhost))

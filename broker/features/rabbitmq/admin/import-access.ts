@@ -17,7 +17,7 @@ import { denialsOf, type Grantee, grantsOf, principalOf } from './grants.ts'
 import { importedReading } from './import-patterns.ts'
 import type { Item, Planner } from './import-plan.ts'
 import { aclsPerRequestMax } from './limits.ts'
-import { type Reading, readingOf, scopesOf } from './patterns.ts'
+import { type ParsedPattern, readingOf, scopesOf } from './patterns.ts'
 import {
   allowedTo,
   allowsAll,
@@ -184,13 +184,17 @@ export const planPermission: Planner = async (item) => {
 }
 
 /** Reads the permission's patterns with the names of its vhost in the file. */
-async function readerOf({ call, fields, accepted }: Item): Promise<(pattern: string) => Reading> {
+async function readerOf({
+  call,
+  fields,
+  accepted,
+}: Item): Promise<(pattern: string) => ParsedPattern> {
   const patterns = new Set(Object.values(patternsOf(fields)))
   if ([...patterns].every((pattern) => readingOf(pattern)?.isExact)) return scopesOf
   const builtIn = builtInExchanges(call.actor.vhost).map(({ name }) => name)
   const names = new Set([...builtIn, ...accepted('exchange').keys(), ...accepted('queue').keys()])
   names.delete('')
-  const [readings, slices] = [new Map<string, Reading>(), new TimeSlices()]
+  const [readings, slices] = [new Map<string, ParsedPattern>(), new TimeSlices()]
   for (const one of patterns) readings.set(one, await importedReading(one, names, slices))
   return (pattern) => readings.get(pattern) ?? scopesOf(pattern)
 }

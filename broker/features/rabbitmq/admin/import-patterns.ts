@@ -4,13 +4,13 @@
 import type { TimeSlices } from '../../../runtime/time-slices.ts'
 import { matcherOf, patternProblem } from '../topology/policies.ts'
 import { ApiError } from './errors.ts'
-import { covers, type Reading, readingOf, type Scope, simpleScopesOf } from './patterns.ts'
+import { covers, type ParsedPattern, readingOf, type Scope, simpleScopesOf } from './patterns.ts'
 
 export async function importedReading(
   pattern: string,
   names: ReadonlySet<string>,
   slices: Pick<TimeSlices, 'isOver' | 'next'>,
-): Promise<Reading> {
+): Promise<ParsedPattern> {
   const whole = readingOf(pattern)
   if (whole?.isExact) return whole
   const problem = patternProblem(pattern)

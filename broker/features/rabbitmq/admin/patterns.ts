@@ -9,7 +9,7 @@ export interface Scope {
   readonly isPrefix: boolean
 }
 
-export interface Reading {
+export interface ParsedPattern {
   readonly scopes: readonly Scope[]
   /** Further names that the pattern is known to match. */
   readonly listed?: readonly Scope[]
@@ -28,14 +28,14 @@ const escapeOrClass = /\\.|\[\^?\]?(?:\\.|\[:\^?[a-z]+:\]|[^\]\\])*\]/gs
 const entangled = /\)[*+?{]|\(\?(?!:)|\\Q/
 
 /** Throws unless all of the pattern is names and prefixes. */
-export function scopesOf(pattern: string): Reading {
+export function scopesOf(pattern: string): ParsedPattern {
   const reading = readingOf(pattern)
   if (reading !== null) return reading
   throw new ApiError(400, `'${pattern}' is not of the form ^(name|prefix.*)$: use samsa acl add`)
 }
 
 /** Null unless all of the pattern is names and prefixes. */
-export function readingOf(pattern: string): Reading | null {
+export function readingOf(pattern: string): ParsedPattern | null {
   if (pattern === '') return { scopes: [], isExact: true }
   if (pattern.length > patternCharsMax || !simple.test(pattern)) return null
   const all = alternativesOf(pattern)?.map(readAlternative)
@@ -66,7 +66,7 @@ function alternativesOf(pattern: string): string[] | null {
   return [...alternatives]
 }
 
-function readAlternative(one: string): Reading | null {
+function readAlternative(one: string): ParsedPattern | null {
   const [, start, text, rest, end] = alternative.exec(one) ?? []
   if (text === undefined) return null
   const scope = { name: text.replace(/\\(.)/g, '$1'), isPrefix: Boolean(rest) || !end }

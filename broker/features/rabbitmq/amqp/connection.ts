@@ -128,7 +128,9 @@ export class AmqpConnection implements Admitted {
     const beganMs = clock.monotonicMs()
     const state = this.#state
     const rest =
-      state.kind === 'greeting' ? this.#greet(Buffer.concat([state.received, bytes])) : bytes
+      state.kind === 'greeting'
+        ? this.#readProtocolHeader(Buffer.concat([state.received, bytes]))
+        : bytes
     if (rest === null) return
     this.#frames.push(rest)
     let count = 0
@@ -146,7 +148,7 @@ export class AmqpConnection implements Admitted {
   }
 
   /** Returns what follows a right protocol header. */
-  #greet(received: Buffer): Buffer | null {
+  #readProtocolHeader(received: Buffer): Buffer | null {
     const { services, version } = this.#options
     this.#state = { kind: 'greeting', received }
     if (received.length < protocolHeader.length) return null

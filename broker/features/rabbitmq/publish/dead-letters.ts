@@ -20,7 +20,7 @@ import { deadLetterOf } from './x-death.ts'
 
 export interface DeadLettersOptions {
   readonly catalog: Catalog
-  readonly declarers: Pick<Declarers, 'whyLettersWait'>
+  readonly declarers: Pick<Declarers, 'whyDeadLettersWait'>
   readonly controller: Pick<Controller, 'image'>
   /** Resolves when the catalog has the queues of all nodes. */
   readonly ready: () => Promise<unknown>
@@ -55,7 +55,7 @@ export class DeadLetters {
     await ready()
     const queue = catalog.queueById(id)
     if (queue === undefined) return []
-    const why = this.#options.declarers.whyLettersWait(queue)
+    const why = this.#options.declarers.whyDeadLettersWait(queue)
     if (why !== null)
       return messages.map(({ record: { offset } }) => ({
         offset,
@@ -80,7 +80,7 @@ export class DeadLetters {
 
   /** For a record that the queue has not taken. Resolves with whether its letter is stored. */
   async divert(queue: Queue, refused: MessageRecord, reason: DeadMessage['reason']) {
-    if (this.#options.declarers.whyLettersWait(queue) !== null) return false
+    if (this.#options.declarers.whyDeadLettersWait(queue) !== null) return false
     const record = { ...refused, offset: -1 }
     const misses = await this.#turns.run(queue.id, () => {
       const { message, targets } = this.#letterOf(queue, { record, partition: 0, reason })

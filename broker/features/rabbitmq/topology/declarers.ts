@@ -22,7 +22,7 @@ export interface DeclarersOptions {
 export class Declarers {
   readonly #options: DeclarersOptions
   /** What each declarer lacks, for as long as the ACLs and the stored queues stay the same. */
-  #lacks = new WeakMap<QueueRecord, string | null>()
+  #missingRights = new WeakMap<QueueRecord, string | null>()
   #checkedBy: Pick<MetadataImage, 'accessControlEntries' | 'queuesByGroup'> | null = null
 
   constructor(options: DeclarersOptions) {
@@ -30,26 +30,29 @@ export class Declarers {
   }
 
   /** Throws unless the actor may declare it. As with policies, an administrator is not recorded. */
-  signed(actor: Actor, record: QueueRecord, api: string): QueueRecord {
+  withDeclarer(actor: Actor, record: QueueRecord, api: string): QueueRecord {
     const isNeeded = this.#check(actor, record, api) && !this.#options.rights.isAdministrator(actor)
     const { principal, host } = isNeeded ? actor : { principal: '', host: '' }
     return { ...record, declarer: principal, declarerHost: host }
   }
 
   /** Null if they need not. */
-  whyLettersWait(queue: Queue): string | null {
+  whyDeadLettersWait(queue: Queue): string | null {
     const record = queue.deadLetters && this.#recordOf(queue)
-    const lack = record && this.#lackOf(record)
-    if (!lack) return null
+    const missingRight = record && this.#missingRightOf(record)
+    if (!missingRight) return null
     const fix = 'Grant that, or declare the queue again as a user who has the rights'
-    return `the user who declared the queue has lost a right: ${lack}. ${fix}`
+    return `the user who declared the queue has lost a right: ${missingRight}. ${fix}`
   }
 
   /** The record by which the actor replaces a declarer who has lost a right; else null. */
   takenOver(actor: Actor, queue: Queue, api: string): QueueRecord | null {
     const record = this.#recordOf(queue)
-    if (record === undefined || record.topic === '' || this.#lackOf(record) === null) return null
-    return this.#lackIn(actor, record) === null ? this.signed(actor, record, api) : null
+    if (record === undefined || record.topic === '' || this.#missingRightOf(record) === null)
+      return null
+    return this.#missingRightFor(actor, record) === null
+      ? this.withDeclarer(actor, record, api)
+      : null
   }
 
   /** The catalog keeps the first record of an id, and alone has those of queues in memory. */
@@ -61,7 +64,7 @@ export class Declarers {
     return record?.type === 'queue' ? record : undefined
   }
 
-  #lackOf(record: QueueRecord): string | null {
+  #missingRightOf(record: QueueRecord): string | null {
     const { declarer: principal, declarerHost: host, vhost } = record
     if (principal === '') return null
     // A new queue on an existing topic is not open to everybody who may write to queues.
@@ -71,16 +74,19 @@ export class Declarers {
       accessControlEntries !== before?.accessControlEntries ||
       queuesByGroup !== before.queuesByGroup
     ) {
-      this.#lacks = new WeakMap()
+      this.#missingRights = new WeakMap()
       this.#checkedBy = { accessControlEntries, queuesByGroup }
     }
-    if (!this.#lacks.has(record)) {
-      this.#lacks.set(record, this.#lackIn({ principal, host, listener: '', vhost }, record))
+    if (!this.#missingRights.has(record)) {
+      this.#missingRights.set(
+        record,
+        this.#missingRightFor({ principal, host, listener: '', vhost }, record),
+      )
     }
-    return this.#lacks.get(record) ?? null
+    return this.#missingRights.get(record) ?? null
   }
 
-  #lackIn(actor: Actor, record: QueueRecord): string | null {
+  #missingRightFor(actor: Actor, record: QueueRecord): string | null {
     try {
       this.#check(actor, record, 'dead letters')
       return null

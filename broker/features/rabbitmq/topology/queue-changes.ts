@@ -145,11 +145,11 @@ export class QueueChanges {
       throw preconditionFailed('an exclusive queue needs an open connection')
     }
     if (record.isAdopted) this.#checkAdoption(actor, record, desired.arguments)
-    const signed = this.#declarers.signed(actor, record, declareApi)
+    const withDeclarer = this.#declarers.withDeclarer(actor, record, declareApi)
     if (record.groupId !== '') await this.checkGroup({ ...record, kind: 'queue' }, record.groupId)
     const needsTopic = record.topic !== '' && !record.isAdopted
     const topic = needsTopic ? ownTopic(record, desired.arguments, image(), config()) : null
-    await store.put(signed, { actor, api: declareApi }, topic).catch((error: unknown) => {
+    await store.put(withDeclarer, { actor, api: declareApi }, topic).catch((error: unknown) => {
       // A topic of that name has come or gone meanwhile: the next attempt goes by that.
       const now = recordNow()
       const isOutdated = now.topic !== record.topic || now.topicId !== record.topicId

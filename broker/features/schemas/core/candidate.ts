@@ -135,7 +135,7 @@ export class Candidate {
         const pair = { reader: source, writer: source, [role]: sourceOf(this.#call, one) }
         const found = await threads.incompatibilities(principal, { ...pair, isLenient })
         messages.push(
-          ...this.#told(found, one).map(
+          ...this.#withVisibleReasons(found, one).map(
             (why) => `${why} (${level}; the ${role} is version ${one.version})`,
           ),
         )
@@ -154,7 +154,7 @@ export class Candidate {
   }
 
   /** The reasons name fields, also those of referenced schemas. */
-  #told(reasons: string[], other: Version): string[] {
+  #withVisibleReasons(reasons: string[], other: Version): string[] {
     const call = this.#call
     const needed = [this.#schema, other].flatMap((one) => [...neededBy(call, one).values()])
     if (reasons.length === 0 || needed.every((one) => call.rights.mayReadVersion(one)))

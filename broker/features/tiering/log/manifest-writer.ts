@@ -47,7 +47,7 @@ export async function writeManifest(
 }
 
 /** The manifest as far as its objects begin before `offset`, without the producers at its end. */
-export async function cutManifest(
+export async function truncateManifest(
   store: RemoteStore,
   whole: Manifest,
   offset: number,

@@ -4,7 +4,7 @@
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import type { TieringConfig } from '../../../config/bucket.ts'
-import { Throttle } from '../../../log/upkeep/throttle.ts'
+import { Throttle } from '../../../log/maintenance/throttle.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Bucket, Verifier } from '../bucket/bucket.ts'

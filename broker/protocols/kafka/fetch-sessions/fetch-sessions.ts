@@ -124,7 +124,7 @@ export class FetchSessions {
     this.#partitionCount += session.size - entry.size
     entry.size = session.size
     if (session.size > 0 && this.#partitionCount <= this.#partitionsMax) return true
-    this.#takeOut(entry)
+    this.#unlink(entry)
     if (session.size === 0 || !this.#makeRoom(session.size, nowMs)) {
       session.close()
       return false
@@ -169,11 +169,11 @@ export class FetchSessions {
   }
 
   #remove(entry: Entry): void {
-    this.#takeOut(entry)
+    this.#unlink(entry)
     entry.session.close()
   }
 
-  #takeOut(entry: Entry): void {
+  #unlink(entry: Entry): void {
     if (this.#entries.delete(entry.id)) this.#partitionCount -= entry.size
   }
 

@@ -13,7 +13,7 @@ import { inTimeSlices, TimeSlices } from '../../../runtime/time-slices.ts'
 import type { Handler, ResponseOf } from './handler.ts'
 import {
   answerOf,
-  bytesWanted,
+  bytesNeeded,
   type FetchWork,
   fetchWork,
   readRecords,
@@ -75,7 +75,7 @@ async function readOnce(
     await read.openLog()
     read.check(services)
   }
-  const required = bytesWanted(work)
+  const required = bytesNeeded(work)
   const isDue = () => {
     const isOver = clock.monotonicMs() >= end.atMs
     return isOver || wait.watchesNone || reads.some(({ isUrgent }) => isUrgent)

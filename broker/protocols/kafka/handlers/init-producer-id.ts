@@ -38,9 +38,9 @@ async function transactionalProducer(
   const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request
   const expected = producerId === none ? null : { producerId, producerEpoch }
   const next = { transactionalId, timeoutMs, expected }
-  const { error, ...provided } = await services.transactions.initProducer(next)
+  const { error, ...transaction } = await services.transactions.initProducer(next)
   const errorCode = errorCodes[apiVersion >= fencedSince ? error : fencedError(error)]
-  return { errorCode, ...provided }
+  return { errorCode, ...transaction }
 }
 
 /** Both an id and an epoch are given (KIP-360), or neither. */

@@ -171,7 +171,7 @@ class ShareFetchWork {
         sendsFiles: this.#context.sendsFiles === true,
         allocatableBytes: () => this.#context.allocatableBytes(),
         release: () => this.#context.release?.(),
-        isWanted: () => sharePartitions.sessions.isOpen(this.#session) && !signal.aborted,
+        isNeeded: () => sharePartitions.sessions.isOpen(this.#session) && !signal.aborted,
         signal,
       },
       { clock, timers },

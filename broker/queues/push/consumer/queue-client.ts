@@ -4,7 +4,7 @@ import type { BrokerError } from '../../../runtime/errors.ts'
 import { requestMsMax } from '../limits.ts'
 import type { Reply } from '../messages.ts'
 import { messagesOf } from '../parcel.ts'
-import type { Got, QueueMessage, QueueSpec, QueueStats } from '../types.ts'
+import type { GetResult, QueueMessage, QueueSpec, QueueStats } from '../types.ts'
 import { Attachment, type AttachmentOptions } from './attachment.ts'
 
 export interface QueueClientOptions extends AttachmentOptions {
@@ -68,7 +68,7 @@ export class QueueClient {
   }
 
   /** Takes from the partitions in turn. */
-  async get(lock: (from: Attachment, reply: Reply) => Got | null): Promise<Got | null> {
+  async get(lock: (from: Attachment, reply: Reply) => GetResult | null): Promise<GetResult | null> {
     const getFrom = (partition: number) => {
       const from = this.attachment(partition)
       return from.request({ type: 'get' }, requestMsMax, (reply) => lock(from, reply))

@@ -9,7 +9,7 @@ import type { LockBudget } from '../budgets.ts'
 import { closeMsMax, overrunBytesMax, requestMsMax } from '../limits.ts'
 import type { Settlement } from '../messages.ts'
 import { messagesOf } from '../parcel.ts'
-import type { Consumer, ConsumerOptions, Got, Lock, Receiver } from '../types.ts'
+import type { Consumer, ConsumerOptions, GetResult, Lock, Receiver } from '../types.ts'
 import type { Attachment } from './attachment.ts'
 import type { QueueClient } from './queue-client.ts'
 import { inTurn, Prefetch, Subscription, type SubscriptionHost } from './subscription.ts'
@@ -86,7 +86,7 @@ export class QueueReceiver implements Receiver, SubscriptionHost {
     })
   }
 
-  async get(queueId: string): Promise<Got | null> {
+  async get(queueId: string): Promise<GetResult | null> {
     if (!this.#options.budget.admits(this)) {
       const text = 'the channel or its node has too many unacknowledged messages: acknowledge some'
       throw new BrokerError('POLICY_VIOLATION', text)

@@ -98,10 +98,10 @@ export class Subscription implements Consumer, FeedOwner, QueueWatcher {
 
   reserve(count: number): number | null {
     if (!this.#isStarted || !this.#host.hasRoom) return null
-    const given = Math.max(0, Math.min(count, this.#left))
-    this.#own.used += given
-    this.#shared.used += given
-    return given
+    const granted = Math.max(0, Math.min(count, this.#left))
+    this.#own.used += granted
+    this.#shared.used += granted
+    return granted
   }
 
   unreserve(count: number): void {

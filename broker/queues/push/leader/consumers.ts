@@ -95,10 +95,10 @@ export class Consumers<Node extends Holder> {
     this.confirm(consumer, grant)
     consumer.credit += grant.count
     consumer.creditBytes += grant.sizeBytes
-    if (!isInLine) this.#lineUp(consumer)
+    if (!isInLine) this.#enqueue(consumer)
   }
 
-  #lineUp(consumer: Consumer<Node>): void {
+  #enqueue(consumer: Consumer<Node>): void {
     if (!hasCredit(consumer)) return
     const index = this.#line.findLastIndex(({ priority }) => priority >= consumer.priority) + 1
     if (index === this.#line.length) this.#line.push(consumer)
@@ -138,7 +138,7 @@ export class Consumers<Node extends Holder> {
     consumer.credit--
     consumer.creditBytes -= end - start
     consumer.sent.push(offset)
-    this.#lineUp(consumer)
+    this.#enqueue(consumer)
     return consumer
   }
 

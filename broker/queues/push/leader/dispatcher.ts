@@ -129,17 +129,17 @@ export class Dispatcher {
     const request = this.#consumers.credit()
     if (request.count === 0) return
     const items = this.source.take(request)
-    if (Array.isArray(items)) return this.#deal(items)
+    if (Array.isArray(items)) return this.#distribute(items)
     const returned = this.#nodes?.returned
     // Clients expect all that is ready together, also if they cancel at the first message.
     const all = this.#options.settings().priorityMax > 0 ? this.#takeAll(request, items) : items
     // What came back during the read must not be overtaken.
     return all.then((read) =>
-      this.#nodes?.returned === returned ? this.#deal(read) : this.#putBack(read),
+      this.#nodes?.returned === returned ? this.#distribute(read) : this.#putBack(read),
     )
   }
 
-  #deal(items: readonly Item[]): void {
+  #distribute(items: readonly Item[]): void {
     if (items.length === 0 || this.#isClosed) return
     const parcels = new Map<Node, ParcelBuilder>()
     for (const [index, item] of items.entries()) {
@@ -151,14 +151,14 @@ export class Dispatcher {
       const { node, id } = consumer
       if (!parcels.has(node)) parcels.set(node, new ParcelBuilder())
       parcels.get(node)?.add(id, item)
-      this.#hand(node, item)
+      this.#assign(node, item)
     }
     const { isFifo } = this.source
     for (const [node, parcel] of parcels) node.send({ type: 'deliver', isFifo, ...parcel.build() })
     this.#isWoken = true
   }
 
-  #hand(node: Node, { offset, deliveryCount }: Item): void {
+  #assign(node: Node, { offset, deliveryCount }: Item): void {
     node.held.add(offset)
     this.totals.delivered++
     if (deliveryCount > 1) this.totals.redelivered++
@@ -214,7 +214,7 @@ export class Dispatcher {
       }
       case 'get':
       case 'touch':
-        for (const item of items) this.#hand(node, item)
+        for (const item of items) this.#assign(node, item)
         this.#usage?.touch()
         return 0
       case 'peek':

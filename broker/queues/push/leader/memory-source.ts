@@ -146,8 +146,11 @@ export class MemorySource implements Source {
     cursor.payload.copy(payload, 0, cursor.recordStart)
     headers.read(cursor)
     // x-priority ends at 9.
-    const given = Math.max(priorityOf(headers.text(1)), Math.trunc(Number(headers.text(2))) || 0)
-    const priority = Math.min(given, this.#host.settings().priorityMax)
+    const requested = Math.max(
+      priorityOf(headers.text(1)),
+      Math.trunc(Number(headers.text(2))) || 0,
+    )
+    const priority = Math.min(requested, this.#host.settings().priorityMax)
     const lane = this.#lanes[priority] ?? newLane()
     this.#lanes[priority] = lane
     const kept = {
@@ -241,8 +244,8 @@ export class MemorySource implements Source {
     return items
   }
 
-  settle(offsets: readonly number[], given: Settlement): void {
-    const settlement = given === 'defer' ? 'requeue' : given
+  settle(offsets: readonly number[], requested: Settlement): void {
+    const settlement = requested === 'defer' ? 'requeue' : requested
     const { deliveriesMax } = this.#host.settings()
     for (const offset of offsets) {
       const kept = this.#locked.get(offset)

@@ -5,7 +5,7 @@
 import { aheadReadBytes, expirySectionsMax, expirySweepKeptMs } from '../limits.ts'
 
 /** What one read has found. */
-export interface Looked {
+export interface ScanResult {
   /** Exclusive. */
   readonly end: number
   readonly bytes: number
@@ -22,7 +22,7 @@ export interface Sweep {
   readonly end: number
   readonly nowMs: number
   /** Reads from the offset on, and finishes expired records. Null ends the sweep. */
-  readonly look: (offset: number) => Promise<Looked | null>
+  readonly scan: (offset: number) => Promise<ScanResult | null>
 }
 
 interface Section {
@@ -62,7 +62,7 @@ export class ExpirySweep {
       if (section.dueMs < sweep.nowMs && !(await lookAgain(section, sweep))) return
     }
     while (this.#end < sweep.end && this.#sections.length < expirySectionsMax) {
-      const looked = await sweep.look(this.#end)
+      const looked = await sweep.scan(this.#end)
       if (looked === null || looked.end <= this.#end) return
       if (looked.dueMs < Infinity) this.#add({ ...looked, from: this.#end })
       this.#end = looked.end
@@ -82,10 +82,10 @@ export class ExpirySweep {
 }
 
 /** Returns false if the sweep ends. */
-async function lookAgain(section: Section, { start, look }: Sweep): Promise<boolean> {
+async function lookAgain(section: Section, { start, scan }: Sweep): Promise<boolean> {
   let dueMs = Infinity
   for (let offset = Math.max(section.from, start); offset < section.end; ) {
-    const looked = await look(offset)
+    const looked = await scan(offset)
     if (looked === null || looked.end <= offset) return false
     dueMs = Math.min(dueMs, looked.dueMs)
     offset = looked.end

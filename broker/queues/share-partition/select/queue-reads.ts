@@ -219,7 +219,7 @@ export class QueueReads {
     if (end <= offset) return false
     const reader = new PriorityReader(records, offset, urgent, highPriorityFrom)
     await readBatches(batches, records, reader, this.#options.lookUps.unpackerOf(log))
-    urgent.lookedUpTo(end)
+    urgent.markScannedTo(end)
     return true
   }
 

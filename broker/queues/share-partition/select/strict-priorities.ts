@@ -41,7 +41,7 @@ export class StrictPriorities implements Urgent {
     level.room--
   }
 
-  lookedUpTo(end: number): void {
+  markScannedTo(end: number): void {
     for (const level of this.#levels) if (level.room > 0) level.end = Math.max(level.end, end)
   }
 

@@ -20,7 +20,7 @@ export interface Urgent {
   readonly end: number
   readonly hasRoom: boolean
   add(offset: number, priority: number): void
-  lookedUpTo(end: number): void
+  markScannedTo(end: number): void
 }
 
 export class UrgentRecords implements Urgent {
@@ -46,10 +46,10 @@ export class UrgentRecords implements Urgent {
     this.#offsets[priority]?.push(offset)
     this.#count++
     // A scan that fails halfway resumes here, and adds no offset twice.
-    this.lookedUpTo(offset + 1)
+    this.markScannedTo(offset + 1)
   }
 
-  lookedUpTo(end: number): void {
+  markScannedTo(end: number): void {
     this.#end = Math.max(this.#end, end)
   }
 

@@ -322,32 +322,32 @@ describe('the certificates of a cluster', () => {
   })
 
   it('are signed by a user-provided CA, whose Secret is not modified', async () => {
-    const given = await makeAuthority('ours', {
+    const provided = await makeAuthority('ours', {
       fromMs: stage.nowMs,
       untilMs: stage.nowMs + dayMs * 90,
     })
     const data = {
-      'ca.crt': Buffer.from(given.certificate).toString('base64'),
-      'ca.key': Buffer.from(given.key).toString('base64'),
+      'ca.crt': Buffer.from(provided.certificate).toString('base64'),
+      'ca.key': Buffer.from(provided.key).toString('base64'),
     }
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: {}, data }
     stage.server.store.create(place('our-ca'), secret)
     await comeUp({ certificates: { cluster: { generate: false, secretName: 'our-ca' } } })
-    expect(isLeafSignedBy(given.certificate)).toBe(true)
-    expect(bundle()).toEqual([given.certificate.trim()])
+    expect(isLeafSignedBy(provided.certificate)).toBe(true)
+    expect(bundle()).toEqual([provided.certificate.trim()])
     expect(stage.server.store.get(place('our-ca'))['data']).toEqual(data)
   })
 
   it('are signed by a cert-manager CA, which is trusted along with its root', async () => {
     const validity = { fromMs: stage.nowMs, untilMs: stage.nowMs + dayMs * 90 }
-    const [root, given] = [
+    const [root, provided] = [
       await makeAuthority('root', validity),
       await makeAuthority('a', validity),
     ]
     const base64 = (text: string) => Buffer.from(text).toString('base64')
     const data = {
-      'tls.crt': base64(given.certificate),
-      'tls.key': base64(given.key),
+      'tls.crt': base64(provided.certificate),
+      'tls.key': base64(provided.key),
       'ca.crt': base64(root.certificate),
     }
     const secret = {
@@ -359,8 +359,8 @@ describe('the certificates of a cluster', () => {
     }
     stage.server.store.create(place('our-ca'), secret)
     await comeUp({ certificates: { cluster: { generate: false, secretName: 'our-ca' } } })
-    expect(isLeafSignedBy(given.certificate)).toBe(true)
-    expect(bundle()).toEqual([given.certificate.trim(), root.certificate.trim()])
+    expect(isLeafSignedBy(provided.certificate)).toBe(true)
+    expect(bundle()).toEqual([provided.certificate.trim(), root.certificate.trim()])
   })
 
   it('are still issued if one of them cannot be', async () => {

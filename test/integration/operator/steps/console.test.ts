@@ -79,8 +79,8 @@ describe('the console of a cluster', () => {
       'ssl.truststore.certificates': expect.stringContaining('BEGIN CERTIFICATE'),
     })
     expect(stage.cluster.scram.get('samsa:console')?.size).toBe(1)
-    const given = stage.cluster.acls.map((one) => `${one.operation} ${one.resourceType}`)
-    expect(given.sort()).toEqual([
+    const provided = stage.cluster.acls.map((one) => `${one.operation} ${one.resourceType}`)
+    expect(provided.sort()).toEqual([
       'Describe cluster',
       'Describe group',
       'Describe topic',

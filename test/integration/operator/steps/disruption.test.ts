@@ -89,10 +89,10 @@ it('a refused budget is reported, and does not block creating or replacing pods'
   const before = stage.podUids()
   const { store } = stage.server
   const apply = store.apply.bind(store)
-  store.apply = (place, manager, given, subresource) => {
-    const { spec } = given as unknown as { spec?: { minAvailable?: number } }
+  store.apply = (place, manager, provided, subresource) => {
+    const { spec } = provided as unknown as { spec?: { minAvailable?: number } }
     if (spec?.minAvailable === 3) throw new ApiError(403, 'Forbidden', 'no budget may be closed')
-    return apply(place, manager, given, subresource)
+    return apply(place, manager, provided, subresource)
   }
   store.delete(podPlace(1))
   await stage.pass()

@@ -124,5 +124,5 @@ it.each([
   await stage.settle()
   expect(replacedOf(before).sort()).toEqual(names)
   const ofPods = deletions.mock.calls.filter(([{ kind }]) => kind === 'Pod')
-  expect(ofPods.map(([, , given]) => given)).toEqual([options])
+  expect(ofPods.map(([, , provided]) => provided)).toEqual([options])
 })

@@ -132,10 +132,10 @@ it('a Service refused for another reason is reported, and blocks no other', asyn
   await stage.settle()
   const { store } = stage.server
   const apply = store.apply.bind(store)
-  store.apply = (where, manager, given, subresource) => {
-    const { spec } = given as unknown as { spec?: { ipFamilies?: string[] } }
+  store.apply = (where, manager, provided, subresource) => {
+    const { spec } = provided as unknown as { spec?: { ipFamilies?: string[] } }
     if (spec?.ipFamilies === undefined || where.name !== 'c-kafka-out-bootstrap') {
-      return apply(where, manager, given, subresource)
+      return apply(where, manager, provided, subresource)
     }
     throw new ApiError(422, 'Invalid', 'the primary family cannot change')
   }

@@ -124,10 +124,10 @@ it("waits to reuse a deleted cluster's ServiceAccount name, which may carry righ
 it('an operator that is newer than its CRDs still reconciles, with stable names', async () => {
   const { store } = stage.server
   const apply = store.apply.bind(store)
-  store.apply = (place, manager, given, subresource) => {
-    const { status } = given as unknown as KafkaCluster
+  store.apply = (place, manager, provided, subresource) => {
+    const { status } = provided as unknown as KafkaCluster
     if (subresource === undefined || status?.prefix === undefined) {
-      return apply(place, manager, given, subresource)
+      return apply(place, manager, provided, subresource)
     }
     const text = 'failed to create typed patch object: .status.prefix: field not declared in schema'
     throw new ApiError(500, '', text)

@@ -37,8 +37,8 @@ function put(collection: string, kind: string, name: string, metadata: object = 
   const place = { collection, namespace: 'ns', name }
   const object = { apiVersion, kind, metadata: { labels: { app: 'shop' }, ...metadata } }
   // The application's pod is already running, so the fake kubelet leaves it alone.
-  const given = kind === 'Pod' ? { ...object, status: { phase: 'Running' } } : object
-  return stage.server.store.create(place, given)
+  const provided = kind === 'Pod' ? { ...object, status: { phase: 'Running' } } : object
+  return stage.server.store.create(place, provided)
 }
 
 describe('a foreign object with a name that the cluster needs', () => {

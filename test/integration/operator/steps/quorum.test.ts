@@ -20,14 +20,14 @@ describe('controllers that are scaled away', () => {
   it.each([
     { from: 3, to: 1, down: [2], removed: [2, 1] },
     { from: 5, to: 3, down: [2, 4], removed: [4, 3] },
-  ])('leave the quorum first if they are down ($from to $to)', async (given) => {
-    stage.create(spec(given.from))
+  ])('leave the quorum first if they are down ($from to $to)', async (provided) => {
+    stage.create(spec(provided.from))
     await stage.settle()
-    for (const id of given.down) stage.cluster.lagging.add(id)
-    stage.change(spec(given.to))
+    for (const id of provided.down) stage.cluster.lagging.add(id)
+    stage.change(spec(provided.to))
     await stage.settle()
     const removals = stage.cluster.calls.filter((call) => call.startsWith('remove voter'))
-    expect(removals).toEqual(given.removed.map((id) => `remove voter ${id}`))
+    expect(removals).toEqual(provided.removed.map((id) => `remove voter ${id}`))
   })
 })
 

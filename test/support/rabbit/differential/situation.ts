@@ -89,8 +89,8 @@ export function queueAt(situation: Situation): Table | undefined {
   return queuesOf(situation).get(queueNamedIn(situation.step))
 }
 
-export function someQueue(situation: Situation, isWanted: (table: Table) => unknown): boolean {
-  return [...queuesOf(situation).values()].some(isWanted)
+export function someQueue(situation: Situation, isNeeded: (table: Table) => unknown): boolean {
+  return [...queuesOf(situation).values()].some(isNeeded)
 }
 
 /** All messages that one side has got in this step. */

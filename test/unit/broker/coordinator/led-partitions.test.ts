@@ -42,7 +42,7 @@ beforeEach(() => {
   led = new LedPartitions({
     partitionFor: (key) => key.length,
     make: ({ partition, leaderEpoch }) => new Partition(`${partition}@${leaderEpoch}`, log),
-    upkeep: [
+    periodicTasks: [
       { intervalMs: () => intervalMs, act: ({ name }) => log.push(`see to ${name}`) },
       { intervalMs: () => 10 * intervalMs, act: ({ name }) => log.push(`air ${name}`) },
     ],

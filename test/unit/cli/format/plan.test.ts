@@ -5,7 +5,7 @@ import type { Io } from '@samsa/cli/command/io'
 import { planJson, printPlan } from '@samsa/cli/format/plan'
 import { parsePlanFile } from '@samsa/cli/format/plan-file'
 import type { PlanPartition } from '@samsa/kafka-client/plan/model'
-import { givenPlan, makePlan } from '@samsa/kafka-client/plan/plan'
+import { makePlan, providedPlan } from '@samsa/kafka-client/plan/plan'
 import { describe, expect, it } from 'vitest'
 
 const brokers = [1, 2, 3].map((id) => ({ id, rack: null }))
@@ -49,13 +49,13 @@ describe('a plan in a file', () => {
   it('is read back with the same moves', () => {
     const plan = makePlan(request)
     const wanted = parsePlanFile(JSON.stringify(planJson(plan)))
-    expect(givenPlan(request, wanted).moves).toEqual(plan.moves)
+    expect(providedPlan(request, wanted).moves).toEqual(plan.moves)
   })
 
   it("may be in Kafka's format, with any directories", () => {
     const text = `{"version":1,"partitions":[
       {"topic":"orders","partition":2,"replicas":[3,2],"log_dirs":["any","any"]}]}`
-    const { moves, copiedBytes } = givenPlan(request, parsePlanFile(text))
+    const { moves, copiedBytes } = providedPlan(request, parsePlanFile(text))
     expect(moves).toMatchObject([{ partition: { index: 2 }, to: [3, 2] }])
     expect(copiedBytes).toBe(6_000)
   })
@@ -83,7 +83,7 @@ describe('a plan in a file', () => {
     [{ topic: 'orders', index: 0, replicas: [] }, 'must be different brokers'],
     [{ topic: 'orders', index: 0, replicas: [2, 2] }, 'must be different brokers'],
   ])('is refused for an unknown partition or broker, or invalid replicas: %j', (wanted, why) => {
-    expect(() => givenPlan(request, [wanted])).toThrow(why)
+    expect(() => providedPlan(request, [wanted])).toThrow(why)
   })
 })
 

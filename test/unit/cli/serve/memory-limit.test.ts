@@ -1,7 +1,7 @@
 // Where a node finds its memory limit, and when V8 needs a flag to follow it.
 
 import { expect, it } from 'vitest'
-import { heapFlag, memoryLimitBytes, shareOf } from '../../../../cli/serve/memory-limit.ts'
+import { heapFlag, limitPerNode, memoryLimitBytes } from '../../../../cli/serve/memory-limit.ts'
 
 const MiB = 1024 * 1024
 
@@ -38,6 +38,6 @@ it('leaves the heap alone without a limit', () => {
 })
 
 it('divides a limit among the nodes that share it, down to the minimum', () => {
-  const shares = [768 * MiB, 256 * MiB, null].map((limit) => shareOf(limit, 3))
+  const shares = [768 * MiB, 256 * MiB, null].map((limit) => limitPerNode(limit, 3))
   expect(shares).toEqual([256 * MiB, 128 * MiB, null])
 })

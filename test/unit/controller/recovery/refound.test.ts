@@ -50,9 +50,9 @@ it.each([
   [{ isr: [1, 2] }, 'lost lost kept', [3], 'behind'],
   [{ isr: [1, 2] }, 'lost lost lost', [1, 2], 'lost'],
 ])('with %j and the disks %s, %j may lead', (state, disks, isr, peril) => {
-  const { image, perils } = recovered(state, disks)
+  const { image, risks } = recovered(state, disks)
   expect(image.topicsById.get(topicId)?.partitions).toMatchObject([{ isr, leader: -1, elr: [] }])
-  const named = Object.entries(perils).find(([, names]) => names.includes('orders:0'))
+  const named = Object.entries(risks).find(([, names]) => names.includes('orders:0'))
   expect(named?.[0]).toBe(peril)
 })
 

@@ -26,8 +26,8 @@ it.each<[string, Given, string]>([
   ['x-priority', '10', '9'],
   ['x-priority', '09', '9'],
   ['x-priority', hex('00000007'), '7'],
-])('reads %s: %j as %s', (key, given, wanted) => {
-  expect(plain([key, given])).toEqual(headersOf([[key, wanted]]))
+])('reads %s: %j as %s', (key, given, requested) => {
+  expect(plain([key, given])).toEqual(headersOf([[key, requested]]))
 })
 
 it.each<[string, Given, string]>([

@@ -58,7 +58,7 @@ export function fetchWork(
 }
 
 /** The result of checking all partitions of a fetch. */
-export interface Look {
+export interface FetchCheck {
   /** The partitions that the response may have to contain. */
   readonly reads: PartitionRead[]
   /** Called for each partition that the fetch may wait on, before the partition is checked. */
@@ -68,7 +68,7 @@ export interface Look {
 /** Finds the partitions with something to report; the others are only waited for. */
 export function* lookAtAll(
   work: FetchWork,
-  { reads, onServed }: Look,
+  { reads, onServed }: FetchCheck,
 ): Generator<void, void, void> {
   const { request, settings, services } = work
   const { session, kept } = request.fetched
@@ -232,7 +232,7 @@ async function readRest(
 /**
  * The minimum size to wait for; small if memory is short, because waiting clients would hold it.
  */
-export function bytesWanted(work: FetchWork): number {
+export function bytesNeeded(work: FetchWork): number {
   const required = Math.min(work.request.minBytes, bytesMax(work))
   return Math.min(required, Math.max(1, work.context.allocatableBytes() ?? required))
 }

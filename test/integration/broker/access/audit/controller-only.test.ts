@@ -37,7 +37,7 @@ it('audits refused certificates on each port of a controller', async () => {
   const node = await startNode({
     config: loadBrokerConfig({ text: text.join('\n') }).config,
     logger,
-    auditEvents: { ...logger, info: (line) => void lines.push(line) },
+    auditLogger: { ...logger, info: (line) => void lines.push(line) },
   })
   onTestFinished(() => node.close())
 

@@ -147,9 +147,9 @@ describe('rights', () => {
     const audit = { record() {}, asksFor: () => false }
     const rights = new Rights({ authorizer: () => cluster.authorizer, audit })
     const declarers = new Declarers({ ...cluster.at(1), rights, image: () => cluster.image })
-    expect(declarers.whyLettersWait(queue)).toBeNull()
+    expect(declarers.whyDeadLettersWait(queue)).toBeNull()
     await topology.declareQueue(admin, durable('other'))
-    expect(declarers.whyLettersWait(queue)).toContain("topic 'other'")
+    expect(declarers.whyDeadLettersWait(queue)).toContain("topic 'other'")
   })
 
   it('to a queue end by a denial of either name, and need an ACL on the second', async () => {

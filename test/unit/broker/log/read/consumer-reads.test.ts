@@ -110,8 +110,8 @@ async function consume(log: PartitionLog, { by, committed = false, maxBytes = 1 
       if (by === 'batches') offset = lastOffset(batch, 0) + 1
     }
     // Such clients recognize a batch shortened by compaction and ask for the next offset.
-    const isCutShort = records.length > 0 && recordCount(records, 0) > 0
-    if (offset === from && isCutShort) offset++
+    const isIncomplete = records.length > 0 && recordCount(records, 0) > 0
+    if (offset === from && isIncomplete) offset++
     if (offset === from) return { values, offset }
   }
 }

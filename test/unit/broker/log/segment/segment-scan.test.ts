@@ -89,7 +89,11 @@ describe('a scan', () => {
     const last = content.length - (batches[2]?.length ?? 0)
     for (let to = last + 1; to < content.length; to++) {
       const result = await scan(content.subarray(0, to))
-      expect(result).toMatchObject({ position: last, nextOffset: 2, damage: { isCutShort: true } })
+      expect(result).toMatchObject({
+        position: last,
+        nextOffset: 2,
+        damage: { isIncomplete: true },
+      })
     }
   })
 
@@ -105,7 +109,7 @@ describe('a scan', () => {
     expect(await scan(content)).toMatchObject({
       offsets: [0],
       position: start,
-      damage: { isCutShort: false },
+      damage: { isIncomplete: false },
     })
   })
 
@@ -115,19 +119,19 @@ describe('a scan', () => {
     expect(await scan(content)).toMatchObject({
       offsets: [],
       position: 0,
-      damage: { isCutShort: false },
+      damage: { isIncomplete: false },
     })
   })
 
   it('stops at a batch whose length goes past the end of the file', async () => {
     const content = Buffer.concat(batchesOf([10, 10]))
     content.writeInt32BE(0x7fff_fff0, 8)
-    expect(await scan(content)).toMatchObject({ offsets: [], damage: { isCutShort: true } })
+    expect(await scan(content)).toMatchObject({ offsets: [], damage: { isIncomplete: true } })
   })
 
   it('stops at a batch whose offset is not greater than the previous one', async () => {
     const content = Buffer.concat([...batchesOf([1], 5), ...batchesOf([1], 5)])
-    expect(await scan(content)).toMatchObject({ offsets: [5], damage: { isCutShort: false } })
+    expect(await scan(content)).toMatchObject({ offsets: [5], damage: { isIncomplete: false } })
   })
 
   it('does not verify checksums when checkCrc is false', async () => {

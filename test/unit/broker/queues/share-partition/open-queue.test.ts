@@ -283,7 +283,7 @@ it('finds a high priority behind more records of a lower one than it tracks', ()
   for (let turn = 0; turn < 20; turn++) {
     for (let offset = strict.end; offset < log.length; offset++)
       strict.add(offset, log[offset] ?? 0)
-    strict.lookedUpTo(log.length)
+    strict.markScannedTo(log.length)
     order.push(...(strict.next(1, (offset) => (order.includes(offset) ? 'done' : 'free')) ?? []))
   }
   expect(order).toEqual([9, 3, 6, 7, 0, 1, 2, 4, 8])

@@ -74,12 +74,12 @@ it('imports all known names that any pattern matches, and no name that it does n
   const name = fc.string({ unit, minLength: 1, maxLength: 3 })
   const some = fc.array(name, { size: 'medium' })
   const property = fc.asyncProperty(patterns, some, some, async (parts, known, later) => {
-    const reading = await imported(parts.join(''), known).catch((error: unknown) => {
+    const parsed = await imported(parts.join(''), known).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error
       return null
     })
-    fc.pre(reading !== null)
-    const scopes = [...reading.scopes, ...(reading.listed ?? [])]
+    fc.pre(parsed !== null)
+    const scopes = [...parsed.scopes, ...(parsed.listed ?? [])]
     const isAllowed = (one: string) => scopes.some((scope) => covers(scope, one))
     const source = sourceOf(parts.join(''))
     expect(known.filter(isAllowed)).toEqual(known.filter((one) => source.test(one)))

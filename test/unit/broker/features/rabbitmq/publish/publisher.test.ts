@@ -52,7 +52,7 @@ async function stage(names: string, budgetBytes = 1 << 20) {
   }
   const publisher = new Publisher({
     mqtt,
-    declarers: { whyLettersWait: () => null },
+    declarers: { whyDeadLettersWait: () => null },
     catalog,
     budgetBytes,
     ready: async () => {},

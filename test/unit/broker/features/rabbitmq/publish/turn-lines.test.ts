@@ -40,7 +40,7 @@ async function stage() {
   }
   const { deadLetters } = new Publisher({
     mqtt: { rules: () => [] },
-    declarers: { whyLettersWait: () => null },
+    declarers: { whyDeadLettersWait: () => null },
     catalog,
     budgetBytes: 1 << 20,
     ready: async () => {},

@@ -8,17 +8,17 @@ import { decoded, type SecretData } from '../pki/authority.ts'
 import { isPair, readCertificate, splitBundle } from '../pki/read.ts'
 import type { Pass } from './step.ts'
 
-export interface GivenCertificates {
+export interface ProvidedCertificates {
   /** PEM files, with key and certificate chain or with an issuer's authorities, by file name. */
   readonly files: SecretData
   /** Their authorities (`ca.crt`), for Secrets that have one. */
   readonly authorities: readonly string[]
 }
 
-export async function givenCertificates(
+export async function providedCertificates(
   pass: Pass,
   problems: string[],
-): Promise<GivenCertificates> {
+): Promise<ProvidedCertificates> {
   const { cluster, client, signal, nowMs } = pass
   const files = await issuerFiles(pass, problems)
   const authorities: string[] = []
@@ -74,12 +74,12 @@ async function issuerFiles(
  */
 export function filesFor(
   { cluster }: Pass,
-  given: GivenCertificates,
+  provided: ProvidedCertificates,
   before: SecretData,
   own: string,
 ): SecretData {
   const desired = listenersOf(cluster).filter(({ certificate }) => certificate !== undefined)
   const first = desired.map(({ name }) => [listenerPem(name), own] as const)
   const had = Object.entries(before).filter(([name]) => isListenerPem(name))
-  return { ...Object.fromEntries([...first, ...had]), ...given.files }
+  return { ...Object.fromEntries([...first, ...had]), ...provided.files }
 }

@@ -14,11 +14,11 @@ interface ManagedLogs {
   readonly online: () => readonly LogDirectory[]
   readonly logs: () => Iterable<DiskPartitionLog>
   /** False once the logs are being closed. */
-  readonly isWanted: () => boolean
+  readonly shouldContinue: () => boolean
 }
 
 export function startRecurringTasks(background: Background, managed: ManagedLogs): void {
-  const { config, online, logs, isWanted } = managed
+  const { config, online, logs, shouldContinue } = managed
   const each = (work: (directory: LogDirectory) => Promise<void>) => async () => {
     for (const directory of online()) await work(directory)
   }
@@ -45,7 +45,7 @@ export function startRecurringTasks(background: Background, managed: ManagedLogs
   background.repeat(
     'recovery snapshots',
     () => config().recoverySnapshots.intervalMs,
-    each((directory) => snapshotLogs(directory, config().recoverySnapshots, isWanted)),
+    each((directory) => snapshotLogs(directory, config().recoverySnapshots, shouldContinue)),
   )
   background.repeat(
     'producer expiry',
@@ -57,14 +57,14 @@ export function startRecurringTasks(background: Background, managed: ManagedLogs
 }
 
 /** A log reports its errors itself; the round continues with the others. */
-async function applyRetention({ logs, isWanted }: ManagedLogs): Promise<void> {
-  const isUsable = (log: DiskPartitionLog) => log.online && isWanted()
+async function applyRetention({ logs, shouldContinue }: ManagedLogs): Promise<void> {
+  const isUsable = (log: DiskPartitionLog) => log.online && shouldContinue()
   const waiting = Array.from(logs())
-  while (waiting.length > 0 && isWanted()) {
+  while (waiting.length > 0 && shouldContinue()) {
     const some = waiting.splice(0, retentionLogsPerCheckpoint)
     const expired: DiskPartitionLog[] = []
     for (const log of some) {
-      if (isUsable(log) && (await log.expireSegments(isWanted).catch(() => false)))
+      if (isUsable(log) && (await log.expireSegments(shouldContinue).catch(() => false)))
         expired.push(log)
     }
     // Saves their starts, in one write.

@@ -1,5 +1,5 @@
 // Forces a log's segments, indexes, epochs and folder to the device, and then advances its recovery
-// point. The writer does so for flush.messages, and may overlap with a flush by the log's upkeep.
+// point. The writer does so for flush.messages, and may overlap with a flush by LogMaintenance.
 
 import { join } from 'node:path'
 import { SerialTasks } from '@samsa/proto/limited-tasks'

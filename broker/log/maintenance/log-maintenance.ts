@@ -5,9 +5,9 @@
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { isDiskFull } from '../../disk/disk-errors.ts'
 import { BrokerError } from '../../runtime/errors.ts'
-import type { AppendUpkeep } from '../append/log-appender.ts'
+import type { AppendMaintenance } from '../append/log-appender.ts'
 import type { LogWriter, WriteCycle } from '../append/log-writer.ts'
-import type { CleaningUpkeep } from '../cleaner/log-cleaning.ts'
+import type { CleaningMaintenance } from '../cleaner/log-cleaning.ts'
 import type { LogEnvironment } from '../log-environment.ts'
 import { storageError } from '../log-errors.ts'
 import type { LogState } from '../log-state.ts'
@@ -20,7 +20,7 @@ import { LogFlusher } from './log-flusher.ts'
 import { producersAt, restartLog, truncateLog } from './log-truncation.ts'
 import { decideRetention, endOf, type RetentionDecision } from './retention.ts'
 
-export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
+export class LogMaintenance implements AppendMaintenance, CleaningMaintenance {
   onOverdue: ((overdue: Overdue) => void) | null = null
   readonly #state: LogState
   readonly #environment: LogEnvironment
@@ -169,7 +169,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   async truncateTo(offset: number): Promise<void> {
-    await this.#cut(async () => {
+    await this.#truncate(async () => {
       const { logEndOffset, logStartOffset } = this.#state
       if (offset >= logEndOffset) {
         // A leader records its epoch before the first batch of it.
@@ -193,7 +193,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   async restartAt(offset: number, producers?: Buffer): Promise<void> {
-    await this.#cut(async () => {
+    await this.#truncate(async () => {
       await this.#lowerRecoveryPoint(0)
       await this.#lowerCleaned(0)
       await this.#restart(offset, producers)
@@ -241,7 +241,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
     })
   }
 
-  async #cut(change: () => Promise<void>): Promise<void> {
+  async #truncate(change: () => Promise<void>): Promise<void> {
     this.#requireOnline()
     await this.#whileBlocked('the log is being cut', async () => {
       await this.#writer?.idle()
@@ -261,17 +261,17 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
 
   /**
    * Advances the log start past the expired segments, in memory, so that many logs can share the
-   * checkpoint. Returns whether segments wait for `applyRetention`. Ends early when `isWanted`
-   * returns false.
+   * checkpoint. Returns whether segments wait for `applyRetention`. Ends early when
+   * `shouldContinue` returns false.
    */
-  async expireSegments(isWanted: () => boolean): Promise<boolean> {
+  async expireSegments(shouldContinue: () => boolean): Promise<boolean> {
     this.#requireOnline()
     // This first pass may read old files to find their timestamps. It runs outside the queue,
     // because it can take long and must not delay other changes. An error will occur again below.
     const nowMs = this.#environment.clock.nowMs()
-    const first = await decideRetention(this.#state, nowMs, isWanted).catch(() => null)
+    const first = await decideRetention(this.#state, nowMs, shouldContinue).catch(() => null)
     if (first?.overdue !== undefined) this.onOverdue?.(first.overdue)
-    if (first?.count === 0 || !isWanted()) return false
+    if (first?.count === 0 || !shouldContinue()) return false
     return this.change(() =>
       this.#withOld(({ count }) => {
         if (count > 0) this.#state.advanceStart(endOf(this.#state, count - 1))
@@ -449,7 +449,7 @@ export class LogUpkeep implements AppendUpkeep, CleaningUpkeep {
   }
 
   /** Like `change`, for work that also uses other disks: the caller handles its errors. */
-  alone<T>(work: () => Promise<T>): Promise<T> {
+  runExclusively<T>(work: () => Promise<T>): Promise<T> {
     return this.#tasks.run(work)
   }
 

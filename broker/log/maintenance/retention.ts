@@ -39,15 +39,16 @@ function limitsOf(state: LogState): Limits {
 }
 
 /**
- * `isWanted` is called before each segment, since checking one may read it; false ends the search.
+ * `shouldContinue` is called before each segment, since checking one may read it; false ends the
+ * search.
  */
 export async function decideRetention(
   state: LogState,
   nowMs: number,
-  isWanted = () => true,
+  shouldContinue = () => true,
   limits = limitsOf(state),
 ): Promise<RetentionDecision> {
-  const old = await decideOld(state, nowMs, isWanted, limits)
+  const old = await decideOld(state, nowMs, shouldContinue, limits)
   if (!state.config.holdsRecords) return old
   const oldCount = Math.min(old.count, state.segments.count)
   let count = 0
@@ -61,7 +62,7 @@ export async function decideRetention(
 async function decideOld(
   state: LogState,
   nowMs: number,
-  isWanted: () => boolean,
+  shouldContinue: () => boolean,
   limits: Limits,
 ): Promise<RetentionDecision> {
   const { segments } = state
@@ -69,7 +70,7 @@ async function decideOld(
   const byStart = countWhile(state, (index) => endOf(state, index) <= state.logStartOffset)
   if (limits.upTo < 0 || state.undo?.holds())
     return { count: byStart, reason: 'below the log start' }
-  const byTime = await countOlder(state, nowMs, isWanted, limits)
+  const byTime = await countOlder(state, nowMs, shouldContinue, limits)
   const bySize = countOversize(state, limits)
   const count = Math.max(byStart, byTime, bySize)
   // The count may include the active segment, by time or size; the caller then rolls the log.
@@ -105,12 +106,12 @@ function countWhile(state: LogState, holds: (index: number) => boolean): number 
 async function countOlder(
   state: LogState,
   nowMs: number,
-  isWanted: () => boolean,
+  shouldContinue: () => boolean,
   { retentionMs, upTo, isLocal }: Limits,
 ): Promise<number> {
   if (retentionMs < 0) return 0
   let count = 0
-  while (count < state.segments.count && mayGo(state, count, upTo) && isWanted()) {
+  while (count < state.segments.count && mayGo(state, count, upTo) && shouldContinue()) {
     const segment = state.segments.at(count)
     const oldestMs = nowMs - retentionMs
     // A timestamp in the future must not keep an uploaded segment on the disk.

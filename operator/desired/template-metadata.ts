@@ -28,7 +28,7 @@ function desiredOf({ metadata = {} }: MetadataTemplate = {}): Required<LabelsAnd
 }
 
 /** For a new object. */
-export function withGivenMetadata(object: KubeObject, template?: MetadataTemplate): KubeObject {
+export function withTemplateMetadata(object: KubeObject, template?: MetadataTemplate): KubeObject {
   if (template === undefined) return object
   return merged(object, { metadata: desiredOf(template) }) as KubeObject
 }

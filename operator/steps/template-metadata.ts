@@ -1,9 +1,9 @@
 // Step: gives the cluster's Secrets the labels and annotations of `spec.template`. Claims and the
 // Secrets of users get theirs in the same way.
 
-import { type MetadataTemplate, metadataPatch } from '../desired/given-metadata.ts'
 import { isOwnedBy, labelKeys } from '../desired/names.ts'
 import { merged } from '../desired/template.ts'
+import { type MetadataTemplate, metadataPatch } from '../desired/template-metadata.ts'
 import { isInvalid, isNotFound, type KubeError } from '../kube/errors.ts'
 import { type Kind, type KubeObject, kinds } from '../kube/objects.ts'
 import { bad, good } from '../status/conditions.ts'

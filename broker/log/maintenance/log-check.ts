@@ -139,7 +139,7 @@ export class DiskLogCheck implements LogCheck {
   #take(segment: Segment, piece: Buffer, to: number): string | null {
     const leastBytes = this.#open === null ? Math.min(batchHeaderBytes, to - this.#position) : 1
     if (piece.length < leastBytes) return 'the file is shorter than it was'
-    let at = this.#goOn(piece)
+    let at = this.#proceed(piece)
     this.#position += at
     if (!this.#close()) return unlikeChecksum
     while (at < piece.length) {
@@ -164,7 +164,7 @@ export class DiskLogCheck implements LogCheck {
   }
 
   /** Continues with the batch that the previous piece began; returns where it ends in this one. */
-  #goOn(piece: Buffer): number {
+  #proceed(piece: Buffer): number {
     const open = this.#open
     if (open === null) return 0
     const count = Math.min(open.leftBytes, piece.length)

@@ -8,21 +8,21 @@ import { ConfigError } from '../config/value.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
 import { metadataLogFolder } from '../log/file-names.ts'
 
-export function requireCluster(foundId: string, givenId: string): void {
-  if (foundId === givenId) return
+export function requireCluster(foundId: string, configuredId: string): void {
+  if (foundId === configuredId) return
   throw new ConfigError(
-    `the cluster id is set to ${givenId}, but this node's data or controllers belong to ` +
+    `the cluster id is set to ${configuredId}, but this node's data or controllers belong to ` +
       `${foundId}: correct CLUSTER_ID, or leave it out`,
   )
 }
 
 /** Before the broker opens its logs, all of which a new cluster would set aside. */
-export async function checkGivenCluster(
+export async function checkConfiguredCluster(
   config: BrokerConfig,
   image: MetadataImage,
-  givenId: string,
+  configuredId: string,
 ): Promise<void> {
-  requireCluster(image.clusterId, givenId)
+  requireCluster(image.clusterId, configuredId)
   if (!config.isBroker || image.brokers.has(config.nodeId)) return
   for (const directory of config.logDirs) {
     // When the logs are opened, a missing directory is made and an unreadable one goes offline.
