@@ -1,37 +1,31 @@
-// Sends misplaced groups to the broker that coordinates them, by gRPC: client and server side.
+// Lets a starting broker hand its misplaced groups over before clients come: a consumer that finds
+// no offset skips records, and its commit then wins.
 
-import type { BrokerId } from '@samsa/controller/image'
-import { callUnary } from '@samsa/proto/grpc/calls'
-import {
-  MisplacedGroups,
-  type MisplacedGroupsHandlers,
-} from '@samsa/proto/grpc/gen/misplaced-groups'
-import { status } from '@samsa/proto/grpc/status-codes'
+import { isPlacedAsKafka } from '@samsa/controller/features'
+import type { MetadataImage } from '@samsa/controller/image'
+import { epochGap } from '@samsa/controller/recovery/epochs'
+import { offsetsTopic } from '@samsa/controller/topic-names'
+import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts'
 import type { Handover } from '../coordinator/group/misplaced/handover.ts'
-import type { MisplacedGroup } from '../coordinator/group/misplaced/stored-groups.ts'
-import type { BrokerClients } from './broker-clients.ts'
-import type { GrpcServer } from './grpc-server.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
 
-/** The other broker reads its partition three times. */
-const timeoutMs = 120_000
+/** The partitions that a broker leads have no clients during this wait. */
+const startWaitMsMax = 5_000
+const lookAgainMs = 10
 
-export function serveMisplacedGroups(server: GrpcServer, handover: Handover): void {
-  const handlers: MisplacedGroupsHandlers = {
-    take({ request }, done) {
-      handover.take(request.partition, request.groups).then(
-        (groupIds) => done(null, { groupIds }),
-        (error: unknown) => done({ code: status.UNAVAILABLE, details: String(error) }),
-      )
-    },
+export async function untilHandedOver(
+  { nodeId, image }: { readonly nodeId: number; readonly image: () => MetadataImage },
+  { groups, handover }: { readonly groups: GroupCoordinator; readonly handover: Handover },
+  { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
+): Promise<void> {
+  const partitions = () => image().topicsByName.get(offsetsTopic)?.partitions ?? []
+  // Epochs jump when a cluster is founded from a copy. No other cluster needs to wait.
+  const mayBeImported = partitions().some(({ leaderEpoch }) => leaderEpoch >= epochGap)
+  if (!mayBeImported || isPlacedAsKafka(image())) return
+  const isLoading = () =>
+    partitions().some((one) => one.leader === nodeId && !groups.led.isServing(one.index))
+  const endMs = clock.monotonicMs() + startWaitMsMax
+  while ((isLoading() || handover.hasUnsent) && clock.monotonicMs() < endMs) {
+    await new Promise<void>((resolve) => timers.schedule(lookAgainMs, resolve))
   }
-  server.add(MisplacedGroups, handlers)
-}
-
-export async function sendMisplacedGroups(
-  brokers: BrokerClients,
-  leader: BrokerId,
-  request: { readonly partition: number; readonly groups: readonly MisplacedGroup[] },
-): Promise<string[]> {
-  const answer = await callUnary(brokers.of(leader), MisplacedGroups.take, request, { timeoutMs })
-  return answer.groupIds
 }

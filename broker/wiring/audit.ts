@@ -10,10 +10,8 @@ import { type AuditRecord, TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import { appendAtLeader, serveAuditPeers } from '../peer/audit-peers.ts'
-import type { BrokerClients } from '../peer/broker-clients.ts'
+import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
-import type { GrpcServer } from '../peer/grpc-server.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import type { AuditLog } from './audit-log.ts'
 import { createOwnTopic } from './own-topic.ts'
@@ -21,7 +19,7 @@ import { createOwnTopic } from './own-topic.ts'
 export interface AuditTopicOptions {
   readonly file: BrokerConfig
   readonly client: ControllerClient
-  readonly brokers: BrokerClients
+  readonly calls: BrokerCalls
   readonly replicas: () => ReplicaManager
   readonly log: AuditLog
   readonly logger: Logger
@@ -33,12 +31,14 @@ const retentionBytes = 1024 * 1024 * 1024
 export class AuditTopic {
   readonly #options: AuditTopicOptions
   readonly #queue: TopicQueue | null
-  readonly #topic: InternalTopic
 
   constructor(options: AuditTopicOptions) {
-    const { file, log, replicas, logger } = options
+    const { file, log, replicas, calls, logger } = options
     this.#options = options
-    this.#topic = new InternalTopic(() => this.#image().topicsByName.get(auditTopic), replicas)
+    const topic = new InternalTopic(() => this.#image().topicsByName.get(auditTopic), replicas)
+    calls.serve('appendAudit', async (records) => {
+      await topic.append(0, records, { timestampMs: systemClock.nowMs() })
+    })
     this.#queue = file.auditTopicEnable
       ? new TopicQueue({
           append: (records) => this.#append(records),
@@ -49,11 +49,6 @@ export class AuditTopic {
         })
       : null
     log.copyTo((line) => this.#copy(line))
-  }
-
-  /** Accepts the events of other brokers, while this one leads the topic. */
-  serve(server: GrpcServer): void {
-    serveAuditPeers(server, (records) => this.#write(records))
   }
 
   #image(): MetadataImage {
@@ -69,14 +64,8 @@ export class AuditTopic {
 
   async #append(records: readonly AuditRecord[]): Promise<void> {
     if (!this.#image().topicsByName.has(auditTopic)) await this.#create()
-    const [partition] = this.#image().topicsByName.get(auditTopic)?.partitions ?? []
-    const leader = partition?.leader ?? -1
-    if (leader === this.#options.file.nodeId) await this.#write(records)
-    else await appendAtLeader(this.#options.brokers, leader, records)
-  }
-
-  #write(records: readonly AuditRecord[]): Promise<number> {
-    return this.#topic.append(0, records, { timestampMs: systemClock.nowMs() })
+    const { calls } = this.#options
+    await calls.call(calls.leaderOf(auditTopic, 0), 'appendAudit', records)
   }
 
   #create(): Promise<void> {

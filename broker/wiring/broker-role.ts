@@ -15,27 +15,26 @@ import type { NodeIdentity } from '../node/identity.ts'
 import { openNodeLogs } from '../node/logs.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { BrokerSession } from '../peer/broker-session.ts'
+import { untilHandedOver } from '../peer/misplaced-groups.ts'
 import { PublicServices } from '../protocols/grpc/public-services.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { watchBacklogs } from '../queues/backlog/backlog-checks.ts'
 import type { HeldTopics } from '../queues/held/held-topics.ts'
+import { expireInBackground } from '../queues/share-groups/expiry.ts'
 import { collectAll } from '../runtime/garbage.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeClientServer } from './client-server.ts'
-import { serveEndOffsets } from './end-offsets.ts'
 import { holdRecords } from './held.ts'
 import { MetadataChanges } from './metadata-changes.ts'
 import { keepCopies, serveCurrentCopy } from './metadata-copy.ts'
 import { registerBrokerMetrics } from './metrics.ts'
-import { untilHandedOver } from './misplaced-groups.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
 import { makeProtocolServers } from './protocol-servers.ts'
 import { Replication } from './replication.ts'
 import { openListenerTls } from './security.ts'
 import { makeServices, type NodeServices } from './services.ts'
-import { expireInBackground } from './share-expiry.ts'
-import { followShareVersion, serveShareLeaders } from './share-partitions.ts'
+import { followShareVersion } from './share-partitions.ts'
 import { makeTiering } from './tiering.ts'
 import { writeTraces } from './traces.ts'
 
@@ -167,7 +166,7 @@ export class BrokerRole {
     })
     this.#phase = null
     bucket.start(this.#options.onFault)
-    await untilHandedOver(parts, coordinators)
+    await untilHandedOver(parts, coordinators, { clock: systemClock, timers: systemTimers })
     await services.messaging.start(this.#options.onFault)
     services.mqtt.start(this.#options.onFault)
     services.schemaService.start()
@@ -282,11 +281,8 @@ export class BrokerRole {
   }
 
   async #openGrpc(services: Services): Promise<number | null> {
-    const { coordinators, auditTopic, grpc } = this.#parts
-    coordinators.serve(services, grpc)
-    auditTopic.serve(grpc)
-    serveShareLeaders(services, grpc)
-    serveEndOffsets(services, grpc)
+    const { coordinators, grpc } = this.#parts
+    coordinators.serve(services)
     const { grpcListener, isGrpcDerived } = this.#parts.file
     if (grpcListener === null) return null
     const storage = new PublicServices({

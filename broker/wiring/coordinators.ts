@@ -13,9 +13,7 @@ import type { CoordinatorPartitions } from '../coordinator/led-partitions.ts'
 import type { ProducerIds } from '../coordinator/producer-ids.ts'
 import { OrderedPersister } from '../coordinator/share/ordered-persister.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import type { BrokerClients } from '../peer/broker-clients.ts'
-import type { GrpcServer } from '../peer/grpc-server.ts'
-import { serveMisplacedGroups } from '../peer/misplaced-groups.ts'
+import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import type { Patterns } from '../runtime/pattern-thread/patterns.ts'
 import { makeGroups } from './groups.ts'
@@ -31,7 +29,7 @@ export interface CoordinatorsOptions {
   readonly authorizer: Authorizer | null
   readonly patterns: Patterns
   readonly producerIds: ProducerIds
-  readonly brokers: BrokerClients
+  readonly calls: BrokerCalls
   readonly heapBytesMax: number
   readonly logger: Logger
 }
@@ -96,10 +94,9 @@ export class Coordinators {
   }
 
   /** Registers the services for other brokers. */
-  serve(services: Services, server: GrpcServer): void {
-    this.transactions.serve(services, server)
-    this.shareState.serve(services, server)
-    serveMisplacedGroups(server, this.handover)
+  serve(services: Services): void {
+    this.transactions.serve(services)
+    this.shareState.serve(services)
   }
 
   close(): void {

@@ -4,13 +4,12 @@
 
 import { hasHeldVersion } from '@samsa/controller/features'
 import type { Logger } from '@samsa/proto/logger'
-import type { BrokerClients } from '../peer/broker-clients.ts'
+import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { ClusterTime } from '../peer/cluster-time.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
-import type { GrpcServer } from '../peer/grpc-server.ts'
-import { countNamed, serveHeldLeaders } from '../peer/held-leaders.ts'
 import { HeldTopics } from '../queues/held/held-topics.ts'
 import { registerHeldMetrics } from '../queues/held/metrics.ts'
+import { serveNamedCounts } from '../queues/held/named-counts.ts'
 import { Targets } from '../queues/held/targets.ts'
 import { HeldThread } from '../queues/held-thread/held-thread.ts'
 import type { TraceEvent } from '../queues/trace/event.ts'
@@ -20,8 +19,7 @@ import type { NodeServices } from './services.ts'
 export interface HeldWiring {
   readonly client: Pick<ControllerClient, 'subscribe'>
   readonly time: Pick<ClusterTime, 'reachedMs'>
-  readonly brokers: BrokerClients
-  readonly grpc: GrpcServer
+  readonly calls: BrokerCalls
   readonly registry: MetricsRegistry
   readonly logger: Logger
   readonly traceSink: (event: TraceEvent) => void
@@ -30,9 +28,9 @@ export interface HeldWiring {
 /** Runs until the returned `close` is called. */
 export function holdRecords(
   services: NodeServices,
-  { client, time, brokers, grpc, registry, logger, traceSink }: HeldWiring,
+  { client, time, calls, registry, logger, traceSink }: HeldWiring,
 ): { readonly held: HeldTopics; readonly close: () => Promise<void> } {
-  const { nodeId, timers, replicas, ownAppends, producerIds } = services
+  const { timers, replicas, ownAppends, producerIds } = services
   const image = () => services.metadata()
   const targets = new Targets({
     timers,
@@ -42,9 +40,7 @@ export function holdRecords(
     },
   })
   const thread = new HeldThread(timers, services.config().memory.heldIndexes)
-  const here = (topicId: string, partitions: readonly number[]): Promise<number> =>
-    held.countNamed(topicId, partitions)
-  const held = new HeldTopics({
+  const held: HeldTopics = new HeldTopics({
     timers,
     image,
     replicas,
@@ -53,7 +49,7 @@ export function holdRecords(
     appends: services.appends,
     mayCarry: () => hasHeldVersion(image()),
     traceSink,
-    countNamed: (topic) => countNamed(topic, { nodeId, brokers, here }),
+    countNamed: serveNamedCounts(calls, (topicId, led) => held.countNamed(topicId, led)),
     topicConfig: (topic) => services.topicConfig(topic),
     nextProducerId: () => producerIds.next(),
     reachedMs: () => time.reachedMs(),
@@ -64,7 +60,6 @@ export function holdRecords(
       logger.warn({ topic, partition, error }, 'a target refuses a record: it is offered again')
     },
   })
-  serveHeldLeaders(grpc, here)
   registerHeldMetrics(registry, held)
   held.start(image())
   const unsubscribe = client.subscribe((changed, delta) => held.onMetadata(changed, delta))

@@ -4,11 +4,12 @@
 import { delayedTopic } from '@samsa/controller/topic-names'
 import type { Messaging, MessagingOptions } from '../features/rabbitmq/messaging.ts'
 import type { LogManager } from '../log/log-manager.ts'
+import { isGroupIdTaken } from '../queues/share-groups/queue-groups.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import type { GatewayService } from './gateway.ts'
 import type { BrokerParts } from './parts.ts'
 import { processFigures } from './process-figures.ts'
-import { isGroupIdTaken } from './share-groups.ts'
+import { queueGroupsOptions } from './share-groups.ts'
 
 type Services = Omit<
   MessagingOptions,
@@ -107,7 +108,7 @@ export class MessagingService {
       logger,
       heapBytesMax,
       figures: () => processFigures(this.#services.replicas.logs, this.#services.config()),
-      isGroupIdTaken: (groupId) => isGroupIdTaken(this.#parts, groupId),
+      isGroupIdTaken: (groupId) => isGroupIdTaken(queueGroupsOptions(this.#parts), groupId),
     })
     return this.#messaging
   }

@@ -9,10 +9,10 @@ import type { Model } from '../features/mqtt/exchanges/types.ts'
 import type { Mqtt } from '../features/mqtt/mqtt.ts'
 import type { MqttSide } from '../features/rabbitmq/publish/mqtt-target.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
+import type { OwnAppends } from '../peer/own-appends.ts'
 import type { BrokerServices } from '../protocols/shared/services.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import type { GatewayService } from './gateway.ts'
-import type { OwnAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 
 type Services = Omit<BrokerServices, 'mirrors'> & {

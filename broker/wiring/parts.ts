@@ -10,6 +10,7 @@ import { ProducerIds } from '../coordinator/producer-ids.ts'
 import type { OpenedKeys } from '../node/node-keys.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
+import { BrokerCalls } from '../peer/broker-calls.ts'
 import { BrokerClients } from '../peer/broker-clients.ts'
 import { ClusterTime } from '../peer/cluster-time.ts'
 import { GrpcServer } from '../peer/grpc-server.ts'
@@ -49,8 +50,12 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
   const authorizer = makeAuthorizer({ file, image })
   const producerIds = new ProducerIds(nodeId, client)
   const brokers = new BrokerClients(image, keys.toBrokers)
+  const grpc = new GrpcServer((host, reason) =>
+    log.audit.record(refusedCertificate({ listener: grpcListenerName, host, reason })),
+  )
+  const calls = new BrokerCalls({ nodeId, image, clients: brokers, server: grpc })
   const patterns = new Patterns(systemTimers)
-  const shared = { nodeId, config, image, authorizer, patterns, producerIds, brokers, logger }
+  const shared = { nodeId, config, image, authorizer, patterns, producerIds, calls, logger }
   const security: SecurityOptions = { file, current: () => config.broker, image, logger }
   return {
     ...shared,
@@ -64,7 +69,7 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     traffic: new TrafficMetrics(registry, monotonicMs),
     coordinators: new Coordinators({ ...shared, replicas, heapBytesMax }),
     audit: log.audit,
-    auditTopic: new AuditTopic({ file, client, brokers, replicas, log, logger }),
+    auditTopic: new AuditTopic({ file, client, calls, replicas, log, logger }),
     telemetry: new ClientTelemetry({
       image,
       monotonicMs,
@@ -80,8 +85,7 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     }),
     largeBatches: new LargeBatches(systemTimers),
     time: new ClusterTime(systemClock),
-    grpc: new GrpcServer((host, reason) =>
-      log.audit.record(refusedCertificate({ listener: grpcListenerName, host, reason })),
-    ),
+    brokers,
+    grpc,
   }
 }

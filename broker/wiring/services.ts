@@ -7,28 +7,30 @@ import type { AskRegistry } from '../features/schemas/types.ts'
 import type { Tiering } from '../features/tiering/tiering.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import { countSharesBy } from '../peer/share-count-peers.ts'
+import { serveEndOffsets } from '../peer/end-offsets.ts'
+import type { OwnAppends } from '../peer/own-appends.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { Lengths } from '../queues/backlog/lengths.ts'
+import { serveCountShares } from '../queues/share-groups/counts.ts'
+import { serveQueueGroups } from '../queues/share-groups/queue-groups.ts'
+import { serveSettleShares } from '../queues/share-groups/settle.ts'
 import { makeDeadLetterTopics } from '../queues/share-partition/dead-letters/letter-topics.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { makeEndOffsets } from './end-offsets.ts'
 import { GatewayService } from './gateway.ts'
 import { makeManagement } from './management.ts'
 import { MessagingService } from './messaging.ts'
 import { MirrorService } from './mirrors.ts'
 import { MqttService } from './mqtt.ts'
-import { makeAppends, type OwnAppends } from './own-appends.ts'
+import { makeAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
 import { makeRegistryApi } from './registry-api.ts'
 import { makeSchemaValidation } from './schema-validation.ts'
 import { makeSchemaService, type SchemaService } from './schemas.ts'
 import { makeDelegationTokens, makeLogIn } from './security.ts'
-import { countSharesHere } from './share-counts.ts'
-import { serveShareGroups } from './share-groups.ts'
-import { makeSettleShares, makeSharePartitions } from './share-partitions.ts'
+import { queueGroupsOptions } from './share-groups.ts'
+import { makeSharePartitions } from './share-partitions.ts'
 
 export interface NodeServices extends Services {
   /** Appends the node's own batches to any partition, through its leader. */
@@ -57,7 +59,7 @@ export function makeServices(
   parts: BrokerParts,
   { replicas, held, tiering, isDiskFull }: OpenedParts,
 ): NodeServices {
-  const { nodeId, config, image, brokers, largeBatches, logger } = parts
+  const { nodeId, config, image, calls, largeBatches, logger } = parts
   const { groups, transactions } = parts.coordinators
   const lookUps = new LookUps(largeBatches)
   const schemas = makeSchemaUsers(parts, lookUps, (...args) => onGateway.schemaService.ask(...args))
@@ -66,8 +68,7 @@ export function makeServices(
     image,
     topicConfig: (topic) => config.topic(topic),
     replicas,
-    brokers,
-    grpc: parts.grpc,
+    calls,
     largeBatches,
     metrics: parts.traffic,
     checkSchemas: schemas.validation.check,
@@ -83,7 +84,7 @@ export function makeServices(
     replicas,
     ...appends,
     lookUps,
-    endOffsets: makeEndOffsets({ nodeId, brokers, replicas, lookUps }),
+    endOffsets: serveEndOffsets({ calls, image, replicas, lookUps }),
     matchPattern: parts.patterns.match,
     groups,
     ...makeAccess(parts),
@@ -143,7 +144,7 @@ function makeShares(
   services: Pick<NodeServices, 'replicas' | 'held' | 'lookUps' | 'ownAppends'>,
 ) {
   const { replicas, held, lookUps, ownAppends } = services
-  const { nodeId, config, image, brokers, logger } = parts
+  const { config, image, calls, logger } = parts
   const { shareState } = parts.coordinators
   const { persister } = shareState
   const sharePartitions = makeSharePartitions(config, {
@@ -151,7 +152,7 @@ function makeShares(
     replicas,
     lookUps,
     persister,
-    createState: serveShareGroups(parts),
+    createState: serveQueueGroups(queueGroupsOptions(parts)),
     deadLetters: makeDeadLetterTopics({
       config,
       image,
@@ -167,12 +168,8 @@ function makeShares(
     sharePersister: persister,
     sharePartitions,
     lengths,
-    settleShares: makeSettleShares({ nodeId, brokers, image, sharePartitions }),
-    countShares: countSharesBy({
-      nodeId,
-      brokers,
-      here: countSharesHere({ replicas, sharePartitions, held }),
-    }),
+    settleShares: serveSettleShares({ calls, image, sharePartitions }),
+    countShares: serveCountShares({ calls, replicas, sharePartitions, held }),
   }
 }
 

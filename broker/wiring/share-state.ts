@@ -9,9 +9,8 @@ import { ShareCoordinator } from '../coordinator/share/share-coordinator.ts'
 import { StatePersister } from '../coordinator/share/state-persister.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import type { BrokerClients } from '../peer/broker-clients.ts'
-import type { GrpcServer } from '../peer/grpc-server.ts'
-import { askShareStatePeer, serveShareStatePeers } from '../peer/share-state-peers.ts'
+import type { BrokerCalls } from '../peer/broker-calls.ts'
+import { answerAll } from '../peer/share-state-messages.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { autoCreateTopics } from '../protocols/shared/auto-create.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
@@ -22,7 +21,7 @@ export interface NodeShareStateOptions {
   readonly image: () => MetadataImage
   readonly replicas: () => ReplicaManager
   readonly logger: Logger
-  readonly brokers: BrokerClients
+  readonly calls: BrokerCalls
 }
 
 /**
@@ -39,7 +38,7 @@ export class NodeShareState {
   #making: Promise<void> | null = null
 
   constructor(options: NodeShareStateOptions) {
-    const { nodeId, config, image, replicas, logger, brokers } = options
+    const { nodeId, config, image, replicas, logger, calls } = options
     this.#options = options
     const time = { clock: systemClock, timers: systemTimers }
     const topic = () => image().topicsByName.get(shareStateTopic)
@@ -61,31 +60,25 @@ export class NodeShareState {
       ...time,
       nodeId,
       partitionFor: (key) => coordinator.led.partitionFor(key),
-      leaderOf: (partition) => this.#leaderOf(partition),
+      leaderOf: (partition) => topic() && calls.liveLeaderOf(shareStateTopic, partition),
       makeTopic: () => this.#makeTopic(),
       hasPartition,
       askHere: (question) => coordinator.ask(question),
-      askBroker: (broker, questions) => askShareStatePeer(brokers, broker, questions),
+      askBroker: (broker, questions) => calls.call(broker, 'askShareCoordinator', questions),
     })
   }
 
-  /** Registers the service for other brokers, and enables creating the state topic. */
-  serve(services: Services, server: GrpcServer): void {
+  /** Answers other brokers, and enables creating the state topic. */
+  serve(services: Services): void {
     this.#services = services
-    serveShareStatePeers(server, (question) => this.coordinator.ask(question))
+    this.#options.calls.serve('askShareCoordinator', (questions) =>
+      answerAll(questions, (question) => this.coordinator.ask(question)),
+    )
   }
 
   close(): void {
     this.persister.close()
     this.coordinator.close()
-  }
-
-  #leaderOf(partition: number): number | null | undefined {
-    const { topicsByName, brokers } = this.#options.image()
-    const topic = topicsByName.get(shareStateTopic)
-    if (topic === undefined) return undefined
-    const leader = topic.partitions[partition]?.leader ?? -1
-    return brokers.get(leader)?.fenced === false ? leader : null
   }
 
   /** Concurrent callers share one request. */

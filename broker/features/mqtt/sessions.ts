@@ -10,6 +10,7 @@ import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { Counter, gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { MemoryShares } from '../../runtime/user-shares.ts'
+import { calls } from './calls.ts'
 import type { Entry } from './coordinator/entry.ts'
 import { Shard, type ShardOptions } from './coordinator/shard.ts'
 import { type SessionView, viewOfClient, viewOfEntry } from './coordinator/views.ts'
@@ -79,7 +80,7 @@ export class Sessions {
       local: new Set(),
       shardClientFor: (key) => this.#shardClient(shardOf(key)),
     }
-    this.#links = gateway.serve<Envelope, EndCall, { wasFound: boolean }>('mqtt-sessions', {
+    this.#links = gateway.serve(calls.sessions, {
       onMessage: (link, envelope) => this.#receive(link, envelope),
       onCall: (_, call) => this.#endHere(call),
       onRoom: (link) => {

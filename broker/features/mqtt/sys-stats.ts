@@ -6,8 +6,9 @@ import type { MetadataImage } from '@samsa/controller/image'
 import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import { noProperties } from '@samsa/proto/mqtt/message'
-import type { Gateway, Links } from '../../peer/gateway/service.ts'
+import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import type { Clock } from '../../runtime/clock.ts'
+import { calls } from './calls.ts'
 import type { LogMessage, Publishing } from './feed/types.ts'
 
 /** By their names below $SYS/broker. Those of all brokers add up. */
@@ -29,13 +30,13 @@ const cachedMs = 1_000
 
 export class SysStats {
   readonly #options: SysStatsOptions
-  readonly #links: Links<never, object, Counts>
+  readonly #links: LinksOf<typeof calls.sysStats>
   readonly #counters: (() => Counts)[] = []
   #last: { readonly messages: Promise<LogMessage[]>; readonly untilMs: number } | null = null
 
   constructor(options: SysStatsOptions) {
     this.#options = options
-    this.#links = options.gateway.serve<never, object, Counts>('mqtt-figures', {
+    this.#links = options.gateway.serve(calls.sysStats, {
       onCall: () => sumOf(this.#counters.map((count) => count())),
     })
   }

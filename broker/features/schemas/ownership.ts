@@ -16,8 +16,10 @@ import type { BrokerConfig } from '../../config/broker-config.ts'
 import { firstCopies } from '../../config/internal-topics.ts'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
-import type { Gateway, Links } from '../../peer/gateway/service.ts'
+import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
+import type { TypeOf } from '../../peer/gateway/shapes.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { calls } from './calls.ts'
 import { refuse } from './errors.ts'
 import { surveyTimeoutMs } from './limits.ts'
 
@@ -29,24 +31,16 @@ export interface OwnershipOptions {
   readonly gateway: Gateway
 }
 
-/** What a broker knows. */
-interface View {
-  readonly topicId: string | undefined
-  readonly leaderEpoch: number
-  /** A group in which other registries elect their writer. */
-  readonly rival?: string | undefined
-  /** The partitions of groups in which it has looked for one. */
-  readonly searched?: readonly number[]
-}
+type View = TypeOf<typeof calls.survey.answer>
 
 export class Ownership {
   readonly #options: OwnershipOptions
-  readonly #links: Links<never, { withGroups: boolean }, View>
+  readonly #links: LinksOf<typeof calls.survey>
 
   constructor(options: OwnershipOptions) {
     this.#options = options
-    this.#links = options.gateway.serve('schemas-survey', {
-      onCall: (_, { withGroups }: { withGroups: boolean }) => this.#view(withGroups),
+    this.#links = options.gateway.serve(calls.survey, {
+      onCall: (_, { withGroups }) => this.#view(withGroups),
     })
   }
 

@@ -4,9 +4,10 @@
 import { schemasTopic } from '@samsa/controller/topic-names'
 import { Leaders, type LeadersOptions } from '../../peer/gateway/leaders.ts'
 import { retryMsMax, retryMsMin } from '../../peer/gateway/limits.ts'
-import type { Links } from '../../peer/gateway/service.ts'
+import type { LinksOf } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { calls } from './calls.ts'
 import { isDeletion, type Reply } from './core/decide.ts'
 import { type Refusal, refuse } from './errors.ts'
 import { Leader, type LeaderOptions, type Question } from './leader.ts'
@@ -30,7 +31,7 @@ export class Registry {
   readonly #ownership: Ownership
   readonly #here: Leader
   readonly #leaders: Leaders
-  readonly #links: Links<never, Question, Reply>
+  readonly #links: LinksOf<typeof calls.registry>
 
   constructor(options: RegistryOptions, threads = new SchemaThreads(options.timers)) {
     const bytesMax = Math.floor(options.heapBytesMax * heapFraction)
@@ -39,8 +40,8 @@ export class Registry {
     this.#ownership = new Ownership(options)
     this.#here = new Leader({ ...options, threads, bytesMax }, this.#ownership)
     this.#leaders = new Leaders(options)
-    this.#links = options.gateway.serve('schemas', {
-      onCall: (_, question: Question) => this.#here.answer(question),
+    this.#links = options.gateway.serve(calls.registry, {
+      onCall: (_, question) => this.#here.answer(question),
     })
     const gauge = gaugesIn(options.metrics)
     const store = () => this.#here.store

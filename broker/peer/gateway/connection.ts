@@ -7,9 +7,17 @@ import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError, errorCodeOf } from '../../runtime/errors.ts'
 import { callTimeoutMs, waitingBytesMax } from './limits.ts'
 import type { Link, Payload, Service } from './service.ts'
+import type { Shape } from './shapes.ts'
 
 export type AnyLink = Link<Payload, Payload, Payload>
 export type AnyService = Service<Payload, Payload, Payload>
+
+type Part = 'message' | 'request' | 'answer'
+
+export interface Served {
+  readonly declaration: Readonly<Record<Part, Pick<Shape<unknown>, 'mismatch'>>>
+  readonly service: AnyService
+}
 
 /** See gateway.proto. */
 export interface Envelope {
@@ -21,6 +29,8 @@ export interface Envelope {
 
 export interface Carrier {
   readonly hasRoom: boolean
+  /** It passes the sender's own objects, which need no check. */
+  readonly isWithinNode?: boolean
   /** Calls nothing of the connection before it returns. */
   post(envelope: Envelope): void
   close(): void
@@ -29,7 +39,7 @@ export interface Carrier {
 export interface ConnectionOptions {
   readonly nodeId: number
   readonly isOutgoing: boolean
-  readonly services: ReadonlyMap<string, AnyService>
+  readonly services: ReadonlyMap<string, Served>
   readonly loadService: (name: string) => Promise<unknown>
   readonly timers: Timers
   readonly logger: Logger
@@ -74,7 +84,7 @@ export class Connection {
       call: (payload, timeoutMs = callTimeoutMs) => this.#call(service, payload, timeoutMs),
     }
     this.#links.set(service, link)
-    services.get(service)?.onOpened?.(link)
+    services.get(service)?.service.onOpened?.(link)
     return link
   }
 
@@ -107,25 +117,47 @@ export class Connection {
 
   receive(envelope: Envelope, sizeBytes = 0): void {
     if (this.#isLost) return
-    const service = this.#options.services.get(envelope.service)
-    if (service === undefined || this.#waiting !== null) return this.#wait(envelope, sizeBytes)
+    const served = this.#options.services.get(envelope.service)
+    if (served === undefined || this.#waiting !== null) return this.#wait(envelope, sizeBytes)
     const { callId, payload } = envelope
     try {
       const link = this.link(envelope.service)
-      if (callId === 0) service.onMessage?.(link, payload)
-      else if (callId < 0) this.#calls.get(-callId)?.(answerIn(envelope))
+      if (callId === 0) {
+        this.#check(served, 'message', payload)
+        served.service.onMessage?.(link, payload)
+      } else if (callId < 0) this.#calls.get(-callId)?.(this.#answerIn(served, envelope))
       // Never rejects.
-      else void this.#answer(service, link, envelope)
+      else void this.#answer(served, link, envelope)
     } catch (error) {
       this.#fail(envelope.service, error)
     }
   }
 
-  async #answer(handler: AnyService, link: AnyLink, call: Envelope): Promise<void> {
+  #check({ declaration }: Served, part: Part, payload: Payload): void {
+    if (this.#carrier.isWithinNode) return
+    const path = declaration[part].mismatch(payload)
+    if (path !== null) throw new Error(`${part}${path} is missing, or is not of its declared type`)
+  }
+
+  #answerIn(served: Served, { service, errorCode, payload }: Envelope): Payload | BrokerError {
+    if (errorCode !== 0) {
+      return new BrokerError(errorByCode(errorCode).name, (payload as { message: string }).message)
+    }
+    try {
+      this.#check(served, 'answer', payload)
+      return payload
+    } catch (error) {
+      this.#report(service, error)
+      return new BrokerError('UNKNOWN_SERVER_ERROR', String(error))
+    }
+  }
+
+  async #answer(served: Served, link: AnyLink, call: Envelope): Promise<void> {
     const [service, callId] = [call.service, -call.callId]
     try {
-      if (handler.onCall === undefined) throw new Error('the service takes no calls')
-      const payload = await handler.onCall(link, call.payload)
+      if (served.service.onCall === undefined) throw new Error('the service takes no calls')
+      this.#check(served, 'request', call.payload)
+      const payload = await served.service.onCall(link, call.payload)
       this.#post({ service, callId, errorCode: 0, payload })
     } catch (error) {
       if (!(error instanceof BrokerError)) this.#report(service, error)
@@ -165,7 +197,7 @@ export class Connection {
     // The first may take all the room, so services take turns.
     const [first] = this.#links
     if (first !== undefined && this.#links.delete(first[0])) this.#links.set(...first)
-    for (const [name, link] of this.#links) this.#options.services.get(name)?.onRoom?.(link)
+    for (const [name, link] of this.#links) this.#options.services.get(name)?.service.onRoom?.(link)
   }
 
   /** Idempotent. */
@@ -175,11 +207,6 @@ export class Connection {
     this.#waiting = null
     this.#carrier.close()
     for (const end of this.#calls.values()) end(this.#lostError())
-    for (const [name, link] of this.#links) this.#options.services.get(name)?.onLost?.(link)
+    for (const [name, link] of this.#links) this.#options.services.get(name)?.service.onLost?.(link)
   }
-}
-
-function answerIn({ errorCode, payload }: Envelope): Payload | BrokerError {
-  if (errorCode === 0) return payload
-  return new BrokerError(errorByCode(errorCode).name, (payload as { message: string }).message)
 }

@@ -4,7 +4,7 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import { compressionId } from '@samsa/proto/record/batch'
 import { batchPositions } from '@samsa/proto/record/batches'
-import { type AbortedTransaction, wholeLog } from '../../log/partition-log.ts'
+import { wholeLog } from '../../log/partition-log.ts'
 import { acked } from '../../partition/io/append.ts'
 import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import { QueueFullError } from '../../partition/io/full-error.ts'
@@ -14,45 +14,20 @@ import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import type { calls } from '../calls.ts'
 import { attemptMs, readBytesMax, readWaitMsMax } from './limits.ts'
+import type { TypeOf } from './shapes.ts'
 
 export interface TopicIdPartition {
   readonly topicId: string
   readonly partition: number
 }
 
-export interface AppendCall extends TopicIdPartition {
-  readonly afterSerial: number
-  readonly bytes: readonly [batch: Buffer]
-}
-
-export interface AppendAnswer {
-  /** Absent if the batch is committed; see QueueFullError. */
-  readonly alikeCount?: number
-}
-
-export interface ReadCall extends TopicIdPartition {
-  readonly offset: number
-  readonly maxBytes: number
-  readonly committed: boolean
-  /** Time to wait for records at the end of the log. */
-  readonly waitMs: number
-  /** The batches may be left out if none of them has this text. */
-  readonly containing?: string
-}
-
-export interface LeaderRead extends ReadCall {
-  readonly leaderEpoch: number
-}
-
-export interface ReadAnswer {
-  /** That of the call, or the start or end of the log if it lies outside. */
-  readonly offset: number
-  readonly nextOffset: number
-  readonly endOffset: number
-  readonly abortedTransactions: readonly AbortedTransaction[] | null
-  readonly bytes: readonly [batches: Buffer]
-}
+export type AppendCall = TypeOf<typeof calls.appends.request>
+export type AppendAnswer = TypeOf<typeof calls.appends.answer>
+export type LeaderRead = TypeOf<typeof calls.reads.request>
+export type ReadCall = Omit<LeaderRead, 'leaderEpoch'>
+export type ReadAnswer = TypeOf<typeof calls.reads.answer>
 
 export interface LeaderOptions {
   readonly image: () => MetadataImage

@@ -6,10 +6,11 @@ import { assert } from '../../runtime/assert.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { YoungMemory } from '../../runtime/young-memory.ts'
 import { PeerWarnings } from '../peer-warnings.ts'
-import { type AnyService, type Carrier, Connection, type ConnectionOptions } from './connection.ts'
+import { type Carrier, Connection, type ConnectionOptions, type Served } from './connection.ts'
 import { FrameCarrier, type Stream, type StreamEvents } from './frames.ts'
 import { reconnectMs } from './limits.ts'
 import type { Gateway, Link, Links, Payload, Service } from './service.ts'
+import type { Declaration } from './shapes.ts'
 
 export interface NodeGatewayOptions extends Omit<ConnectionOptions, 'isOutgoing' | 'services'> {
   readonly clusterId: () => string
@@ -20,7 +21,7 @@ export interface NodeGatewayOptions extends Omit<ConnectionOptions, 'isOutgoing'
 
 export class NodeGateway implements Gateway {
   readonly #options: NodeGatewayOptions
-  readonly #services = new Map<string, AnyService>()
+  readonly #services = new Map<string, Served>()
   readonly #outgoing = new Map<number, Connection>()
   readonly #incoming = new Map<number, Connection>()
   readonly #dialedMs = new Map<number, number>()
@@ -38,11 +39,12 @@ export class NodeGateway implements Gateway {
   }
 
   serve<Message extends Payload, Request extends Payload, Answer extends Payload>(
-    name: string,
+    declaration: Declaration<Message, Request, Answer>,
     service: Service<Message, Request, Answer>,
   ): Links<Message, Request, Answer> {
+    const { name } = declaration
     assert(!this.#services.has(name), `${name} is served once`)
-    if (!this.#isClosed) this.#services.set(name, service)
+    if (!this.#isClosed) this.#services.set(name, { declaration, service })
     return { linkTo: (nodeId) => this.#to(nodeId).link(name) as Link<Message, Request, Answer> }
   }
 
@@ -67,6 +69,7 @@ export class NodeGateway implements Gateway {
     if (timer === null) resolve()
     const carrierTo = (other: () => Connection): Carrier => ({
       hasRoom: true,
+      isWithinNode: true,
       // `receive` never throws.
       post: (envelope) => void ready.then(() => other().receive(envelope)),
       close: () => {

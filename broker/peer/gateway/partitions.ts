@@ -1,12 +1,10 @@
 // The gateway's services for partitions: with them any node writes to and reads from any partition.
 
 import { BrokerError } from '../../runtime/errors.ts'
+import { calls } from '../calls.ts'
 import {
-  type AppendAnswer,
-  type AppendCall,
   appendHere,
   type LeaderOptions,
-  type LeaderRead,
   type ReadAnswer,
   type ReadCall,
   readHere,
@@ -24,12 +22,12 @@ export function servePartitions(
   gateway: Gateway,
   options: LeaderOptions & Omit<ProducerOptions, 'links'>,
 ): AnyPartition {
-  const links = gateway.serve<never, AppendCall, AppendAnswer>('appends', {
+  const links = gateway.serve(calls.appends, {
     onCall: (_, call) => appendHere(call, options),
     onRoom: () => producer.resume(),
   })
   const producer: Producer = new Producer({ ...options, links })
-  const reads = gateway.serve<never, LeaderRead, ReadAnswer>('reads', {
+  const reads = gateway.serve(calls.reads, {
     onCall: (_, call) => readHere(call, options),
   })
   const read = async (call: ReadCall) => {

@@ -1,10 +1,12 @@
 // What the gateway offers to the parts of a broker that work across nodes. Types only.
 
+import type { Declaration, TypeOf } from './shapes.ts'
+
 /**
  * Between nodes it travels as JSON (no undefined in arrays, Infinity, bigint, Map or Buffer),
  * except for the field `bytes`. Within a node it is passed as it is, so nobody may change it.
  */
-export type Payload = object & { readonly bytes?: readonly Buffer[] }
+export type Payload = object & { readonly bytes?: readonly Buffer[] | undefined }
 
 /**
  * One end of a service's conversation between two nodes. Both ends may send and call. All arrives
@@ -51,10 +53,25 @@ export interface Links<Message, Request = never, Answer = never> {
   linkTo(nodeId: number): Link<Message, Request, Answer>
 }
 
+type Row = Readonly<Record<'message' | 'request' | 'answer', unknown>>
+export type LinkOf<R extends Row> = Link<
+  TypeOf<R['message']>,
+  TypeOf<R['request']>,
+  TypeOf<R['answer']>
+>
+export type LinksOf<R extends Row> = Links<
+  TypeOf<R['message']>,
+  TypeOf<R['request']>,
+  TypeOf<R['answer']>
+>
+
 export interface Gateway {
-  /** Once for each name. */
-  serve<Message extends Payload, Request extends Payload = never, Answer extends Payload = never>(
-    name: string,
-    service: Service<Message, Request, Answer>,
+  /**
+   * Once for each row. What comes from another node is checked against it: a message that does not
+   * fit loses the link, and such a request or answer fails its call.
+   */
+  serve<Message extends Payload, Request extends Payload, Answer extends Payload>(
+    declaration: Declaration<Message, Request, Answer>,
+    service: NoInfer<Service<Message, Request, Answer>>,
   ): Links<Message, Request, Answer>
 }

@@ -6,6 +6,7 @@ import type { MetadataDelta, MetadataImage } from '@samsa/controller/image'
 import type { RecordInput } from '@samsa/proto/record/batch-builder'
 import type { MemoryBudgets } from '../../config/memory-budgets.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import { calls } from '../../peer/calls.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { storedBytesOf } from '../backlog/stored-bytes.ts'
@@ -68,7 +69,7 @@ export class Push implements Queues {
     const limitBytes = options.config().memory.limitBytes ?? Number.POSITIVE_INFINITY
     this.memory = new MessageBudget(limitBytes)
     this.locks = new LockBudget(limitBytes)
-    this.#links = options.gateway.serve<Message, Call, Answer>('push', {
+    this.#links = options.gateway.serve(calls.push, {
       onMessage: (link, message) => this.#onMessage(link, message),
       onCall: (link, call) => this.#onCall(link, call),
       onRoom: (link) => this.#onRoom(link),

@@ -8,6 +8,8 @@ import { readForConsumer, visibleEnd } from '../../partition/io/read.ts'
 import { RecordsWait } from '../../partition/io/wait.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import type { calls } from '../../peer/calls.ts'
+import type { TypeOf } from '../../peer/gateway/shapes.ts'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { storedBytesOf } from '../backlog/stored-bytes.ts'
@@ -15,21 +17,8 @@ import { foundRecords } from '../share-partition/found-records.ts'
 import { lastBatchesMax, waitMs } from './limits.ts'
 import type { Start } from './types.ts'
 
-export interface LogCall {
-  readonly topicId: string
-  readonly leaderEpoch: number
-  readonly start?: Start
-  /** The answer waits for a while, until the log goes beyond this offset. */
-  readonly knownEnd?: number
-}
-
-export interface LogAnswer {
-  /** That of `start`, or else the first. */
-  readonly offset: number
-  readonly endOffset: number
-  /** From that offset on; an estimate. */
-  readonly sizeBytes: number
-}
+export type LogCall = TypeOf<typeof calls.streamLogs.request>
+export type LogAnswer = TypeOf<typeof calls.streamLogs.answer>
 
 export interface StreamLeaderOptions {
   readonly image: () => MetadataImage

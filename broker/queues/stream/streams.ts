@@ -6,9 +6,10 @@ import type { Logger } from '@samsa/proto/logger'
 import type { MemoryBudgets } from '../../config/memory-budgets.ts'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
+import { calls } from '../../peer/calls.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
 import type { AnyPartition } from '../../peer/gateway/partitions.ts'
-import type { Gateway, Links } from '../../peer/gateway/service.ts'
+import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { nextIteration, TimeSlices } from '../../runtime/time-slices.ts'
@@ -40,8 +41,8 @@ const noStream = () => new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', 'the stream
 export class Streams {
   readonly #options: StreamsOptions
   readonly #leaders: Leaders
-  readonly #logs: Links<never, LogCall, LogAnswer>
-  readonly #uses: Links<never, { readonly queueId: string }, Use>
+  readonly #logs: LinksOf<typeof calls.streamLogs>
+  readonly #uses: LinksOf<typeof calls.streamUses>
   readonly #cache: PageCache
   readonly #feeds = new Map<string, Feed>()
   /** By leader, so that one that hangs holds up no other. */
@@ -53,8 +54,8 @@ export class Streams {
     const { gateway, config } = options
     this.#options = options
     this.#leaders = new Leaders(options)
-    this.#logs = gateway.serve('stream-logs', { onCall: (_, call) => answerHere(call, options) })
-    this.#uses = gateway.serve('stream-uses', {
+    this.#logs = gateway.serve(calls.streamLogs, { onCall: (_, call) => answerHere(call, options) })
+    this.#uses = gateway.serve(calls.streamUses, {
       onCall: (_, { queueId }) => {
         const feed = this.#feeds.get(queueId)
         return feed ? { ...feed.totals, consumers: feed.consumerCount } : noUse

@@ -15,6 +15,7 @@ import {
   type AnyService,
   type Carrier,
   Connection,
+  type Served,
 } from '../../../broker/peer/gateway/connection.ts'
 import type { Gateway } from '../../../broker/peer/gateway/service.ts'
 import { BrokerError } from '../../../broker/runtime/errors.ts'
@@ -30,7 +31,7 @@ export interface Node {
   readonly process: SimulatedProcess
   readonly sessions: Sessions
   readonly registry: MetricsRegistry
-  readonly services: Map<string, AnyService>
+  readonly services: Map<string, Served>
   readonly outgoing: Map<number, Connection>
   readonly incoming: Map<number, Connection>
   readonly learn: (image: MetadataImage) => void
@@ -144,9 +145,10 @@ export class Cluster {
   #start(id: number): Node {
     const process = new SimulatedProcess(`process ${++this.#lastId}`, this.events)
     const [call, toNode] = [this.#caller(process), this.pipe(process)]
-    const services = new Map<string, AnyService>()
-    const serve = (name: string, service: AnyService) => {
-      services.set(name, service)
+    const services = new Map<string, Served>()
+    const serve = (declaration: Served['declaration'] & { name: string }, service: AnyService) => {
+      const { name } = declaration
+      services.set(name, { declaration, service })
       return { linkTo: (to: number) => this.#connection(node, this.node(to)).link(name) }
     }
     const registry = new Registry()

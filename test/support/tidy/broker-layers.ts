@@ -48,6 +48,8 @@ const common = [
   'young-memory',
 ].map((name) => `broker/runtime/${name}.ts`)
 const threads = ['broker/runtime/on-demand-thread.ts', 'broker/runtime/thread-priority.ts']
+/** Any layer above peer/ may declare calls between brokers. */
+const shapes = 'broker/peer/gateway/shapes.ts'
 const native = 'proto/record/native.ts'
 /** What readers need to treat a tiered log like any other. */
 const wholeLog = ['broker/log/partition-log.ts', 'broker/log/log-errors.ts']
@@ -55,7 +57,7 @@ const wholeLog = ['broker/log/partition-log.ts', 'broker/log/log-errors.ts']
 /** Types may come from any part of the broker and the controller that the order of rooms allows. */
 function part(path: string, values: readonly string[] = [], packages: readonly string[] = []) {
   const types = ['broker', 'controller', 'proto']
-  return { path: `broker/${path}`, values: [...values, ...common], types, packages }
+  return { path: `broker/${path}`, values: [...values, ...common, shapes], types, packages }
 }
 
 const runtime = [
@@ -233,6 +235,8 @@ const peer = [
     ],
     ['@grpc/grpc-js', 'node:events', 'node:net', 'node:stream', 'node:tls'],
   ),
+  part('peer/own-appends.ts', ['broker/partition/io', 'controller/topic-names.ts']),
+  part('peer/transaction-calls.ts', ['proto/kafka', 'proto/wire']),
   part(
     'peer/gateway',
     [
@@ -310,14 +314,23 @@ const queues = [
     'broker/queues/backlog',
   ]),
   part('queues/share-partition/dead-letters/letter-topics.ts', ['controller/image.ts']),
+  // What concerns a whole share group, across the leaders of its partitions.
+  part('queues/share-groups', [
+    'broker/config',
+    'broker/queues/share-partition',
+    'controller',
+    'proto/kafka/errors.ts',
+  ]),
   // Knows records, but neither exchanges nor a client's protocol.
   part('queues/push', [
+    'broker/peer/calls.ts',
     'broker/queues/backlog/stored-bytes.ts',
     'broker/queues/share-partition',
     'proto/record',
   ]),
   part('queues/stream', [
     ...wholeLog,
+    'broker/peer/calls.ts',
     'broker/partition/io',
     'broker/peer/gateway',
     'broker/queues/backlog/stored-bytes.ts',

@@ -4,9 +4,10 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import type { MqttPage, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
-import type { Gateway, Links } from '../../../peer/gateway/service.ts'
+import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
+import { calls } from '../calls.ts'
 import { answerTimeoutMs, pageItemsMax } from './limits.ts'
 import { firstPage } from './page.ts'
 import type { Query } from './types.ts'
@@ -18,10 +19,10 @@ export type View = Named & { describe(): SessionInfo }
 const byClientId = (a: Named, b: Named) => (a.clientId < b.clientId ? -1 : 1)
 
 export class SessionList {
-  readonly #links: Links<never, Query, Page>
+  readonly #links: LinksOf<typeof calls.sessionList>
 
   constructor(gateway: Gateway, views: () => Iterable<View>) {
-    this.#links = gateway.serve<never, Query, Page>('mqtt-admin', {
+    this.#links = gateway.serve(calls.sessionList, {
       onCall: (_link, query) => ownPage(views(), query),
     })
   }

@@ -5,13 +5,14 @@ import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import { mqttRetainedTopic } from '@samsa/controller/topic-names'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import type { Gateway, Links } from '../../../peer/gateway/service.ts'
+import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { nextIteration } from '../../../runtime/time-slices.ts'
+import { calls } from '../calls.ts'
 import { firstSpans, type Naming } from '../feed/naming.ts'
 import type { RetainedPage, RetainedQuery, SourceId } from '../feed/types.ts'
 import { queriesMax } from './limits.ts'
-import type { EncodedPage, RetainedMessages } from './messages.ts'
+import type { RetainedMessages } from './messages.ts'
 import { decodeRetained } from './records.ts'
 import { RetainedStore, type StoreOptions } from './store.ts'
 
@@ -23,28 +24,21 @@ export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'byt
   readonly leaders: Leaders
 }
 
-interface NamingCall {
-  readonly source: SourceId
-  /** Of the metadata that the answer must know. Older nodes send none, and answer no spans. */
-  readonly metadataOffset?: number
-}
-type NamingAnswer = Pick<Naming, 'origin'> & Partial<Naming>
-
 export class Retained {
   readonly #options: RetainedOptions
-  readonly #pages: Links<never, RetainedQuery, EncodedPage>
-  readonly #namings: Links<never, NamingCall, NamingAnswer>
+  readonly #pages: LinksOf<typeof calls.retained>
+  readonly #namings: LinksOf<typeof calls.namings>
   readonly #queries = new LimitedTasks(queriesMax)
   #store: RetainedStore | null = null
 
   constructor(options: RetainedOptions) {
     const { gateway, routes } = options
     this.#options = options
-    this.#pages = gateway.serve('mqtt-retained', {
-      onCall: (_, query: RetainedQuery) => this.#loaded().page(query),
+    this.#pages = gateway.serve(calls.retained, {
+      onCall: (_, query) => this.#loaded().page(query),
     })
-    this.#namings = gateway.serve('mqtt-origins', {
-      onCall: (_, { source, metadataOffset = -1 }: NamingCall): NamingAnswer => {
+    this.#namings = gateway.serve(calls.namings, {
+      onCall: (_, { source, metadataOffset = -1 }) => {
         if (options.image().offset >= metadataOffset) return this.#loaded().namingOf(source)
         throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'the leader lacks the latest rules')
       },

@@ -88,9 +88,9 @@ export interface Round {
 
 export interface Batch<Item> extends Round {
   readonly type: 'batch'
-  readonly items: (readonly [attachmentId: number, item: Item, messageIndex: number])[]
-  readonly heads: Head[]
-  readonly bytes: Buffer[]
+  readonly items: readonly (readonly [attachmentId: number, item: Item, messageIndex: number])[]
+  readonly heads: readonly Head[]
+  readonly bytes: readonly Buffer[]
 }
 
 export type Envelope =
@@ -142,7 +142,7 @@ export class Sender<Item extends ToShard | ToNode> {
   readonly link: SessionLink
   readonly round: Round
   readonly #indexes = new Map<Message, number>()
-  #items: Batch<Item>['items'] = []
+  #items: Batch<Item>['items'][number][] = []
   #bytes = 0
 
   constructor(link: SessionLink, { shard, round }: Round) {

@@ -2,34 +2,18 @@
 // requests of the others.
 
 import type { MetadataImage } from '@samsa/controller/image'
-import type { Gateway, Links } from '../../../peer/gateway/service.ts'
+import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
+import type { TypeOf } from '../../../peer/gateway/shapes.ts'
+import { calls } from '../calls.ts'
 import type { ConnectionView } from '../session/types.ts'
 import { unlessUnknown } from './errors.ts'
 import type { NodeStats } from './figures.ts'
 import { answerTimeoutMs, detailsTimeoutMs } from './limits.ts'
 
-/** Connections that meet all conditions given. */
-export interface ConnectionQuery {
-  readonly principal?: string | undefined
-  readonly vhost?: string | undefined
-  readonly name?: string
-  /** One that they consume. */
-  readonly queue?: string
-  /** Closes them. */
-  readonly closeReason?: string
-  readonly timeoutMs?: number
-  readonly wantsFigures?: boolean
-}
+export type ConnectionQuery = TypeOf<typeof calls.connections.request>
 
 export interface NodeConnection extends ConnectionView {
   readonly nodeId: number
-}
-
-interface NodeAnswer {
-  readonly views: ConnectionView[]
-  readonly alarm: string | null
-  /** An earlier release has none. */
-  readonly figures?: NodeStats
 }
 
 interface OwnConnections {
@@ -39,7 +23,7 @@ interface OwnConnections {
 }
 
 export class ClusterConnections {
-  readonly #links: Links<never, ConnectionQuery, NodeAnswer>
+  readonly #links: LinksOf<typeof calls.connections>
   readonly #image: () => MetadataImage
 
   constructor(
@@ -49,7 +33,7 @@ export class ClusterConnections {
     figures: () => Promise<NodeStats>,
   ) {
     this.#image = image
-    this.#links = gateway.serve<never, ConnectionQuery, NodeAnswer>('admin', {
+    this.#links = gateway.serve(calls.connections, {
       onCall: (_link, query) => {
         const views = sessions.list().filter((view) => matches(view, query))
         const { closeReason } = query

@@ -26,7 +26,7 @@ export interface Churn {
 }
 
 export interface NodeStats extends ProcessStats {
-  readonly listeners: ReturnType<typeof listenersOf>
+  readonly listeners: Readonly<ReturnType<typeof listenersOf>>
   readonly churn: Readonly<Churn>
 }
 

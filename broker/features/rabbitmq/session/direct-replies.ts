@@ -4,7 +4,9 @@
 import { randomUUID } from 'node:crypto'
 import type { MetadataImage } from '@samsa/controller/image'
 import { decodeMessage, encodeMessage, type Message } from '@samsa/proto/amqp/message'
-import type { Gateway, Link, Links } from '../../../peer/gateway/service.ts'
+import type { Gateway, LinkOf, LinksOf } from '../../../peer/gateway/service.ts'
+import type { TypeOf } from '../../../peer/gateway/shapes.ts'
+import { calls } from '../calls.ts'
 import type { PublishWaiter } from '../publish/publishing.ts'
 
 export const replyQueue = 'amq.rabbitmq.reply-to'
@@ -14,18 +16,9 @@ export function isReplyAddress(name: string): boolean {
   return name.startsWith(addressPrefix)
 }
 
-interface Reply {
-  readonly vhost: string
-  readonly bytes: readonly [Buffer]
-}
-interface Question {
-  readonly vhost: string
-  readonly address: string
-}
-interface Answer {
-  readonly exists: boolean
-}
-type ReplyLink = Link<Reply, Question, Answer>
+type Reply = TypeOf<typeof calls.directReplies.message>
+type Question = TypeOf<typeof calls.directReplies.request>
+type ReplyLink = LinkOf<typeof calls.directReplies>
 
 interface Listener {
   readonly vhost: string
@@ -40,14 +33,14 @@ export interface DirectRepliesOptions {
 
 export class DirectReplies {
   readonly #options: DirectRepliesOptions
-  readonly #links: Links<Reply, Question, Answer>
+  readonly #links: LinksOf<typeof calls.directReplies>
   readonly #listeners = new Map<string, Listener>()
   /** For links without room. Bounded by the flow control of the publishers. */
   readonly #waiting = new Map<ReplyLink, { reply: Reply; waiter: PublishWaiter }[]>()
 
   constructor(options: DirectRepliesOptions) {
     this.#options = options
-    this.#links = options.gateway.serve<Reply, Question, Answer>('replies', {
+    this.#links = options.gateway.serve(calls.directReplies, {
       onMessage: (_link, { vhost, bytes: [bytes] }) => {
         const message = decodeMessage(bytes)
         this.#listenerAt({ vhost, address: message.routingKey })?.onReply(message, bytes.length)

@@ -7,29 +7,18 @@ import { queueVersion } from '@samsa/controller/features'
 import type { BrokerImage, MetadataImage } from '@samsa/controller/image'
 import { encodeRecord } from '@samsa/controller/records/record'
 import { type Definition, decodeDefinition } from '@samsa/controller/topology/definitions'
-import type { Gateway, Links } from '../../../peer/gateway/service.ts'
+import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
+import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { calls } from '../calls.ts'
 import { probeMs } from './limits.ts'
 import { Peer, type Update } from './peer.ts'
 import { Waits } from './waits.ts'
 
-/** `change` asks the owner of a queue, and is answered when all brokers have its state. */
 type Content = (Update & { type: 'update' }) | { type: 'change'; bytes: readonly Buffer[] }
-
-type Request = Content & {
-  /** The incarnations of both brokers. */
-  readonly from: string
-  readonly to: string
-  readonly sequence: number
-  readonly offset: number
-}
-
-interface Answer {
-  readonly offset: number
-  /** The claims of the update that have lost against the receiver's own. */
-  readonly lost: readonly { readonly key: string; readonly id: string }[]
-}
+type Request = TypeOf<typeof calls.topology.request>
+type Answer = TypeOf<typeof calls.topology.answer>
 
 export interface SoftStateOptions {
   readonly nodeId: number
@@ -54,7 +43,7 @@ function takesPart({ fenced, features }: BrokerImage): boolean {
 
 export class SoftState {
   readonly #options: SoftStateOptions
-  readonly #links: Links<never, Request, Answer>
+  readonly #links: LinksOf<typeof calls.topology>
   readonly #waits: Waits
   readonly #own = new Map<string, Definition>()
   readonly #peers = new Map<number, Peer>()
@@ -70,7 +59,7 @@ export class SoftState {
     this.#options = options
     this.#waits = new Waits(options.timers)
     this.#timer = options.timers.schedule(probeMs, () => this.#probe(-1))
-    this.#links = options.gateway.serve<never, Request, Answer>('topology', {
+    this.#links = options.gateway.serve(calls.topology, {
       onCall: ({ nodeId }, request) => this.#answer(nodeId, request),
     })
   }

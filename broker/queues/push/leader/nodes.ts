@@ -187,7 +187,6 @@ export class Nodes {
       this.#settle(node, this.#consumers.confirm(consumer, progress), 'unseen')
     }
     for (const settlement of settlements) {
-      // The node of an earlier release sends no `defer`.
       this.#settle(node, update.settled[settlement] ?? [], settlement)
     }
     for (const grant of update.grants) {

@@ -2,16 +2,24 @@
 
 import { roomBytes, waitingBytesMax } from '@samsa/broker/peer/gateway/limits'
 import type { Link } from '@samsa/broker/peer/gateway/service'
+import {
+  array,
+  buffer,
+  object,
+  optional,
+  service,
+  string,
+  type TypeOf,
+} from '@samsa/broker/peer/gateway/shapes'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import { describe, expect, it } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
 import { TestGateways } from '../../../../support/peer/gateways.ts'
 import { turns } from '../../../../support/turns.ts'
 
-interface Note {
-  readonly text: string
-  readonly bytes?: readonly Buffer[]
-}
+const shape = object({ text: string, bytes: optional(array(buffer)) })
+const notes = service('notes', { message: shape, request: shape, answer: shape })
+type Note = TypeOf<typeof shape>
 
 function setUp() {
   const time = new FakeTime()
@@ -20,7 +28,7 @@ function setUp() {
   const note = (link: Link<Note, Note, Note>, text: string) =>
     void (link.isOutgoing ? near : far).push(text)
   const serve = (nodeId: number) =>
-    gateways.of(nodeId).serve<Note, Note, Note>('notes', {
+    gateways.of(nodeId).serve(notes, {
       onOpened: (link) => note(link, 'opened'),
       onLost: (link) => note(link, 'lost'),
       onRoom: (link) => note(link, 'room'),
@@ -31,6 +39,7 @@ function setUp() {
       onCall(link, request) {
         note(link, request.text)
         if (request.text === 'refuse') throw new BrokerError('POLICY_VIOLATION', 'no')
+        if (request.text === 'garble') return { text: 1 } as never
         return request.text === 'hang' ? new Promise<Note>(() => {}) : request
       },
     })
@@ -80,6 +89,30 @@ describe.each([1, 2])('a link from node 1 to node %i', (toId) => {
   })
 })
 
+describe('a request or answer that does not fit its declaration', () => {
+  const misfits = [{ txt: 'a' } as never, { text: 'garble' }]
+
+  it('from another node fails its call, is logged, and leaves the link alone', async () => {
+    const { links, far, serve, run, gateways } = setUp()
+    serve(2)
+    const link = links.linkTo(2)
+    const errors = misfits.map((one) => link.call(one).catch(String))
+    await run()
+    expect(await Promise.all(errors)).toEqual([
+      expect.stringContaining('request.text is missing'),
+      expect.stringContaining('answer.text is missing'),
+    ])
+    expect([far, gateways.errors.length, link.isLost]).toEqual([['opened', 'garble'], 2, false])
+  })
+
+  it('is not checked within a node', async () => {
+    const { links, run } = setUp()
+    const answers = misfits.map((one) => links.linkTo(1).call(one))
+    await run()
+    expect(await Promise.all(answers)).toEqual([{ txt: 'a' }, { text: 1 }])
+  })
+})
+
 describe('a stream', () => {
   it('keeps messages in order while their service is loaded', async () => {
     const { links, far, serve, run, gateways } = setUp()
@@ -116,6 +149,8 @@ describe('a stream', () => {
     ['for another node is refused', { toId: 3 }, '{}', ['cancelled']],
     ['with the certificate of another node is refused', { fromId: 3 }, '{}', ['cancelled']],
     ['ends at what is no object', {}, 'null', ['cancelled']],
+    ['tolerates fields of a newer node', {}, '{"text":"a","new":1}', ['opened', 'a']],
+    ['ends at an undeclared message', {}, '{"txt":"a"}', ['opened', 'cancelled', 'lost']],
     ['ends at what is no JSON', {}, '{', ['cancelled']],
   ])('%s', (_, hello, json, expected) => {
     const { gateways, far } = setUp()

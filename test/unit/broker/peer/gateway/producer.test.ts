@@ -3,6 +3,7 @@
 import { noRoomError } from '@samsa/broker/log/log-errors'
 import { ProducerState } from '@samsa/broker/log/producer/producer-state'
 import { serialFields } from '@samsa/broker/log/producer/serials'
+import { calls } from '@samsa/broker/peer/calls'
 import type { AppendAnswer, AppendCall } from '@samsa/broker/peer/gateway/leader'
 import { deliveryTimeoutMs } from '@samsa/broker/peer/gateway/limits'
 import { Producer } from '@samsa/broker/peer/gateway/producer'
@@ -38,7 +39,7 @@ class Stage {
 
   constructor() {
     const serve = (nodeId: number) =>
-      this.gateways.of(nodeId).serve<never, AppendCall, AppendAnswer>('appends', {
+      this.gateways.of(nodeId).serve(calls.appends, {
         onCall: (_, call) => this.#append(nodeId, call),
       })
     serve(2)

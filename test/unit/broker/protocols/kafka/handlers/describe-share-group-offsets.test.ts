@@ -1,9 +1,10 @@
 // The lag of a share group on a queue topic, when the cluster changes while leaders are asked to
 // finish expired records.
 
-import { settleSharesBy } from '@samsa/broker/peer/share-leader-peers'
+import { BrokerCalls } from '@samsa/broker/peer/broker-calls'
 import { describeShareGroupOffsets } from '@samsa/broker/protocols/kafka/handlers/describe-share-group-offsets'
 import type { Services } from '@samsa/broker/protocols/kafka/services'
+import { serveSettleShares } from '@samsa/broker/queues/share-groups/settle'
 import { BrokerError } from '@samsa/broker/runtime/errors'
 import { expect, it } from 'vitest'
 
@@ -48,7 +49,8 @@ it('has the stored lag if the leader was unregistered meanwhile', async () => {
   const of = () => {
     throw new BrokerError('BROKER_NOT_AVAILABLE', 'broker 2 has no gRPC endpoint')
   }
-  const settle = settleSharesBy({ nodeId: 1, brokers: { of } as never, here: async () => {} })
+  const calls = new BrokerCalls({ nodeId: 1, clients: { of }, server: { add() {} } } as never)
+  const settle = serveSettleShares({ calls } as never)
   expect(await lags([3, 5], settle)).toEqual([
     { lag: 7, errorCode: 0 },
     { lag: 5, errorCode: 0 },

@@ -1,59 +1,50 @@
-// Requests to the share coordinator of another broker, by gRPC: client and server side. Only
-// encodes and transports them.
+// The messages of the call `askShareCoordinator`: converts them from and to the coordinator's types,
+// and leaves out of the answers what the caller does not need.
 
-import type { BrokerId } from '@samsa/controller/image'
-import { callUnary } from '@samsa/proto/grpc/calls'
-import {
-  type Answer,
-  type AnswerInit,
-  type Batch,
-  type Question,
-  type QuestionInit,
-  ShareState,
-  type ShareStateHandlers,
-  type State,
-  type Write,
+import type {
+  Answer,
+  AnswerInit,
+  Answers,
+  AnswersInit,
+  Batch,
+  Question,
+  QuestionInit,
+  Questions,
+  QuestionsInit,
+  State,
+  Write,
 } from '@samsa/proto/grpc/gen/share-state'
-import { status } from '@samsa/proto/grpc/status-codes'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
 import type { StateAnswer, StateQuestion, StoredState } from '../coordinator/share/events.ts'
 import type { StateBatch, StoredDeliveryState } from '../coordinator/share/persister.ts'
 import { assertNever } from '../runtime/assert.ts'
-import type { BrokerClients } from './broker-clients.ts'
-import type { GrpcServer } from './grpc-server.ts'
+import type { Conversion } from './unary-call.ts'
 
-/** After a timeout the caller retries; the first request may still be carried out. */
-const timeoutMs = 10_000
+/** Null stands for a type of request that this version does not know. */
+type AnyQuestions = readonly (StateQuestion | null)[]
 
-export function serveShareStatePeers(
-  server: GrpcServer,
-  ask: (question: StateQuestion) => Promise<StateAnswer>,
-): void {
-  const handlers: ShareStateHandlers = {
-    ask: (call, done) => {
-      const answers = call.request.questions.map(async (question) => {
-        const request = questionOf(question)
-        if (request === null) return { errorCode: errorCodes.INVALID_REQUEST }
-        return answerInit(request, await ask(request))
-      })
-      Promise.all(answers).then(
-        (all) => done(null, { answers: all }),
-        (error: unknown) => done({ code: status.INTERNAL, details: String(error) }),
-      )
-    },
-  }
-  server.add(ShareState, handlers)
+export const stateQuestions: Conversion<AnyQuestions, QuestionsInit, Questions> = {
+  write: (questions) => ({ questions: questions.map((one) => (one ? questionInit(one) : {})) }),
+  read: ({ questions }) => questions.map(questionOf),
 }
 
-/** Rejects if the outcome is unknown: the requests may have been carried out. */
-export async function askShareStatePeer(
-  clients: BrokerClients,
-  broker: BrokerId,
-  questions: readonly StateQuestion[],
+export const stateAnswers: Conversion<StateAnswer[], AnswersInit, Answers> = {
+  write: (answers) => ({ answers: answers.map(answerInit) }),
+  read: ({ answers }) => answers.map(answerOf),
+}
+
+/** The state can be large, so only a read returns it; a summary omits its batches. */
+export function answerAll(
+  questions: AnyQuestions,
+  ask: (question: StateQuestion) => Promise<StateAnswer>,
 ): Promise<StateAnswer[]> {
-  const body = { questions: questions.map(questionInit) }
-  const { answers } = await callUnary(clients.of(broker), ShareState.ask, body, { timeoutMs })
-  return answers.map(answerOf)
+  const answers = questions.map(async (question): Promise<StateAnswer> => {
+    if (question === null) return { error: 'INVALID_REQUEST', state: null }
+    const { error, state } = await ask(question)
+    if (question.type === 'readSummary') return { error, state: state && { ...state, batches: [] } }
+    return { error, state: question.type === 'read' ? state : null }
+  })
+  return Promise.all(answers)
 }
 
 function questionInit(question: StateQuestion): QuestionInit {
@@ -76,7 +67,6 @@ function questionInit(question: StateQuestion): QuestionInit {
   }
 }
 
-/** Null for a type of request that this version does not know. */
 function questionOf(question: Question): StateQuestion | null {
   const { groupId, topicId, partition } = question
   const key = { groupId, topicId, partition }
@@ -98,12 +88,8 @@ function questionOf(question: Question): StateQuestion | null {
   }
 }
 
-/** The state can be large, so only a read returns it; a summary omits its batches. */
-function answerInit({ type }: StateQuestion, { error, state }: StateAnswer): AnswerInit {
-  const errorCode = errorCodes[error ?? 'NONE']
-  if (state === null) return { errorCode }
-  if (type === 'readSummary') return { errorCode, state: { ...state, batches: [] } }
-  return type === 'read' ? { errorCode, state } : { errorCode }
+function answerInit({ error, state }: StateAnswer): AnswerInit {
+  return { errorCode: errorCodes[error ?? 'NONE'], state }
 }
 
 function answerOf({ errorCode, state }: Answer): StateAnswer {

@@ -1,14 +1,28 @@
 // Turns expired messages into dead letters though no worker fetches. The coordinator of a group
 // knows its partitions, and asks their leaders. A timer runs only while a group wants such letters.
 
+import { shareVersion } from '@samsa/controller/features'
 import { configKey, type MetadataImage } from '@samsa/controller/image'
 import type { Logger } from '@samsa/proto/logger'
-import type { ControllerClient } from '../peer/controller-client.ts'
-import type { Services } from '../protocols/kafka/services.ts'
-import { servesShareGroups } from '../protocols/shared/group-features.ts'
-import { expiryCheckEveryMs } from '../queues/share-partition/limits.ts'
+import type { TopicConfig } from '../../config/topic-configs.ts'
+import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
+import type { ControllerClient } from '../../peer/controller-client.ts'
+import type { Timers } from '../../runtime/clock.ts'
+import { expiryCheckEveryMs } from '../share-partition/limits.ts'
+import type { SharePartitions } from '../share-partition/share-partitions.ts'
+import { brokerCaller } from './queue-groups.ts'
+import type { SettleShares } from './settle.ts'
 
-export interface ShareExpiryWiring {
+interface Services {
+  metadata(): MetadataImage
+  topicConfig(topic: string): TopicConfig
+  readonly groups: Pick<GroupCoordinator, 'shareState'>
+  readonly sharePartitions: Pick<SharePartitions, 'settingsOf'>
+  readonly settleShares: SettleShares
+  readonly timers: Timers
+}
+
+export interface ExpiryOptions {
   readonly client: Pick<ControllerClient, 'subscribe'>
   readonly logger: Logger
 }
@@ -16,7 +30,7 @@ export interface ShareExpiryWiring {
 const groupPrefix = configKey('group', '')
 
 /** Returns a function that stops it. */
-export function expireInBackground(services: Services, { client, logger }: ShareExpiryWiring) {
+export function expireInBackground(services: Services, { client, logger }: ExpiryOptions) {
   const stop = new AbortController()
   const { signal } = stop
   let groups = groupsWithExpiry(services.metadata())
@@ -24,7 +38,7 @@ export function expireInBackground(services: Services, { client, logger }: Share
   let timer: { cancel(): void } | null = null
   const check = async () => {
     for (const groupId of groups) {
-      if (signal.aborted || !servesShareGroups(services)) break
+      if (signal.aborted || (services.metadata().features.get(shareVersion.name) ?? 0) < 1) break
       await expire(groupId, services, signal).catch((error: unknown) => {
         logger.warn({ groupId, error }, 'the expired messages of a share group were not checked')
       })
@@ -61,8 +75,7 @@ function groupsWithExpiry({ configs }: MetadataImage): string[] {
 
 async function expire(groupId: string, services: Services, signal: AbortSignal): Promise<void> {
   if (services.sharePartitions.settingsOf(groupId).deadLetters?.takesExpired !== true) return
-  const caller = { apiVersion: 0, clientId: null, clientHost: '', principal: '', signal }
-  const state = await services.groups.shareState(groupId, caller)
+  const state = await services.groups.shareState(groupId, brokerCaller(signal))
   // Another broker coordinates the group, or it does not exist.
   if (typeof state === 'string') return
   for (const [topicId, { partitions }] of state) {

@@ -1,0 +1,39 @@
+// Caches the settings of groups: a fetch needs them for each partition, and they change rarely.
+
+import { configOverrides, type MetadataImage } from '@samsa/controller/image'
+import type { BrokerConfig } from '../../config/broker-config.ts'
+import type { Overrides } from '../../config/layers.ts'
+import { type ShareGroupSettings, shareGroupSettings } from '../../config/share-groups.ts'
+
+export class SettingsCache {
+  readonly #known = new WeakMap<
+    Overrides,
+    { readonly broker: BrokerConfig; readonly settings: ShareGroupSettings }
+  >()
+  /** Saves the look-up of the overrides, which builds and hashes a string. */
+  #last: LastSettings | null = null
+
+  of(groupId: string, broker: BrokerConfig, image: MetadataImage): ShareGroupSettings {
+    const last = this.#last
+    if (last?.image === image && last.broker === broker && last.groupId === groupId)
+      return last.settings
+    const settings = this.#resolve(broker, configOverrides(image, 'group', groupId))
+    this.#last = { groupId, broker, image, settings }
+    return settings
+  }
+
+  #resolve(broker: BrokerConfig, overrides: Overrides): ShareGroupSettings {
+    const known = this.#known.get(overrides)
+    if (known?.broker === broker) return known.settings
+    const settings = shareGroupSettings(broker, overrides)
+    this.#known.set(overrides, { broker, settings })
+    return settings
+  }
+}
+
+interface LastSettings {
+  readonly groupId: string
+  readonly broker: BrokerConfig
+  readonly image: MetadataImage
+  readonly settings: ShareGroupSettings
+}
