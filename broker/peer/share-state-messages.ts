@@ -1,5 +1,5 @@
-// The messages of the call `askShareCoordinator`: converts them from and to the coordinator's types,
-// and leaves out of the answers what the caller does not need.
+// The messages of the call `askShareCoordinator`: converts them to the coordinator's types and
+// back, and leaves out of the answers what the caller does not need.
 
 import type {
   Answer,

@@ -118,7 +118,7 @@ export const calls = {
         objectOf<RegistryCaller>({ principal: string, host: string, listener: string }),
       ),
       name: operation,
-      request: parameters as Shape<AnyRequest>,
+      request: parameters,
     }),
     answer: either(
       object({ answer: opaque<unknown>(), isChange: boolean }),

@@ -1,0 +1,195 @@
+// The tables of calls between brokers are compatible with release 0.3.0 (commit 9b81077).
+// Its samples were recorded in `FrameCarrier.post` and `callUnary` of three nodes of that commit,
+// under clients of all protocols. They never change, and have only the number of buffers.
+
+import { globSync, readFileSync } from 'node:fs'
+import { BrokerCalls } from '@samsa/broker/peer/broker-calls'
+import { type CallName, calls, unaryCalls } from '@samsa/broker/peer/calls'
+import type { Served } from '@samsa/broker/peer/gateway/connection'
+import { addPartitionsCall, writeMarkersCall } from '@samsa/broker/peer/transaction-calls'
+import type { Method } from '@samsa/proto/grpc/service'
+import { describe, expect, it } from 'vitest'
+
+type Row = Served['declaration'] & { readonly name: string }
+type Part = keyof Served['declaration']
+/** `fields` are those of both messages, as that commit decodes them. */
+type Exchange = { request: string; response: string; fields: object }
+
+const root = new URL('../../../../', import.meta.url)
+const released: {
+  gateway: Record<string, Partial<Record<Part, object[]>>>
+  unary: Record<string, Exchange[]>
+} = JSON.parse(
+  readFileSync(new URL('test/released/9b81077/calls.json', root), 'utf8'),
+  (key, value) =>
+    key === 'bytes' && value?.buffers !== undefined
+      ? Array(value.buffers).fill(Buffer.of(1))
+      : value,
+)
+
+/** Rows that were added after that release. */
+const newer = [
+  'mqtt-figures',
+  'stream-logs',
+  'stream-uses',
+  '/samsa.misplacedgroups.MisplacedGroups/Take',
+  '/samsa.shareleaders.ShareGroups/CheckGroupId',
+]
+
+/** Rare messages that the recording lacks, written from the source of that commit. */
+const unrecorded: [string, Part, object][] = [
+  ['admin', 'request', { principal: 'User:guest', queue: 'jobs' }],
+  ['push', 'request', { type: 'leaderEpoch', queueId: 'q', partition: 0 }],
+  ['push', 'answer', { leaderEpoch: 3 }],
+  ['push', 'answer', { results: ['deleted', 'full', 'failed'] }],
+  ['schemas', 'request', { caller: null, name: 'resolve', request: { id: 1 } }],
+  ['schemas-survey', 'answer', { leaderEpoch: -1, rival: 'schema-registry', searched: [0] }],
+]
+
+/** Fields that it does not read, and content that is passed on as it is. */
+const undeclared = [
+  /^admin\.answer\.views\.\d+\.properties\b/,
+  /^mqtt-sessions\..*\.since$/,
+  /^schemas\.answer\.answer\b/,
+  /^schemas\.request\.request\.(schema|config|verbose)\b/,
+]
+
+/** Fields that it can do without. */
+const optional = [
+  /^admin\.request\./,
+  /^appends\.answer\.alikeCount$/,
+  /^mqtt-retained\.(request\.(positions\.|withLater)|answer\.bytes$)/,
+  /^mqtt-sessions\.(request\.member$|.*\.(block|correlation|properties(\.\w+)?)$)/,
+  /^push\.answer\./,
+  /^reads\.request\.containing$/,
+  /^schemas\.request\.request\./,
+  /^schemas-survey\.answer\.(topicId|rival|searched)$/,
+]
+
+const ofFeatures = globSync('broker/features/*/calls.ts', { cwd: root }).map(
+  async (path): Promise<Record<string, Row>> => (await import(new URL(path, root).href)).calls,
+)
+const rows: Row[] = [calls, ...(await Promise.all(ofFeatures))].flatMap(Object.values)
+
+it('every row has a name of its own, and samples unless it is newer', () => {
+  const names = [
+    ...rows.map(({ name }) => name),
+    ...Object.values(unaryCalls).map(({ path }) => path),
+  ]
+  const known = [...Object.keys(released.gateway), ...Object.keys(released.unary), ...newer]
+  expect(names.sort()).toEqual(known.sort())
+})
+
+/** Each field and item within a value, with its holder. */
+function* fieldsIn(
+  value: unknown,
+  path: string,
+): Generator<[string, Record<string, unknown>, string]> {
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return
+  for (const [key, inner] of Object.entries(value)) {
+    yield [`${path}.${key}`, value as Record<string, unknown>, key]
+    yield* fieldsIn(inner, `${path}.${key}`)
+  }
+}
+
+describe.each(rows.filter(({ name }) => name in released.gateway))('the service $name', (row) => {
+  const recorded = Object.entries(released.gateway[row.name] ?? {}).flatMap(([part, all]) =>
+    all.map((sample) => ({ part: part as Part, sample })),
+  )
+  const written = unrecorded.flatMap(([name, part, sample]) =>
+    name === row.name ? { part, sample } : [],
+  )
+  const samples = [...recorded, ...written]
+
+  /** The fields that could hold `replacement` unnoticed, apart from the excepted ones. */
+  function accepting(replacement: unknown, excepted: readonly RegExp[]): string[] {
+    const found = new Set<string>()
+    for (const { part, sample } of samples) {
+      for (const [path, holder, key] of fieldsIn(sample, `${row.name}.${part}`)) {
+        const original = holder[key]
+        holder[key] = replacement
+        if (row[part].mismatch(sample) === null) found.add(path)
+        holder[key] = original
+      }
+    }
+    return [...found].filter((path) => !excepted.some((pattern) => pattern.test(path)))
+  }
+
+  it('accepts what that release sends, also with fields of a newer one', () => {
+    for (const { part, sample } of samples) {
+      expect(row[part].mismatch(sample), JSON.stringify(sample)).toBeNull()
+      expect(row[part].mismatch({ ...sample, ofTomorrow: [{}] })).toBeNull()
+    }
+  })
+
+  it('declares every field that it sends', () => {
+    expect(accepting(Symbol('of no type'), undeclared)).toEqual([])
+  })
+
+  it('requires every field that it needs, so that our nodes send it', () => {
+    expect(accepting(undefined, [...undeclared, ...optional])).toEqual([])
+  })
+})
+
+type AnyMethod = Method<unknown, unknown, unknown, unknown>
+type Done = (error: unknown, message?: unknown) => void
+
+const plain = (value: unknown): unknown => {
+  if (Buffer.isBuffer(value)) return value.toString('hex')
+  if (Array.isArray(value)) return value.map(plain)
+  if (typeof value !== 'object' || value === null) return value
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, plain(inner)]))
+}
+
+/** Our broker serves the request by passing it on to a node that gives the recorded response. */
+async function relay(name: CallName, { request, response }: Exchange): Promise<Exchange> {
+  const served = Promise.withResolvers<[AnyMethod, (call: object, done: Done) => void]>()
+  let sent = ''
+  const client = {
+    makeUnaryRequest(
+      ...args: [
+        string,
+        AnyMethod['requestSerialize'],
+        AnyMethod['responseDeserialize'],
+        unknown,
+        object,
+        Done,
+      ]
+    ) {
+      const [, serialize, deserialize, message, , done] = args
+      sent = serialize(message).toString('hex')
+      queueMicrotask(() => done(null, deserialize(Buffer.from(response, 'hex'))))
+    },
+  }
+  const add = (...[{ method }, handlers]: [{ method: AnyMethod }, { method: never }]) =>
+    served.resolve([method, handlers.method])
+  const broker = new BrokerCalls({
+    nodeId: 1,
+    clients: { of: () => client },
+    server: { add },
+  } as never)
+  if (name === 'writeMarkers')
+    writeMarkersCall.serve(broker, (one) => writeMarkersCall.call(broker, 2, one))
+  else if (name === 'addPartitions')
+    addPartitionsCall.serve(broker, (one) => addPartitionsCall.call(broker, 2, one))
+  else broker.serve(name, (one) => broker.call(2, name, one))
+  const [method, handle] = await served.promise
+  const decoded = method.requestDeserialize(Buffer.from(request, 'hex'))
+  const answer = await new Promise((resolve, reject) =>
+    handle({ request: decoded }, (error, message) => (error ? reject(error) : resolve(message))),
+  )
+  const bytes = method.responseSerialize(answer)
+  const fields = plain([decoded, method.responseDeserialize(bytes)]) as object
+  return { request: sent, response: bytes.toString('hex'), fields }
+}
+
+const names = Object.keys(unaryCalls) as CallName[]
+
+it.each(names.filter((name) => unaryCalls[name].path in released.unary))(
+  '%s reads the bytes of that release as it does, and writes the same',
+  async (name) => {
+    for (const exchange of released.unary[unaryCalls[name].path] ?? []) {
+      expect(await relay(name, exchange)).toEqual(exchange)
+    }
+  },
+)
