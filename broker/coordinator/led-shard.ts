@@ -108,7 +108,7 @@ export abstract class LedShard<
     core: C,
     event: Event | CommonEvent | Request,
   ): readonly (Effect | RespondEffect | WriteEffect)[]
-  protected abstract carryOut(effect: Effect): void
+  protected abstract execute(effect: Effect): void
   /** Called when the core is dropped: stops timers and other results of its effects. */
   protected abstract onDropped(): void
   /** The group, transactional id or share partition of a request; null if it has none. */
@@ -261,7 +261,7 @@ export abstract class LedShard<
     for (const effect of effects) {
       if (isRespond(effect)) this.#respond(effect.token, effect.response)
       else if (isWrite(effect)) this.#queue.push(effect)
-      else this.carryOut(effect)
+      else this.execute(effect)
     }
   }
 

@@ -122,7 +122,7 @@ export class FrameBudget {
   #makeRoom(): void {
     if (this.#timer !== null) return
     let evictions = 0
-    let againMs = Number.POSITIVE_INFINITY
+    let retryMs = Number.POSITIVE_INFINITY
     for (const [sender, { sinceMs }] of this.#reservations) {
       if (this.#waiting.size === 0) return
       const heldMs = this.#monotonicMs() - Math.max(sinceMs, sender.heldBackUntilMs())
@@ -130,18 +130,18 @@ export class FrameBudget {
         frameBudgetHeldMaxMs - Math.max(heldMs, 0),
         evictions < evictionsPerIterationMax ? 0 : 1,
       )
-      againMs = Math.min(againMs, leftMs > 0 ? leftMs : againMs)
+      retryMs = Math.min(retryMs, leftMs > 0 ? leftMs : retryMs)
       // Still held back, so it does not count as slow; later connections in the list may.
       if (heldMs < 0) continue
       if (leftMs > 0) break
       evictions++
       sender.evict()
     }
-    if (againMs === Number.POSITIVE_INFINITY) return
+    if (retryMs === Number.POSITIVE_INFINITY) return
     this.#timer = setTimeout(() => {
       this.#timer = null
       this.#makeRoom()
-    }, againMs)
+    }, retryMs)
     this.#timer.unref()
   }
 }

@@ -21,7 +21,7 @@ import { note, printJson, printTable } from '../format/print.ts'
 import { StatusLine } from '../format/status-line.ts'
 import { remarksOf, topicColumns } from './mirror-status.ts'
 
-const againMs = 1_000
+const retryMs = 1_000
 
 export const mirrorPromote = defineClientCommand({
   positionals: '<name> [topic]...',
@@ -73,7 +73,7 @@ async function promote(cluster: Cluster, promotion: Promotion, io: Io): Promise<
       status.show(
         `waits: ${visible(first)}${others.length > 0 ? ` (and ${others.length} more)` : ''}`,
       )
-      await pause(againMs, cluster.signal)
+      await pause(retryMs, cluster.signal)
     }
   } catch (error) {
     if (!io.signal.aborted) throw error

@@ -121,15 +121,15 @@ class SizeWatch {
     this.#atMs = performance.now()
     const brokers = this.#cluster.brokers.map(({ id }) => id)
     const sizes = await replicaSizes(this.#cluster, brokers)
-    let [copiedBytes, wantedBytes] = [0, 0]
+    let [copiedBytes, totalBytes] = [0, 0]
     for (const { topic, index, adding, replicas } of underWay) {
       const sizeOn = (id: number) => sizes.get(id)?.sizes.get(`${topic}-${index}`) ?? 0
       const wholeBytes = Math.max(0, ...replicas.map(sizeOn))
-      wantedBytes += wholeBytes * adding.length
+      totalBytes += wholeBytes * adding.length
       copiedBytes += adding.reduce((sum, id) => sum + sizeOn(id), 0)
     }
     const bound = (await isAnyTiered(this.#cluster, topicsOf(underWay))) ? 'at most ' : ''
-    this.#text = `; of the others ${formatSize(copiedBytes)} of ${bound}${formatSize(wantedBytes)}`
+    this.#text = `; of the others ${formatSize(copiedBytes)} of ${bound}${formatSize(totalBytes)}`
     return this.#text
   }
 }

@@ -17,6 +17,6 @@ export function paintFor({
   stdoutIsTerminal,
   env = {},
 }: Pick<Io, 'stdoutIsTerminal' | 'env'>): Paint {
-  const isWanted = (env.NO_COLOR ?? '') === '' && env.TERM !== 'dumb'
-  return stdoutIsTerminal === true && isWanted ? coloured : plain
+  const isRequested = (env.NO_COLOR ?? '') === '' && env.TERM !== 'dumb'
+  return stdoutIsTerminal === true && isRequested ? coloured : plain
 }

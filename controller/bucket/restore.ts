@@ -98,7 +98,7 @@ export function restorePart(
     if (begun === undefined ? !isNewCluster(image) : begun !== outcome.formerClusters[0]) {
       throw new Refusal('INVALID_REQUEST', 'Only a new cluster can be restored.')
     }
-    const records = encoded.map(decodeRecord).filter((record) => isWanted(image, record, nowMs))
+    const records = encoded.map(decodeRecord).filter((record) => isRequested(image, record, nowMs))
     const hasMirror = records.some(({ type }) => type === 'mirror')
     const features = records.filter((one) => one.type === 'featureLevel')
     const missing = topics.filter(({ name }) => !image.topicsByName.has(name))
@@ -139,7 +139,7 @@ function displacedRecords(
   return [...records, { type: 'deletedTopic', ...deletionOf(topic, nowMs) }]
 }
 
-function isWanted(image: MetadataImage, record: MetadataRecord, nowMs: number): boolean {
+function isRequested(image: MetadataImage, record: MetadataRecord, nowMs: number): boolean {
   if (record.type === 'accessControlEntry') return !image.accessControlEntries.has(record.id)
   // The new cluster's first users keep their passwords.
   if (record.type === 'userScramCredential') return !image.scramCredentials.has(scramKey(record))

@@ -39,7 +39,7 @@ export function followConfigs(
   const response: string[] = []
   if (!isFollowing(mirror)) return { records, response }
   const owned = new Set(mirror.configKeys)
-  for (const [resource, entries] of wantedOf(request, mirror.configKeys)) {
+  for (const [resource, entries] of desiredOf(request, mirror.configKeys)) {
     const { type, name } = resource
     const key = configKey(type, name)
     const { error, message } = outcomeOf(() => {
@@ -66,7 +66,7 @@ export function followConfigs(
   return { records, response }
 }
 
-function* wantedOf(
+function* desiredOf(
   { groups, mqttRules }: FollowConfigs,
   ownedKeys: readonly string[],
 ): Generator<[ConfigResource, readonly ConfigEntry[]]> {

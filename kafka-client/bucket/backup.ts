@@ -56,16 +56,16 @@ export class Backup {
   }
 
   async #upload(part: Part, answers: Answers, status: BucketStatus): Promise<Wait[]> {
-    const isWanted = ({ name }: { readonly name: string }) =>
+    const isRequested = ({ name }: { readonly name: string }) =>
       partOf(name) === part && (this.#only?.has(name) ?? true)
     const responses = [...answers].map(async ([id, answer]) => {
-      const own = this.#behind(id, answer, 'completeAtMs').filter(isWanted)
+      const own = this.#behind(id, answer, 'completeAtMs').filter(isRequested)
       if (own.length > 0) await this.#ask(id, part)
       return own.map(({ name }) => name)
     })
     const behind = new Set((await Promise.all(responses)).flat())
     return status.topics
-      .filter((topic) => isWanted(topic) && !topic.isPaused)
+      .filter((topic) => isRequested(topic) && !topic.isPaused)
       .filter((topic) => behind.has(topic.name) || topic.reportedCount !== topic.partitionCount)
       .toSorted((a, b) => b.pendingBytes - a.pendingBytes)
       .map(({ name, problem, pendingBytes }) => ({

@@ -119,7 +119,7 @@ export class KubeClient {
    * Rejects as `create` would, and if strict also for unknown fields, but stores nothing. An object
    * of the same name is no obstacle: the API server looks for it after all other checks.
    */
-  async tryOut(
+  async dryRun(
     kind: Kind,
     object: KubeObject,
     signal?: AbortSignal,

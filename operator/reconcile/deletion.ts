@@ -58,10 +58,10 @@ export async function keepFinalizer(
   signal: AbortSignal,
 ): Promise<void> {
   const { finalizers = [], resourceVersion } = resource.metadata
-  const isWanted = resource.spec.deletionPolicy === 'Delete'
-  if (isWanted === finalizers.includes(finalizer)) return
+  const isRequested = resource.spec.deletionPolicy === 'Delete'
+  if (isRequested === finalizers.includes(finalizer)) return
   const others = finalizers.filter((name) => name !== finalizer)
-  const next = isWanted ? [...others, finalizer] : others
+  const next = isRequested ? [...others, finalizer] : others
   await client.merge(kind, resource, { metadata: { finalizers: next, resourceVersion } }, signal)
 }
 

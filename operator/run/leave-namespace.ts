@@ -63,7 +63,7 @@ export async function leaveNamespace(options: LeavingOptions, namespace: string)
 async function isTerminating({ client }: LeavingOptions, namespace: string): Promise<boolean> {
   const { apiVersion, kind } = kinds.lease
   try {
-    await client.tryOut(kinds.lease, { apiVersion, kind, metadata: { name: 'probe', namespace } })
+    await client.dryRun(kinds.lease, { apiVersion, kind, metadata: { name: 'probe', namespace } })
     return false
   } catch (error) {
     if (!(error instanceof KubeError)) throw error

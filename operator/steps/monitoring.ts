@@ -20,12 +20,12 @@ export const monitoring: Step = {
     const { cluster } = pass
     const tokenTaken = await keepToken(pass)
     if (tokenTaken !== null) return { finding: bad('SecretTaken', tokenTaken), requeueAfterMs }
-    const isWanted = cluster.spec.metrics?.podMonitor ?? false
+    const isRequested = cluster.spec.metrics?.podMonitor ?? false
     const wasThere = cluster.status?.conditions?.some(
       ({ type, reason }) => type === 'MonitoringReady' && reason === 'PodMonitorApplied',
     )
     try {
-      if (isWanted) {
+      if (isRequested) {
         const taken: string[] = []
         const monitor = podMonitor(pass, await currentName(pass, kinds.podMonitor))
         await applyOwn(pass, kinds.podMonitor, monitor, taken)

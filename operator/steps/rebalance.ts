@@ -22,12 +22,12 @@ export const rebalance: Step = {
     const { live, adminProblem } = pass
     if (live === null)
       return { finding: bad('ClusterUnreachable', adminProblem ?? ''), requeueAfterMs }
-    const { brokers, request, added, isWanted } = demandOf(pass)
+    const { brokers, request, added, isNeeded } = demandOf(pass)
     const done = { state: 'Done', brokers, ...(request !== undefined && { request }) } as const
     if (added.length === 0) {
       return { finding: good('Balanced'), requeueAfterMs: null, status: { rebalance: done } }
     }
-    if (!isWanted) {
+    if (!isNeeded) {
       const message = `brokers ${added.join(', ')} are left empty: rebalance.onScaleUp is false`
       return {
         finding: good('NotWanted', message),
@@ -46,14 +46,14 @@ function demandOf({ cluster, nodes }: Pass) {
   const isRequested = request !== undefined && request !== before?.request
   const known = isRequested ? [] : before?.brokers
   const added = brokers.filter((id) => known?.includes(id) === false)
-  const isWanted = isRequested || cluster.spec.rebalance?.onScaleUp !== false
-  return { brokers, request, added, isWanted }
+  const isNeeded = isRequested || cluster.spec.rebalance?.onScaleUp !== false
+  return { brokers, request, added, isNeeded }
 }
 
 /** Whether added brokers still await replicas. This step removes all throttles afterwards. */
 export function isRebalancing(pass: Pass): boolean {
-  const { added, isWanted } = demandOf(pass)
-  return added.length > 0 && isWanted
+  const { added, isNeeded } = demandOf(pass)
+  return added.length > 0 && isNeeded
 }
 
 /** Whether this step starts moves in this pass, which `live` does not show yet. */

@@ -192,10 +192,10 @@ async function grow(
       spaces.find(({ claim }) => claim === name),
     ) ?? configured
   const size = quantityBytes(grown) > quantityBytes(configured) ? grown : configured
-  const wantedBytes = quantityBytes(size)
+  const requiredBytes = quantityBytes(size)
   const requested = quantityBytes(present.spec?.resources?.requests?.storage ?? '0')
   const got = quantityBytes(present.status?.capacity?.storage ?? '0')
-  if (wantedBytes > requested) {
+  if (requiredBytes > requested) {
     const patch = { spec: { resources: { requests: { storage: size } } } }
     try {
       await client.merge(kinds.volumeClaim, present, patch, signal)
@@ -207,7 +207,7 @@ async function grow(
       // Usually the storage class does not allow expansion.
       problems.push(`${name} cannot grow to ${size}: ${error.message}`)
     }
-  } else if (present.status?.phase === 'Bound' && got < wantedBytes) {
+  } else if (present.status?.phase === 'Bound' && got < requiredBytes) {
     const { isFailing, detail } = growthOf(present)
     if (isFailing) problems.push(`${name} cannot grow to ${size}: ${detail}`)
     else growing.push(detail === '' ? name : `${name} (${detail})`)

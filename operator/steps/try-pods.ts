@@ -66,7 +66,7 @@ export async function whyPodsCannotReturn(pass: Pass): Promise<string[]> {
     tried.add(sort)
     const account = { name: present.spec?.serviceAccountName ?? '', pullSecrets: [] }
     try {
-      await pass.client.tryOut(kinds.pod, pod(podFacts(pass, node, account)), signal, 'Ignore')
+      await pass.client.dryRun(kinds.pod, pod(podFacts(pass, node, account)), signal, 'Ignore')
     } catch (error) {
       if (pass.signal.aborted) throw error
       const { message } = error as Error
@@ -85,7 +85,7 @@ function isProven({ cluster: { status, metadata } }: Pass): boolean {
 
 async function refusalOf({ client, signal }: Pass, facts: PodFacts): Promise<KubeError | null> {
   try {
-    await client.tryOut(kinds.pod, pod(facts), signal)
+    await client.dryRun(kinds.pod, pod(facts), signal)
     return null
   } catch (error) {
     if (!(error instanceof KubeError) || isUnavailable(error)) throw error

@@ -124,7 +124,7 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
     return { type: 'abandoned', groupId, token }
   }
 
-  protected override carryOut(effect: Effect): void {
+  protected override execute(effect: Effect): void {
     switch (effect.type) {
       case 'schedule':
         this.#schedule(effect.groupId, effect.atMs)

@@ -74,7 +74,7 @@ export class LedShareState extends LedShard<
     return null
   }
 
-  protected override carryOut(effect: StateEffect): void {
+  protected override execute(effect: StateEffect): void {
     if (effect.type !== 'report') return
     this.#options.onFault(this.#options.partition, new Error(effect.problem))
   }

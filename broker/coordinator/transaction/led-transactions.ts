@@ -61,7 +61,7 @@ export class LedTransactions extends LedShard<
     return null
   }
 
-  protected override carryOut(effect: Effect): void {
+  protected override execute(effect: Effect): void {
     switch (effect.type) {
       case 'sendMarkers':
         return this.#send(effect)

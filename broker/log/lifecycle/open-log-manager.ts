@@ -219,7 +219,7 @@ class DiskLogManager implements LogManager {
     try {
       const path = join(directory.path, folder)
       const named = parseFutureDirectory(folder)
-      const state = await this.#moveRequests.goOn(directory, folder)
+      const state = await this.#moveRequests.resume(directory, folder)
       if (state === 'obsolete') this.#removeLater(path, 0)
       // It may have all that is left of the records.
       if (state === 'orphaned' && named !== null) await this.strays.clear(directory, path, named)

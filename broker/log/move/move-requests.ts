@@ -90,7 +90,7 @@ export class MoveRequests {
    * Restarts a move that was interrupted when the node stopped. Its folder is `obsolete` if the log
    * does not need it, and `orphaned` if the log is gone.
    */
-  async goOn(to: LogDirectory, folder: string): Promise<'wanted' | 'obsolete' | 'orphaned'> {
+  async resume(to: LogDirectory, folder: string): Promise<'wanted' | 'obsolete' | 'orphaned'> {
     const path = join(to.path, folder)
     const parsed = parseFutureDirectory(folder)
     const topicId = await readPartitionMetadata(to.disk, path)
@@ -101,7 +101,7 @@ export class MoveRequests {
     // The log may be in a directory that is currently offline.
     if (found === undefined) return this.#options.unopened.length > 0 ? 'wanted' : 'orphaned'
     if (found.directory === to) return 'obsolete'
-    await this.#options.moves.goOn({ log: found.log, from: found.directory, to, folder: path })
+    await this.#options.moves.resume({ log: found.log, from: found.directory, to, folder: path })
     return 'wanted'
   }
 }

@@ -100,11 +100,11 @@ export class ReplicaMoves {
     } catch (error) {
       throw storageError(`${folder} could not be made: ${blameFor(error, to)}`, error)
     }
-    await this.goOn({ log, from, to, folder })
+    await this.resume({ log, from, to, folder })
   }
 
   /** Restarts a move whose folder exists already; its content is discarded. */
-  async goOn(way: MoveRoute & { readonly folder: string }): Promise<void> {
+  async resume(way: MoveRoute & { readonly folder: string }): Promise<void> {
     const name = partitionDirectoryName(way.log.topic, way.log.partition)
     // After a crash there may be two folders for one log.
     await this.end(name)

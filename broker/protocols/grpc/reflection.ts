@@ -46,12 +46,12 @@ export function reflectionHandlers(services: readonly string[]): UntypedServiceI
           const originalRequest = wellFormed(request)
           const { host: validHost } = originalRequest
           // If the caller does not read the responses, its requests are not read either.
-          const goesOn = call.write({
+          const continues = call.write({
             validHost,
             originalRequest,
             ...answer(originalRequest, services),
           })
-          if (goesOn) return
+          if (continues) return
           call.pause()
           call.once('drain', () => call.resume())
         } catch (error) {

@@ -254,8 +254,8 @@ class Acquisition implements Acquired {
     })
     this.records += last - first + 1
     const range = this.ranges.at(-1)
-    const goesOn = range?.lastOffset === first - 1 && range.deliveryCount === deliveries
-    if (goesOn && !isCut) range.lastOffset = last
+    const continues = range?.lastOffset === first - 1 && range.deliveryCount === deliveries
+    if (continues && !isCut) range.lastOffset = last
     else this.ranges.push({ firstOffset: first, lastOffset: last, deliveryCount: deliveries })
   }
 }

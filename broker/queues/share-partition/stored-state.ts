@@ -48,13 +48,13 @@ function addBatch(batches: StateBatch[], run: Run): void {
   if (deliveryCount === 0 && deliveryState === 0) return
   const reason = deliveryState === 3 ? storedReason(run) : undefined
   const before = batches.at(-1)
-  const goesOn =
+  const continues =
     before?.lastOffset === first - 1 &&
     before.deliveryState === deliveryState &&
     before.deliveryCount === deliveryCount &&
     before.reason === reason &&
     (before.dueMs ?? 0) === run.dueMs
-  if (goesOn) {
+  if (continues) {
     batches[batches.length - 1] = { ...before, lastOffset: last }
     return
   }

@@ -111,7 +111,7 @@ export class KubeApiServer {
     if (method === 'POST') {
       const { metadata } = body as { metadata: { name: string } }
       const made = { collection, namespace, name: metadata.name }
-      return query.has('dryRun') ? this.store.tryOut(made, body) : this.store.create(made, body)
+      return query.has('dryRun') ? this.store.dryRun(made, body) : this.store.create(made, body)
     }
     if (name === undefined) return this.#list(target, query)
     const place: Place = { collection, namespace, name }

@@ -111,7 +111,7 @@ export class ObjectStore {
   }
 
   /** A dry run of `create`: admission comes before the search for the name. */
-  tryOut(place: Place, given: Json): StoredObject {
+  dryRun(place: Place, given: Json): StoredObject {
     const admitted = this.admit(place.collection, given as unknown as StoredObject)
     if (this.find(place) === undefined) return admitted
     throw new ApiError(409, 'AlreadyExists', `${place.name} already exists`)
