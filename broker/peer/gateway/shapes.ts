@@ -11,6 +11,7 @@ export interface Shape<T> {
 
 type AnyShape = Pick<Shape<unknown>, 'mismatch'>
 type Fields = Readonly<Record<string, AnyShape>>
+type FieldsCheck = (value: Readonly<Record<string, unknown>>) => string | null
 
 export type TypeOf<S> = S extends Shape<infer T> ? T : never
 
@@ -73,10 +74,13 @@ export function either<A, B>(first: Shape<A>, second: Shape<B>): Shape<A | B> {
 }
 
 export function array<T>({ mismatch }: Shape<T>): Shape<readonly T[]> {
+  // Lists of offsets are long, and a call for each would box the large numbers.
+  const isOfNumbers = mismatch === number.mismatch
   return {
     mismatch(value) {
       if (!Array.isArray(value)) return ''
       for (let index = 0; index < value.length; index++) {
+        if (isOfNumbers && typeof value[index] === 'number') continue
         const path = mismatch(value[index])
         if (path !== null) return `.${index}${path}`
       }
@@ -114,18 +118,37 @@ export function record<T>({ mismatch }: Shape<T>): Shape<Readonly<Record<string,
 
 /** An object whose type follows from its fields. */
 export function object<F extends Fields>(fields: F): Shape<ObjectOf<F>> {
-  const [names, shapes] = [Object.keys(fields), Object.values(fields)]
-  return {
-    mismatch(value) {
-      if (!isObject(value)) return ''
-      for (let index = 0; index < names.length; index++) {
-        const name = names[index] as string
-        const path = (shapes[index] as AnyShape).mismatch(value[name])
-        if (path !== null) return `.${name}${path}`
-      }
-      return null
-    },
+  let compiled: FieldsCheck | undefined
+  return { mismatch: (value) => (isObject(value) ? (compiled ??= compile(fields))(value) : '') }
+}
+
+/**
+ * Code of its own for each shape, made on first use: in a shared loop, V8 would look up each field
+ * by its name, and inline no check.
+ */
+function compile(fields: Fields): FieldsCheck {
+  const lines = Object.keys(fields).map((name, index) => {
+    const [key, prefix] = [JSON.stringify(name), JSON.stringify(`.${name}`)]
+    return `if ((path = check${index}(value[${key}])) !== null) return ${prefix} + path`
+  })
+  const checks = Object.values(fields).map(({ mismatch }) => mismatch)
+  const body = `return (value) => { let path; ${lines.join(';')}; return null }`
+  try {
+    // oxlint-disable-next-line typescript/no-implied-eval -- made from the declaration alone
+    return new Function(...checks.map((_, index) => `check${index}`), body)(...checks)
+  } catch (error) {
+    // The process runs with --disallow-code-generation-from-strings.
+    if (error instanceof EvalError) return (value) => firstMismatch(fields, value)
+    throw error
   }
+}
+
+function firstMismatch(fields: Fields, value: Readonly<Record<string, unknown>>): string | null {
+  for (const name in fields) {
+    const path = (fields[name] as AnyShape).mismatch(value[name])
+    if (path !== null) return `.${name}${path}`
+  }
+  return null
 }
 
 /** An object of a type that is declared elsewhere; the compiler checks the fields against it. */
