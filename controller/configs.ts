@@ -5,6 +5,7 @@ import { disablingRecords } from './bucket/state.ts'
 import { checkConfigFeatures } from './config-features.ts'
 import {
   type ConfigOutcome,
+  type ConfigRules,
   type DecideContext,
   type Decision,
   outcomeOf,
@@ -115,7 +116,7 @@ export function incrementalAlterConfigs(
   request: IncrementalAlterConfigs,
   { configRules }: DecideContext,
 ): Decision<AlterConfigsResult[]> {
-  return alterEach(image, request, (resource, before) => ({
+  return alterEach(image, request, configRules, (resource, before) => ({
     given: resource.changes.map(({ name }) => name),
     after: accepted(configRules.change(resource, before, resource.changes)),
   }))
@@ -127,7 +128,7 @@ export function alterConfigs(
   request: AlterConfigs,
   { configRules }: DecideContext,
 ): Decision<AlterConfigsResult[]> {
-  return alterEach(image, request, (resource) => ({
+  return alterEach(image, request, configRules, (resource) => ({
     given: resource.configs.map(({ name }) => name),
     after: accepted(configRules.replace(resource, resource.configs)),
   }))
@@ -142,6 +143,7 @@ interface Altered {
 function alterEach<R extends ConfigResource>(
   image: MetadataImage,
   request: { readonly resources: readonly R[]; readonly validateOnly: boolean },
+  configRules: ConfigRules,
   alter: (resource: R, before: ConfigOverrides) => Altered,
 ): Decision<AlterConfigsResult[]> {
   const records: NewRecord[] = []
@@ -163,7 +165,7 @@ function alterEach<R extends ConfigResource>(
         checkMirroredConfigs(image, name, { before, after: altered.after })
         checkClaim(name, { before, after: altered.after })
         checkQueueConfigs(image, name, { before, after: altered.after })
-        checkDeliveryTarget({ image, pending }, name, { before, after: altered.after })
+        checkDeliveryTarget({ image, pending, configRules }, name, { before, after: altered.after })
         records.push(...disablingRecords(image, name, altered.after))
         pending.set(name, altered.after)
       }

@@ -28,6 +28,8 @@ export interface ConfigRules {
   ): ConfigOutcome
   /** Validates the entries as the complete overrides of the resource. */
   replace(resource: ConfigResource, entries: readonly ConfigEntry[]): ConfigOutcome
+  /** Whether only brokers write to the topic. */
+  isInternalTopic(name: string): boolean
 }
 
 export interface DecideContext {

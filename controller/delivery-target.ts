@@ -2,9 +2,8 @@
 // delivery.questions.topic, in which producers are asked to commit or roll back their undecided
 // records (header x-half-id): the other topic must exist, and deliveries must not form a cycle.
 
-import { Refusal } from './decision.ts'
+import { type ConfigRules, Refusal } from './decision.ts'
 import { type ConfigOverrides, configOverrides, type MetadataImage } from './image.ts'
-import { isInternalTopic } from './topic-names.ts'
 
 const targetConfig = 'delivery.target'
 const configNames = [targetConfig, 'delivery.questions.topic']
@@ -13,6 +12,7 @@ const configNames = [targetConfig, 'delivery.questions.topic']
 export interface TopicConfigs {
   readonly image: MetadataImage
   readonly pending: ReadonlyMap<string, ConfigOverrides>
+  readonly configRules: Pick<ConfigRules, 'isInternalTopic'>
 }
 
 export function checkDeliveryTarget(
@@ -48,8 +48,8 @@ function checkHistory({ image }: TopicConfigs, topic: string, before: ConfigOver
 }
 
 function faultOf(configs: TopicConfigs, topic: string, target: string): string | null {
-  if (isInternalTopic(topic)) return `is not for the internal topic '${topic}'`
-  if (isInternalTopic(target)) return `cannot be the internal topic '${target}'`
+  if (configs.configRules.isInternalTopic(topic)) return `is not for the internal topic '${topic}'`
+  if (configs.configRules.isInternalTopic(target)) return `cannot be the internal topic '${target}'`
   const path = [topic]
   for (let next = target; next !== ''; next = targetOf(configs, next)) {
     if (path.includes(next)) return `makes a loop: ${[...path, next].join(' -> ')}`

@@ -1,5 +1,5 @@
-// Kafka's rules for topic names: which are valid, which are internal, and which collide in metric
-// names.
+// Kafka's rules for topic names: which are valid, and which collide in metric names. Also the names
+// of the topics that brokers create; broker/config/internal-topics.ts has their rules.
 
 export const nameCharsMax = 249
 const legalName = /^[a-zA-Z0-9._-]+$/
@@ -20,25 +20,6 @@ export const mqttRetainedTopic = '__mqtt_retained'
 /** The schema registry's. It is not internal: another registry may own it, and mirrors copy it. */
 export const schemasTopic = '_schemas'
 export const clusterMetadataTopic = '__cluster_metadata'
-
-const internalTopics: ReadonlySet<string> = new Set([
-  offsetsTopic,
-  transactionTopic,
-  shareStateTopic,
-  auditTopic,
-  traceTopic,
-  delayedTopic,
-  mqttSessionsTopic,
-  mqttRetainedTopic,
-])
-
-/**
- * Topics that the brokers themselves write to. Produce requests to them are refused, except from
- * Kafka's repair tools (broker/protocols/kafka/handlers/produce.ts).
- */
-export function isInternalTopic(name: string): boolean {
-  return internalTopics.has(name)
-}
 
 /** Kafka's message for an invalid name; null for a valid one. */
 export function topicNameProblem(name: string): string | null {

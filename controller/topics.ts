@@ -118,7 +118,7 @@ export function checkName(image: MetadataImage, name: string): void {
 }
 
 function createTopic(
-  { image, pending }: TopicConfigs,
+  { image, pending }: Omit<TopicConfigs, 'configRules'>,
   topic: NewTopic,
   context: DecideContext,
   /** Records of the request so far; the limit is checked before replicas are placed. */
@@ -149,7 +149,7 @@ function createTopic(
 }
 
 export function checkedConfigs(
-  { image, pending }: TopicConfigs,
+  { image, pending }: Omit<TopicConfigs, 'configRules'>,
   topic: Pick<NewTopic, 'name' | 'configs'>,
   { configRules }: DecideContext,
 ): ConfigOverrides {
@@ -165,7 +165,10 @@ export function checkedConfigs(
   const configs = accepted(configRules.replace(resource, topic.configs))
   checkConfigFeatures(image, resource, { before: noConfigs, after: configs })
   checkClaim(topic.name, { before: noConfigs, after: configs })
-  checkDeliveryTarget({ image, pending }, topic.name, { before: noConfigs, after: configs })
+  checkDeliveryTarget({ image, pending, configRules }, topic.name, {
+    before: noConfigs,
+    after: configs,
+  })
   return configs
 }
 

@@ -83,7 +83,7 @@ async function main(): Promise<void> {
       input: { [name]: path },
       platform: 'node',
       treeshake: { moduleSideEffects: [{ test: withoutSideEffects, sideEffects: false }] },
-      external,
+      external: (id, importer) => external(id) || (name !== 'main' && isService(id, importer)),
       output: {
         dir: join(dist, 'cli'),
         format: 'esm',
@@ -114,6 +114,13 @@ async function main(): Promise<void> {
   chmodSync(join(dist, 'cli/main.js'), 0o755)
   const seconds = ((performance.now() - started) / 1000).toFixed(1)
   console.log(`build: dist/cli/main.js in ${seconds} s`)
+}
+
+/** A thread reads the declarations of features, and never runs the code that they load. */
+function isService(id: string, importer: string | undefined): boolean {
+  return (
+    /^\.\/(?:calls|offline|service)\.ts$/.test(id) && importer?.endsWith('/feature.ts') === true
+  )
 }
 
 /** Whether a package is bundled in dist/, and so need not be installed. */

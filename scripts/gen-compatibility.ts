@@ -26,6 +26,32 @@ const outside = [
   ['83-87', 'the state of share groups', betweenNodes],
 ] as const
 
+const byRoute = 'none: each route checks its own'
+const carriers = [
+  ['DescribeCluster', '`samsaManagement`', "RabbitMQ's management API, with its changes", byRoute],
+  ['DescribeCluster', '`samsaRegistry`', "the schema registry's API, with its changes", byRoute],
+  [
+    'DescribeCluster',
+    '`samsaMqtt`',
+    "MQTT's sessions, users and retained messages",
+    'Describe to list sessions, Alter to change; retained messages are checked by name',
+  ],
+  ['DescribeCluster', '`samsaMirrors`, `samsaBucket`', 'describe mirrors and backups', 'Describe'],
+  ['DescribeCluster', '`samsaSource`', "what another cluster's mirror follows", 'DescribeConfigs'],
+  [
+    'AlterReplicaLogDirs',
+    '`samsaMirror`, `samsaBucket`, `samsaStrays`',
+    'change mirrors, backups and stray logs',
+    'Alter',
+  ],
+  [
+    'DescribeCluster',
+    '`samsaOperation`',
+    'every later operation, as a name and a body of JSON',
+    'that of the operation',
+  ],
+]
+
 export function compatibilityPage(): string {
   const served = new Set<ApiName>(handlers.map(({ api }) => api))
   const names = (Object.keys(apis) as ApiName[]).sort((a, b) => apis[a].key - apis[b].key)
@@ -53,6 +79,18 @@ older librdkafka would otherwise turn compression off (KAFKA-18659).
 | keys | APIs | why they are not served |
 |--|--|--|
 ${[...missingRows, ...outsideRows].join('\n')}
+
+## Admin operations
+
+Samsa's commands, console and operator need operations for which Kafka has no API. These travel
+in tagged fields, which Kafka's clients never send and Kafka's brokers ignore, so they need no other
+port or log-in. Each operation demands its own right, and its changes are in the audit log.
+
+| API | field | operations | right on the cluster |
+|--|--|--|--|
+${carriers.map((cells) => `| ${cells.join(' | ')} |`).join('\n')}
+
+A proxy that filters requests by their API must therefore not take DescribeCluster for read-only.
 
 ## Beyond the APIs
 

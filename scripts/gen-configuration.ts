@@ -4,17 +4,17 @@
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { brokerConfigs } from '@samsa/broker/config/broker-configs'
 import { type ConfigDefinition, defaultText } from '@samsa/broker/config/definition'
 import { groupConfigs } from '@samsa/broker/config/group-configs'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { topicConfigs, topicServerDefaults, topicText } from '@samsa/broker/config/topic-configs'
+import { catalog } from '@samsa/broker/features/table'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 export const configurationFile = join(root, 'docs/CONFIGURATION.md')
 
 export function configurationPage(): string {
-  const broker = shown(brokerConfigs.definitions)
+  const broker = shown(catalog.brokerConfigs.definitions)
   return `# Configuration
 
 <!-- Made by \`npm run gen\` from broker/config: change it there. -->
@@ -90,7 +90,7 @@ const dynamicText = { 'read-only': '-', 'per-broker': 'broker', 'cluster-wide': 
  */
 export function defaultsOfTopics(): Map<string, string | null> {
   const text = 'node.id=1\nprocess.roles=broker,controller\nlog.dirs=data'
-  const { config } = loadBrokerConfig({ text, overrides: [] })
+  const { config } = loadBrokerConfig({ catalog, text, overrides: [] })
   const inUse = (topicKey: string) => topicText(config, new Map(), topicKey)
   return new Map(Object.entries(topicServerDefaults).map(([key, broker]) => [broker, inUse(key)]))
 }
@@ -99,7 +99,11 @@ export function defaultsOfTopics(): Map<string, string | null> {
 function ownTimeouts(): Map<string, number> {
   const text =
     'node.id=1\nprocess.roles=broker\nlog.dirs=data\ncontroller.quorum.voters=2@localhost:1'
-  const { config } = loadBrokerConfig({ text, overrides: ['samsa.grpc.listener=127.0.0.1:2'] })
+  const { config } = loadBrokerConfig({
+    catalog,
+    text,
+    overrides: ['samsa.grpc.listener=127.0.0.1:2'],
+  })
   return new Map([
     ['broker.heartbeat.interval.ms', config.brokerHeartbeatIntervalMs],
     ['broker.session.timeout.ms', config.brokerSessionTimeoutMs],

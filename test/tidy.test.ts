@@ -217,6 +217,20 @@ describe('rooms of the broker', () => {
     expectNone(named(within.filter(({ from, to }) => floor(to) < floor(from))))
   })
 
+  it('name no feature: outside features/ they import only the interface and the table', () => {
+    const inward = within.filter(({ from, to }) => from[1] !== 'features' && to[1] === 'features')
+    expectNone(named(inward.filter(({ to }) => to[2] !== 'feature.ts' && to[2] !== 'table.ts')))
+  })
+
+  it('have features that import only those before them in the table', () => {
+    const table = files.find(({ path }) => path === 'broker/features/table.ts')?.text ?? ''
+    const order = /features: .* = \[([^\]]*)\]/.exec(table)?.[1]?.match(/\w+/g) ?? ([] as string[])
+    expect(order).toContain('mqtt')
+    const place = (path: readonly string[]) =>
+      path[1] === 'features' ? order.indexOf(path[2] ?? '') : -1
+    expectNone(named(within.filter(({ from, to }) => place(from) >= 0 && place(to) > place(from))))
+  })
+
   it('have protocols that do not import each other', () => {
     const between = within.filter(({ from, to }) => from[1] === 'protocols' && to[1] === from[1])
     expectNone(named(between.filter(({ from, to }) => to[2] !== from[2] && to[2] !== 'shared')))

@@ -16,7 +16,7 @@ import type {
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assertNever } from '../runtime/assert.ts'
 import { type BrokerConfig, resolveBrokerConfig } from './broker-config.ts'
-import { brokerConfigs, brokerDefinition, listenerBaseName } from './broker-configs.ts'
+import { listenerBaseName } from './broker-configs.ts'
 import { checkBrokerConfig } from './cross-checks.ts'
 import { type ConfigDefinition, defaultText, parseConfig } from './definition.ts'
 import {
@@ -30,7 +30,6 @@ import type { Overrides } from './layers.ts'
 import { allowedUrlsKey } from './listener-oauth.ts'
 import { httpName } from './listeners.ts'
 import { providersIn, providersKey } from './sources/providers.ts'
-import { refuseTieredState } from './tiered-topics.ts'
 import { topicConfigs, validateTopicOverrides } from './topic-configs.ts'
 import { ConfigError } from './value.ts'
 
@@ -49,7 +48,7 @@ export function applyChanges(
     checkNulls(changes.filter(({ operation }) => operation !== 'delete'))
     checkResourceName(resource)
     const overrides = new Map(current)
-    for (const change of changes) applyChange(overrides, resource, change)
+    for (const change of changes) applyChange(broker, overrides, resource, change)
     validate(broker, resource, overrides)
     const configChanges = changes.filter(({ operation }) => operation !== 'delete')
     checkFollowed(broker, resource, configChanges)
@@ -165,6 +164,7 @@ function checkBrokerName(name: string): void {
 }
 
 function applyChange(
+  broker: BrokerConfig,
   overrides: Map<string, string>,
   resource: ConfigResource,
   { name, operation, value }: IncrementalConfigChange,
@@ -178,7 +178,7 @@ function applyChange(
       return
     case 'append':
     case 'subtract': {
-      const definition = listDefinition(resource, name, operation)
+      const definition = listDefinition(broker, resource, name, operation)
       const before = entriesOf(overrides.get(name) ?? defaultText(definition) ?? '')
       const changes = (value ?? '').split(',')
       const after =
@@ -214,11 +214,12 @@ function without(entries: readonly string[], changes: readonly string[]): string
 }
 
 function listDefinition(
+  broker: BrokerConfig,
   { type }: ConfigResource,
   name: string,
   operation: 'append' | 'subtract',
 ): ConfigDefinition {
-  const definition = definitionOf(type, name)
+  const definition = definitionOf(broker, type, name)
   if (type === 'broker' && definition === undefined) {
     throw new Refusal('INVALID_CONFIG', `Unknown config name: ${name}`)
   }
@@ -231,7 +232,11 @@ function listDefinition(
   )
 }
 
-function definitionOf(type: ConfigResourceType, name: string): ConfigDefinition | undefined {
+function definitionOf(
+  { catalog }: BrokerConfig,
+  type: ConfigResourceType,
+  name: string,
+): ConfigDefinition | undefined {
   switch (type) {
     case 'topic':
       return topicConfigs.get(name)
@@ -241,7 +246,7 @@ function definitionOf(type: ConfigResourceType, name: string): ConfigDefinition 
       return clientMetricsConfigs.get(name)
     case 'broker':
     case 'broker-logger':
-      return brokerConfigs.get(name)
+      return catalog.brokerConfigs.get(name)
     default:
       return assertNever(type)
   }
@@ -257,7 +262,7 @@ function validate(
   const kafkaError = type === 'broker' ? 'INVALID_REQUEST' : 'INVALID_CONFIG'
   try {
     if (type === 'topic') validateTopicOverrides(broker, overrides)
-    if (type === 'topic') refuseTieredState(name, overrides)
+    if (type === 'topic') refuseTiering(broker, name, overrides)
     if (type === 'group') validateGroupOverrides(broker, overrides)
     if (type === 'client-metrics') validateClientMetrics(overrides)
     if (type === 'broker') validateBrokerOverrides(broker, name, overrides)
@@ -266,6 +271,16 @@ function validate(
     if (error instanceof ConfigError) throw new Refusal(kafkaError, error.message)
     throw error
   }
+}
+
+function refuseTiering(
+  { internalTopics }: BrokerConfig,
+  topic: string,
+  overrides: Overrides,
+): void {
+  if (internalTopics.get(topic)?.refusesTiering !== true) return
+  if (overrides.get('remote.storage.enable')?.trim().toLowerCase() !== 'true') return
+  throw new ConfigError(`${topic} cannot be tiered: its coordinators need all of it on the disk.`)
 }
 
 // A broker's key material can only be changed per listener, so that a mistake cannot disable all
@@ -279,15 +294,19 @@ const perListenerOnly = /^ssl\.(key|keystore|truststore)\./
  */
 function validateBrokerOverrides(broker: BrokerConfig, name: string, overrides: Overrides): void {
   const names = [...overrides.keys()]
-  demandNone('Unknown broker config names', names, (key) => brokerDefinition(key) === undefined)
-  demandNone('Cannot update these configs dynamically', names, isReadOnly)
+  demandNone(
+    'Unknown broker config names',
+    names,
+    (key) => broker.catalog.definitionOf(key) === undefined,
+  )
+  demandNone('Cannot update these configs dynamically', names, (key) => isReadOnly(broker, key))
   demandNone(
     'These security configs can be dynamically updated only per-listener using the listener prefix',
     names,
     (key) => perListenerOnly.test(key),
   )
   for (const [key, text] of overrides) {
-    const definition = brokerDefinition(key)
+    const definition = broker.catalog.definitionOf(key)
     if (definition === undefined) continue
     refuseProviders(broker, key, text)
     parseConfig(definition, text)
@@ -299,7 +318,7 @@ function validateBrokerOverrides(broker: BrokerConfig, name: string, overrides: 
     demandNone(
       'Cannot update these configs at default cluster level, broker id must be specified',
       names,
-      isPerBroker,
+      (key) => isPerBroker(broker, key),
     )
   }
   if (name !== '' && Number(name) !== broker.nodeId) return
@@ -314,8 +333,9 @@ function validateBrokerOverrides(broker: BrokerConfig, name: string, overrides: 
 }
 
 /** The right to change configs must not allow reading a node's files and variables. */
-function refuseProviders({ configProviders }: BrokerConfig, key: string, text: string): void {
-  const isProvider = brokerDefinition(key)?.name === providersKey && text.trim() !== ''
+function refuseProviders(broker: BrokerConfig, key: string, text: string): void {
+  const { configProviders } = broker
+  const isProvider = broker.catalog.definitionOf(key)?.name === providersKey && text.trim() !== ''
   if (isProvider || providersIn(text).some((name) => configProviders.includes(name))) {
     throw new ConfigError(`${key}: config providers work only in a node's file; set it there`)
   }
@@ -336,7 +356,7 @@ function checkFollowed(
   const ignored = changes
     .map((entry) => entry.name)
     .filter((key) => {
-      const definition = brokerDefinition(key)
+      const definition = broker.catalog.definitionOf(key)
       if (definition?.effect !== 'effective') return false
       return definition.dynamic === 'read-only' || prefixes.some((one) => key.startsWith(one))
     })
@@ -358,9 +378,12 @@ function demandNone(
  * The right to change configs must not allow extending the URLs that a node fetches
  * (CVE-2025-27817).
  */
-function isReadOnly(name: string): boolean {
+function isReadOnly(broker: BrokerConfig, name: string): boolean {
   if (name.endsWith(allowedUrlsKey)) return true
-  return listenerBaseName(name) === undefined && brokerDefinition(name)?.dynamic === 'read-only'
+  return (
+    listenerBaseName(name) === undefined &&
+    broker.catalog.definitionOf(name)?.dynamic === 'read-only'
+  )
 }
 
 // These limits can be set cluster-wide for a listener.
@@ -370,8 +393,8 @@ const clusterWideOfListener = [
   'num.network.threads',
 ]
 
-function isPerBroker(name: string): boolean {
+function isPerBroker(broker: BrokerConfig, name: string): boolean {
   const base = listenerBaseName(name)
   if (base !== undefined) return !clusterWideOfListener.includes(base)
-  return brokerDefinition(name)?.dynamic === 'per-broker'
+  return broker.catalog.definitionOf(name)?.dynamic === 'per-broker'
 }

@@ -1,11 +1,10 @@
 // The typed configuration of a broker, with synonyms resolved. Immutable: a dynamic change creates
 // a new one. Every broker key that is `effective` in tables/ is read here, by the files that this
-// one calls, or in topic-configs.ts.
+// one calls, by a feature's section, in topic-configs.ts or in the table of internal topics.
 
 import type { Endpoint } from '@samsa/controller/image'
-import { exchangeRulesConfig, parseExchangeRules } from '@samsa/proto/mqtt/rules'
 import { plainAddress } from '../runtime/address.ts'
-import { bucketFields } from './bucket.ts'
+import type { ConfigSection } from './catalog.ts'
 import { readFirstUsers } from './first-users.ts'
 import { readHttpConfig } from './http.ts'
 import { BrokerValues, type ConfigLayers, type Overrides, usableDynamic } from './layers.ts'
@@ -38,8 +37,8 @@ export function withDynamicConfigs(
   config: BrokerConfig,
   dynamic: { readonly broker: Overrides; readonly clusterDefault: Overrides },
 ): { config: BrokerConfig; warnings: string[] } {
-  const broker = usableDynamic(dynamic.broker)
-  const clusterDefault = usableDynamic(dynamic.clusterDefault)
+  const broker = usableDynamic(config.catalog, dynamic.broker)
+  const clusterDefault = usableDynamic(config.catalog, dynamic.clusterDefault)
   const warnings = [...broker.dropped, ...clusterDefault.dropped]
   const { layers } = config.values
   const resolved = (dynamicBroker: Overrides) =>
@@ -69,13 +68,20 @@ function resolvable(layers: ConfigLayers): BrokerConfig | ConfigError {
 
 /** Exported for a test that compares it with the tables. */
 export function brokerConfigOf(values: BrokerValues) {
+  const { catalog, memoryLimitBytes = null } = values.layers
   const network = networkFields(values)
+  const memory = memoryBudgets(memoryLimitBytes)
+  const sections = new Map(catalog.sections.map((one) => [one, one.read(values, memory)]))
   return {
+    catalog,
+    internalTopics: catalog.internalTopics,
+    /** The typed configs of a feature. */
+    of: <Typed>(section: ConfigSection<Typed>) => sections.get(section) as Typed,
     /** All keys and layers: for DescribeConfigs and rules between keys. */
     values,
     ...nodeFields(values),
     ...network,
-    ...memoryFields(values, memoryBudgets(values.layers.memoryLimitBytes ?? null)),
+    ...memoryFields(values, memory),
     ...securityFields(values, network.listeners),
     ...topicFields(values),
     ...logFields(values),
@@ -83,7 +89,6 @@ export function brokerConfigOf(values: BrokerValues) {
     ...transactionFields(values),
     ...clusterFields(values),
     ...samsaFields(values),
-    ...bucketFields(values),
   }
 }
 
@@ -126,6 +131,7 @@ function networkFields(values: BrokerValues) {
     connectionsMaxIdleMs: values.number('connections.max.idle.ms'),
     maxRequestPartitionSizeLimit: values.number('max.request.partition.size.limit'),
     fetchMaxBytes: values.number('fetch.max.bytes'),
+    remoteFetchMaxWaitMs: values.number('remote.fetch.max.wait.ms'),
     fetchSessionsMax: values.number('max.incremental.fetch.session.cache.slots'),
     telemetryMaxBytes: values.number('telemetry.max.bytes'),
     /** Limits of a single listener, in addition to the node's; null if it has none. */
@@ -155,7 +161,6 @@ function memoryFields(values: BrokerValues, memory: MemoryBudgets) {
     socketRequestMaxBytes: unlessSet('socket.request.max.bytes', requestBytes),
     /** Kafka's -1 is no limit; here everything received is limited. */
     queuedMaxRequestBytes: queuedBytes > 0 ? queuedBytes : memory.queuedRequestBytes,
-    mqttRetainedBytesMax: unlessSet('samsa.mqtt.retained.max.bytes', memory.mqttRetainedBytes),
     logCleanerDedupeBufferBytes: unlessSet(
       'log.cleaner.dedupe.buffer.size',
       memory.cleanerMapBytes,
@@ -460,12 +465,6 @@ function samsaFields(values: BrokerValues) {
       isOn: values.flag('samsa.log.encryption.enable'),
       keyFile: values.string('samsa.log.encryption.key.file'),
     },
-    consumerTimeoutMs: values.number('samsa.consumer.timeout.ms'),
-    mqttExchangeRules: parseExchangeRules(values.list(exchangeRulesConfig).join()),
-    mqttSessionExpiryMs: values.number('samsa.mqtt.session.expiry.ms'),
-    mqttAnonymousListeners: values
-      .list('samsa.mqtt.anonymous.listeners')
-      .map((name) => name.toUpperCase()),
     logLevel: values.string('samsa.log.level') ?? 'info',
   }
 }

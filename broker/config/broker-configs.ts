@@ -1,10 +1,9 @@
-// All broker configs, Kafka's and Samsa's, and the precedence of synonyms. broker-config.ts
-// converts them to typed values.
+// The broker configs of the core, Kafka's and Samsa's, and the precedence of synonyms.
+// broker-config.ts converts them to typed values.
 
-import { type ConfigDefinition, ConfigTable } from './definition.ts'
+import { ConfigTable } from './definition.ts'
 import { groupCoordinatorConfigs } from './tables/broker-group-coordinator.ts'
 import { topicDefaultConfigs } from './tables/broker-topic-defaults.ts'
-import { bucketConfigs } from './tables/bucket.ts'
 import { nextGenerationGroupConfigs } from './tables/consumer-groups.ts'
 import { controllerConfigs } from './tables/controller.ts'
 import { logConfigs } from './tables/log.ts'
@@ -21,7 +20,7 @@ import { sslConfigs } from './tables/ssl.ts'
 import { tieredStorageConfigs } from './tables/tiered-storage.ts'
 import { transactionConfigs } from './tables/transactions.ts'
 
-export const brokerConfigs = new ConfigTable([
+export const coreConfigs = new ConfigTable([
   ...nodeConfigs,
   ...networkConfigs,
   ...topicDefaultConfigs,
@@ -39,7 +38,6 @@ export const brokerConfigs = new ConfigTable([
   ...saslConfigs,
   ...oauthConfigs,
   ...samsaConfigs,
-  ...bucketConfigs,
 ])
 
 /**
@@ -84,10 +82,4 @@ export function listenerBaseName(name: string): string | undefined {
   const rest = listenerPrefix.exec(name)?.[1]
   if (rest === undefined) return undefined
   return mechanismConfigs.find((base) => rest.endsWith(base)) ?? rest.replace(oauthPrefix, '')
-}
-
-/** The definition of a key, or for a listener's key that of its plain key. */
-export function brokerDefinition(name: string): ConfigDefinition | undefined {
-  const base = listenerBaseName(name)
-  return brokerConfigs.get(base ?? name)
 }

@@ -2,14 +2,8 @@
 // cross-checks.ts, topic-configs.ts and group-configs.ts.
 
 import { isIPv4 } from 'node:net'
-import {
-  clusterMetadataTopic,
-  isInternalTopic,
-  schemasTopic,
-  topicNameProblem,
-} from '@samsa/controller/topic-names'
+import { topicNameProblem } from '@samsa/controller/topic-names'
 import type { Address } from '@samsa/proto/address'
-import { parseExchangeRules, parseRules, RuleError } from '@samsa/proto/mqtt/rules'
 import { FilterError } from './filter/filter-error.ts'
 import { parseFilter } from './filter/parse.ts'
 import { ConfigError, type ConfigValue, formatValue, invalidValue } from './value.ts'
@@ -26,7 +20,7 @@ function check(description: string, apply: Check['apply']): Check {
 }
 
 /** A check that only accepts or refuses. Null, a missing value, is passed to `reason`, too. */
-function accepts(
+export function accepts(
   description: string,
   reason: (value: ConfigValue, name: string) => string | undefined,
 ): Check {
@@ -159,31 +153,6 @@ export const headerFilter: Check = accepts('a filter, or empty', (value) => {
     return undefined
   } catch (error) {
     if (error instanceof FilterError) return error.message
-    throw error
-  }
-})
-
-export const mqttExchangeRules: Check = accepts('rules, or empty', (value) => {
-  try {
-    parseExchangeRules(String(value))
-    return undefined
-  } catch (error) {
-    if (error instanceof RuleError) return error.message
-    throw error
-  }
-})
-
-export const mqttRules: Check = accepts('rules, or empty', (value) => {
-  try {
-    for (const { topic } of parseRules(String(value))) {
-      if (topic === schemasTopic) return `${topic} is the schema registry's topic`
-      const isInternal = isInternalTopic(topic) || topic === clusterMetadataTopic
-      const problem = isInternal ? `${topic} is an internal topic` : topicNameProblem(topic)
-      if (problem !== null) return problem
-    }
-    return undefined
-  } catch (error) {
-    if (error instanceof RuleError) return error.message
     throw error
   }
 })

@@ -3,9 +3,8 @@
 
 import { isIP } from 'node:net'
 import type { Endpoint } from '@samsa/controller/image'
-import { rulesConfig } from '@samsa/proto/mqtt/rules'
 import type { BrokerConfig } from './broker-config.ts'
-import { checkBucket } from './bucket.ts'
+import type { Demand } from './catalog.ts'
 import { isLoopback } from './checks.ts'
 import { Findings } from './findings.ts'
 import { checkGroupDefaults } from './group-configs.ts'
@@ -16,9 +15,6 @@ import { securityProtocol } from './listeners.ts'
 import { checkNodeSecurity } from './node-checks.ts'
 import { standardAuthorizer } from './tables/sasl.ts'
 import { ConfigError } from './value.ts'
-
-/** Notes the problem unless the rule holds; the check goes on. */
-type Demand = (holds: boolean, message: string) => void
 
 /** Throws a ConfigError for the first problem. */
 export function checkBrokerConfig(config: BrokerConfig): void {
@@ -36,16 +32,12 @@ export function brokerConfigProblems(config: BrokerConfig): string[] {
   checkTimes(values, config, demand)
   checkCordonedDirs(config, demand)
   checkEncryption(config, demand)
-  checkBucket(config, demand)
+  for (const section of config.catalog.sections) section.check?.(config.of(section), values, demand)
   checkConnections(values, demand)
   findings.attempt(null, () => checkListeners(config, demand))
   findings.attempt(null, () => checkNodeSecurity(config))
   checkAuthorizer(values, demand)
   checkQuorum(config, demand)
-  demand(
-    !values.layers.file.get(rulesConfig) && !values.layers.dynamicBroker.has(rulesConfig),
-    `${rulesConfig} must be the same on all nodes: set it for the cluster, by samsa mqtt rules`,
-  )
   findings.attempt(null, () => checkGroupDefaults(values))
   return findings.problems
 }
@@ -184,12 +176,14 @@ function checkListenerSecurity(config: BrokerConfig, endpoint: Endpoint, demand:
       'ssl.keystore.location for all listeners',
   )
   const protocol = config.listenerProtocols.get(listener)
-  if (protocol === 'registry' && securityProtocol === 'PLAINTEXT') {
+  const { openService } =
+    config.catalog.listenerProtocols.find((one) => one.protocol === protocol) ?? {}
+  if (openService !== undefined && securityProtocol === 'PLAINTEXT') {
     const map = config.values.string('listener.security.protocol.map') ?? ''
     const names = map.split(',').map((entry) => entry.split(':')[0]?.trim().toUpperCase())
     return demand(
       isLoopback(endpoint.host) || names.includes(listener),
-      `Listener ${listener} would serve the schema registry without a log-in: set ` +
+      `Listener ${listener} would serve ${openService} without a log-in: set ` +
         `listener.security.protocol.map=...,${listener}:SASL_SSL, or :PLAINTEXT to allow that`,
     )
   }

@@ -3,13 +3,7 @@
 // removes synonyms and documentation that were not requested.
 
 import type { BrokerConfig } from './broker-config.ts'
-import {
-  brokerConfigs,
-  brokerDefinition,
-  brokerSynonyms,
-  dynamicOnlyConfigs,
-  listenerBaseName,
-} from './broker-configs.ts'
+import { brokerSynonyms, dynamicOnlyConfigs, listenerBaseName } from './broker-configs.ts'
 import { type ConfigDefinition, defaultText, formatConfig } from './definition.ts'
 import {
   clientMetricsConfigs,
@@ -77,7 +71,7 @@ export function describeTopic(broker: BrokerConfig, overrides: Overrides): Confi
 /** Config resource `broker` with this node's id. */
 export function describeBroker(broker: BrokerConfig): ConfigRow[] {
   return brokerNames(broker).map((name) => {
-    const definition = brokerDefinition(name)
+    const definition = broker.catalog.definitionOf(name)
     const sensitive = isSensitive(definition)
     const synonyms = brokerSynonymRows(broker, name, sensitive)
     return brokerRow(name, definition, brokerText(broker, name, definition), synonyms)
@@ -88,7 +82,7 @@ export function describeBroker(broker: BrokerConfig): ConfigRow[] {
 export function describeBrokerDefaults(broker: BrokerConfig): ConfigRow[] {
   const { dynamicDefault } = broker.values.layers
   return [...dynamicDefault].map(([name, text]) => {
-    const definition = brokerDefinition(name)
+    const definition = broker.catalog.definitionOf(name)
     const value = isSensitive(definition) ? null : text
     const synonym = { name, value, source: configSources.dynamicDefaultBroker }
     return brokerRow(name, definition, value, [synonym])
@@ -125,11 +119,12 @@ function shown(definitions: readonly ConfigDefinition[]): readonly ConfigDefinit
 /** All plain keys, and any others that are set: those of listeners, plug-ins and dynamic ones. */
 function brokerNames(broker: BrokerConfig): string[] {
   const { file, dynamicDefault, dynamicBroker } = broker.values.layers
-  const plain = shown(brokerConfigs.definitions)
+  const plain = shown(broker.catalog.brokerConfigs.definitions)
     .map(({ name }) => name)
     .filter((name) => !dynamicOnlyConfigs.includes(name))
   const extra = [...file.keys(), ...dynamicDefault.keys(), ...dynamicBroker.keys()].filter(
-    (name) => brokerConfigs.get(name) === undefined || dynamicOnlyConfigs.includes(name),
+    (name) =>
+      broker.catalog.brokerConfigs.get(name) === undefined || dynamicOnlyConfigs.includes(name),
   )
   return [...plain, ...new Set(extra)]
 }
@@ -171,7 +166,9 @@ function brokerSynonymRows(
   add(configSources.dynamicDefaultBroker, (key) => dynamicDefault.get(key))
   add(configSources.staticBroker, (key) => file.get(key))
   add(configSources.default, (key) => {
-    const definition = dynamicOnlyConfigs.includes(key) ? undefined : brokerConfigs.get(key)
+    const definition = dynamicOnlyConfigs.includes(key)
+      ? undefined
+      : broker.catalog.brokerConfigs.get(key)
     return definition === undefined ? undefined : defaultText(definition)
   })
   const first = rows.findIndex((synonym) => synonym.name === name)

@@ -2,7 +2,7 @@
 // within the limits in the broker configs (KIP-848, KIP-932, KIP-1071), and subscriptions must use
 // known selectors (KIP-714).
 
-import { brokerConfigs } from './broker-configs.ts'
+import { coreConfigs } from './broker-configs.ts'
 import { ConfigTable, parseConfig } from './definition.ts'
 import { fromJava, goesBeyondRe2 } from './java-pattern.ts'
 import type { BrokerValues, Overrides } from './layers.ts'
@@ -16,7 +16,7 @@ export const clientMetricsConfigs = new ConfigTable(clientMetricsRows)
 /** The broker config with the default of a group config; undefined if there is none. */
 export function groupServerDefault(name: string): string | undefined {
   const server = `group.${name}`
-  return brokerConfigs.get(server) === undefined ? undefined : server
+  return coreConfigs.get(server) === undefined ? undefined : server
 }
 
 /** The part of the broker's config with its defaults for groups. */

@@ -2,7 +2,8 @@
 // here gets a warning, or is refused if ignoring its value would be unsafe.
 
 import { grpcListenerName } from '@samsa/controller/image'
-import { brokerDefinition, dynamicOnlyConfigs, listenerBaseName } from './broker-configs.ts'
+import { dynamicOnlyConfigs, listenerBaseName } from './broker-configs.ts'
+import type { ConfigCatalog } from './catalog.ts'
 import { type ConfigDefinition, defaultText, formatConfig, parseConfig } from './definition.ts'
 import { type Finding, shownName } from './findings.ts'
 import { foreignReason } from './foreign-keys.ts'
@@ -20,13 +21,13 @@ type Judgment = readonly [verdict: Finding['verdict'], message?: string]
 const keyForm = /\.|^[a-z-]+$/
 
 /** Removes the refused keys, so that the rules between the others can still be checked. */
-export function checkKeys(settings: Settings): void {
+export function checkKeys(settings: Settings, catalog: ConfigCatalog): void {
   const { findings } = settings
   const listeners = listenerNames(settings)
   let refusedCount = 0
   for (const [key, setting] of settings.entries()) {
     const name = setting.variable ?? (keyForm.test(key) ? key : `line ${setting.line ?? '?'}`)
-    const judgment = findings.attempt(name, () => judge(key, setting, listeners))
+    const judgment = findings.attempt(name, () => judge(catalog, key, setting, listeners))
     if (judgment !== undefined) {
       findings.add(name, ...judgment)
       continue
@@ -46,9 +47,14 @@ function listenerNames(settings: Settings): ReadonlySet<string> {
   return new Set(all.map((entry) => entry.replace(/:.*/s, '').trim().toLowerCase()))
 }
 
-function judge(name: string, setting: Setting, listeners: ReadonlySet<string>): Judgment {
-  const definition = brokerDefinition(name)
-  if (definition === undefined) return judgeUnknown(name, setting)
+function judge(
+  catalog: ConfigCatalog,
+  name: string,
+  setting: Setting,
+  listeners: ReadonlySet<string>,
+): Judgment {
+  const definition = catalog.definitionOf(name)
+  if (definition === undefined) return judgeUnknown(catalog, name, setting)
   const value = parse(definition, setting)
   if (dynamicOnlyConfigs.includes(name)) {
     return ['no effect', `${name} has no effect in a file: it is set on a running broker`]
@@ -96,11 +102,19 @@ function assertDefault(definition: ConfigDefinition, text: string | null): void 
   }
 }
 
-function judgeUnknown(name: string, { text, variable }: Setting): Judgment {
+function judgeUnknown(
+  { brokerConfigs }: ConfigCatalog,
+  name: string,
+  { text, variable }: Setting,
+): Judgment {
   const reason = foreignReason(name, text)
   if (reason !== undefined) return ['passed over', reason]
   // Containers have many variables for other programs, and Kafka's images ignore them.
-  if (variable !== undefined && !/^(samsa|listener\.name)\./.test(name) && !isMistyped(name)) {
+  if (
+    variable !== undefined &&
+    !/^(samsa|listener\.name)\./.test(name) &&
+    !isMistyped(brokerConfigs, name)
+  ) {
     return ['passed over', 'no such config']
   }
   if (variable === undefined && !keyForm.test(name)) {
@@ -109,7 +123,7 @@ function judgeUnknown(name: string, { text, variable }: Setting): Judgment {
         'end the line with a backslash; for a line break within the value, write \\n',
     )
   }
-  const nearest = nearestName(listenerBaseName(name) ?? name)
+  const nearest = nearestName(brokerConfigs, listenerBaseName(name) ?? name)
   const from = variable === undefined ? '' : ` (${shownName(variable)}; _ is a dot, __ is _)`
   throw new ConfigError(
     `Unknown configuration ${shownName(name)}${from}: no such config; the nearest one is ${nearest}`,

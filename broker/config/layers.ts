@@ -2,13 +2,16 @@
 // dynamic configs of the cluster, the configuration file, Kafka's defaults. Stores the original
 // text and returns typed values.
 
-import { brokerConfigs, brokerDefinition } from './broker-configs.ts'
+import type { ConfigCatalog } from './catalog.ts'
 import { type ConfigDefinition, parseConfig } from './definition.ts'
+import type { TypedValues } from './typed-values.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
 export type Overrides = ReadonlyMap<string, string>
 
 export interface ConfigLayers {
+  /** The keys that exist, with their defaults. */
+  readonly catalog: ConfigCatalog
   /** Config resource `broker` with this node's id. */
   readonly dynamicBroker: Overrides
   /** Config resource `broker` with an empty name. */
@@ -21,8 +24,8 @@ export interface ConfigLayers {
 
 const none: Overrides = new Map()
 
-export function fileLayer(file: Overrides): ConfigLayers {
-  return { dynamicBroker: none, dynamicDefault: none, file }
+export function fileLayer(catalog: ConfigCatalog, file: Overrides): ConfigLayers {
+  return { catalog, dynamicBroker: none, dynamicDefault: none, file }
 }
 
 /** The text in effect for a key; undefined if it has its default. */
@@ -31,7 +34,7 @@ export function layeredText(layers: ConfigLayers, name: string): string | undefi
 }
 
 /** Typed values of the plain broker keys. The caller handles synonyms. */
-export class BrokerValues {
+export class BrokerValues implements TypedValues {
   readonly layers: ConfigLayers
 
   constructor(layers: ConfigLayers) {
@@ -39,7 +42,7 @@ export class BrokerValues {
   }
 
   get(name: string): ConfigValue {
-    return this.read(brokerConfigs.expect(name))
+    return this.read(this.layers.catalog.brokerConfigs.expect(name))
   }
 
   /** Reads any key with a definition, including those of listeners. */
@@ -54,6 +57,10 @@ export class BrokerValues {
 
   isSet(name: string): boolean {
     return layeredText(this.layers, name) !== undefined
+  }
+
+  isSetForNode(name: string): boolean {
+    return Boolean(this.layers.file.get(name)) || this.layers.dynamicBroker.has(name)
   }
 
   flag(name: string): boolean {
@@ -93,19 +100,21 @@ export function toNumber(value: ConfigValue): number | null {
  * The valid dynamic configs. Unknown, read-only and invalid ones are dropped, because a wrong
  * record in the metadata log must not keep a node from starting.
  */
-export function usableDynamic(overrides: Overrides): { usable: Overrides; dropped: string[] } {
+export function usableDynamic(
+  catalog: ConfigCatalog,
+  overrides: Overrides,
+): { usable: Overrides; dropped: string[] } {
   const usable = new Map<string, string>()
   const dropped: string[] = []
   for (const [name, text] of overrides) {
-    const reason = unusable(name, text)
+    const reason = unusable(catalog.definitionOf(name), text)
     if (reason === undefined) usable.set(name, text)
     else dropped.push(`${name} is ignored: ${reason}`)
   }
   return { usable, dropped }
 }
 
-function unusable(name: string, text: string): string | undefined {
-  const definition = brokerDefinition(name)
+function unusable(definition: ConfigDefinition | undefined, text: string): string | undefined {
   if (definition === undefined) return 'no such config'
   if (definition.dynamic === 'read-only') return 'it cannot change on a running broker'
   try {

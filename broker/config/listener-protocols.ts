@@ -4,14 +4,14 @@
 import type { BrokerValues } from './layers.ts'
 import { ConfigError } from './value.ts'
 
-export const listenerProtocols = ['amqp', 'stomp', 'management', 'mqtt', 'registry'] as const
-export type ListenerProtocol = (typeof listenerProtocols)[number]
-
 export const protocolMapKey = 'samsa.listener.protocol.map'
 
 /** By listener name. Throws a ConfigError for an invalid entry. */
-export function readListenerProtocols(values: BrokerValues): ReadonlyMap<string, ListenerProtocol> {
-  const map = new Map<string, ListenerProtocol>()
+export function readListenerProtocols(values: BrokerValues): ReadonlyMap<string, string> {
+  const listenerProtocols = values.layers.catalog.listenerProtocols
+    .map(({ protocol }) => protocol)
+    .sort()
+  const map = new Map<string, string>()
   for (const entry of values.list(protocolMapKey)) {
     const [, name = '', text] = /^([^:\s]+)\s*:\s*(\S+)$/.exec(entry.toUpperCase()) ?? []
     const protocol = listenerProtocols.find((one) => one.toUpperCase() === text)

@@ -1,6 +1,6 @@
 // The configs of a listener: `listener.name.<name>.<key>` if set, otherwise the plain key.
 
-import { brokerConfigs } from './broker-configs.ts'
+import { coreConfigs } from './broker-configs.ts'
 import type { BrokerValues } from './layers.ts'
 import type { ConfigValue } from './value.ts'
 
@@ -23,7 +23,7 @@ export class ListenerValues {
     // Read even if overridden, so that a test can detect which plain keys are used.
     const shared = this.#values.get(name)
     const own = this.#prefix + name
-    return this.#values.isSet(own) ? this.#values.read(brokerConfigs.expect(name), own) : shared
+    return this.#values.isSet(own) ? this.#values.read(coreConfigs.expect(name), own) : shared
   }
 
   string(name: string): string | null {
@@ -44,6 +44,6 @@ export class ListenerValues {
   forMechanism(name: string, mechanism: string): ConfigValue {
     const shared = this.get(name)
     const own = `${this.#prefix}${mechanism.toLowerCase()}.${name}`
-    return this.#values.isSet(own) ? this.#values.read(brokerConfigs.expect(name), own) : shared
+    return this.#values.isSet(own) ? this.#values.read(coreConfigs.expect(name), own) : shared
   }
 }

@@ -3,11 +3,7 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import { type Endpoint, grpcListenerName } from '@samsa/controller/image'
 import type { BrokerValues } from './layers.ts'
-import {
-  type ListenerProtocol,
-  protocolMapKey,
-  readListenerProtocols,
-} from './listener-protocols.ts'
+import { protocolMapKey, readListenerProtocols } from './listener-protocols.ts'
 import { ConfigError } from './value.ts'
 
 type SecurityProtocol = Endpoint['securityProtocol']
@@ -16,7 +12,7 @@ export interface Listeners {
   /** The client listeners of the broker. Host '' means all addresses, port 0 any free port. */
   readonly broker: readonly Endpoint[]
   /** Of those that are not for Kafka's clients, by name. */
-  readonly protocols: ReadonlyMap<string, ListenerProtocol>
+  readonly protocols: ReadonlyMap<string, string>
   /** The listeners in controller.listener.names, for the controller's gRPC server. */
   readonly controller: readonly Endpoint[]
   /** The address of this node's controller for other nodes. */

@@ -41,10 +41,8 @@ export interface MemoryBudgets {
   readonly followerBytes: number
   /** The default of log.cleaner.dedupe.buffer.size; Kafka's is more than the rest of a node uses. */
   readonly cleanerMapBytes: number
-  /** The default of samsa.mqtt.retained.max.bytes. */
-  readonly mqttRetainedBytes: number
-  /** MQTT's reads of all partitions together; also its cache of them. */
-  readonly mqttReadBytes: number
+  /** What the limit leaves of each buffer, from 0 to 1: see `scaledBudget`. */
+  readonly bufferScale: number
   /** Indexes of held records that are open at once. Each takes 250 KB, and up to 2 MB of cache. */
   readonly heldIndexes: number
 }
@@ -92,8 +90,7 @@ export const unlimited: MemoryBudgets = {
   grpcResponseBytes: 64 * MiB,
   followerBytes: 8 * MiB,
   cleanerMapBytes: 32 * MiB,
-  mqttRetainedBytes: 128 * MiB,
-  mqttReadBytes: 16 * MiB,
+  bufferScale: 1,
   heldIndexes: 2_048,
 }
 
@@ -105,8 +102,7 @@ export function memoryBudgets(limitBytes: number | null): MemoryBudgets {
   if (limitBytes === null) return unlimited
   const heapBytes = Math.floor(limitBytes / 2 / MiB) * MiB
   const scale = Math.min(1, (limitBytes - heapBytes - fixedBytes) / buffersBytesMax)
-  // Each has room for two batches of the default size: one can arrive while another is worked on.
-  const share = (bytes: number) => Math.max(2 * MiB + 64 * KiB, Math.floor(bytes * scale))
+  const share = (bytes: number) => scaledBudget({ bufferScale: scale }, bytes)
   const { network } = unlimited
   const ampleBytes = share(network.ampleBytes)
   return {
@@ -133,10 +129,17 @@ export function memoryBudgets(limitBytes: number | null): MemoryBudgets {
     // Small beside the others, and the speed of replication depends on it.
     followerBytes: Math.min(unlimited.followerBytes, share(unlimited.followerBytes * 4)),
     cleanerMapBytes: share(unlimited.cleanerMapBytes),
-    mqttRetainedBytes: share(unlimited.mqttRetainedBytes),
-    mqttReadBytes: share(unlimited.mqttReadBytes),
+    bufferScale: scale,
     heldIndexes: Math.min(unlimited.heldIndexes, Math.floor(limitBytes / (4 * MiB))),
   }
+}
+
+/**
+ * The budget of a buffer that would take `bytes` without a memory limit. It has room for two
+ * batches of the default size: one can arrive while another is worked on.
+ */
+export function scaledBudget({ bufferScale }: Pick<MemoryBudgets, 'bufferScale'>, bytes: number) {
+  return Math.max(2 * MiB + 64 * KiB, Math.floor(bytes * bufferScale))
 }
 
 /** Why no node can work under this limit; null if it can. */

@@ -1,17 +1,17 @@
 // Finds the broker config that a mistyped name was meant to be.
 
-import { brokerConfigs } from './broker-configs.ts'
+import type { ConfigTable } from './definition.ts'
 import { nameCharsMax } from './limits.ts'
 
 /** Whether at most two letters are wrong. */
-export function isMistyped(name: string): boolean {
+export function isMistyped(brokerConfigs: ConfigTable, name: string): boolean {
   const isNear = (known: string) =>
     Math.abs(known.length - name.length) <= 2 && editDistance(name, known) <= 2
   return brokerConfigs.definitions.some((definition) => isNear(definition.name))
 }
 
 /** The known key with the smallest edit distance. */
-export function nearestName(text: string): string {
+export function nearestName(brokerConfigs: ConfigTable, text: string): string {
   const name = text.slice(0, nameCharsMax)
   let nearest = ''
   let fewest = Number.POSITIVE_INFINITY

@@ -2,6 +2,7 @@
 // `key=value` overrides from the command line. Checks it, and finds all problems in one pass.
 
 import { type BrokerConfig, resolveBrokerConfig } from './broker-config.ts'
+import type { ConfigCatalog } from './catalog.ts'
 import { brokerConfigProblems } from './cross-checks.ts'
 import { Findings } from './findings.ts'
 import { checkKeys } from './key-checks.ts'
@@ -20,6 +21,7 @@ import { Settings } from './sources/settings.ts'
 import { ConfigError } from './value.ts'
 
 export interface ConfigSource {
+  readonly catalog: ConfigCatalog
   /** The text of a server.properties; null to read the machine's environment instead. */
   readonly text: string | null
   /** `key=value`, in order; they take precedence over the text. */
@@ -62,20 +64,20 @@ export function examineBrokerConfig(
 }
 
 function read(source: ConfigSource, findings: Findings) {
-  const { text, machine, memoryLimitBytes = null } = source
-  const settings = new Settings(findings)
+  const { catalog, text, machine, memoryLimitBytes = null } = source
+  const settings = new Settings(findings, (key) => catalog.definitionOf(key) !== undefined)
   const isOfEnvironment = text === null && machine !== undefined
   const image = isOfEnvironment ? readEnvironment(settings, machine) : undefined
   settings.addProperties(text ?? '')
   settings.addOverrides(source.overrides ?? [])
   fillPlaceholders(settings, machine)
-  checkKeys(settings)
+  checkKeys(settings, catalog)
   const initial = source.initialControllers ?? image?.initialControllers
   if (isOfEnvironment) addDefaults(settings, machine, { namesControllers: initial !== undefined })
   completeIdentity(settings)
   if (initial !== undefined) findings.attempt(null, () => addInitialControllers(settings, initial))
 
-  const layers = () => ({ ...fileLayer(settings.texts()), memoryLimitBytes })
+  const layers = () => ({ ...fileLayer(catalog, settings.texts()), memoryLimitBytes })
   checkEachListener(new BrokerValues(layers()), findings)
   let config = resolveBrokerConfig(layers())
   const listeners = listenersWithoutPlainUsers(config)

@@ -1,8 +1,7 @@
 // Kafka's rules for the configs of a tiered topic (KIP-405, KIP-950), with its messages. The rule
 // for turning tiering off is the controller's, which knows the configs before the change.
 
-import { offsetsTopic, shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
-import { type Overrides, toNumber } from './layers.ts'
+import { toNumber } from './layers.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
 type ValueOf = (name: string) => ConfigValue
@@ -63,10 +62,4 @@ export function checkTiering(value: ValueOf, isAvailable: boolean): void {
         'remote storage.',
     )
   }
-}
-
-export function refuseTieredState(topic: string, overrides: Overrides): void {
-  if (![offsetsTopic, transactionTopic, shareStateTopic].includes(topic)) return
-  if (overrides.get('remote.storage.enable')?.trim().toLowerCase() !== 'true') return
-  throw new ConfigError(`${topic} cannot be tiered: its coordinators need all of it on the disk.`)
 }

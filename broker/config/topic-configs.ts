@@ -11,7 +11,7 @@ import {
   schemaValidation,
 } from './schema-validation.ts'
 import { topicConfigs as rows } from './tables/per-topic-configs.ts'
-import { checkTiering, type TopicTiering, topicTiering } from './tiered-topics.ts'
+import { type TopicTiering, topicTiering } from './tiered-topics.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
 export const topicConfigs = new ConfigTable(rows)
@@ -293,7 +293,9 @@ export function validateTopicOverrides(broker: BrokerConfig, overrides: Override
   checkDelivery(broker, overrides)
   checkBacklog((name) => topicValue(broker, overrides, name))
   checkSchemaValidation((name) => topicValue(broker, overrides, name))
-  checkTiering((name) => topicValue(broker, overrides, name), broker.tiering.isOn)
+  for (const section of broker.catalog.sections) {
+    section.checkTopic?.(broker.of(section), (name) => topicValue(broker, overrides, name))
+  }
 }
 
 /** Whether the target exists is for the controller to check: controller/delivery-target.ts. */

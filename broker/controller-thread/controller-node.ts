@@ -10,7 +10,6 @@ import { QuorumController } from '@samsa/controller/quorum-controller'
 import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
 import { type QuorumIdentity, quorumReplaced, replaces } from '@samsa/controller/recovery/quorum-id'
 import { hasAllCopies, hasLostCopies } from '@samsa/controller/replication/internal-copies'
-import { schemasCopies } from '@samsa/controller/schemas-topic'
 import { BrokerSessions } from '@samsa/controller/service/broker-sessions'
 import {
   ControllerService,
@@ -19,7 +18,6 @@ import {
 import { MetadataFeed } from '@samsa/controller/service/metadata-feed'
 import { TappedLog } from '@samsa/controller/service/tapped-log'
 import { defaultSessionOptions } from '@samsa/controller/sessions/events'
-import { queueCopies } from '@samsa/controller/topology/state'
 import type { Address } from '@samsa/proto/address'
 import { Raft } from '@samsa/proto/grpc/gen/raft'
 import type { Logger } from '@samsa/proto/logger'
@@ -28,12 +26,12 @@ import { voterId } from '@samsa/raft/core/types'
 import { probe } from '@samsa/raft/grpc/probe'
 import { applyChanges, replaceOverrides } from '../config/alter.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
-import { internalTopicCopies } from '../config/internal-topics.ts'
-import { mqttCopies } from '../config/mqtt.ts'
+import { coreTopicCopies } from '../config/tables/internal-topics.ts'
 import type { DirectoryLock } from '../disk/disk.ts'
 import type { DirectoryLease } from '../disk/lease/directory-lease.ts'
 import { lockAndLease, waitingForLease } from '../disk/lease/leased-disk.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
+import { features } from '../features/table.ts'
 import { controllerEndpoints } from '../node/endpoints.ts'
 import { firstCredentials } from '../node/first-credentials.ts'
 import { metadataLogPath } from '../node/metadata-log-path.ts'
@@ -371,10 +369,8 @@ export class ControllerNode {
     const desired = () => {
       const image = this.#controller.image()
       return [
-        ...internalTopicCopies(config),
-        ...queueCopies(image),
-        ...mqttCopies(image),
-        ...schemasCopies(image),
+        ...coreTopicCopies(config.values),
+        ...features.flatMap((feature) => feature.topicCopies?.(image) ?? []),
       ]
     }
     const rounds = new CopiesRounds({
@@ -451,6 +447,7 @@ export class ControllerNode {
       newUuid: randomUuid,
       nowMs: systemClock.nowMs,
       configRules: {
+        isInternalTopic: (name) => config.internalTopics.has(name),
         change: (...change) => applyChanges(config, ...change),
         replace: (...replacement) => replaceOverrides(config, ...replacement),
       },

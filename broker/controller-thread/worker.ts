@@ -7,6 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import type { Logger } from '@samsa/proto/logger'
 import { resolveBrokerConfig } from '../config/broker-config.ts'
 import { fileLayer } from '../config/layers.ts'
+import { catalog } from '../features/table.ts'
 import { openKeys } from '../node/node-keys.ts'
 import { ControllerNode } from './controller-node.ts'
 import {
@@ -64,7 +65,7 @@ function goFirst(): void {
 async function run(): Promise<void> {
   goFirst()
   const { settings, ...identity } = workerData as ControllerThreadData
-  const config = resolveBrokerConfig(fileLayer(settings))
+  const config = resolveBrokerConfig(fileLayer(catalog, settings))
   // Threads cannot share loaded keys, so this one reads the controllers' key files itself.
   const nodeSecurity = { ...config.nodeSecurity, brokers: null }
   const keys = await openKeys({ nodeId: config.nodeId, nodeSecurity }, logger)

@@ -2,7 +2,7 @@
 // other nodes to the partitions that are led here. Each batch is appended exactly once.
 
 import type { MetadataImage } from '@samsa/controller/image'
-import { delayedTopic, isInternalTopic, traceTopic } from '@samsa/controller/topic-names'
+import type { InternalTopics } from '../config/internal-topics.ts'
 import {
   type AppendedOnce,
   type AppendOnceOptions,
@@ -16,6 +16,7 @@ import type { BrokerCalls } from './broker-calls.ts'
 
 export interface OwnAppendsOptions extends Pick<AppendOnceOptions, 'appends'> {
   readonly nodeId: number
+  readonly internalTopics: InternalTopics
   readonly image: () => MetadataImage
   readonly replicas: Pick<ReplicaManager, 'writable'>
   readonly calls: BrokerCalls
@@ -57,7 +58,7 @@ export class OwnAppends {
 
   async #appendHere(request: AppendOnceRequest): Promise<AppendedOnce> {
     const { name } = this.#here.topic(request.topicId) ?? { name: '' }
-    if (isInternalTopic(name) && name !== traceTopic && name !== delayedTopic) {
+    if (this.#options.internalTopics.get(name)?.writer === 'leader') {
       throw new BrokerError('INVALID_TOPIC_EXCEPTION', 'only coordinators write to this topic')
     }
     return appendOnce(request, this.#here)

@@ -11,23 +11,15 @@ import { channelOptions } from '@samsa/proto/grpc/options'
 import { status } from '@samsa/proto/grpc/status-codes'
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { BrokerConfig } from '../config/broker-config.ts'
-import { BucketError } from '../features/tiering/bucket/bucket.ts'
-import { BucketThread } from '../features/tiering/bucket/bucket-thread.ts'
-import { claimRecovery, type RecoveryClaim } from '../features/tiering/recoveries.ts'
+import type { RecoveryClaim } from '../features/feature.ts'
+import { features } from '../features/table.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 
 const timeoutMs = 120_000
-const nameForm = /^[\w-]{1,255}$/
 
-async function claimHere({ bucket }: BrokerConfig, claim: RecoveryClaim): Promise<number> {
-  if (bucket === null) return 0
-  if (!nameForm.test(claim.name)) throw new BucketError('that is no name of a cluster')
-  const thread = new BucketThread(bucket)
-  try {
-    return await claimRecovery(thread, claim)
-  } finally {
-    await thread.close()
-  }
+async function claimHere(config: BrokerConfig, claim: RecoveryClaim): Promise<number> {
+  const storage = features.find((feature) => feature.claimRecovery !== undefined)
+  return (await storage?.claimRecovery?.(config, claim)) ?? 0
 }
 
 export function serveClaims(server: GrpcServer, config: BrokerConfig): void {

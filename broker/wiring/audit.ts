@@ -8,13 +8,13 @@ import type { Logger } from '@samsa/proto/logger'
 import type { AuditLine } from '../access/audit/event.ts'
 import { type AuditRecord, TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { createInternalTopic } from '../config/create-internal-topic.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerCalls } from '../peer/broker-calls.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import type { AuditLog } from './audit-log.ts'
-import { createOwnTopic } from './own-topic.ts'
 
 export interface AuditTopicOptions {
   readonly file: BrokerConfig
@@ -24,9 +24,6 @@ export interface AuditTopicOptions {
   readonly log: AuditLog
   readonly logger: Logger
 }
-
-/** Enough for weeks in an ordinary cluster; otherwise retention.ms applies. */
-const retentionBytes = 1024 * 1024 * 1024
 
 export class AuditTopic {
   readonly #options: AuditTopicOptions
@@ -70,7 +67,7 @@ export class AuditTopic {
 
   #create(): Promise<void> {
     const { client, file } = this.#options
-    return createOwnTopic({ name: auditTopic, retentionBytes, file, image: this.#image(), client })
+    return createInternalTopic(auditTopic, file, client)
   }
 
   async close(): Promise<void> {

@@ -6,7 +6,7 @@ import { supportedFeatures } from '@samsa/controller/features'
 import { type Endpoint, registeredDirectories } from '@samsa/controller/image'
 import type { RegisterInit } from '@samsa/proto/grpc/gen/controller'
 import { nodeDisk } from '../disk/node-disk.ts'
-import type { Tiering } from '../features/tiering/tiering.ts'
+import { features } from '../features/table.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { NetworkServer } from '../network/server.ts'
 import { descriptorShares } from '../node/descriptor-shares.ts'
@@ -24,18 +24,17 @@ import { expireInBackground } from '../queues/share-groups/expiry.ts'
 import { collectAll } from '../runtime/garbage.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeClientServer } from './client-server.ts'
+import { Features } from './features.ts'
 import { holdRecords } from './held.ts'
 import { MetadataChanges } from './metadata-changes.ts'
 import { keepCopies, serveCurrentCopy } from './metadata-copy.ts'
 import { registerBrokerMetrics } from './metrics.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
-import { makeProtocolServers } from './protocol-servers.ts'
 import { Replication } from './replication.ts'
 import { openListenerTls } from './security.ts'
 import { makeServices, type NodeServices } from './services.ts'
 import { followShareVersion } from './share-partitions.ts'
-import { makeTiering } from './tiering.ts'
 import { writeTraces } from './traces.ts'
 
 /** Time for requests in progress to be answered when the node stops. */
@@ -68,10 +67,11 @@ export class BrokerRole {
   readonly #changes: MetadataChanges
   readonly #session: BrokerSession
   readonly #opened: Opened
+  readonly #features: Features
   #logs: LogManager | null = null
   #replication: Replication | null = null
   #held: HeldTopics | null = null
-  #messaging: NodeServices['messaging'] | null = null
+  #services: NodeServices | null = null
   #server: NetworkServer | null = null
   #tls: Awaited<ReturnType<typeof openListenerTls>> = new Map()
   #endpoints: readonly Endpoint[] = []
@@ -95,6 +95,29 @@ export class BrokerRole {
       timers: systemTimers,
       logger,
     })
+    this.#features = this.#makeFeatures()
+  }
+
+  #makeFeatures(): Features {
+    const { config, image, client, time, ...parts } = this.#parts
+    const services = () => {
+      if (this.#services === null) throw new Error('the services are not there yet')
+      return this.#services
+    }
+    return new Features({
+      ...parts,
+      config: () => config.broker,
+      topicConfig: (topic) => config.topic(topic),
+      metadata: image,
+      controller: client,
+      brokerEpoch: () => this.#session.epoch,
+      isRegistered: () => this.#isRegistered(),
+      reachedMs: () => time.reachedMs(),
+      onFault: this.#options.onFault,
+      replicas: () => this.#replicas(),
+      services,
+      loadGateway: () => services().gateway.load(),
+    })
   }
 
   /**
@@ -106,16 +129,11 @@ export class BrokerRole {
     const [parts, opened] = [this.#parts, this.#opened]
     const { file, logger } = parts
     this.#changes.refreshConfig()
-    const { tiering, ...bucket } = makeTiering(parts, {
-      replicas: () => this.#replicas(),
-      brokerEpoch: () => this.#session.epoch,
-      isRegistered: () => this.#isRegistered(),
-    })
-    await opened.add(bucket.close)
+    await this.#features.create(features, opened)
     const descriptors = await descriptorShares(nodeDisk)
     const logs = await this.#openLogs(descriptors.logFiles)
     this.#phase = 'the partitions are being opened'
-    const replication = await this.#startReplication(logs, tiering)
+    const replication = await this.#startReplication(logs)
     const { patterns, coordinators, brokers, auditTopic, largeBatches } = parts
     for (const part of [patterns, coordinators, brokers, auditTopic, largeBatches]) {
       await opened.add(() => part.close())
@@ -123,9 +141,9 @@ export class BrokerRole {
     const services = makeServices(parts, {
       replicas: replication.replicas,
       held: () => this.#held,
-      isDiskFull: () => logs.full,
-      tiering,
+      features: this.#features,
     })
+    this.#services = services
     await this.#startQueues(services)
     const tls = await openListenerTls(parts.security)
     this.#tls = tls
@@ -136,16 +154,14 @@ export class BrokerRole {
     const grpcPort = await this.#openGrpc(services)
     await opened.add(() => replication.closeService())
     await opened.add(() => this.#leave())
-    this.#messaging = services.messaging
-    const { gateway, schemaService, validation, messaging, mqtt } = services
-    for (const part of [gateway, schemaService, validation, messaging, mqtt]) {
-      await opened.add(() => part.close())
+    for (const part of [services.gateway, ...this.#features.services]) {
+      await opened.add(() => part.close?.())
     }
     const server = makeClientServer({
       config: file,
       tls,
       services,
-      protocolServers: makeProtocolServers(services, logger),
+      protocolServers: this.#features.protocolServers(),
       metrics: parts.traffic,
       logger,
       descriptors,
@@ -161,18 +177,11 @@ export class BrokerRole {
     this.#session.start()
     await this.#session.unfenced()
     // No client may see a cluster that is half restored.
-    const restoreReport = await tiering.restore((phase) => {
-      this.#phase = phase
-    })
-    this.#phase = null
-    bucket.start(this.#options.onFault)
+    const restoreReport = (await this.#features.remoteStorage?.restore()) ?? []
     await untilHandedOver(parts, coordinators, { clock: systemClock, timers: systemTimers })
-    await services.messaging.start(this.#options.onFault)
-    services.mqtt.start(this.#options.onFault)
-    services.schemaService.start()
+    for (const service of this.#features.services) await service.start?.()
     await server.open()
     await opened.add(keepCopies(parts, logs))
-    await opened.add(services.mirrors.start(this.#options.onFault))
     await this.#tidyUpAfterStart(server)
     return { ports, grpcPort, restoreReport }
   }
@@ -193,7 +202,7 @@ export class BrokerRole {
   /** The reason why the broker is not ready to serve all its partitions; null if it is. */
   notReady(): string | null {
     if (this.#phase !== null) return this.#phase
-    const notServing = this.#session.notServing()
+    const notServing = this.#features.notReady() ?? this.#session.notServing()
     if (notServing !== null) return notServing
     if (this.#server?.isOpen !== true) return 'the listeners are being opened'
     if (this.#replication?.replicas.isCutOff === true) return 'the broker has lost the controllers'
@@ -229,7 +238,7 @@ export class BrokerRole {
     return logs
   }
 
-  async #startReplication(logs: LogManager, tiering: Tiering): Promise<Replication> {
+  async #startReplication(logs: LogManager): Promise<Replication> {
     const { nodeId, config, image, client, coordinators, grpc, logger } = this.#parts
     const replication = new Replication({
       nodeId,
@@ -238,7 +247,7 @@ export class BrokerRole {
       image,
       brokerEpoch: () => this.#session.epoch,
       isRegistered: () => this.#isRegistered(),
-      tiering,
+      tiering: this.#features.remoteStorage?.partitions,
       alterPartition: (request) => client.alterPartition(request),
       assignDirectories: (request) => client.assignDirectories(request),
       raiseLeaderEpoch: (request) => client.raiseLeaderEpoch(request),
@@ -271,7 +280,9 @@ export class BrokerRole {
 
   async #startQueues(services: NodeServices): Promise<void> {
     await this.#opened.add(followShareVersion(this.#parts.client, services.sharePartitions))
-    await this.#opened.add(watchBacklogs(services, this.#parts.logger))
+    await this.#opened.add(
+      watchBacklogs({ ...services, tiering: this.#features.remoteStorage }, this.#parts.logger),
+    )
     await this.#opened.add(expireInBackground(services, this.#parts))
     const traces = writeTraces(services, this.#parts)
     await this.#opened.add(traces.close)
@@ -325,8 +336,7 @@ export class BrokerRole {
    */
   async close(): Promise<void> {
     this.#opened.seal()
-    // A fenced node could not store the last acknowledgements of its consumers.
-    await this.#messaging?.drain()
+    for (const service of this.#features.services) await service.drain?.()
     if (this.#hasPeers()) await this.#session.shutDown(controlledShutdownMs)
     this.#phase = 'the node is stopping'
     await this.#opened.close()

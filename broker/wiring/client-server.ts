@@ -10,6 +10,7 @@ import type { LogManager } from '../log/log-manager.ts'
 import type { Connection, ConnectionService } from '../network/connection.ts'
 import { ConnectionRates } from '../network/connection-rates.ts'
 import { FrameError } from '../network/frame-reader.ts'
+import type { ProtocolServer } from '../network/protocol-server.ts'
 import { ProxyAcceptor } from '../network/proxy-acceptor.ts'
 import { NetworkServer } from '../network/server.ts'
 import {
@@ -31,7 +32,6 @@ import type { Services } from '../protocols/kafka/services.ts'
 import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { BrokerError } from '../runtime/errors.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import type { ProtocolServers } from './protocol-servers.ts'
 
 /** Kafka's Integer.MAX_VALUE, the default of several limits. */
 const unlimited = 2 ** 31 - 1
@@ -44,7 +44,8 @@ export interface ClientServerOptions {
   /** By name of the encrypted listeners. */
   readonly tls: ReadonlyMap<string, ListenerTls>
   readonly services: Services
-  readonly protocolServers: ProtocolServers
+  /** By the names of their protocols. */
+  readonly protocolServers: ReadonlyMap<string, ProtocolServer>
   readonly metrics: TrafficMetrics
   readonly logger: Logger
   readonly descriptors: DescriptorShares
@@ -59,7 +60,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
   const unserved = new UnservedClients(logger)
   const serverOf = (listener: string) => {
     const protocol = config.listenerProtocols.get(listener)
-    return protocol === undefined ? undefined : options.protocolServers[protocol]
+    return protocol === undefined ? undefined : options.protocolServers.get(protocol)
   }
   const server: NetworkServer = new NetworkServer({
     listeners: config.listeners.map(({ listener, host, port }) => ({

@@ -3,7 +3,7 @@
 
 import { hasHeldVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
-import { claimedMessage, isClaimed } from '@samsa/controller/schemas-topic'
+import type { InternalTopics } from '../config/internal-topics.ts'
 import type { LogConfig } from '../log/log-config.ts'
 import { ClientAppends, type ClientAppendsOptions } from '../partition/io/client-appends.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
@@ -11,10 +11,10 @@ import type { LargeBatches } from '../partition/unpacking-thread/large-batches.t
 import type { BrokerCalls } from '../peer/broker-calls.ts'
 import { OwnAppends } from '../peer/own-appends.ts'
 import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
-import { BrokerError } from '../runtime/errors.ts'
 
-export interface AppendsOptions extends Pick<ClientAppendsOptions, 'admitOf'> {
-  readonly checkSchemas: NonNullable<ClientAppendsOptions['checkSchemas']>
+export interface AppendsOptions
+  extends Pick<ClientAppendsOptions, 'admitOf' | 'checkSchemas' | 'checkTopic'> {
+  readonly internalTopics: InternalTopics
   readonly nodeId: number
   readonly image: () => MetadataImage
   readonly topicConfig: (topic: string) => LogConfig
@@ -26,14 +26,9 @@ export interface AppendsOptions extends Pick<ClientAppendsOptions, 'admitOf'> {
 
 /** Also serves the appends of other nodes. */
 export function makeAppends(options: AppendsOptions) {
-  const { replicas, largeBatches, metrics, image, topicConfig } = options
+  const { replicas, metrics, image, topicConfig } = options
   const appends = new ClientAppends({
-    largeBatches,
-    admitOf: (log, isCopy) => options.admitOf?.(log, isCopy),
-    checkSchemas: options.checkSchemas,
-    checkTopic(topic) {
-      if (isClaimed(image(), topic)) throw new BrokerError('POLICY_VIOLATION', claimedMessage)
-    },
+    ...options,
     mayWrite: (leading) => replicas.mayWrite({ leading }),
     onProduced: (topic, bytes, records) => metrics.onProduced(topic, bytes, records),
     holdContext: ({ deliveryTarget }) => ({

@@ -13,9 +13,9 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import type { OauthConfig } from '../config/listener-oauth.ts'
 import type { TlsConfig } from '../config/listener-tls.ts'
 import { nodeDisk } from '../disk/node-disk.ts'
+import { features } from '../features/table.ts'
 import { openNamed, tlsFiles } from '../node/named-files.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { queueResources } from './queue-resources.ts'
 
 export interface SecurityOptions {
   readonly file: BrokerConfig
@@ -126,9 +126,11 @@ export function makeAuthorizer({
   image,
 }: Pick<SecurityOptions, 'file' | 'image'>): Authorizer | null {
   if (!file.isAuthorized) return null
+  const resources = features.flatMap((feature) => feature.aclResources?.(image) ?? [])
   return new Authorizer({
     entries: () => image().accessControlEntries,
-    queueOf: queueResources(image),
+    internalTopics: file.internalTopics,
+    queueOf: (topic) => resources.map((resourceOf) => resourceOf(topic)).find(Boolean),
     superUsers: file.superUsers,
     allowIfNoneFound: file.allowEveryoneIfNoAclFound,
   })

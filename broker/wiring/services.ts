@@ -3,66 +3,48 @@
 import { supportedFeatures } from '@samsa/controller/features'
 import { Admissions } from '../access/security/admissions.ts'
 import { PasswordLogIn } from '../access/security/password/log-in.ts'
-import type { AskRegistry } from '../features/schemas/types.ts'
-import type { Tiering } from '../features/tiering/tiering.ts'
+import type { FeatureServices } from '../features/feature.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { serveEndOffsets } from '../peer/end-offsets.ts'
 import type { OwnAppends } from '../peer/own-appends.ts'
+import { AdminOperations } from '../protocols/kafka/admin/admin-operations.ts'
+import { alterStrayLogs } from '../protocols/kafka/admin/stray-logs.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { Lengths } from '../queues/backlog/lengths.ts'
 import { serveCountShares } from '../queues/share-groups/counts.ts'
-import { serveQueueGroups } from '../queues/share-groups/queue-groups.ts'
+import { isGroupIdTaken, serveQueueGroups } from '../queues/share-groups/queue-groups.ts'
 import { serveSettleShares } from '../queues/share-groups/settle.ts'
 import { makeDeadLetterTopics } from '../queues/share-partition/dead-letters/letter-topics.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
+import type { Features } from './features.ts'
 import { GatewayService } from './gateway.ts'
-import { makeManagement } from './management.ts'
-import { MessagingService } from './messaging.ts'
-import { MirrorService } from './mirrors.ts'
-import { MqttService } from './mqtt.ts'
 import { makeAppends } from './own-appends.ts'
 import type { BrokerParts } from './parts.ts'
-import { makeRegistryApi } from './registry-api.ts'
-import { makeSchemaValidation } from './schema-validation.ts'
-import { makeSchemaService, type SchemaService } from './schemas.ts'
 import { makeDelegationTokens, makeLogIn } from './security.ts'
 import { queueGroupsOptions } from './share-groups.ts'
 import { makeSharePartitions } from './share-partitions.ts'
 
-export interface NodeServices extends Services {
+export interface NodeServices extends Services, FeatureServices {
   /** Appends the node's own batches to any partition, through its leader. */
   readonly ownAppends: OwnAppends
-  readonly tiering: Tiering
-  readonly lengths: Lengths
-  readonly mirrors: MirrorService
   readonly gateway: GatewayService
-  readonly messaging: MessagingService
-  readonly mqtt: MqttService
-  readonly schemaService: SchemaService
-  readonly validation: ReturnType<typeof makeSchemaValidation>
 }
 
-type CoreServices = Omit<
-  NodeServices,
-  'mirrors' | 'gateway' | 'messaging' | 'mqtt' | 'schemaService'
->
-
-interface OpenedParts extends Pick<NodeServices, 'held' | 'tiering'> {
+interface OpenedParts extends Pick<NodeServices, 'held'> {
   readonly replicas: ReplicaManager
-  readonly isDiskFull: () => boolean
+  readonly features: Features
 }
 
 export function makeServices(
   parts: BrokerParts,
-  { replicas, held, tiering, isDiskFull }: OpenedParts,
+  { replicas, held, features }: OpenedParts,
 ): NodeServices {
-  const { nodeId, config, image, calls, largeBatches, logger } = parts
+  const { nodeId, config, image, calls, largeBatches, client } = parts
   const { groups, transactions } = parts.coordinators
   const lookUps = new LookUps(largeBatches)
-  const schemas = makeSchemaUsers(parts, lookUps, (...args) => onGateway.schemaService.ask(...args))
   const appends = makeAppends({
     nodeId,
     image,
@@ -71,32 +53,36 @@ export function makeServices(
     calls,
     largeBatches,
     metrics: parts.traffic,
-    checkSchemas: schemas.validation.check,
+    ...features.appendChecks(),
+    internalTopics: parts.file.internalTopics,
     admitOf: (log, isCopy) => shares.lengths.admitOf(log, isCopy),
   })
   const shares: Shares = makeShares(parts, { replicas, held, lookUps, ...appends })
-  const services: CoreServices = {
+  const access = makeAccess(parts)
+  const core = { config: () => config.broker, controller: client, replicas }
+  const operations = [{ row: alterStrayLogs, service: core }, ...features.adminOperations()]
+  return {
+    ...core,
     nodeId,
-    config: () => config.broker,
     topicConfig: (topic) => config.topic(topic),
     metadata: image,
-    controller: parts.client,
-    replicas,
     ...appends,
+    appendOnce: appends.ownAppends.append,
     lookUps,
     endOffsets: serveEndOffsets({ calls, image, replicas, lookUps }),
     matchPattern: parts.patterns.match,
     groups,
-    ...makeAccess(parts),
+    ...access,
+    adminOperations: new AdminOperations(operations, access),
     transactions: transactions.coordinator,
     transactionJoins: transactions.joins,
     producerIds: parts.producerIds,
     fetchSessions: parts.fetchSessions,
     ...shares,
-    management: (caller, request) => management(caller, request),
-    mqttAdmin: (...args) => onGateway.mqtt.admin(...args),
-    ...schemas,
-    tiering,
+    isGroupIdTaken: (groupId) => isGroupIdTaken(queueGroupsOptions(parts), groupId),
+    gateway: new GatewayService({ replicas, ...appends }, parts, (name) =>
+      features.openForCall(name),
+    ),
     held,
     clock: systemClock,
     timers: systemTimers,
@@ -105,9 +91,6 @@ export function makeServices(
     advertisedApis: advertised(handlers),
     supportedFeatures,
   }
-  const onGateway = makeGatewayUsers({ ...services, isDiskFull }, parts)
-  const management = makeManagement(services, onGateway.messaging, logger)
-  return { ...services, ...onGateway, mirrors: new MirrorService(services, parts, onGateway.mqtt) }
 }
 
 function makeAccess(parts: BrokerParts) {
@@ -171,36 +154,4 @@ function makeShares(
     settleShares: serveSettleShares({ calls, image, sharePartitions }),
     countShares: serveCountShares({ calls, replicas, sharePartitions, held }),
   }
-}
-
-function makeSchemaUsers(parts: BrokerParts, lookUps: LookUps, schemas: AskRegistry) {
-  const { audit, config, logger, image, registry: metrics } = parts
-  const time = { clock: systemClock, timers: systemTimers }
-  const topicConfig = (topic: string) => config.topic(topic)
-  return {
-    schemas,
-    registryApi: makeRegistryApi({ schemas, metrics, audit, logger, metadata: image }),
-    validation: makeSchemaValidation({ schemas, metrics, topicConfig, lookUps, ...time }),
-  }
-}
-
-/** Another node's first message loads the part that it is for. */
-function makeGatewayUsers(
-  services: CoreServices & Pick<OpenedParts, 'isDiskFull'>,
-  parts: BrokerParts,
-) {
-  const gateway: GatewayService = new GatewayService(services, parts, async (name) => {
-    await messaging.openIfUsed()
-    if (name.startsWith('mqtt-')) await mqtt.open()
-    else if (name.startsWith('schemas')) await schemaService.open()
-    else if (name !== 'appends' && name !== 'reads') await messaging.open()
-  })
-  const mqtt = new MqttService({ ...services, loadModel: () => messaging.load() }, parts, gateway)
-  const messaging: MessagingService = new MessagingService(
-    { ...services, mqtt: mqtt.side },
-    parts,
-    gateway,
-  )
-  const schemaService = makeSchemaService(services, parts, gateway)
-  return { gateway, messaging, mqtt, schemaService }
 }

@@ -5,8 +5,8 @@
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { Findings } from '../config/findings.ts'
-import { BucketThread } from '../features/tiering/bucket/bucket-thread.ts'
-import type { Variables } from '../features/tiering/bucket/s3/settings.ts'
+import type { Environment } from '../features/feature.ts'
+import { features } from '../features/table.ts'
 import { checkDirectories } from '../node/identity.ts'
 import { openEncryption } from '../node/logs.ts'
 import { openKeys } from '../node/node-keys.ts'
@@ -15,7 +15,7 @@ import { openOneListenerTls } from './security.ts'
 
 export async function checkStart(
   { config: file, clusterId }: { config: BrokerConfig; clusterId: string | undefined },
-  env: Variables | undefined,
+  env: Environment | undefined,
   findings: Findings,
 ): Promise<void> {
   const warn = (_: object, message: string) => findings.add(null, 'warning', message)
@@ -32,7 +32,8 @@ export async function checkStart(
     async () => (await openKeys(file, logger)).close(),
     async () => {
       const isNew = (await checkDirectories(file, clusterId)).clusterId === undefined
-      if (isNew && file.isBroker) await readBackups(file, env)
+      if (!isNew || !file.isBroker) return
+      for (const feature of features) await feature.checkFirstStart?.(file, env)
     },
     async () => tls && (await openHttpKeys(tls, { logger, emit() {} })).close(),
     async () => bearerTokenFile !== null && (await openTokens(bearerTokenFile, logger)),
@@ -40,16 +41,5 @@ export async function checkStart(
   ]
   for (const check of checks) {
     await check().catch((error: Error) => findings.add(null, 'refused', error.message))
-  }
-}
-
-/** Only a node that may have to restore needs its bucket in order to start. */
-async function readBackups({ bucket, tiering }: BrokerConfig, env?: Variables): Promise<void> {
-  if (bucket === null || (tiering.restoreFrom === null && !tiering.isNewIfEmpty)) return
-  const thread = new BucketThread(bucket, env)
-  try {
-    await thread.list('', '')
-  } finally {
-    await thread.close()
   }
 }

@@ -5,11 +5,11 @@ import { traceTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import { TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
+import { createInternalTopic } from '../config/create-internal-topic.ts'
 import type { ControllerClient } from '../peer/controller-client.ts'
 import { type TraceEvent, traceKey } from '../queues/trace/event.ts'
 import { TraceWriter } from '../queues/trace/trace-writer.ts'
 import { Counter, type MetricsRegistry } from '../runtime/prometheus.ts'
-import { createOwnTopic } from './own-topic.ts'
 import type { NodeServices } from './services.ts'
 
 export interface TracesWiring {
@@ -18,8 +18,6 @@ export interface TracesWiring {
   readonly registry: MetricsRegistry
   readonly logger: Logger
 }
-
-const retentionBytes = 1024 * 1024 * 1024
 
 export interface Traces {
   readonly emit: (event: TraceEvent) => void
@@ -39,10 +37,7 @@ export function writeTraces(
   const writer = new TraceWriter({
     topicId: async () => {
       const find = () => services.metadata().topicsByName.get(traceTopic)?.id
-      const image = services.metadata()
-      if (find() === undefined) {
-        await createOwnTopic({ name: traceTopic, retentionBytes, file, image, client })
-      }
+      if (find() === undefined) await createInternalTopic(traceTopic, file, client)
       return find()
     },
     append: ownAppends.append,

@@ -17,9 +17,9 @@ export function withProvided(
   warn: (warning: string) => void,
 ): Property[] {
   const findings = new Findings()
-  const settings = new Settings(findings)
+  const settings = new Settings(findings, (key) => known.includes(key))
   for (const { key, value } of properties) settings.set(key, { text: value })
-  fillPlaceholders(settings, thisMachine(env), (key) => known.includes(key))
+  fillPlaceholders(settings, thisMachine(env))
   if (findings.problems.length > 0) throw new UsageError(findings.problems.join('; '))
   for (const warning of findings.warnings) warn(warning)
   settings.delete('config.providers')

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { catalog } from '@samsa/broker/features/table'
 import { propertiesText } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
 import { thisMachine } from '../command/this-machine.ts'
@@ -38,7 +39,7 @@ export function controllerIdentity(configFile: string, env: Io['env']): Controll
 
 function load(configFile: string, env: Io['env']) {
   try {
-    return loadBrokerConfig({ text: read(configFile), machine: thisMachine(env) }).config
+    return loadBrokerConfig({ catalog, text: read(configFile), machine: thisMachine(env) }).config
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     throw new CommandError(`${configFile}: ${error.message}`, 2, { cause: error })

@@ -3,9 +3,9 @@
 
 import { existsSync, mkdirSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
-import { parseBucket } from '@samsa/broker/config/bucket'
 import { formatProperties, parseProperties } from '@samsa/broker/config/properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { parseBucket } from '@samsa/broker/features/tiering/config'
 import { CommandError, UsageError } from '../errors.ts'
 import { keyOf, logDirOf } from './dev-properties.ts'
 

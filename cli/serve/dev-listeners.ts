@@ -1,9 +1,8 @@
 // The listeners of `samsa dev` for other protocols than Kafka's: their options and ports.
 
-import type { ListenerProtocol } from '@samsa/broker/config/listener-protocols'
 import { type Io, write } from '../command/io.ts'
 import { integer, type OptionTable } from '../command/options.ts'
-import type { DevListener } from './dev-properties.ts'
+import type { DevListener, ListenerProtocol } from './dev-properties.ts'
 
 const table: Record<ListenerProtocol, { title: string; scheme: string; port: number }> = {
   amqp: { title: 'AMQP', scheme: 'amqp', port: 5672 },

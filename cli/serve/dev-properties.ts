@@ -3,7 +3,6 @@
 // that depend on the number of nodes are updated until the user changes them.
 
 import { join } from 'node:path'
-import type { ListenerProtocol } from '@samsa/broker/config/listener-protocols'
 
 const marker = '# Written by samsa dev.'
 const controllerListener = 'CONTROLLER'
@@ -12,6 +11,8 @@ const guestKey = 'samsa.guest.enable'
 const anonymousKey = 'samsa.mqtt.anonymous.listeners'
 
 /** For another protocol than Kafka's, after which it is named. */
+export type ListenerProtocol = 'amqp' | 'stomp' | 'management' | 'mqtt' | 'registry'
+
 export interface DevListener {
   readonly protocol: ListenerProtocol
   readonly port: number

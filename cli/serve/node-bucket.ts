@@ -9,6 +9,7 @@ import {
   doubtAbout,
   removeCluster,
 } from '@samsa/broker/features/tiering/clusters'
+import { bucketConfig } from '@samsa/broker/features/tiering/config'
 import type { Io } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { loadNodeConfig, type NodeConfigOptions } from './node-config.ts'
@@ -51,7 +52,7 @@ async function withNodeBucket<T>(
   { env, signal }: Io,
   use: (bucket: BucketThread, url: string) => Promise<T>,
 ): Promise<T> {
-  const access = loadNodeConfig(options, env).config.bucket
+  const access = loadNodeConfig(options, env).config.of(bucketConfig).bucket
   if (access === null) {
     throw new UsageError('name a bucket: s3://NAME/PREFIX, a folder, or --config with samsa.bucket')
   }

@@ -1,6 +1,5 @@
 // Reads a node's configuration from its file or the environment, for every command that needs it.
 
-import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import type { Findings } from '@samsa/broker/config/findings'
 import {
   type ConfigSource,
@@ -9,6 +8,7 @@ import {
   loadBrokerConfig,
 } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { catalog } from '@samsa/broker/features/table'
 import { propertiesText } from '@samsa/proto/text'
 import type { Io } from '../command/io.ts'
 import { readBounded, thisMachine } from '../command/this-machine.ts'
@@ -57,13 +57,13 @@ function withVariables(message: string): string {
 function sourceOf({ configFile, ...rest }: NodeConfigOptions, env: Io['env']): ConfigSource {
   for (const override of rest.overrides) {
     const [name = ''] = override.split('=', 1)
-    if (brokerDefinition(name.trim())?.type !== 'password') continue
+    if (catalog.definitionOf(name.trim())?.type !== 'password') continue
     const reason = 'would be seen in the list of processes'
     throw new CommandError(`${name} ${reason}: put it into ${configFile ?? 'a variable'}`, 2)
   }
   try {
     const text = configFile === undefined ? null : propertiesText(readBounded(configFile))
-    return { ...rest, text, machine: thisMachine(env) }
+    return { ...rest, catalog, text, machine: thisMachine(env) }
   } catch (error) {
     throw new CommandError(`cannot read the configuration: ${(error as Error).message}`, 2)
   }

@@ -6,6 +6,7 @@ import type { BrokerConfig } from '@samsa/broker/config/broker-config'
 import { limitText } from '@samsa/broker/config/memory-budgets'
 import type { LoadedConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { bucketConfig } from '@samsa/broker/features/tiering/config'
 import { needsRestart, type RunningNode, startNode } from '@samsa/broker/wiring/node'
 import { setTimeout } from '@samsa/proto/timers'
 import { type Io, write } from '../command/io.ts'
@@ -158,7 +159,8 @@ function readyLine(config: BrokerConfig, node: RunningNode): string {
   const memory = limitBytes === null ? '' : `, memory limit ${limitText(limitBytes)}`
   // Includes the process's own start-up time.
   const seconds = (performance.now() / 1000).toFixed(2)
-  const bucket = config.bucket === null ? '' : `, bucket ${config.bucket.url}`
+  const url = config.of(bucketConfig).bucket?.url
+  const bucket = url === undefined ? '' : `, bucket ${url}`
   const at = `${listeners.join(',')}${http}${bucket}`
   const native = `C module ${node.nativeModule}`
   return `samsa ready: node ${config.nodeId} at ${at}${memory}, in ${seconds} s, ${native}\n`

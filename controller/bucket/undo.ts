@@ -12,7 +12,6 @@ import {
 } from '../image.ts'
 import type { NewRecord } from '../records/record.ts'
 import type { Outcome } from '../requests.ts'
-import { isInternalTopic } from '../topic-names.ts'
 import { type DeletedTopic, type KeepTopic, type RemoteLog, remoteLogKey } from './fields.ts'
 import {
   cleared,
@@ -147,7 +146,7 @@ function causeOf(before: ConfigOverrides, after: ConfigOverrides): string | null
 export function withVersions<T>(
   image: MetadataImage,
   decision: Decision<T>,
-  context: Context,
+  context: Context & Pick<DecideContext, 'configRules'>,
   nowMs: number,
 ): Decision<T> {
   if (!hasFullLevel(image)) return decision
@@ -169,7 +168,9 @@ export function withVersions<T>(
     changed('broker', ''),
   ].map(defaultsIn)
   const topics = changes.has('broker:')
-    ? [...image.topicsByName.values()].filter(({ name }) => !isInternalTopic(name))
+    ? [...image.topicsByName.values()].filter(
+        ({ name }) => !context.configRules.isInternalTopic(name),
+      )
     : [...changes.keys()].flatMap(
         (key) => (key.startsWith('topic:') && image.topicsByName.get(key.slice(6))) || [],
       )

@@ -3,8 +3,8 @@
 // are adopted: they stay until the specification names them. If nothing has changed, it costs a
 // single call of ClusterAdmin.
 
+import { catalog } from '@samsa/broker/features/table'
 import { claimConfig, claimedConfigs } from '@samsa/controller/schemas-topic'
-import { isInternalTopic } from '@samsa/controller/topic-names'
 import { InputError } from '@samsa/kafka-client/client-error'
 import { plainValue } from '@samsa/kafka-client/config-units'
 import { configTexts, type SpecConfigs } from '../config-texts.ts'
@@ -69,7 +69,7 @@ function textOf(key: string, value: string): string {
 
 /** Why no resource may manage the topic; null if one may. */
 export function internalRefusal(name: string): string | null {
-  if (!isInternalTopic(name)) return null
+  if (!catalog.internalTopics.has(name)) return null
   return `${name} is an internal topic: the brokers manage it, by the cluster's spec.config`
 }
 

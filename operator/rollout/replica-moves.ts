@@ -2,7 +2,7 @@
 // changes. Pure. Uses the planner of `samsa partition`, with only the necessary moves, except in
 // planBalance.
 
-import { isInternalTopic } from '@samsa/controller/topic-names'
+import { catalog } from '@samsa/broker/features/table'
 import { type PlanBroker, PlanError } from '@samsa/kafka-client/plan/model'
 import { makePlan } from '@samsa/kafka-client/plan/plan'
 import type { BrokerFacts, Reassignment } from '../cluster/admin.ts'
@@ -43,7 +43,7 @@ export function planDrain(
     leaving,
     isMovable: ({ replicas }) => replicas.some((id) => leaving.includes(id)),
     replicationFactor: ({ topic, replicas }) =>
-      isInternalTopic(topic) ? Math.min(staying, replicas.length) : replicas.length,
+      catalog.internalTopics.has(topic) ? Math.min(staying, replicas.length) : replicas.length,
   })
 }
 

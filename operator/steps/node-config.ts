@@ -1,8 +1,8 @@
 // The configuration of nodes, and its check by the loader that they start with.
 
-import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { catalog } from '@samsa/broker/features/table'
 import { configTexts } from '../config-texts.ts'
 import { addressesOf, hostPlaceholder } from '../desired/addresses.ts'
 import { imageOf } from '../desired/image.ts'
@@ -13,7 +13,7 @@ import { memoryProblem } from './memory-limit.ts'
 import type { Pass } from './step.ts'
 
 export function isDynamicConfig(name: string): boolean {
-  return brokerDefinition(name)?.dynamic === 'cluster-wide'
+  return catalog.definitionOf(name)?.dynamic === 'cluster-wide'
 }
 
 export function nodeProperties(pass: Pass, node: ClusterNode): NodeProperties {
@@ -67,7 +67,7 @@ export function checkConfig(pass: Pass): ConfigVerdict {
     const { text, overrides: configured } = nodeProperties(pass, node)
     const overrides = configured.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
     try {
-      const { warnings } = loadBrokerConfig({ text, overrides })
+      const { warnings } = loadBrokerConfig({ catalog, text, overrides })
       for (const one of warnings) if (one.includes('has no effect here')) ignored.add(one)
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error

@@ -3,8 +3,8 @@
 // added. Until the list is updated the step plans again, and the plan for a balanced cluster is
 // empty.
 
-import { brokerDefinition } from '@samsa/broker/config/broker-configs'
-import { internalTopicCopies } from '@samsa/broker/config/internal-topics'
+import { coreTopicCopies } from '@samsa/broker/config/tables/internal-topics'
+import { catalog } from '@samsa/broker/features/table'
 import type { ClusterFacts } from '../cluster/admin.ts'
 import { configTexts } from '../config-texts.ts'
 import { annotationKeys, hasRole } from '../desired/names.ts'
@@ -113,15 +113,7 @@ async function spread(
 
 /** Replication factors of internal topics, as the controller derives them from the config. */
 function internalCopies(config: Pass['cluster']['spec']['config'] = {}): Map<string, number> {
-  const number = (name: string) => Number(config[name] ?? brokerDefinition(name)?.default)
-  const copies = internalTopicCopies({
-    offsetsTopicReplicationFactor: number('offsets.topic.replication.factor'),
-    transactionStateLogReplicationFactor: number('transaction.state.log.replication.factor'),
-    transactionStateLogMinIsr: number('transaction.state.log.min.isr'),
-    shareCoordinator: {
-      stateTopicReplicationFactor: number('share.coordinator.state.topic.replication.factor'),
-      stateTopicMinIsr: number('share.coordinator.state.topic.min.isr'),
-    },
-  })
+  const number = (name: string) => Number(config[name] ?? catalog.definitionOf(name)?.default)
+  const copies = coreTopicCopies({ number })
   return new Map(copies.map(({ topic, replicationFactor }) => [topic, replicationFactor]))
 }

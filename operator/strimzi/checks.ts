@@ -3,6 +3,7 @@
 
 import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { catalog } from '@samsa/broker/features/table'
 import { bootstrapServiceName, type ClusterNode, hasRole, podName } from '../desired/names.ts'
 import { planNodes } from '../desired/node-ids.ts'
 import { serverProperties } from '../desired/server-properties.ts'
@@ -67,7 +68,7 @@ function configProblem(cluster: KafkaCluster, nodes: readonly ClusterNode[]): st
   const facts = { cluster, controllers, clusterId: null, addresses: new Map() }
   try {
     for (const node of new Map(nodes.map((one) => [one.pool, one])).values()) {
-      loadBrokerConfig(serverProperties({ ...facts, node, isDynamic: () => false }))
+      loadBrokerConfig({ catalog, ...serverProperties({ ...facts, node, isDynamic: () => false }) })
     }
     return null
   } catch (error) {

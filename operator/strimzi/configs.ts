@@ -1,9 +1,9 @@
 // The configs of a Kafka or a KafkaTopic, without those that nodes would refuse or not act on.
 
-import { brokerDefinition } from '@samsa/broker/config/broker-configs'
 import { type ConfigDefinition, defaultText, parseConfig } from '@samsa/broker/config/definition'
 import { topicConfigs } from '@samsa/broker/config/topic-configs'
 import { ConfigError } from '@samsa/broker/config/value'
+import { catalog } from '@samsa/broker/features/table'
 import { forbiddenPrefixes } from '../resources/kafka-cluster.ts'
 import { compact, type Fields, type Plain } from './fields.ts'
 
@@ -12,7 +12,7 @@ const protective = /^(ssl|sasl|listener)\.|authoriz|principal|policy\.class|quot
 export function brokerConfigOf(config: Fields): Plain | undefined {
   const isOperators = (key: string) =>
     [...forbiddenPrefixes, 'config.providers'].some((prefix) => key.startsWith(prefix))
-  return configOf(config, (key) => (isOperators(key) ? undefined : brokerDefinition(key)))
+  return configOf(config, (key) => (isOperators(key) ? undefined : catalog.definitionOf(key)))
 }
 
 export function topicConfigOf(config: Fields): Plain | undefined {

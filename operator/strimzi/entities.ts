@@ -1,6 +1,6 @@
 // Turns Strimzi's KafkaTopics and KafkaUsers into ours.
 
-import { isInternalTopic } from '@samsa/controller/topic-names'
+import { catalog } from '@samsa/broker/features/table'
 import { topicConfigOf } from './configs.ts'
 import { compact, type Fields, type Plain } from './fields.ts'
 import { resourceOf, templateOf } from './metadata.ts'
@@ -10,7 +10,10 @@ import type { Source, Sources } from './sources.ts'
 export function convertTopic(source: Source, sources: Sources): Plain[] {
   const { name, spec, root } = source
   const topicName = spec.text('topicName') ?? name
-  if (isInternalTopic(topicName) || /^(__strimzi|strimzi\.cruisecontrol\.)/.test(topicName)) {
+  if (
+    catalog.internalTopics.has(topicName) ||
+    /^(__strimzi|strimzi\.cruisecontrol\.)/.test(topicName)
+  ) {
     return root.leaveAll('it is an internal topic of Kafka or Strimzi') ?? []
   }
   if (root.part('metadata').part('annotations').text('strimzi.io/managed') === 'false') {

@@ -15,6 +15,11 @@ import {
   tagged,
   taggedStruct,
 } from '../wire/types.ts'
+import {
+  adminOperationAnswer,
+  adminOperationRequest,
+  adminOperationTag,
+} from './admin-operation.ts'
 import { bucketAnswer, bucketQuery, bucketTag } from './bucket.ts'
 import { managementAnswer, managementRequest, managementTag } from './management.ts'
 import {
@@ -44,6 +49,9 @@ export const describeClusterRequest = message(
     }),
     samsaMqtt: tagged(mqttAdminTag, nullable(taggedStruct(mqttAdminRequest)), { default: null }),
     samsaRegistry: tagged(registryTag, nullable(taggedStruct(registryRequest)), { default: null }),
+    samsaOperation: tagged(adminOperationTag, nullable(taggedStruct(adminOperationRequest)), {
+      default: null,
+    }),
   },
 )
 
@@ -74,5 +82,8 @@ export const describeClusterResponse = message(
     }),
     samsaMqtt: tagged(mqttAdminTag, nullable(taggedStruct(mqttAdminAnswer)), { default: null }),
     samsaRegistry: tagged(registryTag, nullable(taggedStruct(registryAnswer)), { default: null }),
+    samsaOperation: tagged(adminOperationTag, nullable(taggedStruct(adminOperationAnswer)), {
+      default: null,
+    }),
   },
 )

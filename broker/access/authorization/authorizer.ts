@@ -3,12 +3,7 @@
 // last image.
 
 import type { AccessControlEntry } from '@samsa/controller/image'
-import {
-  auditTopic,
-  delayedTopic,
-  mqttRetainedTopic,
-  mqttSessionsTopic,
-} from '@samsa/controller/topic-names'
+import type { InternalTopics } from '../../config/internal-topics.ts'
 import {
   clusterResource,
   type Operation,
@@ -22,11 +17,6 @@ import {
 } from './acl.ts'
 import { AclIndex } from './acl-index.ts'
 
-/** They hold the messages of any queue, exchange or MQTT name. */
-const topicsOfCopies = [delayedTopic, mqttRetainedTopic, mqttSessionsTopic]
-/** Only open to principals with explicit rights. */
-const closedTopics = [auditTopic, ...topicsOfCopies]
-
 export interface Caller {
   /** In Kafka's form, `User:alice`. */
   readonly principal: string
@@ -35,6 +25,7 @@ export interface Caller {
 
 export interface AuthorizerOptions {
   readonly entries: () => ReadonlyMap<string, AccessControlEntry>
+  readonly internalTopics: Pick<InternalTopics, 'get'>
   /** The resource of the queue whose messages a topic holds under another name. */
   readonly queueOf?: (topic: string) => string | undefined
   readonly superUsers: ReadonlySet<string>
@@ -70,8 +61,9 @@ export class Authorizer {
     }
     if (!allowed && (found || !this.#options.allowIfNoneFound)) return false
     if (type !== 'TOPIC' || name[0] !== '_') return true
-    if (!allowed && closedTopics.includes(name)) return false
-    if (operation === 'READ' && topicsOfCopies.includes(name))
+    const readRight = this.#options.internalTopics.get(name)?.readRight ?? 'ordinary'
+    if (!allowed && readRight !== 'ordinary') return false
+    if (operation === 'READ' && readRight === 'explicit, or no denial')
       return this.#readsCopies(caller, name)
     const hasMessages = operation === 'READ' || operation === 'WRITE'
     const queue = hasMessages ? this.#options.queueOf?.(name) : undefined

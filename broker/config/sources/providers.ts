@@ -3,7 +3,6 @@
 // would become a password that everyone who has seen the file knows.
 
 import { join, resolve, sep } from 'node:path'
-import { brokerDefinition } from '../broker-configs.ts'
 import { shownName } from '../findings.ts'
 import { fromJava } from '../java-pattern.ts'
 import { placeholdersMax, providedCharsMax } from '../limits.ts'
@@ -37,11 +36,7 @@ const providers: ReadonlyMap<string, Provider> = new Map([
 ])
 
 /** Also takes the providers' own keys out of the settings. */
-export function fillPlaceholders(
-  settings: Settings,
-  machine: Machine | undefined,
-  isKnown = (key: string) => brokerDefinition(key) !== undefined,
-): void {
+export function fillPlaceholders(settings: Settings, machine: Machine | undefined): void {
   const { findings } = settings
   const names = new Set(settings.list(providersKey))
   const own = takeOwnKeys(settings, names)
@@ -69,7 +64,7 @@ export function fillPlaceholders(
       }
     })
   for (const [key, setting] of settings.entries()) {
-    if (!isKnown(key)) continue
+    if (!settings.isKnown(key)) continue
     const name = setting.variable ?? key
     if (providersIn(setting.text).some((one) => !names.has(one))) {
       const message = `${shownName(key)} is taken literally: ${providersKey} lacks its provider`

@@ -1,6 +1,5 @@
 // The settings of a node as text, while they are gathered from their sources.
 
-import { brokerDefinition } from '../broker-configs.ts'
 import type { Findings } from '../findings.ts'
 import { parseProperties } from '../properties.ts'
 
@@ -15,17 +14,19 @@ export interface Setting {
 
 export class Settings {
   readonly findings: Findings
+  /** Whether a key is the name of a config. Any other may be a line of a secret. */
+  readonly isKnown: (key: string) => boolean
   readonly #settings = new Map<string, Setting>()
   readonly #refused = new Set<string>()
 
-  constructor(findings: Findings) {
+  constructor(findings: Findings, isKnown: Settings['isKnown']) {
+    this.isKnown = isKnown
     this.findings = findings
   }
 
   addProperties(text: string): void {
     for (const { key, value, line } of parseProperties(text)) {
-      // An unknown key may be a line of a secret.
-      if (this.#settings.has(key) && brokerDefinition(key) !== undefined) {
+      if (this.#settings.has(key) && this.isKnown(key)) {
         this.findings.add(key, 'warning', `${key} is given again on line ${line}, which wins`)
       }
       this.set(key, { text: value, line })

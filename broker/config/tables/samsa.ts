@@ -1,6 +1,6 @@
 // Samsa's own broker configs. All start with `samsa.`.
 
-import { atLeast, hostAndPort, listOf, mqttExchangeRules, mqttRules, oneOf } from '../checks.ts'
+import { atLeast, hostAndPort, listOf, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
 
 /** The kinds of audit events. */
@@ -33,38 +33,6 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     check: listOf({ empty: 'allowed' }),
     dynamic: 'cluster-wide',
     effective: 'Web pages that may connect by WebSocket, as https://HOST[:PORT]; * for all.',
-  }),
-  int('samsa.consumer.timeout.ms', 1_800_000, 'medium', {
-    check: atLeast(0),
-    dynamic: 'cluster-wide',
-    effective: 'Time for a consumer of AMQP or STOMP to acknowledge a message; 0: no limit.',
-  }),
-  list('samsa.mqtt.anonymous.listeners', [], 'medium', {
-    check: listOf({ empty: 'allowed' }),
-    effective: 'MQTT listeners that admit clients without a log-in, as User:ANONYMOUS.',
-  }),
-  list('samsa.mqtt.rules', [], 'medium', {
-    check: mqttRules,
-    dynamic: 'cluster-wide',
-    effective:
-      'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; only as a dynamic config.',
-  }),
-  list('samsa.mqtt.exchange.rules', [], 'medium', {
-    check: mqttExchangeRules,
-    dynamic: 'cluster-wide',
-    effective: 'Exchanges that MQTT names lead to and come from, as FILTER=EXCHANGE[@VHOST].',
-  }),
-  long('samsa.mqtt.session.expiry.ms', -1, 'medium', {
-    check: atLeast(-1),
-    dynamic: 'cluster-wide',
-    effective:
-      'Time offline after which an MQTT session ends that has no expiry of its own; -1: never.',
-  }),
-  long('samsa.mqtt.retained.max.bytes', 134_217_728, 'low', {
-    check: atLeast(0),
-    dynamic: 'cluster-wide',
-    effective:
-      'Memory for retained messages; more are not sent. Unless set, less under a memory limit.',
   }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,

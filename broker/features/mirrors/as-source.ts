@@ -5,28 +5,23 @@ import { configOverrides, isFollowing, type MetadataImage } from '@samsa/control
 import { groupsIn, mqttRulesConfig } from '@samsa/controller/mirrors/configs'
 import { canFollowEverything } from '@samsa/controller/mirrors/state'
 import { encodeRecord } from '@samsa/controller/records/record'
-import {
-  delayedTopic,
-  mqttRetainedTopic,
-  schemasTopic,
-  transactionTopic,
-} from '@samsa/controller/topic-names'
+import { schemasTopic, transactionTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
+import type { InternalTopics } from '../../config/internal-topics.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { PasswordMarks } from './source-users.ts'
-
-/** The internal topics that follow, with what they hold. */
-export const followedInternals: ReadonlyMap<string, string> = new Map([
-  [delayedTopic, 'the messages of delayed exchanges'],
-  [mqttRetainedTopic, "MQTT's retained messages"],
-])
 
 type Encoded = Pick<MirrorSourceAnswer, 'edition' | 'definitions'>
 
 export class AsSource {
   readonly #encoded = new WeakMap<MetadataImage['definitions'], Promise<Encoded>>()
   readonly #marks = new PasswordMarks()
+  readonly #mirroredTopics: readonly string[]
+
+  constructor(internalTopics: InternalTopics) {
+    this.#mirroredTopics = internalTopics.all().flatMap((row) => (row.isMirrored ? row.name : []))
+  }
 
   async answer(image: MetadataImage, knownEdition: string): Promise<MirrorSourceAnswer> {
     const encoding = this.#encoded.get(image.definitions) ?? encoded(image)
@@ -40,7 +35,7 @@ export class AsSource {
       mirrorIds: mirrors.map(({ id }) => id).filter((id) => id !== ''),
       followedGroups: groupsIn(mirrors.flatMap(({ configKeys }) => configKeys)),
       mqttRules: configOverrides(image, 'broker', '').get(mqttRulesConfig) ?? '',
-      internalTopics: [...followedInternals.keys(), schemasTopic].filter((name) =>
+      internalTopics: [...this.#mirroredTopics, schemasTopic].filter((name) =>
         image.topicsByName.has(name),
       ),
       staying: stayingIn(image),

@@ -5,7 +5,7 @@ import { isTiered } from '@samsa/controller/bucket/state'
 import { configOverrides, type MetadataImage, type MirrorImage } from '@samsa/controller/image'
 import { isOwnConfig } from '@samsa/controller/mirrors/state'
 import type { SourceTopic } from '@samsa/controller/requests'
-import { isInternalTopic, schemasTopic } from '@samsa/controller/topic-names'
+import { schemasTopic } from '@samsa/controller/topic-names'
 import { InputError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
 import { resourceTypes } from '@samsa/kafka-client/configs'
@@ -13,7 +13,6 @@ import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { readableHeld } from '@samsa/kafka-client/held'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { followedInternals } from './as-source.ts'
 import type { MirrorContext } from './context.ts'
 import { followedConfigs, keepingConfigs } from './followed-configs.ts'
 import { configsPerRequestMax } from './limits.ts'
@@ -33,9 +32,13 @@ type Settings = Pick<MirrorImage, 'name' | 'pattern'> & Omit<ExtrasRead, 'leftOu
 
 /** The topics that can be mirrored, and the names of those that the pattern chooses. */
 export async function listTopics(source: Source, settings: Settings, context: MirrorContext) {
-  const internals = settings.extras?.internalTopics.filter((one) => followedInternals.has(one))
+  const { internalTopics } = context.config()
+  const internals = settings.extras?.internalTopics.filter(
+    (one) => internalTopics.get(one)?.isMirrored,
+  )
   const all = (await source.topics(null)).filter(
-    ({ name, isInternal }) => internals?.includes(name) || !(isInternal || isInternalTopic(name)),
+    ({ name, isInternal }) =>
+      internals?.includes(name) || !(isInternal || internalTopics.has(name)),
   )
   const names = all.map(({ name }) => name)
   const { problem, texts } = await context.matchPattern(settings.pattern, names)
@@ -52,13 +55,14 @@ export async function readTopics(
   const { name: mirror, extras, rejoining } = settings
   const { all, matching } = await listTopics(source, settings, context)
   const { mirrorTopics, topicsByName } = context.metadata()
+  const { internalTopics } = context.config()
   const found: SourceTopics = { topics: [], holding: [], leftOut: [], problems: [] }
   const chosen = all.filter(({ name }) => {
     if (rejoining?.has(name)) return true
     const known = mirrorTopics.get(name)
     if (known?.mirror === mirror) return known.state === 'mirroring' || known.state === 'paused'
     const isTaken = known !== undefined || topicsByName.has(name)
-    if (isTaken && matching.has(name) && !followedInternals.has(name)) {
+    if (isTaken && matching.has(name) && !internalTopics.get(name)?.isMirrored) {
       const fix = 'delete it, take it out of the pattern, or use --fail-back'
       found.problems.push(`topic ${name} exists here: ${fix}`)
     }
@@ -66,10 +70,10 @@ export async function readTopics(
   })
   const names = new Set(chosen.map(({ name }) => name))
   const isMirrored = (name: string) => names.has(name) || mirrorTopics.get(name)?.mirror === mirror
-  for (const [name, what] of followedInternals) {
+  for (const { name, contents } of internalTopics.all().filter((row) => row.isMirrored)) {
     if (!extras?.internalTopics.includes(name) || isMirrored(name)) continue
     const why = topicsByName.has(name) ? 'this cluster has its own' : mustCover(name)
-    found.leftOut.push(`${what}: ${why}`)
+    found.leftOut.push(`${contents}: ${why}`)
   }
   const hasSchemas =
     extras?.internalTopics.includes(schemasTopic) || all.some(({ name }) => name === schemasTopic)

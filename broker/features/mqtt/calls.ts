@@ -1,5 +1,5 @@
-// MQTT's rows of the table of calls between brokers (see peer/calls.ts). Every node loads this file
-// at its start, so it imports only types of the feature.
+// MQTT's rows of the table of calls between brokers (see peer/calls.ts).
+// A node loads this file for any call, so it imports only types of the feature.
 
 import type { MqttPage, SessionInfo } from '@samsa/proto/kafka/mqtt-admin'
 import {

@@ -6,10 +6,10 @@ import { mqttVersion } from '@samsa/controller/features'
 import type { Outcome } from '@samsa/controller/requests'
 import { mqttTopic } from '@samsa/controller/topic-names'
 import type { BrokerConfig } from '../../config/broker-config.ts'
-import { mqttTopics, newMqttTopic } from '../../config/mqtt.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
+import { mqttConfig } from './config.ts'
 import { LogFeed } from './feed/log-feed.ts'
 import { LossWarnings, type LossWarningsOptions } from './feed/loss-warnings.ts'
 import { Namings } from './feed/namings.ts'
@@ -19,6 +19,7 @@ import { Routes } from './feed/routes.ts'
 import type { Feed } from './feed/types.ts'
 import { Retained, type RetainedOptions } from './retained/retained.ts'
 import type { Counts } from './sys-stats.ts'
+import { mqttTopics, newMqttTopics } from './topics.ts'
 
 type Own = 'routes' | 'leaders' | 'reader' | 'namings' | 'onMissingTopic' | 'budgetBytes'
 
@@ -42,7 +43,7 @@ export class MqttLog {
   constructor(options: MqttLogOptions) {
     this.#options = options
     this.#leaders = new Leaders(options)
-    const budgetBytes = options.config().memory.mqttReadBytes
+    const budgetBytes = options.config().of(mqttConfig).readBytesMax
     const [routes, leaders] = [this.#routes, this.#leaders]
     const namings = new Namings({ ...options, routes, ask: (id) => this.#retained.namingOf(id) })
     const shared = { ...options, budgetBytes, routes, leaders, namings }
@@ -61,7 +62,8 @@ export class MqttLog {
   /** Resolves when MQTT's topics exist; rejects with the reason why they cannot. */
   async ready(): Promise<void> {
     const { features, topicsByName } = this.#options.image()
-    if (features.has(mqttVersion.name) && mqttTopics.every((name) => topicsByName.has(name))) return
+    if (features.has(mqttVersion.name) && mqttTopics.every(({ name }) => topicsByName.has(name)))
+      return
     this.#creating ??= this.#create().finally(() => {
       this.#creating = null
     })
@@ -76,7 +78,7 @@ export class MqttLog {
       const raised = await controller.updateFeatures({ updates: [update], validateOnly: false })
       demand(raised, 'Upgrade all nodes before you use MQTT.')
     }
-    const topics = mqttTopics.map((name) => newMqttTopic(name, config(), image()))
+    const topics = newMqttTopics(config(), image())
     const result = await controller.createTopics({ topics, validateOnly: false })
     demand(result, "MQTT's topics cannot be created.")
   }

@@ -4,7 +4,6 @@
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import type { SessionCondition } from '@samsa/proto/kafka/mqtt-admin'
 import { sharedOf } from '@samsa/proto/mqtt/names'
-import { sessionPartitions } from '../../config/mqtt.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
@@ -27,6 +26,7 @@ import { Router } from './session/router.ts'
 import { ShardClient } from './session/shard-client.ts'
 import type { ClientSession, ClientSocket, ConnectRequest } from './session/types.ts'
 import type { Counts } from './sys-stats.ts'
+import { sessionPartitions } from './topics.ts'
 
 export interface SessionsOptions extends Omit<ShardOptions, 'admit' | 'onLost' | 'endElsewhere'> {
   readonly nodeId: number
@@ -151,8 +151,8 @@ export class Sessions {
   *views(): Generator<SessionView> {
     if (this.#waitingCount() > 0) throw notServed()
     for (const client of this.#host.local) yield viewOfClient(client, this.#options.nodeId)
-    const { reachedMs, config } = this.#options
-    const time = { nowMs: reachedMs(), expiryMs: config().mqttSessionExpiryMs }
+    const { reachedMs, mqttConfig } = this.#options
+    const time = { nowMs: reachedMs(), expiryMs: mqttConfig().sessionExpiryMs }
     for (const entry of this.#entries()) if (entry.session !== null) yield viewOfEntry(entry, time)
   }
 

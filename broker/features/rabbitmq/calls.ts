@@ -1,6 +1,7 @@
-// RabbitMQ's rows of the table of calls between brokers (see peer/calls.ts). Every node loads this
-// file at its start, so it imports only types of the feature.
+// RabbitMQ's rows of the table of calls between brokers (see peer/calls.ts).
+// A node loads this file for any call, so it imports only types of the feature.
 
+import { calls as coreCalls } from '../../peer/calls.ts'
 import {
   array,
   boolean,
@@ -142,3 +143,7 @@ export const calls = {
     }),
   }),
 }
+
+const { push, streamLogs, streamUses } = coreCalls
+/** The model also starts the core's pushing of queues and streams. */
+export const servedCalls = { ...calls, push, streamLogs, streamUses }

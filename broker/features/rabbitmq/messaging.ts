@@ -3,11 +3,12 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import { isRestingQueue } from '@samsa/controller/image'
-import { queueReplicas } from '@samsa/controller/topology/state'
+import { delayedTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import { withTimeout } from '@samsa/proto/with-timeout'
 import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
+import { createInternalTopic } from '../../config/create-internal-topic.ts'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
@@ -137,7 +138,7 @@ export class Messaging {
       push,
       declarers: new Declarers(shared),
       ready: () => this.ready(),
-      replicationFactor: Math.max(queueReplicas, config().defaultReplicationFactor),
+      createTopic: () => createInternalTopic(delayedTopic, config(), options.controller),
       budgetBytes: config().memory.grpcAppendBytes,
     })
     this.publisher = new PublishGate(this.#publisher, this.#store, () => this.#sendAway(() => true))

@@ -1,5 +1,5 @@
-// The registry's rows of the table of calls between brokers (see peer/calls.ts). Every node loads
-// this file at its start, so it imports only types of the feature.
+// The registry's rows of the table of calls between brokers (see peer/calls.ts).
+// A node loads this file for any call, so it imports only types of the feature.
 
 import {
   array,

@@ -13,8 +13,9 @@ import { hasFullLevel } from '@samsa/controller/bucket/state'
 import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import type { ControllerMethods } from '@samsa/controller/methods'
 import type { Outcome } from '@samsa/controller/requests'
-import { delayedTopic, shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
+import { shareStateTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
+import type { InternalTopics } from '../../config/internal-topics.ts'
 import type { LocalLog } from '../../log/local-log.ts'
 import type { LogConfig } from '../../log/log-config.ts'
 import type { UnpackBatch } from '../../log/partition-log.ts'
@@ -40,6 +41,7 @@ export interface TieringContext {
   readonly image: () => MetadataImage
   readonly controller: Pick<ControllerMethods, keyof typeof bucketMethods>
   readonly topicConfig: (topic: string) => LogConfig
+  readonly internalTopics: InternalTopics
   /** Random, so that no key is used twice. */
   readonly newId: () => string
   readonly logger: Logger
@@ -73,12 +75,16 @@ export function backsUpAll({ image, store }: Cluster): boolean {
   return hasFullLevel(image()) && (store.config().backsUpAll ?? image().backup.isOfAllTopics)
 }
 
-/** No transaction outlives a restore, so their states are left out. */
-export function modeOf(cluster: Cluster, topic: string, config: LogConfig): Mode | null {
+export function modeOf(
+  cluster: Cluster & Pick<TieringContext, 'internalTopics'>,
+  topic: string,
+  config: LogConfig,
+): Mode | null {
   if (config.tiering !== null) return 'tiered'
-  if (topic === transactionTopic) return null
-  if (config.cleanupPolicy.compact || topic === shareStateTopic) return 'backup'
-  const isNeeded = topic === delayedTopic ? hasFullLevel(cluster.image()) : backsUpAll(cluster)
+  const backup = cluster.internalTopics.get(topic)?.backup ?? 'like others'
+  if (backup === 'never') return null
+  if (backup === 'always' || config.cleanupPolicy.compact) return 'backup'
+  const isNeeded = backup === 'like others' ? backsUpAll(cluster) : hasFullLevel(cluster.image())
   return isNeeded ? 'backup' : null
 }
 

@@ -2,10 +2,10 @@
 // over no backup that samsa.restore.ignored.clusters does not name: so a word that stays in a
 // configuration does not cover the clusters that come after it. Pure.
 
-import type { TieringConfig } from '../../config/bucket.ts'
 import type { Found } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
 import { hasId } from './claim.ts'
+import type { TieringConfig } from './config.ts'
 import { counted, restoredAsOfMs, timeText } from './restore-plan.ts'
 
 type RestoreConfig = Pick<TieringConfig, 'restoreFrom' | 'isNewIfEmpty' | 'ignoredClusters'>

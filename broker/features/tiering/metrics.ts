@@ -8,7 +8,8 @@ import type { LedPartition } from './led-partition.ts'
 import type { RemoteStore } from './log/remote-store.ts'
 import { lacksDelayed } from './report.ts'
 
-export interface Measured extends Pick<TieringContext, 'store' | 'image' | 'topicConfig'> {
+export interface Measured
+  extends Pick<TieringContext, 'store' | 'image' | 'topicConfig' | 'internalTopics'> {
   readonly isUsed: boolean
   readonly partitions: () => readonly LedPartition[]
   readonly problem: () => string | null
@@ -59,7 +60,7 @@ function defineForStore(define: Define, { counters, reads, cache, config }: Remo
 
 function defineForPartitions(
   define: Define,
-  { store, image, topicConfig, partitions, problem }: Measured,
+  { store, image, topicConfig, internalTopics, partitions, problem }: Measured,
 ): void {
   type Row = BucketPartition & { readonly partition: LedPartition }
   // All metrics of one scrape share it.
@@ -110,7 +111,7 @@ function defineForPartitions(
     'of',
     async () => [
       ['bucket', Number(problem() !== null)],
-      ['delayed', Number(lacksDelayed({ store, image, topicConfig }))],
+      ['delayed', Number(lacksDelayed({ store, image, topicConfig, internalTopics }))],
       ['partitions', (await rows()).filter((row) => row.problem !== null).length],
     ],
   )

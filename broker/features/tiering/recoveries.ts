@@ -3,22 +3,12 @@
 //
 //   NAME/recovery-TIME   a quorum was founded then
 
+import type { RecoveryClaim } from '../feature.ts'
 import { latestIntactCopy, listBackups } from './backups.ts'
 import { type Bucket, BucketError, keysOf } from './bucket/bucket.ts'
 import { markerKey } from './claim.ts'
 
 type Store = Omit<Bucket, 'close'>
-
-export interface RecoveryClaim {
-  /** The cluster's name in the bucket. */
-  readonly name: string
-  /** Of the latest quorum that the recovery has seen; 0 for the cluster's first. */
-  readonly seenAtMs: number
-  /** Of the quorum to be founded; 0 only looks. */
-  readonly recoveredAtMs: number
-  /** The claim stays even if there is a rival. */
-  readonly insists: boolean
-}
 
 export const recoveryPrefix = (name: string) => `${name}/recovery-`
 

@@ -3,7 +3,7 @@
 import type { DeletedTopic, RemoteLog } from '@samsa/controller/bucket/fields'
 import { lostTarget, returningQueue } from '@samsa/controller/bucket/restore'
 import { hasFullLevel, remoteLogsOf } from '@samsa/controller/bucket/state'
-import { delayedTopic, isInternalTopic } from '@samsa/controller/topic-names'
+import { delayedTopic } from '@samsa/controller/topic-names'
 import type { BucketAnswer, BucketPartition, BucketReport } from '@samsa/proto/kafka/bucket'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { modeOf, type TieringContext } from './context.ts'
@@ -27,7 +27,7 @@ export async function reportOf(
   await mapInTimeSlices([...image.topicsById.values()], async ({ name, partitions }) => {
     const config = source.topicConfig(name)
     if (modeOf(source, name, config) === null)
-      return isInternalTopic(name) || localTopics.push(name)
+      return source.internalTopics.has(name) || localTopics.push(name)
     const own = byTopic.get(name) ?? []
     const led = await mapInTimeSlices(own, (one) => one.report())
     return topics.push({
@@ -90,7 +90,7 @@ function expiredPercent(source: Reported, topic: DeletedTopic, logs: readonly Re
 }
 
 export function lacksDelayed(
-  source: Pick<TieringContext, 'image' | 'store' | 'topicConfig'>,
+  source: Pick<TieringContext, 'image' | 'store' | 'topicConfig' | 'internalTopics'>,
 ): boolean {
   if (!source.image().topicsByName.has(delayedTopic)) return false
   return modeOf(source, delayedTopic, source.topicConfig(delayedTopic)) === null

@@ -16,7 +16,8 @@ import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { snapshotRecords } from '@samsa/controller/image/snapshot'
 import { encodeRecord, type NewRecord } from '@samsa/controller/records/record'
 import { epochGap } from '@samsa/controller/recovery/epochs'
-import { isInternalTopic, offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
+import { offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
+import type { InternalTopics } from '../../config/internal-topics.ts'
 import { reportedTopicsMax, restoredRecordsMax } from './limits.ts'
 import { isInherited } from './log/formats.ts'
 import { syncsAlone } from './restored-syncs.ts'
@@ -28,6 +29,7 @@ export function* restoreParts(
   backup: MetadataImage,
   brokerCount: number,
   defaults: Topic['configs'],
+  internalTopics: InternalTopics,
 ): Generator<RestorePart> {
   const formerClusters = [nameInBucket(backup), ...backup.backup.formerClusters]
   const empty = {
@@ -55,9 +57,9 @@ export function* restoreParts(
         restoredEnd: Math.min(restoredEndOf(log), keepsEnds ? log.restoredEnd : Infinity),
       })),
     }))
-    .map(syncsAlone(backup, brokerCount))
-    .map((topic) => withDefaults(topic, lacked))
-    .sort((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
+    .map(syncsAlone(backup, brokerCount, internalTopics))
+    .map((topic) => (internalTopics.has(topic.name) ? topic : withDefaults(topic, lacked)))
+    .sort((a, b) => Number(internalTopics.has(a.name)) - Number(internalTopics.has(b.name)))
   let [from, partitions] = [0, 0]
   for (const [index, { partitionCount }] of topics.entries()) {
     partitions += partitionCount
@@ -65,7 +67,7 @@ export function* restoreParts(
     yield { ...empty, topics: topics.slice(from, index + 1) }
     ;[from, partitions] = [index + 1, 0]
   }
-  const own = topics.filter(({ name }) => !isInternalTopic(name))
+  const own = topics.filter(({ name }) => !internalTopics.has(name))
   yield {
     ...empty,
     topics: topics.slice(from),
@@ -83,7 +85,7 @@ function lackedDefaults(backup: MetadataImage, defaults: Topic['configs']): Topi
 }
 
 function withDefaults(topic: Topic, defaults: Topic['configs']): Topic {
-  if (topic.logs.length === 0 || isInternalTopic(topic.name)) return topic
+  if (topic.logs.length === 0) return topic
   // A tiered topic ignores an inherited compaction.
   const fitting = ({ name, value }: Topic['configs'][number]) =>
     topic.logs[0]?.isTiered ? { name, value: value.replace(/^compact,?/, '') } : { name, value }

@@ -50,7 +50,12 @@ async function latestOf(context: TieringContext, name: string) {
 
 async function sendParts(context: TieringContext, backup: Origin, brokerCount: number) {
   const { image, controller } = context
-  for (const part of restoreParts(backup.image, brokerCount, topicDefaultsOf(context))) {
+  for (const part of restoreParts(
+    backup.image,
+    brokerCount,
+    topicDefaultsOf(context),
+    context.internalTopics,
+  )) {
     const restoreReport = part.restoreReport.concat(
       part.restoreReport.length > 0 ? backup.notes : [],
     )

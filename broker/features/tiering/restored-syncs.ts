@@ -3,22 +3,24 @@
 
 import type { RestorePart } from '@samsa/controller/bucket/fields'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
-import {
-  delayedTopic,
-  mqttRetainedTopic,
-  mqttSessionsTopic,
-  mqttTopic,
-} from '@samsa/controller/topic-names'
+import { mqttTopic } from '@samsa/controller/topic-names'
 import { ownsTopic } from '@samsa/controller/topology/definitions'
+import type { InternalTopics } from '../../config/internal-topics.ts'
 
 type Topic = RestorePart['topics'][number]
 
 const sync = { name: 'flush.messages', value: '1' }
 
 /** Returns what makes a topic of the backup sync each write, if it must. */
-export function syncsAlone(backup: MetadataImage, brokerCount: number): (topic: Topic) => Topic {
+export function syncsAlone(
+  backup: MetadataImage,
+  brokerCount: number,
+  internalTopics: InternalTopics,
+): (topic: Topic) => Topic {
   const queues = [...backup.queuesByGroup.values()].filter((one) => ownsTopic(one) && one.isDurable)
-  const names = new Set([delayedTopic, mqttSessionsTopic, mqttRetainedTopic])
+  const names = new Set(
+    internalTopics.all().flatMap((row) => (row.syncsWithOneReplica ? row.name : [])),
+  )
   for (const { topic } of queues) names.add(topic)
   // A user may have created it, without that promise.
   const inSyncMin = configOverrides(backup, 'topic', mqttTopic).get('min.insync.replicas')

@@ -24,7 +24,7 @@ export interface ClientAppendsOptions {
   /** Throws a BrokerError if clients may not write to the topic. */
   readonly checkTopic?: (topic: string) => void
   /** Called if the topic or its delivery.target demands schemas. Rejects with a BrokerError. */
-  readonly checkSchemas?: (log: PartitionLog, batch: Buffer) => Promise<void>
+  readonly checkSchemas?: ((log: PartitionLog, batch: Buffer) => Promise<void>) | undefined
 }
 
 export interface ClientAppend extends Pick<AppendRequest, 'batch' | 'acks'> {

@@ -2,7 +2,6 @@
 // are assigned before `append` first awaits, unless the leadership has yet to start or a large
 // batch is being checked (partition/io/client-appends.ts keeps the order then).
 
-import { isInternalTopic } from '@samsa/controller/topic-names'
 import { Acks, type AppendResponseInit, type CancelRequest } from '@samsa/proto/grpc/gen/storage'
 import { batchHeaderBytes, isTransactional } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -33,7 +32,7 @@ export class Appender {
       throw new StorageError('NOT_LEADER_OR_FOLLOWER', text)
     }
     check(message)
-    if (isInternalTopic(partition.topic)) {
+    if (this.#services.config().internalTopics.has(partition.topic)) {
       throw new StorageError('INVALID_TOPIC_EXCEPTION', 'only the system writes to this topic')
     }
     const batch = this.#batchOf(message, partition)

@@ -2,13 +2,13 @@
 // from the metadata image.
 
 import type { MetadataImage, PartitionImage, TopicImage } from '@samsa/controller/image'
-import { isInternalTopic } from '@samsa/controller/topic-names'
 import type {
   BrokerInit,
   DescribeTopicsRequest,
   DescribeTopicsResponseInit,
   TopicInit,
 } from '@samsa/proto/grpc/gen/storage'
+import type { InternalTopics } from '../../config/internal-topics.ts'
 import { failureOf, StorageError } from './failure.ts'
 import { itemsMax, pageSizeDefault } from './limits.ts'
 import { grpcAddress, topicNamed } from './partitions.ts'
@@ -16,6 +16,7 @@ import { grpcAddress, topicNamed } from './partitions.ts'
 export function describeTopics(
   image: MetadataImage,
   request: DescribeTopicsRequest,
+  internalTopics: InternalTopics,
 ): DescribeTopicsResponseInit {
   const { topics, pageSize, pageToken } = request
   if (topics.length > itemsMax) {
@@ -24,14 +25,18 @@ export function describeTopics(
   if (pageSize < 0) throw new StorageError('INVALID_REQUEST', `page_size is ${pageSize}`)
   const common = { clusterId: image.clusterId, brokers: brokersOf(image) }
   if (topics.length > 0) {
-    return { ...common, topics: topics.map((name) => named(image, name)), nextPageToken: '' }
+    return {
+      ...common,
+      topics: topics.map((name) => named(image, name, internalTopics)),
+      nextPageToken: '',
+    }
   }
   const size = pageSize === 0 ? pageSizeDefault : Math.min(pageSize, pageSizeDefault)
   const names = [...image.topicsByName.keys()].filter((name) => name > pageToken).toSorted()
   const page = names.slice(0, size)
   return {
     ...common,
-    topics: page.map((name) => named(image, name)),
+    topics: page.map((name) => named(image, name, internalTopics)),
     nextPageToken: names.length > size ? (page.at(-1) ?? '') : '',
   }
 }
@@ -41,9 +46,10 @@ function brokersOf(image: MetadataImage): BrokerInit[] {
   return alive.map(({ id, rack }) => ({ nodeId: id, rack, ...grpcAddress(image, id) }))
 }
 
-function named(image: MetadataImage, name: string): TopicInit {
+function named(image: MetadataImage, name: string, internalTopics: InternalTopics): TopicInit {
   try {
-    return topicOf(image, topicNamed(image, { topic: name, topicId: '' }))
+    const topic = topicNamed(image, { topic: name, topicId: '' })
+    return { ...topicOf(image, topic), internal: internalTopics.has(topic.name) }
   } catch (error) {
     return { name, error: failureOf(error) }
   }
@@ -60,7 +66,6 @@ function topicOf(image: MetadataImage, { name, id, partitions }: TopicImage): To
   return {
     name,
     topicId: id,
-    internal: isInternalTopic(name),
     partitions: partitions.map(partition),
   }
 }

@@ -138,7 +138,8 @@ export class StorageService {
       this.#answer(callback, () => listOffsets(this.#services, wellFormed(call.request)))
     const describe: Unary<DescribeTopicsRequest, DescribeTopicsResponseInit> = (call, callback) =>
       this.#answer(callback, async () => {
-        return describeTopics(this.#services.metadata(), wellFormed(call.request))
+        const { internalTopics } = this.#services.config()
+        return describeTopics(this.#services.metadata(), wellFormed(call.request), internalTopics)
       })
     const committed: Unary<FetchCommittedOffsetsRequest, FetchCommittedOffsetsResponseInit> = (
       call,

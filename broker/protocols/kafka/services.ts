@@ -1,6 +1,7 @@
 // The services of Kafka's request handlers: those of the broker, and this protocol's own state.
 
 import type { BrokerServices } from '../shared/services.ts'
+import type { AdminOperations } from './admin/admin-operations.ts'
 import type { FetchSessions } from './fetch-sessions/fetch-sessions.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
 
@@ -21,6 +22,7 @@ export interface Services extends BrokerServices {
   readonly fetchSessions: FetchSessions
   /** Metrics pushed by clients. */
   readonly telemetry: ClientTelemetry
+  readonly adminOperations: AdminOperations
   readonly advertisedApis: readonly AdvertisedApi[]
   readonly supportedFeatures: readonly SupportedFeature[]
 }

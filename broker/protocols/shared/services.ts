@@ -3,7 +3,6 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { MirrorChange, MirrorReport, MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
 import type { Audit } from '../../access/audit/audit.ts'
 import type { Authorizer } from '../../access/authorization/authorizer.ts'
 import type { ClientQuotas } from '../../access/quota/client-quotas.ts'
@@ -19,10 +18,6 @@ import type { Persister } from '../../coordinator/share/persister.ts'
 import type { ShareCoordinator } from '../../coordinator/share/share-coordinator.ts'
 import type { TransactionCoordinator } from '../../coordinator/transaction/transaction-coordinator.ts'
 import type { TransactionJoins } from '../../coordinator/transaction/transaction-joins.ts'
-import type { MqttAdmin } from '../../features/mqtt/admin/types.ts'
-import type { AskRegistry } from '../../features/schemas/types.ts'
-import type { Tiering } from '../../features/tiering/tiering.ts'
-import type { HttpApi } from '../../network/http-api.ts'
 import type { ClientAppends } from '../../partition/io/client-appends.ts'
 import type { LookUps } from '../../partition/io/look-up.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -79,20 +74,6 @@ export interface BrokerServices {
   readonly sharePartitions: SharePartitions
   /** Delayed records that wait for delivery; null until the replicas exist. */
   held(): Pick<HeldTopics, 'find' | 'growthRefusal'> | null
-  readonly mirrors: {
-    reports(): Promise<MirrorReport[]>
-    /** Rejects with a BrokerError or a ControllerError. */
-    change(change: MirrorChange): Promise<MirrorReport[]>
-    /** For the mirror of another cluster. */
-    asSource(knownEdition: string): Promise<MirrorSourceAnswer>
-  }
-  /** Answers a request of RabbitMQ's management API, with the caller's rights. */
-  readonly management: HttpApi
-  readonly mqttAdmin: MqttAdmin
-  readonly schemas: AskRegistry
-  /** Answers a request of Confluent's REST API, with the caller's rights. */
-  readonly registryApi: HttpApi
-  readonly tiering: Pick<Tiering, 'report' | 'change'>
   /** Enforces client quotas. */
   readonly quotas: ClientQuotas
   readonly clock: Clock

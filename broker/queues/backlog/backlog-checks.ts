@@ -7,7 +7,7 @@ import type { Persister } from '../../coordinator/share/persister.ts'
 import { Background } from '../../log/maintenance/background.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { Timers } from '../../runtime/clock.ts'
-import { deleteFinished } from './finished.ts'
+import { deleteFinished, type TieredRetention } from './finished.ts'
 import type { Lengths } from './lengths.ts'
 import { checkEveryMs, checkedTogether } from './limits.ts'
 
@@ -16,7 +16,7 @@ export interface BacklogServices {
   readonly replicas: Pick<ReplicaManager, 'all'>
   readonly lengths: Pick<Lengths, 'update'>
   readonly sharePersister: Pick<Persister, 'readSummary'>
-  readonly tiering: { readonly rounds: Parameters<typeof deleteFinished>[2] }
+  readonly tiering: TieredRetention | undefined
   readonly timers: Timers
 }
 
@@ -36,7 +36,7 @@ export function watchBacklogs(services: BacklogServices, logger: Logger): () => 
       const some = waiting.splice(0, checkedTogether)
       // A log reports its own errors.
       await Promise.allSettled(
-        some.map((partition) => deleteFinished(partition, sharePersister, tiering.rounds)),
+        some.map((partition) => deleteFinished(partition, sharePersister, tiering)),
       )
     }
   })

@@ -3,15 +3,20 @@
 // be reset. Followers get the new start, and each replica's next retention removes the files.
 
 import type { Persister } from '../../coordinator/share/persister.ts'
-import type { Rounds } from '../../features/tiering/rounds.ts'
 import type { LocalLog } from '../../log/local-log.ts'
 import { wholeLog } from '../../log/partition-log.ts'
+import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
+
+export interface TieredRetention {
+  /** Applies retention to a tiered log, at most up to `endOffset`. */
+  expire(leading: Leading, endOffset: number): Promise<void>
+}
 
 export async function deleteFinished(
   partition: Pick<Partition, 'leading'>,
   persister: Pick<Persister, 'readSummary'>,
-  tiering: Pick<Rounds, 'expire'>,
+  tiering: TieredRetention | undefined,
 ): Promise<void> {
   const { leading } = partition
   if (leading === null) return
@@ -28,7 +33,7 @@ export async function deleteFinished(
   const finished = Math.min(...(await Promise.all(config.backlog.groups.map(startOf))))
   const isCurrent = () => partition.leading === leading && log.config === config
   if (!isCurrent()) return
-  if (config.tiering !== null) return tiering.expire(leading, finished)
+  if (config.tiering !== null) return tiering?.expire(leading, finished)
   const end = await log.expiredEnd(finished)
   if (end <= log.logStartOffset || !isCurrent()) return
   // The start moves even if a full disk has no room for its checkpoint.

@@ -1,7 +1,7 @@
 // Reads a cluster's topics and the configs of its groups, and exports them as KafkaTopics.
 
+import { catalog } from '@samsa/broker/features/table'
 import { claimConfig } from '@samsa/controller/schemas-topic'
-import { isInternalTopic } from '@samsa/controller/topic-names'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { describeConfigs, resourceTypes } from '@samsa/kafka-client/configs'
 import { IncompatibleError, throwIfError } from '@samsa/kafka-client/errors'
@@ -30,7 +30,7 @@ export async function readTopics(cluster: Cluster): Promise<Topics> {
   const all = await cluster.retrying(() => cluster.refresh(null))
   const names = all
     .map(({ name }) => name)
-    .filter((name) => !isInternalTopic(name))
+    .filter((name) => !catalog.internalTopics.has(name))
     .sort()
   const facts = new Map<string, TopicFacts>()
   for (let from = 0; from < names.length; from += configResourcesMax) {

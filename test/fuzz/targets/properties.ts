@@ -1,10 +1,10 @@
 // server.properties: damaged text, and every key with unexpected values. A file is accepted, or
 // rejected with one sentence that says what to fix.
 
-import { brokerConfigs } from '@samsa/broker/config/broker-configs'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { ConfigError } from '@samsa/broker/config/value'
+import { catalog } from '@samsa/broker/features/table'
 import type { Random } from '../../simulation/shared/random.ts'
+import { loadBrokerConfig } from '../../support/broker-config.ts'
 import { mutate } from '../engine/mutate.ts'
 import { mayRefuse, type Target } from '../engine/target.ts'
 
@@ -16,7 +16,7 @@ const sound = [
   'controller.quorum.voters=1@127.0.0.1:9093',
   'log.dirs=/tmp/a,/tmp/b',
 ]
-const names = brokerConfigs.definitions.map(({ name }) => name)
+const names = catalog.brokerConfigs.definitions.map(({ name }) => name)
 const listenerNames = ['listener.name.plaintext.', 'listener.name.x.scram-sha-256.', 'rsm.config.']
 const values = [
   '',

@@ -2,12 +2,12 @@
 // rolls segments, deletes, compacts, flushes and expires. Other clients are unaffected, nothing is
 // logged, and the next start reads all the data.
 
-import { brokerConfigs } from '@samsa/broker/config/broker-configs'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { topicConfigs } from '@samsa/broker/config/topic-configs'
+import { catalog } from '@samsa/broker/features/table'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { afterEach, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../support/broker-config.ts'
 import type { KafkaClient } from '../../support/kafka-client.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import { coordinatorPartitions, Witness } from '../../support/witness.ts'
@@ -141,7 +141,7 @@ const unlivable: ReadonlySet<string> = new Set([
 function settingsAt(end: keyof typeof extremes): string[] {
   const text = 'node.id=1\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://127.0.0.1:0'
   const overrides: string[] = []
-  for (const { name, type, effect } of brokerConfigs.definitions) {
+  for (const { name, type, effect } of catalog.brokerConfigs.definitions) {
     const isTime = /\.(ms|minutes|hours|seconds)$/.test(name)
     const isNumber = type === 'long' || (type === 'int' && isTime)
     if (effect !== 'effective' || !isNumber || unlivable.has(name)) continue

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { brokerConfigs } from '@samsa/broker/config/broker-configs'
+import { catalog } from '@samsa/broker/features/table'
 import { startNode } from '@samsa/broker/wiring/node'
 import { loadNodeConfig } from '@samsa/cli/serve/node-config'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
@@ -115,7 +115,7 @@ it('changes nothing, and only warns of what a node may be using or can do withou
 // A config whose value is first looked at during the start fails here.
 it('a node starts with all odd values that the check lets pass', { timeout: 180_000 }, async () => {
   const passed: string[] = []
-  for (const { name, type, effect } of brokerConfigs.definitions) {
+  for (const { name, type, effect } of catalog.brokerConfigs.definitions) {
     if (effect !== 'effective' || !['string', 'list', 'password', 'class'].includes(type)) continue
     const line = `${name}=DIR/odd (${name}`
     if ((await check([...passed, line])).code === 0) passed.push(line)

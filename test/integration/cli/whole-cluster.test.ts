@@ -1,6 +1,7 @@
 // A generated cluster is mirrored, and the mirror's backup restored: each has the same contents.
 // The long form, from Apache Kafka and with all kinds, is conformance/java/whole-cluster.test.ts.
 
+import { catalog } from '@samsa/broker/features/table'
 import { resourceTypeOf } from '@samsa/controller/configs'
 import { recordTypes } from '@samsa/controller/records/records'
 import * as topicNames from '@samsa/controller/topic-names'
@@ -23,7 +24,7 @@ import { sectionsByKind } from '../../support/whole-cluster/kinds.ts'
 
 it('knows every stored kind: a new one must be added to the dump, or be named as left out', () => {
   const topics = Object.values(topicNames).filter(
-    (name) => typeof name === 'string' && topicNames.isInternalTopic(name),
+    (name) => typeof name === 'string' && catalog.internalTopics.has(name),
   )
   const configs = Array.from({ length: 128 }, (_, code) => resourceTypeOf(code) ?? [])
     .flat()

@@ -4,13 +4,13 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import { mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { sessionPartitions } from '../../../broker/config/mqtt.ts'
 import type {
   KeyValueRecord,
   PartitionWriter,
 } from '../../../broker/coordinator/partition-writer.ts'
 import { Owners } from '../../../broker/features/mqtt/owners.ts'
 import { Sessions, type SessionsOptions } from '../../../broker/features/mqtt/sessions.ts'
+import { sessionPartitions } from '../../../broker/features/mqtt/topics.ts'
 import {
   type AnyService,
   type Carrier,
@@ -157,7 +157,7 @@ export class Cluster {
       nodeId: id,
       incarnationId: process.name,
       image: () => image,
-      config: () => ({ mqttSessionExpiryMs: this.sessionExpiryMs }),
+      mqttConfig: () => ({ sessionExpiryMs: this.sessionExpiryMs }),
       gateway: { serve } as Gateway,
       writer: this.#writer(call),
       topicConfig: () => ({ segmentBytes: this.segmentBytes }),

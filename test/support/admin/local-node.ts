@@ -11,12 +11,12 @@ import { Writer } from '@samsa/proto/wire/writer'
 import { ClientQuotas } from '../../../broker/access/quota/client-quotas.ts'
 import { applyChanges, replaceOverrides } from '../../../broker/config/alter.ts'
 import { CurrentConfig } from '../../../broker/config/current-config.ts'
-import { loadBrokerConfig } from '../../../broker/config/server-properties.ts'
 import { ProducerIds } from '../../../broker/coordinator/producer-ids.ts'
 import type { RequestContext } from '../../../broker/protocols/kafka/handlers/handler.ts'
 import { handlers } from '../../../broker/protocols/kafka/handlers/registry.ts'
 import type { Services } from '../../../broker/protocols/kafka/services.ts'
 import { MemoryDirectory } from '../../unit/raft/driver/memory-directory.ts'
+import { loadBrokerConfig } from '../broker-config.ts'
 import { soleVoterLog } from '../controller/controllers.ts'
 import { matchPattern } from '../match-pattern.ts'
 
@@ -72,6 +72,7 @@ export async function startLocalNode(
     nowMs: Date.now,
     random: () => 0,
     configRules: {
+      isInternalTopic: (name) => config.internalTopics.has(name),
       change: (...change) => applyChanges(current.broker, ...change),
       replace: (...replacement) => replaceOverrides(current.broker, ...replacement),
     },

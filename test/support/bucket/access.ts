@@ -3,13 +3,14 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { BucketAccess } from '@samsa/broker/config/bucket'
 import { BucketThread } from '@samsa/broker/features/tiering/bucket/bucket-thread'
+import type { BucketAccess } from '@samsa/broker/features/tiering/config'
+import { bucketConfig } from '@samsa/broker/features/tiering/config'
 import { onTestFinished } from 'vitest'
 import { brokerWith } from '../broker-config.ts'
 
 export function accessOf(configs: Record<string, string>): BucketAccess {
-  const { bucket } = brokerWith(configs)
+  const { bucket } = brokerWith(configs).of(bucketConfig)
   if (bucket === null) throw new Error('samsa.bucket is not set')
   return bucket
 }

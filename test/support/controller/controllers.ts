@@ -2,6 +2,7 @@
 // accept any name except `bad`.
 
 import { credentials } from '@grpc/grpc-js'
+import { catalog } from '@samsa/broker/features/table'
 import type { ConfigRules, DecideContext } from '@samsa/controller/decision'
 import { supportedFeatures } from '@samsa/controller/features'
 import type { FeatureRange, MetadataImage } from '@samsa/controller/image'
@@ -29,6 +30,7 @@ export function uuidCounter(): () => string {
 }
 
 export const configRules: ConfigRules = {
+  isInternalTopic: (name) => catalog.internalTopics.has(name),
   change(_resource, before, changes) {
     const overrides = new Map(before)
     for (const { name, operation, value } of changes) {

@@ -4,8 +4,8 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { type RunningNode, startNode } from '@samsa/broker/wiring/node'
+import { loadBrokerConfig } from '../broker-config.ts'
 import { freePort } from '../conformance/ports.ts'
 import { KafkaClient } from '../kafka-client.ts'
 

@@ -10,6 +10,7 @@ import {
   resourceTypes,
 } from '@samsa/broker/access/authorization/acl'
 import { Authorizer, type Watched } from '@samsa/broker/access/authorization/authorizer'
+import { catalog } from '@samsa/broker/features/table'
 import type { AccessControlEntry } from '@samsa/controller/image'
 import * as fc from 'fast-check'
 
@@ -81,7 +82,9 @@ export class Access {
   constructor({ hasAuthorizer, isSuperUser, allowIfNoneFound, watched, acls: first }: AccessSetup) {
     const superUsers = new Set(isSuperUser ? [ada.principal] : [])
     const options = { entries: () => this.#entries, superUsers, allowIfNoneFound }
-    this.authorizer = hasAuthorizer ? new Authorizer(options) : null
+    this.authorizer = hasAuthorizer
+      ? new Authorizer({ ...options, internalTopics: catalog.internalTopics })
+      : null
     const record = (event: AuditEvent) => void this.audited.push(event)
     this.services = { authorizer: () => this.authorizer, audit: { watched, record } }
     this.replace(first)

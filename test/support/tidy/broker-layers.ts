@@ -1,7 +1,10 @@
 // Import rules for the parts of a node: rows of the table in import-rules.ts. Whatever a row
 // allows, a room imports only the rooms below it.
 
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Layer } from './layer.ts'
+import { repositoryDir } from './source-files.ts'
 
 /** The folders of broker/, from the top down. */
 export const rooms = [
@@ -50,6 +53,7 @@ const common = [
 const threads = ['broker/runtime/on-demand-thread.ts', 'broker/runtime/thread-priority.ts']
 /** Any layer above peer/ may declare calls between brokers. */
 const shapes = 'broker/peer/gateway/shapes.ts'
+const featureTable = 'broker/features/table.ts'
 const native = 'proto/record/native.ts'
 /** What readers need to treat a tiered log like any other. */
 const wholeLog = ['broker/log/partition-log.ts', 'broker/log/log-errors.ts']
@@ -79,12 +83,7 @@ const runtime = [
 
 const config = [
   part('config/sources', ['broker/config'], ['node:path']),
-  part(
-    'config',
-    ['controller/image.ts', 'controller/topic-names.ts', 'proto/mqtt/rules.ts'],
-    ['node:net'],
-  ),
-  part('config/mqtt.ts', ['broker/config', 'controller']),
+  part('config', ['controller/image.ts', 'controller/topic-names.ts'], ['node:net']),
 ]
 
 // Frames and sockets, with or without TLS; knows neither protocols nor users.
@@ -208,6 +207,7 @@ const partition = [
     ['node:worker_threads'],
   ),
   part('features/tiering', [
+    'broker/config',
     'broker/coordinator/restored-positions.ts',
     'broker/features/tiering/bucket/bucket.ts',
     'broker/log',
@@ -443,9 +443,11 @@ const protocols = [
     'broker/protocols/shared',
   ]),
   part('protocols/kafka/services.ts'),
+  part('protocols/kafka/admin', [...belowProtocols, 'broker/access/authorization', kafka('audit')]),
   part('protocols/kafka/request', [
     ...belowProtocols,
     'broker/access/authorization',
+    kafka('admin/operation.ts'),
     kafka('audit'),
     kafka('guards'),
     kafka('handlers/fetch.ts'),
@@ -490,7 +492,13 @@ const protocols = [
   ),
   part(
     'features/mqtt/protocol',
-    ['broker/access/security', 'broker/network', 'broker/protocols/shared', 'proto/mqtt'],
+    [
+      'broker/features/mqtt/config.ts',
+      'broker/access/security',
+      'broker/network',
+      'broker/protocols/shared',
+      'proto/mqtt',
+    ],
     sockets,
   ),
   part(
@@ -531,7 +539,7 @@ const node = [
 const onNode = [...belowNode, 'broker/node', 'controller', 'proto', 'raft']
 const recovery = [
   part('recovery', onNode, ['node:os', 'node:path']),
-  part('recovery/referee.ts', [...onNode, 'broker/features/tiering'], ['@grpc/grpc-js']),
+  part('recovery/referee.ts', [...onNode, featureTable], ['@grpc/grpc-js']),
 ]
 
 // The controller's thread loads none of the broker's own parts.
@@ -541,6 +549,7 @@ const controllerThread = [
     [
       'broker/config',
       'broker/disk',
+      featureTable,
       'broker/log/file-names.ts',
       'broker/node/endpoints.ts',
       'broker/node/first-credentials.ts',
@@ -568,6 +577,26 @@ const kafkaImport = [
       'broker/recovery/copy-file.ts',
     ],
     ['node:crypto', 'node:path', 'node:util'],
+  ),
+]
+
+/** A feature's declaration and its service join it to the node, and to other features. */
+const features = [
+  // Until a new feature has rows of its own.
+  part('features', ['broker', 'controller', 'proto'], ['node:net']),
+  part('features/feature.ts'),
+  part('features/on-first-use.ts'),
+  part('features/table.ts', ['broker/config', 'broker/features']),
+  ...readdirSync(join(repositoryDir, 'broker/features'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name }) => [`features/${name}/feature.ts`, `features/${name}/service.ts`])
+    .map((path) => part(path, ['broker', 'controller', 'proto', 'kafka-client/version.ts'])),
+  part('features/rabbitmq/calls.ts', ['broker/peer/calls.ts', shapes]),
+  part('features/mqtt/admin/operation.ts', [kafka('admin'), 'proto/kafka']),
+  part(
+    'features/rabbitmq/admin/process-figures.ts',
+    ['broker/disk', 'broker/log/limits.ts', 'broker/node'],
+    ['node:os'],
   ),
 ]
 
@@ -599,6 +628,7 @@ export const broker: readonly Layer[] = [
   mqtt,
   schemas,
   protocols,
+  features,
   node,
   recovery,
   controllerThread,

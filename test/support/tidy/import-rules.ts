@@ -216,7 +216,11 @@ const cli: readonly Layer[] = [
     values: ['broker/config'],
     packages: ['node:fs', 'node:path'],
   },
-  { path: 'cli/command/config-names.ts', values: ['broker/config'], types: ['kafka-client'] },
+  {
+    path: 'cli/command/config-names.ts',
+    values: ['broker/config', 'broker/features/table.ts'],
+    types: ['kafka-client'],
+  },
   {
     path: 'cli/command/client-bearer.ts',
     values: ['kafka-client', 'cli/errors.ts', 'broker/config/oauth-url.ts'],
@@ -286,6 +290,7 @@ const cli: readonly Layer[] = [
       'operator/cluster/topic-facts.ts',
       // Converted and exported resources follow the brokers' own rules, which are pure.
       'broker/features/rabbitmq/admin',
+      'broker/features/table.ts',
       'broker/features/rabbitmq/errors.ts',
       'broker/features/rabbitmq/topology',
       'controller',
@@ -303,6 +308,8 @@ const cli: readonly Layer[] = [
       'broker/runtime/address.ts',
       'broker/config',
       'broker/disk/directory-lock.ts',
+      'broker/features/table.ts',
+      'broker/features/tiering/config.ts',
       'cli/command/io.ts',
       'cli/command/options.ts',
       'cli/command/this-machine.ts',
@@ -319,7 +326,12 @@ const cli: readonly Layer[] = [
   },
   {
     path: 'cli/serve/node-bucket.ts',
-    values: ['cli', 'broker/features/tiering/bucket', 'broker/features/tiering/clusters.ts'],
+    values: [
+      'cli',
+      'broker/features/tiering/bucket',
+      'broker/features/tiering/config.ts',
+      'broker/features/tiering/clusters.ts',
+    ],
   },
   { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8'] },
   {

@@ -2,6 +2,9 @@
 
 import type { Layer } from './layer.ts'
 
+/** For the configs and internal topics of a release. */
+const featureTable = 'broker/features/table.ts'
+
 export const operator: readonly Layer[] = [
   { path: 'operator' },
   { path: 'operator/system-timers.ts', values: ['proto/timers.ts'], types: ['operator/timers.ts'] },
@@ -47,7 +50,7 @@ export const operator: readonly Layer[] = [
   // The planning code that it shares with the client is pure too.
   {
     path: 'operator/rollout',
-    values: ['kafka-client/plan', 'controller/topic-names.ts'],
+    values: [featureTable, 'kafka-client/plan'],
     types: ['operator/cluster/admin.ts'],
   },
   { path: 'operator/status', types: ['operator/resources'] },
@@ -66,6 +69,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/cluster',
     values: [
+      featureTable,
       'operator/config-texts.ts',
       'kafka-client',
       'proto/kafka',
@@ -79,6 +83,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/steps',
     values: [
+      featureTable,
       'proto/mqtt/rules.ts',
       'proto/readiness.ts',
       'operator/config-texts.ts',
@@ -101,6 +106,7 @@ export const operator: readonly Layer[] = [
   {
     path: 'operator/strimzi',
     values: [
+      featureTable,
       'operator/desired',
       'operator/pki',
       'operator/resources',

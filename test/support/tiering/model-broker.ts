@@ -2,6 +2,8 @@
 // topic `t`. Its roles follow its own image of the metadata, which may lag.
 
 import { resolveTopicConfig } from '@samsa/broker/config/topic-configs'
+import { catalog } from '@samsa/broker/features/table'
+import type { TieringConfig } from '@samsa/broker/features/tiering/config'
 import { RemoteStore } from '@samsa/broker/features/tiering/log/remote-store'
 import { Tiering, type TieringOptions } from '@samsa/broker/features/tiering/tiering'
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
@@ -24,7 +26,7 @@ export interface Surroundings {
   readonly world: World
   readonly bucket: MemoryBucket
   readonly metadata: Metadata
-  readonly config: typeof brokerDefaults.tiering
+  readonly config: TieringConfig
   readonly logConfig: Partial<LogConfig>
 }
 
@@ -82,6 +84,7 @@ export class ModelBroker {
     this.context = {
       nodeId: id,
       url: 'memory',
+      internalTopics: catalog.internalTopics,
       store: this.store,
       image: () => this.image,
       controller: metadata.clientOf(this),

@@ -1,6 +1,7 @@
 // Brokers with a bucket in simulated time. Their tiering runs by itself; the test decides who
 // leads, what is replicated and who crashes.
 
+import { bucketConfig } from '@samsa/broker/features/tiering/config'
 import { restoreCluster } from '@samsa/broker/features/tiering/restore'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import { checkFollow } from '@samsa/broker/partition/replica/follow-check'
@@ -26,7 +27,7 @@ export class ModelCluster implements Surroundings {
   readonly bucket: MemoryBucket
   readonly metadata: Metadata
   readonly brokers: ModelBroker[]
-  config = { ...brokerDefaults.tiering, intervalMs: 1000, backupLagMs: 10_000 }
+  config = { ...brokerDefaults.of(bucketConfig).tiering, intervalMs: 1000, backupLagMs: 10_000 }
   logConfig: Partial<LogConfig> = {}
   imageLagMsMax = 0
   hasRounds = true

@@ -95,26 +95,20 @@ export class PasswordLogIn {
     }
   }
 
-  /** Whether an MQTT listener admits anyone, and the name can have no password or right there. */
+  /** Whether the name can have no password or right on the peer's listener. */
   ignoresName(peer: Peer, user: string): boolean {
-    const { mqttAnonymousListeners, guestEnable, isAuthorized } = this.#options.config()
+    const { guestEnable, isAuthorized } = this.#options.config()
     if (isAuthorized || (guestEnable && user === guest)) return false
     const { scramCredentials, passwordHashes } = this.#options.metadata()
     const listedCount = this.#securityOf(peer).sasl?.plainUsers.size ?? 0
-    const userCount = scramCredentials.size + passwordHashes.size + listedCount
-    return userCount === 0 && mqttAnonymousListeners.includes(peer.listener)
+    return scramCredentials.size + passwordHashes.size + listedCount === 0
   }
 
-  /** For MQTT only. */
-  async anonymously(peer: Peer): Promise<LogInOutcome> {
+  /** The protocol decides whether it admits anonymous clients: `refusal` is null if it does. */
+  async anonymously(peer: Peer, refusal: string | null): Promise<LogInOutcome> {
     const attempt = { mechanism: 'ANONYMOUS', user: 'ANONYMOUS' }
-    const { mqttAnonymousListeners } = this.#options.config()
-    if (mqttAnonymousListeners.includes(peer.listener)) return this.#accept(peer, attempt)
-    return await this.#refuse(
-      peer,
-      attempt,
-      'the listener is not in samsa.mqtt.anonymous.listeners',
-    )
+    if (refusal === null) return this.#accept(peer, attempt)
+    return await this.#refuse(peer, attempt, refusal)
   }
 
   #isListed(peer: Peer, { user, password }: Credentials): boolean {

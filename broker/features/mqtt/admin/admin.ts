@@ -48,7 +48,7 @@ export class Admin {
     this.#list = new SessionList(options.gateway, () => options.sessions.views())
   }
 
-  /** The guard of DescribeCluster has checked the rights on the cluster. */
+  /** The rights on the cluster have been checked: see operation.ts. */
   answer(caller: AdminCaller, action: string, query: Query): Promise<MqttPage<unknown>> {
     const actor = { ...caller, clientId: '' }
     return this.#requests.run(caller.principal, async (): Promise<MqttPage<unknown>> => {

@@ -38,7 +38,7 @@ import { fitting, WriteQueue } from './write-queue.ts'
 
 export interface ShardOptions extends RouterOptions {
   readonly image: () => MetadataImage
-  readonly config: () => { readonly mqttSessionExpiryMs: number }
+  readonly mqttConfig: () => { readonly sessionExpiryMs: number }
   readonly owners: TableHost['owners']
   readonly writer: PartitionWriter
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'segmentBytes'>
@@ -102,7 +102,7 @@ export class Shard implements TableHost, RequestHost {
   }
 
   get expiryMs(): number {
-    return this.#options.config().mqttSessionExpiryMs
+    return this.#options.mqttConfig().sessionExpiryMs
   }
 
   get #batchBytesMax(): number {

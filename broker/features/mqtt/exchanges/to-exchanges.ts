@@ -11,7 +11,7 @@ import { isShort, toAmqp } from './convert.ts'
 import type { Model } from './types.ts'
 
 export interface ToExchangesOptions {
-  readonly config: () => { readonly mqttExchangeRules: readonly ExchangeRule[] }
+  readonly mqttConfig: () => { readonly exchangeRules: readonly ExchangeRule[] }
   /** Resolves when this node has the routes of all others; rejects after a time limit. */
   readonly loadModel: () => Promise<Model>
   readonly logger: Logger
@@ -40,7 +40,7 @@ export class ToExchanges {
   }
 
   ruleOf(name: string): ExchangeRule | undefined {
-    for (const rule of this.#options.config().mqttExchangeRules) {
+    for (const rule of this.#options.mqttConfig().exchangeRules) {
       if (matches(rule.filter, name)) return rule
     }
     return undefined

@@ -6,8 +6,7 @@ import { mqttTopic } from '@samsa/controller/topic-names'
 import { matches } from '@samsa/proto/mqtt/names'
 import { overlaps, parseRules, type Rule, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { partitionOfKey } from '@samsa/proto/record/murmur2'
-import { brokerConfigs } from '../../../config/broker-configs.ts'
-import { parseConfig } from '../../../config/definition.ts'
+import { parseValue } from '../../../config/value.ts'
 import type { TopicIdPartition } from '../../../peer/gateway/leader.ts'
 import { sourceId } from './source-id.ts'
 import type { SourceId } from './types.ts'
@@ -36,7 +35,7 @@ export class Routes {
     const text = configOverrides(image, 'broker', '').get(rulesConfig) ?? ''
     if (text !== this.#text) {
       // In the form in which it was checked.
-      this.#rules = parseRules(String(parseConfig(brokerConfigs.expect(rulesConfig), text)))
+      this.#rules = parseRules(String(parseValue(rulesConfig, 'list', text)))
       this.#text = text
     }
     const topics = [...this.#rules, defaultRule].map(({ topic }) => {

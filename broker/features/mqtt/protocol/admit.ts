@@ -9,6 +9,7 @@ import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Admission } from '../../../access/security/admissions.ts'
 import type { LogInOutcome } from '../../../access/security/password/log-in.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
+import { mqttConfig } from '../config.ts'
 import type { Actor } from '../rights.ts'
 import type { MqttOptions, NodeContext } from './context.ts'
 import { clientIdBytesMax } from './limits.ts'
@@ -101,6 +102,10 @@ function logIn(
   if ((user === '' || password === '') && passwordLogIn.takesCertificate(peer)) {
     return passwordLogIn.byCertificate(peer)
   }
-  if (user === '' || passwordLogIn.ignoresName(peer, user)) return passwordLogIn.anonymously(peer)
+  const isOpen = services.config().of(mqttConfig).anonymousListeners.includes(peer.listener)
+  if (user === '' || (isOpen && passwordLogIn.ignoresName(peer, user))) {
+    const refusal = 'the listener is not in samsa.mqtt.anonymous.listeners'
+    return passwordLogIn.anonymously(peer, isOpen ? null : refusal)
+  }
   return passwordLogIn.byPassword(peer, { mechanism: 'PLAIN', user, password })
 }

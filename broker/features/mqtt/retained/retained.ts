@@ -19,7 +19,7 @@ import { RetainedStore, type StoreOptions } from './store.ts'
 export interface RetainedOptions extends Omit<StoreOptions, 'leaderEpoch' | 'bytesMax'> {
   readonly nodeId: number
   readonly image: () => MetadataImage
-  readonly config: () => { readonly mqttRetainedBytesMax: number }
+  readonly mqttConfig: () => { readonly retainedBytesMax: number }
   readonly gateway: Gateway
   readonly leaders: Leaders
 }
@@ -58,11 +58,11 @@ export class Retained {
 
   /** A new limit loads the messages again, with those that did not fit. */
   onMetadata(): void {
-    const { nodeId, image, config } = this.#options
+    const { nodeId, image, mqttConfig } = this.#options
     const partition = image().topicsByName.get(mqttRetainedTopic)?.partitions[0]
     if (partition?.leader !== nodeId) return this.close()
     const { leaderEpoch } = partition
-    const [bytesMax, store] = [config().mqttRetainedBytesMax, this.#store]
+    const [bytesMax, store] = [mqttConfig().retainedBytesMax, this.#store]
     const isMirror = isMirrored(image(), mqttRetainedTopic)
     const isSame = store?.leaderEpoch === leaderEpoch && store.isMirror === isMirror
     if (isSame && store.messages.bytesMax === bytesMax) return

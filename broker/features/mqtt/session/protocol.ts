@@ -4,11 +4,11 @@
 
 import type { SessionCondition } from '@samsa/proto/kafka/mqtt-admin'
 import { type Delivery, type Message, noProperties } from '@samsa/proto/mqtt/message'
-import { sessionPartitions } from '../../../config/mqtt.ts'
 import { keyPartition } from '../../../coordinator/key-partition.ts'
 import type { Link } from '../../../peer/gateway/service.ts'
 import { atIterationEnd } from '../../../runtime/iteration-end.ts'
 import type { Actor } from '../rights.ts'
+import { sessionPartitions } from '../topics.ts'
 import type { Requested } from './subscriptions.ts'
 
 /** Sent to a connection before its node must confirm that the socket has taken them. */

@@ -2,6 +2,7 @@
 // need DESCRIBE and ALTER on the cluster.
 
 import type { ConsumerInfo } from '@samsa/proto/kafka/management'
+import { rabbitConfig } from '../config.ts'
 import { api, type Call, nodeName, type Routes } from './call.ts'
 import type { ConnectionQuery, NodeConnection } from './cluster-connections.ts'
 import { found } from './errors.ts'
@@ -126,7 +127,9 @@ export async function consumers(call: Call, query: ConnectionQuery = {}): Promis
       active,
       activity_status: isSingle(one) ? (active ? 'single_active' : 'waiting') : 'up',
       arguments: priority ? { 'x-priority': priority } : {},
-      consumer_timeout: queueOf(one)?.consumerTimeoutMs ?? call.services.config().consumerTimeoutMs,
+      consumer_timeout:
+        queueOf(one)?.consumerTimeoutMs ??
+        call.services.config().of(rabbitConfig).consumerTimeoutMs,
       ack_required: !noAck,
       exclusive,
       prefetch_count: prefetch,

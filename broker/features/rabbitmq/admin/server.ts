@@ -1,7 +1,7 @@
 // RabbitMQ's management API over HTTP: passes the requests of users to admin.ts.
 
 import { clusterResource } from '../../../access/authorization/acl.ts'
-import { HttpError } from '../../../network/http-api.ts'
+import { type HttpApi, HttpError } from '../../../network/http-api.ts'
 import {
   ApiServer,
   type ApiServices,
@@ -12,15 +12,15 @@ import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { ApiError } from './errors.ts'
 import { bodyBytesMax, definitionsBytesMax } from './limits.ts'
 
-type Services = ApiServices & Pick<BrokerServices, 'management' | 'passwordLogIn'>
+type Services = ApiServices & Pick<BrokerServices, 'passwordLogIn'>
 
-export function managementServer(services: Services) {
+export function managementServer(services: Services, answer: HttpApi) {
   const api: ServedApi = {
     bodyBytesMax(caller) {
       const mayImport = services.authorizer()?.allows(caller, 'ALTER', 'CLUSTER', clusterResource)
       return mayImport === false ? bodyBytesMax : definitionsBytesMax
     },
-    answer: services.management,
+    answer,
     admit({ url, headers }, peer) {
       if (url?.startsWith('/api/')) return basicLogIn(services.passwordLogIn, headers, peer)
       throw new HttpError(404, onlyApi)

@@ -14,7 +14,7 @@ import type { Producer } from '../../../peer/gateway/producer.ts'
 import type { Push } from '../../../queues/push/push.ts'
 import type { Lock, QueueMessage, QueueSettings, Receiver } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
-import { createDelayedTopic, delayedGroup } from './delayed-topic.ts'
+import { delayedGroup } from './delayed-topic.ts'
 import {
   delayMsMax,
   dueBytesMax,
@@ -34,9 +34,8 @@ import {
 } from './stored.ts'
 
 export interface DelaysOptions {
-  readonly controller: Pick<Controller, 'image' | 'subscribe' | 'createTopics'>
-  /** Of the internal topic, if the cluster has that many brokers. */
-  readonly replicationFactor: number
+  readonly controller: Pick<Controller, 'image' | 'subscribe'>
+  readonly createTopic: () => Promise<void>
   readonly producer: Pick<Producer, 'append'>
   readonly push: Pick<Push, 'set' | 'remove' | 'receiver'>
   readonly clock: Clock
@@ -132,7 +131,7 @@ export class Delays {
   }
 
   async #create(): Promise<void> {
-    await createDelayedTopic(this.#options).catch((error: unknown) => this.#warn(error))
+    await this.#options.createTopic().catch((error: unknown) => this.#warn(error))
     this.#creating = null
   }
 

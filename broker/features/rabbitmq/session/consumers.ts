@@ -12,6 +12,7 @@ import type {
   Receiver,
 } from '../../../queues/push/types.ts'
 import type { StreamReceiver } from '../../../queues/stream/receiver.ts'
+import { rabbitConfig } from '../config.ts'
 import { described, MessagingError, preconditionFailed } from '../errors.ts'
 import { contentBytes, isRepeat, withHeader } from '../publish/stored.ts'
 import { offsetKey, requestOf, streamArguments } from '../stream/request.ts'
@@ -227,7 +228,7 @@ export class Consumers {
     flow.onDelivered(contentBytes(record))
     // A policy may have changed since the consumer began.
     const current = node.catalog.queueById(queue.id) ?? queue
-    const timeoutMs = current.consumerTimeoutMs ?? node.config().consumerTimeoutMs
+    const timeoutMs = current.consumerTimeoutMs ?? node.config().of(rabbitConfig).consumerTimeoutMs
     const tag =
       lock === null ? this.#unacked.nextTag() : this.#unacked.add(lockIn(current, lock), timeoutMs)
     const isRedelivered = record.deliveryCount > 1 || isRepeat(record)

@@ -3,7 +3,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'
-import { HttpError } from '../../../network/http-api.ts'
+import { type HttpApi, HttpError } from '../../../network/http-api.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import {
   ApiServer,
@@ -17,8 +17,7 @@ import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { refusalOf } from './api.ts'
 import { bodyBytesMax } from './limits.ts'
 
-type Services = ApiServices &
-  Pick<BrokerServices, 'config' | 'logIn' | 'passwordLogIn' | 'registryApi'>
+type Services = ApiServices & Pick<BrokerServices, 'config' | 'logIn' | 'passwordLogIn'>
 
 const mediaTypes = [
   'application/vnd.schemaregistry.v1+json',
@@ -26,10 +25,10 @@ const mediaTypes = [
   'application/json',
 ] as const
 
-export function registryServer(services: Services) {
+export function registryServer(services: Services, answer: HttpApi) {
   const api: ServedApi = {
     bodyBytesMax: () => bodyBytesMax,
-    answer: services.registryApi,
+    answer,
     admit: ({ headers }, peer) => logIn(services, headers, peer),
     refusal: refusalOf,
     contentType: (accept) => mediaTypes.find((type) => accept.includes(type)) ?? mediaTypes[0],

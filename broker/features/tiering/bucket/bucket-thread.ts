@@ -4,8 +4,8 @@
 import { Worker } from 'node:worker_threads'
 import { setTimeout, systemTimers } from '@samsa/proto/timers'
 import { withTimeout } from '@samsa/proto/with-timeout'
-import type { BucketAccess } from '../../../config/bucket.ts'
 import { threadEntry } from '../../../runtime/thread-entry.ts'
+import type { BucketAccess } from '../config.ts'
 import { type Bucket, BucketError, type Listing, ObjectError, type Verifier } from './bucket.ts'
 import {
   asBuffer,

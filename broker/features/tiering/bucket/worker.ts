@@ -2,10 +2,10 @@
 // out of it, and calls the store.
 
 import { parentPort, workerData } from 'node:worker_threads'
-import type { BucketAccess } from '../../../config/bucket.ts'
 import { assertNever } from '../../../runtime/assert.ts'
 import { freeBuffer } from '../../../runtime/free-buffer.ts'
 import { lowerThreadPriority } from '../../../runtime/thread-priority.ts'
+import type { BucketAccess } from '../config.ts'
 import { ObjectError } from './bucket.ts'
 import { Envelope, keyIdOf } from './envelope.ts'
 import { FolderStore } from './folder-store.ts'

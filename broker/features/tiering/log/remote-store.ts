@@ -3,11 +3,11 @@
 
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
-import type { TieringConfig } from '../../../config/bucket.ts'
 import { Throttle } from '../../../log/maintenance/throttle.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Bucket, Verifier } from '../bucket/bucket.ts'
+import type { TieringConfig } from '../config.ts'
 import { type DataObject, decodeData, type Entry } from './formats.ts'
 import { concurrentDownloadsMax, type Layout, layout } from './limits.ts'
 import { Manifests, missing } from './manifests.ts'

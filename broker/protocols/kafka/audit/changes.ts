@@ -9,32 +9,28 @@ import {
   permissionTypes,
   resourceTypes,
 } from '../../../access/authorization/acl.ts'
-import { brokerDefinition } from '../../../config/broker-configs.ts'
+import type { ConfigCatalog } from '../../../config/catalog.ts'
 import { clientMetricsConfigs, groupConfigs } from '../../../config/group-configs.ts'
 import { topicConfigs } from '../../../config/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../handlers/handler.ts'
-
-export interface Change {
-  /** `TOPIC:orders` */
-  readonly resource: string
-  readonly change?: string
-  readonly errorCode: number
-}
+import { type Change, cluster } from './change.ts'
 
 type ChangesOf<N extends ApiName> = (
   request: RequestOf<N>,
   response: ResponseOf<N>,
+  catalog: ConfigCatalog,
 ) => readonly Change[]
 
-const cluster = 'CLUSTER:kafka-cluster'
-
 export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
-  createTopics: ({ topics, validateOnly }, response) => {
+  createTopics: ({ topics, validateOnly }, response, catalog) => {
     const requested = new Map(topics.map((topic) => [topic.name, topic]))
     return response.topics
       .map(({ name, errorCode, numPartitions, replicationFactor }) => {
         const counts = `created: partitions=${numPartitions} replicas=${replicationFactor}`
-        const change = [counts, ...(requested.get(name)?.configs ?? []).map(shownConfig)].join(' ')
+        const change = [
+          counts,
+          ...(requested.get(name)?.configs ?? []).map((one) => shownConfig(one, catalog)),
+        ].join(' ')
         return { resource: `TOPIC:${name}`, change, errorCode }
       })
       .filter(() => !validateOnly)
@@ -69,10 +65,10 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
       change: 'deleted',
       errorCode,
     })),
-  alterConfigs: ({ resources, validateOnly }, { responses }) =>
-    validateOnly ? [] : ofConfigs(resources, responses, shownConfig),
-  incrementalAlterConfigs: ({ resources, validateOnly }, { responses }) =>
-    validateOnly ? [] : ofConfigs(resources, responses, shownAlteration),
+  alterConfigs: ({ resources, validateOnly }, { responses }, catalog) =>
+    validateOnly ? [] : ofConfigs(resources, responses, (one) => shownConfig(one, catalog)),
+  incrementalAlterConfigs: ({ resources, validateOnly }, { responses }, catalog) =>
+    validateOnly ? [] : ofConfigs(resources, responses, (one) => shownAlteration(one, catalog)),
   createAcls: ({ creations }, { results }) =>
     creations.map((creation, index) => ({
       resource: resourceOf(creation),
@@ -123,8 +119,7 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
       })),
     )
   },
-  alterReplicaLogDirs: ({ dirs, samsaStrays, samsaMirror, samsaBucket }, response) => {
-    const { results, samsaStrays: answer, samsaMirrors } = response
+  alterReplicaLogDirs: ({ dirs }, { results }) => {
     const paths = new Map(
       dirs.flatMap(({ path, topics }) =>
         topics.flatMap(({ name, partitions }) =>
@@ -132,19 +127,13 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
         ),
       ),
     )
-    const moves = results.flatMap(({ topicName, partitions }) =>
+    return results.flatMap(({ topicName, partitions }) =>
       partitions.map(({ partitionIndex, errorCode }) => {
         const path = paths.get(`${topicName}-${partitionIndex}`)
         const change = `replica of partition ${partitionIndex} moves to ${path}`
         return { resource: `TOPIC:${topicName}`, change, errorCode }
       }),
     )
-    return [
-      ...moves,
-      ...changesOfStrays(samsaStrays, answer?.errorCode ?? 0),
-      ...changesOfMirror(samsaMirror, samsaMirrors?.errorCode ?? 0),
-      ...changesOfBucket(samsaBucket, response.samsaBucket?.errorCode ?? 0),
-    ]
   },
   electLeaders: ({ electionType }, { replicaElectionResults }) =>
     replicaElectionResults.flatMap(({ topic, partitionResult }) =>
@@ -211,21 +200,26 @@ interface ConfigValue {
   readonly value: string | null
 }
 
-function shownConfig({ name, value }: ConfigValue): string {
+export function shownConfig({ name, value }: ConfigValue, catalog: ConfigCatalog): string {
   const definition =
     topicConfigs.get(name) ??
-    brokerDefinition(name) ??
+    catalog.definitionOf(name) ??
     groupConfigs.get(name) ??
     clientMetricsConfigs.get(name)
   const isSecret = definition === undefined || definition.type === 'password'
   return `${name}=${isSecret ? '(hidden)' : value}`
 }
 
-function shownAlteration(config: ConfigValue & { readonly configOperation: number }): string {
+function shownAlteration(
+  config: ConfigValue & { readonly configOperation: number },
+  catalog: ConfigCatalog,
+): string {
   const words = ['set', 'deleted', 'appended to', 'subtracted from']
-  if (config.configOperation === 0) return shownConfig(config)
+  if (config.configOperation === 0) return shownConfig(config, catalog)
   const word = words[config.configOperation] ?? 'altered'
-  return config.configOperation === 1 ? `${config.name} ${word}` : `${word} ${shownConfig(config)}`
+  return config.configOperation === 1
+    ? `${config.name} ${word}`
+    : `${word} ${shownConfig(config, catalog)}`
 }
 
 interface ConfigResource {
@@ -283,51 +277,4 @@ function entityText(
   entity: readonly { readonly entityType: string; readonly entityName: string | null }[],
 ): string {
   return entity.map((one) => `${one.entityType}=${one.entityName ?? '(default)'}`).join(' ')
-}
-
-function changesOfStrays(
-  requested: RequestOf<'alterReplicaLogDirs'>['samsaStrays'],
-  errorCode: number,
-): Change[] {
-  if (requested === null) return []
-  const { remove, offer, adopt, topicId } = requested
-  const changes = [
-    ...remove.map((path) => `stray log ${path} deleted`),
-    ...offer.map((path) => `stray log ${path} offered to topic ${topicId}`),
-  ].map((change) => ({ resource: cluster, change, errorCode }))
-  if (adopt === null || adopt.validateOnly) return changes
-  const change = [`created from stray logs: id=${topicId}`, ...adopt.configs.map(shownConfig)]
-  return [...changes, { resource: `TOPIC:${adopt.name}`, change: change.join(' '), errorCode }]
-}
-
-function changesOfMirror(
-  requested: RequestOf<'alterReplicaLogDirs'>['samsaMirror'],
-  errorCode: number,
-): Change[] {
-  if (!requested || ['plan', 'sync', 'abort', 'plan-back', 'compare'].includes(requested.action))
-    return []
-  const { action, name, source, pattern, followsRights, users, topics } = requested
-  const settings = [`source=${source}`, `topics=${pattern}`, `rights=${followsRights}`]
-  const cuts = requested.tails.map((one) => `${one.topic}:${one.partition}@${one.cutOffset}`)
-  const details =
-    action === 'put'
-      ? [...settings, ...[...users, ...requested.hashes].map((user) => `user=${user.name}`)]
-      : [...topics, ...cuts]
-  return [
-    { resource: cluster, change: [`mirror ${name}: ${action}`, ...details].join(' '), errorCode },
-  ]
-}
-
-function changesOfBucket(
-  requested: RequestOf<'alterReplicaLogDirs'>['samsaBucket'],
-  errorCode: number,
-): Change[] {
-  if (requested?.action === 'erase')
-    return [{ resource: cluster, change: `erase ${requested.topicId}`, errorCode }]
-  if (requested?.action !== 'claim' && requested?.action !== 'restore-topic') return []
-  const change =
-    requested.action === 'claim'
-      ? 'use a new bucket'
-      : `restore ${requested.topicId} as ${requested.name}`
-  return [{ resource: cluster, change, errorCode }]
 }

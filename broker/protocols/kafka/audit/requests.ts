@@ -3,7 +3,7 @@
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Audit } from '../../../access/audit/audit.ts'
 import type { Decision } from '../../../access/authorization/authorizer.ts'
-import type { Change } from './changes.ts'
+import type { Change } from './change.ts'
 
 interface Caller {
   readonly principal: string

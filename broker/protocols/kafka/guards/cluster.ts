@@ -1,45 +1,21 @@
 // Guards of APIs for the whole cluster: a single right decides about the complete request.
-// DescribeCluster needs none, except for its authorized operations, mirrors, the bucket and MQTT.
-// The management API and the schema registry, which it also carries, check rights by themselves.
+// DescribeCluster needs none, except for its authorized operations. The admin operations that a
+// request carries have their own rights (../admin/).
 
 import { errorByName, errorCodes } from '@samsa/proto/kafka/errors'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
 import type { Guard } from './guard.ts'
 import { clusterOperations } from './topics.ts'
 
 const errorCode = errorCodes.CLUSTER_AUTHORIZATION_FAILED
 const errorMessage = errorByName('CLUSTER_AUTHORIZATION_FAILED').text
 
-export const describeCluster: Guard<'describeCluster'> = (request, rights) => {
-  const { samsaMirrors, samsaBucket } = request
-  const isRefused = Boolean(samsaMirrors || samsaBucket) && !rights.canOnCluster('DESCRIBE')
-  const mqtt = request.samsaMqtt && mqttRefusal(request.samsaMqtt.action, rights)
-  const hidesSource = request.samsaSource !== null && !rights.canOnCluster('DESCRIBE_CONFIGS')
-  return {
-    request: {
-      ...request,
-      ...(hidesSource && { samsaSource: null }),
-      ...(isRefused && { samsaMirrors: false, samsaBucket: null }),
-      ...(mqtt && { samsaMqtt: null }),
-    },
-    complete: (response) => ({
-      ...response,
-      ...clusterOperations(response.clusterAuthorizedOperations, rights),
-      ...(isRefused && samsaMirrors && { samsaMirrors: { errorCode, errorMessage } }),
-      ...(isRefused && samsaBucket && { samsaBucket: { errorCode, errorMessage } }),
-      ...(mqtt && { samsaMqtt: mqtt }),
-      ...(hidesSource && { samsaSource: { errorCode } }),
-    }),
-  }
-}
-
-function mqttRefusal(action: string, rights: Rights) {
-  // These are checked name by name.
-  if (action === 'retained' || action === 'delete-retained') return null
-  const operation = action === 'sessions' ? 'DESCRIBE' : 'ALTER'
-  if (rights.canOnCluster(operation)) return null
-  return { errorCode, errorMessage: `this needs ${operation} on the cluster`, page: null }
-}
+export const describeCluster: Guard<'describeCluster'> = (request, rights) => ({
+  request,
+  complete: (response) => ({
+    ...response,
+    ...clusterOperations(response.clusterAuthorizedOperations, rights),
+  }),
+})
 
 export const describeAcls: Guard<'describeAcls'> = (request, rights) =>
   rights.canOnCluster('DESCRIBE')
@@ -61,21 +37,13 @@ export const describeLogDirs: Guard<'describeLogDirs'> = (request, rights) =>
   rights.canOnCluster('DESCRIBE') ? { request } : { response: { errorCode, results: [] } }
 
 export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, rights) => {
-  if (rights.canOnCluster('ALTER')) return { request }
+  if (request.dirs.length === 0 || rights.canOnCluster('ALTER')) return { request }
   const topics = request.dirs.flatMap((directory) => directory.topics)
   const results = topics.map(({ name, partitions }) => ({
     topicName: name,
     partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
   }))
-  const response = {
-    results,
-    ...(request.samsaMirror && { samsaMirrors: { errorCode, errorMessage } }),
-    ...(request.samsaBucket && { samsaBucket: { errorCode, errorMessage } }),
-  }
-  if (request.samsaStrays === null) return { response }
-  const { topicId } = request.samsaStrays
-  const samsaStrays = { errorCode, errorMessage, topicId, latestEpoch: -1 }
-  return { response: { ...response, samsaStrays } }
+  return { response: { results } }
 }
 
 export const electLeaders: Guard<'electLeaders'> = (request, rights) => {

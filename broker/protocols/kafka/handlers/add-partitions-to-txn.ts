@@ -6,7 +6,7 @@
 // (POLICY_VIOLATION).
 
 import type { MetadataImage } from '@samsa/controller/image'
-import { isInternalTopic, offsetsTopic } from '@samsa/controller/topic-names'
+import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
@@ -78,7 +78,8 @@ async function addOrVerify(
   const image = services.metadata()
   // Of the internal topics only `__consumer_offsets` takes markers, and only brokers add it here.
   const isClosed = (name: string) =>
-    isInternalTopic(name) && (name !== offsetsTopic || client.clientVersion === 0)
+    services.config().internalTopics.has(name) &&
+    (name !== offsetsTopic || client.clientVersion === 0)
   if (topics.every((topic) => !isClosed(topic.name) && exists(topic, image))) {
     const error = await services.transactions.addPartitions({ ...producer, ...client })
     return () => error

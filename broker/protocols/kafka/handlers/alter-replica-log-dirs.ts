@@ -9,9 +9,6 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { errorCodeOf } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Handler } from './handler.ts'
-import { bucketAnswer } from './shared/bucket.ts'
-import { mirrorsAnswer } from './shared/mirrors.ts'
-import { alterStrays } from './shared/stray-logs.ts'
 
 export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (request, services) => {
   const { logs } = services.replicas
@@ -34,11 +31,5 @@ export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (reques
     topicName,
     partitions: partitions.map(({ partitionIndex, errorCode }) => ({ partitionIndex, errorCode })),
   }))
-  const { samsaStrays: strays, samsaMirror: mirror, samsaBucket: bucket } = request
-  return {
-    results,
-    ...(strays && { samsaStrays: await alterStrays(strays, services) }),
-    ...(mirror && { samsaMirrors: await mirrorsAnswer(services.mirrors.change(mirror), services) }),
-    ...(bucket && { samsaBucket: await bucketAnswer(services.tiering.change(bucket)) }),
-  }
+  return { results }
 }

@@ -3,7 +3,6 @@
 // A topic in which named delayed records or half messages wait does not grow (DELAYS.md).
 
 import type { Outcome } from '@samsa/controller/requests'
-import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-names'
 import { askController, errorFields } from '../../shared/ask-controller.ts'
 import type { Handler } from './handler.ts'
 import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
@@ -12,7 +11,7 @@ import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
 const strictSince = 3
 const fixed: Outcome = {
   error: 'INVALID_REQUEST',
-  message: "MQTT's internal topics have a fixed number of partitions.",
+  message: 'This internal topic has a fixed number of partitions.',
 }
 
 export const createPartitions: Handler<'createPartitions'> = async (request, services, context) => {
@@ -31,7 +30,7 @@ export const createPartitions: Handler<'createPartitions'> = async (request, ser
     if (grows && !held.has(name) && services.topicConfig(name).holdsRecords) {
       held.set(name, (await services.held()?.growthRefusal(name)) ?? null)
     }
-    const isFixed = name === mqttSessionsTopic || name === mqttRetainedTopic
+    const isFixed = services.config().internalTopics.get(name)?.hasFixedPartitions === true
     const refusal = isFixed ? fixed : held.get(name)
     if (refusal) refusals.set(topic, refusal)
     else if (!quota.allows(added(name, count))) refusals.set(topic, quotaExceeded)

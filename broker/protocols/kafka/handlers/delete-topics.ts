@@ -5,8 +5,8 @@
 
 import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import type { DeleteTopicResult, Outcome, TopicReference } from '@samsa/controller/requests'
-import { isInternalTopic } from '@samsa/controller/topic-names'
 import { zeroUuid } from '@samsa/proto/wire/types'
+import type { InternalTopics } from '../../../config/internal-topics.ts'
 import { askController, errorFields } from '../../shared/ask-controller.ts'
 import type { Handler, RequestOf } from './handler.ts'
 import { atMostTwice } from './shared/distinct.ts'
@@ -35,7 +35,8 @@ export const deleteTopics: Handler<'deleteTopics'> = async (request, services, c
   const refused: DeleteTopicResult[] = []
   const references: TopicReference[] = []
   for (const topic of await atMostTwice(requested, ({ name, topicId }) => name ?? topicId)) {
-    const outcome = refusal(image, topic) ?? exceeded(image, topic, quota)
+    const outcome =
+      refusal(image, topic, services.config().internalTopics) ?? exceeded(image, topic, quota)
     if (outcome === null) references.push(reference(topic))
     else refused.push({ ...topic, ...outcome })
   }
@@ -64,7 +65,11 @@ function exceeded(
   return quota.allows(found?.partitions.length ?? 0) ? null : quotaExceeded
 }
 
-function refusal(image: MetadataImage, { name, topicId }: RequestedTopic): Outcome | null {
+function refusal(
+  image: MetadataImage,
+  { name, topicId }: RequestedTopic,
+  internalTopics: InternalTopics,
+): Outcome | null {
   const byId = topicId !== zeroUuid
   if (name === null && !byId) {
     return { error: 'INVALID_REQUEST', message: 'Neither topic name nor id were specified.' }
@@ -76,7 +81,7 @@ function refusal(image: MetadataImage, { name, topicId }: RequestedTopic): Outco
     }
   }
   const topicName = name ?? image.topicsById.get(topicId)?.name
-  if (topicName === undefined || !isInternalTopic(topicName)) return null
+  if (topicName === undefined || !internalTopics.has(topicName)) return null
   // Deleting is the way to mirror a topic anew.
   if (isMirrored(image, topicName)) return null
   return { error: 'INVALID_REQUEST', message: `Topic ${topicName} is internal and stays.` }

@@ -8,15 +8,12 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { allClusterOperations } from './shared/authorized-operations.ts'
-import { bucketAnswer } from './shared/bucket.ts'
-import { mirrorsAnswer } from './shared/mirrors.ts'
-import { mqttAnswer } from './shared/mqtt.ts'
 import { endpointOf, ListenerView } from './shared/topic-view.ts'
 
 const endpointTypes = { broker: 1, controller: 2 } as const
 
 export const describeCluster: Handler<'describeCluster'> = (request, services, context) => {
-  const { listener, principal, clientHost: host } = context
+  const { listener } = context
   const image = services.metadata()
   const refusal = endpointTypeProblem(request, image.clusterId)
   if (refusal !== null) return refusal
@@ -24,7 +21,7 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, c
   const brokers = request.includeFencedBrokers
     ? [...image.brokers.values()]
     : view.aliveBrokers().map(({ broker }) => broker)
-  const response = {
+  return {
     errorCode: errorCodes.NONE,
     clusterId: image.clusterId,
     controllerId: view.controllerId(),
@@ -33,28 +30,6 @@ export const describeCluster: Handler<'describeCluster'> = (request, services, c
       ? allClusterOperations
       : operationsNotRequested,
   }
-  const isForApi = request.samsaManagement || request.samsaMqtt || request.samsaRegistry
-  if (!(request.samsaMirrors || request.samsaSource || request.samsaBucket || isForApi))
-    return response
-  const caller = { principal, host, listener }
-  return Promise.all([
-    request.samsaMirrors ? mirrorsAnswer(services.mirrors.reports(), services) : null,
-    request.samsaBucket && bucketAnswer(services.tiering.report(request.samsaBucket.topics)),
-    request.samsaManagement && services.management(caller, request.samsaManagement),
-    request.samsaMqtt && mqttAnswer(request.samsaMqtt, caller, services),
-    request.samsaRegistry && services.registryApi(caller, request.samsaRegistry),
-    request.samsaSource && services.mirrors.asSource(request.samsaSource.knownEdition),
-  ]).then(
-    ([samsaMirrors, samsaBucket, samsaManagement, samsaMqtt, samsaRegistry, samsaSource]) => ({
-      ...response,
-      samsaMirrors,
-      samsaBucket,
-      samsaManagement,
-      samsaMqtt,
-      samsaRegistry,
-      samsaSource,
-    }),
-  )
 }
 
 function endpointTypeProblem(

@@ -6,6 +6,7 @@
 import type { TopicImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
+import type { InternalTopics } from '../../../config/internal-topics.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { allTopicOperations } from './shared/authorized-operations.ts'
 import { ListenerView, missingTopicFields, topicFields } from './shared/topic-view.ts'
@@ -27,23 +28,25 @@ export const describeTopicPartitions: Handler<'describeTopicPartitions'> = (
   if (isBadCursor(request, names)) return refused(request)
 
   const view = new ListenerView(image, listener, services.nodeId)
+  const { internalTopics } = services.config()
   const page: Topic[] = []
   let room = pageSize(request, services.config().maxRequestPartitionSizeLimit)
   for (const topicName of names) {
     if (room === 0) return { topics: page, nextCursor: { topicName, partitionIndex: 0 } }
     const topic = image.topicsByName.get(topicName)
     if (topic === undefined) {
-      if (!wantsAll) page.push(missing(topicName))
+      if (!wantsAll) page.push(missing(topicName, internalTopics))
       continue
     }
     const first = topicName === cursor?.topicName ? cursor.partitionIndex : 0
-    const described = describe(view, topic, first, room)
-    page.push(described)
-    const next = first + described.partitions.length
+    const partitions = partitionsOf(view, topic, first, room)
+    const fields = topicFields(topic, internalTopics)
+    page.push({ ...fields, partitions, topicAuthorizedOperations: allTopicOperations })
+    const next = first + partitions.length
     if (next < topic.partitions.length) {
       return { topics: page, nextCursor: { topicName, partitionIndex: next } }
     }
-    room -= described.partitions.length
+    room -= partitions.length
   }
   return { topics: page, nextCursor: null }
 }
@@ -69,21 +72,20 @@ function refused({ topics }: Request): Response {
   }
 }
 
-function missing(name: string): Topic {
+function missing(name: string, internalTopics: InternalTopics): Topic {
   return {
-    ...missingTopicFields(name),
+    ...missingTopicFields(name, internalTopics),
     partitions: [],
     topicAuthorizedOperations: allTopicOperations,
   }
 }
 
-function describe(view: ListenerView, topic: TopicImage, first: number, countMax: number): Topic {
-  const partitions = topic.partitions.slice(first, first + countMax).map((image) => ({
+function partitionsOf(view: ListenerView, topic: TopicImage, first: number, countMax: number) {
+  return topic.partitions.slice(first, first + countMax).map((image) => ({
     ...view.partition(image),
     // A missing leader is reported as leader -1; Kafka returns no error here.
     errorCode: errorCodes.NONE,
     eligibleLeaderReplicas: image.elr,
     lastKnownElr: image.lastKnownElr,
   }))
-  return { ...topicFields(topic), partitions, topicAuthorizedOperations: allTopicOperations }
 }

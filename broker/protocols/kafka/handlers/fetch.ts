@@ -91,7 +91,7 @@ async function readOnce(
     // As in Kafka, even a fetch that wants no wait gives the bucket some time.
     const waitsForBucket = bytes === 0 && reads.some(({ isDownloading }) => isDownloading)
     if (waitsForBucket) {
-      end.atMs = Math.max(end.atMs, end.beganMs + services.config().tiering.fetchWaitMs)
+      end.atMs = Math.max(end.atMs, end.beganMs + services.config().remoteFetchMaxWaitMs)
     }
     if ((bytes >= required && !waitsForBucket) || isDue()) return reads
     // Release the memory, because the client may wait for long.

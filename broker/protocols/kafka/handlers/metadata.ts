@@ -12,6 +12,7 @@ import { topicNameProblem } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { operationsNotRequested } from '../../../access/authorization/acl.ts'
+import type { InternalTopics } from '../../../config/internal-topics.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import { autoCreateTopics } from '../../shared/auto-create.ts'
 import type { Services } from '../services.ts'
@@ -33,10 +34,11 @@ export const metadata: Handler<'metadata'> = async (
 ) => {
   const { topics } = request
   let image = services.metadata()
+  const { internalTopics } = services.config()
   let view = new ListenerView(image, listener, services.nodeId)
   const wantsAll = topics === null || (apiVersion === 0 && topics.length === 0)
   if (wantsAll) {
-    const asTopic = topicBuilder(view, request, apiVersion)
+    const asTopic = topicBuilder(view, internalTopics, request, apiVersion)
     return response(view, request, await mapInTimeSlices([...image.topicsByName.values()], asTopic))
   }
   const { ids, names } = await requestedTopics(topics)
@@ -49,7 +51,7 @@ export const metadata: Handler<'metadata'> = async (
   }
   // If an id is given, names are ignored.
   if (ids.size > 0 && apiVersion >= topicIdsSince) {
-    const asTopic = topicBuilder(view, request, apiVersion)
+    const asTopic = topicBuilder(view, internalTopics, request, apiVersion)
     const found = await mapInTimeSlices([...ids], (id) => {
       const topic = image.topicsById.get(id)
       return topic === undefined ? withoutName(errorCodes.UNKNOWN_TOPIC_ID, id) : asTopic(topic)
@@ -60,11 +62,11 @@ export const metadata: Handler<'metadata'> = async (
     image = services.metadata()
     view = new ListenerView(image, listener, services.nodeId)
   }
-  const asTopic = topicBuilder(view, request, apiVersion)
+  const asTopic = topicBuilder(view, internalTopics, request, apiVersion)
   const found = await mapInTimeSlices([...names], (name) => {
     if (name === null) return withoutName(errorCodes.INVALID_REQUEST)
     const topic = image.topicsByName.get(name)
-    return topic === undefined ? missing(name, request) : asTopic(topic)
+    return topic === undefined ? missing(name, request, internalTopics) : asTopic(topic)
   })
   return response(view, request, found)
 }
@@ -98,6 +100,7 @@ function response(view: ListenerView, request: Request, topics: Topic[]): Respon
 
 function topicBuilder(
   view: ListenerView,
+  internalTopics: InternalTopics,
   request: Request,
   apiVersion: number,
 ): (topic: TopicImage) => Topic {
@@ -105,7 +108,7 @@ function topicBuilder(
   const partition =
     apiVersion === 0 ? firstVersionPartition(view) : partitionBuilder(view, apiVersion)
   return (topic) => ({
-    ...topicFields(topic),
+    ...topicFields(topic, internalTopics),
     partitions: topic.partitions.map(partition),
     topicAuthorizedOperations,
   })
@@ -142,9 +145,9 @@ function topicOperations(request: Request): number {
   return request.includeTopicAuthorizedOperations ? allTopicOperations : operationsNotRequested
 }
 
-function missing(name: string, request: Request): Topic {
+function missing(name: string, request: Request, internalTopics: InternalTopics): Topic {
   return {
-    ...missingTopicFields(name),
+    ...missingTopicFields(name, internalTopics),
     partitions: [],
     topicAuthorizedOperations: topicOperations(request),
   }

@@ -9,13 +9,6 @@
 // partitions close the connection; a sequence gap behind a batch that got a retriable error gets
 // NOT_ENOUGH_REPLICAS once, and new producers get it while producers take half of a node's heap.
 
-import {
-  auditTopic,
-  delayedTopic,
-  isInternalTopic,
-  mqttRetainedTopic,
-  mqttSessionsTopic,
-} from '@samsa/controller/topic-names'
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import {
   baseSequence,
@@ -25,6 +18,7 @@ import {
   producerEpoch,
   producerId,
 } from '@samsa/proto/record/batch'
+import type { InternalTopic } from '../../../config/internal-topics.ts'
 import type { Append, AppendOptions } from '../../../log/partition-log.ts'
 import type { TransactionGuard } from '../../../log/producer/transaction-guards.ts'
 import { type AckOptions, whenAcked } from '../../../partition/io/append.ts'
@@ -294,7 +288,8 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
   function* startAll(): Generator<void, void, void> {
     for (const topic of topicData) {
       const image = findTopic(topic, services, context)
-      const closed = isOpenTo(context, image?.name) ? null : 'INVALID_TOPIC_EXCEPTION'
+      const internal = image && services.config().internalTopics.get(image.name)
+      const closed = isOpenTo(context, internal) ? null : 'INVALID_TOPIC_EXCEPTION'
       const partitionResponses: PartitionResult[] = []
       for (const { index, records } of topic.partitionData) {
         const result = emptyResult(index)
@@ -319,13 +314,9 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
   return null
 }
 
-/** Records in these could forge the audit log, or reach any queue or subscriber. */
-const closedTopics = [auditTopic, delayedTopic, mqttSessionsTopic, mqttRetainedTopic]
-
 /** Kafka's tools that repair internal topics use this client id. */
-function isOpenTo({ clientId }: RequestContext, topic: string | undefined): boolean {
-  if (topic === undefined || !isInternalTopic(topic)) return true
-  return clientId === '__admin_client' && !closedTopics.includes(topic)
+function isOpenTo({ clientId }: RequestContext, internal: InternalTopic | undefined): boolean {
+  return internal === undefined || (clientId === '__admin_client' && internal.isRepairable)
 }
 
 function refusalOf(acks: number): KafkaErrorName | null {

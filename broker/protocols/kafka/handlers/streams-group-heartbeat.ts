@@ -24,7 +24,8 @@ export const streamsGroupHeartbeat: Handler<'streamsGroupHeartbeat'> = async (
     return refused('UNSUPPORTED_VERSION', errorByName('UNSUPPORTED_VERSION').text)
   }
   const { topology } = request
-  const badNames = topology === null ? null : topologyNamesProblem(topology)
+  const badNames =
+    topology === null ? null : topologyNamesProblem(topology, services.config().internalTopics)
   if (badNames !== null) return refused('STREAMS_INVALID_TOPOLOGY', badNames)
   const result = await services.groups.streamsHeartbeat(request, context)
   if (result.missingTopics.length === 0) return result.response

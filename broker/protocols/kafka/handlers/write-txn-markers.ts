@@ -5,7 +5,7 @@
 
 import { isMirrored } from '@samsa/controller/image'
 import { producerIdMax } from '@samsa/controller/limits'
-import { isInternalTopic, offsetsTopic } from '@samsa/controller/topic-names'
+import { offsetsTopic } from '@samsa/controller/topic-names'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { MarkerBatch } from '../../../coordinator/partition-writer.ts'
 import { acked, appendTo } from '../../../partition/io/append.ts'
@@ -62,7 +62,7 @@ async function end(
   if (typeof partition === 'string') return partition
   // Sent through the group coordinator, to keep the order with its own writes.
   if (name === offsetsTopic) return services.groups.endTransaction(index, marker)
-  if (isInternalTopic(name)) return 'INVALID_TOPIC_EXCEPTION'
+  if (services.config().internalTopics.has(name)) return 'INVALID_TOPIC_EXCEPTION'
   // The transaction's records were refused, and a marker would take an offset of the source.
   if (isMirrored(services.metadata(), name)) {
     return marker.producerId < producerIdMax ? 'NONE' : 'POLICY_VIOLATION'

@@ -3,7 +3,10 @@
 import { type ApiName, advertisedVersions, apis } from '@samsa/proto/kafka/apis'
 import type { Message } from '@samsa/proto/wire/message'
 import type { Rights } from '../../../access/authorization/authorizer.ts'
-import { type Change, changes } from '../audit/changes.ts'
+import type { ConfigCatalog } from '../../../config/catalog.ts'
+import { carrierApis } from '../admin/operation.ts'
+import type { Change } from '../audit/change.ts'
+import { changes } from '../audit/changes.ts'
 import type { GuardContext } from '../guards/guard.ts'
 import { guards } from '../guards/table.ts'
 import type { Completion, Handler } from '../handlers/handler.ts'
@@ -30,7 +33,11 @@ export interface ServedApi {
   /** Null for an API without a guard: refused when an authorizer is configured. */
   readonly guard: AnyGuard | null
   /** Lists the changes of a request for the audit log; null for an API that changes nothing. */
-  readonly changes: ((request: unknown, response: unknown) => readonly Change[]) | null
+  readonly changes:
+    | ((request: unknown, response: unknown, catalog: ConfigCatalog) => readonly Change[])
+    | null
+  /** Whether its tagged fields may hold admin operations. */
+  readonly isCarrier: boolean
 }
 
 type AnyGuard = (
@@ -56,8 +63,9 @@ export function apiTable(registrations: readonly Registration[]): ReadonlyMap<nu
   for (const { api, handle, complete = null } of registrations) {
     const { key, name, request, response } = apis[api]
     const guard = guards[api] ?? null
-    const created = changes[api] ?? null
-    const served = { key, name, request, response, handle, complete, guard, changes: created }
+    const isCarrier = carrierApis.some((carrier) => carrier === api)
+    const own = { handle, complete, guard, changes: changes[api] ?? null, isCarrier }
+    const served = { key, name, request, response, ...own }
     table.set(key, served as unknown as ServedApi)
   }
   return table

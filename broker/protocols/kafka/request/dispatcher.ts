@@ -189,9 +189,18 @@ export class Dispatcher implements ConnectionService {
     let muteMs = 0
     try {
       const handled = counted(() => this.#handle(api, request, context))
-      const response = (await handled) as object | null
+      let response = (await handled) as object | null
       if (api.changes !== null && services.audit.asksFor('change')) {
-        recordChanges(services.audit, api.name, context, api.changes(request, response))
+        recordChanges(
+          services.audit,
+          api.name,
+          context,
+          api.changes(request, response, services.config().catalog),
+        )
+      }
+      if (api.isCarrier) {
+        const answers = counted(() => services.adminOperations.answer(api.name, request, context))
+        response = { ...response, ...(await answers) }
       }
       const encode = (answer: object) => counted(() => encodeResponse(header, answer))
       chunks = response === null ? null : await encode(response)

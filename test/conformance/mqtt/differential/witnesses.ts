@@ -2,8 +2,8 @@
 // client in each shard of the sessions, whose requests queue behind the work that the node has
 // given that shard. Sequences that run side by side share a round.
 
-import { sessionPartitions } from '../../../../broker/config/mqtt.ts'
 import { clientKey, shardOf } from '../../../../broker/features/mqtt/session/protocol.ts'
+import { sessionPartitions } from '../../../../broker/features/mqtt/topics.ts'
 import { Observer, quietId } from './observer.ts'
 
 export class Witnesses {

@@ -3,9 +3,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { type RunningNode, startNode } from '@samsa/broker/wiring/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 import { freePort } from '../../../support/conformance/ports.ts'
 import { waitFor } from '../../../support/conformance/wait.ts'
 

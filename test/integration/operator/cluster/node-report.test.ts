@@ -3,11 +3,11 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { startNode } from '@samsa/broker/wiring/node'
 import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { expect, it, onTestFinished } from 'vitest'
 import { nodeReport } from '../../../../operator/cluster/node-report.ts'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 import { freePort } from '../../../support/conformance/ports.ts'
 
 const logger = { debug() {}, info() {}, warn() {}, error() {} }

@@ -4,12 +4,15 @@
 import { applyChanges, replaceOverrides } from '@samsa/broker/config/alter'
 import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'
 import { fileLayer } from '@samsa/broker/config/layers'
+import { catalog } from '@samsa/broker/features/table'
 import type { ConfigResource, ConfigResourceType } from '@samsa/controller/image'
 import type { ConfigOperation } from '@samsa/controller/requests'
 import { describe, expect, it } from 'vitest'
+import { brokerWith } from '../../../support/broker-config.ts'
 
 const broker = resolveBrokerConfig(
   fileLayer(
+    catalog,
     new Map([
       ['node.id', '1'],
       ['process.roles', 'broker,controller'],
@@ -238,7 +241,7 @@ describe('replacing all configs', () => {
 })
 
 it("refuses to tier a coordinator's topic, even with a bucket", () => {
-  const withBucket = { ...broker, tiering: { ...broker.tiering, isOn: true } }
+  const withBucket = brokerWith({ 'samsa.bucket': 'folder' })
   const changes = [{ name: 'remote.storage.enable', operation: 'set', value: 'true' } as const]
   const errors = [topic, 'topic:__share_group_state'].map((name) =>
     errorOf(applyChanges(withBucket, resource(name), new Map(), changes)),

@@ -5,15 +5,15 @@ import {
   resolveBrokerConfig,
   withDynamicConfigs,
 } from '@samsa/broker/config/broker-config'
-import { brokerConfigs } from '@samsa/broker/config/broker-configs'
 import { BrokerValues, fileLayer } from '@samsa/broker/config/layers'
 import { topicServerDefaults } from '@samsa/broker/config/topic-configs'
+import { catalog } from '@samsa/broker/features/table'
 import { describe, expect, it } from 'vitest'
 
 const least = { 'node.id': '1', 'process.roles': 'broker,controller' }
 
 function resolve(settings: Record<string, string> = {}) {
-  return resolveBrokerConfig(fileLayer(new Map(Object.entries({ ...least, ...settings }))))
+  return resolveBrokerConfig(fileLayer(catalog, new Map(Object.entries({ ...least, ...settings }))))
 }
 
 class RecordingValues extends BrokerValues {
@@ -29,6 +29,7 @@ describe('BrokerConfig', () => {
   it('reads every config marked as effective, and no other', () => {
     const values = new RecordingValues(
       fileLayer(
+        catalog,
         new Map(
           Object.entries({
             ...least,
@@ -44,9 +45,13 @@ describe('BrokerConfig', () => {
     const read = new Set([...values.asked, ...Object.values(topicServerDefaults), 'broker.id'])
     // Read from the metadata, together with the topics that it names.
     read.add('samsa.mqtt.rules')
-    const effective = brokerConfigs.definitions.filter(({ effect }) => effect === 'effective')
+    const effective = catalog.brokerConfigs.definitions.filter(
+      ({ effect }) => effect === 'effective',
+    )
     expect(effective.map(({ name }) => name).filter((name) => !read.has(name))).toEqual([])
-    const others = [...read].filter((name) => brokerConfigs.get(name)?.effect !== 'effective')
+    const others = [...read].filter(
+      (name) => catalog.brokerConfigs.get(name)?.effect !== 'effective',
+    )
     expect(others).toEqual([])
   })
 

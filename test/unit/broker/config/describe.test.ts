@@ -12,6 +12,7 @@ import {
   describeTopic,
 } from '@samsa/broker/config/describe'
 import { fileLayer } from '@samsa/broker/config/layers'
+import { catalog } from '@samsa/broker/features/table'
 import { finalizedBy, neededFeature } from '@samsa/controller/config-features'
 import { describe, expect, it } from 'vitest'
 
@@ -52,6 +53,7 @@ function map(texts: Texts): Map<string, string> {
 
 const file = map({ ...oracle.file, 'broker.id': '1' })
 const broker = resolveBrokerConfig({
+  catalog,
   file,
   dynamicDefault: map(oracle.dynamicDefault),
   dynamicBroker: map(oracle.dynamicBroker),
@@ -107,7 +109,7 @@ describe('DescribeConfigs', () => {
   })
 
   it('of a topic omits log.retention.hours from the synonyms of retention.ms, like Kafka', () => {
-    const before = resolveBrokerConfig(fileLayer(file))
+    const before = resolveBrokerConfig(fileLayer(catalog, file))
     const overrides = map({ 'retention.ms': '1000' })
     const names = oracle.topicBefore.map(({ name }) => name)
     const rows = ours(describeTopic(before, overrides)).filter(({ name }) => names.includes(name))
@@ -139,7 +141,10 @@ describe('DescribeConfigs', () => {
 
   it('hides the values of secrets and of unknown configs', () => {
     const secretive = resolveBrokerConfig(
-      fileLayer(map({ ...oracle.file, 'rsm.config.token': 'hush', 'sasl.jaas.config': 'hush' })),
+      fileLayer(
+        catalog,
+        map({ ...oracle.file, 'rsm.config.token': 'hush', 'sasl.jaas.config': 'hush' }),
+      ),
     )
     const text = JSON.stringify(describeBroker(secretive))
     expect(text).toContain('rsm.config.token')

@@ -3,11 +3,7 @@
 // its reason.
 
 import { readFileSync } from 'node:fs'
-import {
-  brokerConfigs,
-  brokerSynonyms,
-  dynamicOnlyConfigs,
-} from '@samsa/broker/config/broker-configs'
+import { brokerSynonyms, dynamicOnlyConfigs } from '@samsa/broker/config/broker-configs'
 import {
   type ConfigTable,
   defaultText,
@@ -21,6 +17,7 @@ import {
 } from '@samsa/broker/config/group-configs'
 import { topicConfigs, topicServerDefaults } from '@samsa/broker/config/topic-configs'
 import { ConfigError } from '@samsa/broker/config/value'
+import { catalog } from '@samsa/broker/features/table'
 import { neededFeature, needsQueueVersion } from '@samsa/controller/config-features'
 import { describe, expect, it } from 'vitest'
 
@@ -104,7 +101,7 @@ const refusedHereOnly: Readonly<Record<string, readonly string[]>> = {
 }
 
 describe.each([
-  { of: 'brokers', table: brokerConfigs, rows: [...oracle.broker, ...oracle.dynamicOnly] },
+  { of: 'brokers', table: catalog.brokerConfigs, rows: [...oracle.broker, ...oracle.dynamicOnly] },
   { of: 'topics', table: topicConfigs, rows: oracle.topic },
   { of: 'groups', table: groupConfigs, rows: oracle.group },
   { of: 'client metrics', table: clientMetricsConfigs, rows: oracle.clientMetrics },
@@ -175,7 +172,7 @@ describe('the synonyms', () => {
 })
 
 const tables: Readonly<Record<string, ConfigTable>> = {
-  broker: brokerConfigs,
+  broker: catalog.brokerConfigs,
   topic: topicConfigs,
   group: groupConfigs,
 }

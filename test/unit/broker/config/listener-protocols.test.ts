@@ -1,7 +1,7 @@
 // Listeners for other protocols than Kafka's.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 const text = `node.id=1
 process.roles=broker,controller

@@ -1,8 +1,8 @@
 // TLS and SASL settings of listeners, and the advice given for invalid ones.
 
 import { parseJaas } from '@samsa/broker/config/jaas'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 function load(...lines: string[]) {
   const text = ['node.id=1', 'process.roles=broker,controller', ...lines].join('\n')

@@ -1,7 +1,7 @@
 // Listener lists, parsed as in Kafka. The only extra refusals concern non-PLAINTEXT listeners.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 function load(...settings: readonly string[]) {
   const text = ['node.id=1', 'process.roles=broker,controller', ...settings].join('\n')

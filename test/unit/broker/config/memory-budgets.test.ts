@@ -7,8 +7,8 @@ import {
   unlimited,
   whyTooSmall,
 } from '@samsa/broker/config/memory-budgets'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 const MiB = 1024 * 1024
 const limits = [128, 192, 256, 512, 768, 1024, 1440, 4096].map((mebibytes) => mebibytes * MiB)

@@ -1,7 +1,7 @@
 // The listeners between nodes that follow from Kafka's keys, and who founds a cluster.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 const combined = `node.id=1
   process.roles=broker,controller

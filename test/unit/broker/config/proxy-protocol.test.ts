@@ -1,8 +1,8 @@
 // Which listeners take the PROXY protocol, and from whom.
 
 import { withinNetworks } from '@samsa/broker/config/proxy-protocol'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 const key = 'samsa.proxy.protocol.trusted.addresses'
 const text = `node.id=1

@@ -2,8 +2,9 @@
 
 import { readFileSync } from 'node:fs'
 import { nearestName } from '@samsa/broker/config/nearest-name'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
+import { catalog } from '@samsa/broker/features/table'
 import { describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 import { expectFigure } from '../../../support/conformance/figures.ts'
 
 const least = 'node.id=1\nprocess.roles=broker,controller\n'
@@ -77,8 +78,12 @@ describe('a key', () => {
   // Comparing a megabyte with every known key would take a minute.
   it('that is long is compared with the known keys by its prefix only', () => {
     const start = '?'.repeat(1_000)
-    expect(nearestName(`${start}log.retention.hours`)).toBe(nearestName(start))
-    expect(nearestName(`${start}ssl.keystore.location`)).toBe(nearestName(start))
+    expect(nearestName(catalog.brokerConfigs, `${start}log.retention.hours`)).toBe(
+      nearestName(catalog.brokerConfigs, start),
+    )
+    expect(nearestName(catalog.brokerConfigs, `${start}ssl.keystore.location`)).toBe(
+      nearestName(catalog.brokerConfigs, start),
+    )
   })
 
   it('with 300,000 continuation lines is parsed quickly', () => {
@@ -267,6 +272,6 @@ describe('the nearest name', () => {
     ['log.dirss', 'log.dirs'],
     ['min.insync.replica', 'min.insync.replicas'],
   ])('of %s is %s', (name, nearest) => {
-    expect(nearestName(name)).toBe(nearest)
+    expect(nearestName(catalog.brokerConfigs, name)).toBe(nearest)
   })
 })

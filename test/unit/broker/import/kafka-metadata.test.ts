@@ -1,11 +1,11 @@
 // What an import makes of Kafka's configs.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { adapted } from '@samsa/broker/import/kafka-metadata'
 import { configRecord } from '@samsa/controller/configs'
 import { imageAfter } from '@samsa/controller/image/advance'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 it.each([[[]], [['samsa.bucket=s3://ours']]])('refuses a tiered topic, with %j', (overrides) => {
   const text = 'node.id=1\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://127.0.0.1:9092'

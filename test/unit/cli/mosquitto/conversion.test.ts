@@ -1,9 +1,10 @@
 // Mosquitto's options as lines of server.properties, and its ACL file as ACLs.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
+import { mqttConfig } from '@samsa/broker/features/mqtt/config'
 import { convertAcls } from '@samsa/cli/mosquitto/acls'
 import { settingsOf } from '@samsa/cli/mosquitto/settings'
 import { expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 const linesOf = (...lines: string[]) =>
   lines.map((line, at) => {
@@ -39,7 +40,11 @@ it('makes listeners that a node takes, each with its own security', () => {
     { host: '::1', port: 1883, securityProtocol: 'PLAINTEXT' },
     { port: 8883, securityProtocol: 'SSL' },
   ])
-  expect([config.mqttAnonymousListeners, warnings, hasCertifiedUsers]).toEqual([['MQTT'], [], true])
+  expect([config.of(mqttConfig).anonymousListeners, warnings, hasCertifiedUsers]).toEqual([
+    ['MQTT'],
+    [],
+    true,
+  ])
   expect([...leftOut.keys()]).toEqual(['listener 0 /run/socket', 'connection cloud'])
 })
 

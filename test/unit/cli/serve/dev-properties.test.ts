@@ -1,7 +1,6 @@
 // The server.properties of `samsa dev`: generated lines are rewritten, the user's are kept.
 
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import {
   controllerCount,
   type DevCluster,
@@ -10,6 +9,7 @@ import {
   isDevProperties,
 } from '@samsa/cli/serve/dev-properties'
 import { describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 const lone: DevCluster = {
   nodes: 1,

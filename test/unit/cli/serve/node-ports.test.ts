@@ -1,9 +1,9 @@
 // The ports that a node needs, and the message for one that is in use.
 
 import { createServer, type Server } from 'node:net'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { portsOf, refuseTakenPorts } from '@samsa/cli/serve/node-ports'
 import { afterEach, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 import { freePort } from '../../../support/conformance/ports.ts'
 
 const host = '127.0.0.1'

@@ -1,5 +1,6 @@
 // Definitions and imported passwords in the metadata: nothing dangles, and nothing is forgotten.
 
+import { catalog } from '@samsa/broker/features/table'
 import { restoreParts } from '@samsa/broker/features/tiering/restore-plan'
 import { restorePart } from '@samsa/controller/bucket/restore'
 import { incrementalAlterConfigs } from '@samsa/controller/configs'
@@ -115,7 +116,7 @@ describe('definitions', () => {
       plainImage(image),
     )
     const fresh = new TopologyCluster()
-    for (const part of restoreParts(image, 1, []))
+    for (const part of restoreParts(image, 1, [], catalog.internalTopics))
       fresh.commit(restorePart(fresh.image, part, fresh.context, 0))
     expect(new Map(fresh.image.definitions)).toEqual(new Map(image.definitions))
     expect([...fresh.image.topicsById.keys()]).toEqual([...image.topicsById.keys()])

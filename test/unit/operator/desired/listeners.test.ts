@@ -1,6 +1,5 @@
 // External listeners: the names requested from external DNS, and the status of large clusters.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { expect, it } from 'vitest'
 import {
   type Exposed,
@@ -16,6 +15,7 @@ import { serverProperties } from '../../../../operator/desired/server-properties
 import type { KubeObject } from '../../../../operator/kube/objects.ts'
 import { type KafkaCluster, kafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
 import { follows } from '../../../fuzz/generate/resource.ts'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 import { withDefaults } from '../../../support/operator/defaults.ts'
 import { poolOf, specOf } from '../../../support/operator/stage.ts'
 

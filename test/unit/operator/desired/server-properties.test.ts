@@ -2,9 +2,9 @@
 // node and listener.
 
 import { describe, expect, it } from 'vitest'
-import { loadBrokerConfig } from '../../../../broker/config/server-properties.ts'
 import { serverProperties } from '../../../../operator/desired/server-properties.ts'
 import type { KafkaCluster } from '../../../../operator/resources/kafka-cluster.ts'
+import { loadBrokerConfig } from '../../../support/broker-config.ts'
 
 const pool = (roles: readonly string[]) => ({
   name: 'nodes',

@@ -1,6 +1,6 @@
 // Where S3 is and who asks: the configs, completed from the AWS_ variables. Pure.
 
-import type { BucketAccess } from '../../../../config/bucket.ts'
+import type { BucketAccess } from '../../config.ts'
 import { BucketError } from '../bucket.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>

@@ -11,9 +11,10 @@ import type {
   PartitionImage,
   TopicImage,
 } from '@samsa/controller/image'
-import { isInternalTopic, topicNameProblem } from '@samsa/controller/topic-names'
+import { topicNameProblem } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
+import type { InternalTopics } from '../../../../config/internal-topics.ts'
 
 export interface BrokerView {
   readonly broker: BrokerImage
@@ -118,17 +119,17 @@ export interface TopicFields {
   readonly isInternal: boolean
 }
 
-export function topicFields({ name, id }: TopicImage): TopicFields {
-  return { errorCode: errorCodes.NONE, name, topicId: id, isInternal: isInternalTopic(name) }
+export function topicFields({ name, id }: TopicImage, internalTopics: InternalTopics): TopicFields {
+  return { errorCode: errorCodes.NONE, name, topicId: id, isInternal: internalTopics.has(name) }
 }
 
 /** For a missing topic: the error depends on whether the name is valid. */
-export function missingTopicFields(name: string): TopicFields {
+export function missingTopicFields(name: string, internalTopics: InternalTopics): TopicFields {
   const isBad = topicNameProblem(name) !== null
   return {
     errorCode: isBad ? errorCodes.INVALID_TOPIC_EXCEPTION : errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
     name,
     topicId: zeroUuid,
-    isInternal: isInternalTopic(name),
+    isInternal: internalTopics.has(name),
   }
 }

@@ -5,7 +5,7 @@
 // invalid frame, which the general path reports.
 
 import type { TopicImage } from '@samsa/controller/image'
-import { isInternalTopic, nameCharsMax } from '@samsa/controller/topic-names'
+import { nameCharsMax } from '@samsa/controller/topic-names'
 import { apis } from '@samsa/proto/kafka/apis'
 import { batchHeaderBytes, isTransactional } from '@samsa/proto/record/batch'
 import { DecodeError } from '@samsa/proto/wire/errors'
@@ -92,7 +92,7 @@ function read(
     const topic = readTopic(reader, apiVersion, services)
     const named = frame.subarray(start, reader.position)
     // The general path decides who may write to internal topics.
-    if (topic === undefined || isInternalTopic(topic.name)) return null
+    if (topic === undefined || services.config().internalTopics.has(topic.name)) return null
     if (!isPlainlyAllowed(services, connection, 'WRITE', topic.name)) return null
     const batches = readBatches(reader, topic, services)
     if (batches === null || batches.length === 0) return null

@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto'
 import { operations, patternTypes, permissionTypes } from '@samsa/broker/access/authorization/acl'
 import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
+import { catalog } from '@samsa/broker/features/table'
 import { createAcls, deleteAcls } from '@samsa/controller/acls'
 import type { MetadataImage } from '@samsa/controller/image'
 import { imageAfter } from '@samsa/controller/image/advance'
@@ -73,6 +74,7 @@ describe('Authorizer', () => {
       fc.property(fc.array(change, { minLength: 1, maxLength: 12 }), (changes) => {
         let image: MetadataImage = emptyImage
         const authorizer = new Authorizer({
+          internalTopics: catalog.internalTopics,
           entries: () => image.accessControlEntries,
           superUsers: new Set(),
           allowIfNoneFound: false,

@@ -7,6 +7,7 @@ import {
   resourceTypes,
 } from '@samsa/broker/access/authorization/acl'
 import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
+import { catalog } from '@samsa/broker/features/table'
 import { guards } from '@samsa/broker/protocols/kafka/guards/table'
 import { handlers } from '@samsa/broker/protocols/kafka/handlers/registry'
 import type { AccessControlEntry } from '@samsa/controller/image'
@@ -34,7 +35,12 @@ function entry(part: Part): AccessControlEntry {
 function authorizer(entries: readonly Part[], allowIfNoneFound = false) {
   const all = new Map(entries.map((part) => entry(part)).map((one) => [one.id, one]))
   const superUsers = new Set(['User:root'])
-  return new Authorizer({ entries: () => all, superUsers, allowIfNoneFound })
+  return new Authorizer({
+    internalTopics: catalog.internalTopics,
+    entries: () => all,
+    superUsers,
+    allowIfNoneFound,
+  })
 }
 
 const alice = { principal: 'User:alice', host: '10.0.0.1' }
@@ -134,7 +140,12 @@ describe('Authorizer', () => {
     const third = entry({})
     let entries = new Map([kept, gone, third].map((one) => [one.id, one]))
     const superUsers = new Set<string>()
-    const one = new Authorizer({ entries: () => entries, superUsers, allowIfNoneFound: true })
+    const one = new Authorizer({
+      internalTopics: catalog.internalTopics,
+      entries: () => entries,
+      superUsers,
+      allowIfNoneFound: true,
+    })
     expect(one.allows(alice, 'READ', 'TOPIC', 'orders')).toBe(false)
     entries = new Map([kept, third].map((each) => [each.id, each]))
     expect(one.allows(alice, 'READ', 'TOPIC', 'orders')).toBe(false)

@@ -1,7 +1,7 @@
 // A node's settings from the variables and mounted files of Kafka's images.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { describe, expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../../support/broker-config.ts'
 import { fakeMachine } from '../../../../support/fake-machine.ts'
 
 function load(...given: Parameters<typeof fakeMachine>) {

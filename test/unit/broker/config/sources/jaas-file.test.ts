@@ -1,7 +1,7 @@
 // The users of PLAIN from a JAAS file.
 
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../../support/broker-config.ts'
 import { fakeMachine } from '../../../../support/fake-machine.ts'
 
 const plain = 'org.apache.kafka.common.security.plain.PlainLoginModule required'

@@ -1,8 +1,8 @@
 // config.providers: what is filled in, and what may not be read.
 
 import { applyChanges } from '@samsa/broker/config/alter'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
 import { expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../../support/broker-config.ts'
 import { fakeMachine } from '../../../../support/fake-machine.ts'
 
 const kafka = 'org.apache.kafka.common.config.provider'

@@ -3,6 +3,7 @@
 import { operations, patternTypes, permissionTypes } from '@samsa/broker/access/authorization/acl'
 import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
 import { Rights } from '@samsa/broker/features/mqtt/rights'
+import { catalog } from '@samsa/broker/features/table'
 import { isValidFilter, matches } from '@samsa/proto/mqtt/names'
 import { expect, it } from 'vitest'
 
@@ -26,7 +27,12 @@ function entryOf(line: string) {
 function rightsOf(lines: readonly string[], allowIfNoneFound = false): Rights {
   const entries = new Map(lines.map((line) => [line, entryOf(line)]))
   const superUsers = new Set(['User:root'])
-  const authorizer = new Authorizer({ entries: () => entries, superUsers, allowIfNoneFound })
+  const authorizer = new Authorizer({
+    internalTopics: catalog.internalTopics,
+    entries: () => entries,
+    superUsers,
+    allowIfNoneFound,
+  })
   return new Rights({
     authorizer: () => authorizer,
     config: () => ({ superUsers, allowEveryoneIfNoAclFound: allowIfNoneFound }),

@@ -10,6 +10,7 @@ import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
 import { Rights } from '@samsa/broker/features/rabbitmq/rights'
 import { Declarers } from '@samsa/broker/features/rabbitmq/topology/declarers'
 import type { Topology } from '@samsa/broker/features/rabbitmq/topology/topology'
+import { catalog } from '@samsa/broker/features/table'
 import { describe, expect, it } from 'vitest'
 import {
   admin,
@@ -47,6 +48,7 @@ async function guarded(more: ReturnType<typeof acl>[] = [], allowIfNoneFound = f
   const own = [acl('own.', 'ALL'), acl('own.', 'ALL', 'GROUP'), acl('/exchange/own.', 'ALL')]
   const entries = new Map([...own, ...more].map((entry) => [entry.id, entry]))
   cluster.authorizer = new Authorizer({
+    internalTopics: catalog.internalTopics,
     entries: () => entries,
     superUsers: new Set([admin.principal]),
     allowIfNoneFound,

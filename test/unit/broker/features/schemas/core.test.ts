@@ -9,6 +9,7 @@ import {
 } from '@samsa/broker/access/authorization/acl'
 import { Authorizer, rightsOf } from '@samsa/broker/access/authorization/authorizer'
 import type { Refusal } from '@samsa/broker/features/schemas/errors'
+import { catalog } from '@samsa/broker/features/table'
 import type { AccessControlEntry } from '@samsa/controller/image'
 import { describe, expect, it } from 'vitest'
 import { avroSchema, foreignVersion, RegistryDriver } from '../../../../support/registry-driver.ts'
@@ -231,7 +232,7 @@ describe('rights', () => {
       superUsers: new Set<string>(),
       allowIfNoneFound: false,
     }
-    const authorizer = new Authorizer(options)
+    const authorizer = new Authorizer({ ...options, internalTopics: catalog.internalTopics })
     registry.principal = caller.principal
     registry.rights = rightsOf(authorizer, caller)
     registry.isDenied = (what, resource) => authorizer.denies(caller, what, 'TOPIC', resource)

@@ -6,6 +6,7 @@ import {
   stateTombstone,
   updateRecord,
 } from '@samsa/broker/coordinator/share/state-records'
+import { catalog } from '@samsa/broker/features/table'
 import { restoredRecordsMax } from '@samsa/broker/features/tiering/limits'
 import { restoreParts } from '@samsa/broker/features/tiering/restore-plan'
 import { withRestoredPositions } from '@samsa/broker/features/tiering/restored-positions'
@@ -46,7 +47,7 @@ function clusters() {
   }
   /** Sends each part twice, as after a lost answer. */
   const restore = () =>
-    [...restoreParts(old.image, 1, [])]
+    [...restoreParts(old.image, 1, [], catalog.internalTopics)]
       .flatMap((part) => [part, part])
       .map((part) => next.apply(restorePart(next.image, part, next.context, world.nowMs())).error)
   return { old, next, add, restore }
@@ -87,7 +88,7 @@ it('sends large topics apart, positions after them, and the report last', () => 
   add(offsetsTopic)
   const topics = [newTopic('large', { numPartitions: restoredRecordsMax })]
   old.apply(createTopics(old.image, { topics, validateOnly: false }, old.context))
-  expect([...restoreParts(old.image, 3, [])].slice(-2)).toMatchObject([
+  expect([...restoreParts(old.image, 3, [], catalog.internalTopics)].slice(-2)).toMatchObject([
     { topics: [{ name: 'large' }], restoreReport: [] },
     { topics: [{ name: offsetsTopic }], restoreReport: [expect.any(String), expect.any(String)] },
   ])

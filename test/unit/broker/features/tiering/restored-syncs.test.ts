@@ -1,5 +1,6 @@
 // Which topics a restore makes sync each write.
 
+import { catalog } from '@samsa/broker/features/table'
 import { restoreParts } from '@samsa/broker/features/tiering/restore-plan'
 import { expect, it } from 'vitest'
 import { Metadata } from '../../../../support/tiering/model-metadata.ts'
@@ -20,7 +21,7 @@ it.each([
     ] as const
   })
   const backup = { ...old.image, queuesByGroup: new Map(queues) } as unknown as typeof old.image
-  const synced = [...restoreParts(backup, brokerCount, [])]
+  const synced = [...restoreParts(backup, brokerCount, [], catalog.internalTopics)]
     .flatMap(({ topics }) => topics)
     .filter(({ configs }) => configs.some(({ name }) => name === 'flush.messages'))
   expect(synced.map(({ name }) => name).sort()).toEqual(expected)

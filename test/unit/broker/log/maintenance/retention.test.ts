@@ -3,6 +3,7 @@
 import { resolveBrokerConfig } from '@samsa/broker/config/broker-config'
 import { fileLayer } from '@samsa/broker/config/layers'
 import { resolveTopicConfig } from '@samsa/broker/config/topic-configs'
+import { catalog } from '@samsa/broker/features/table'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { LogManager } from '@samsa/broker/log/log-manager'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
@@ -202,7 +203,7 @@ describe('retention.ms', () => {
 
 describe('records held for delayed delivery', () => {
   const broker = resolveBrokerConfig(
-    fileLayer(new Map(Object.entries({ 'node.id': '1', 'process.roles': 'broker' }))),
+    fileLayer(catalog, new Map(Object.entries({ 'node.id': '1', 'process.roles': 'broker' }))),
   )
 
   it.each([

@@ -6,6 +6,7 @@ import { Appender } from '@samsa/broker/protocols/grpc/appender'
 import type { Services } from '@samsa/broker/protocols/grpc/services'
 import { Acks } from '@samsa/proto/grpc/gen/storage'
 import { expect, it } from 'vitest'
+import { brokerWith } from '../../../../support/broker-config.ts'
 import { batchOf } from '../../../../support/disk/log-fixture.ts'
 
 const appendBytesMax = unlimited.grpcAppendBytes
@@ -14,7 +15,7 @@ function appendBehind(pendingBytes: number) {
   const write = new PendingWrite()
   const partition = { topic: 'events', lead: () => ({}) }
   const services = {
-    config: () => ({ memory: unlimited }),
+    config: () => brokerWith(),
     metadata: () => ({ topicsByName: new Map([['events', { name: 'events' }]]) }),
     replicas: { leader: () => partition, mayWrite: () => true, logs: { pendingBytes } },
     appends: { append: () => ({ write }) },

@@ -2,6 +2,7 @@
 // and logs are byte-identical, and the audit logs equal, under ACLs that change between requests.
 // Plain requests that are wholly allowed, and only those, take the fast path.
 
+import { catalog } from '@samsa/broker/features/table'
 import { checkBatch } from '@samsa/broker/log/append/batch-check'
 import type { LogConfig } from '@samsa/broker/log/log-config'
 import type { PartitionLog } from '@samsa/broker/log/partition-log'
@@ -149,7 +150,7 @@ class World {
     nodeId: 1,
     clock: this.time,
     quotas: { enforced: false },
-    config: () => ({}),
+    config: () => ({ internalTopics: catalog.internalTopics }),
     logIn: { sessionOf: () => undefined, isOpen: () => true },
     metadata: () => ({
       topicsByName: new Map(topics.map((topic) => [topic.name, topic])),

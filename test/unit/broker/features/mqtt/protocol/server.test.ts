@@ -56,7 +56,11 @@ function setUp(expiresAfterMs = Number.POSITIVE_INFINITY) {
         clock: time,
         timers: time,
       }),
-      config: () => ({ memory, socketRequestMaxBytes: 1e6 }),
+      config: () => ({
+        memory,
+        socketRequestMaxBytes: 1e6,
+        of: () => ({ anonymousListeners: [] }),
+      }),
       passwordLogIn: {
         takesCertificate: () => false,
         anonymously: () => ({ type: 'accepted', principal: 'User:a', admission }),

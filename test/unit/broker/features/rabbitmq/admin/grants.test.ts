@@ -7,6 +7,7 @@ import { grantsOf, patternsIn } from '@samsa/broker/features/rabbitmq/admin/gran
 import { importedReading } from '@samsa/broker/features/rabbitmq/admin/import-patterns'
 import { covers, patternOf, scopesOf } from '@samsa/broker/features/rabbitmq/admin/patterns'
 import { Rights } from '@samsa/broker/features/rabbitmq/rights'
+import { catalog } from '@samsa/broker/features/table'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 
@@ -125,6 +126,7 @@ it("allows no other name, vhost or topic of Kafka's", () => {
       grants(home, pattern).acls.map((acl, id) => [`${id}`, { ...acl, id: `${id}` }]),
     )
     const authorizer = new Authorizer({
+      internalTopics: catalog.internalTopics,
       entries: () => entries,
       superUsers: new Set(),
       allowIfNoneFound: false,

@@ -1,5 +1,6 @@
 // Audit log entries for config and user changes contain names but no secrets.
 
+import { catalog } from '@samsa/broker/features/table'
 import { changes } from '@samsa/broker/protocols/kafka/audit/changes'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { expect, it } from 'vitest'
@@ -16,7 +17,11 @@ it('logs config values, but hides those of passwords and unknown configs', () =>
     { name: 'ssl.key.password', value: null, configOperation: 1 },
   ]
   const request = { resources: [{ ...broker, configs }], validateOnly: false }
-  const built = changes.incrementalAlterConfigs?.(request, { responses: [{ ...broker, ...done }] })
+  const built = changes.incrementalAlterConfigs?.(
+    request,
+    { responses: [{ ...broker, ...done }] },
+    catalog,
+  )
   const change =
     'log.retention.ms=5 listener.name.external.ssl.key.password=(hidden) ' +
     'some.plugin.token=(hidden) ssl.key.password deleted'
@@ -27,14 +32,20 @@ it('logs the user whose SCRAM credentials were set, but not the credentials', ()
   const canary = Buffer.from('canary')
   const secrets = { iterations: 4096, salt: canary, saltedPassword: canary }
   const request = { deletions: [], upsertions: [{ name: 'alice', mechanism: 1, ...secrets }] }
-  const built = changes.alterUserScramCredentials?.(request, {
-    results: [{ user: 'alice', ...done }],
-  })
+  const built = changes.alterUserScramCredentials?.(
+    request,
+    {
+      results: [{ user: 'alice', ...done }],
+    },
+    catalog,
+  )
   const change = 'credentials set'
   expect(built).toEqual([{ resource: 'USER:alice', change, errorCode: errorCodes.NONE }])
 })
 
 it('logs nothing for a validate-only request', () => {
   const request = { resources: [{ ...broker, configs: [] }], validateOnly: true }
-  expect(changes.alterConfigs?.(request, { responses: [{ ...broker, ...done }] })).toEqual([])
+  expect(changes.alterConfigs?.(request, { responses: [{ ...broker, ...done }] }, catalog)).toEqual(
+    [],
+  )
 })

@@ -1,5 +1,6 @@
 // What one listener's clients see of brokers and partitions.
 
+import { catalog } from '@samsa/broker/features/table'
 import type { BrokerImage, MetadataImage, PartitionImage } from '@samsa/controller/image'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { errorCodes } from '@samsa/proto/kafka/errors'
@@ -113,7 +114,7 @@ describe('ListenerView', () => {
   })
 
   it('flags internal topics that do not exist yet', () => {
-    expect(missingTopicFields('__consumer_offsets')).toMatchObject({
+    expect(missingTopicFields('__consumer_offsets', catalog.internalTopics)).toMatchObject({
       isInternal: true,
       errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
     })

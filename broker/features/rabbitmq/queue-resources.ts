@@ -1,7 +1,7 @@
 // Tells the authorizer the queue of a topic that is named by a digest, not like its queue.
 
 import type { MetadataImage } from '@samsa/controller/image'
-import { resourceName } from '../features/rabbitmq/topology/names.ts'
+import { resourceName } from './topology/names.ts'
 
 const mayBeHashed = /^(_vhost\.[^.]+\.)?_queue\./
 

@@ -1,7 +1,11 @@
 // The typed configs of the bucket, and the rules between them.
 
-import type { BrokerValues } from './layers.ts'
-import { ConfigError } from './value.ts'
+import { type ConfigSection, type Demand } from '../../config/catalog.ts'
+import type { MemoryBudgets } from '../../config/memory-budgets.ts'
+import { checkTiering } from '../../config/tiered-topics.ts'
+import type { TypedValues } from '../../config/typed-values.ts'
+import { ConfigError } from '../../config/value.ts'
+import { bucketConfigs } from './config-keys.ts'
 
 export type BucketLocation =
   | { readonly kind: 'folder'; readonly path: string }
@@ -25,7 +29,7 @@ export function parseBucket(text: string): BucketLocation {
   )
 }
 
-function readAccess(values: BrokerValues) {
+function readAccess(values: TypedValues) {
   const text = (name: string) => values.string(`samsa.bucket${name}`) || null
   const url = text('')
   const access = {
@@ -44,10 +48,17 @@ function readAccess(values: BrokerValues) {
 
 const tieringSwitch = 'remote.log.storage.system.enable'
 
-export function bucketFields(values: BrokerValues) {
+export const bucketConfig: ConfigSection<ReturnType<typeof bucketFields>> = {
+  keys: () => bucketConfigs,
+  read: bucketFields,
+  check: checkBucket,
+  checkTopic: ({ tiering }, topicValue) => checkTiering(topicValue, tiering.isOn),
+}
+
+function bucketFields(values: TypedValues, memory: MemoryBudgets) {
   const bucket = readAccess(values)
   const cacheBytes = values.number('samsa.bucket.cache.bytes')
-  const limitBytes = values.layers.memoryLimitBytes ?? Number.POSITIVE_INFINITY
+  const limitBytes = memory.limitBytes ?? Number.POSITIVE_INFINITY
   const tiering = {
     isOn: (values.flag(tieringSwitch) || !values.isSet(tieringSwitch)) && bucket !== null,
     intervalMs: values.number('remote.log.manager.task.interval.ms'),
@@ -77,9 +88,10 @@ export function bucketFields(values: BrokerValues) {
   return { bucket, tiering }
 }
 
-export function checkBucket(
-  { bucket, tiering, values }: ReturnType<typeof bucketFields> & { readonly values: BrokerValues },
-  demand: (holds: boolean, message: string) => void,
+function checkBucket(
+  { bucket, tiering }: ReturnType<typeof bucketFields>,
+  values: TypedValues,
+  demand: Demand,
 ): void {
   if (bucket === null) {
     const fix = 'needs a store: set samsa.bucket to s3://NAME/PREFIX or a shared folder.'

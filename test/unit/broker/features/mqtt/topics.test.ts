@@ -1,15 +1,17 @@
 // MQTT's rules as a config, and the topics that it creates.
 
 import { replaceOverrides } from '@samsa/broker/config/alter'
-import { mqttCopies, newMqttTopic } from '@samsa/broker/config/mqtt'
-import { loadBrokerConfig } from '@samsa/broker/config/server-properties'
+import { mqttCopies, newMqttTopics } from '@samsa/broker/features/mqtt/topics'
 import type { MetadataImage } from '@samsa/controller/image'
 import { formatRules, parseRules, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { expect, it } from 'vitest'
+import { loadBrokerConfig } from '../../../../support/broker-config.ts'
 
 const text = 'node.id=1\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://127.0.0.1:0'
 const load = (...overrides: string[]) => loadBrokerConfig({ text, overrides }).config
 const config = load()
+const messagesTopic = (...args: Parameters<typeof newMqttTopics>) =>
+  newMqttTopics(...args).find(({ name }) => name === 'mqtt') ?? expect.unreachable()
 const set = (value: string, name = '') => {
   const outcome = replaceOverrides(config, { type: 'broker', name }, [{ name: rulesConfig, value }])
   return outcome.type === 'refused' ? outcome.message : 'accepted'
@@ -44,13 +46,13 @@ it('adds replicas to the topic mqtt only if that asks for several in sync', () =
   } as unknown as MetadataImage
   const grown = () => mqttCopies(image).map(({ topic }) => topic)
   expect(grown()).toEqual(['__mqtt_sessions', '__mqtt_retained'])
-  for (const { name, value } of newMqttTopic('mqtt', config, image).configs) own.set(name, value)
+  for (const { name, value } of messagesTopic(config, image).configs) own.set(name, value)
   expect(grown()).toContain('mqtt')
 })
 
 it('lets the topic mqtt take large messages, unless the brokers have a limit of their own', () => {
   const limitOf = (...overrides: string[]) =>
-    newMqttTopic('mqtt', load(...overrides), { brokers: new Map() } as unknown as MetadataImage)
+    messagesTopic(load(...overrides), { brokers: new Map() } as unknown as MetadataImage)
       .configs.filter(({ name }) => name === 'max.message.bytes')
       .map(({ value }) => value)
   expect([limitOf(), limitOf('message.max.bytes=5000')]).toEqual([['16777216'], []])

@@ -1,12 +1,12 @@
 // Measures this process and its disks for the management API.
 
 import { availableParallelism, totalmem } from 'node:os'
-import type { BrokerConfig } from '../config/broker-config.ts'
-import { nodeDisk } from '../disk/node-disk.ts'
-import type { ProcessStats } from '../features/rabbitmq/admin/figures.ts'
-import { reserveBytesMax, reserveFractionMax } from '../log/limits.ts'
-import type { LogManager } from '../log/log-manager.ts'
-import { descriptorLimit } from '../node/descriptor-shares.ts'
+import type { BrokerConfig } from '../../../config/broker-config.ts'
+import { nodeDisk } from '../../../disk/node-disk.ts'
+import { reserveBytesMax, reserveFractionMax } from '../../../log/limits.ts'
+import type { LogManager } from '../../../log/log-manager.ts'
+import { descriptorLimit } from '../../../node/descriptor-shares.ts'
+import type { ProcessStats } from './figures.ts'
 
 export async function processFigures(
   logs: Pick<LogManager, 'describe' | 'full'>,

@@ -1,9 +1,9 @@
 // The rules for the configs of the bucket, and of tiered topics.
 
-import { checkBucket, parseBucket } from '@samsa/broker/config/bucket'
 import { resolveTopicConfig, validateTopicOverrides } from '@samsa/broker/config/topic-configs'
+import { bucketConfig, parseBucket } from '@samsa/broker/features/tiering/config'
 import { describe, expect, it } from 'vitest'
-import { brokerWith } from '../../../support/broker-config.ts'
+import { brokerWith } from '../../../../support/broker-config.ts'
 
 type Settings = Record<string, string>
 const s3 = { 'samsa.bucket': 's3://name' }
@@ -33,7 +33,12 @@ describe('the bucket', () => {
     [{ ...s3, 'samsa.log.encryption.enable': 'true' }, 'would be readable'],
   ])('answers %o with /%s/', (settings, expected) => {
     const messages: string[] = []
-    checkBucket(brokerWith(settings), (holds, message) => holds || messages.push(message))
+    const config = brokerWith(settings)
+    bucketConfig.check?.(
+      config.of(bucketConfig),
+      config.values,
+      (holds, message) => holds || messages.push(message),
+    )
     expect(messages.join()).toMatch(new RegExp(expected))
   })
 
@@ -42,8 +47,11 @@ describe('the bucket', () => {
       'remote.log.storage.system.enable': 'false',
       'follower.fetch.last.tiered.offset.enable': 'false',
     }
-    expect(brokerWith(s3).tiering).toMatchObject({ isOn: true, followersSkip: true })
-    expect(brokerWith({ ...s3, ...off }).tiering).toMatchObject({
+    expect(brokerWith(s3).of(bucketConfig).tiering).toMatchObject({
+      isOn: true,
+      followersSkip: true,
+    })
+    expect(brokerWith({ ...s3, ...off }).of(bucketConfig).tiering).toMatchObject({
       isOn: false,
       followersSkip: false,
     })

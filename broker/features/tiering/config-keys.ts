@@ -1,7 +1,15 @@
 // Samsa's own broker configs for the bucket, backups and restores (docs/TIERED.md).
 
-import { atLeast, listOf, oneOf } from '../checks.ts'
-import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
+import { atLeast, listOf, oneOf } from '../../config/checks.ts'
+import {
+  type ConfigDefinition,
+  flag,
+  int,
+  list,
+  long,
+  password,
+  string,
+} from '../../config/definition.ts'
 
 export const bucketConfigs: readonly ConfigDefinition[] = [
   string('samsa.bucket', null, 'high', {

@@ -1,0 +1,105 @@
+// The broker configs of MQTT.
+
+import { clusterMetadataTopic, schemasTopic, topicNameProblem } from '@samsa/controller/topic-names'
+import {
+  type ExchangeRule,
+  exchangeRulesConfig,
+  parseExchangeRules,
+  parseRules,
+  RuleError,
+  rulesConfig,
+} from '@samsa/proto/mqtt/rules'
+import type { ConfigSection } from '../../config/catalog.ts'
+import { accepts, atLeast, type Check, listOf } from '../../config/checks.ts'
+import { type ConfigDefinition, list, long } from '../../config/definition.ts'
+import type { InternalTopics } from '../../config/internal-topics.ts'
+import { scaledBudget } from '../../config/memory-budgets.ts'
+
+export interface MqttConfig {
+  readonly anonymousListeners: readonly string[]
+  readonly exchangeRules: readonly ExchangeRule[]
+  /** -1: never. */
+  readonly sessionExpiryMs: number
+  readonly retainedBytesMax: number
+  /** For the reads of all partitions together, and again for their cache. */
+  readonly readBytesMax: number
+}
+
+const retainedBytesKey = 'samsa.mqtt.retained.max.bytes'
+const readBytesMax = 16 * 1024 * 1024
+
+export const mqttConfig: ConfigSection<MqttConfig> = {
+  keys,
+  read(values, memory) {
+    const retainedBytes = values.number(retainedBytesKey)
+    const anonymous = values.list('samsa.mqtt.anonymous.listeners')
+    return {
+      anonymousListeners: anonymous.map((name) => name.toUpperCase()),
+      exchangeRules: parseExchangeRules(values.list(exchangeRulesConfig).join()),
+      sessionExpiryMs: values.number('samsa.mqtt.session.expiry.ms'),
+      retainedBytesMax: values.isSet(retainedBytesKey)
+        ? retainedBytes
+        : scaledBudget(memory, retainedBytes),
+      readBytesMax: scaledBudget(memory, readBytesMax),
+    }
+  },
+  check(_, values, demand) {
+    demand(
+      !values.isSetForNode(rulesConfig),
+      `${rulesConfig} must be the same on all nodes: set it for the cluster, by samsa mqtt rules`,
+    )
+  },
+}
+
+function keys(internalTopics: InternalTopics): ConfigDefinition[] {
+  return [
+    list('samsa.mqtt.anonymous.listeners', [], 'medium', {
+      check: listOf({ empty: 'allowed' }),
+      effective: 'MQTT listeners that admit clients without a log-in, as User:ANONYMOUS.',
+    }),
+    list('samsa.mqtt.rules', [], 'medium', {
+      check: rulesCheck((text) => targetProblem(text, internalTopics)),
+      dynamic: 'cluster-wide',
+      effective:
+        'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; only as a dynamic config.',
+    }),
+    list('samsa.mqtt.exchange.rules', [], 'medium', {
+      check: rulesCheck((text) => void parseExchangeRules(text)),
+      dynamic: 'cluster-wide',
+      effective: 'Exchanges that MQTT names lead to and come from, as FILTER=EXCHANGE[@VHOST].',
+    }),
+    long('samsa.mqtt.session.expiry.ms', -1, 'medium', {
+      check: atLeast(-1),
+      dynamic: 'cluster-wide',
+      effective:
+        'Time offline after which an MQTT session ends that has no expiry of its own; -1: never.',
+    }),
+    long(retainedBytesKey, 134_217_728, 'low', {
+      check: atLeast(0),
+      dynamic: 'cluster-wide',
+      effective:
+        'Memory for retained messages; more are not sent. Unless set, less under a memory limit.',
+    }),
+  ]
+}
+
+function rulesCheck(problemOf: (text: string) => string | undefined): Check {
+  return accepts('rules, or empty', (value) => {
+    try {
+      return problemOf(String(value))
+    } catch (error) {
+      if (error instanceof RuleError) return error.message
+      throw error
+    }
+  })
+}
+
+function targetProblem(rules: string, internalTopics: InternalTopics): string | undefined {
+  for (const { topic } of parseRules(rules)) {
+    if (topic === schemasTopic) return `${topic} is the schema registry's topic`
+    const isInternal = internalTopics.has(topic) || topic === clusterMetadataTopic
+    const problem = isInternal ? `${topic} is an internal topic` : topicNameProblem(topic)
+    if (problem !== null) return problem
+  }
+  return undefined
+}

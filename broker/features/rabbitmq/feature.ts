@@ -1,0 +1,38 @@
+// RabbitMQ's model, with AMQP 0-9-1, STOMP and the management API.
+
+import { queueCopies } from '@samsa/controller/topology/state'
+import { inFields } from '../../protocols/kafka/admin/operation.ts'
+import type { Feature } from '../feature.ts'
+import { rabbitConfig } from './config.ts'
+import { delayedMessages } from './publish/delayed-topic.ts'
+import { queueResources } from './queue-resources.ts'
+import type { RabbitService } from './service.ts'
+
+const ready = (service: RabbitService) => service.ready()
+
+export const rabbitmq: Feature<RabbitService> = {
+  config: rabbitConfig,
+  topics: [delayedMessages],
+  topicCopies: queueCopies,
+  aclResources: queueResources,
+  calls: async () => (await import('./calls.ts')).servedCalls,
+  listeners: [
+    { protocol: 'amqp', ready, server: (service) => service.amqpServer() },
+    { protocol: 'stomp', ready, server: (service) => service.stompServer() },
+    { protocol: 'management', server: (service) => service.managementServer() },
+  ],
+  adminOperations: [
+    // Each route of the management API checks its own right, and records its own changes.
+    inFields(
+      'describeCluster',
+      'samsaManagement',
+      'samsaManagement',
+    )<RabbitService>({
+      right: () => null,
+      changes: () => [],
+      refusal: ({ errorMessage }) => ({ status: 500, body: Buffer.from(errorMessage) }),
+      run: (service, request, caller) => service.management(caller, request),
+    }),
+  ],
+  create: async (node) => new (await import('./service.ts')).RabbitService(node),
+}

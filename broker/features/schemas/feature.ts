@@ -1,0 +1,32 @@
+// The schema registry with Confluent's REST API, and the validation of records.
+
+import { schemasCopies } from '@samsa/controller/schemas-topic'
+import { inFields } from '../../protocols/kafka/admin/operation.ts'
+import type { Feature } from '../feature.ts'
+import type { SchemaService } from './service.ts'
+
+export const schemas: Feature<SchemaService> = {
+  topicCopies: schemasCopies,
+  calls: async () => (await import('./calls.ts')).calls,
+  listeners: [
+    {
+      protocol: 'registry',
+      openService: 'the schema registry',
+      server: (service) => service.server(),
+    },
+  ],
+  adminOperations: [
+    // Each route of the REST API checks its own right, and records its own changes.
+    inFields(
+      'describeCluster',
+      'samsaRegistry',
+      'samsaRegistry',
+    )<SchemaService>({
+      right: () => null,
+      changes: () => [],
+      refusal: ({ errorMessage }) => ({ status: 500, body: Buffer.from(errorMessage) }),
+      run: (service, request, caller) => service.restApi(caller, request),
+    }),
+  ],
+  create: async (node) => new (await import('./service.ts')).SchemaService(node),
+}

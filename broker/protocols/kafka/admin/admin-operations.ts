@@ -1,0 +1,137 @@
+// Runs the admin operations that a request carries, after Kafka's handler has answered the rest of
+// it: checks each row's right, and records its changes in the audit log.
+
+import { ControllerError } from '@samsa/controller/errors'
+import { adminOperationBytesMax } from '@samsa/proto/kafka/admin-operation'
+import { apis } from '@samsa/proto/kafka/apis'
+import { errorCodes } from '@samsa/proto/kafka/errors'
+import type { Audit } from '../../../access/audit/audit.ts'
+import { type Authorizer, CallerRights } from '../../../access/authorization/authorizer.ts'
+import { BrokerError } from '../../../runtime/errors.ts'
+import { recordChanges, recordDecisions } from '../audit/requests.ts'
+import type { AdminOperation, ErrorFields, FieldOperation, NamedOperation } from './operation.ts'
+
+/** A row with the service that it acts on. */
+export interface BoundOperation<Row = AdminOperation<unknown>> {
+  readonly row: Row
+  readonly service: unknown
+}
+
+export interface AdminCaller {
+  readonly principal: string
+  readonly clientHost: string
+  readonly listener: string
+}
+
+interface Options {
+  authorizer(): Authorizer | null
+  readonly audit: Audit
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+export class AdminOperations {
+  readonly #options: Options
+  readonly #inFields: BoundOperation<FieldOperation<unknown>>[] = []
+  readonly #byName = new Map<string, BoundOperation<NamedOperation<unknown>>>()
+
+  constructor(operations: readonly BoundOperation[], options: Options) {
+    this.#options = options
+    for (const { row, service } of operations) {
+      if ('name' in row) this.#byName.set(row.name, { row, service })
+      else this.#inFields.push({ row, service })
+    }
+  }
+
+  /** Returns the fields to add to the response of the API with this name. */
+  async answer(api: string, decoded: unknown, caller: AdminCaller): Promise<Fields> {
+    const request = decoded as Fields
+    const answers: Record<string, unknown> = {}
+    for (const bound of this.#inFields) {
+      const { row } = bound
+      const own = apis[row.api].name === api && request[row.requestField]
+      if (!own) continue
+      answers[row.responseField] = await this.#runInField(bound, own, { api, caller })
+    }
+    const named = request['samsaOperation'] as { name: string; body: Buffer } | null | undefined
+    if (named) answers['samsaOperation'] = await this.#runNamed(named, { api, caller })
+    return answers
+  }
+
+  async #runInField(bound: BoundOperation<FieldOperation<unknown>>, request: unknown, call: Call) {
+    const answer = await this.#run(bound, request, call).catch((error: unknown) =>
+      bound.row.refusal(errorFieldsOf(error), request),
+    )
+    this.#record(bound, request, call, answer as Partial<ErrorFields>)
+    return answer
+  }
+
+  async #runNamed({ name, body }: { name: string; body: Buffer }, call: Call) {
+    const refusal = (error: unknown) => ({ ...errorFieldsOf(error), body: null })
+    const bound = this.#byName.get(name)
+    if (bound === undefined) {
+      return refusal(new BrokerError('UNSUPPORTED_VERSION', 'this broker lacks the operation'))
+    }
+    let request: unknown
+    try {
+      request = bound.row.read(jsonOf(body))
+    } catch (error) {
+      return refusal(error)
+    }
+    const answer = await this.#run(bound, request, call).then((result) => {
+      const json = Buffer.from(JSON.stringify(result ?? null))
+      return { errorCode: errorCodes.NONE, errorMessage: null, body: json }
+    }, refusal)
+    this.#record(bound, request, call, answer)
+    return answer
+  }
+
+  async #run({ row, service }: BoundOperation, request: unknown, { api, caller }: Call) {
+    const { principal, clientHost: host, listener } = caller
+    const { audit } = this.#options
+    const [authorizer, right] = [this.#options.authorizer(), row.right(request)]
+    if (authorizer !== null && right !== null) {
+      const rights = new CallerRights(authorizer, { principal, host }, audit.watched)
+      const isAllowed = rights.canOnCluster(right)
+      recordDecisions(audit, api, caller, rights.takeDecisions() ?? [])
+      if (!isAllowed) {
+        throw new BrokerError('CLUSTER_AUTHORIZATION_FAILED', `this needs ${right} on the cluster`)
+      }
+    }
+    return await row.run(service, request, { principal, host, listener })
+  }
+
+  #record(
+    { row, service }: BoundOperation,
+    request: unknown,
+    { api, caller }: Call,
+    { errorCode = errorCodes.NONE }: { readonly errorCode?: number },
+  ): void {
+    const { audit } = this.#options
+    if (!audit.asksFor('change')) return
+    const changes = row.changes(request, service).map((change) => ({ ...change, errorCode }))
+    recordChanges(audit, api, caller, changes)
+  }
+}
+
+interface Call {
+  readonly api: string
+  readonly caller: AdminCaller
+}
+
+/** Any other error is a bug, and closes the connection. */
+function errorFieldsOf(error: unknown): ErrorFields {
+  if (!(error instanceof BrokerError || error instanceof ControllerError)) throw error
+  return { errorCode: errorCodes[error.kafkaError], errorMessage: error.message }
+}
+
+function jsonOf(body: Buffer): unknown {
+  if (body.length > adminOperationBytesMax) {
+    throw new BrokerError('INVALID_REQUEST', `the body has over ${adminOperationBytesMax} bytes`)
+  }
+  try {
+    return JSON.parse(body.toString())
+  } catch {
+    throw new BrokerError('INVALID_REQUEST', 'the body must be JSON')
+  }
+}

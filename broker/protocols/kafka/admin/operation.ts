@@ -1,0 +1,63 @@
+// A row of the table of admin operations: what Samsa's commands, console and operator ask of a
+// broker beyond Kafka's own APIs. Each travels in a tagged field of a Kafka request.
+
+import type { apis } from '@samsa/proto/kafka/apis'
+import { type Decoded, type Encodable } from '@samsa/proto/wire/message'
+import type { Operation } from '../../../access/authorization/acl.ts'
+import type { ApiCaller } from '../../../network/http-api.ts'
+import type { Change } from '../audit/change.ts'
+
+export const carrierApis = ['describeCluster', 'alterReplicaLogDirs'] as const
+type CarrierApi = (typeof carrierApis)[number]
+
+type RequestOf<Api extends CarrierApi> = Decoded<(typeof apis)[Api]['request']>
+type ResponseOf<Api extends CarrierApi> = Encodable<(typeof apis)[Api]['response']>
+
+export interface ErrorFields {
+  readonly errorCode: number
+  readonly errorMessage: string
+}
+
+/** The dispatcher adds the outcome. */
+export type AuditedChange = Omit<Change, 'errorCode'>
+
+interface Row<Service, Request, Answer> {
+  /** The ACL operation on the cluster that the caller needs; null if `run` checks the rights. */
+  right(request: Request): Operation | null
+  /** The events of the audit log; empty if it changes nothing, or if `run` records its own. */
+  changes(request: Request, service: Service): readonly AuditedChange[]
+  /** A BrokerError or a ControllerError becomes the answer's error. */
+  run(service: Service, request: Request, caller: ApiCaller): Promise<Answer>
+}
+
+/** The form of all new operations: JSON in the field `samsaOperation` of DescribeCluster. */
+export interface NamedOperation<Service, Request = unknown, Answer = unknown>
+  extends Row<Service, Request, Answer> {
+  /** `feature.verb`, such as `mirrors.pause`. */
+  readonly name: string
+  /** Checks the request's JSON. Throws a BrokerError if it is invalid. */
+  read(json: unknown): Request
+}
+
+/** An operation that was released with a tagged field of its own, which it keeps. */
+export interface FieldOperation<Service, Request = unknown, Answer = unknown>
+  extends Row<Service, Request, Answer> {
+  readonly api: CarrierApi
+  readonly requestField: string
+  readonly responseField: string
+  refusal(error: ErrorFields, request: Request): Answer
+}
+
+export type AdminOperation<Service> = NamedOperation<Service> | FieldOperation<Service>
+
+/** Gives a row the types of its fields. */
+export function inFields<
+  Api extends CarrierApi,
+  RequestField extends keyof RequestOf<Api> & string,
+  ResponseField extends keyof ResponseOf<Api> & string,
+>(api: Api, requestField: RequestField, responseField: ResponseField) {
+  type Request = NonNullable<RequestOf<Api>[RequestField]>
+  type Answer = NonNullable<ResponseOf<Api>[ResponseField]>
+  type Own<Service> = Omit<FieldOperation<Service, Request, Answer>, 'api' | `${string}Field`>
+  return <Service>(row: Own<Service>) => ({ api, requestField, responseField, ...row })
+}

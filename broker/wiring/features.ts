@@ -1,0 +1,85 @@
+// The features of a broker as one: creates their services, and joins what they declare to the core.
+
+import type { Feature, FeatureContext, FeatureService, RemoteStorage } from '../features/feature.ts'
+import { onDemandServer } from '../network/on-demand-server.ts'
+import type { ProtocolServer } from '../network/protocol-server.ts'
+import type { BoundOperation } from '../protocols/kafka/admin/admin-operations.ts'
+import { assert } from '../runtime/assert.ts'
+import type { Opened } from './opened.ts'
+
+export class Features {
+  readonly #context: FeatureContext
+  readonly #services = new Map<Feature, FeatureService>()
+
+  constructor(context: Omit<FeatureContext, 'serviceOf'>) {
+    this.#context = { ...context, serviceOf: (feature) => this.#serviceOf(feature) }
+  }
+
+  /** Call before the logs are opened, so that remote storage is closed after them. */
+  async create(features: readonly Feature[], opened: Opened): Promise<void> {
+    for (const feature of features) {
+      const service = await feature.create(this.#context)
+      this.#services.set(feature, service)
+      const { remoteStorage } = service
+      if (remoteStorage !== undefined) await opened.add(() => remoteStorage.close())
+    }
+  }
+
+  #serviceOf<Service extends FeatureService>(feature: Feature<Service>): Service {
+    const service = this.#services.get(feature)
+    assert(service !== undefined, 'a feature uses one that stands after it in the table')
+    return service as Service
+  }
+
+  get services(): FeatureService[] {
+    return [...this.#services.values()]
+  }
+
+  get remoteStorage(): RemoteStorage | undefined {
+    return this.services.find((service) => service.remoteStorage)?.remoteStorage
+  }
+
+  appendChecks() {
+    const checking = this.services.filter((service) => service.checkTopic !== undefined)
+    return {
+      checkSchemas: this.services.find((service) => service.checkSchemas)?.checkSchemas,
+      checkTopic(topic: string) {
+        for (const service of checking) service.checkTopic?.(topic)
+      },
+    }
+  }
+
+  adminOperations(): BoundOperation[] {
+    return [...this.#services].flatMap(([{ adminOperations = [] }, service]) =>
+      adminOperations.map((row) => ({ row, service })),
+    )
+  }
+
+  /** By the names of their protocols. */
+  protocolServers(): ReadonlyMap<string, ProtocolServer> {
+    const servers = new Map<string, ProtocolServer>()
+    for (const [{ listeners = [] }, service] of this.#services) {
+      for (const listener of listeners) {
+        const [load, ready] = [() => listener.server(service), () => listener.ready?.(service)]
+        servers.set(
+          listener.protocol,
+          onDemandServer({ load, ready, logger: this.#context.logger }),
+        )
+      }
+    }
+    return servers
+  }
+
+  /** Opens the feature that serves a call of the gateway, for the first message of another node. */
+  async openForCall(name: string): Promise<void> {
+    for (const service of this.services) await service.beforeCalls?.()
+    for (const [feature, service] of this.#services) {
+      const calls = Object.values((await feature.calls?.()) ?? {})
+      if (calls.some((call) => call.name === name)) await service.open?.()
+    }
+  }
+
+  notReady(): string | null {
+    return this.services.map((service) => service.notReady?.()).find(Boolean) ?? null
+  }
+}

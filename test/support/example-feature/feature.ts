@@ -1,0 +1,59 @@
+// The smallest whole feature, as a model and as a test of the interface: each line that a client
+// sends to a listener of the protocol `notes` becomes a record of an internal topic.
+
+import type { ConfigSection } from '@samsa/broker/config/catalog'
+import { string } from '@samsa/broker/config/definition'
+import type { Feature } from '@samsa/broker/features/feature'
+import type { NamedOperation } from '@samsa/broker/protocols/kafka/admin/operation'
+import { BrokerError } from '@samsa/broker/runtime/errors'
+import type { NotesService } from './service.ts'
+
+const topic = '__notes'
+
+const config: ConfigSection<{ readonly prefix: string }> = {
+  keys: () => [
+    string('samsa.notes.prefix', '', 'low', {
+      dynamic: 'cluster-wide',
+      effective: 'Text before each note.',
+    }),
+  ],
+  read: (values) => ({ prefix: values.string('samsa.notes.prefix') ?? '' }),
+}
+
+const add: NamedOperation<NotesService, string, { offset: number }> = {
+  name: 'notes.add',
+  read(json) {
+    if (typeof json === 'string') return json
+    throw new BrokerError('INVALID_REQUEST', 'a note is a string')
+  },
+  right: () => 'ALTER',
+  changes: () => [{ resource: `TOPIC:${topic}`, change: 'note added' }],
+  run: async (service, note) => ({ offset: await service.add(note) }),
+}
+
+export const notes: Feature<NotesService> = {
+  config,
+  listeners: [{ protocol: 'notes', server: async (service) => service }],
+  topics: [
+    {
+      name: topic,
+      contents: 'notes',
+      readRight: 'ordinary',
+      writer: 'leader',
+      isRepairable: false,
+      hasFixedPartitions: true,
+      backup: 'always',
+      isMirrored: false,
+      settings: () => ({
+        partitions: 1,
+        replicationFactor: 3,
+        configs: { 'retention.ms': 12_345 },
+      }),
+    },
+  ],
+  adminOperations: [add],
+  async create(node) {
+    const { NotesService } = await import('./service.ts')
+    return new NotesService(node, topic, () => node.config().of(config).prefix)
+  },
+}

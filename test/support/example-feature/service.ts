@@ -1,0 +1,41 @@
+// The example feature on a broker, which must lead its topic. A client gets each note's offset.
+
+import type { Socket } from 'node:net'
+import { createInterface } from 'node:readline'
+import { createInternalTopic } from '@samsa/broker/config/create-internal-topic'
+import type { FeatureContext, FeatureService } from '@samsa/broker/features/feature'
+import type { ProtocolServer } from '@samsa/broker/network/protocol-server'
+import { InternalTopic } from '@samsa/broker/partition/io/internal-topic'
+
+export class NotesService implements FeatureService, ProtocolServer {
+  readonly #node: FeatureContext
+  readonly #topic: string
+  readonly #prefix: () => string
+  readonly #sockets = new Set<Socket>()
+
+  constructor(node: FeatureContext, topic: string, prefix: () => string) {
+    this.#node = node
+    this.#topic = topic
+    this.#prefix = prefix
+  }
+
+  async add(note: string): Promise<number> {
+    const { config, controller, metadata, replicas } = this.#node
+    const find = () => metadata().topicsByName.get(this.#topic)
+    if (find() === undefined) await createInternalTopic(this.#topic, config(), controller)
+    const record = { key: Buffer.alloc(0), value: Buffer.from(this.#prefix() + note) }
+    return new InternalTopic(find, replicas).append(0, [record], { timestampMs: Date.now() })
+  }
+
+  accept(socket: Socket): void {
+    this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)))
+    const serve = async () => {
+      for await (const line of createInterface(socket)) socket.write(`${await this.add(line)}\n`)
+    }
+    serve().catch((error: Error) => socket.end(`${error.message}\n`))
+  }
+
+  async drain(): Promise<void> {
+    for (const socket of this.#sockets) socket.destroy()
+  }
+}
