@@ -16,7 +16,7 @@ interface KnownTopic {
 }
 
 export class CurrentConfig {
-  readonly #file: BrokerConfig
+  readonly #staticConfig: BrokerConfig
   readonly #image: () => MetadataImage
   #broker: BrokerConfig
   #dynamic: readonly (Overrides | undefined)[] = []
@@ -25,10 +25,10 @@ export class CurrentConfig {
   /** Cached topics store this counter, because a reference would keep an old image in memory. */
   #imageCount = 0
 
-  constructor(file: BrokerConfig, image: () => MetadataImage) {
-    this.#file = file
+  constructor(staticConfig: BrokerConfig, image: () => MetadataImage) {
+    this.#staticConfig = staticConfig
     this.#image = image
-    this.#broker = file
+    this.#broker = staticConfig
   }
 
   get broker(): BrokerConfig {
@@ -66,7 +66,7 @@ export class CurrentConfig {
    */
   refresh(): { changed: boolean; warnings: readonly string[] } {
     const image = this.#image()
-    const keys = [configKey('broker', String(this.#file.nodeId)), configKey('broker', '')]
+    const keys = [configKey('broker', String(this.#staticConfig.nodeId)), configKey('broker', '')]
     const dynamic = keys.map((key) => image.configs.get(key))
     if (dynamic.every((overrides, index) => overrides === this.#dynamic[index])) {
       return { changed: false, warnings: [] }
@@ -74,7 +74,7 @@ export class CurrentConfig {
     this.#dynamic = dynamic
     const none: Overrides = new Map()
     const [broker = none, clusterDefault = none] = dynamic
-    const { config, warnings } = withDynamicConfigs(this.#file, { broker, clusterDefault })
+    const { config, warnings } = withDynamicConfigs(this.#staticConfig, { broker, clusterDefault })
     this.#broker = config
     this.#topics.clear()
     return { changed: true, warnings }

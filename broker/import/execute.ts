@@ -132,7 +132,7 @@ async function checkLogs(plan: ImportPlan, options: ImportOptions): Promise<void
     return current.topic(name)
   }
   const logs = await openNodeLogs({
-    file,
+    staticConfig: file,
     current: { broker: file, topic },
     // Without topics, so that retention and compaction leave the logs alone.
     image: () => ({ ...emptyImage, clusterId: image.clusterId }),

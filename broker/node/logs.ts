@@ -19,7 +19,7 @@ import { systemTimers } from '../runtime/system-time.ts'
 import { openNamed } from './named-files.ts'
 
 export interface NodeLogsOptions {
-  readonly file: BrokerConfig
+  readonly staticConfig: BrokerConfig
   readonly current: Pick<CurrentConfig, 'broker' | 'topic'>
   readonly image: () => MetadataImage
   readonly clock: Clock
@@ -29,8 +29,8 @@ export interface NodeLogsOptions {
 }
 
 export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager> {
-  const { file, current, image, clock, logger } = options
-  const encryption = await openEncryption(file, logger)
+  const { staticConfig, current, image, clock, logger } = options
+  const encryption = await openEncryption(staticConfig, logger)
   const thread = new CleanerThread(systemTimers, encryption)
   const leased = new LeasedDisk(nodeDisk, {
     onWait: (directory, holder) => logger.warn({ directory, holder }, waitingForLease),
@@ -39,8 +39,8 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
   const disk = new JournalledDisk(leased, { timers: systemTimers, logger, uniqueHex })
   const open = () =>
     openLogManager(new EncryptedDisk(disk, encryption), {
-      logDirs: file.logDirs,
-      nodeId: file.nodeId,
+      logDirs: staticConfig.logDirs,
+      nodeId: staticConfig.nodeId,
       clusterId: image().clusterId,
       config: () => {
         const { broker } = current
@@ -71,13 +71,16 @@ export async function openNodeLogs(options: NodeLogsOptions): Promise<LogManager
       cleanWorker: thread,
       heapBytesMax: options.heapBytesMax,
       openFilesMax: options.openFilesMax,
-      concurrentMovesMax: file.numReplicaAlterLogDirsThreads ?? file.logDirs.length,
+      concurrentMovesMax: staticConfig.numReplicaAlterLogDirsThreads ?? staticConfig.logDirs.length,
     })
   return startReads.during(open)
 }
 
-export async function openEncryption(file: BrokerConfig, logger: Logger): Promise<Encryption> {
-  const { isOn, keyFile } = file.logEncryption
+export async function openEncryption(
+  staticConfig: BrokerConfig,
+  logger: Logger,
+): Promise<Encryption> {
+  const { isOn, keyFile } = staticConfig.logEncryption
   if (keyFile === null) return { keys: null, isOn }
   const opening = MasterKeys.open(nodeDisk, keyFile, (error) => {
     logger.warn({ keyFile, error }, 'the keys of logs cannot be read; those from before are used')

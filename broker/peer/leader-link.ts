@@ -124,8 +124,8 @@ export class LeaderLink implements PeerLink {
     const { leaderEpoch, logEndOffset, lastEpoch, logStartOffset } = start
     const throttled = this.#isThrottled(subscriber)
     subscription.isThrottled = throttled
-    const place = { leaderEpoch, logEndOffset, lastEpoch, logStartOffset, throttled }
-    this.#tell({ follow: { slot, topicId, partition, ...place, reportsLogStart: true } })
+    const position = { leaderEpoch, logEndOffset, lastEpoch, logStartOffset, throttled }
+    this.#sendEvent({ follow: { slot, topicId, partition, ...position, reportsLogStart: true } })
     this.#expectAnswer(this.#stream)
   }
 
@@ -156,7 +156,7 @@ export class LeaderLink implements PeerLink {
   #endSlot(subscription: Subscription): void {
     if (subscription.slot === 0) return
     this.#forget(subscription)
-    this.#tell({ unfollow: subscription.slot })
+    this.#sendEvent({ unfollow: subscription.slot })
     subscription.slot = 0
   }
 
@@ -179,16 +179,16 @@ export class LeaderLink implements PeerLink {
   logStart(subscriber: LinkSubscriber, follow: number, offset: number): void {
     const subscription = this.#subscriptions.get(subscriber)
     if (subscription === undefined || subscription.follow !== follow) return
-    if (subscription.slot !== 0) this.#tell({ logStart: { slot: subscription.slot, offset } })
+    if (subscription.slot !== 0) this.#sendEvent({ logStart: { slot: subscription.slot, offset } })
   }
 
   leave(subscriber: LinkSubscriber, follow: number): void {
     const subscription = this.#subscriptions.get(subscriber)
     if (subscription === undefined || subscription.follow !== follow) return
-    if (subscription.slot !== 0) this.#tell({ leave: subscription.slot })
+    if (subscription.slot !== 0) this.#sendEvent({ leave: subscription.slot })
   }
 
-  #tell(event: FollowerEventInit): void {
+  #sendEvent(event: FollowerEventInit): void {
     if (this.#stream === null) return
     this.#events.push(event)
     this.#flushLater()
@@ -357,12 +357,12 @@ export class LeaderLink implements PeerLink {
     }
   }
 
-  #onSlotEnd(slot: number, tell: (subscription: Subscription) => void): void {
+  #onSlotEnd(slot: number, notify: (subscription: Subscription) => void): void {
     const subscription = this.#bySlot.get(slot)
     if (subscription === undefined) return
     this.#forget(subscription)
     subscription.slot = 0
-    tell(subscription)
+    notify(subscription)
   }
 
   close(): void {

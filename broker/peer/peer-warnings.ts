@@ -4,7 +4,7 @@
 import type { Logger } from '@samsa/proto/logger'
 import type { Clock } from '../runtime/clock.ts'
 
-const patienceMs = 5_000
+const firstWarningAfterMs = 5_000
 const repeatMs = 60_000
 /** Callers retry within seconds: after this long without a failure, they had stopped trying. */
 const forgetMs = 30_000
@@ -44,7 +44,7 @@ export class PeerWarnings {
     }
     outage.lastMs = nowMs
     const { sinceMs, warnedMs } = outage
-    const isDue = nowMs >= (warnedMs === null ? sinceMs + patienceMs : warnedMs + repeatMs)
+    const isDue = nowMs >= (warnedMs === null ? sinceMs + firstWarningAfterMs : warnedMs + repeatMs)
     if (isDue) outage.warnedMs = nowMs
     logger[isDue ? 'warn' : 'debug'](
       { peer, ...fields, forMs: Math.round(nowMs - sinceMs) },

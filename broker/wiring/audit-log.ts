@@ -1,5 +1,5 @@
 // The audit log of a node with any roles: writes lines to the node's log under the name
-// samsa.audit. A broker copies them to the audit topic (audit.ts).
+// samsa.audit. A broker copies them to the audit topic (peer/audit-topic.ts).
 
 import type { Logger } from '@samsa/proto/logger'
 import { Audit } from '../access/audit/audit.ts'
@@ -14,7 +14,7 @@ export class AuditLog {
   #copy: (line: AuditLine) => void = () => {}
 
   /** `lines` is a separate logger, not affected by samsa.log.level. */
-  constructor(file: BrokerConfig, registry: MetricsRegistry, lines: Logger) {
+  constructor(staticConfig: BrokerConfig, registry: MetricsRegistry, lines: Logger) {
     this.#dropped = new Counter({
       name: 'samsa_audit_dropped_events_total',
       help: 'Events that the audit log had no room for, by where they were to go.',
@@ -22,7 +22,7 @@ export class AuditLog {
       registers: [registry],
     })
     this.audit = new Audit({
-      kinds: file.auditEvents,
+      kinds: staticConfig.auditEvents,
       timers: systemTimers,
       emit: (line) => {
         lines.info(line, 'audit')

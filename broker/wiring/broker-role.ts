@@ -79,7 +79,7 @@ export class BrokerRole {
   #phase: string | null = 'the logs are being opened'
 
   constructor(options: BrokerRoleOptions) {
-    const { file, logger, cluster } = options
+    const { staticConfig, logger, cluster } = options
     this.#options = options
     this.#parts = makeParts(options, () => this.#replicas())
     this.#changes = new MetadataChanges(this.#parts, options.onLogLevel)
@@ -88,8 +88,8 @@ export class BrokerRole {
       addresses: cluster.addresses,
       follower: this.#parts.client.follower,
       registration: () => this.#registration(),
-      heartbeatMs: file.brokerHeartbeatIntervalMs,
-      sessionTimeoutMs: file.brokerSessionTimeoutMs,
+      heartbeatMs: staticConfig.brokerHeartbeatIntervalMs,
+      sessionTimeoutMs: staticConfig.brokerSessionTimeoutMs,
       clock: systemClock,
       time: this.#parts.time,
       timers: systemTimers,
@@ -127,7 +127,7 @@ export class BrokerRole {
    */
   async start(): Promise<OpenedPorts> {
     const [parts, opened] = [this.#parts, this.#opened]
-    const { file, logger } = parts
+    const { staticConfig, logger } = parts
     this.#changes.refreshConfig()
     await this.#features.create(features, opened)
     const descriptors = await descriptorShares(nodeDisk)
@@ -158,7 +158,7 @@ export class BrokerRole {
       await opened.add(() => part.close?.())
     }
     const server = makeClientServer({
-      config: file,
+      config: staticConfig,
       tls,
       services,
       protocolServers: this.#features.protocolServers(),
@@ -172,7 +172,7 @@ export class BrokerRole {
     await opened.add(() => services.sharePartitions.beginStopping())
     registerBrokerMetrics(parts, services, server)
     const ports = await server.ports()
-    this.#endpoints = brokerEndpoints(file, ports, grpcPort)
+    this.#endpoints = brokerEndpoints(staticConfig, ports, grpcPort)
     this.#phase = null
     this.#session.start()
     await this.#session.unfenced()
@@ -224,10 +224,10 @@ export class BrokerRole {
 
   async #openLogs(openFilesMax: number): Promise<LogManager> {
     const image = () => this.#parts.image()
-    const { file, config: current, logger } = this.#parts
+    const { staticConfig, config: current, logger } = this.#parts
     const clock = { ...systemClock, latestMs: () => this.#parts.time.latestMs() }
     const limits = { heapBytesMax: this.#options.heapBytesMax, openFilesMax }
-    const logs = await openNodeLogs({ file, current, image, clock, ...limits, logger })
+    const logs = await openNodeLogs({ staticConfig, current, image, clock, ...limits, logger })
     await this.#opened.add(() => logs.close({ brokerEpoch: this.#session.epoch }))
     this.#logs = logs
     logs.onDirectoryFailure((directoryId, error) => {
@@ -294,7 +294,7 @@ export class BrokerRole {
   async #openGrpc(services: Services): Promise<number | null> {
     const { coordinators, grpc } = this.#parts
     coordinators.serve(services)
-    const { grpcListener, isGrpcDerived } = this.#parts.file
+    const { grpcListener, isGrpcDerived } = this.#parts.staticConfig
     if (grpcListener === null) return null
     const storage = new PublicServices({
       services,
@@ -305,13 +305,13 @@ export class BrokerRole {
     if (!isGrpcDerived) storage.addTo(grpc)
     const port = await grpc.start(grpcListener, this.#options.keys.ofBrokers)
     await this.#opened.add(() => grpc.close(grpcGraceMs))
-    if (!this.#parts.file.isOnlyController) grpc.prepare()
+    if (!this.#parts.staticConfig.isOnlyController) grpc.prepare()
     await this.#opened.add(() => storage.close())
     return port
   }
 
   #registration(): RegisterInit {
-    const { nodeId, brokerRack, machine } = this.#parts.file
+    const { nodeId, brokerRack, machine } = this.#parts.staticConfig
     return {
       clusterId: this.#parts.image().clusterId,
       brokerId: nodeId,
@@ -321,7 +321,7 @@ export class BrokerRole {
       machine,
       logDirs: registeredDirectories({
         onlineIds: this.#logs?.onlineDirectoryIds ?? [],
-        configuredCount: this.#parts.file.logDirs.length,
+        configuredCount: this.#parts.staticConfig.logDirs.length,
         incarnationId: this.#options.incarnationId,
       }),
       features: supportedFeatures,
@@ -350,7 +350,7 @@ export class BrokerRole {
 
   /** Whether there is another unfenced broker. */
   #hasPeers(): boolean {
-    const { nodeId } = this.#parts.file
+    const { nodeId } = this.#parts.staticConfig
     return [...this.#parts.image().brokers.values()].some(({ id, fenced }) => {
       return id !== nodeId && !fenced
     })

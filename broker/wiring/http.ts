@@ -23,7 +23,7 @@ import { makeAuthorizer } from './security.ts'
 
 export interface NodeHttpOptions
   extends Pick<HttpOptions, 'registry' | 'moreMetrics' | 'certificates' | 'notReady'> {
-  readonly file: BrokerConfig
+  readonly staticConfig: BrokerConfig
   readonly http: HttpConfig
   readonly image: () => MetadataImage
   readonly logger: Logger
@@ -54,9 +54,9 @@ export async function openHttp(options: NodeHttpOptions): Promise<HttpServer> {
 }
 
 async function makeGate(options: NodeHttpOptions): Promise<HttpGate> {
-  const { file, http, image, logger, emit } = options
+  const { staticConfig, http, image, logger, emit } = options
   const { bearerTokenFile, takesPasswords, tls, isOpen } = http
-  const authorizer = makeAuthorizer({ file, image })
+  const authorizer = makeAuthorizer({ staticConfig, image })
   const tokens = bearerTokenFile === null ? null : await openTokens(bearerTokenFile, logger)
   const takesCertificates = tls !== null && tls.clientAuth !== 'none'
   if (!isOpen && tokens === null && !takesPasswords && !takesCertificates) {
@@ -75,7 +75,7 @@ async function makeGate(options: NodeHttpOptions): Promise<HttpGate> {
     onRefused: ({ host, scheme: mechanism, user }) => {
       const principal = user === null ? '' : `User:${user}`
       emit({ event: 'failed-log-in', principal, host, listener: httpName, mechanism })
-      const delayMs = file.connectionFailedAuthenticationDelayMs
+      const delayMs = staticConfig.connectionFailedAuthenticationDelayMs
       return new Promise((resolve) => void systemTimers.schedule(delayMs, resolve))
     },
   })

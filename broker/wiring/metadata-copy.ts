@@ -17,7 +17,7 @@ function currentCopy({ nodeId, client }: BrokerParts, logs: LogManager): Metadat
 
 export function serveCurrentCopy(parts: BrokerParts, logs: LogManager): void {
   serveMetadataCopy(parts.grpc, async () => currentCopy(parts, logs))
-  serveClaims(parts.grpc, parts.file)
+  serveClaims(parts.grpc, parts.staticConfig)
 }
 
 /** Call once the broker is registered: earlier metadata may be older than the copy. */

@@ -36,7 +36,7 @@ export function registerBrokerMetrics(
   registerLogMetrics(registry, replicas.logs)
   registerPartitionMetrics(registry, replicas)
   registerReplicaMetrics(registry, replicas)
-  registerProcessMetrics(registry, parts.file.memory.limitBytes)
+  registerProcessMetrics(registry, parts.staticConfig.memory.limitBytes)
   registerMemoryMetrics(registry, {
     ...groups.memory,
     transactional_ids: transactions.memory,

@@ -89,7 +89,7 @@ export function needsRestart(error: unknown): boolean {
 
 class Node {
   readonly #options: NodeOptions
-  readonly #file: BrokerConfig
+  readonly #staticConfig: BrokerConfig
   readonly #link: ClusterLinkOptions
   readonly #keys: OpenedKeys
   readonly #registry = new Registry()
@@ -113,8 +113,12 @@ class Node {
     this.#opened = new Opened('node', options.logger)
     // Cannot reject: nothing has been closed yet.
     void this.#opened.add(() => keys.close())
-    this.#file = options.config
-    this.#auditLog = new AuditLog(this.#file, this.#registry, options.auditLogger ?? options.logger)
+    this.#staticConfig = options.config
+    this.#auditLog = new AuditLog(
+      this.#staticConfig,
+      this.#registry,
+      options.auditLogger ?? options.logger,
+    )
     void this.#opened.add(() => this.#auditLog.audit.close())
     this.#link = {
       config: options.config,
@@ -137,7 +141,7 @@ class Node {
   }
 
   async start(): Promise<RunningNode> {
-    const starting = this.#file.isController ? this.#startController() : null
+    const starting = this.#staticConfig.isController ? this.#startController() : null
     // The error is reported where the port is awaited.
     starting?.catch(() => {})
     // Loaded while the controller's thread starts, on another core.
@@ -146,7 +150,7 @@ class Node {
       import('./broker-role.ts'),
       import('../recovery/stored-copy.ts'),
     ])
-    const stored = (await copies.storedCopy(this.#file, this.#options.logger)).header
+    const stored = (await copies.storedCopy(this.#staticConfig, this.#options.logger)).header
     const own = await starting
     const link = { ...this.#link, keys: this.#keys }
     const cluster = makeClusterLink({ ...link, own, recoveredAtMs: stored.recoveredAtMs })
@@ -154,11 +158,11 @@ class Node {
     await this.#opened.add(() => cluster.client.close())
     const http = await this.#openHttp(cluster)
     await copies.serveCopyUntil(cluster.client.start(), link)
-    if (stored.offset < 0) requireImport(this.#file, cluster.client.image())
+    if (stored.offset < 0) requireImport(this.#staticConfig, cluster.client.image())
     const { clusterId: configuredId } = this.#options
     if (configuredId !== undefined)
-      await checkConfiguredCluster(this.#file, cluster.client.image(), configuredId)
-    const broker = this.#file.isBroker ? await this.#makeBroker(Broker, cluster) : null
+      await checkConfiguredCluster(this.#staticConfig, cluster.client.image(), configuredId)
+    const broker = this.#staticConfig.isBroker ? await this.#makeBroker(Broker, cluster) : null
     const opened = await broker?.start()
     if (this.#closing !== null) throw new Error('the node was closed while it started')
     this.#isStarting = false
@@ -186,7 +190,7 @@ class Node {
     const { identity, incarnationId, logger, onFault } = this.#link
     const broker = new Broker({
       heapBytesMax: heapBytesMax(this.#options.nodeOptions ?? ''),
-      file: this.#file,
+      staticConfig: this.#staticConfig,
       identity,
       incarnationId,
       cluster,
@@ -203,12 +207,12 @@ class Node {
   }
 
   async #openHttp({ client }: ClusterLink): Promise<HttpServer | null> {
-    const { nodeId } = this.#file
-    if (this.#file.http === null) return null
+    const { nodeId } = this.#staticConfig
+    if (this.#staticConfig.http === null) return null
     registerClusterMetrics(this.#registry, { nodeId, client, controller: this.#thread })
     const http = await openHttp({
-      file: this.#file,
-      http: this.#file.http,
+      staticConfig: this.#staticConfig,
+      http: this.#staticConfig.http,
       image: () => client.image(),
       logger: this.#options.logger,
       emit: (event) => this.#auditLog.audit.record(event),
@@ -227,7 +231,8 @@ class Node {
     if (controller?.isLogEmpty === true) return emptyMetadataLog
     const notCaughtUp = this.#cluster?.client.follower.notCaughtUp() ?? null
     // A running broker serves by the metadata it has, until its session is fenced.
-    if (this.#broker === null) return notCaughtUp ?? (this.#file.isBroker ? 'starting' : null)
+    if (this.#broker === null)
+      return notCaughtUp ?? (this.#staticConfig.isBroker ? 'starting' : null)
     return this.#broker.notReady()
   }
 

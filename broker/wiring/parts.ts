@@ -10,6 +10,7 @@ import { ProducerIds } from '../coordinator/producer-ids.ts'
 import type { OpenedKeys } from '../node/node-keys.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
+import { AuditTopic } from '../peer/audit-topic.ts'
 import { BrokerCalls } from '../peer/broker-calls.ts'
 import { BrokerClients } from '../peer/broker-clients.ts'
 import { ClusterTime } from '../peer/cluster-time.ts'
@@ -20,14 +21,13 @@ import { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
 import { Patterns } from '../runtime/pattern-thread/patterns.ts'
 import type { MetricsRegistry } from '../runtime/prometheus.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import { AuditTopic } from './audit.ts'
 import type { AuditLog } from './audit-log.ts'
 import type { ClusterLink } from './cluster-link.ts'
 import { Coordinators } from './coordinators.ts'
 import { makeAuthorizer, type SecurityOptions } from './security.ts'
 
 export interface PartsOptions {
-  readonly file: BrokerConfig
+  readonly staticConfig: BrokerConfig
   readonly incarnationId: string
   readonly cluster: ClusterLink
   readonly keys: OpenedKeys
@@ -41,13 +41,13 @@ export type BrokerParts = ReturnType<typeof makeParts>
 
 /** `replicas` is called only once the logs are open. */
 export function makeParts(options: PartsOptions, replicas: () => ReplicaManager) {
-  const { file, cluster, keys, registry, heapBytesMax, logger, auditLog: log } = options
-  const { nodeId } = file
+  const { staticConfig, cluster, keys, registry, heapBytesMax, logger, auditLog: log } = options
+  const { nodeId } = staticConfig
   const { client } = cluster
   const { monotonicMs } = systemClock
   const image = () => client.image()
-  const config = new CurrentConfig(file, image)
-  const authorizer = makeAuthorizer({ file, image })
+  const config = new CurrentConfig(staticConfig, image)
+  const authorizer = makeAuthorizer({ staticConfig, image })
   const producerIds = new ProducerIds(nodeId, client)
   const brokers = new BrokerClients(image, keys.toBrokers)
   const grpc = new GrpcServer((host, reason) =>
@@ -56,10 +56,10 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
   const calls = new BrokerCalls({ nodeId, image, clients: brokers, server: grpc })
   const patterns = new Patterns(systemTimers)
   const shared = { nodeId, config, image, authorizer, patterns, producerIds, calls, logger }
-  const security: SecurityOptions = { file, current: () => config.broker, image, logger }
+  const security: SecurityOptions = { staticConfig, current: () => config.broker, image, logger }
   return {
     ...shared,
-    file,
+    staticConfig,
     incarnationId: options.incarnationId,
     heapBytesMax,
     client,
@@ -69,15 +69,24 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
     traffic: new TrafficMetrics(registry, monotonicMs),
     coordinators: new Coordinators({ ...shared, replicas, heapBytesMax }),
     audit: log.audit,
-    auditTopic: new AuditTopic({ file, client, calls, replicas, log, logger }),
+    auditTopic: new AuditTopic({
+      clock: systemClock,
+      timers: systemTimers,
+      staticConfig,
+      client,
+      calls,
+      replicas,
+      log,
+      logger,
+    }),
     telemetry: new ClientTelemetry({
       image,
       monotonicMs,
       bytesMax: () => config.broker.telemetryMaxBytes,
     }),
     quotas: new ClientQuotas({
-      clientWindows: file.quotaWindows,
-      controllerWindows: file.controllerQuotaWindows,
+      clientWindows: staticConfig.quotaWindows,
+      controllerWindows: staticConfig.controllerQuotaWindows,
     }),
     fetchSessions: new FetchSessions({
       slots: () => config.broker.fetchSessionsMax,

@@ -18,7 +18,7 @@ import { openNamed, tlsFiles } from '../node/named-files.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 
 export interface SecurityOptions {
-  readonly file: BrokerConfig
+  readonly staticConfig: BrokerConfig
   /** Including dynamic changes. */
   readonly current: () => BrokerConfig
   readonly image: () => MetadataImage
@@ -30,7 +30,7 @@ export async function openListenerTls(
   options: SecurityOptions,
 ): Promise<ReadonlyMap<string, ListenerTls>> {
   const opened = new Map<string, ListenerTls>()
-  for (const { listener } of options.file.listeners) {
+  for (const { listener } of options.staticConfig.listeners) {
     const tls = await openOneListenerTls(listener, options)
     if (tls !== null) opened.set(listener, tls)
   }
@@ -40,9 +40,9 @@ export async function openListenerTls(
 /** Null for a plaintext listener. */
 export async function openOneListenerTls(
   listener: string,
-  { file, current, logger }: Omit<SecurityOptions, 'image'>,
+  { staticConfig, current, logger }: Omit<SecurityOptions, 'image'>,
 ): Promise<ListenerTls | null> {
-  const first = file.listenerSecurity(listener).tls
+  const first = staticConfig.listenerSecurity(listener).tls
   if (first === null) return null
   const config = (): TlsConfig => current().listenerSecurity(listener).tls ?? first
   const options = { listener, config, disk: nodeDisk, timers: systemTimers, logger }
@@ -62,13 +62,13 @@ export async function openOneListenerTls(
   return await openNamed(tlsFiles, opening)
 }
 
-export function makeDelegationTokens({ file, image }: SecurityOptions): DelegationTokens {
-  const { secretKey } = file.delegationTokens
+export function makeDelegationTokens({ staticConfig, image }: SecurityOptions): DelegationTokens {
+  const { secretKey } = staticConfig.delegationTokens
   return new DelegationTokens({ secretKey, image, nowMs: systemClock.nowMs })
 }
 
 export function makeLogIn(
-  { file, current, image, logger }: SecurityOptions,
+  { staticConfig, current, image, logger }: SecurityOptions,
   { delegationTokens, admissions }: Pick<LogInOptions, 'delegationTokens' | 'admissions'>,
   audit: Audit,
 ): LogIn {
@@ -77,7 +77,7 @@ export function makeLogIn(
     admissions,
     config: (listener) => current().listenerSecurity(listener).sasl,
     image,
-    frameBytesMax: file.socketRequestMaxBytes,
+    frameBytesMax: staticConfig.socketRequestMaxBytes,
     tokenVerifier: makeTokenVerifiers(logger),
     failureDelayMs: () => current().connectionFailedAuthenticationDelayMs,
     clock: systemClock,
@@ -122,16 +122,16 @@ function makeTokenVerifiers(logger: Logger): LogInOptions['tokenVerifier'] {
 
 /** Null if no authorizer is configured. */
 export function makeAuthorizer({
-  file,
+  staticConfig,
   image,
-}: Pick<SecurityOptions, 'file' | 'image'>): Authorizer | null {
-  if (!file.isAuthorized) return null
+}: Pick<SecurityOptions, 'staticConfig' | 'image'>): Authorizer | null {
+  if (!staticConfig.isAuthorized) return null
   const resources = features.flatMap((feature) => feature.aclResources?.(image) ?? [])
   return new Authorizer({
     entries: () => image().accessControlEntries,
-    internalTopics: file.internalTopics,
+    internalTopics: staticConfig.internalTopics,
     queueOf: (topic) => resources.map((resourceOf) => resourceOf(topic)).find(Boolean),
-    superUsers: file.superUsers,
-    allowIfNoneFound: file.allowEveryoneIfNoAclFound,
+    superUsers: staticConfig.superUsers,
+    allowIfNoneFound: staticConfig.allowEveryoneIfNoAclFound,
   })
 }

@@ -54,7 +54,7 @@ export function makeServices(
     largeBatches,
     metrics: parts.traffic,
     ...features.appendChecks(),
-    internalTopics: parts.file.internalTopics,
+    internalTopics: parts.staticConfig.internalTopics,
     admitOf: (log, isCopy) => shares.lengths.admitOf(log, isCopy),
   })
   const shares: Shares = makeShares(parts, { replicas, held, lookUps, ...appends })

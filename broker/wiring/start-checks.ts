@@ -14,30 +14,30 @@ import { openHttpKeys, openTokens } from './http.ts'
 import { openOneListenerTls } from './security.ts'
 
 export async function checkStart(
-  { config: file, clusterId }: { config: BrokerConfig; clusterId: string | undefined },
+  { config: staticConfig, clusterId }: { config: BrokerConfig; clusterId: string | undefined },
   env: Environment | undefined,
   findings: Findings,
 ): Promise<void> {
   const warn = (_: object, message: string) => findings.add(null, 'warning', message)
   const logger: Logger = { debug() {}, info() {}, warn, error: warn }
-  const { tls = null, bearerTokenFile = null } = file.http ?? {}
-  const security = { file, current: () => file, logger }
+  const { tls = null, bearerTokenFile = null } = staticConfig.http ?? {}
+  const security = { staticConfig, current: () => staticConfig, logger }
   const ofBroker = [
-    () => openEncryption(file, logger),
-    ...file.listeners.map(({ listener }) => async () => {
+    () => openEncryption(staticConfig, logger),
+    ...staticConfig.listeners.map(({ listener }) => async () => {
       return (await openOneListenerTls(listener, security))?.close()
     }),
   ]
   const checks = [
-    async () => (await openKeys(file, logger)).close(),
+    async () => (await openKeys(staticConfig, logger)).close(),
     async () => {
-      const isNew = (await checkDirectories(file, clusterId)).clusterId === undefined
-      if (!isNew || !file.isBroker) return
-      for (const feature of features) await feature.checkFirstStart?.(file, env)
+      const isNew = (await checkDirectories(staticConfig, clusterId)).clusterId === undefined
+      if (!isNew || !staticConfig.isBroker) return
+      for (const feature of features) await feature.checkFirstStart?.(staticConfig, env)
     },
     async () => tls && (await openHttpKeys(tls, { logger, emit() {} })).close(),
     async () => bearerTokenFile !== null && (await openTokens(bearerTokenFile, logger)),
-    ...(file.isBroker ? ofBroker : []),
+    ...(staticConfig.isBroker ? ofBroker : []),
   ]
   for (const check of checks) {
     await check().catch((error: Error) => findings.add(null, 'refused', error.message))

@@ -13,7 +13,7 @@ import { Counter, type MetricsRegistry } from '../runtime/prometheus.ts'
 import type { NodeServices } from './services.ts'
 
 export interface TracesWiring {
-  readonly file: BrokerConfig
+  readonly staticConfig: BrokerConfig
   readonly client: ControllerClient
   readonly registry: MetricsRegistry
   readonly logger: Logger
@@ -26,7 +26,7 @@ export interface Traces {
 
 export function writeTraces(
   services: NodeServices,
-  { file, client, registry, logger }: TracesWiring,
+  { staticConfig, client, registry, logger }: TracesWiring,
 ): Traces {
   const { clock, timers, sharePartitions, ownAppends, producerIds } = services
   const dropped = new Counter({
@@ -37,7 +37,7 @@ export function writeTraces(
   const writer = new TraceWriter({
     topicId: async () => {
       const find = () => services.metadata().topicsByName.get(traceTopic)?.id
-      if (find() === undefined) await createInternalTopic(traceTopic, file, client)
+      if (find() === undefined) await createInternalTopic(traceTopic, staticConfig, client)
       return find()
     },
     append: ownAppends.append,
@@ -53,7 +53,7 @@ export function writeTraces(
     },
   })
   const emit = (event: TraceEvent) => {
-    const entry = { time: new Date(clock.nowMs()), node: file.nodeId, ...event }
+    const entry = { time: new Date(clock.nowMs()), node: staticConfig.nodeId, ...event }
     queue.push({ key: Buffer.from(traceKey(event)), value: Buffer.from(JSON.stringify(entry)) })
   }
   sharePartitions.setTraceSink(emit)

@@ -89,9 +89,10 @@ export class SchemaService implements FeatureService {
   async #loadValidation() {
     const { SchemaThreads } = await import('./thread/schema-threads.ts')
     const { Validator } = await import('./validation/validator.ts')
-    const { topicConfig, lookUps, clock, timers } = this.#node.services()
+    const { topicConfig, registry: metrics } = this.#node
+    const { lookUps, clock, timers } = this.#node.services()
     const threads = new SchemaThreads(timers)
-    const options = { schemas: this.#ask, metrics: this.#node.registry, topicConfig, lookUps }
+    const options = { schemas: this.#ask, metrics, topicConfig, lookUps }
     return { threads, validator: new Validator({ ...options, clock, timers, threads }) }
   }
 }

@@ -78,8 +78,8 @@ export class Store {
       for (const { key, value, offset, timestampMs } of batchRecords(records, position)) {
         const record = { key: key?.toString() ?? '', value: value?.toString() ?? null }
         if (!this.state.replay(record, Number(timestampMs)) && this.unreadableCount++ === 0) {
-          const place = { topic: schemasTopic, offset }
-          this.#options.logger.warn(place, 'the schema registry skips records that it cannot read')
+          const fields = { topic: schemasTopic, offset }
+          this.#options.logger.warn(fields, 'the schema registry skips records that it cannot read')
         }
         yield
       }

@@ -17,7 +17,11 @@ export async function checkRestore(
   const { bucket, tiering } = config.of(bucketConfig)
   if (bucket === null || (tiering.restoreFrom === null && !tiering.isNewIfEmpty)) return
   const thread = new BucketThread(bucket, env)
-  await thread.list('', '').finally(() => thread.close())
+  try {
+    await thread.list('', '')
+  } finally {
+    await thread.close()
+  }
 }
 
 export async function claimInBucket(config: BrokerConfig, claim: RecoveryClaim): Promise<number> {
@@ -25,5 +29,9 @@ export async function claimInBucket(config: BrokerConfig, claim: RecoveryClaim):
   if (bucket === null) return 0
   if (!nameForm.test(claim.name)) throw new BucketError('that is no name of a cluster')
   const thread = new BucketThread(bucket)
-  return await claimRecovery(thread, claim).finally(() => thread.close())
+  try {
+    return await claimRecovery(thread, claim)
+  } finally {
+    await thread.close()
+  }
 }

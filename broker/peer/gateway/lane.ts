@@ -23,8 +23,8 @@ export interface LaneHost {
   /** Null while the node has none. */
   producerId(): number | null
   /** -1 if it has none; undefined if the partition does not exist. */
-  leaderOf(place: TopicIdPartition): number | undefined
-  onFailed(place: TopicIdPartition, reason: string): void
+  leaderOf(topicPartition: TopicIdPartition): number | undefined
+  onFailed(topicPartition: TopicIdPartition, reason: string): void
 }
 
 const recordErrors: ReadonlySet<KafkaErrorName> = new Set([
@@ -40,7 +40,7 @@ interface Attempt {
 }
 
 export class Lane {
-  readonly #place: TopicIdPartition
+  readonly #topicPartition: TopicIdPartition
   readonly #host: LaneHost
   readonly #batches: PendingBatch[] = []
   /** One for each of the first batches. */
@@ -54,8 +54,8 @@ export class Lane {
   #lastBatchBytes = 0
   #nextSerial: number
 
-  constructor(place: TopicIdPartition, firstSerial: number, host: LaneHost) {
-    this.#place = place
+  constructor(topicPartition: TopicIdPartition, firstSerial: number, host: LaneHost) {
+    this.#topicPartition = topicPartition
     this.#nextSerial = firstSerial
     this.#host = host
   }
@@ -87,7 +87,7 @@ export class Lane {
   readonly #send = (): void => {
     if (this.#batches.length === 0) this.#host.busy.delete(this)
     if (this.#batches.length === 0 || this.#pause !== null) return
-    const leader = this.#host.leaderOf(this.#place)
+    const leader = this.#host.leaderOf(this.#topicPartition)
     if (leader === undefined) return this.end('deleted')
     if (leader !== this.#leader) this.#attempts = []
     this.#leader = leader
@@ -105,7 +105,11 @@ export class Lane {
       }
       this.#attempts.push(attempt)
       this.#lastBatchBytes = Math.min(batch.sizeBytes, batchBytes)
-      const call = { ...this.#place, afterSerial, bytes: [batch.encode(producerId)] as const }
+      const call = {
+        ...this.#topicPartition,
+        afterSerial,
+        bytes: [batch.encode(producerId)] as const,
+      }
       link.call(call, attemptMs).then(onAnswer, onAnswer)
     }
     if (this.#attempts.length === 0) this.#retryLater(`node ${leader} takes no more`)
@@ -159,7 +163,7 @@ export class Lane {
   }
 
   #failFirst(reason: string, result: AppendResult = 'failed'): void {
-    this.#host.onFailed(this.#place, reason)
+    this.#host.onFailed(this.#topicPartition, reason)
     this.#finishFirst(result)
   }
 

@@ -5,7 +5,7 @@ import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { TopicIdPartition } from './leader.ts'
-import { patienceMs, retryMsMax, retryMsMin } from './limits.ts'
+import { leaderTimeoutMs, retryMsMax, retryMsMin } from './limits.ts'
 
 export interface LeadersOptions {
   readonly image: () => MetadataImage
@@ -28,22 +28,23 @@ export class Leaders {
 
   /** For a request that begins now. */
   deadlineMs(): number {
-    return this.#options.clock.monotonicMs() + patienceMs
+    return this.#options.clock.monotonicMs() + leaderTimeoutMs
   }
 
   /** Null if the partition does not exist. */
   async ask<Answer>(
-    place: TopicIdPartition,
+    topicPartition: TopicIdPartition,
     request: (partition: PartitionImage) => Promise<Answer>,
     deadlineMs = this.deadlineMs(),
   ): Promise<Answer | null> {
     for (let pauseMs = retryMsMin; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
-      const partition = this.#find(place)
+      const partition = this.#find(topicPartition)
       if (partition === undefined) return null
       const { promise, resolve, reject } = Promise.withResolvers<Answer>()
       const giveUp = () => reject(new BrokerError('LEADER_NOT_AVAILABLE', 'no leader answers'))
       const check = () => {
-        if (this.#isClosed || this.#find(place)?.leaderEpoch !== partition.leaderEpoch) giveUp()
+        if (this.#isClosed || this.#find(topicPartition)?.leaderEpoch !== partition.leaderEpoch)
+          giveUp()
       }
       if (this.#isClosed || partition.leader < 0) giveUp()
       else request(partition).then(resolve, reject)

@@ -12,7 +12,7 @@ export const frameBytes = mebibyte
 export const reconnectMs = 200
 export const callTimeoutMs = 30_000
 /** A request to a leader is repeated for this long. */
-export const patienceMs = 30_000
+export const leaderTimeoutMs = 30_000
 
 /** A batch grows to about this size; a larger record is alone. */
 export const batchBytes = mebibyte / 2

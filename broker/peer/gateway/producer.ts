@@ -38,28 +38,30 @@ export class Producer {
       producerId: () => this.#id(),
       leaderOf: ({ topicId, partition }) =>
         options.image().topicsById.get(topicId)?.partitions[partition]?.leader,
-      onFailed: (place, reason) => this.#warn(place, reason),
+      onFailed: (topicPartition, reason) => this.#warn(topicPartition, reason),
     }
   }
 
   /** Copies the record at once. May call `onDone` before it returns. */
-  append(place: TopicIdPartition, record: RecordInput, onDone: OnAppended): void {
+  append(topicPartition: TopicIdPartition, record: RecordInput, onDone: OnAppended): void {
     if (this.#isClosed) return onDone('failed')
     // A batch with such a record could not even be read again, to be split.
     if ((record.headers?.length ?? 0) > recordHeadersMax) {
-      this.#warn(place, `a record has more than ${recordHeadersMax} headers`)
+      this.#warn(topicPartition, `a record has more than ${recordHeadersMax} headers`)
       return onDone('invalid')
     }
-    const lane = this.#lanes.get(place.topicId)?.get(place.partition) ?? this.#open(place)
+    const lane =
+      this.#lanes.get(topicPartition.topicId)?.get(topicPartition.partition) ??
+      this.#open(topicPartition)
     if (lane === null) onDone('deleted')
     else lane.append(record, onDone)
   }
 
-  #open(place: TopicIdPartition): Lane | null {
-    if (this.#host.leaderOf(place) === undefined) return null
-    const lane = new Lane(place, this.#firstSerial, this.#host)
-    const lanes = this.#lanes.get(place.topicId) ?? new Map<number, Lane>()
-    this.#lanes.set(place.topicId, lanes.set(place.partition, lane))
+  #open(topicPartition: TopicIdPartition): Lane | null {
+    if (this.#host.leaderOf(topicPartition) === undefined) return null
+    const lane = new Lane(topicPartition, this.#firstSerial, this.#host)
+    const lanes = this.#lanes.get(topicPartition.topicId) ?? new Map<number, Lane>()
+    this.#lanes.set(topicPartition.topicId, lanes.set(topicPartition.partition, lane))
     return lane
   }
 

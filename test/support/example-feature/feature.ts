@@ -33,7 +33,15 @@ const add: NamedOperation<NotesService, string, { offset: number }> = {
 
 export const notes: Feature<NotesService> = {
   config,
-  listeners: [{ protocol: 'notes', server: async (service) => service }],
+  listeners: [
+    {
+      protocol: 'notes',
+      server: async (service) => ({
+        accept: (socket) => service.accept(socket),
+        drain: () => service.disconnectAll(),
+      }),
+    },
+  ],
   topics: [
     {
       name: topic,

@@ -4,10 +4,9 @@ import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { createInternalTopic } from '@samsa/broker/config/create-internal-topic'
 import type { FeatureContext, FeatureService } from '@samsa/broker/features/feature'
-import type { ProtocolServer } from '@samsa/broker/network/protocol-server'
 import { InternalTopic } from '@samsa/broker/partition/io/internal-topic'
 
-export class NotesService implements FeatureService, ProtocolServer {
+export class NotesService implements FeatureService {
   readonly #node: FeatureContext
   readonly #topic: string
   readonly #prefix: () => string
@@ -35,7 +34,7 @@ export class NotesService implements FeatureService, ProtocolServer {
     serve().catch((error: Error) => socket.end(`${error.message}\n`))
   }
 
-  async drain(): Promise<void> {
+  disconnectAll(): void {
     for (const socket of this.#sockets) socket.destroy()
   }
 }

@@ -236,6 +236,12 @@ const peer = [
     ['@grpc/grpc-js', 'node:events', 'node:net', 'node:stream', 'node:tls'],
   ),
   part('peer/own-appends.ts', ['broker/partition/io', 'controller/topic-names.ts']),
+  part('peer/audit-topic.ts', [
+    'broker/access/audit',
+    'broker/config',
+    'broker/partition/io',
+    'controller/topic-names.ts',
+  ]),
   part('peer/transaction-calls.ts', ['proto/kafka', 'proto/wire']),
   part(
     'peer/gateway',

@@ -3,7 +3,7 @@
 
 import type { KeyValueRecord, PartitionWriter } from '../../../coordinator/partition-writer.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
-import { patienceMs } from '../../../peer/gateway/limits.ts'
+import { leaderTimeoutMs } from '../../../peer/gateway/limits.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { WriteQueue } from '../coordinator/write-queue.ts'
 import type { Naming } from '../feed/naming.ts'
@@ -149,7 +149,7 @@ export class RetainedStore {
         await work()
         return
       } catch (error) {
-        if (clock.monotonicMs() - quietSinceMs >= patienceMs) {
+        if (clock.monotonicMs() - quietSinceMs >= leaderTimeoutMs) {
           quietSinceMs = clock.monotonicMs()
           logger.warn({ error }, 'retained messages cannot be kept up to date')
         }

@@ -60,7 +60,7 @@ async function open(...configs: string[]): Promise<number> {
   if (file.http === null) throw new Error('there is no HTTP port')
   const image = { ...emptyImage, scramCredentials: emptyImage.scramCredentials.with(users()) }
   const server = await openHttp({
-    file,
+    staticConfig: file,
     http: file.http,
     image: () => image,
     logger: { debug() {}, info() {}, warn() {}, error() {} },

@@ -34,7 +34,7 @@ it.each([
 ])(
   'creates %s as its row says, also if a consumer asks for it first',
   async (topic, key, value) => {
-    const createTopics = vi.fn(async (_: CreateTopics) => [])
+    const createTopics = vi.fn<(request: CreateTopics) => Promise<[]>>(async () => [])
     const services = {
       config: () => brokerWith({ 'num.partitions': '6' }),
       metadata: () => ({ brokers: new Map() }),

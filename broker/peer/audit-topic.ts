@@ -5,23 +5,29 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import { auditTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
+import type { Audit } from '../access/audit/audit.ts'
 import type { AuditLine } from '../access/audit/event.ts'
 import { type AuditRecord, TopicQueue } from '../access/audit/topic-queue.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { createInternalTopic } from '../config/create-internal-topic.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import type { BrokerCalls } from '../peer/broker-calls.ts'
-import type { ControllerClient } from '../peer/controller-client.ts'
-import { systemClock, systemTimers } from '../runtime/system-time.ts'
-import type { AuditLog } from './audit-log.ts'
+import { type Clock, type Timers } from '../runtime/clock.ts'
+import type { BrokerCalls } from './broker-calls.ts'
+import type { ControllerClient } from './controller-client.ts'
 
 export interface AuditTopicOptions {
-  readonly file: BrokerConfig
+  readonly staticConfig: BrokerConfig
   readonly client: ControllerClient
   readonly calls: BrokerCalls
   readonly replicas: () => ReplicaManager
-  readonly log: AuditLog
+  readonly log: {
+    readonly audit: Pick<Audit, 'close'>
+    copyTo(copy: (line: AuditLine) => void): void
+    countDropped(target: 'topic'): void
+  }
+  readonly clock: Clock
+  readonly timers: Timers
   readonly logger: Logger
 }
 
@@ -30,16 +36,16 @@ export class AuditTopic {
   readonly #queue: TopicQueue | null
 
   constructor(options: AuditTopicOptions) {
-    const { file, log, replicas, calls, logger } = options
+    const { staticConfig, log, replicas, calls, logger } = options
     this.#options = options
     const topic = new InternalTopic(() => this.#image().topicsByName.get(auditTopic), replicas)
     calls.serve('appendAudit', async (records) => {
-      await topic.append(0, records, { timestampMs: systemClock.nowMs() })
+      await topic.append(0, records, { timestampMs: this.#options.clock.nowMs() })
     })
-    this.#queue = file.auditTopicEnable
+    this.#queue = staticConfig.auditTopicEnable
       ? new TopicQueue({
           append: (records) => this.#append(records),
-          timers: systemTimers,
+          timers: options.timers,
           onDropped: () => log.countDropped('topic'),
           onFailing: (error) =>
             logger.warn({ topic: auditTopic, error }, 'the audit topic cannot be written yet'),
@@ -54,7 +60,11 @@ export class AuditTopic {
 
   #copy(line: AuditLine): void {
     if (this.#queue === null) return
-    const entry = { time: new Date(systemClock.nowMs()), node: this.#options.file.nodeId, ...line }
+    const entry = {
+      time: new Date(this.#options.clock.nowMs()),
+      node: this.#options.staticConfig.nodeId,
+      ...line,
+    }
     const value = Buffer.from(JSON.stringify(entry))
     this.#queue.push({ key: Buffer.from(line.principal), value })
   }
@@ -66,8 +76,8 @@ export class AuditTopic {
   }
 
   #create(): Promise<void> {
-    const { client, file } = this.#options
-    return createInternalTopic(auditTopic, file, client)
+    const { client, staticConfig } = this.#options
+    return createInternalTopic(auditTopic, staticConfig, client)
   }
 
   async close(): Promise<void> {
