@@ -61,14 +61,10 @@ export function propertiesOf(headers: Headers): Properties {
   return properties
 }
 
-/** Tables and arrays, such as x-death, are left out, as in RabbitMQ. */
+/** As in RabbitMQ, a header wins over a property, and tables such as x-death are left out. */
 export function headersOf(message: Message): Map<string, string> {
   const { properties } = message
   const headers = new Map([['destination', destinationOf(message)]])
-  for (const [name, field] of properties.headers ?? []) {
-    const value = typeof field.value === 'bigint' ? field.value : valueToJson(field)
-    if (!reserved.has(name) && typeof value !== 'object') headers.set(name, String(value))
-  }
   for (const [header, name] of textProperties) {
     const value = properties[name]
     if (value !== undefined)
@@ -78,5 +74,11 @@ export function headersOf(message: Message): Map<string, string> {
   if (deliveryMode === persistentDeliveryMode) headers.set('persistent', 'true')
   if (priority !== undefined) headers.set('priority', String(priority))
   if (timestamp !== undefined) headers.set('timestamp', String(timestamp))
+  for (const [name, field] of properties.headers ?? []) {
+    // The broker has checked that property, so a header must not replace it.
+    if (name === 'user-id' && properties.userId !== undefined) continue
+    const value = typeof field.value === 'bigint' ? field.value : valueToJson(field)
+    if (!reserved.has(name) && typeof value !== 'object') headers.set(name, String(value))
+  }
   return headers
 }
