@@ -192,7 +192,13 @@ export function isFullQueue(situation: Situation): boolean {
   const { step } = situation
   const isPolicy = step.do === 'http' && step.request.includes('policies')
   const refuses = hasDone(situation, /reject-publish/) && hasDone(situation, /max-length/)
-  return refuses && (isPolicy || someQueue(situation, isQuorum))
+  const isOursAlone = hasDuplicate(situation, 'ours') && !hasDuplicate(situation, 'theirs')
+  return refuses && (isPolicy || someQueue(situation, isQuorum)) && !isOursAlone
+}
+
+function hasDuplicate({ left }: Situation, side: 'ours' | 'theirs'): boolean {
+  const copies = Object.entries(left?.[side] ?? {}).flatMap(([queue, all]) => copiesOf(queue, all))
+  return new Set(copies.map((copy) => JSON.stringify(copy))).size < copies.length
 }
 
 /** RabbitMQ shortens a queue before it offers what has come back to a consumer. */
