@@ -12,7 +12,7 @@ import type { BrokerConfig } from '../config/broker-config.ts'
 import { createInternalTopic } from '../config/create-internal-topic.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import { type Clock, type Timers } from '../runtime/clock.ts'
+import type { Clock, Timers } from '../runtime/clock.ts'
 import type { BrokerCalls } from './broker-calls.ts'
 import type { ControllerClient } from './controller-client.ts'
 

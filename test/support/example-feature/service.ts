@@ -34,6 +34,10 @@ export class NotesService implements FeatureService {
     serve().catch((error: Error) => socket.end(`${error.message}\n`))
   }
 
+  async close(): Promise<void> {
+    this.disconnectAll()
+  }
+
   disconnectAll(): void {
     for (const socket of this.#sockets) socket.destroy()
   }

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest'
 it('prefers a header to a property of its name, as RabbitMQ does, but for the checked user-id', () => {
   const headers = new Map(['content-type', 'user-id'].map((name) => [name, textField('header')]))
   const properties = { contentType: 'property', userId: 'property', headers }
-  const message = { exchange: '', routingKey: 'q', properties } as Parameters<typeof headersOf>[0]
+  const message = { exchange: '', routingKey: 'q', properties, body: Buffer.alloc(0) }
   expect(Object.fromEntries(headersOf(message))).toMatchObject({
     'content-type': 'header',
     'user-id': 'property',
