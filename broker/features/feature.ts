@@ -39,8 +39,8 @@ export interface Feature<Service extends FeatureService = FeatureService> extend
   checkFirstStart?(config: BrokerConfig, env: Environment | undefined): Promise<void>
   /** Lets remote storage decide between forced recoveries: the time of a rival's, or 0 if none. */
   claimRecovery?(config: BrokerConfig, claim: RecoveryClaim): Promise<number>
-  /** Called by every broker before its logs are opened, so it must cost little. */
-  create(node: FeatureContext): Promise<Service>
+  /** Every broker creates the service before it opens its logs, so that must cost little. */
+  loadService(): Promise<new (node: FeatureContext) => Service>
 }
 
 export interface RecoveryClaim {

@@ -18,7 +18,7 @@ export class Features {
   /** Call before the logs are opened, so that remote storage is closed after them. */
   async create(features: readonly Feature[], opened: Opened): Promise<void> {
     for (const feature of features) {
-      const service = await feature.create(this.#context)
+      const service = new (await feature.loadService())(this.#context)
       this.#services.set(feature, service)
       const { remoteStorage } = service
       if (remoteStorage !== undefined) await opened.add(() => remoteStorage.close())

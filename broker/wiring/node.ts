@@ -7,6 +7,7 @@ import { emptyMetadataLog } from '@samsa/proto/readiness'
 import { nativeState, turnOffNative } from '@samsa/proto/record/native'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { ControllerThread } from '../controller-thread/controller-thread.ts'
+import { features } from '../features/table.ts'
 import { checkConfiguredCluster, requireImport } from '../node/configured-cluster.ts'
 import { heapBytesMax } from '../node/heap-limit.ts'
 import { type NodeIdentity, readIdentity } from '../node/identity.ts'
@@ -149,6 +150,7 @@ class Node {
       import('./cluster-link.ts'),
       import('./broker-role.ts'),
       import('../recovery/stored-copy.ts'),
+      ...features.map((feature) => feature.loadService()),
     ])
     const stored = (await copies.storedCopy(this.#staticConfig, this.#options.logger)).header
     const own = await starting

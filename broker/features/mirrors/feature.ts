@@ -41,7 +41,7 @@ export const mirrors: Feature<MirrorService> = {
       run: (service, { knownEdition }) => service.asSource(knownEdition),
     }),
   ],
-  create: async (node) => new (await import('./service.ts')).MirrorService(node),
+  loadService: async () => (await import('./service.ts')).MirrorService,
 }
 
 function changesOf(request: MirrorChange): AuditedChange[] {

@@ -13,5 +13,5 @@ export const mqtt: Feature<MqttService> = {
   calls: async () => (await import('./calls.ts')).calls,
   listeners: [{ protocol: 'mqtt', server: (service) => service.server() }],
   adminOperations: [mqttOperation],
-  create: async (node) => new (await import('./service.ts')).MqttService(node),
+  loadService: async () => (await import('./service.ts')).MqttService,
 }

@@ -34,5 +34,5 @@ export const rabbitmq: Feature<RabbitService> = {
       run: (service, request, caller) => service.management(caller, request),
     }),
   ],
-  create: async (node) => new (await import('./service.ts')).RabbitService(node),
+  loadService: async () => (await import('./service.ts')).RabbitService,
 }

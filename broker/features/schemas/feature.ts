@@ -28,5 +28,5 @@ export const schemas: Feature<SchemaService> = {
       run: (service, request, caller) => service.restApi(caller, request),
     }),
   ],
-  create: async (node) => new (await import('./service.ts')).SchemaService(node),
+  loadService: async () => (await import('./service.ts')).SchemaService,
 }

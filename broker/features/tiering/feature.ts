@@ -38,7 +38,7 @@ export const tiering: Feature<TieringService> = {
   checkFirstStart: async (config, env) => (await import('./offline.ts')).checkRestore(config, env),
   claimRecovery: async (config, claim) =>
     (await import('./offline.ts')).claimInBucket(config, claim),
-  create: async (node) => new (await import('./service.ts')).TieringService(node),
+  loadService: async () => (await import('./service.ts')).TieringService,
 }
 
 function changesOf({ action, topicId, name }: BucketChange): AuditedChange[] {

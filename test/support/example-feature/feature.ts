@@ -1,24 +1,11 @@
 // The smallest whole feature, as a model and as a test of the interface: each line that a client
 // sends to a listener of the protocol `notes` becomes a record of an internal topic.
 
-import type { ConfigSection } from '@samsa/broker/config/catalog'
-import { string } from '@samsa/broker/config/definition'
 import type { Feature } from '@samsa/broker/features/feature'
 import type { NamedOperation } from '@samsa/broker/protocols/kafka/admin/operation'
 import { BrokerError } from '@samsa/broker/runtime/errors'
+import { config, topic } from './config.ts'
 import type { NotesService } from './service.ts'
-
-const topic = '__notes'
-
-const config: ConfigSection<{ readonly prefix: string }> = {
-  keys: () => [
-    string('samsa.notes.prefix', '', 'low', {
-      dynamic: 'cluster-wide',
-      effective: 'Text before each note.',
-    }),
-  ],
-  read: (values) => ({ prefix: values.string('samsa.notes.prefix') ?? '' }),
-}
 
 const add: NamedOperation<NotesService, string, { offset: number }> = {
   name: 'notes.add',
@@ -60,8 +47,5 @@ export const notes: Feature<NotesService> = {
     },
   ],
   adminOperations: [add],
-  async create(node) {
-    const { NotesService } = await import('./service.ts')
-    return new NotesService(node, topic, () => node.config().of(config).prefix)
-  },
+  loadService: async () => (await import('./service.ts')).NotesService,
 }

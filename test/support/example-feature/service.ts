@@ -5,24 +5,24 @@ import { createInterface } from 'node:readline'
 import { createInternalTopic } from '@samsa/broker/config/create-internal-topic'
 import type { FeatureContext, FeatureService } from '@samsa/broker/features/feature'
 import { InternalTopic } from '@samsa/broker/partition/io/internal-topic'
+import { config as notesConfig, topic } from './config.ts'
 
 export class NotesService implements FeatureService {
   readonly #node: FeatureContext
-  readonly #topic: string
-  readonly #prefix: () => string
   readonly #sockets = new Set<Socket>()
 
-  constructor(node: FeatureContext, topic: string, prefix: () => string) {
+  constructor(node: FeatureContext) {
     this.#node = node
-    this.#topic = topic
-    this.#prefix = prefix
   }
 
   async add(note: string): Promise<number> {
     const { config, controller, metadata, replicas } = this.#node
-    const find = () => metadata().topicsByName.get(this.#topic)
-    if (find() === undefined) await createInternalTopic(this.#topic, config(), controller)
-    const record = { key: Buffer.alloc(0), value: Buffer.from(this.#prefix() + note) }
+    const find = () => metadata().topicsByName.get(topic)
+    if (find() === undefined) await createInternalTopic(topic, config(), controller)
+    const record = {
+      key: Buffer.alloc(0),
+      value: Buffer.from(config().of(notesConfig).prefix + note),
+    }
     return new InternalTopic(find, replicas).append(0, [record], { timestampMs: Date.now() })
   }
 
