@@ -84,6 +84,13 @@ export class ClusterNode {
     this.#running = await this.#program.start(this.#plan, this.#cluster)
   }
 
+  /** Stops the node, and from now on runs it by the `samsa` command at this path. */
+  async restartAs(main: string): Promise<void> {
+    await this.stop()
+    this.#plan.main = main
+    await this.start()
+  }
+
   /** Kills the process with SIGKILL. */
   async kill9(): Promise<void> {
     const running = this.#running
