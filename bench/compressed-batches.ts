@@ -18,14 +18,14 @@ for (const batchBytes of [16_384, 131_072, 1_000_000]) {
   const records = Array.from({ length: Math.ceil(batchBytes / recordBytes) }, (_, index) =>
     event(index),
   )
-  const unpacked = encodeBatch(records).length
+  const decompressed = encodeBatch(records).length
   for (const compression of ['none', 'lz4', 'snappy', 'zstd', 'gzip'] as const) {
     const batch = encodeBatch(records, { compression })
-    const count = Math.ceil((megabytes * 1e6) / unpacked / rounds)
-    const byHeader = secondsPerGb(() => checkCrc(batch, 0), count, unpacked)
-    const whole = secondsPerGb(() => validateProduced(batch), count, unpacked)
+    const count = Math.ceil((megabytes * 1e6) / decompressed / rounds)
+    const byHeader = secondsPerGb(() => checkCrc(batch, 0), count, decompressed)
+    const whole = secondsPerGb(() => validateProduced(batch), count, decompressed)
     console.log(
-      `${compression.padEnd(7)} ${unpacked} B, ${batch.length} B packed: ` +
+      `${compression.padEnd(7)} ${decompressed} B, ${batch.length} B packed: ` +
         `checksum ${byHeader.toFixed(2)}, all ${whole.toFixed(2)} CPU-s per GB of records`,
     )
   }

@@ -63,8 +63,8 @@ import { alterPartition } from './replication/alter-partition.ts'
 import { withPartitionChanges } from './replication/config-effects.ts'
 import { assignDirectories } from './replication/directories.ts'
 import { electLeaders, type Rebalanced, rebalanceLeaders } from './replication/elect-leaders.ts'
-import { growInternalTopics, type InternalTopicCopies } from './replication/internal-copies.ts'
 import { alterReassignments } from './replication/reassignments.ts'
+import { growInternalTopics, type ReplicaTarget } from './replication/replica-targets.ts'
 import type {
   AddVoter,
   AdoptTopic,
@@ -297,13 +297,13 @@ export class QuorumController implements Controller, MetadataLogListener {
     )
   }
 
-  /** Elects preferred leaders; called periodically by ActiveRounds. */
+  /** Elects preferred leaders; called periodically by PeriodicTask. */
   rebalanceLeaders(): Promise<Rebalanced> {
     return this.#decide((image) => rebalanceLeaders(image, this.#context))
   }
 
-  /** Adds replicas to internal topics; called by CopiesRounds. */
-  growInternalTopics(desired: readonly InternalTopicCopies[]): Promise<number> {
+  /** Adds replicas to internal topics; called by ReplicaGrowth. */
+  growInternalTopics(desired: readonly ReplicaTarget[]): Promise<number> {
     return this.#decide((image) => growInternalTopics(image, desired, this.#context))
   }
 
@@ -358,7 +358,7 @@ export class QuorumController implements Controller, MetadataLogListener {
     return this.#decide((image) => expireDelegationToken(image, request, this.#nowMs()))
   }
 
-  /** Called periodically by ActiveRounds. */
+  /** Called periodically by PeriodicTask. */
   removeExpiredTokens(): Promise<number> {
     return this.#decide((image) => removeExpiredTokens(image, this.#nowMs()))
   }

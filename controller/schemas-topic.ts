@@ -39,7 +39,7 @@ export function refuseIfClaimed(image: MetadataImage, topic: string): void {
 }
 
 /** If it was made before all brokers had joined, it gets its other replicas later. */
-export function schemasCopies(image: MetadataImage) {
+export function schemasReplicaTargets(image: MetadataImage) {
   const desired = { topic: schemasTopic, replicationFactor: schemasReplicas }
   return isClaimed(image, schemasTopic) ? [desired] : []
 }

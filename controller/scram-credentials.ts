@@ -122,15 +122,15 @@ export function setPasswordHash(
       if (known === undefined) return []
       return [{ type: 'passwordHash', ...known, isRemoved: true }, ...tokenRemovals(image, [name])]
     }
-    const isOfMosquitto = isMosquittoHash(hash)
+    const isFromMosquitto = isMosquittoHash(hash)
     const isOfRabbitmq = digestBytes.get(hash.algorithm) === hash.digest.length
-    if (name === '' || !(isOfMosquitto || isOfRabbitmq)) {
+    if (name === '' || !(isFromMosquitto || isOfRabbitmq)) {
       const why = 'A user needs a name, and a hash by SHA-256 or SHA-512'
       throw new Refusal('UNACCEPTABLE_CREDENTIAL', why)
     }
     return [
       ...finalized(image, queueVersion.name, context),
-      ...(isOfMosquitto ? finalized(image, mqttVersion.name, context, 2) : []),
+      ...(isFromMosquitto ? finalized(image, mqttVersion.name, context, 2) : []),
       ...scramMechanismsOf(image, name).map((mechanism) => recordOf(image, { name, mechanism })),
       { type: 'passwordHash', ...hash, name },
     ]

@@ -27,7 +27,7 @@ export interface NodeKeyTexts {
 }
 
 /** Sends the request once, without retries: it may have taken effect when the connection breaks. */
-export async function askController<M extends RemoteMethod>(
+export async function callController<M extends RemoteMethod>(
   quorum: Quorum,
   method: M,
   args: ArgumentsOf<M>,

@@ -42,7 +42,11 @@ const partial = '?partial=true'
 /** Of one vhost or all. None for a cluster that has no such queues. */
 export async function listQueues(cluster: Cluster, vhost = ''): Promise<QueueInfo[]> {
   try {
-    return await askManagement(cluster, 'GET', `/api/queues/${encodeURIComponent(vhost)}${partial}`)
+    return await callManagement(
+      cluster,
+      'GET',
+      `/api/queues/${encodeURIComponent(vhost)}${partial}`,
+    )
   } catch (error) {
     if (error instanceof IncompatibleError) return []
     throw error
@@ -50,15 +54,15 @@ export async function listQueues(cluster: Cluster, vhost = ''): Promise<QueueInf
 }
 
 export function findQueue(cluster: Cluster, queue: QueueName): Promise<QueueInfo> {
-  return askManagement(cluster, 'GET', urlOf(queue, partial))
+  return callManagement(cluster, 'GET', urlOf(queue, partial))
 }
 
 export async function describeQueue(cluster: Cluster, name: QueueName): Promise<QueueDescription> {
   const [queue, bindings, deadLetterQueues, consumers] = await Promise.all([
     findQueue(cluster, name),
-    askManagement<BindingInfo[]>(cluster, 'GET', urlOf(name, '/bindings')),
-    askManagement<QueueInfo[]>(cluster, 'GET', urlOf(name, `/dead-letter-queues${partial}`)),
-    askManagement<ConsumerInfo[]>(cluster, 'GET', urlOf(name, '/consumers')).catch(
+    callManagement<BindingInfo[]>(cluster, 'GET', urlOf(name, '/bindings')),
+    callManagement<QueueInfo[]>(cluster, 'GET', urlOf(name, `/dead-letter-queues${partial}`)),
+    callManagement<ConsumerInfo[]>(cluster, 'GET', urlOf(name, '/consumers')).catch(
       (error: unknown) => {
         if (error instanceof ManagementError && error.status === 503) return null
         throw error
@@ -69,11 +73,11 @@ export async function describeQueue(cluster: Cluster, name: QueueName): Promise<
 }
 
 export function purgeQueue(cluster: Cluster, queue: QueueName): Promise<void> {
-  return askManagement(cluster, 'DELETE', urlOf(queue, '/contents'))
+  return callManagement(cluster, 'DELETE', urlOf(queue, '/contents'))
 }
 
 export function deleteQueue(cluster: Cluster, queue: QueueName): Promise<void> {
-  return askManagement(cluster, 'DELETE', urlOf(queue, ''))
+  return callManagement(cluster, 'DELETE', urlOf(queue, ''))
 }
 
 /** Sends no more than are ready at the start, because a message that fails again comes back. */
@@ -88,7 +92,7 @@ export async function redriveQueue(
   let sent = 0
   while (sent < count) {
     const body = { count: count - sent }
-    const step = await askManagement<Redriven>(cluster, 'POST', urlOf(queue, '/redrive'), body)
+    const step = await callManagement<Redriven>(cluster, 'POST', urlOf(queue, '/redrive'), body)
     sent += step.sent
     if (step.sent === 0 || step.problem !== null) return { sent, problem: step.problem }
   }
@@ -113,7 +117,7 @@ export function importDefinitions(
     unrestricted_users: `${unrestrictedUsers}`,
     dry_run: `${!execute}`,
   })
-  return askManagement(
+  return callManagement(
     cluster,
     'POST',
     `/api/definitions${partial}&${query.toString()}`,
@@ -125,7 +129,7 @@ function urlOf({ vhost, name }: QueueName, rest: string): string {
   return `/api/queues/${encodeURIComponent(vhost)}/${encodeURIComponent(name)}${rest}`
 }
 
-export async function askManagement<T>(
+export async function callManagement<T>(
   cluster: Cluster,
   method: string,
   url: string,

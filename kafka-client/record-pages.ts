@@ -252,7 +252,7 @@ function* recordsOf(
   spent: PageUsage,
 ): Generator<ReadRecord> {
   try {
-    for (const record of readRecords(chunk, isolation, unpackedBytesMax)) {
+    for (const record of readRecords(chunk, isolation, decompressedBytesLimit)) {
       spent.scanned++
       yield record
     }
@@ -264,7 +264,7 @@ function* recordsOf(
 
 const fetchBytes = 1024 * 1024
 /** Batches that decompress to more are reported, not read: one would take all readers' memory. */
-const unpackedBytesMax = 48 * 1024 * 1024
+const decompressedBytesLimit = 48 * 1024 * 1024
 
 interface PartitionOffset {
   readonly partition: number
@@ -341,7 +341,7 @@ export async function readRecord(
   const request = { topic, isolation: 'read_uncommitted' } as const
   const chunk = await fetchAt(cluster, request, { partition, offset, spent })
   if (chunk === undefined) return undefined
-  for (const record of readRecords(chunk, 'read_uncommitted', unpackedBytesMax)) {
+  for (const record of readRecords(chunk, 'read_uncommitted', decompressedBytesLimit)) {
     if (record.offset >= offset) return record.offset === offset ? record : undefined
   }
   return undefined

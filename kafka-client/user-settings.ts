@@ -2,7 +2,7 @@
 
 import type { Cluster } from './cluster.ts'
 import { finalizedFeatures } from './cluster-state.ts'
-import { askManagement } from './queues.ts'
+import { callManagement } from './queues.ts'
 
 export type UserSetting = { readonly vhost: string | null; readonly key: string } & (
   | { readonly kind: 'tags'; readonly tags: readonly string[] }
@@ -12,11 +12,11 @@ export type UserSetting = { readonly vhost: string | null; readonly key: string 
 )
 
 export async function userSettings(cluster: Cluster, user: string): Promise<UserSetting[]> {
-  return (await mayHaveSettings(cluster)) ? askManagement(cluster, 'GET', urlOf(user)) : []
+  return (await mayHaveSettings(cluster)) ? callManagement(cluster, 'GET', urlOf(user)) : []
 }
 
 export async function removeUserSettings(cluster: Cluster, user: string): Promise<void> {
-  if (await mayHaveSettings(cluster)) await askManagement(cluster, 'DELETE', urlOf(user))
+  if (await mayHaveSettings(cluster)) await callManagement(cluster, 'DELETE', urlOf(user))
 }
 
 /** Kafka and earlier versions know no such request, and it makes a node load RabbitMQ's model. */

@@ -24,7 +24,7 @@ const entries = {
   'held-thread': 'broker/queues/held-thread/worker.ts',
   'pattern-thread': 'broker/runtime/pattern-thread/worker.ts',
   'schema-thread': 'broker/features/schemas/thread/worker.ts',
-  'unpacking-thread': 'broker/partition/unpacking-thread/worker.ts',
+  'decompression-thread': 'broker/partition/decompression-thread/worker.ts',
   // Not 'bucket-thread', which would overwrite the chunk of that name in main.
   'store-thread': 'broker/features/tiering/bucket/worker.ts',
 }

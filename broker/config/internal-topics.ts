@@ -86,7 +86,7 @@ export function newTopic(
   settings: TopicSettings,
   image: MetadataImage,
 ): NewTopic {
-  const replicationFactor = firstCopies(settings.replicationFactor, image)
+  const replicationFactor = initialReplicationFactor(settings.replicationFactor, image)
   const syncs = row.syncsWithOneReplica === true && replicationFactor === 1
   const configs = { ...settings.configs, ...(syncs && { 'flush.messages': 1 }) }
   return {
@@ -102,6 +102,9 @@ export function newTopic(
  * At most as many replicas as there are brokers now, so that clients that need a coordinator do not
  * wait for further brokers. The controller adds the other replicas when more brokers join.
  */
-export function firstCopies(replicationFactor: number, { brokers }: MetadataImage): number {
+export function initialReplicationFactor(
+  replicationFactor: number,
+  { brokers }: MetadataImage,
+): number {
   return Math.max(1, Math.min(replicationFactor, brokers.size))
 }

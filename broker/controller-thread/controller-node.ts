@@ -2,14 +2,14 @@
 // other controllers. Runs in its own thread, independent of the broker.
 
 import type { MessagePort } from 'node:worker_threads'
-import { ActiveRounds } from '@samsa/controller/active-rounds'
-import { CopiesRounds } from '@samsa/controller/copies-rounds'
 import type { QuorumLeader } from '@samsa/controller/metadata-log'
+import { PeriodicTask } from '@samsa/controller/periodic-task'
 import type { RaftMetadataLog } from '@samsa/controller/quorum/raft-metadata-log'
 import { QuorumController } from '@samsa/controller/quorum-controller'
 import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
 import { type QuorumIdentity, quorumReplaced, replaces } from '@samsa/controller/recovery/quorum-id'
-import { hasAllCopies, hasLostCopies } from '@samsa/controller/replication/internal-copies'
+import { ReplicaGrowth } from '@samsa/controller/replica-growth'
+import { hasAllReplicas, hasLostReplicas } from '@samsa/controller/replication/replica-targets'
 import { BrokerSessions } from '@samsa/controller/service/broker-sessions'
 import {
   ControllerService,
@@ -26,7 +26,7 @@ import { voterId } from '@samsa/raft/core/types'
 import { probe } from '@samsa/raft/grpc/probe'
 import { applyChanges, replaceOverrides } from '../config/alter.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
-import { coreTopicCopies } from '../config/tables/internal-topics.ts'
+import { coreReplicaTargets } from '../config/tables/internal-topics.ts'
 import type { DirectoryLock } from '../disk/disk.ts'
 import type { DirectoryLease } from '../disk/lease/directory-lease.ts'
 import { lockAndLease, waitingForLease } from '../disk/lease/leased-disk.ts'
@@ -86,7 +86,7 @@ const standaloneTicks = { restMs: 1_000, stallMs: 1_250 }
 /** Delay before the garbage of the start is collected. */
 const settledMs = 10_000
 /** Interval of checks whether internal topics can have more replicas. */
-const copiesCheckMs = 1_000
+const replicasCheckMs = 1_000
 
 function later(delayMs: number, call: () => void): () => void {
   const timer = systemTimers.schedule(delayMs, call)
@@ -103,9 +103,9 @@ export class ControllerNode {
   readonly #ownBroker: OwnBroker | null
   /** Addresses of the other controllers. */
   readonly #addresses: ControllerAddresses
-  readonly #rebalancer: ActiveRounds | null
-  readonly #sweeper: ActiveRounds
-  readonly #grower: ActiveRounds
+  readonly #rebalancer: PeriodicTask | null
+  readonly #sweeper: PeriodicTask
+  readonly #grower: PeriodicTask
   readonly #delay = new EventLoopDelay()
   readonly #succession: Succession
   readonly #closing = new AbortController()
@@ -334,9 +334,9 @@ export class ControllerNode {
     await this.#lock?.release()
   }
 
-  #makeRebalancer(): ActiveRounds {
+  #makeRebalancer(): PeriodicTask {
     const { config, logger } = this.#options
-    return new ActiveRounds({
+    return new PeriodicTask({
       round: async () => {
         const { elections: count, more } = await this.#controller.rebalanceLeaders()
         return { count, more }
@@ -349,9 +349,9 @@ export class ControllerNode {
     })
   }
 
-  #makeSweeper(): ActiveRounds {
+  #makeSweeper(): PeriodicTask {
     const { config, logger } = this.#options
-    return new ActiveRounds({
+    return new PeriodicTask({
       round: async () => {
         const count = await this.#controller.removeExpiredTokens()
         return { count, more: count > 0 }
@@ -364,24 +364,24 @@ export class ControllerNode {
     })
   }
 
-  #makeGrower(): ActiveRounds {
+  #makeGrower(): PeriodicTask {
     const { config, logger } = this.#options
     const desired = () => {
       const image = this.#controller.image()
       return [
-        ...coreTopicCopies(config.values),
-        ...features.flatMap((feature) => feature.topicCopies?.(image) ?? []),
+        ...coreReplicaTargets(config.values),
+        ...features.flatMap((feature) => feature.replicaTargets?.(image) ?? []),
       ]
     }
-    const rounds = new CopiesRounds({
+    const rounds = new ReplicaGrowth({
       image: () => this.#controller.image(),
-      hasAllCopies: (image) => hasAllCopies(image, desired()),
-      hasLostCopies: (before, after) => hasLostCopies(before, after, desired()),
+      hasAllReplicas: (image) => hasAllReplicas(image, desired()),
+      hasLostReplicas: (before, after) => hasLostReplicas(before, after, desired()),
       grow: () => this.#controller.growInternalTopics(desired()),
     })
-    return new ActiveRounds({
+    return new PeriodicTask({
       round: () => rounds.round(),
-      intervalMs: copiesCheckMs,
+      intervalMs: replicasCheckMs,
       after: later,
       onChanged: (partitions) =>
         logger.info({ partitions }, 'partitions of internal topics get more copies'),

@@ -21,7 +21,7 @@ const mayBeWritten: ReadonlySet<KafkaErrorName> = new Set([
 const loadRetryMsMin = 100
 const loadRetryMsMax = 10_000
 
-export interface Now {
+export interface ClockReadings {
   /** For deadlines. */
   readonly monotonicMs: number
   /** For timestamps in records. */
@@ -124,7 +124,7 @@ export abstract class LedShard<
     return this.#abort.signal.aborted
   }
 
-  protected now(): Now {
+  protected now(): ClockReadings {
     const { clock } = this.options
     return { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() }
   }

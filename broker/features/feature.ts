@@ -3,17 +3,17 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { InternalTopicCopies } from '@samsa/controller/replication/internal-copies'
+import type { ReplicaTarget } from '@samsa/controller/replication/replica-targets'
 import type { Logger } from '@samsa/proto/logger'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { CatalogEntry, ListenerProtocol } from '../config/catalog.ts'
 import type { TopicConfig } from '../config/topic-configs.ts'
 import type { ProtocolServer } from '../network/protocol-server.ts'
+import type { LargeBatches } from '../partition/decompression-thread/large-batches.ts'
 import type { AppendedOnce, AppendOnceRequest } from '../partition/io/append-once.ts'
 import type { ClientAppendsOptions } from '../partition/io/client-appends.ts'
 import type { PartitionTiering } from '../partition/replica/partition-context.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
-import type { LargeBatches } from '../partition/unpacking-thread/large-batches.ts'
 import type { AnyPartition } from '../peer/gateway/partitions.ts'
 import type { Gateway } from '../peer/gateway/service.ts'
 import type { AdminOperation } from '../protocols/kafka/admin/operation.ts'
@@ -32,7 +32,7 @@ export interface Feature<Service extends FeatureService = FeatureService> extend
   calls?(): Promise<Readonly<Record<string, { readonly name: string }>>>
   readonly adminOperations?: readonly AdminOperation<Service>[]
   /** The replicas that the controller adds to its topics as brokers join. */
-  topicCopies?(image: MetadataImage): readonly InternalTopicCopies[]
+  replicaTargets?(image: MetadataImage): readonly ReplicaTarget[]
   /** The returned function names the resource whose ACLs also apply to a topic, if there is one. */
   aclResources?(image: () => MetadataImage): (topic: string) => string | undefined
   /** For `samsa config check`: rejects if the first start of a broker would fail. Changes nothing. */

@@ -23,6 +23,7 @@ import type {
   ActiveProducer,
   Append,
   AppendOptions,
+  DecompressBatch,
   EpochEndOffset,
   Excerpt,
   LogCheck,
@@ -36,7 +37,6 @@ import type {
   TieredLog,
   TimestampedOffset,
   TopicId,
-  UnpackBatch,
   WrittenBatches,
 } from './partition-log.ts'
 import type { ProducedBatch } from './producer/producer-entry.ts'
@@ -310,15 +310,15 @@ export class DiskPartitionLog implements LocalLog {
 
   async offsetForTimestamp(
     timestamp: Timestamp,
-    unpack?: UnpackBatch,
+    decompressBatch?: DecompressBatch,
   ): Promise<TimestampedOffset | null> {
-    const search = { timestamp, fromOffset: this.#state.logStartOffset, unpack }
+    const search = { timestamp, fromOffset: this.#state.logStartOffset, decompressBatch }
     const found = await this.#look(() => this.#reader.firstRecordSince(search))
     return this.#withEpoch(found)
   }
 
-  async offsetOfMaxTimestamp(unpack?: UnpackBatch): Promise<TimestampedOffset | null> {
-    const search = { fromOffset: this.#state.logStartOffset, unpack }
+  async offsetOfMaxTimestamp(decompressBatch?: DecompressBatch): Promise<TimestampedOffset | null> {
+    const search = { fromOffset: this.#state.logStartOffset, decompressBatch }
     const found = await this.#look(() => this.#reader.recordWithLargestTimestamp(search))
     return this.#withEpoch(found)
   }

@@ -10,8 +10,8 @@ export const openFilesMax = 20_000
  * max.message.bytes if that is more. Producers fill batches up to a megabyte, or to
  * max.message.bytes.
  */
-export const unpackedBytesMax = 32 * 1024 * 1024
-export const unpackedTimesMax = 8
+export const decompressedBytesLimit = 32 * 1024 * 1024
+export const compressionRatioMax = 8
 
 /**
  * Most bytes decompressed or compressed on the event loop: less than a millisecond of gzip. Larger
@@ -19,7 +19,7 @@ export const unpackedTimesMax = 8
  */
 export const inlineDecompressedBytesMax = 256 * 1024
 /** Decompressed bytes after which V8 runs a small collection. */
-export const unpackedBytesPerCollection = 8 * 1024 * 1024
+export const decompressedBytesPerCollection = 8 * 1024 * 1024
 /**
  * Larger compressed batches are assumed to exceed `inlineDecompressedBytesMax`: records compress
  * to about a quarter.

@@ -139,7 +139,7 @@ export interface LogRange {
 }
 
 /** Returns the same batch without compression. Runs in another thread. */
-export type UnpackBatch = (batch: Buffer) => Promise<Buffer>
+export type DecompressBatch = (batch: Buffer) => Promise<Buffer>
 
 export interface TimestampedOffset {
   readonly offset: number
@@ -337,9 +337,12 @@ export interface PartitionLog {
    * The first record with at least this timestamp; null if there is none. `unpack` decompresses
    * large batches in another thread; without it, that is done here.
    */
-  offsetForTimestamp(timestamp: Timestamp, unpack?: UnpackBatch): Promise<TimestampedOffset | null>
+  offsetForTimestamp(
+    timestamp: Timestamp,
+    decompressBatch?: DecompressBatch,
+  ): Promise<TimestampedOffset | null>
   /** The record with the largest timestamp (KIP-734); null if no record has a timestamp. */
-  offsetOfMaxTimestamp(unpack?: UnpackBatch): Promise<TimestampedOffset | null>
+  offsetOfMaxTimestamp(decompressBatch?: DecompressBatch): Promise<TimestampedOffset | null>
 
   endOffsetForEpoch(epoch: number): EpochEndOffset
   /** The epoch of the batch that contains `offset`; -1 if unknown. */

@@ -78,6 +78,6 @@ async function credentialsOf(keys: NodeKeys | null): Promise<NodeCredentials> {
 
 async function handshakeOf(keys: NodeKeys | null): Promise<OpenedKeys['secureToBroker']> {
   if (keys === null) return null
-  const { secured } = await import('../peer/node-credentials.ts')
-  return (socket, brokerId) => secured(socket, keys, brokerId)
+  const { tlsHandshake } = await import('../peer/node-credentials.ts')
+  return (socket, brokerId) => tlsHandshake(socket, keys, brokerId)
 }

@@ -56,7 +56,7 @@ export class GrpcServer {
   /** The node ids in a connection's certificate, by the remote address. */
   readonly #nodes = new Map<string, ReadonlySet<number>>()
   readonly #handshakes = new Set<Socket>()
-  #secured: Secured | null = null
+  #tlsHandshake: Secured | null = null
   /** Whether some service is open to clients that are not nodes. */
   #isPublic = false
   #served: Served | null = null
@@ -89,7 +89,7 @@ export class GrpcServer {
 
   /** Resolves with the port; rejects if the address cannot be bound. Without keys: plaintext. */
   async start({ host, port }: Address, keys: NodeKeys | null = null): Promise<number> {
-    if (keys !== null) this.#secured = { keys, acceptor: keys.newAcceptor() }
+    if (keys !== null) this.#tlsHandshake = { keys, acceptor: keys.newAcceptor() }
     this.#listener = await listen({ host, port, backlog, onSocket: (socket) => this.#take(socket) })
     if (this.#closed) this.#listener.stop()
     return this.#listener.port
@@ -97,7 +97,7 @@ export class GrpcServer {
 
   #take(socket: Socket): void {
     if (this.#closed) socket.destroy()
-    else if (this.#secured !== null) this.#handshake(socket, this.#secured)
+    else if (this.#tlsHandshake !== null) this.#handshake(socket, this.#tlsHandshake)
     else this.#route(socket)
   }
 
@@ -105,7 +105,7 @@ export class GrpcServer {
     const isOfNode = this.#isOfNode(`${socket.remoteAddress}:${socket.remotePort}`)
     if (this.#direct.length === 0 || !isOfNode) {
       // Node's HTTP/2 does not start to read a paused plaintext socket.
-      return this.#serve().take(this.#secured === null ? socket.resume() : socket)
+      return this.#serve().take(this.#tlsHandshake === null ? socket.resume() : socket)
     }
     this.#directSockets.add(socket)
     socket.once('close', () => this.#directSockets.delete(socket))
@@ -119,7 +119,7 @@ export class GrpcServer {
   }
 
   #isOfNode(peer: string): boolean {
-    return this.#secured === null || (this.#nodes.get(peer)?.size ?? 0) > 0
+    return this.#tlsHandshake === null || (this.#nodes.get(peer)?.size ?? 0) > 0
   }
 
   /** Loads gRPC, so that the first connection does not wait for it. */
@@ -129,7 +129,7 @@ export class GrpcServer {
 
   /** Whether the caller may act as that node. In plaintext, every caller may. */
   isNode(call: PeerCall, nodeId: number): boolean {
-    if (this.#secured === null || this.#nodes.get(call.getPeer())?.has(nodeId)) return true
+    if (this.#tlsHandshake === null || this.#nodes.get(call.getPeer())?.has(nodeId)) return true
     this.#refuseCall(call, `its certificate is not for node ${nodeId}`)
     return false
   }

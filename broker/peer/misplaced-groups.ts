@@ -13,7 +13,7 @@ import type { Clock, Timers } from '../runtime/clock.ts'
 const startWaitMsMax = 5_000
 const lookAgainMs = 10
 
-export async function untilHandedOver(
+export async function untilGroupsHandedOver(
   { nodeId, image }: { readonly nodeId: number; readonly image: () => MetadataImage },
   { groups, handover }: { readonly groups: GroupCoordinator; readonly handover: Handover },
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },

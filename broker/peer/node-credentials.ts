@@ -39,7 +39,7 @@ export function tlsCredentials(keys: NodeKeys): NodeCredentials {
       const credentials = CallCredentials.createEmpty()
       return {
         connect: async (socket) => ({
-          socket: await secured(socket, keys, this.#nodeId),
+          socket: await tlsHandshake(socket, keys, this.#nodeId),
           secure: true,
         }),
         waitForReady: async () => {},
@@ -52,7 +52,11 @@ export function tlsCredentials(keys: NodeKeys): NodeCredentials {
 }
 
 /** Makes the handshake on a connected socket. */
-export function secured(socket: Socket, keys: NodeKeys, nodeId: number | null): Promise<Socket> {
+export function tlsHandshake(
+  socket: Socket,
+  keys: NodeKeys,
+  nodeId: number | null,
+): Promise<Socket> {
   const remoteHost = callerHost(socket)
   const checkServerIdentity = (_: string, { raw }: PeerCertificate) =>
     identityError(new X509Certificate(raw), nodeId)

@@ -15,7 +15,7 @@ import type { NodeIdentity } from '../node/identity.ts'
 import { openNodeLogs } from '../node/logs.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { BrokerSession } from '../peer/broker-session.ts'
-import { untilHandedOver } from '../peer/misplaced-groups.ts'
+import { untilGroupsHandedOver } from '../peer/misplaced-groups.ts'
 import { PublicServices } from '../protocols/grpc/public-services.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { watchBacklogs } from '../queues/backlog/backlog-checks.ts'
@@ -27,7 +27,7 @@ import { makeClientServer } from './client-server.ts'
 import { Features } from './features.ts'
 import { holdRecords } from './held.ts'
 import { MetadataChanges } from './metadata-changes.ts'
-import { keepCopies, serveCurrentCopy } from './metadata-copy.ts'
+import { keepMetadataCopies, serveCurrentCopy } from './metadata-copy.ts'
 import { registerBrokerMetrics } from './metrics.ts'
 import { Opened } from './opened.ts'
 import { type BrokerParts, makeParts, type PartsOptions } from './parts.ts'
@@ -178,10 +178,10 @@ export class BrokerRole {
     await this.#session.unfenced()
     // No client may see a cluster that is half restored.
     const restoreReport = (await this.#features.remoteStorage?.restore()) ?? []
-    await untilHandedOver(parts, coordinators, { clock: systemClock, timers: systemTimers })
+    await untilGroupsHandedOver(parts, coordinators, { clock: systemClock, timers: systemTimers })
     for (const service of this.#features.services) await service.start?.()
     await server.open()
-    await opened.add(keepCopies(parts, logs))
+    await opened.add(keepMetadataCopies(parts, logs))
     await this.#tidyUpAfterStart(server)
     return { ports, grpcPort, restoreReport }
   }

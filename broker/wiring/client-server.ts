@@ -26,7 +26,7 @@ import {
   InvalidRequestError,
   UnservedRequestError,
 } from '../protocols/kafka/request/dispatcher.ts'
-import { PlainFetches } from '../protocols/kafka/request/plain-fetch/plain-fetch.ts'
+import { FastPathFetches } from '../protocols/kafka/request/fast-path/fetch.ts'
 import { UnservedClients } from '../protocols/kafka/request/unserved-clients.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import type { TrafficMetrics } from '../protocols/shared/traffic-metrics.ts'
@@ -89,7 +89,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
     service: {
       overlaps: (frame) => dispatcher.overlaps(frame),
       heldBackMs: (frame, connection) => dispatcher.heldBackMs(frame, connection),
-      serve: (request) => plainFetches.serve(request) ?? dispatcher.serve(request),
+      serve: (request) => fastPathFetches.serve(request) ?? dispatcher.serve(request),
     } satisfies ConnectionService,
     monotonicMs: systemClock.monotonicMs,
     onSocketCount: lendToLogs,
@@ -106,7 +106,7 @@ export function makeClientServer(options: ClientServerOptions): NetworkServer {
   })
   const shared = { services, pool: server.pool, observer: metrics }
   const dispatcher = new Dispatcher({ ...shared, apis: apiTable(handlers) })
-  const plainFetches = new PlainFetches(shared)
+  const fastPathFetches = new FastPathFetches(shared)
   return server
 }
 

@@ -21,7 +21,7 @@ export function serveCurrentCopy(parts: BrokerParts, logs: LogManager): void {
 }
 
 /** Call once the broker is registered: earlier metadata may be older than the copy. */
-export function keepCopies(parts: BrokerParts, logs: LogManager): () => Promise<void> {
+export function keepMetadataCopies(parts: BrokerParts, logs: LogManager): () => Promise<void> {
   const { client, image, registry, logger } = parts
   const keeper = new CopyKeeper({
     disk: nodeDisk,

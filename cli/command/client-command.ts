@@ -6,7 +6,7 @@ import { Cluster } from '@samsa/kafka-client/cluster'
 import { readClientConfig } from './client-config.ts'
 import { type Command, defineCommand, type Invocation } from './command.ts'
 import { type Context, chosenCluster, defaultServer } from './contexts.ts'
-import { type Io, warnerOf } from './io.ts'
+import { type Io, warningPrinter } from './io.ts'
 import {
   duration,
   flag,
@@ -14,7 +14,7 @@ import {
   text,
   type Values,
   withDefault,
-  withShort,
+  withShortName,
 } from './options.ts'
 import { withSuggestion } from './suggestions.ts'
 
@@ -22,7 +22,7 @@ export const defaultRequestTimeoutMs = 30_000
 
 /** Which cluster, and how to log in. */
 export const connectionOptions = {
-  bootstrapServer: withShort(
+  bootstrapServer: withShortName(
     'b',
     text(
       'HOST:PORT',
@@ -44,7 +44,7 @@ export const connectionOptions = {
 
 const clientOptions = {
   ...connectionOptions,
-  json: withShort('J', flag('Print JSON for programs instead of text for people.')),
+  json: withShortName('J', flag('Print JSON for programs instead of text for people.')),
 } satisfies OptionTable
 
 export type ClientOptions = Values<typeof clientOptions>
@@ -93,7 +93,7 @@ export async function withCluster(
     bootstrap: parseAddresses(bootstrapServer),
     requestTimeoutMs: options.requestTimeout,
     signal: io.signal,
-    security: await readClientConfig(commandConfig, { env: io.env, warn: warnerOf(io) }),
+    security: await readClientConfig(commandConfig, { env: io.env, warn: warningPrinter(io) }),
   })
   try {
     await use(cluster, context)

@@ -3,7 +3,7 @@
 
 import { UsageError } from '../errors.ts'
 import type { Io } from './io.ts'
-import { flag, type OptionTable, readOptions, type Values, withShort } from './options.ts'
+import { flag, type OptionTable, readOptions, type Values, withShortName } from './options.ts'
 
 export interface Invocation<O extends OptionTable> {
   readonly options: Values<O>
@@ -30,7 +30,7 @@ export interface Command {
   execute(args: readonly string[], io: Io): Promise<void>
 }
 
-export const helpOption = { help: withShort('h', flag('Show this help.')) }
+export const helpOption = { help: withShortName('h', flag('Show this help.')) }
 
 export function defineCommand<const O extends OptionTable>(spec: CommandSpec<O>): Command {
   const min = spec.positionalsMin ?? 0

@@ -5,7 +5,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ConfigChange, type ConfigResource, topicConfig } from '@samsa/kafka-client/configs'
 import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
 import { confirm, isAsking, named, type Prompt } from './confirm.ts'
-import { type Io, warnerOf } from './io.ts'
+import { type Io, warningPrinter } from './io.ts'
 import { nearestConfig } from './suggestions.ts'
 
 /** `resources` are of one type. Scripts get the warnings about retention, too. */
@@ -21,7 +21,7 @@ export async function confirmConfigs(
     for (const one of await retentionWarnings(cluster, resource, changes, Date.now()))
       warnings.add(one)
   }
-  if (!isAsking(prompt)) for (const warning of warnings) warnerOf(io)(warning)
+  if (!isAsking(prompt)) for (const warning of warnings) warningPrinter(io)(warning)
   await confirm(prompt, async () => {
     const all = [...warnings, ...(await compactionWarnings(cluster, resources, changes))]
     return all.map((warning) => `warning: ${warning}`)
@@ -35,7 +35,8 @@ export async function warnOfUnknownResets(
 ): Promise<void> {
   for (const { name } of changes.filter(({ value }) => value === null)) {
     const near = await nearestConfig(type, name)
-    if (near !== undefined) warnerOf(io)(`there is no config ${name}; did you mean '${near}'?`)
+    if (near !== undefined)
+      warningPrinter(io)(`there is no config ${name}; did you mean '${near}'?`)
   }
 }
 

@@ -6,9 +6,12 @@ import { counted } from '@samsa/kafka-client/counted'
 import { CommandError } from '../errors.ts'
 import type { Context } from './contexts.ts'
 import { type Io, isTerminal, write } from './io.ts'
-import { flag, withShort } from './options.ts'
+import { flag, withShortName } from './options.ts'
 
-export const yesOption = withShort('y', flag('On a terminal, do not ask before data is destroyed.'))
+export const yesOption = withShortName(
+  'y',
+  flag('On a terminal, do not ask before data is destroyed.'),
+)
 
 export interface Prompt {
   readonly io: Io

@@ -36,7 +36,7 @@ export async function write(stream: Writable, chunk: string | Buffer): Promise<v
 }
 
 /** A function that prints warnings, for code that cannot wait for the stream. */
-export function warnerOf(io: Io): (warning: string) => void {
+export function warningPrinter(io: Io): (warning: string) => void {
   return (warning) => io.stderr.write(`warning: ${warning}\n`)
 }
 

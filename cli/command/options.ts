@@ -98,7 +98,7 @@ export function withErrorPrefix<T>(name: string, read: () => T): T {
 }
 
 /** Adds a one-letter name to an option, such as `-t`. */
-export function withShort<T>(short: string, option: Option<T>): Option<T> {
+export function withShortName<T>(short: string, option: Option<T>): Option<T> {
   return { ...option, short }
 }
 

@@ -2,14 +2,14 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { userSettings } from '@samsa/kafka-client/user-settings'
-import { type Io, warnerOf } from './io.ts'
+import { type Io, warningPrinter } from './io.ts'
 
 /** False, with a warning, if the cluster does not say. */
 export async function hasKnownSettings(cluster: Cluster, user: string, io: Io): Promise<boolean> {
   try {
     return (await userSettings(cluster, user)).length > 0
   } catch (error) {
-    warnerOf(io)(`it is unknown whether ${user} has settings: ${(error as Error).message}`)
+    warningPrinter(io)(`it is unknown whether ${user} has settings: ${(error as Error).message}`)
     return false
   }
 }

@@ -10,7 +10,7 @@ import {
 } from '@samsa/kafka-client/cluster-state'
 import { topicConfig } from '@samsa/kafka-client/configs'
 import { counted } from '@samsa/kafka-client/counted'
-import { defaultCopies } from '@samsa/kafka-client/default-copies'
+import { defaultReplication } from '@samsa/kafka-client/default-replication'
 import {
   diskWarnings,
   type Health,
@@ -66,7 +66,7 @@ default.replication.factor, and a backup of unknown age are named too, but --che
       ...problemsOf(nodes, health, quorum).map(({ text }) => text),
       ...(bucket?.problems ?? []).map((text) => `bucket: ${text}`),
     ]
-    const copies = Math.min((await defaultCopies(cluster, [...sizes.keys()])) ?? 1, up.length)
+    const copies = Math.min((await defaultReplication(cluster, [...sizes.keys()])) ?? 1, up.length)
     const fewCopies = { replicationFactor: copies, topics: topicsBelow(partitions, copies) }
     const machines = await machinesOf(cluster, [...sizes.keys()])
     const warnings = [...diskWarnings(sizes), ...machineWarnings(partitions, moves, machines)]
@@ -120,7 +120,7 @@ function machineWarnings(
   return [`${shared.text}; ${fix}`]
 }
 
-export interface FewCopies {
+export interface FewReplicas {
   /** default.replication.factor, limited by the number of unfenced brokers. */
   readonly replicationFactor: number
   readonly topics: readonly string[]
@@ -130,7 +130,7 @@ export interface FewCopies {
 const namedMax = 5
 
 /** Hints about settings that work but may not be intended. */
-export function hintsOf({ topics, replicationFactor }: FewCopies): string[] {
+export function hintsOf({ topics, replicationFactor }: FewReplicas): string[] {
   if (topics.length === 0) return []
   const more = topics.length > namedMax ? `, and ${topics.length - namedMax} more` : ''
   const named = topics.slice(0, namedMax).join(', ') + more

@@ -7,7 +7,7 @@ import { connectionOptions } from '../command/client-command.ts'
 import { readClientConfig, readPasswordMechanism } from '../command/client-config.ts'
 import { defineCommand } from '../command/command.ts'
 import { chosenCluster } from '../command/contexts.ts'
-import { warnerOf } from '../command/io.ts'
+import { warningPrinter } from '../command/io.ts'
 import { flag, text, withDefault } from '../command/options.ts'
 import { chosenRegistry, schemaRegistryOption } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
@@ -60,7 +60,7 @@ Examples:
         security: await readClientConfig(commandConfig, {
           mayLackUser: logIn,
           env: io.env,
-          warn: warnerOf(io),
+          warn: warningPrinter(io),
         }),
         mechanism:
           logIn && commandConfig !== undefined ? readPasswordMechanism(commandConfig) : null,

@@ -7,7 +7,7 @@ import { parseTarget } from '@samsa/kafka-client/target'
 import { expandTopics } from '@samsa/kafka-client/topic-names'
 import { parseSeparator } from '../command/arguments.ts'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
-import { warnerOf } from '../command/io.ts'
+import { warningPrinter } from '../command/io.ts'
 import {
   choice,
   duration,
@@ -20,7 +20,7 @@ import {
   text,
   type Values,
   withDefault,
-  withShort,
+  withShortName,
 } from '../command/options.ts'
 import { RecordDecoder, registryOf, schemaRegistryOption } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
@@ -35,32 +35,35 @@ import { ConsumeRun, type Source } from './consume-run.ts'
 import { acks, ShareSource } from './consume-share.ts'
 
 const consumeOptions = {
-  topic: withShort('t', repeated('NAME', "A topic to read, or a pattern as 'orders-*'.")),
-  partitions: withShort('p', integers('LIST', 'Only these partitions, as 0,3-5.')),
-  from: withShort(
+  topic: withShortName('t', repeated('NAME', "A topic to read, or a pattern as 'orders-*'.")),
+  partitions: withShortName('p', integers('LIST', 'Only these partitions, as 0,3-5.')),
+  from: withShortName(
     'o',
     text('WHERE', 'Where to start: beginning, end, an offset, a time, -1h, or -N for the last N.'),
   ),
   to: text('WHERE', 'Where to end: now, an offset or a time that has passed.'),
   fromBeginning: flag('The same as --from beginning.'),
-  group: withShort('g', text('NAME', 'Read as a member of this group, from where it left off.')),
+  group: withShortName(
+    'g',
+    text('NAME', 'Read as a member of this group, from where it left off.'),
+  ),
   groupInstance: text('NAME', 'Be a static member of this name, that keeps its partitions.'),
   share: flag('Share the records with all other members of the group, as workers of a queue do.'),
   ack: choice(acks, 'What to say of each record, with --share; accept if left out.'),
-  maxMessages: withShort('n', integer('COUNT', 'End after this many records.', { min: 1 })),
+  maxMessages: withShortName('n', integer('COUNT', 'End after this many records.', { min: 1 })),
   untilEnd: flag('End where the partitions ended when the command started.'),
-  exit: withShort('e', flag('Print what is there, and end: --until-end, from the beginning.')),
+  exit: withShortName('e', flag('Print what is there, and end: --until-end, from the beginning.')),
   timeout: duration('TIME', 'End when no record has come for this long.'),
   isolation: withDefault(
     choice(['read_uncommitted', 'read_committed'], 'Whether to read what may yet be aborted.'),
     'read_uncommitted',
   ),
   format: withDefault(choice(recordFormats, 'How to print records; see below.'), 'line'),
-  delimiter: withShort(
+  delimiter: withShortName(
     'D',
     withDefault(text('TEXT', 'What to print after a record in the line format.'), '\\n'),
   ),
-  keySeparator: withShort(
+  keySeparator: withShortName(
     'K',
     text('TEXT', 'Print the key and this before the value (line format).'),
   ),
@@ -70,9 +73,12 @@ const consumeOptions = {
     'FIELDS',
     `Print these before the value, or with it where it is named: ${shownFields.join(',')}.`,
   ),
-  template: withShort('f', text('TEXT', "How to print a record, as '%t-%p %o: %s\\n'; see below.")),
+  template: withShortName(
+    'f',
+    text('TEXT', "How to print a record, as '%t-%p %o: %s\\n'; see below."),
+  ),
   schemaRegistry: schemaRegistryOption,
-  quiet: withShort('q', flag('No progress and no summary.')),
+  quiet: withShortName('q', flag('No progress and no summary.')),
 } satisfies OptionTable
 
 type ConsumeValues = Values<typeof consumeOptions>
@@ -128,7 +134,7 @@ Examples:
     const topics = await expandTopics(cluster, named)
     const registry = await registryOf(invocation)
     // Also with --quiet, where there is no progress line to print above.
-    const report = options.quiet ? warnerOf(io) : (line: string): void => progress.print(line)
+    const report = options.quiet ? warningPrinter(io) : (line: string): void => progress.print(line)
     // The length-prefixed format prints raw bytes, so it is never decoded.
     const decoder =
       registry === null || options.format === 'length-prefixed'

@@ -5,8 +5,8 @@ import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { readClientConfig } from '../command/client-config.ts'
 import { defineCommand } from '../command/command.ts'
 import { readContexts, writeContexts } from '../command/contexts.ts'
-import { warnerOf, write } from '../command/io.ts'
-import { flag, required, text, withShort } from '../command/options.ts'
+import { warningPrinter, write } from '../command/io.ts'
+import { flag, required, text, withShortName } from '../command/options.ts'
 import { refusePassword } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
 import { printJson, printTable } from '../format/print.ts'
@@ -16,7 +16,7 @@ export const contextAdd = defineCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: {
-    bootstrapServer: withShort(
+    bootstrapServer: withShortName(
       'b',
       required(text('HOST:PORT', 'Brokers to start from, separated by commas.')),
     ),
@@ -31,7 +31,7 @@ Example:
   async run({ options, positionals: [name = ''], io }) {
     const { env = {} } = io
     parseAddresses(options.bootstrapServer)
-    await readClientConfig(options.commandConfig, { env, warn: warnerOf(io) })
+    await readClientConfig(options.commandConfig, { env, warn: warningPrinter(io) })
     if (options.schemaRegistry !== undefined) refusePassword(options.schemaRegistry)
     const { current, contexts } = readContexts(env)
     const added = {

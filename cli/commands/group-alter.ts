@@ -6,7 +6,7 @@ import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { warnOfUnknownResets } from '../command/confirm-configs.ts'
 import { write } from '../command/io.ts'
-import { repeated, withShort } from '../command/options.ts'
+import { repeated, withShortName } from '../command/options.ts'
 import { UsageError } from '../errors.ts'
 import { printJson } from '../format/print.ts'
 
@@ -15,7 +15,7 @@ export const groupAlter = defineClientCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: {
-    config: withShort('c', repeated('NAME=VALUE', 'A config to set.')),
+    config: withShortName('c', repeated('NAME=VALUE', 'A config to set.')),
     deleteConfig: repeated('NAME', 'A config to put back to its default.'),
   },
   notes: `Values must be within the limits configured on the brokers. 'samsa config get --group G

@@ -7,7 +7,7 @@ import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-cli
 import type { TopicPartition } from '@samsa/kafka-client/offsets'
 import { endsOf, retryUntilComplete } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
-import { flag, withShort } from '../command/options.ts'
+import { flag, withShortName } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import type { Tone } from '../format/colour.ts'
 import { printJson, printTable } from '../format/print.ts'
@@ -36,7 +36,7 @@ const lagColumn: Column<Row> = {
 
 export const groupList = defineClientCommand({
   positionals: '',
-  options: { long: withShort('l', flag('Show the lag also in a pipe, and in JSON.')) },
+  options: { long: withShortName('l', flag('Show the lag also in a pipe, and in JSON.')) },
   notes: `LAG is the sum over the partitions in which the group has offsets, and - if it has none.
 It is unknown while one of them cannot be read; 'samsa group describe' names that one.`,
   async run({ options, cluster, io, json }) {

@@ -8,7 +8,7 @@ import { planImport } from '@samsa/kafka-client/schema-registry/import-plan'
 import { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { scopeName } from '@samsa/kafka-client/schema-registry/version'
 import { printable } from '@samsa/proto/text'
-import { type Io, warnerOf, write } from '../command/io.ts'
+import { type Io, warningPrinter, write } from '../command/io.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../format/print.ts'
 import { StatusLine } from '../format/status-line.ts'
@@ -55,6 +55,6 @@ export async function importRegistry(cluster: Cluster, options: Options, io: Io)
   const leftOut = await writePlan(target, plan, progress('added', 'version')).finally(() =>
     status.close(),
   )
-  for (const reason of leftOut) warnerOf(io)(reason)
+  for (const reason of leftOut) warningPrinter(io)(reason)
   await note(io, 'imported')
 }

@@ -8,7 +8,7 @@ import { type Adoption, adoptLogs, copiesByPartition } from '@samsa/kafka-client
 import { waitForLeaders } from '@samsa/kafka-client/topics'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
-import { flag, repeated, text, withShort } from '../command/options.ts'
+import { flag, repeated, text, withShortName } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, printJson } from '../format/print.ts'
 import { choiceOptions, chooseStrays, printStrays } from './log-strays.ts'
@@ -22,7 +22,10 @@ export const logAdopt = defineClientCommand({
   options: {
     ...choiceOptions,
     as: text('NAME', 'The name of the new topic, if not that of the logs.'),
-    config: withShort('c', repeated('NAME=VALUE', 'A topic config, as cleanup.policy=compact.')),
+    config: withShortName(
+      'c',
+      repeated('NAME=VALUE', 'A topic config, as cleanup.policy=compact.'),
+    ),
     execute: flag('Create the topics, instead of showing the plan.'),
   },
   notes: `Records keep their partitions and offsets. Of each partition, the furthest copy

@@ -15,7 +15,7 @@ import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { readClientConfig } from '../command/client-config.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
-import { type Io, warnerOf } from '../command/io.ts'
+import { type Io, warningPrinter } from '../command/io.ts'
 import { flag, required, size, text, withDefault } from '../command/options.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 import { remarksOf } from './mirror-status.ts'
@@ -57,7 +57,7 @@ Example:
       security: await readClientConfig(options.sourceConfig, {
         option: '--source-config',
         env: io.env,
-        warn: warnerOf(io),
+        warn: warningPrinter(io),
       }),
       pattern: options.topics,
       bytesPerSecond: options.throttle ?? 0,

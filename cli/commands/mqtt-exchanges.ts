@@ -2,7 +2,7 @@
 // the exchanges of AMQP and STOMP.
 
 import { changeExchangeRules, type ExchangeRule, listExchangeRules } from '@samsa/kafka-client/mqtt'
-import { askManagement } from '@samsa/kafka-client/queues'
+import { callManagement } from '@samsa/kafka-client/queues'
 import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import type { Io } from '../command/io.ts'
@@ -50,7 +50,7 @@ Example:
     const [[filter = '', exchange = ''], { vhost }] = [positionals, options]
     refuseStar(filter)
     const url = `/api/exchanges/${encodeURIComponent(vhost)}/${encodeURIComponent(exchange)}`
-    const found = await askManagement<{ type: string; internal: boolean }>(cluster, 'GET', url)
+    const found = await callManagement<{ type: string; internal: boolean }>(cluster, 'GET', url)
     if (found.internal || found.type === 'x-delayed-message') {
       throw new CommandError(`the exchange ${exchange} is internal or delayed: choose another`)
     }

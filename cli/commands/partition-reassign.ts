@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { counted } from '@samsa/kafka-client/counted'
-import { defaultCopies } from '@samsa/kafka-client/default-copies'
+import { defaultReplication } from '@samsa/kafka-client/default-replication'
 import {
   alterReassignments,
   describePartitions,
@@ -117,7 +117,7 @@ async function missingReplicas(
   },
 ): Promise<Plan> {
   const targets = targetsOf(found, requested.brokers)
-  const copies = requested.replicationFactor ?? (await defaultCopies(cluster, targets))
+  const copies = requested.replicationFactor ?? (await defaultReplication(cluster, targets))
   if (copies === null) {
     throw new CommandError('default.replication.factor cannot be read: give --replication-factor')
   }

@@ -11,7 +11,7 @@ import type { Header, NewRecord } from '@samsa/kafka-client/records'
 import { parsePair, parseSeparator } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
-import { type Io, isTerminal, warnerOf } from '../command/io.ts'
+import { type Io, isTerminal, warningPrinter } from '../command/io.ts'
 import {
   choice,
   duration,
@@ -23,7 +23,7 @@ import {
   text,
   type Values,
   withDefault,
-  withShort,
+  withShortName,
 } from '../command/options.ts'
 import {
   type RecordEncoders,
@@ -49,9 +49,9 @@ import {
 import { checkFilesExist, createdLine, isMissing, topicAndFiles } from './produce-topic.ts'
 
 const produceOptions = {
-  topic: withShort('t', text('NAME', 'The topic to send to; all arguments are then files.')),
+  topic: withShortName('t', text('NAME', 'The topic to send to; all arguments are then files.')),
   format: withDefault(choice(recordFormats, 'Format of the input; see below.'), 'line'),
-  delimiter: withShort(
+  delimiter: withShortName(
     'D',
     withDefault(
       text('TEXT', 'What ends a record in the line format; \\n \\t \\0 \\xNN are understood.'),
@@ -59,17 +59,20 @@ const produceOptions = {
     ),
   ),
   raw: flag('Send lines byte for byte: keep a byte order mark and the CR of CR LF.'),
-  key: withShort('k', text('TEXT', 'The key of the records that have none.')),
-  keySeparator: withShort('K', text('TEXT', 'Separator between key and value in the line format.')),
+  key: withShortName('k', text('TEXT', 'The key of the records that have none.')),
+  keySeparator: withShortName(
+    'K',
+    text('TEXT', 'Separator between key and value in the line format.'),
+  ),
   keyPattern: text('REGEX', 'The key is the first group of this pattern in the value.'),
   headers: flag('Records begin with name:value,name:value and a tab (line format).'),
-  header: withShort('H', repeated('NAME=VALUE', 'A header to add to every record.')),
+  header: withShortName('H', repeated('NAME=VALUE', 'A header to add to every record.')),
   null: possiblyEmptyText('TEXT', 'A key or value of exactly this text is null (line format).'),
-  partition: withShort(
+  partition: withShortName(
     'p',
     integer('N', 'Send to this partition, whatever the key.', { max: 0x7fff_ffff }),
   ),
-  compression: withShort(
+  compression: withShortName(
     'z',
     withDefault(
       choice(['none', 'gzip', 'snappy', 'lz4', 'zstd'], 'How batches are compressed.'),
@@ -90,7 +93,7 @@ const produceOptions = {
   schemaRegistry: schemaRegistryOption,
   ...laterOptions,
   yes: yesOption,
-  quiet: withShort('q', flag('No progress and no summary.')),
+  quiet: withShortName('q', flag('No progress and no summary.')),
 } satisfies OptionTable
 
 const fileChunkBytes = 1024 * 1024
@@ -129,7 +132,9 @@ Examples:
     const options = { ...invocation.options, topic }
     const names = { key: options.keySchema, value: options.valueSchema }
     // Also with --quiet, where there is no progress line to print above.
-    const warn = options.quiet ? warnerOf(io) : (line: string) => progress.print(`warning: ${line}`)
+    const warn = options.quiet
+      ? warningPrinter(io)
+      : (line: string) => progress.print(`warning: ${line}`)
     const readRecords = inputReader(options, await recordEncoders(invocation, topic, names), warn)
     const headers = [...options.header.map(headerOf), ...laterHeaders(options)]
     if (options.cancel.length > 0 && files.length > 0) {

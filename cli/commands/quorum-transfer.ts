@@ -2,7 +2,7 @@
 // Kafka's protocol has no such request, so this works with Samsa only.
 
 import { readFileSync } from 'node:fs'
-import { askController, type NodeKeyTexts } from '@samsa/kafka-client/controller-ask'
+import { callController, type NodeKeyTexts } from '@samsa/kafka-client/controller-ask'
 import { describeQuorum } from '@samsa/kafka-client/quorum'
 import { pemText } from '@samsa/proto/text'
 import { parseNodeId } from '../command/arguments.ts'
@@ -30,7 +30,7 @@ certificate, besides the --command-config for the brokers:
     const isVoter = before.members.some((member) => member.isVoter && member.id === requested)
     if (requested !== null && !isVoter) throw new CommandError(`node ${requested} is not a voter`)
     if (requested !== before.leaderId) {
-      await askController(before, 'transferLeadership', [requested], {
+      await callController(before, 'transferLeadership', [requested], {
         timeoutMs: cluster.requestTimeoutMs,
         signal: cluster.signal,
         keys,

@@ -10,7 +10,7 @@ import { defineClientCommand } from '../command/client-command.ts'
 import { yesOption } from '../command/confirm.ts'
 import { confirmConfigs } from '../command/confirm-configs.ts'
 import { write } from '../command/io.ts'
-import { integer, repeated, withShort } from '../command/options.ts'
+import { integer, repeated, withShortName } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { printJson } from '../format/print.ts'
 
@@ -18,14 +18,14 @@ export const topicAlter = defineClientCommand({
   positionals: '<topic|pattern>...',
   positionalsMin: 1,
   options: {
-    partitions: withShort(
+    partitions: withShortName(
       'p',
       integer('COUNT', 'The number of partitions to have; it can only grow.', {
         min: 1,
         max: 1_000_000,
       }),
     ),
-    config: withShort(
+    config: withShortName(
       'c',
       repeated('NAME=VALUE', 'A config to set, as retention.ms=7d or retention.bytes=10GB.'),
     ),

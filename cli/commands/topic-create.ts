@@ -7,22 +7,22 @@ import type { NewTopic, TopicOutcome } from '@samsa/kafka-client/topics'
 import { createTopics, waitForLeaders } from '@samsa/kafka-client/topics'
 import { parseAssignment, parsePair, refuseConfigs, throwFirst } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
-import { warnerOf, write } from '../command/io.ts'
-import { flag, integer, repeated, text, withShort } from '../command/options.ts'
+import { warningPrinter, write } from '../command/io.ts'
+import { flag, integer, repeated, text, withShortName } from '../command/options.ts'
 import { printJson } from '../format/print.ts'
 
 export const topicCreate = defineClientCommand({
   positionals: '<topic>...',
   positionalsMin: 1,
   options: {
-    partitions: withShort(
+    partitions: withShortName(
       'p',
       integer('COUNT', "Number of partitions; the broker's num.partitions if left out.", {
         min: 1,
         max: 1_000_000,
       }),
     ),
-    replicationFactor: withShort(
+    replicationFactor: withShortName(
       'r',
       integer(
         'COUNT',
@@ -34,7 +34,7 @@ export const topicCreate = defineClientCommand({
       'LIST',
       'Brokers of each partition in place of the two above: 1:2,2:3 is two partitions of two.',
     ),
-    config: withShort('c', repeated('NAME=VALUE', 'A topic config, as retention.ms=7d.')),
+    config: withShortName('c', repeated('NAME=VALUE', 'A topic config, as retention.ms=7d.')),
     ifNotExists: flag('Do nothing, successfully, for a topic that exists.'),
     validateOnly: flag('Only check that the topics could be created.'),
   },
@@ -44,7 +44,7 @@ export const topicCreate = defineClientCommand({
     refuseConfigs(positionals)
     const overrides = options.config.map((pair) => parsePair('--config', pair))
     const warnings = missingUnitWarnings(overrides.map(([name, value]) => ({ name, value })))
-    for (const warning of warnings) warnerOf(io)(warning)
+    for (const warning of warnings) warningPrinter(io)(warning)
     const topics: NewTopic[] = positionals.map((name) => ({
       name,
       partitions: options.partitions ?? -1,

@@ -5,14 +5,14 @@ import type { Topic } from '@samsa/kafka-client/cluster'
 import { matchesPattern } from '@samsa/kafka-client/topic-names'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
-import { flag, withShort } from '../command/options.ts'
+import { flag, withShortName } from '../command/options.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 
 export const topicList = defineClientCommand({
   positionals: '[pattern]...',
   options: {
-    internal: withShort('i', flag('Include the internal topics, such as __consumer_offsets.')),
-    long: withShort(
+    internal: withShortName('i', flag('Include the internal topics, such as __consumer_offsets.')),
+    long: withShortName(
       'l',
       flag('Show partitions and replicas also in a pipe, and replicas in JSON.'),
     ),

@@ -6,7 +6,7 @@ import { saltedCredential } from '@samsa/kafka-client/scram'
 import { alterScram, describeScram } from '@samsa/kafka-client/users'
 import { fileText } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
-import { warnerOf, write } from '../command/io.ts'
+import { warningPrinter, write } from '../command/io.ts'
 import { checkUser } from '../command/names.ts'
 import { choice, integer, text, withDefault } from '../command/options.ts'
 import { readSecret, secretOf } from '../command/secret.ts'
@@ -45,10 +45,10 @@ Examples:
       passwordFile === undefined
         ? await readSecret(io, `Password of ${name}`)
         : secretOf(contentOf(passwordFile), passwordFile)
-    if (password !== password.trim()) warnerOf(io)('a space at an end of the password counts')
+    if (password !== password.trim()) warningPrinter(io)('a space at an end of the password counts')
     const hasSettings = await hasKnownSettings(cluster, name, io)
     if (hasSettings && (await describeScram(cluster, name)).length === 0) {
-      warnerOf(io)(`the name ${name} has settings already: 'samsa user describe' shows them`)
+      warningPrinter(io)(`the name ${name} has settings already: 'samsa user describe' shows them`)
     }
     const credential = await saltedCredential(mechanism, password, iterations)
     await alterScram(cluster, name, { set: [credential], remove: [] })

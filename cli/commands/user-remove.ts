@@ -5,7 +5,7 @@ import { removeUserSettings } from '@samsa/kafka-client/user-settings'
 import { alterScram, describeScram } from '@samsa/kafka-client/users'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, named, yesOption } from '../command/confirm.ts'
-import { warnerOf, write } from '../command/io.ts'
+import { warningPrinter, write } from '../command/io.ts'
 import { choice, flag } from '../command/options.ts'
 import { hasKnownSettings } from '../command/user-settings.ts'
 import { CommandError } from '../errors.ts'
@@ -43,7 +43,7 @@ stay: remove them with 'samsa acl remove' and 'samsa quota remove'.`,
       const gone = [...mechanisms, ...(takesSettings ? ['settings'] : [])].join(', ')
       if (!json) await write(io.stdout, `user ${user}: ${gone} removed\n`)
       if (hasSettings && !takesSettings && mechanisms.length === present.length) {
-        warnerOf(io)(
+        warningPrinter(io)(
           `the settings of ${user} stay for a later user of that name: 'samsa user describe' ` +
             "shows them, and 'samsa user remove --settings' removes them",
         )

@@ -4,14 +4,14 @@
 
 import { writeFileSync } from 'node:fs'
 import { convertStrimzi } from '@samsa/operator/strimzi/convert'
-import type { Finding, Level, Plain } from '@samsa/operator/strimzi/fields'
+import type { Finding, Level, PlainObject } from '@samsa/operator/strimzi/fields'
 import { defineCommand } from '../command/command.ts'
 import { isTerminal, write } from '../command/io.ts'
 import { flag, text } from '../command/options.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { manifestText, readManifests, reportOf } from './manifests.ts'
 import { convertRabbitMq } from './rabbitmq/convert.ts'
-import { isOfRabbitMq } from './rabbitmq/originals.ts'
+import { isFromRabbitMq } from './rabbitmq/originals.ts'
 import { clusterRefOf, titleOf } from './resource-parts.ts'
 
 export const kubeConvert = defineCommand({
@@ -44,12 +44,12 @@ Examples:
     const cluster = clusterRefOf(options.cluster)
     const objects = await readManifests(positionals.length === 0 ? ['-'] : positionals, io)
     const suffix = options.suffix === undefined ? '' : `-${options.suffix}`
-    if (cluster !== undefined && !objects.some(isOfRabbitMq)) {
+    if (cluster !== undefined && !objects.some(isFromRabbitMq)) {
       throw new UsageError("--cluster is for RabbitMQ's resources, and the input has none")
     }
     const ofRabbitMq = convertRabbitMq(objects, { suffix, cluster })
     const { secrets, ...ofStrimzi } = convertStrimzi(
-      objects.filter((one) => !isOfRabbitMq(one)),
+      objects.filter((one) => !isFromRabbitMq(one)),
       {
         suffix,
         zones: options.zones?.match(/[^\s,]+/g) ?? [],
@@ -73,7 +73,7 @@ Examples:
 })
 
 /** Users of Strimzi and of RabbitMQ may have one name, and kubectl would keep only the second. */
-function duplicatesIn(resources: readonly Plain[]): Finding[] {
+function duplicatesIn(resources: readonly PlainObject[]): Finding[] {
   return [...Map.groupBy(resources, titleOf)]
     .filter(([, same]) => same.length > 1)
     .map(([resource]) => ({ level: 'error', resource, field: '', text: 'is in the result twice' }))

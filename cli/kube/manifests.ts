@@ -3,7 +3,12 @@
 
 import { createReadStream } from 'node:fs'
 import { addAbortSignal } from 'node:stream'
-import { type Finding, isPlain, type Level, type Plain } from '@samsa/operator/strimzi/fields'
+import {
+  type Finding,
+  isPlainObject,
+  type Level,
+  type PlainObject,
+} from '@samsa/operator/strimzi/fields'
 import { fileText, visible } from '@samsa/proto/text'
 import {
   boolYaml11Tag,
@@ -36,9 +41,9 @@ interface Budget {
 const tooLarge = 'the input is too large: convert one cluster at a time'
 
 /** `-` is standard input. */
-export async function readManifests(paths: readonly string[], io: Io): Promise<Plain[]> {
+export async function readManifests(paths: readonly string[], io: Io): Promise<PlainObject[]> {
   const left = { bytes: inputBytesMax, characters: inputBytesMax, values: valuesMax }
-  const files: Plain[][] = []
+  const files: PlainObject[][] = []
   for (const path of paths) {
     try {
       const documents = loadAll(fileText(await bytesOf(path, io, left)), { schema })
@@ -72,14 +77,14 @@ function spend(value: unknown, left: Budget, depth: number): void {
   }
 }
 
-function objectsOf(value: unknown): Plain[] {
+function objectsOf(value: unknown): PlainObject[] {
   if (value === null || value === undefined) return []
   if (Array.isArray(value)) return value.flatMap(objectsOf)
-  const { kind, apiVersion, items } = isPlain(value) ? value : ({} as Plain)
+  const { kind, apiVersion, items } = isPlainObject(value) ? value : ({} as PlainObject)
   if (typeof kind !== 'string' || typeof apiVersion !== 'string') {
     throw new UsageError('a document is no Kubernetes object: it needs apiVersion and kind')
   }
-  return kind.endsWith('List') ? objectsOf(items) : [value as Plain]
+  return kind.endsWith('List') ? objectsOf(items) : [value as PlainObject]
 }
 
 function reasonOf(error: unknown): string {
@@ -92,7 +97,7 @@ function reasonOf(error: unknown): string {
   return code === 'EISDIR' ? 'it is a folder: name its files, as FOLDER/*.yaml' : message
 }
 
-export function manifestText(objects: readonly Plain[], { json }: { json: boolean }): string {
+export function manifestText(objects: readonly PlainObject[], { json }: { json: boolean }): string {
   if (json || objects.length === 0) {
     return `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }, null, 2)}\n`
   }

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import type { Acl } from '@samsa/kafka-client/acls'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'
 import { schemaProblems } from '@samsa/operator/resources/schema-problems'
-import { isPlain, type Plain } from '@samsa/operator/strimzi/fields'
+import { isPlainObject, type PlainObject } from '@samsa/operator/strimzi/fields'
 import { filterOfResource } from '@samsa/proto/mqtt/acl-filters'
 import { UsageError } from '../errors.ts'
 
@@ -28,21 +28,22 @@ export function textIn(value: unknown): string | undefined {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined
 }
 
-export function qualifiedNameOf({ metadata }: Plain) {
+export function qualifiedNameOf({ metadata }: PlainObject) {
   const [name, namespace] = ['name', 'namespace'].map((key) => {
-    const value = isPlain(metadata) ? metadata[key] : undefined
+    const value = isPlainObject(metadata) ? metadata[key] : undefined
     return typeof value === 'string' && value !== '' ? value : undefined
   })
   return { name, namespace }
 }
 
 /** How findings name an object. */
-export function titleOf(object: Plain): string {
+export function titleOf(object: PlainObject): string {
   const { name = '', namespace } = qualifiedNameOf(object)
   return `${String(object['kind'])} ${namespace === undefined ? '' : `${namespace}/`}${name}`
 }
 
-export const unlessEmpty = (table: Plain) => (Object.keys(table).length === 0 ? undefined : table)
+export const unlessEmpty = (table: PlainObject) =>
+  Object.keys(table).length === 0 ? undefined : table
 
 export function isObjectName(name: string): boolean {
   const label = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/
@@ -56,7 +57,7 @@ export function derivedName(...parts: readonly string[]): string {
   return [...(words.match(/[a-z0-9]+/g) ?? []), digest].join('-')
 }
 
-function resourceOf({ resourceType, resourceName: name, patternType }: Acl): Plain {
+function resourceOf({ resourceType, resourceName: name, patternType }: Acl): PlainObject {
   const isPrefix = patternType === 'prefixed'
   if (resourceType === 'cluster' && !isPrefix) return { type: 'cluster' }
   const filter = resourceType === 'topic' && !isPrefix ? filterOfResource(name) : null
@@ -66,7 +67,7 @@ function resourceOf({ resourceType, resourceName: name, patternType }: Acl): Pla
 }
 
 /** One entry for each resource. Denials come first. */
-export function aclEntries(acls: readonly Acl[]): Plain[] {
+export function aclEntries(acls: readonly Acl[]): PlainObject[] {
   const keyOf = (acl: Acl) => {
     const { permission, resourceType, resourceName, patternType, host } = acl
     return JSON.stringify([permission !== 'deny', resourceType, resourceName, patternType, host])

@@ -29,7 +29,7 @@ import { listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { GroupPartition, GroupRow, GroupView, OffsetMove, WaitingLetters } from '../model.ts'
 import { queueRead } from './records.ts'
-import { lastLook, maySeeTrend } from './visibility.ts'
+import { latestSurvey, maySeeTrend } from './visibility.ts'
 
 export const groupRoutes: readonly Route[] = [
   get('/api/groups', list),
@@ -53,7 +53,7 @@ export const groupRoutes: readonly Route[] = [
 async function list(call: Call): Promise<GroupRow[]> {
   const { watch, isOther, seen } = call
   const groups = await seen.groups()
-  const lags = (await lastLook(call)) === undefined ? undefined : watch?.summary?.lags
+  const lags = (await latestSurvey(call)) === undefined ? undefined : watch?.summary?.lags
   // Leave out offsets of topics that this user may not see, as the brokers do.
   const topics = isOther && lags !== undefined ? await seen.topics() : null
   const rows = groups.map(async ({ groupId, type, protocolType, state, coordinator }) => {

@@ -13,7 +13,7 @@ import { type Call, get, type Route } from '../http/routes.ts'
 import type { History, LastingProblem, Overview } from '../model.ts'
 import {
   clusterSurvey,
-  lastLook,
+  latestSurvey,
   maySee,
   maySeeTrend,
   refuseWithoutDescribe,
@@ -94,7 +94,7 @@ async function history(call: Call): Promise<History> {
     throw new HttpError(400, `at most ${seriesInAnswerMax} series at once`)
   }
   if (watch === null) return { times: [], series: {} }
-  const survey = await lastLook(call)
+  const survey = await latestSurvey(call)
   for (const name of names) await refuseUnseen(call, survey, name)
   const { times, series } = watch.timeline.read(names)
   for (const name of names.filter((one) => one.startsWith('lag:'))) {

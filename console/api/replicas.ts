@@ -19,7 +19,7 @@ import { listField, numberField, numbersField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import { changedPartitionsMax } from '../limits.ts'
 import type { ReplicaPlan } from '../model.ts'
-import { lastLook } from './visibility.ts'
+import { latestSurvey } from './visibility.ts'
 
 const path = '/api/topics/:topic/reassignments'
 
@@ -32,7 +32,7 @@ export const replicaRoutes: readonly Route[] = [
 
 /** Empty for a user without Describe on the cluster, who still sees the rest of the topic. */
 async function list(call: Call): Promise<Reassignment[]> {
-  const survey = await lastLook(call)
+  const survey = await latestSurvey(call)
   // Spares the controller a request from every open page.
   if (survey?.reassigning === 0 && survey.controller !== 'refuses') return []
   try {

@@ -26,7 +26,7 @@ import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
-import { lastLook } from './visibility.ts'
+import { latestSurvey } from './visibility.ts'
 
 export const topicRoutes: readonly Route[] = [
   get('/api/topics', list),
@@ -47,7 +47,7 @@ export const topicRoutes: readonly Route[] = [
  */
 async function list(call: Call): Promise<TopicRow[]> {
   const { cluster, watch, isOther, seen } = call
-  const survey = await lastLook(call)
+  const survey = await latestSurvey(call)
   const known = survey === undefined ? null : (watch?.summary?.topics ?? null)
   if (known === null) return rowsOf(await partitionsIn(cluster))
   if (!isOther) return [...known.values()]
@@ -75,7 +75,7 @@ async function view(call: Call): Promise<TopicView> {
     logEnds(cluster, led, earliestTimestamp),
     logEnds(cluster, led, latestTimestamp),
   ])
-  const survey = await lastLook(call)
+  const survey = await latestSurvey(call)
   const sizes = survey === undefined ? new Map<string, number>() : leaderSizes(survey)
   const configs = await configsOf(cluster, name)
   const bucket = isTiered(configs) ? await bucketStatusIfAny(cluster, [name]) : null

@@ -27,7 +27,7 @@ export async function visibilityOf({ seen, isOther }: Call): Promise<Visibility>
  * log-in and the brokers refuse the survey. Views then lack what only surveys provide, such as
  * rates, events, topic sizes and the lag in lists.
  */
-export async function lastLook({ watch, isOther }: Call): Promise<Survey | undefined> {
+export async function latestSurvey({ watch, isOther }: Call): Promise<Survey | undefined> {
   try {
     return await watch?.latest()
   } catch (error) {
@@ -42,7 +42,7 @@ export async function lastLook({ watch, isOther }: Call): Promise<Survey | undef
  * the cluster is surveyed as the requesting user.
  */
 export async function clusterSurvey(call: Call): Promise<{ survey: Survey; isShared: boolean }> {
-  const shared = await lastLook(call)
+  const shared = await latestSurvey(call)
   await refuseWithoutDescribe(call, shared)
   if (shared !== undefined) return { survey: shared, isShared: true }
   const own = { cluster: call.cluster, prompt: call.cluster, silent: new Set<number>() }

@@ -55,7 +55,7 @@ export async function takeSurvey(
   minInsync: ReadonlyMap<string, number>,
 ): Promise<Survey> {
   const state = await describeCluster(cluster)
-  const ofController = await askController(prompt)
+  const ofController = await callController(prompt)
   const described = await describePartitions(cluster, null)
   const led = described
     .filter(({ leader }) => !silent.has(leader))
@@ -93,7 +93,7 @@ export async function takeSurvey(
   }
 }
 
-async function askController(
+async function callController(
   cluster: Cluster,
 ): Promise<Pick<Survey, 'controller' | 'quorum' | 'reassigning'>> {
   try {

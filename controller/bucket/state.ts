@@ -22,7 +22,7 @@ import {
 /** See level.ts. */
 export const fullLevel = 2
 
-export function hasFullLevel({ features }: MetadataImage): boolean {
+export function hasLatestBucketLevel({ features }: MetadataImage): boolean {
   return (features.get(bucketVersion.name) ?? 0) >= fullLevel
 }
 
@@ -82,7 +82,7 @@ export function deletionRecords(
 ) {
   const stored = storedTopic(image, topic)
   const record = { type: 'deletedTopic', ...deletionOf(stored, nowMs) } satisfies NewRecord
-  if (!hasFullLevel(image)) return remoteLogsOf(image, stored).length === 0 ? [] : [record]
+  if (!hasLatestBucketLevel(image)) return remoteLogsOf(image, stored).length === 0 ? [] : [record]
   // Its leaders go on until they have uploaded their last records.
   const last = { pending: leadersOf(topic), beganAtMs: record.deletedAtMs }
   return [{ ...record, ...last, ...(queue && { queue: encodeRecord(queue) }) }]

@@ -16,7 +16,7 @@ import { type DeletedTopic, type KeepTopic, type RemoteLog, remoteLogKey } from 
 import {
   cleared,
   deletionOf,
-  hasFullLevel,
+  hasLatestBucketLevel,
   isOn,
   leadersOf,
   remoteLogsOf,
@@ -78,7 +78,7 @@ export function keepTopic(
     if (topic === undefined || led?.leader !== leader || led.leaderEpoch !== leaderEpoch) {
       throw new Refusal('NOT_LEADER_OR_FOLLOWER', null)
     }
-    if (!hasFullLevel(image)) throw new Refusal('INVALID_UPDATE_VERSION', null)
+    if (!hasLatestBucketLevel(image)) throw new Refusal('INVALID_UPDATE_VERSION', null)
     const [own, deletedAtMs] = [{ partition, leader, leaderEpoch }, Math.floor(nowMs)]
     const live = image.remoteLogs.get(remoteLogKey(request))
     // Retention has overtaken such a backup, so the version begins with what the disk has.
@@ -149,7 +149,7 @@ export function withVersions<T>(
   context: Context & Pick<DecideContext, 'configRules'>,
   nowMs: number,
 ): Decision<T> {
-  if (!hasFullLevel(image)) return decision
+  if (!hasLatestBucketLevel(image)) return decision
   const configs = decision.records.filter((record) => record.type === 'config')
   const changes = Map.groupBy(
     configs,

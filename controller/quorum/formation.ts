@@ -127,7 +127,7 @@ export class Formation {
     const isDone = () => of.isVoter() && of.isFollowing()
     if (waitsForLeader) await this.#pause(leaderHeardWithinMs)
     while (!signal.aborted && !isDone()) {
-      await this.#askLeader(of, { isObserver: false, isDone })
+      await this.#callLeader(of, { isObserver: false, isDone })
       await this.#pause(joinRetryMs)
     }
   }
@@ -147,13 +147,13 @@ export class Formation {
         since = clock.nowMs()
         this.#refusals = null
       } else if (clock.nowMs() - since >= leaderHeardWithinMs) {
-        await this.#askLeader(of, { isObserver: true, isDone: of.isFollowing })
+        await this.#callLeader(of, { isObserver: true, isDone: of.isFollowing })
       }
       await this.#pause(followCheckMs)
     }
   }
 
-  async #askLeader(
+  async #callLeader(
     of: Joining,
     { isObserver, isDone }: { readonly isObserver: boolean; readonly isDone: () => boolean },
   ): Promise<void> {

@@ -5,7 +5,7 @@
 import type { BrokerId } from '../image.ts'
 
 /** The controller's clocks. */
-export interface Now {
+export interface ClockReadings {
   readonly monotonicMs: number
   readonly wallMs: number
 }
@@ -34,7 +34,7 @@ export class NodeClocks {
    * otherwise another node's clock. If none is known: 0 for the first `rememberedMs` as the active
    * controller, then this node's own. Reported clocks lag by the transit time of a heartbeat.
    */
-  referenceMs(brokerId: BrokerId, now: Now): number {
+  referenceMs(brokerId: BrokerId, now: ClockReadings): number {
     const others: number[] = []
     for (const [id, { wallMs, atMs }] of this.#reports) {
       const ageMs = now.monotonicMs - atMs

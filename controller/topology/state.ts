@@ -44,7 +44,7 @@ export function ownedTopics({ queuesByGroup }: MetadataImage): ReadonlySet<strin
 }
 
 /** A queue that was declared before all brokers had joined gets its other replicas later. */
-export function queueCopies(image: MetadataImage) {
+export function queueReplicaTargets(image: MetadataImage) {
   const topics = [...ownedTopics(image), delayedTopic]
   return topics.map((topic) => ({ topic, replicationFactor: queueReplicas }))
 }

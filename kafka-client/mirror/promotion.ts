@@ -65,10 +65,10 @@ function whyBehind(topic: MirrorTopicStatus): string | null {
   if (lag === null) return `topic ${name}: ${problem ?? 'its lag is not known yet'}`
   if (lag > 0) return `topic ${name} is ${counted(lag, 'record')} behind`
   if (openIn(topic) > 0) return `topic ${name} has ${counted(openIn(topic), 'open transaction')}`
-  const isLevel = partitions.every(
+  const isCaughtUp = partitions.every(
     (one) => one.isCommitted && one.endOffset === one.sourceEndOffset,
   )
-  return isLevel ? null : `topic ${name} is still being written at the source`
+  return isCaughtUp ? null : `topic ${name} is still being written at the source`
 }
 
 function openIn({ partitions }: MirrorTopicStatus): number {

@@ -5,7 +5,7 @@ import { printable } from '@samsa/proto/text'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { subjectsMax } from './limits.ts'
-import { askCluster, askHttp, type RegistryOptions } from './transport.ts'
+import { askCluster, callHttp, type RegistryOptions } from './transport.ts'
 import { type Definition, type Referrer, scopeName, type Version } from './version.ts'
 
 export class RegistryError extends ClientError {
@@ -105,7 +105,7 @@ export class SchemaRegistry {
   async ask<T>(method: string, url: string, what: string, json?: object): Promise<T> {
     const source = this.#source
     const request = { method, url, body: Buffer.from(JSON.stringify(json) ?? '') }
-    const response = 'url' in source ? askHttp(source, request) : askCluster(source, request)
+    const response = 'url' in source ? callHttp(source, request) : askCluster(source, request)
     const { status, body } = await response
     const answer = jsonIn(body)
     if (status === 200) {

@@ -55,7 +55,7 @@ export async function askCluster(cluster: Cluster, samsaRegistry: Request): Prom
   return await (samsaRegistry.method === 'DELETE' ? send() : cluster.retrying(send))
 }
 
-export async function askHttp(
+export async function callHttp(
   { url, user, tls }: RegistryOptions,
   { method, url: path, body }: Request,
 ): Promise<Answer> {

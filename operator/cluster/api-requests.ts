@@ -3,7 +3,7 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { IncompatibleError } from '@samsa/kafka-client/errors'
-import { askManagement, ManagementError } from '@samsa/kafka-client/queues'
+import { callManagement, ManagementError } from '@samsa/kafka-client/queues'
 import { RegistryError, SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { AdminError, type ApiRequest } from './admin.ts'
 
@@ -12,11 +12,11 @@ const codes = new Map([
   [409, 'INCOMPATIBLE'],
 ])
 
-export async function askApi<T>(cluster: Cluster, request: ApiRequest): Promise<T> {
+export async function callApi<T>(cluster: Cluster, request: ApiRequest): Promise<T> {
   const { api, method, url, json } = request
   try {
     return await (api === 'management'
-      ? askManagement<T>(cluster, method, url, json)
+      ? callManagement<T>(cluster, method, url, json)
       : new SchemaRegistry(cluster).ask<T>(method, url, 'this', json))
   } catch (cause) {
     if (cause instanceof IncompatibleError) {

@@ -41,7 +41,7 @@ import {
   type ScramChange,
   type TopicFacts,
 } from './admin.ts'
-import { askApi } from './api-requests.ts'
+import { callApi } from './api-requests.ts'
 import { Batch } from './batch.ts'
 import { nodeReport, servedCertificates } from './node-report.ts'
 import { quorumFacts } from './quorum-facts.ts'
@@ -319,7 +319,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   request<T>(request: ApiRequest, signal: AbortSignal): Promise<T> {
-    return this.#ask(signal, (cluster) => askApi<T>(cluster, request))
+    return this.#ask(signal, (cluster) => callApi<T>(cluster, request))
   }
 
   async #ask<T>(signal: AbortSignal, action: (cluster: Cluster) => Promise<T>): Promise<T> {

@@ -52,7 +52,7 @@ export interface Removal {
   readonly handOver: (successor: string) => Promise<null>
 }
 
-export async function keepFinalizer(
+export async function reconcileFinalizer(
   { client }: DeletionOptions,
   { resource, kind, finalizer }: Holding,
   signal: AbortSignal,

@@ -86,7 +86,7 @@ async function keep(pass: Pass): Promise<Finding> {
   // A promotion goes first: its source and Secrets may be gone.
   const waitsFor = before === null ? [] : await promote(pass, before)
   const promoted = mirror.spec.promote ? await admin.mirror(name, signal) : before
-  const isChanged = promoted?.state !== 'promoted' && (await keepSettings(pass, promoted))
+  const isChanged = promoted?.state !== 'promoted' && (await reconcileSettings(pass, promoted))
   const now = isChanged ? await admin.mirror(name, signal) : promoted
   if (now === null || before === null) return bad('Starting', 'the mirror is being created')
   Object.assign(pass.fields, {
@@ -107,7 +107,7 @@ function firstOf(lines: readonly string[]): string {
 }
 
 /** Returns whether it has changed the mirror. */
-async function keepSettings(pass: Pass, now: MirrorStatus | null): Promise<boolean> {
+async function reconcileSettings(pass: Pass, now: MirrorStatus | null): Promise<boolean> {
   const { client, mirror, admin, fields, signal } = pass
   const { settings, hash } = await settingsOf(client, mirror, signal)
   const shown = ['source', 'pattern', 'bytesPerSecond', 'followsRights'] as const

@@ -1,7 +1,7 @@
 // Who may manage a topic: of two KafkaTopics the older, and after it whoever still names the topic.
 // Pure.
 
-import { asText, internalRefusal } from '../cluster/keep-topic.ts'
+import { asText, internalRefusal } from '../cluster/sync-topic.ts'
 import { keyOf } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaQueue } from '../resources/kafka-queue.ts'

@@ -2,8 +2,8 @@
 // topic-claims.ts decides whether it may, and deletion.ts handles its end.
 
 import { AdminError, type ClusterAdmin } from '../cluster/admin.ts'
-import { asText, type KeptTopic, keepTopic } from '../cluster/keep-topic.ts'
 import type { TopicLoss } from '../cluster/lost-topic.ts'
+import { asText, type KeptTopic, syncTopic } from '../cluster/sync-topic.ts'
 import { labelKeys } from '../desired/names.ts'
 import { isUnavailable, isUndeclared } from '../kube/errors.ts'
 import { deletingRecords, topicLost } from '../kube/event-recorder.ts'
@@ -17,7 +17,7 @@ import { bad, type Finding, good, unknown, withReplaced } from '../status/condit
 import { withMachines } from '../steps/machines.ts'
 import type { Pass } from '../steps/step.ts'
 import { homeOf, recordWithCluster } from './cluster-ref.ts'
-import { type DeletionOptions, finalize, type Holding, keepFinalizer } from './deletion.ts'
+import { type DeletionOptions, finalize, type Holding, reconcileFinalizer } from './deletion.ts'
 import { suspensionOf } from './suspension.ts'
 import { nameInKafka, refusalOf, successorOf, type TopicIndex } from './topic-claims.ts'
 import { writeStatus } from './write-status.ts'
@@ -118,20 +118,20 @@ async function keep(
   }
   const refusal = refusalOf(options, topic, cluster)
   if (refusal !== null) return { finding: refusal, requeueAfterMs: driftCheckMs }
-  await keepFinalizer(options, holdingOf(options, topic, signal), signal)
+  await reconcileFinalizer(options, holdingOf(options, topic, signal), signal)
   const admin = options.adminOf(cluster)
   try {
     const announce = (note: string) => options.events.record(topic, deletingRecords(note))
     const { annotations } = topic.metadata
     const keeper = { admin, brokerConfig: cluster.spec.config ?? {}, annotations, announce, signal }
     const desired = { ...topic.spec, name: nameInKafka(topic) }
-    const kept = await keepTopic(keeper, desired, topic.status ?? {})
+    const kept = await syncTopic(keeper, desired, topic.status ?? {})
     const { loss } = kept
     if (loss !== null) await recordWithCluster(options.events, topic, cluster, topicLost(loss))
     if (loss?.reason === 'TopicVanished') {
       return { finding: bad(loss.reason, loss.note), requeueAfterMs: restoreCheckMs }
     }
-    const problem = kept.problem ?? (await keepGroups(admin, topic, signal))
+    const problem = kept.problem ?? (await reconcileGroups(admin, topic, signal))
     const target = { admin, client: options.client, cluster }
     return { ...(await moveReplicas(target, topic, { ...kept, problem }, signal)), loss }
   } catch (error) {
@@ -142,7 +142,7 @@ async function keep(
 }
 
 /** Sets the configs of the spec's groups. Returns the first error message; null if none. */
-async function keepGroups(
+async function reconcileGroups(
   admin: ClusterAdmin,
   { spec: { groups = [] } }: KafkaTopic,
   signal: AbortSignal,

@@ -70,16 +70,19 @@ export interface Access {
   readonly known: { readonly username?: string; readonly adopted?: readonly string[] }
 }
 
-export async function keepAccess(options: UserReconcilerOptions, facts: Facts): Promise<Access> {
+export async function reconcileAccess(
+  options: UserReconcilerOptions,
+  facts: Facts,
+): Promise<Access> {
   const { user, problem } = limitedUser(facts.user, facts.cluster)
-  const access = await keepAllowed(options, { ...facts, user })
+  const access = await reconcileAllowed(options, { ...facts, user })
   // An unreachable cluster comes first: the limits are not in force then.
   const isUnknown = access.problem?.status === 'Unknown'
   return isUnknown ? access : { ...access, problem: problem ?? access.problem }
 }
 
 /** Before the Secret, with which a tenant could make the pass fail. Returns the problem, if any. */
-export async function keepLimits(
+export async function reconcileLimits(
   { adminOf }: UserReconcilerOptions,
   user: KafkaUser,
   cluster: KafkaCluster,
@@ -96,7 +99,7 @@ export async function keepLimits(
   }
 }
 
-async function keepAllowed(options: UserReconcilerOptions, facts: Facts): Promise<Access> {
+async function reconcileAllowed(options: UserReconcilerOptions, facts: Facts): Promise<Access> {
   const { user, cluster, signal } = facts
   const mechanism = mechanismOf(user)
   const knownWith = (adopted: readonly string[]) => ({
@@ -116,7 +119,7 @@ async function keepAllowed(options: UserReconcilerOptions, facts: Facts): Promis
     known = knownWith([...adopted])
     const target = { admin: options.adminOf(cluster), cluster, signal }
     const left = [
-      ...(mechanism === null ? [] : await keepScram(options, facts, mechanism, adopted)),
+      ...(mechanism === null ? [] : await reconcileScram(options, facts, mechanism, adopted)),
       ...(await applyRights(target, user, adopted)),
     ]
     return { problem, known: knownWith(left) }
@@ -213,7 +216,7 @@ function mechanismOf({ spec }: KafkaUser): ScramMechanism | null {
 }
 
 /** Returns the passwords of other mechanisms that remain adopted. */
-async function keepScram(
+async function reconcileScram(
   { client, adminOf }: UserReconcilerOptions,
   { user, cluster, secretName, signal }: Facts,
   mechanism: ScramMechanism,

@@ -29,9 +29,9 @@ import {
   type Access,
   dropAccess,
   isKnownOtherwise,
-  keepAccess,
-  keepLimits,
   letGo,
+  reconcileAccess,
+  reconcileLimits,
   type UserReconcilerOptions,
 } from './user-access.ts'
 import { nameRefusal, passesTo } from './user-handover.ts'
@@ -113,7 +113,7 @@ async function keep(
   const { authentication } = user.spec
   if (authentication === undefined) {
     const credentials = good('NoCredentials', 'the spec asks for none')
-    const access = await keepAccess(options, { user, cluster, secretName: null, signal })
+    const access = await reconcileAccess(options, { user, cluster, secretName: null, signal })
     return {
       credentials,
       access: access.problem,
@@ -121,7 +121,7 @@ async function keep(
       status: access.known,
     }
   }
-  const unlimited = isOver ? null : await keepLimits(options, user, cluster, signal)
+  const unlimited = isOver ? null : await reconcileLimits(options, user, cluster, signal)
   const { name: ownName, namespace } = user.metadata
   const secretName = user.spec.secretName ?? ownName
   const present = await options.client.get<Secret>(kinds.secret, namespace, secretName, signal)
@@ -148,7 +148,7 @@ async function keep(
   const refused =
     secret && (await followTemplate({ client, signal }, kinds.secret, secret, template))
   const until = created.untilMs === null ? {} : { certificateNotAfter: isoSeconds(created.untilMs) }
-  const access = await keepAccess(options, { user, cluster, secretName, signal })
+  const access = await reconcileAccess(options, { user, cluster, secretName, signal })
   return {
     credentials: good('CredentialsReady', `in Secret ${secretName}`),
     access: access.problem ?? (refused === null ? null : bad(templateRefused, refused)),

@@ -3,7 +3,7 @@
 import type { Acl, AclResourceType } from '@samsa/kafka-client/acls'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
 import type { ClusterAdmin } from '../cluster/admin.ts'
-import { type DesiredRights, keepRights, otherRights } from '../cluster/keep-rights.ts'
+import { type DesiredRights, otherRights, reconcileRights } from '../cluster/reconcile-rights.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import type { KafkaUser } from '../resources/kafka-user.ts'
 import { bad, type Finding } from '../status/conditions.ts'
@@ -117,7 +117,7 @@ export function applyRights(
   adopted: ReadonlySet<string>,
 ): Promise<string[]> {
   const desired = rightsIn(cluster, desiredAcls(user), desiredQuotas(user))
-  return keepRights(admin, usernameOf(user), { ...desired, adopted }, signal)
+  return reconcileRights(admin, usernameOf(user), { ...desired, adopted }, signal)
 }
 
 /** Removes all ACLs and quotas of the user, also adopted ones. */
@@ -125,7 +125,7 @@ export async function dropRights(
   { admin, cluster, signal }: RightsContext,
   username: string,
 ): Promise<void> {
-  await keepRights(admin, username, rightsIn(cluster, [], {}), signal)
+  await reconcileRights(admin, username, rightsIn(cluster, [], {}), signal)
 }
 
 function rightsIn(

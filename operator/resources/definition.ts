@@ -57,7 +57,7 @@ export function deletion(description: string) {
 }
 
 /** For the fields that say which definition a resource declares. */
-export function unchanging(kind: string, ...fields: string[]): Rule[] {
+export function immutableFields(kind: string, ...fields: string[]): Rule[] {
   return fields.map((field) => ({
     cel: `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`,
     message: `${field} cannot change: create another ${kind} instead`,

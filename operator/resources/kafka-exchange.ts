@@ -6,9 +6,9 @@ import {
   columns,
   commonStatus,
   deletion,
+  immutableFields,
   nameLengthMax,
   placeInVhost,
-  unchanging,
   vhostColumn,
 } from './definition.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
@@ -55,7 +55,7 @@ const spec = object(
     }),
     ...deletion('Whether the exchange and its bindings are kept when this resource is deleted.'),
   },
-  { rules: unchanging('KafkaExchange', 'name', 'vhost') },
+  { rules: immutableFields('KafkaExchange', 'name', 'vhost') },
 )
 
 const status = object({

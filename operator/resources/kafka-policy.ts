@@ -5,8 +5,8 @@ import {
   columns,
   commonStatus,
   deletion,
+  immutableFields,
   placeInVhost,
-  unchanging,
   vhostColumn,
 } from './definition.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
@@ -34,7 +34,7 @@ const spec = object(
     }),
     ...deletion('Whether the policy is kept when this resource is deleted.'),
   },
-  { rules: unchanging('KafkaPolicy', 'name', 'vhost', 'operatorPolicy') },
+  { rules: immutableFields('KafkaPolicy', 'name', 'vhost', 'operatorPolicy') },
 )
 
 const status = object({

@@ -7,8 +7,8 @@ import {
   columns,
   commonStatus,
   deletion,
+  immutableFields,
   placeInVhost,
-  unchanging,
   vhostColumn,
 } from './definition.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
@@ -41,7 +41,7 @@ const spec = object(
     deleteIfEmpty: flag({ description: 'With Delete: waits until the queue has no messages.' }),
     deleteIfUnused: flag({ description: 'With Delete: waits until the queue has no consumers.' }),
   },
-  { rules: unchanging('KafkaQueue', 'name', 'vhost') },
+  { rules: immutableFields('KafkaQueue', 'name', 'vhost') },
 )
 
 /** More than a topic or a group has. */

@@ -1,7 +1,7 @@
 // KafkaSchema: a subject of the schema registry, and the schema that it is to have. An edit
 // registers a further version.
 
-import { clusterRef, columns, commonStatus, deletion, unchanging } from './definition.ts'
+import { clusterRef, columns, commonStatus, deletion, immutableFields } from './definition.ts'
 import { defineResource, type ResourceOf } from './resource.ts'
 import { flag, integer, list, object, oneOf, opaque, required, text } from './schema.ts'
 
@@ -50,7 +50,7 @@ const spec = object(
         'stay readable.',
     ),
   },
-  { rules: unchanging('KafkaSchema', 'subject') },
+  { rules: immutableFields('KafkaSchema', 'subject') },
 )
 
 const status = object({

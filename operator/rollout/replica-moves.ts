@@ -55,7 +55,7 @@ export function planReplicas(cluster: ClusterState, topic: string, desired: numb
 
 /**
  * Spreads replicas and leaders evenly over `brokers`, and moves them off those being removed.
- * `internalCopies` is the replication factor of each internal topic, if there are enough brokers.
+ * `internalReplicationFactors` has that of each internal topic, if there are enough brokers.
  * The plan must include it: the controller adds these replicas as well, and would take a smaller
  * number in the plan as a wish to reduce it.
  */
@@ -63,7 +63,7 @@ export function planBalance(
   cluster: ClusterState,
   brokers: readonly number[],
   leaving: readonly number[],
-  internalCopies: ReadonlyMap<string, number>,
+  internalReplicationFactors: ReadonlyMap<string, number>,
 ): ReplicaMoves {
   return plan(cluster, {
     leaving,
@@ -71,7 +71,10 @@ export function planBalance(
     among: brokers,
     isEven: true,
     replicationFactor: ({ topic, replicas }) =>
-      Math.max(replicas.length, Math.min(internalCopies.get(topic) ?? 0, brokers.length)),
+      Math.max(
+        replicas.length,
+        Math.min(internalReplicationFactors.get(topic) ?? 0, brokers.length),
+      ),
   })
 }
 

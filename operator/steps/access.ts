@@ -9,8 +9,8 @@ import { withKindMetadata } from '../desired/template-metadata.ts'
 import { isInvalid, isUnavailable, KubeError } from '../kube/errors.ts'
 import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts'
 import { bad, good } from '../status/conditions.ts'
-import { keepBudget } from './disruption.ts'
-import { keepNodesPolicy } from './network-policies.ts'
+import { reconcileBudget } from './disruption.ts'
+import { reconcileNodesPolicy } from './network-policies.ts'
 import { applyOwn, nameTaken, takenRequeueMs } from './own-objects.ts'
 import { applyRoutes, deleteOtherRoutes } from './routes.ts'
 import type { Pass, Step } from './step.ts'
@@ -24,8 +24,8 @@ export const access: Step = {
   async run(pass) {
     const { nodes } = pass
     const taken: string[] = []
-    const budget = await keepBudget(pass, taken)
-    const policyRefusal = await keepNodesPolicy(pass, taken)
+    const budget = await reconcileBudget(pass, taken)
+    const policyRefusal = await reconcileNodesPolicy(pass, taken)
     await deleteOtherRoutes(pass, (name) => isInUse(pass, pass.services.get(name)))
     const { created, withoutPort, refused } = await applyServices(pass, taken)
     const routed = await applyRoutes(pass, created)

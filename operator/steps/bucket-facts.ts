@@ -13,7 +13,7 @@ import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type BucketReport, whyBucketStays } from './bucket-change.ts'
 
 /** Short, so that a broker that hangs does not delay the repair of pods. */
-const askWithinMs = 5_000
+const requestTimeoutMs = 5_000
 
 export interface BucketFacts extends BucketInputs {
   readonly report: BucketReport
@@ -48,7 +48,7 @@ export async function bucketFacts(source: Source): Promise<BucketFacts> {
 async function ask({ cluster, clusterId, live, admin, signal }: Source): Promise<BucketReport> {
   if ((cluster.spec.bucket ?? cluster.status?.bucket) === undefined) return 'none'
   if (live?.clusterId !== clusterId) return 'unknown'
-  const timeout = AbortSignal.timeout(askWithinMs)
+  const timeout = AbortSignal.timeout(requestTimeoutMs)
   try {
     return (await admin.bucket(AbortSignal.any([signal, timeout]))) ?? 'none'
   } catch (error) {

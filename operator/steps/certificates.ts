@@ -36,7 +36,7 @@ import { type KeyPair, makeAuthority, makeLeaf } from '../pki/issue.ts'
 import { trustStoreFiles } from '../pki/pkcs12.ts'
 import { type CertificateFacts, isPair, readCertificate } from '../pki/read.ts'
 import { bad, good } from '../status/conditions.ts'
-import { takenText } from './own-objects.ts'
+import { conflictText } from './own-objects.ts'
 import { leavingNodes } from './pod-facts.ts'
 import {
   filesFor,
@@ -79,17 +79,17 @@ export const certificates: Step = {
     const windows = pass.cluster.spec.certificates?.windows ?? []
     outcome.problems.push(...windows.flatMap((window) => problemOf(window) ?? []))
     const provided = await providedCertificates(pass, outcome.problems)
-    const cluster = await keepAuthority(pass, 'cluster', outcome, provided.authorities)
-    await keepAuthority(pass, 'clients', outcome)
-    const inner = await keepAuthority(pass, 'nodes', outcome)
-    await keepAuthority(pass, 'operator', outcome)
+    const cluster = await reconcileAuthority(pass, 'cluster', outcome, provided.authorities)
+    await reconcileAuthority(pass, 'clients', outcome)
+    const inner = await reconcileAuthority(pass, 'nodes', outcome)
+    await reconcileAuthority(pass, 'operator', outcome)
     const kept = new Map<ClusterNode, SecretData | null>()
     for (const node of [...pass.nodes, ...leavingNodes(pass)]) {
       const name = podName(pass.cluster.metadata.name, node)
       const identity = { name: `${name}-identity`, hosts: identityHosts(pass.cluster, node) }
-      if (inner !== null) await keepLeaf(pass, inner, { node, ...identity }, outcome)
+      if (inner !== null) await reconcileLeaf(pass, inner, { node, ...identity }, outcome)
       const shown = { name: `${name}-tls`, hosts: shownHosts(pass, node), given: provided }
-      kept.set(node, cluster && (await keepLeaf(pass, cluster, { node, ...shown }, outcome)))
+      kept.set(node, cluster && (await reconcileLeaf(pass, cluster, { node, ...shown }, outcome)))
     }
     const { problems, waiting } = outcome
     if (problems.length > 0) {
@@ -126,7 +126,7 @@ function isWindowOpen({ cluster, nowMs }: Pass): boolean {
 }
 
 /** Returns the authority that signs now; null if there is none, with the reason in `outcome`. */
-async function keepAuthority(
+async function reconcileAuthority(
   pass: Pass,
   role: Role,
   outcome: Outcome,
@@ -140,11 +140,11 @@ async function keepAuthority(
   const keys = await client.get<Secret>(kinds.secret, namespace, keysName, signal)
   const bundle = await client.get<Secret>(kinds.secret, namespace, bundleName(pass, role), signal)
   if (bundle !== null && !(await isOurs(pass, bundle))) {
-    outcome.problems.push(takenText(cluster, kinds.secret, bundle))
+    outcome.problems.push(conflictText(cluster, kinds.secret, bundle))
     return null
   }
   if (generate && keys !== null && !(await isOurs(pass, keys))) {
-    outcome.problems.push(takenText(cluster, kinds.secret, keys))
+    outcome.problems.push(conflictText(cluster, kinds.secret, keys))
     return null
   }
   const before = keys === null ? null : decoded(keys.data)
@@ -155,7 +155,7 @@ async function keepAuthority(
     outcome.problems.push(`Secret ${keysName} with the given authority is not there`)
     return null
   }
-  const trusted = await keepBundle(pass, role, withTrusted(now, others), bundle)
+  const trusted = await reconcileBundle(pass, role, withTrusted(now, others), bundle)
   const facts = readCertificate(now['ca.crt'])
   const { 'ca.crt': certificate = '', 'ca.key': key = '' } = now
   if (facts === null || !isPair(facts, key)) {
@@ -168,7 +168,7 @@ async function keepAuthority(
 }
 
 /** Writes the trusted certificates, with the time from which on they are distributed. */
-async function keepBundle(
+async function reconcileBundle(
   pass: Pass,
   role: Role,
   keys: SecretData,
@@ -286,7 +286,7 @@ interface LeafRequest {
 }
 
 /** Returns what the Secret has; null after a problem. */
-async function keepLeaf(
+async function reconcileLeaf(
   pass: Pass,
   signer: Signer,
   request: LeafRequest,
@@ -296,7 +296,7 @@ async function keepLeaf(
   const { node, name } = request
   const present = await client.get<Secret>(kinds.secret, cluster.metadata.namespace, name, signal)
   if (present !== null && !(await isOurs(pass, present))) {
-    problems.push(takenText(cluster, kinds.secret, present))
+    problems.push(conflictText(cluster, kinds.secret, present))
     return null
   }
   let data: SecretData | null

@@ -3,7 +3,7 @@
 // after the user and deleted last, so its presence shows that cleanup is not finished.
 
 import { formatProperties } from '@samsa/broker/config/properties'
-import { keepRights } from '../cluster/keep-rights.ts'
+import { reconcileRights } from '../cluster/reconcile-rights.ts'
 import {
   configFile,
   consoleDeployment,
@@ -22,9 +22,9 @@ import { type KubeObject, kinds, type Secret } from '../kube/objects.ts'
 import { decoded, encoded } from '../pki/authority.ts'
 import { digestOf, randomSecret, scramCredential } from '../pki/password.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
-import { keepPolicy } from './network-policies.ts'
-import { applyOwn, isOwn, nameTaken, takenRequeueMs, takenText } from './own-objects.ts'
-import { keepConsoleAccount } from './service-account.ts'
+import { reconcilePolicy } from './network-policies.ts'
+import { applyOwn, conflictText, isOwn, nameTaken, takenRequeueMs } from './own-objects.ts'
+import { reconcileConsoleAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
 /** Annotation of the console's Secret: a digest of the password last sent to the brokers. */
@@ -48,7 +48,7 @@ export const webConsole: Step = {
     const present = await client.get<Secret>(kinds.secret, namespace, name, signal)
     if (cluster.spec.console === undefined) return takeAway(pass, present)
     if (present !== null && !isOwn(cluster, present)) {
-      const finding = bad(nameTaken, takenText(cluster, kinds.secret, present))
+      const finding = bad(nameTaken, conflictText(cluster, kinds.secret, present))
       return { finding, requeueAfterMs: takenRequeueMs }
     }
     const listener = consoleListener(cluster)
@@ -64,7 +64,7 @@ export const webConsole: Step = {
         requeueAfterMs,
       }
     }
-    const user = await keepUser(pass, listener, present)
+    const user = await reconcileUser(pass, listener, present)
     if (user === null) {
       return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), requeueAfterMs }
     }
@@ -78,7 +78,7 @@ export const webConsole: Step = {
     const annotations = user.applied === null ? {} : { [appliedAnnotation]: user.applied }
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, annotations } }
     await client.apply(kinds.secret, { ...secret, data: encoded(data) } as Secret, signal)
-    return keepPods(pass, listener, digestOf(JSON.stringify(data)))
+    return reconcilePods(pass, listener, digestOf(JSON.stringify(data)))
   },
 }
 
@@ -105,7 +105,7 @@ interface User {
 }
 
 /** Creates, updates or removes the console's user. Null if that must wait for the brokers. */
-async function keepUser(
+async function reconcileUser(
   pass: Pass,
   listener: Listener,
   present: Secret | null,
@@ -138,7 +138,7 @@ async function keepUser(
   }))
   const hasAuthorizer = cluster.spec.authorization !== undefined
   const desired = { acls: hasAuthorizer ? acls : null, quotas: {} }
-  await keepRights(admin, consoleUser, desired, signal)
+  await reconcileRights(admin, consoleUser, desired, signal)
   return { password, applied }
 }
 
@@ -148,15 +148,15 @@ async function dropUser({ cluster, live, admin, signal }: Pass): Promise<boolean
   const remove = await admin.scramOf(consoleUser, signal)
   if (remove.length > 0) await admin.alterScram(consoleUser, { set: [], remove }, signal)
   const hasAuthorizer = cluster.spec.authorization !== undefined
-  await keepRights(admin, consoleUser, { acls: hasAuthorizer ? [] : null, quotas: {} }, signal)
+  await reconcileRights(admin, consoleUser, { acls: hasAuthorizer ? [] : null, quotas: {} }, signal)
   return true
 }
 
-async function keepPods(pass: Pass, listener: Listener, digest: string): Promise<StepResult> {
+async function reconcilePods(pass: Pass, listener: Listener, digest: string): Promise<StepResult> {
   const { cluster, image } = pass
   const taken: string[] = []
-  const account = await keepConsoleAccount(pass, taken)
-  const refusal = await keepPolicy(pass, consolePolicy(cluster, listener), taken)
+  const account = await reconcileConsoleAccount(pass, taken)
+  const refusal = await reconcilePolicy(pass, consolePolicy(cluster, listener), taken)
   const status = { console: { url: consoleUrl(cluster, listener) } }
   if (refusal !== null)
     return { finding: bad('Refused', refusal), requeueAfterMs: takenRequeueMs, status }

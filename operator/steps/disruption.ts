@@ -60,7 +60,7 @@ export interface KeptBudget {
   readonly refusal: string | null
 }
 
-export async function keepBudget(pass: Pass, taken: string[]): Promise<KeptBudget> {
+export async function reconcileBudget(pass: Pass, taken: string[]): Promise<KeptBudget> {
   const { minAvailable, blockedBy } = disruptionOf(pass)
   const refusal = await applyBudget(pass, minAvailable, taken)
   return { requeueAfterMs: blockedBy.length > 0 ? untilOpen(pass) : openRequeueMs, refusal }

@@ -7,13 +7,13 @@ import { viewOf } from '../observe/pods.ts'
 import type { Pass } from './step.ts'
 
 /** Short, because the repair of pods comes later in the pass. */
-const askWithinMs = 2_000
+const requestTimeoutMs = 2_000
 
 export async function emptyControllers(pass: Pass): Promise<ReadonlySet<number>> {
   const { reached, pods, live, clusterId, admin } = pass
   const empty = new Set<number>()
   if (live !== null || clusterId === null) return empty
-  const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(askWithinMs)])
+  const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(requestTimeoutMs)])
   const ask = async (id: number) => {
     const pod = pods.get(id)
     const host = pod?.status?.podIP

@@ -9,7 +9,7 @@ import { type KubeObject, kinds, type Secret } from '../kube/objects.ts'
 import { encoded } from '../pki/authority.ts'
 import { randomSecret } from '../pki/password.ts'
 import { bad, good } from '../status/conditions.ts'
-import { applyOwn, currentName, isOwn, nameTaken, takenText } from './own-objects.ts'
+import { applyOwn, conflictText, currentName, isOwn, nameTaken } from './own-objects.ts'
 import type { Pass, Step } from './step.ts'
 
 const requeueAfterMs = 60_000
@@ -18,7 +18,7 @@ export const monitoring: Step = {
   condition: 'MonitoringReady',
   async run(pass) {
     const { cluster } = pass
-    const tokenTaken = await keepToken(pass)
+    const tokenTaken = await reconcileToken(pass)
     if (tokenTaken !== null) return { finding: bad('SecretTaken', tokenTaken), requeueAfterMs }
     const isRequested = cluster.spec.metrics?.podMonitor ?? false
     const wasThere = cluster.status?.conditions?.some(
@@ -46,14 +46,14 @@ export const monitoring: Step = {
  * Creates the token once; to replace it, users delete or edit the Secret. Returns a message if a
  * foreign Secret has the same name; otherwise null.
  */
-async function keepToken({ cluster, client, signal }: Pass): Promise<string | null> {
+async function reconcileToken({ cluster, client, signal }: Pass): Promise<string | null> {
   if (!needsToken(cluster)) return null
   const name = metricsSecretName(cluster)
   const { namespace } = cluster.metadata
   const present = await client.get<Secret>(kinds.secret, namespace, name, signal)
   if (present !== null && isOwnedBy(cluster, present)) return null
   if (present !== null && !isOwn(cluster, present)) {
-    return takenText(cluster, kinds.secret, present)
+    return conflictText(cluster, kinds.secret, present)
   }
   const data = present?.data ?? encoded({ [tokenKey]: randomSecret() })
   const metadata = ownedMetadata(cluster, name, clusterLabels(cluster))

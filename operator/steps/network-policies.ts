@@ -9,17 +9,17 @@ import { applyOwn, currentName } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
 /** Returns why Kubernetes refuses the policy; null if it does not. */
-export async function keepNodesPolicy(pass: Pass, taken: string[]): Promise<string | null> {
+export async function reconcileNodesPolicy(pass: Pass, taken: string[]): Promise<string | null> {
   const { cluster, client, signal } = pass
   const name = await currentName(pass, kinds.networkPolicy)
-  const refusal = await keepPolicy(pass, nodesPolicy(cluster, name), taken)
+  const refusal = await reconcilePolicy(pass, nodesPolicy(cluster, name), taken)
   if (refusal === null) return null
   const present = await client.get(kinds.networkPolicy, cluster.metadata.namespace, name, signal)
-  if (present === null) await keepPolicy(pass, nodesPolicy(cluster, name, true), taken)
+  if (present === null) await reconcilePolicy(pass, nodesPolicy(cluster, name, true), taken)
   return refusal
 }
 
-export async function keepPolicy(
+export async function reconcilePolicy(
   pass: Pass,
   policy: KubeObject,
   taken: string[],

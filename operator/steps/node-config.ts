@@ -60,10 +60,10 @@ export function checkConfig(pass: Pass): ConfigVerdict {
   const ignored = new Set<string>()
   const tooSmall = memoryProblemOf(pass)
   if (tooSmall !== null) return { problem: tooSmall, ignored: [] }
-  const isPlain =
+  const isPlainObject =
     (cluster.spec.config ?? cluster.spec.bucket) === undefined &&
     listenersOf(cluster).every((one) => isKafka(one) && one.proxyProtocol === undefined)
-  for (const node of isPlain ? [] : checkedSamples(pass)) {
+  for (const node of isPlainObject ? [] : checkedSamples(pass)) {
     const { text, overrides: configured } = nodeProperties(pass, node)
     const overrides = configured.map((setting) => setting.replaceAll(hostPlaceholder, '127.0.0.1'))
     try {

@@ -19,14 +19,14 @@ export function isOwn(cluster: KafkaCluster, present: KubeObject): boolean {
 }
 
 /** Owned by a deleted cluster of the same name: Kubernetes will delete it. */
-export function isOfFormer({ metadata }: KafkaCluster, present: KubeObject): boolean {
+export function belongsToFormerCluster({ metadata }: KafkaCluster, present: KubeObject): boolean {
   const { ownerReferences = [] } = present.metadata
   return ownerReferences.some(({ kind, name }) => kind === 'KafkaCluster' && name === metadata.name)
 }
 
-export function takenText(cluster: KafkaCluster, { kind }: Kind, present: KubeObject): string {
+export function conflictText(cluster: KafkaCluster, { kind }: Kind, present: KubeObject): string {
   const { name } = present.metadata
-  if (isOfFormer(cluster, present)) {
+  if (belongsToFormerCluster(cluster, present)) {
     return `${kind} ${name} is still going with a deleted cluster of this name`
   }
   return (
@@ -45,7 +45,7 @@ export async function applyOwn<T extends KubeObject>(
   const { namespace, name } = object.metadata
   const present = await client.get(kind, namespace, name, signal)
   if (present !== null && !isOwn(cluster, present)) {
-    taken.push(takenText(cluster, kind, present))
+    taken.push(conflictText(cluster, kind, present))
     return null
   }
   return client.apply<T>(kind, withKindMetadata(cluster, object), signal)

@@ -19,10 +19,10 @@ import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { deleteAbandonedPods, deleteEndedPods, forceDeleteLostPods } from './lost-pods.ts'
 import { nodesLosingVolumes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig, memoryProblemOf } from './node-config.ts'
-import { applyOwn, nameTaken, takenRequeueMs, takenText } from './own-objects.ts'
+import { applyOwn, conflictText, nameTaken, takenRequeueMs } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
 import { recoverIfRequested } from './recovery.ts'
-import { keepServiceAccount } from './service-account.ts'
+import { reconcileServiceAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 import { followTemplate } from './template-metadata.ts'
 import { replaceable, unknownFields } from './try-pods.ts'
@@ -47,15 +47,15 @@ export const pods: Step = {
     }
     const taken: string[] = []
     const refused: string[] = []
-    const account = await keepServiceAccount(pass, { taken, refused })
+    const account = await reconcileServiceAccount(pass, { taken, refused })
     const facts = [...pass.nodes, ...leavingNodes(pass)].map((node) =>
       podFacts(pass, node, account ?? { name: prefixOf(pass.cluster), pullSecrets: [] }),
     )
     const { problem } = checkConfig(pass)
     // A node needs its ServiceAccount and configuration to start.
-    const unconfigured = await keepConfigs(pass, facts, { isValid: problem === null, taken })
+    const unconfigured = await reconcileConfigs(pass, facts, { isValid: problem === null, taken })
     if (account === null) for (const { node } of facts) unconfigured.add(node.id)
-    refused.push(...(await unknownFields(pass, facts)), ...(await keepMetadata(pass)))
+    refused.push(...(await unknownFields(pass, facts)), ...(await reconcileMetadata(pass)))
     const desired = new Set(pass.nodes.map(({ id }) => id))
     const nodes = facts
       .filter(({ node }) => desired.has(node.id))
@@ -111,7 +111,7 @@ export const pods: Step = {
  * Returns the nodes that have no configuration. An invalid one is not written: a container that
  * restarts would read it.
  */
-async function keepConfigs(
+async function reconcileConfigs(
   pass: Pass,
   facts: readonly PodFacts[],
   { isValid, taken }: { readonly isValid: boolean; readonly taken: string[] },
@@ -131,7 +131,7 @@ async function keepConfigs(
 }
 
 /** Returns why Kubernetes refuses the labels and annotations that need no restart. */
-async function keepMetadata(pass: Pass): Promise<string[]> {
+async function reconcileMetadata(pass: Pass): Promise<string[]> {
   for (const { id, pool } of pass.nodes) {
     const present = pass.pods.get(id)
     if (present === undefined) continue
@@ -264,7 +264,7 @@ async function createPod(
     const present = await client.get(kinds.pod, namespace, name, signal)
     // The conflicting pod is ours, or gone already; the next pass handles it.
     if (present === null || isOwnedBy(cluster, present)) return null
-    problems.taken.push(takenText(cluster, kinds.pod, present))
+    problems.taken.push(conflictText(cluster, kinds.pod, present))
   }
   return null
 }

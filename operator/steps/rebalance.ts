@@ -3,7 +3,7 @@
 // added. Until the list is updated the step plans again, and the plan for a balanced cluster is
 // empty.
 
-import { coreTopicCopies } from '@samsa/broker/config/tables/internal-topics'
+import { coreReplicaTargets } from '@samsa/broker/config/tables/internal-topics'
 import { catalog } from '@samsa/broker/features/table'
 import type { ClusterFacts } from '../cluster/admin.ts'
 import { configTexts } from '../config-texts.ts'
@@ -68,7 +68,7 @@ function absentOf(live: ClusterFacts, added: readonly number[]): number[] {
 
 function planOf(pass: Pass, live: ClusterFacts): ReplicaMoves {
   const leaving = pass.surplus.map(({ id }) => id)
-  const copies = internalCopies(configTexts(pass.cluster.spec.config))
+  const copies = internalReplicationFactors(configTexts(pass.cluster.spec.config))
   return planBalance(withMachines(pass, live), demandOf(pass).brokers, leaving, copies)
 }
 
@@ -112,8 +112,10 @@ async function spread(
 }
 
 /** Replication factors of internal topics, as the controller derives them from the config. */
-function internalCopies(config: Pass['cluster']['spec']['config'] = {}): Map<string, number> {
+function internalReplicationFactors(
+  config: Pass['cluster']['spec']['config'] = {},
+): Map<string, number> {
   const number = (name: string) => Number(config[name] ?? catalog.definitionOf(name)?.default)
-  const copies = coreTopicCopies({ number })
+  const copies = coreReplicaTargets({ number })
   return new Map(copies.map(({ topic, replicationFactor }) => [topic, replicationFactor]))
 }

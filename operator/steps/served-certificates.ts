@@ -17,7 +17,7 @@ import type { Pass } from './step.ts'
 export const notServed = 'CertificateNotServed'
 
 /** Short, because the repair of pods comes later in the pass. */
-const askWithinMs = 2_000
+const requestTimeoutMs = 2_000
 /** The kubelet may see the change of the pod before that of the Secret. */
 const remindEveryMs = 5_000
 
@@ -38,7 +38,7 @@ export async function unservedBy(
   const isKnown = pod.metadata.annotations?.[annotationKeys.servedNames] === hash
   if (isKnown || !isToBeAsked(pass, node, pod)) return null
 
-  const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(askWithinMs)])
+  const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(requestTimeoutMs)])
   const served = await pass.admin.servedCertificates({ host, port: ports.http }, signal)
   // A listener that is missing in the answer is one of a release before 0.4.0, which cannot tell.
   const behind = desired.find(({ name, certificate: { fingerprint256 } }) => {

@@ -8,7 +8,7 @@ import type { Account } from '../desired/pods.ts'
 import { withTemplate } from '../desired/template.ts'
 import { isInvalid } from '../kube/errors.ts'
 import { type KubeObject, kinds } from '../kube/objects.ts'
-import { applyOwn, isOfFormer, isOwn, takenText } from './own-objects.ts'
+import { applyOwn, belongsToFormerCluster, conflictText, isOwn } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
 interface ServiceAccount extends KubeObject {
@@ -16,7 +16,7 @@ interface ServiceAccount extends KubeObject {
 }
 
 /** Null if there is none to use; the reason is added to `taken` or `refused`. */
-export async function keepServiceAccount(
+export async function reconcileServiceAccount(
   pass: Pass,
   { taken, refused }: { readonly taken: string[]; readonly refused: string[] },
 ): Promise<Account | null> {
@@ -24,7 +24,7 @@ export async function keepServiceAccount(
   const other = suffixedName(cluster)
   // Pods keep the name that they use: changing it back would replace all of them.
   const isMoved = [...pods.values()].some(({ spec }) => spec?.serviceAccountName === other)
-  const inTheWay: string[] = []
+  const conflicts: string[] = []
   for (const name of new Set(isMoved ? [other] : [prefixOf(cluster), other])) {
     const { namespace } = cluster.metadata
     const present = await client.get<ServiceAccount>(kinds.serviceAccount, namespace, name, signal)
@@ -41,21 +41,24 @@ export async function keepServiceAccount(
         })
       return created && accountOf(created)
     }
-    inTheWay.push(takenText(cluster, kinds.serviceAccount, present))
+    conflicts.push(conflictText(cluster, kinds.serviceAccount, present))
     // Wait until it is deleted: a cloud may have granted rights to that name.
-    if (isOfFormer(cluster, present)) break
+    if (belongsToFormerCluster(cluster, present)) break
   }
-  taken.push(...inTheWay)
+  taken.push(...conflicts)
   return null
 }
 
 /** The console shares the nodes' account unless that has a role: the bucket knows no ACLs. */
-export async function keepConsoleAccount(pass: Pass, taken: string[]): Promise<Account | null> {
+export async function reconcileConsoleAccount(
+  pass: Pass,
+  taken: string[],
+): Promise<Account | null> {
   const { cluster } = pass
   const { bucket, template } = cluster.spec
   const hasBucket = (bucket ?? cluster.status?.bucket) !== undefined
   const mayHaveRole = template?.serviceAccount !== undefined || (hasBucket && !bucket?.credentials)
-  if (!mayHaveRole) return keepServiceAccount(pass, { taken, refused: taken })
+  if (!mayHaveRole) return reconcileServiceAccount(pass, { taken, refused: taken })
   const desired = serviceAccount(cluster, consoleName(cluster))
   const created = await applyOwn<ServiceAccount>(pass, kinds.serviceAccount, desired, taken)
   return created && accountOf(created)

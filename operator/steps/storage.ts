@@ -48,7 +48,7 @@ export const storage: Step = {
       const message = `volumes of different clusters: ${ids.join(', ')}; take the foreign ones away`
       outcome.problems.push(message)
     }
-    for (const node of pass.nodes) await keepVolumes(pass, node, outcome)
+    for (const node of pass.nodes) await reconcileVolumes(pass, node, outcome)
     await disownSurplus(pass)
     const kept = whyNotAbandoned(pass)
     if (kept !== null) await warn(pass, 'NotAbandoned', kept)
@@ -101,7 +101,7 @@ function clusterIdOn({ cluster, clusterId, live, pods }: Pass, node: ClusterNode
   return isFounding || viewOf(pods.get(node.id)).state === 'ready' ? clusterId : null
 }
 
-async function keepVolumes(pass: Pass, node: ClusterNode, outcome: Outcome): Promise<void> {
+async function reconcileVolumes(pass: Pass, node: ClusterNode, outcome: Outcome): Promise<void> {
   const template = node.pool.template?.persistentVolumeClaim
   for (const desired of volumeClaims(pass.cluster, node, clusterIdOn(pass, node))) {
     const present = pass.claims.find(({ metadata }) => metadata.name === desired.metadata.name)
@@ -109,7 +109,7 @@ async function keepVolumes(pass: Pass, node: ClusterNode, outcome: Outcome): Pro
       if (present === undefined) await makeOrAdopt(pass, desired, template, outcome)
       else if (isBeingDeleted(present)) outcome.growing.push(terminatingText(present))
       else {
-        await keepVolume(pass, desired, present, outcome)
+        await reconcileVolume(pass, desired, present, outcome)
         const problem = await followTemplate(pass, kinds.volumeClaim, present, template)
         if (problem !== null) outcome.problems.push(problem)
       }
@@ -166,7 +166,7 @@ async function makeOrAdopt(
   await events.record(cluster, { type: 'Normal', reason: 'VolumeAdopted', action: 'Adopt', note })
 }
 
-async function keepVolume(
+async function reconcileVolume(
   pass: Pass,
   desired: KubeObject,
   present: VolumeClaim,
@@ -174,7 +174,7 @@ async function keepVolume(
 ): Promise<void> {
   const { name } = present.metadata
   if (present.status?.phase === 'Lost') outcome.problems.push(`${name}: its volume is lost`)
-  await keepMetadata(pass.client, pass.cluster, desired, present, pass.signal)
+  await reconcileMetadata(pass.client, pass.cluster, desired, present, pass.signal)
   await grow(pass, desired, present, outcome)
 }
 
@@ -215,7 +215,7 @@ async function grow(
 }
 
 /** Adds the annotations that the claim lacks, and sets its owner by the deletion policy. */
-async function keepMetadata(
+async function reconcileMetadata(
   client: Pass['client'],
   cluster: Pass['cluster'],
   desired: KubeObject,

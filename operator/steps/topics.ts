@@ -2,7 +2,7 @@
 // deletes a topic: removing a line from the spec must not destroy records. Another number of
 // replicas is only reported.
 
-import { keepTopic } from '../cluster/keep-topic.ts'
+import { syncTopic } from '../cluster/sync-topic.ts'
 import { deletingRecords, topicLost } from '../kube/event-recorder.ts'
 import { bad, good } from '../status/conditions.ts'
 import type { Step } from './step.ts'
@@ -24,7 +24,7 @@ export const topics: Step = {
     const known = []
     for (const topic of desired) {
       const before = cluster.status?.topics?.find(({ name }) => name === topic.name)
-      const outcome = await keepTopic(keeper, topic, before ?? {})
+      const outcome = await syncTopic(keeper, topic, before ?? {})
       known.push({ name: topic.name, ...outcome.known })
       if (outcome.loss !== null) await events.record(cluster, topicLost(outcome.loss))
       if (outcome.problem !== null) problems.push(`${topic.name}: ${outcome.problem}`)

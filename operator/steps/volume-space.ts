@@ -9,7 +9,7 @@ import { bad, type Finding, good, unknown } from '../status/conditions.ts'
 import type { Pass } from './step.ts'
 
 /** Short, so that a broker that hangs does not delay the repair of pods. */
-const askWithinMs = 5_000
+const requestTimeoutMs = 5_000
 const growthFactor = 1.5
 /** A file system has a little less than its volume; with much less it has not been resized yet. */
 const resizedFractionMin = 0.8
@@ -28,7 +28,7 @@ export async function volumeSpace(pass: Pass): Promise<VolumeSpace[]> {
   const { cluster, reached, live, admin } = pass
   const running = (live?.brokers ?? []).filter(({ isFenced }) => !isFenced).map(({ id }) => id)
   if (running.length === 0) return []
-  const timeout = AbortSignal.timeout(askWithinMs)
+  const timeout = AbortSignal.timeout(requestTimeoutMs)
   const found = await admin
     .disks(running, AbortSignal.any([pass.signal, timeout]))
     .catch((error: unknown) => {

@@ -3,7 +3,7 @@
 
 import { parseJaas } from '@samsa/broker/config/jaas'
 import { ConfigError } from '@samsa/broker/config/value'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 
 /** Our fields, which are those of v1beta2, with their names in JAAS. */
 const jaasNames = {
@@ -19,7 +19,7 @@ const jaasNames = {
 const harmless = /timeout|retr(y|ies)|metrics|fail\.?fast|header|pause|enablePlain|^unsecured/i
 
 /** Undefined if it has no counterpart. */
-export function authenticationOf(fields: Fields): Plain | undefined {
+export function authenticationOf(fields: Fields): PlainObject | undefined {
   const type = fields.text('type')
   if (type === 'tls' || type === 'scram-sha-512') return { type }
   if (type === 'custom') return customOauthOf(fields)
@@ -33,7 +33,7 @@ export function authenticationOf(fields: Fields): Plain | undefined {
   return compact({ ...oauth, ...session, tlsTrustedCertificates })
 }
 
-function customOauthOf(fields: Fields): Plain | undefined {
+function customOauthOf(fields: Fields): PlainObject | undefined {
   const config = fields.part('listenerConfig')
   const handler = config.text('oauthbearer.sasl.server.callback.handler.class')
   const mechanisms = config.text('sasl.enabled.mechanisms')?.toUpperCase() ?? ''

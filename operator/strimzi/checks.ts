@@ -12,9 +12,9 @@ import { type KafkaTopic, kafkaTopic } from '../resources/kafka-topic.ts'
 import { kafkaUser } from '../resources/kafka-user.ts'
 import { schemaProblems } from '../resources/schema-problems.ts'
 import { memoryProblem } from '../steps/memory-limit.ts'
-import type { Plain } from './fields.ts'
+import type { PlainObject } from './fields.ts'
 
-export function clusterProblems(resource: Plain): string[] {
+export function clusterProblems(resource: PlainObject): string[] {
   const problems = schemaProblems(kafkaCluster.spec, resource['spec'] ?? {}, 'spec')
   if (problems.length > 0) return problems
   // It lacks only defaults and what the API server adds to its metadata.
@@ -77,7 +77,7 @@ function configProblem(cluster: KafkaCluster, nodes: readonly ClusterNode[]): st
   }
 }
 
-export function topicProblems(resource: Plain): string[] {
+export function topicProblems(resource: PlainObject): string[] {
   const problems = schemaProblems(kafkaTopic.spec, resource['spec'], 'spec')
   if (problems.length > 0) return problems
   const { config, replicas } = resource['spec'] as KafkaTopic['spec']
@@ -85,6 +85,6 @@ export function topicProblems(resource: Plain): string[] {
   return isAbove ? ['min.insync.replicas is above replicas'] : []
 }
 
-export function userProblems(resource: Plain): string[] {
+export function userProblems(resource: PlainObject): string[] {
   return schemaProblems(kafkaUser.spec, resource['spec'], 'spec')
 }

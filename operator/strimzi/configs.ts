@@ -5,17 +5,17 @@ import { topicConfigs } from '@samsa/broker/config/topic-configs'
 import { ConfigError } from '@samsa/broker/config/value'
 import { catalog } from '@samsa/broker/features/table'
 import { forbiddenPrefixes } from '../resources/kafka-cluster.ts'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 
 const protective = /^(ssl|sasl|listener)\.|authoriz|principal|policy\.class|quota|remote\..*enable/
 
-export function brokerConfigOf(config: Fields): Plain | undefined {
+export function brokerConfigOf(config: Fields): PlainObject | undefined {
   const isOperators = (key: string) =>
     [...forbiddenPrefixes, 'config.providers'].some((prefix) => key.startsWith(prefix))
   return configOf(config, (key) => (isOperators(key) ? undefined : catalog.definitionOf(key)))
 }
 
-export function topicConfigOf(config: Fields): Plain | undefined {
+export function topicConfigOf(config: Fields): PlainObject | undefined {
   return configOf(config, (key) => topicConfigs.get(key))
 }
 

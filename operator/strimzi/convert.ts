@@ -3,13 +3,13 @@
 
 import { clusterProblems, topicProblems, userProblems } from './checks.ts'
 import { convertTopic, convertUser } from './entities.ts'
-import type { Finding, Plain } from './fields.ts'
+import type { Finding, PlainObject } from './fields.ts'
 import { convertKafka } from './kafka.ts'
 import { type Choices, Sources } from './sources.ts'
 
 export interface Conversion {
-  readonly resources: readonly Plain[]
-  readonly secrets: readonly Plain[]
+  readonly resources: readonly PlainObject[]
+  readonly secrets: readonly PlainObject[]
   readonly findings: readonly Finding[]
 }
 
@@ -19,10 +19,10 @@ const kinds = [
   { kind: 'KafkaUser', convert: convertUser, problemsOf: userProblems },
 ]
 
-export function convertStrimzi(objects: readonly Plain[], choices: Choices): Conversion {
+export function convertStrimzi(objects: readonly PlainObject[], choices: Choices): Conversion {
   const sources = new Sources(objects, choices)
-  const resources: Plain[] = []
-  const secrets: Plain[] = []
+  const resources: PlainObject[] = []
+  const secrets: PlainObject[] = []
   for (const { kind, convert, problemsOf } of kinds) {
     for (const source of sources.ofKind(kind)) {
       const [resource, ...own] = convert(source, sources)

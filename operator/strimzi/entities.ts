@@ -2,12 +2,12 @@
 
 import { catalog } from '@samsa/broker/features/table'
 import { topicConfigOf } from './configs.ts'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 import { resourceOf, templateOf } from './metadata.ts'
 import { userSecretOf } from './secrets.ts'
 import type { Source, Sources } from './sources.ts'
 
-export function convertTopic(source: Source, sources: Sources): Plain[] {
+export function convertTopic(source: Source, sources: Sources): PlainObject[] {
   const { name, spec, root } = source
   const topicName = spec.text('topicName') ?? name
   if (
@@ -29,7 +29,7 @@ export function convertTopic(source: Source, sources: Sources): Plain[] {
 }
 
 /** The KafkaUser, then its Secret. */
-export function convertUser(source: Source, sources: Sources): Plain[] {
+export function convertUser(source: Source, sources: Sources): PlainObject[] {
   const { name, spec, root } = source
   const kafka = sources.kafkaOf(source)?.spec
   const prefix = kafka?.part('entityOperator').part('userOperator').text('secretPrefix') ?? ''
@@ -56,7 +56,7 @@ export function convertUser(source: Source, sources: Sources): Plain[] {
   return [user, ...(hasSecret && !isExternal ? userSecretOf(source, formerSecret, sources) : [])]
 }
 
-function credentialsOf(fields: Fields, kafka: Fields | undefined): Plain {
+function credentialsOf(fields: Fields, kafka: Fields | undefined): PlainObject {
   const type = fields.text('type')
   if (type === 'tls-external') {
     const text = 'becomes tls: the operator also issues a certificate of this name, in a Secret'
@@ -72,7 +72,7 @@ function credentialsOf(fields: Fields, kafka: Fields | undefined): Plain {
   return { type: 'tls', ...kafka?.part('clientsCa').copy(...days), ...fields.copy(...days) }
 }
 
-function aclOf(fields: Fields): Plain {
+function aclOf(fields: Fields): PlainObject {
   const single = fields.has('operations') ? undefined : fields.text('operation')
   return {
     resource: fields.part('resource').copy('type', 'name', 'patternType'),
@@ -81,7 +81,7 @@ function aclOf(fields: Fields): Plain {
   }
 }
 
-function clusterRefOf(source: Source, sources: Sources): Plain {
+function clusterRefOf(source: Source, sources: Sources): PlainObject {
   const name = `${source.cluster}${sources.choices.suffix}`
   const namespace = sources.kafkaOf(source)?.namespace ?? source.namespace
   return namespace === source.namespace ? { name } : { name, namespace }

@@ -1,7 +1,7 @@
 // A part of one of Strimzi's resources that remembers which of its fields were read. Whatever the
 // conversion does not read is reported, so no field is lost in silence, not even a future one.
 
-export type Plain = Readonly<Record<string, unknown>>
+export type PlainObject = Readonly<Record<string, unknown>>
 
 /** `error` prevents any output; `less safe` does unless the user accepts it. */
 export type Level = 'error' | 'less safe' | 'left out' | 'note'
@@ -28,12 +28,12 @@ const protections: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-export function isPlain(value: unknown): value is Plain {
+export function isPlainObject(value: unknown): value is PlainObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** Without undefined values and empty lists; undefined if nothing is left. */
-export function compact(fields: Plain): Plain | undefined {
+export function compact(fields: PlainObject): PlainObject | undefined {
   const kept = Object.entries(fields).filter(
     ([, value]) => value !== undefined && !(Array.isArray(value) && value.length === 0),
   )
@@ -52,10 +52,10 @@ export class Fields {
   constructor(value: unknown, report: Report, path = '') {
     this.#path = path
     this.#report = report
-    const entries = isPlain(value) ? Object.entries(value) : []
+    const entries = isPlainObject(value) ? Object.entries(value) : []
     // Kubernetes drops a field that is null.
     this.#values = new Map(entries.filter(([, one]) => one !== null))
-    if (value !== undefined && !isPlain(value)) this.report('error', '', 'must be a mapping')
+    if (value !== undefined && !isPlainObject(value)) this.report('error', '', 'must be a mapping')
   }
 
   get keys(): string[] {
@@ -73,7 +73,7 @@ export class Fields {
   }
 
   /** Fields that keep their names and values. */
-  copy(...keys: readonly string[]): Plain {
+  copy(...keys: readonly string[]): PlainObject {
     return compact(Object.fromEntries(keys.map((key) => [key, this.take(key)]))) ?? {}
   }
 

@@ -2,7 +2,7 @@
 
 import { problemOf } from '../desired/windows.ts'
 import { brokerConfigOf } from './configs.ts'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 import { listenerOf } from './listeners.ts'
 import { resourceOf, templateOf } from './metadata.ts'
 import { poolsOf } from './pools.ts'
@@ -11,7 +11,7 @@ import { type Source, type Sources, watchedNamespace } from './sources.ts'
 import { tieringOf } from './tiered-storage.ts'
 
 /** The KafkaCluster, then its Secrets. */
-export function convertKafka(source: Source, sources: Sources): Plain[] {
+export function convertKafka(source: Source, sources: Sources): PlainObject[] {
   const { spec, root } = source
   const { suffix } = sources.choices
   const kafka = spec.part('kafka')
@@ -49,7 +49,7 @@ export function convertKafka(source: Source, sources: Sources): Plain[] {
 }
 
 /** Any authorizer becomes ACLs, which deny what they do not allow. */
-function authorizationOf(kafka: Fields): Plain {
+function authorizationOf(kafka: Fields): PlainObject {
   const configured = kafka.part('authorization')
   const superUsers = configured.texts('superUsers').map((name) => `User:${name}`)
   if (configured.text('type') !== 'simple') {
@@ -89,7 +89,7 @@ function namespacesOf(kafka: Source): string[] {
 }
 
 /** Strimzi's are Quartz expressions of every second in which a window is open, in UTC. */
-function windowsOf(spec: Fields): Plain[] {
+function windowsOf(spec: Fields): PlainObject[] {
   const key = 'maintenanceTimeWindows'
   return spec.texts(key).flatMap((quartz) => {
     const [, ...fields] = quartz.trim().replaceAll('?', '*').split(/\s+/)

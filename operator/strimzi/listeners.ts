@@ -1,7 +1,7 @@
 // The listeners of a Kafka. One whose log-in has no counterpart is left out, never opened without.
 
 import { authenticationOf } from './authentication.ts'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 import type { Broker } from './pools.ts'
 
 export interface ListenerFacts {
@@ -10,7 +10,7 @@ export interface ListenerFacts {
   readonly isBeside: boolean
 }
 
-export function listenerOf(fields: Fields, facts: ListenerFacts): Plain | undefined {
+export function listenerOf(fields: Fields, facts: ListenerFacts): PlainObject | undefined {
   const type = fields.text('type')
   if (type === 'route')
     return fields.leaveAll('there is no type route: use ingress or loadbalancer')
@@ -41,11 +41,14 @@ export function listenerOf(fields: Fields, facts: ListenerFacts): Plain | undefi
     ...(type === 'tlsroute' && configuration.copy('parentRefs')),
     sourceRanges: configuration.texts('loadBalancerSourceRanges'),
     ...addresses,
-    bootstrap: compact({ ...(addresses?.['bootstrap'] as Plain | undefined), alternativeNames }),
+    bootstrap: compact({
+      ...(addresses?.['bootstrap'] as PlainObject | undefined),
+      alternativeNames,
+    }),
   })
 }
 
-function certificateOf(fields: Fields): Plain | undefined {
+function certificateOf(fields: Fields): PlainObject | undefined {
   if (fields.keys.length === 0) return undefined
   if ([fields.text('certificate'), fields.text('key')].join() !== 'tls.crt,tls.key') {
     fields.report('note', '', 'Samsa reads tls.crt and tls.key: add these keys to the Secret')
@@ -118,7 +121,7 @@ function annotationsOf(
   fields: Fields,
   overrides: ReadonlyMap<number, Fields>,
   brokers: readonly Broker[],
-): Plain | undefined {
+): PlainObject | undefined {
   const shared = fields.part('perBrokerAnnotationsTemplate')
   const own = brokers.map(({ formerId }) => overrides.get(formerId)?.part('annotations'))
   const keys = new Set([shared, ...own].flatMap((one) => one?.keys ?? []))

@@ -2,7 +2,7 @@
 // finalizers are never copied, so deleting Strimzi's resources deletes none of ours.
 
 import { group, version } from '../resources/resource.ts'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 import type { Source } from './sources.ts'
 
 /** Helm, Argo CD and Flux would delete an object that has their marks and is not in their files. */
@@ -12,21 +12,26 @@ const ownersMark =
 const spent =
   /^strimzi\.io\/(cluster|kraft|node-pools)$|^kubectl\.kubernetes\.io\/last-applied-configuration$/
 
-export function resourceOf(source: Source, kind: string, name: string, spec: Plain): Plain {
+export function resourceOf(
+  source: Source,
+  kind: string,
+  name: string,
+  spec: PlainObject,
+): PlainObject {
   const { namespace, root } = source
   const metadata = compact({ name, namespace, ...marksOf(root.part('metadata')) })
   return { apiVersion: `${group}/${version}`, kind, metadata, spec: compact(spec) }
 }
 
-export function templateOf(template: Fields, inherited: Plain = {}): Plain | undefined {
+export function templateOf(template: Fields, inherited: PlainObject = {}): PlainObject | undefined {
   return compact({ metadata: marksOf(template.part('metadata'), inherited) })
 }
 
-export function labelsOf({ root }: Source): Plain {
+export function labelsOf({ root }: Source): PlainObject {
   return kept(root.part('metadata').part('labels')) ?? {}
 }
 
-function marksOf(metadata: Fields, inherited: Plain = {}): Plain | undefined {
+function marksOf(metadata: Fields, inherited: PlainObject = {}): PlainObject | undefined {
   return compact({
     labels: compact({ ...inherited, ...kept(metadata.part('labels')) }),
     annotations: kept(metadata.part('annotations')),
@@ -38,7 +43,7 @@ export function leaveAnnotations({ root }: Source, why: string): void {
   for (const key of annotations.keys) if (!spent.test(key)) annotations.leave(key, why)
 }
 
-function kept(marks: Fields): Plain | undefined {
+function kept(marks: Fields): PlainObject | undefined {
   const entries = marks.keys.map((key) => {
     const value = marks.text(key)
     if (spent.test(key)) return [key, undefined]

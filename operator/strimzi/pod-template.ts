@@ -2,7 +2,7 @@
 // match no pod, and brokers could share a machine.
 
 import { labelKeys } from '../desired/names.ts'
-import { compact, type Fields, isPlain, type Plain } from './fields.ts'
+import { compact, type Fields, isPlainObject, type PlainObject } from './fields.ts'
 import { templateOf } from './metadata.ts'
 
 export interface Renaming {
@@ -23,7 +23,12 @@ const sameFields = [
   'hostUsers',
 ]
 
-export function podTemplateOf(pod: Fields, container: Fields, cluster: Renaming, labels: Plain) {
+export function podTemplateOf(
+  pod: Fields,
+  container: Fields,
+  cluster: Renaming,
+  labels: PlainObject,
+) {
   const placement = (key: string) =>
     withOurLabels(pod.take(key), (label, values) => {
       const ours = ourLabel(label, values, cluster)
@@ -47,7 +52,7 @@ export function podTemplateOf(pod: Fields, container: Fields, cluster: Renaming,
   return compact({ ...templateOf(pod, labels), spec })
 }
 
-function securityContextOf(owner: Fields): Plain | undefined {
+function securityContextOf(owner: Fields): PlainObject | undefined {
   const context = owner.part('securityContext')
   const isRoot = context.take('runAsUser') === 0
   if (isRoot) context.leave('runAsUser', 'nodes do not run as root')
@@ -77,9 +82,9 @@ type Rewrite = (...label: Label) => Label
 
 function withOurLabels(value: unknown, rewrite: Rewrite): unknown {
   if (Array.isArray(value)) return value.map((item) => withOurLabels(item, rewrite))
-  if (!isPlain(value)) return value
+  if (!isPlainObject(value)) return value
   const entries = Object.entries(value).map(([name, one]) => {
-    if (name === 'labelSelector' && isPlain(one)) return [name, selectorOf(one, rewrite)]
+    if (name === 'labelSelector' && isPlainObject(one)) return [name, selectorOf(one, rewrite)]
     if (!name.endsWith('matchLabelKeys') || !Array.isArray(one)) {
       return [name, withOurLabels(one, rewrite)]
     }
@@ -88,17 +93,17 @@ function withOurLabels(value: unknown, rewrite: Rewrite): unknown {
   return Object.fromEntries(entries)
 }
 
-function selectorOf(selector: Plain, rewrite: Rewrite): Plain {
+function selectorOf(selector: PlainObject, rewrite: Rewrite): PlainObject {
   const { matchLabels, matchExpressions } = selector
   const pair = ([key, value]: [string, unknown]) => rewrite(key, [value]).flat()
   const expression = (one: unknown) => {
-    if (!isPlain(one) || typeof one['key'] !== 'string') return one
+    if (!isPlainObject(one) || typeof one['key'] !== 'string') return one
     const [key, values] = rewrite(one['key'], Array.isArray(one['values']) ? one['values'] : [])
     return compact({ ...one, key, values })
   }
   return {
     ...selector,
-    ...(isPlain(matchLabels) && {
+    ...(isPlainObject(matchLabels) && {
       matchLabels: Object.fromEntries(Object.entries(matchLabels).map(pair)),
     }),
     ...(Array.isArray(matchExpressions) && { matchExpressions: matchExpressions.map(expression) }),

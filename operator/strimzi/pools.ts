@@ -2,7 +2,7 @@
 // of ZooKeeper. Also tells which of our brokers follows which of Strimzi's.
 
 import { nodePools } from '../resources/node-pools.ts'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 import { labelsOf, leaveAnnotations, templateOf } from './metadata.ts'
 import { podTemplateOf } from './pod-template.ts'
 import type { Source, Sources } from './sources.ts'
@@ -21,13 +21,16 @@ interface Pool {
   readonly shared: Fields
   /** From its status; empty in a file that people wrote. */
   readonly nodeIds: readonly number[]
-  readonly labels?: Plain
+  readonly labels?: PlainObject
 }
 
 const replicasMax = nodePools.items.fields.replicas.required.maximum
 const ephemeralSize = '10Gi'
 
-export function poolsOf(kafka: Source, sources: Sources): { pools: Plain[]; brokers: Broker[] } {
+export function poolsOf(
+  kafka: Source,
+  sources: Sources,
+): { pools: PlainObject[]; brokers: Broker[] } {
   const { suffix, zones } = sources.choices
   const pools = findPools(kafka, sources)
   const rack = rackOf(kafka.spec.part('kafka'), zones)
@@ -108,7 +111,7 @@ function brokersOf(kafka: Source, pools: readonly Pool[]): Broker[] {
   })
 }
 
-function rackOf(kafka: Fields, zones: readonly string[]): Plain {
+function rackOf(kafka: Fields, zones: readonly string[]): PlainObject {
   const rack = kafka.part('rack')
   if (kafka.has('rack') && zones.length === 0) {
     rack.report('less safe', '', 'replicas are spread only over zones that are named: add --zones')
@@ -127,7 +130,7 @@ function volumesOf(storage: Fields): unknown[] {
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ volume }) => volume)
 }
 
-function volumeOf(volume: Fields): Plain | undefined {
+function volumeOf(volume: Fields): PlainObject | undefined {
   const id = volume.take('id') ?? 0
   if (volume.text('type') === 'ephemeral') {
     volume.report('note', 'type', 'becomes a persistent volume: check its size')

@@ -4,12 +4,12 @@
 import { clusterLabels, userLabels } from '../desired/names.ts'
 import { decoded, encoded, type SecretData } from '../pki/authority.ts'
 import { isPair, readCertificate, splitBundle } from '../pki/read.ts'
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 import type { Source, Sources } from './sources.ts'
 
 const howToKeep = 'have it in the input and add --secrets FILE'
 
-export function userSecretOf(user: Source, name: string, sources: Sources): Plain[] {
+export function userSecretOf(user: Source, name: string, sources: Sources): PlainObject[] {
   const authentication = user.spec.part('authentication')
   const isTls = authentication.text('type') === 'tls'
   const data = dataOf(user, name, sources)
@@ -38,7 +38,7 @@ export function authorityOf(kafka: Source, role: 'cluster' | 'clients', sources:
   })
   const isOwn = configured.take('generateCertificateAuthority') === false
   const days = configured.copy('validityDays', 'renewalDays')
-  const secrets: Plain[] = []
+  const secrets: PlainObject[] = []
   if (chain.length > 0) {
     secrets.push(secretOf(kafka, { name: `${cluster}-${role}-ca-cert`, labels }, bundleOf(files)))
   }
@@ -83,6 +83,6 @@ function dataOf({ namespace }: Source, name: string, sources: Sources): SecretDa
   return { ...texts(root.part('data')), ...encoded(texts(root.part('stringData'))) }
 }
 
-function secretOf({ namespace }: Source, metadata: Plain, data: SecretData): Plain {
+function secretOf({ namespace }: Source, metadata: PlainObject, data: SecretData): PlainObject {
   return { apiVersion: 'v1', kind: 'Secret', metadata: compact({ ...metadata, namespace }), data }
 }

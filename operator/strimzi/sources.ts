@@ -1,6 +1,6 @@
 // The objects that are to be converted, and how they refer to each other. Owns the findings.
 
-import { Fields, type Finding, isPlain, type Plain } from './fields.ts'
+import { Fields, type Finding, isPlainObject, type PlainObject } from './fields.ts'
 
 export interface Source {
   readonly kind: string
@@ -27,13 +27,13 @@ export class Sources {
   readonly #all: Source[] = []
   readonly #named = new Map<string, Source[]>()
 
-  constructor(objects: readonly Plain[], choices: Choices) {
+  constructor(objects: readonly PlainObject[], choices: Choices) {
     this.choices = choices
     for (const object of objects) this.#add(object)
   }
 
-  #add(object: Plain): void {
-    const metadata = isPlain(object['metadata']) ? object['metadata'] : {}
+  #add(object: PlainObject): void {
+    const metadata = isPlainObject(object['metadata']) ? object['metadata'] : {}
     const [kind = '', name = '', namespace] = [
       object['kind'],
       metadata['name'],

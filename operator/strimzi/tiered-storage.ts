@@ -1,11 +1,14 @@
 // Turns tieredStorage with Aiven's plug-in for S3 into spec.bucket. Keys are never carried over.
 
-import { compact, type Fields, type Plain } from './fields.ts'
+import { compact, type Fields, type PlainObject } from './fields.ts'
 
 const plugIn = 'io.aiven.kafka.tieredstorage'
 
 /** `config` has additions to spec.config. */
-export function tieringOf(kafka: Fields, cluster: string): { bucket?: unknown; config?: Plain } {
+export function tieringOf(
+  kafka: Fields,
+  cluster: string,
+): { bucket?: unknown; config?: PlainObject } {
   if (!kafka.has('tieredStorage')) return {}
   const configured = kafka.part('tieredStorage')
   const manager = configured.part('remoteStorageManager')

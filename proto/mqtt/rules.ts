@@ -61,8 +61,8 @@ function checked(rule: Rule): Rule {
   const demand = demandsOf(filter)
   demand(/^[\w.-]+$/.test(topic), "a topic of letters, digits, '.', '_' and '-'")
   const depth = filter.endsWith('#') ? levelsMax : filter.split('/').length
-  const isLevel = (level: number) => Number.isInteger(level) && level >= 1 && level <= depth
-  demand(levels.every(isLevel) && levels.length <= depth, `levels from 1 to ${depth}`)
+  const isCaughtUp = (level: number) => Number.isInteger(level) && level >= 1 && level <= depth
+  demand(levels.every(isCaughtUp) && levels.length <= depth, `levels from 1 to ${depth}`)
   return rule
 }
 

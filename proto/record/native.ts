@@ -75,12 +75,12 @@ interface Native {
 /**
  * Decompresses the records of a batch with a valid header into native memory, and checks each.
  * Returns their largest timestamp, which like the bounds is relative to the batch's base timestamp.
- * Returns Infinity if they exceed `unpackedBytesMax`, and NaN if anything is invalid or merely
+ * Returns Infinity above `decompressedBytesLimit`, and NaN if anything is invalid or merely
  * unusual: the caller must then check them itself.
  */
 export type CheckRecords = (
   batch: Buffer,
-  unpackedBytesMax: number,
+  decompressedBytesLimit: number,
   timeMin: number,
   timeMax: number,
   keysRequired: boolean,

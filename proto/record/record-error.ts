@@ -47,7 +47,7 @@ export class DecompressedSizeError extends Error {
  * The decompressed records exceed the limit. On this error, producers that can split the batch do
  * so.
  */
-export class UnpackLimitError extends RecordError {
+export class DecompressionLimitError extends RecordError {
   constructor(message: string, cause?: unknown) {
     super('MESSAGE_TOO_LARGE', message, { cause })
   }

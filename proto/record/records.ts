@@ -17,7 +17,7 @@ import { batchPositions } from './batches.ts'
 import { compressionIds, decompress } from './compression/codecs.ts'
 import { decompressedBytesMaxDefault } from './limits.ts'
 import { RecordCursor, type RecordHeader } from './record-cursor.ts'
-import { RecordError, UnpackLimitError } from './record-error.ts'
+import { DecompressionLimitError, RecordError } from './record-error.ts'
 import { addToTimestamp, type Timestamp } from './timestamp.ts'
 
 export interface DecodedRecord {
@@ -77,7 +77,7 @@ export function latestTimestampWithin(
       if (timestamp > latest) latest = timestamp
     }
   } catch (error) {
-    if (error instanceof UnpackLimitError) return null
+    if (error instanceof DecompressionLimitError) return null
     // A batch with unreadable records is kept as it is.
     if (!(error instanceof RecordError)) throw error
   }

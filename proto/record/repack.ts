@@ -17,9 +17,13 @@ export interface CompressionOptions {
 }
 
 /** Returns the batch with its decompressed records compressed again, and otherwise unchanged. */
-export function recompressed(batch: Buffer, unpacked: Buffer, packing: CompressionOptions): Buffer {
+export function recompressed(
+  batch: Buffer,
+  decompressed: Buffer,
+  packing: CompressionOptions,
+): Buffer {
   const { compression, level } = packing
-  const content = compress(compression, unpacked, level)
+  const content = compress(compression, decompressed, level)
   const built = Buffer.concat([batch.subarray(0, batchHeaderBytes), content])
   const others = attributes(batch, 0) & ~batchAttribute.compressionMask
   built.writeInt16BE(others | compressionIds[compression], batchField.attributes)

@@ -30,9 +30,9 @@ import { RecordCursor } from './record-cursor.ts'
 import {
   type BadRecord,
   BadRecordsError,
+  DecompressionLimitError,
   RecordError,
   type RecordErrorCode,
-  UnpackLimitError,
 } from './record-error.ts'
 import { recordCursor, recordTimestamp } from './records.ts'
 import { addToTimestamp, type Timestamp } from './timestamp.ts'
@@ -56,7 +56,7 @@ export function validateProduced(records: Buffer, rules: ProduceRules = {}): Buf
 }
 
 /** Validates a produced batch, and always returns its decompressed records. */
-export function unpackProduced(records: Buffer, rules: ProduceRules = {}): Buffer {
+export function decompressProduced(records: Buffer, rules: ProduceRules = {}): Buffer {
   checkEnvelope(records)
   return checkRecords(records, rules)
 }
@@ -130,17 +130,19 @@ function checkNatively(records: Buffer, rules: ProduceRules): boolean {
     return false
   }
   const { timestampMin, timestampMax, keysRequired = false } = rules
-  const unpackedBytesMax = rules.decompressedBytesMax ?? decompressedBytesMaxDefault
+  const decompressedBytesLimit = rules.decompressedBytesMax ?? decompressedBytesMaxDefault
   const latest = native.checkRecords(
     records,
-    unpackedBytesMax,
+    decompressedBytesLimit,
     timestampMin === undefined ? Number.NEGATIVE_INFINITY : Number(timestampMin) - base,
     timestampMax === undefined ? Number.POSITIVE_INFINITY : Number(timestampMax) - base,
     keysRequired,
   )
   if (Number.isNaN(latest)) return false
   if (latest === Number.POSITIVE_INFINITY) {
-    throw new UnpackLimitError(`more than ${unpackedBytesMax} bytes are inside the batch`)
+    throw new DecompressionLimitError(
+      `more than ${decompressedBytesLimit} bytes are inside the batch`,
+    )
   }
   setMaxTimestamp(records, Math.max(base + latest, noTimestamp))
   return true
@@ -188,8 +190,8 @@ function checkRecords(records: Buffer, rules: ProduceRules): Buffer {
 /**
  * Checks each record, if the check of the extremes was not enough. Returns the largest timestamp.
  */
-function checkEach(records: Buffer, unpacked: Buffer, rules: ProduceRules): Timestamp {
-  const cursor = new RecordCursor(unpacked)
+function checkEach(records: Buffer, decompressed: Buffer, rules: ProduceRules): Timestamp {
+  const cursor = new RecordCursor(decompressed)
   const bad: BadRecord[] = []
   let largest: Timestamp = noTimestamp
   let badCount = 0

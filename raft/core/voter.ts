@@ -263,7 +263,7 @@ export class Voter {
     this.#follow(null, '')
     if (!this.#mayStandForElection) return
     this.#role = { type: 'preCandidate', isTransfer: false, votes: new Map([[this.id, true]]) }
-    this.#askForVotes(this.#ballot.term + 1, true, false)
+    this.#requestVotes(this.#ballot.term + 1, true, false)
   }
 
   #campaign(isTransfer: boolean): void {
@@ -273,10 +273,10 @@ export class Voter {
     this.#ballot.enter(this.#ballot.term + 1)
     this.#ballot.vote(this.id)
     this.#role = { type: 'candidate', isTransfer, votes: new Map() }
-    this.#askForVotes(this.#ballot.term, false, isTransfer)
+    this.#requestVotes(this.#ballot.term, false, isTransfer)
   }
 
-  #askForVotes(term: Term, preVote: boolean, transfer: boolean): void {
+  #requestVotes(term: Term, preVote: boolean, transfer: boolean): void {
     const { log, outbox } = this.#parts
     const { index: lastIndex, term: lastTerm } = log.last
     for (const to of votersOf(log.configuration)) {

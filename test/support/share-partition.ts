@@ -233,7 +233,7 @@ export async function openSharePartitions(
   const options: SharePartitionsOptions = {
     persister,
     replicas,
-    lookUps: { find: async () => null, unpackerOf: () => async (batch) => batch },
+    lookUps: { find: async () => null, decompressorOf: () => async (batch) => batch },
     queue: () => queue,
     deadLetters,
     settings: () => all,

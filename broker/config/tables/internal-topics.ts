@@ -1,6 +1,6 @@
 // The internal topics of the core: those of Kafka's coordinators, the audit log and traces.
 
-import type { InternalTopicCopies } from '@samsa/controller/replication/internal-copies'
+import type { ReplicaTarget } from '@samsa/controller/replication/replica-targets'
 import {
   auditTopic,
   offsetsTopic,
@@ -110,7 +110,7 @@ export const coreTopics: readonly InternalTopic[] = [
 ]
 
 /** The replicas that the controller adds to these topics as brokers join. */
-export function coreTopicCopies(values: TopicDefaults['values']): InternalTopicCopies[] {
+export function coreReplicaTargets(values: TopicDefaults['values']): ReplicaTarget[] {
   return coreTopics.map((row) => {
     const { replicationFactor, configs } = row.settings({ values, listenerProtocols: new Map() })
     const minInsyncReplicas = configs['min.insync.replicas']

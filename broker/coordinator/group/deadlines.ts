@@ -5,7 +5,7 @@ import { noDeadline } from './classic/classic-member.ts'
 import type { Group } from './group.ts'
 import { deadlinesOf } from './member-deadlines.ts'
 import type { Step } from './step.ts'
-import { arm } from './timer.ts'
+import { armTimer } from './timer.ts'
 
 type HeartbeatGroup = Extract<Group, { readonly deadlines: unknown }>
 
@@ -21,7 +21,7 @@ export function extendSession(step: Step, group: HeartbeatGroup, member: Session
   const timeoutMs = member.classic?.sessionTimeoutMs ?? sessionTimeoutMs
   const deadlines = deadlinesOf(group, member.memberId)
   deadlines.sessionMs = step.now.monotonicMs + timeoutMs
-  arm(step, group, deadlines.sessionMs)
+  armTimer(step, group, deadlines.sessionMs)
 }
 
 /**
@@ -40,7 +40,7 @@ export function limitRebalance(
     return
   }
   deadlines.rebalanceMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
-  arm(step, group, deadlines.rebalanceMs)
+  armTimer(step, group, deadlines.rebalanceMs)
 }
 
 /** Called when the shard has been loaded, or the group was restored after a failed write. */

@@ -3,7 +3,7 @@
 // list; led-groups.ts carries out the effects.
 
 import type { MemoryBudget } from '../../runtime/memory-budget.ts'
-import type { Now } from '../led-shard.ts'
+import type { ClockReadings } from '../led-shard.ts'
 import type { BatchKind, KeyValueRecord } from '../partition-writer.ts'
 import type { AfterWrite } from './after-write.ts'
 import type { Effect } from './effect.ts'
@@ -14,7 +14,7 @@ import type { TopicsView } from './topics-view.ts'
 
 /** The inputs of a step besides its event. */
 export interface StepContext {
-  readonly now: Now
+  readonly now: ClockReadings
   readonly config: GroupConfig
   readonly topics: TopicsView
   /** Both are shared by all shards of the coordinator. */
@@ -24,7 +24,7 @@ export interface StepContext {
 
 export class Step {
   readonly state: ShardState
-  readonly now: Now
+  readonly now: ClockReadings
   readonly config: GroupConfig
   readonly topics: TopicsView
   readonly memory: MemoryBudget

@@ -10,7 +10,7 @@ export interface Timed {
 }
 
 /** Sets the group's timer to this deadline, unless it fires earlier anyway. */
-export function arm(step: Step, group: Timed, deadlineMs: number): void {
+export function armTimer(step: Step, group: Timed, deadlineMs: number): void {
   if (deadlineMs >= group.timerAtMs) return
   group.timerAtMs = deadlineMs
   step.schedule(group.groupId, deadlineMs)
@@ -56,5 +56,5 @@ export function armForMembers(
     if (!group.members.has(memberId)) group.deadlines.delete(memberId)
     else nextMs = Math.min(nextMs, earliest(deadlines))
   }
-  arm(step, group, nextMs)
+  armTimer(step, group, nextMs)
 }

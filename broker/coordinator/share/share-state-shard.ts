@@ -7,7 +7,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { DecodeError } from '@samsa/proto/wire/errors'
 import { assert, assertNever } from '../../runtime/assert.ts'
 import { responseErrorOf } from '../group/write-errors.ts'
-import type { Core, Now, RespondEffect, WriteEffect } from '../led-shard.ts'
+import type { ClockReadings, Core, RespondEffect, WriteEffect } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import { mergePages } from './batch-pages.ts'
 import {
@@ -39,7 +39,7 @@ export interface ShareStateConfig {
 }
 
 export interface ShardContext {
-  readonly now: Now
+  readonly now: ClockReadings
   readonly config: ShareStateConfig
   readonly hasPartition: (topicId: string, partition: number) => boolean
 }

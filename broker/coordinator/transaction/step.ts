@@ -3,7 +3,7 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../runtime/assert.ts'
 import type { MemoryBudget } from '../../runtime/memory-budget.ts'
-import type { Now, RespondEffect, WriteEffect } from '../led-shard.ts'
+import type { ClockReadings, RespondEffect, WriteEffect } from '../led-shard.ts'
 import type { EndTransactionEvent, InitProducerEvent, Token, TransactionRequest } from './events.ts'
 import { transactionRecord, transactionTombstone } from './records.ts'
 import type { TopicPartitions, Transaction } from './transaction.ts'
@@ -54,7 +54,7 @@ export interface TransactionShardState {
 
 export class Step {
   readonly state: TransactionShardState
-  readonly now: Now
+  readonly now: ClockReadings
   readonly config: TransactionConfig
   /** Memory budget for the transactional ids of all shards. */
   readonly memory: MemoryBudget
@@ -62,7 +62,7 @@ export class Step {
 
   constructor(
     state: TransactionShardState,
-    now: Now,
+    now: ClockReadings,
     config: TransactionConfig,
     memory: MemoryBudget,
   ) {

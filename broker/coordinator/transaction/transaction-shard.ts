@@ -5,7 +5,7 @@
 
 import { assert, assertNever } from '../../runtime/assert.ts'
 import type { MemoryBudget } from '../../runtime/memory-budget.ts'
-import type { Core, Now } from '../led-shard.ts'
+import type { ClockReadings, Core } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
 import { addPartitions, verifyPartitions } from './add-partitions.ts'
 import {
@@ -50,7 +50,7 @@ export class TransactionShard implements Core {
 
   step(
     event: TransactionEvent,
-    now: Now,
+    now: ClockReadings,
     config: TransactionConfig,
     memory: MemoryBudget,
   ): Effect[] {

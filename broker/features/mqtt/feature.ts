@@ -4,12 +4,12 @@ import type { Feature } from '../feature.ts'
 import { mqttOperation } from './admin/operation.ts'
 import { mqttConfig } from './config.ts'
 import type { MqttService } from './service.ts'
-import { mqttCopies, mqttTopics } from './topics.ts'
+import { mqttReplicaTargets, mqttTopics } from './topics.ts'
 
 export const mqtt: Feature<MqttService> = {
   config: mqttConfig,
   topics: mqttTopics,
-  topicCopies: mqttCopies,
+  replicaTargets: mqttReplicaTargets,
   calls: async () => (await import('./calls.ts')).calls,
   listeners: [{ protocol: 'mqtt', server: (service) => service.server() }],
   adminOperations: [mqttOperation],

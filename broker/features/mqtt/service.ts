@@ -95,7 +95,8 @@ export class MqttService implements FeatureService {
         bytesMax: Math.floor(node.heapBytesMax * sessionsHeapShare),
         sessionsWriter: writerOf(mqttSessionsTopic),
         retainedWriter: writerOf(mqttRetainedTopic),
-        unpackerOf: (topic) => services.lookUps.unpackerOf({ config: services.topicConfig(topic) }),
+        decompressorOf: (topic) =>
+          services.lookUps.decompressorOf({ config: services.topicConfig(topic) }),
       })
   }
 }

@@ -2,7 +2,7 @@
 
 import { mqttVersion } from '@samsa/controller/features'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
-import type { InternalTopicCopies } from '@samsa/controller/replication/internal-copies'
+import type { ReplicaTarget } from '@samsa/controller/replication/replica-targets'
 import type { NewTopic } from '@samsa/controller/requests'
 import { mqttRetainedTopic, mqttSessionsTopic, mqttTopic } from '@samsa/controller/topic-names'
 import { queueReplicas } from '@samsa/controller/topology/state'
@@ -95,12 +95,12 @@ export function usesMqtt({ features, topicsByName }: MetadataImage): boolean {
 }
 
 /** If the first client came before all brokers had joined, they get their other replicas later. */
-export function mqttCopies(image: MetadataImage): InternalTopicCopies[] {
+export function mqttReplicaTargets(image: MetadataImage): ReplicaTarget[] {
   if (!usesMqtt(image)) return []
   const configs = configOverrides(image, 'topic', mqttTopic)
   // A user may have created it, with one replica on purpose.
-  const wantsCopies = Number(configs.get('min.insync.replicas')) > 1
+  const wantsReplicas = Number(configs.get('min.insync.replicas')) > 1
   return mqttTopics
-    .filter(({ name }) => wantsCopies || name !== mqttTopic)
+    .filter(({ name }) => wantsReplicas || name !== mqttTopic)
     .map(({ name }) => ({ topic: name, replicationFactor: queueReplicas }))
 }

@@ -1,6 +1,6 @@
 // RabbitMQ's model, with AMQP 0-9-1, STOMP and the management API.
 
-import { queueCopies } from '@samsa/controller/topology/state'
+import { queueReplicaTargets } from '@samsa/controller/topology/state'
 import { inFields } from '../../protocols/kafka/admin/operation.ts'
 import type { Feature } from '../feature.ts'
 import { rabbitConfig } from './config.ts'
@@ -13,7 +13,7 @@ const ready = (service: RabbitService) => service.ready()
 export const rabbitmq: Feature<RabbitService> = {
   config: rabbitConfig,
   topics: [delayedMessages],
-  topicCopies: queueCopies,
+  replicaTargets: queueReplicaTargets,
   aclResources: queueResources,
   calls: async () => (await import('./calls.ts')).servedCalls,
   listeners: [

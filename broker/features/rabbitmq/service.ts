@@ -108,9 +108,9 @@ export class RabbitService implements FeatureService {
 
   async #load(): Promise<() => Messaging> {
     const { registry, logger, heapBytesMax, loadGateway } = this.#node
-    const [{ Messaging }, { processFigures }, gateway] = await Promise.all([
+    const [{ Messaging }, { processStats }, gateway] = await Promise.all([
       import('./messaging.ts'),
-      import('./admin/process-figures.ts'),
+      import('./admin/process-stats.ts'),
       loadGateway(),
     ])
     const services = this.#node.services()
@@ -124,7 +124,7 @@ export class RabbitService implements FeatureService {
         heapBytesMax,
         mqtt: this.mqtt,
         isDiskFull: () => logs.full,
-        figures: () => processFigures(logs, services.config()),
+        figures: () => processStats(logs, services.config()),
       })
   }
 }

@@ -1,12 +1,12 @@
 // The schema registry with Confluent's REST API, and the validation of records.
 
-import { schemasCopies } from '@samsa/controller/schemas-topic'
+import { schemasReplicaTargets } from '@samsa/controller/schemas-topic'
 import { inFields } from '../../protocols/kafka/admin/operation.ts'
 import type { Feature } from '../feature.ts'
 import type { SchemaService } from './service.ts'
 
 export const schemas: Feature<SchemaService> = {
-  topicCopies: schemasCopies,
+  replicaTargets: schemasReplicaTargets,
   calls: async () => (await import('./calls.ts')).calls,
   listeners: [
     {

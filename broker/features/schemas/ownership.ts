@@ -13,7 +13,7 @@ import {
 } from '@samsa/controller/schemas-topic'
 import { offsetsTopic, schemasTopic } from '@samsa/controller/topic-names'
 import type { BrokerConfig } from '../../config/broker-config.ts'
-import { firstCopies } from '../../config/internal-topics.ts'
+import { initialReplicationFactor } from '../../config/internal-topics.ts'
 import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
@@ -119,7 +119,7 @@ export class Ownership {
     const topic = {
       name: schemasTopic,
       numPartitions: 1,
-      replicationFactor: firstCopies(required, image()),
+      replicationFactor: initialReplicationFactor(required, image()),
       assignments: [],
       configs: this.#configs(),
     }

@@ -14,7 +14,7 @@ import { Leader, type LeaderOptions, type Question } from './leader.ts'
 import { heapFraction, retryTimeoutMs } from './limits.ts'
 import { Ownership, type OwnershipOptions } from './ownership.ts'
 import { SchemaThreads } from './thread/schema-threads.ts'
-import type { AnswerOf, AskRegistry } from './types.ts'
+import type { AnswerOf, CallRegistry } from './types.ts'
 
 export interface RegistryOptions
   extends Omit<LeaderOptions & LeadersOptions & OwnershipOptions, 'threads' | 'bytesMax'> {
@@ -59,7 +59,7 @@ export class Registry {
     )
   }
 
-  readonly ask: AskRegistry = async (who, name, request, onChanged) => {
+  readonly ask: CallRegistry = async (who, name, request, onChanged) => {
     const { clock } = this.#options
     const caller = who && { principal: who.principal, host: who.host, listener: who.listener }
     const deadlineMs = clock.monotonicMs() + retryTimeoutMs

@@ -11,7 +11,7 @@ import { RegistryError } from './errors.ts'
 import type { Registry } from './registry.ts'
 import type { RegistryApi } from './rest-api/api.ts'
 import type { SchemaThreads } from './thread/schema-threads.ts'
-import type { AskRegistry } from './types.ts'
+import type { CallRegistry } from './types.ts'
 import type { Validator } from './validation/validator.ts'
 
 export class SchemaService implements FeatureService {
@@ -62,7 +62,7 @@ export class SchemaService implements FeatureService {
     await this.#registry.close()
   }
 
-  readonly #ask: AskRegistry = async (...args) => (await this.open()).ask(...args)
+  readonly #ask: CallRegistry = async (...args) => (await this.open()).ask(...args)
 
   async #loadRegistry(): Promise<() => Registry> {
     const { metadata: image, registry: metrics, controller, logger, heapBytesMax } = this.#node

@@ -118,7 +118,7 @@ export type AnswerOf<Name extends OperationName> = ReturnType<Operations[Name]>
  * Acts with the caller's rights; null is the broker itself. Rejects with a RegistryError.
  * `onChanged` is called if the request has written something.
  */
-export type AskRegistry = <Name extends OperationName>(
+export type CallRegistry = <Name extends OperationName>(
   caller: RegistryCaller | null,
   name: Name,
   request: RequestOf<Name>,

@@ -15,7 +15,7 @@ import {
   type Summary,
 } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
-import { isKeeper, orThrow, type TieringContext } from './context.ts'
+import { isLowestLiveBroker, orThrow, type TieringContext } from './context.ts'
 import { tokenLength } from './limits.ts'
 
 export const markerKey = (name: string) => `${name}/cluster`
@@ -43,16 +43,16 @@ export class Claim {
   /** Rejects unless this broker reaches the bucket that the others use, and has their keys. */
   async check(): Promise<void> {
     const { image, store } = this.#context
-    if (!isNamed(image()) && isKeeper(this.#context)) await takeName(this.#context)
+    if (!isNamed(image()) && isLowestLiveBroker(this.#context)) await takeName(this.#context)
     if (!isNamed(image())) throw notYet()
     await this.#verify()
     const [name, isFirst] = [nameInBucket(image()), image().backup.sequence === 0]
     if ((await store.bucket.get(markerKey(name))) !== null) {
       // So that the first key can leave the key file one day.
-      const isOld = this.#markedWith !== store.keyIds[0] && isKeeper(this.#context)
+      const isOld = this.#markedWith !== store.keyIds[0] && isLowestLiveBroker(this.#context)
       return isOld ? this.#mark() : undefined
     }
-    if (isFirst && isKeeper(this.#context)) return this.#mark()
+    if (isFirst && isLowestLiveBroker(this.#context)) return this.#mark()
     this.#isVerified = false
     if (isFirst) throw notYet()
     throw new BucketError(

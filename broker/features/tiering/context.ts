@@ -9,7 +9,7 @@ import {
 } from '@samsa/controller/bucket/fields'
 import type { bucketMethods } from '@samsa/controller/bucket/methods'
 import { nameInBucket } from '@samsa/controller/bucket/name'
-import { hasFullLevel } from '@samsa/controller/bucket/state'
+import { hasLatestBucketLevel } from '@samsa/controller/bucket/state'
 import type { BrokerId, MetadataImage } from '@samsa/controller/image'
 import type { ControllerMethods } from '@samsa/controller/methods'
 import type { Outcome } from '@samsa/controller/requests'
@@ -18,7 +18,7 @@ import type { Logger } from '@samsa/proto/logger'
 import type { InternalTopics } from '../../config/internal-topics.ts'
 import type { LocalLog } from '../../log/local-log.ts'
 import type { LogConfig } from '../../log/log-config.ts'
-import type { UnpackBatch } from '../../log/partition-log.ts'
+import type { DecompressBatch } from '../../log/partition-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { folderOf, padded } from './log/formats.ts'
 import type { RemoteStore } from './log/remote-store.ts'
@@ -61,7 +61,7 @@ export interface LedLog extends TieringContext {
   /** Throws once the leadership has ended. */
   readonly signal: Pick<AbortSignal, 'throwIfAborted'>
   readonly findDamage: () => Promise<Error | null>
-  readonly unpack: UnpackBatch
+  readonly decompressBatch: DecompressBatch
   /** What the commits of this leadership have dropped from the log, for metrics. */
   readonly dropped: { bytes: number; objects: number }
 }
@@ -72,7 +72,9 @@ export type Mode = 'tiered' | 'backup'
 type Cluster = Pick<TieringContext, 'image' | 'store'>
 
 export function backsUpAll({ image, store }: Cluster): boolean {
-  return hasFullLevel(image()) && (store.config().backsUpAll ?? image().backup.isOfAllTopics)
+  return (
+    hasLatestBucketLevel(image()) && (store.config().backsUpAll ?? image().backup.isOfAllTopics)
+  )
 }
 
 export function modeOf(
@@ -84,7 +86,8 @@ export function modeOf(
   const backup = cluster.internalTopics.get(topic)?.backup ?? 'like others'
   if (backup === 'never') return null
   if (backup === 'always' || config.cleanupPolicy.compact) return 'backup'
-  const isNeeded = backup === 'like others' ? backsUpAll(cluster) : hasFullLevel(cluster.image())
+  const isNeeded =
+    backup === 'like others' ? backsUpAll(cluster) : hasLatestBucketLevel(cluster.image())
   return isNeeded ? 'backup' : null
 }
 
@@ -141,7 +144,7 @@ export function isAppendOnly({ config, topic, cleanings }: LocalLog): boolean {
 }
 
 /** The live broker with the lowest id does the work that belongs to no partition. */
-export function isKeeper({ image, nodeId }: TieringContext): boolean {
+export function isLowestLiveBroker({ image, nodeId }: TieringContext): boolean {
   const live = [...image().brokers.values()].filter(({ fenced }) => !fenced)
   return nodeId === Math.min(...live.map(({ id }) => id))
 }

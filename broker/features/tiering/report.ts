@@ -2,7 +2,7 @@
 
 import type { DeletedTopic, RemoteLog } from '@samsa/controller/bucket/fields'
 import { lostTarget, returningQueue } from '@samsa/controller/bucket/restore'
-import { hasFullLevel, remoteLogsOf } from '@samsa/controller/bucket/state'
+import { hasLatestBucketLevel, remoteLogsOf } from '@samsa/controller/bucket/state'
 import { delayedTopic } from '@samsa/controller/topic-names'
 import type { BucketAnswer, BucketPartition, BucketReport } from '@samsa/proto/kafka/bucket'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
@@ -56,7 +56,7 @@ export async function reportOf(
       cause,
       isWhole: beganAtMs > 0 && pending.length === 0,
       queue: returningQueue(image, topic)?.name ?? '',
-      expiredPercent: hasFullLevel(image) ? expiredPercent(source, topic, logs) : 0,
+      expiredPercent: hasLatestBucketLevel(image) ? expiredPercent(source, topic, logs) : 0,
       lostTarget: lostTarget(topic),
     }
   })
@@ -65,7 +65,7 @@ export async function reportOf(
     metadataAtMs: backup.atMs,
     topics,
     localTopics,
-    needsLevel: backup.sequence > 0 && !hasFullLevel(image),
+    needsLevel: backup.sequence > 0 && !hasLatestBucketLevel(image),
     lacksDelayed: lacksDelayed(source),
     deletedTopics,
     restoredFrom: backup.formerClusters[0] ?? '',

@@ -7,7 +7,7 @@ import { imageOfCopy } from '@samsa/controller/recovery/copy'
 import { examineAll, type Found, latestBackups, latestIntactCopy } from './backups.ts'
 import { BucketError } from './bucket/bucket.ts'
 import { takeName } from './claim.ts'
-import { isKeeper, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
+import { isLowestLiveBroker, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
 import { foundingLookMsMax, hurriedRoundMs } from './limits.ts'
 import { isUsed, originOf } from './lineage.ts'
 import { restoreParts } from './restore-plan.ts'
@@ -32,7 +32,7 @@ export async function restoreCluster(
     if (phase !== warned) logger.info({}, phase)
     warned = phase
     onPhase(phase)
-    if (count < desired || !isKeeper(context)) await store.pause(hurriedRoundMs)
+    if (count < desired || !isLowestLiveBroker(context)) await store.pause(hurriedRoundMs)
     else await sendParts(context, backup ?? (await latestOf(context, origin)), count)
     // A cluster that runs goes on meanwhile, and deletes what only its earlier backups name.
     backup = null

@@ -6,7 +6,7 @@ import { offsetsTopic, shareStateTopic } from '@samsa/controller/topic-names'
 import { forEachLimited, LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { LocalLog } from '../../log/local-log.ts'
 import { Throttle } from '../../log/maintenance/throttle.ts'
-import type { UnpackBatch } from '../../log/partition-log.ts'
+import type { DecompressBatch } from '../../log/partition-log.ts'
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
@@ -14,7 +14,7 @@ import { BrokerError } from '../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { Claim } from './claim.ts'
 import type { Commits } from './commits.ts'
-import { isKeeper, modeOf, stateOf, type TieringContext } from './context.ts'
+import { isLowestLiveBroker, modeOf, stateOf, type TieringContext } from './context.ts'
 import { DeletedTopics } from './deleted-topics.ts'
 import { LedPartition } from './led-partition.ts'
 import {
@@ -32,7 +32,7 @@ import { Undo } from './undo.ts'
 export interface RoundsOptions extends TieringContext {
   readonly replicas: () => Pick<ReplicaManager, 'all' | 'onDamage' | 'inContact'>
   readonly commits: Commits
-  readonly unpackerOf: (log: LocalLog) => UnpackBatch
+  readonly decompressorOf: (log: LocalLog) => DecompressBatch
 }
 
 type RoundTask = 'bucket' | 'keys' | 'metadata' | 'deleted topics' | 'retired clusters'
@@ -86,11 +86,11 @@ export class Rounds {
       }),
       this.#repeat(async () => {
         await this.#refreshRelatives()
-        await this.#asKeeper('retired clusters', () => this.relatives.removeRetired())
+        await this.#onLowestLiveBroker('retired clusters', () => this.relatives.removeRetired())
         await forEachLimited(this.partitions(), concurrentSweepsMax, async (one) => {
           if (this.#hasStore) await one.sweep()
         })
-        await this.#asKeeper('deleted topics', () => this.#deletedTopics.round())
+        await this.#onLowestLiveBroker('deleted topics', () => this.#deletedTopics.round())
       }),
     ])
   }
@@ -114,7 +114,7 @@ export class Rounds {
     await this.#startUploads()
     for (const { leading } of this.#options.replicas().all())
       if (leading) this.undo.observe(leading)
-    await this.#asKeeper('metadata', async () => {
+    await this.#onLowestLiveBroker('metadata', async () => {
       if (this.#metadata.isDue) await this.#metadata.upload()
     })
     return this.#hasStore
@@ -138,15 +138,15 @@ export class Rounds {
     })
   }
 
-  async #asKeeper(task: RoundTask, work: () => Promise<void>): Promise<void> {
-    if (!isKeeper(this.#options)) this.#problems.delete(task)
+  async #onLowestLiveBroker(task: RoundTask, work: () => Promise<void>): Promise<void> {
+    if (!isLowestLiveBroker(this.#options)) this.#problems.delete(task)
     else if (this.#hasStore && this.#options.replicas().inContact) await this.#attempt(task, work)
   }
 
   async #attempt(task: RoundTask, work: () => Promise<void>): Promise<boolean> {
     const { logger, store, image } = this.#options
     // Brokers of a new cluster wait for the first one.
-    const isNews = image().backup.sequence > 0 || isKeeper(this.#options)
+    const isNews = image().backup.sequence > 0 || isLowestLiveBroker(this.#options)
     try {
       await work()
       if (this.#problems.delete(task)) logger.info({ duty: task }, 'the bucket is in use')
@@ -229,7 +229,7 @@ export class Rounds {
   }
 
   #lead(partition: Partition, leading: Leading, log: LocalLog): LedPartition {
-    const { commits, store, replicas, unpackerOf } = this.#options
+    const { commits, store, replicas, decompressorOf } = this.#options
     const { topicId, index, leaderEpoch } = leading
     const isLed = () => partition.leading === leading && !store.aborted
     const before = this.#seen.findLast(({ topics }) => !topics.get(topicId)?.partitions[index])
@@ -249,7 +249,7 @@ export class Rounds {
       commit: (change) => commits.commit({ ...change, topicId, partition: index, leaderEpoch }),
       findDamage: () => leading.findDamage(),
       onDamage: (error) => replicas().onDamage(partition, error, { blocksFollowers: true }),
-      unpack: unpackerOf(log),
+      decompressBatch: decompressorOf(log),
       dropped: { bytes: 0, objects: 0 },
       emptyAtMs: before?.atMs ?? -1,
     })
@@ -289,7 +289,7 @@ export class Rounds {
   }
 
   async claim(): Promise<void> {
-    if (isKeeper(this.#options)) await this.#claim.accept()
+    if (isLowestLiveBroker(this.#options)) await this.#claim.accept()
     for (const { uploader } of this.partitions()) uploader.noteLoss()
   }
 

@@ -55,7 +55,7 @@ export class TieringService implements FeatureService {
       internalTopics: node.config().internalTopics,
       url: access?.url ?? null,
       newId: randomUuid,
-      unpackerOf: (log) => lookUps.unpackerOf(log),
+      decompressorOf: (log) => lookUps.decompressorOf(log),
       loweringOf: async (topic) =>
         topic === mqttSessionsTopic
           ? (await import('../mqtt/coordinator/restored-records.ts')).restoredSessionValue

@@ -2,7 +2,7 @@
 // uploaded. Every wait is bounded, so that records can be deleted while the store is down.
 
 import type { DeletedTopic } from '@samsa/controller/bucket/fields'
-import { hasFullLevel } from '@samsa/controller/bucket/state'
+import { hasLatestBucketLevel } from '@samsa/controller/bucket/state'
 import { configCauses, versionsOf } from '@samsa/controller/bucket/undo'
 import { ControllerError } from '@samsa/controller/errors'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
@@ -16,7 +16,7 @@ import { concurrentPartitionsMax, retryMs, undoTimeouts } from './limits.ts'
 
 interface UndoOptions extends TieringContext {
   readonly commits: Commits
-  readonly unpackerOf: (log: LocalLog) => LedLog['unpack']
+  readonly decompressorOf: (log: LocalLog) => LedLog['decompressBatch']
 }
 
 interface StoreHealth {
@@ -97,7 +97,7 @@ export class Undo {
     const { cause, waitMs, neededEnd } = removal
     const { image, store, controller, nodeId: brokerId, logger } = this.#options
     const log = leading.log as LocalLog
-    if (!hasFullLevel(image()) || !this.#isNeeded(log)) return
+    if (!hasLatestBucketLevel(image()) || !this.#isNeeded(log)) return
     const { topicId, index: partition, leaderEpoch } = leading
     const deadline = { ...this.#deadline(Math.min(waitMs, undoTimeouts.clientMs)), neededEnd }
     await this.#inTurn(log, async () => {
@@ -251,7 +251,7 @@ export class Undo {
     leadership: { topicId: string; partition: number; leaderEpoch: number },
     isOver: () => boolean,
   ): LedLog {
-    const { commits, unpackerOf } = this.#options
+    const { commits, decompressorOf } = this.#options
     const log = leading.log as LocalLog
     let damage: Promise<Error | null> | undefined
     return {
@@ -264,7 +264,7 @@ export class Undo {
       },
       commit: (change) => commits.commit({ ...change, ...leadership }),
       findDamage: () => (damage ??= findDamage(log, isOver)),
-      unpack: unpackerOf(log),
+      decompressBatch: decompressorOf(log),
       dropped: { bytes: 0, objects: 0 },
     }
   }

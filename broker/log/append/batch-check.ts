@@ -13,21 +13,25 @@ import {
   setLogAppendTime,
 } from '@samsa/proto/record/batch'
 import { compressionIds, compressionType, decompress } from '@samsa/proto/record/compression/codecs'
-import { UnpackLimitError } from '@samsa/proto/record/record-error'
+import { DecompressionLimitError } from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import { type CompressionOptions, recompressed } from '@samsa/proto/record/repack'
-import { type ProduceRules, unpackProduced, validateProduced } from '@samsa/proto/record/validate'
+import {
+  decompressProduced,
+  type ProduceRules,
+  validateProduced,
+} from '@samsa/proto/record/validate'
 import { assert } from '../../runtime/assert.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { collectYoung } from '../../runtime/garbage.ts'
 import { YoungMemory } from '../../runtime/young-memory.ts'
 import {
+  compressionRatioMax,
+  decompressedBytesLimit,
+  decompressedBytesPerCollection,
   inlineCheckedMax,
   inlineCompressedBytesMax,
   inlineDecompressedBytesMax,
-  unpackedBytesMax,
-  unpackedBytesPerCollection,
-  unpackedTimesMax,
 } from '../limits.ts'
 import type { LogConfig } from '../log-config.ts'
 import { throwAsBrokerError } from '../log-errors.ts'
@@ -44,7 +48,7 @@ import {
  * Decompressed records lie outside V8's heap and are released right after the check. One per
  * thread, because V8 collects each thread's memory separately.
  */
-const unpackedMemory = new YoungMemory(collectYoung, unpackedBytesPerCollection)
+const decompressedMemory = new YoungMemory(collectYoung, decompressedBytesPerCollection)
 
 /** Everything the check depends on, as plain data that can be sent to another thread. */
 export interface BatchCheck extends QueueCheck {
@@ -78,7 +82,8 @@ export function checkSmallBatch(batch: Buffer, check: BatchCheck): Buffer {
   try {
     return checkOrRestamp(batch, check, inlineDecompressedBytesMax)
   } catch (error) {
-    if (!(error instanceof BrokerError && error.cause instanceof UnpackLimitError)) throw error
+    if (!(error instanceof BrokerError && error.cause instanceof DecompressionLimitError))
+      throw error
     throw new LargeBatchError(check)
   }
 }
@@ -93,23 +98,23 @@ function isLarge(batch: Buffer, config: LogConfig): boolean {
 }
 
 /** When the clocks of two nodes disagree, the leader's counts: no client could mend the batch. */
-function checkOrRestamp(batch: Buffer, check: BatchCheck, unpackedBytes: number): Buffer {
+function checkOrRestamp(batch: Buffer, check: BatchCheck, decompressedBytes: number): Buffer {
   try {
-    return checkUnpacking(batch, check, unpackedBytes)
+    return checkDecompression(batch, check, decompressedBytes)
   } catch (error) {
     const isUntimely = error instanceof BrokerError && error.kafkaError === 'INVALID_TIMESTAMP'
     if (!isUntimely || check.isOwn !== true) throw error
     const config = { ...check.config, messageTimestampType: 'LogAppendTime' } as const
-    return checkUnpacking(batch, { ...check, config }, unpackedBytes)
+    return checkDecompression(batch, { ...check, config }, decompressedBytes)
   }
 }
 
-function checkUnpacking(batch: Buffer, check: BatchCheck, unpackedBytes: number): Buffer {
+function checkDecompression(batch: Buffer, check: BatchCheck, decompressedBytes: number): Buffer {
   const { config, nowMs } = check
   const stored =
     check.origin === 'client'
-      ? checkProduced(batch, check, unpackedBytes)
-      : checkOwn(batch, check, unpackedBytes)
+      ? checkProduced(batch, check, decompressedBytes)
+      : checkOwn(batch, check, decompressedBytes)
   // Delays count from the append, so the log must store the append time.
   if (config.messageTimestampType === 'LogAppendTime' || isHolding(stored, 0)) {
     setLogAppendTime(stored, 0, nowMs)
@@ -123,46 +128,51 @@ function checkUnpacking(batch: Buffer, check: BatchCheck, unpackedBytes: number)
   return stored
 }
 
-function checkProduced(batch: Buffer, check: BatchCheck, unpackedBytes: number): Buffer {
+function checkProduced(batch: Buffer, check: BatchCheck, decompressedBytes: number): Buffer {
   const { config, nowMs } = check
   requireSize(batch, config.maxMessageBytes)
   if (isHolding(batch, 0)) throw new BrokerError('INVALID_RECORD', 'the batch has an unknown bit')
   const packing = compressionOf(batch, config)
-  const rules = produceRules(config, nowMs, unpackedBytes)
+  const rules = produceRules(config, nowMs, decompressedBytes)
   const isQueue = hasQueueRules(check)
-  let unpacked: Buffer | null
+  let decompressed: Buffer | null
   try {
-    unpacked = packing === null ? validateProduced(batch, rules) : unpackProduced(batch, rules)
-    if (isQueue) unpacked ??= recordCursor(batch, 0, unpackedBytes).payload
+    decompressed =
+      packing === null ? validateProduced(batch, rules) : decompressProduced(batch, rules)
+    if (isQueue) decompressed ??= recordCursor(batch, 0, decompressedBytes).payload
   } catch (error) {
     return throwAsBrokerError(error)
   }
   const isPacked = compressionId(batch, 0) !== compressionIds.none
-  if (unpacked !== null && isPacked) unpackedMemory.shortLived(unpacked.length)
-  if (unpacked === null) return batch
-  const changed = isQueue ? queueBatch(batch, unpacked, check) : null
+  if (decompressed !== null && isPacked) decompressedMemory.shortLived(decompressed.length)
+  if (decompressed === null) return batch
+  const changed = isQueue ? queueBatch(batch, decompressed, check) : null
   if (changed !== null) return changed
   if (packing === null) return batch
-  const stored = recompressed(batch, unpacked, packing)
+  const stored = recompressed(batch, decompressed, packing)
   requireSize(stored, config.maxMessageBytes)
   return stored
 }
 
 /** A batch of the broker itself (origin `coordinator`): not validated, only recompressed. */
-function checkOwn(batch: Buffer, { config }: BatchCheck, unpackedBytes: number): Buffer {
+function checkOwn(batch: Buffer, { config }: BatchCheck, decompressedBytes: number): Buffer {
   assert(batch.length >= batchHeaderBytes && batchSize(batch, 0) === batch.length, 'one batch')
   const packing = compressionOf(batch, config)
   if (packing === null || isHolding(batch, 0)) return batch
   const content = batch.subarray(batchHeaderBytes)
-  return recompressed(batch, decompress(compressionId(batch, 0), content, unpackedBytes), packing)
+  return recompressed(
+    batch,
+    decompress(compressionId(batch, 0), content, decompressedBytes),
+    packing,
+  )
 }
 
 /** The batch as a topic with queue features stores it; null if these change nothing. */
-function queueBatch(batch: Buffer, unpacked: Buffer, check: BatchCheck): Buffer | null {
+function queueBatch(batch: Buffer, decompressed: Buffer, check: BatchCheck): Buffer | null {
   const { config } = check
   let found: CheckedRecords
   try {
-    found = checkQueueRecords(batch, unpacked, check)
+    found = checkQueueRecords(batch, decompressed, check)
   } catch (error) {
     return throwAsBrokerError(error)
   }
@@ -176,7 +186,7 @@ function queueBatch(batch: Buffer, unpacked: Buffer, check: BatchCheck): Buffer 
     level: undefined,
   }
   const source = found.rewritten ?? batch
-  const content = found.rewritten?.subarray(batchHeaderBytes) ?? unpacked
+  const content = found.rewritten?.subarray(batchHeaderBytes) ?? decompressed
   const isReady = compressionId(source, 0) === compressionIds[packing.compression]
   const stored = isReady ? source : recompressed(source, content, packing)
   requireSize(stored, config.maxMessageBytes)
@@ -195,8 +205,8 @@ function requireSize(batch: Buffer, maxMessageBytes: number): void {
   )
 }
 
-function produceRules(config: LogConfig, nowMs: number, unpackedBytes: number): ProduceRules {
-  const rules: ProduceRules = { decompressedBytesMax: unpackedBytes }
+function produceRules(config: LogConfig, nowMs: number, decompressedBytes: number): ProduceRules {
+  const rules: ProduceRules = { decompressedBytesMax: decompressedBytes }
   if (config.cleanupPolicy.compact) rules.keysRequired = true
   if (config.messageTimestampType === 'CreateTime') {
     const { messageTimestampBeforeMaxMs: before, messageTimestampAfterMaxMs: after } = config
@@ -213,7 +223,7 @@ function produceRules(config: LogConfig, nowMs: number, unpackedBytes: number): 
 
 /** The largest decompressed size allowed for a batch of this topic. */
 export function unpackedMax({ maxMessageBytes }: LogConfig): number {
-  return Math.max(unpackedBytesMax, unpackedTimesMax * maxMessageBytes)
+  return Math.max(decompressedBytesLimit, compressionRatioMax * maxMessageBytes)
 }
 
 /** The compression that the topic requires; null if the batch needs no change. */

@@ -43,7 +43,7 @@ export interface CleanRules {
   /** Compression of the written batches; `producer` keeps each batch's own. */
   readonly compression: CompressionType | 'producer'
   readonly compressionLevel: number | undefined
-  readonly unpackedBytesMax: number
+  readonly decompressedBytesLimit: number
 }
 
 /** Facts that apply to a batch as a whole. */
@@ -86,7 +86,7 @@ export class BatchCleaner {
     const isGone = isMarker ? facts.isNeedlessMarker && isDue && !facts.mustStay : facts.isAborted
     this.recordsRead += recordCount(buffer, at)
     if (isGone) return facts.mustStay ? emptied(buffer, at) : null
-    const cursor = recordCursor(buffer, at, this.#rules.unpackedBytesMax)
+    const cursor = recordCursor(buffer, at, this.#rules.decompressedBytesLimit)
     this.#decide(cursor, buffer, at, isMarker, isDue)
     if (this.#keptCount === 0) return facts.mustStay ? emptied(buffer, at) : null
     this.recordsKept += this.#keptCount

@@ -38,7 +38,7 @@ export interface CleanJob {
   readonly compression: CompressionType | 'producer'
   readonly compressionLevel: number | null
   /** The most bytes that a batch is decompressed to. */
-  readonly unpackedBytesMax: number
+  readonly decompressedBytesLimit: number
   readonly segmentBytes: number
   readonly segmentIndexBytes: number
   readonly indexIntervalBytes: number

@@ -128,7 +128,7 @@ class LogClean {
       return end
     }
     if (transactions.isAborted(piece, at) || end <= this.#job.firstDirtyOffset) return end
-    const cursor = recordCursor(piece, at, this.#job.unpackedBytesMax)
+    const cursor = recordCursor(piece, at, this.#job.decompressedBytesLimit)
     const first = baseOffset(piece, at)
     while (cursor.next()) {
       const offset = first + cursor.offsetDelta
@@ -140,7 +140,8 @@ class LogClean {
   }
 
   #makeCleaner(endOffset: number): BatchCleaner {
-    const { nowMs, deleteRetentionMs, compression, compressionLevel, unpackedBytesMax } = this.#job
+    const { nowMs, deleteRetentionMs, compression, compressionLevel, decompressedBytesLimit } =
+      this.#job
     return new BatchCleaner({
       lastOffsetOf: (bytes, start, size) => this.#map.get(bytes, start, size),
       knownTo: endOffset - 1,
@@ -148,7 +149,7 @@ class LogClean {
       deleteRetentionMs,
       compression,
       compressionLevel: compressionLevel ?? undefined,
-      unpackedBytesMax,
+      decompressedBytesLimit,
     })
   }
 

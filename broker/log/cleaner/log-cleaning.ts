@@ -85,7 +85,7 @@ export class LogCleaning {
       deleteRetentionMs: config.deleteRetentionMs,
       ...compressionOf(config),
       // max.message.bytes may have been larger when the batches were appended.
-      unpackedBytesMax: Math.max(decompressedBytesMaxDefault, unpackedMax(config)),
+      decompressedBytesLimit: Math.max(decompressedBytesMaxDefault, unpackedMax(config)),
       segmentBytes: config.segmentBytes,
       segmentIndexBytes: config.segmentIndexBytes,
       indexIntervalBytes: config.indexIntervalBytes,

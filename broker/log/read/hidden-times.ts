@@ -13,7 +13,7 @@ import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { BrokerError } from '../../runtime/errors.ts'
 import { inTimeSlices, TimeSlices } from '../../runtime/time-slices.ts'
 import { inlineDecompressedBytesMax, recordsPerStep } from '../limits.ts'
-import type { UnpackBatch } from '../partition-log.ts'
+import type { DecompressBatch } from '../partition-log.ts'
 import { type ScanOptions, scanBatches } from '../segment/segment-scan.ts'
 
 /** Bytes per read; the part not processed before a pause is read again. */
@@ -21,12 +21,16 @@ const chunkBytes = 64 * 1024
 
 export interface TimesOptions extends Pick<ScanOptions, 'file' | 'to' | 'nextOffset'> {
   /** Decompresses large batches in another thread; without it, all are decompressed here. */
-  readonly unpack: UnpackBatch | undefined
+  readonly decompressBatch: DecompressBatch | undefined
   readonly onBatch: (latest: Timestamp, lastOffset: number) => void
 }
 
 /** Calls `onBatch` with the largest timestamp of each batch, from the segment's start. */
-export async function latestTimes({ unpack, onBatch, ...range }: TimesOptions): Promise<void> {
+export async function latestTimes({
+  decompressBatch,
+  onBatch,
+  ...range
+}: TimesOptions): Promise<void> {
   const slices = new TimeSlices()
   for (let from = 0; ; ) {
     const stop: { batch: Buffer | null; isPaused: boolean } = { batch: null, isPaused: false }
@@ -41,7 +45,7 @@ export async function latestTimes({ unpack, onBatch, ...range }: TimesOptions): 
         else stop.isPaused = slices.isOver
         if (stop.isPaused) return false
         const latest =
-          unpack === undefined
+          decompressBatch === undefined
             ? latestTimestamp(buffer, at)
             : latestTimestampWithin(buffer, at, inlineDecompressedBytesMax)
         if (latest === null) stop.batch = buffer.subarray(at, at + size)
@@ -52,17 +56,20 @@ export async function latestTimes({ unpack, onBatch, ...range }: TimesOptions): 
     const { batch, isPaused } = stop
     if (batch === null && !isPaused) return
     from = position
-    if (batch !== null && unpack !== undefined) {
-      onBatch(await latestInside(batch, unpack), lastOffset(batch, 0))
+    if (batch !== null && decompressBatch !== undefined) {
+      onBatch(await latestInside(batch, decompressBatch), lastOffset(batch, 0))
       from += batch.length
     }
     if (slices.isOver) await slices.next()
   }
 }
 
-export async function latestInside(batch: Buffer, unpack: UnpackBatch): Promise<Timestamp> {
+export async function latestInside(
+  batch: Buffer,
+  decompressBatch: DecompressBatch,
+): Promise<Timestamp> {
   try {
-    return await inTimeSlices(latestOf(batch, await unpack(batch)))
+    return await inTimeSlices(latestOf(batch, await decompressBatch(batch)))
   } catch (error) {
     // The records cannot be decompressed, so the header's timestamp is used.
     if (error instanceof BrokerError) return maxTimestamp(batch, 0)
@@ -70,9 +77,9 @@ export async function latestInside(batch: Buffer, unpack: UnpackBatch): Promise<
   }
 }
 
-function* latestOf(batch: Buffer, unpacked: Buffer): Generator<void, Timestamp, void> {
+function* latestOf(batch: Buffer, decompressed: Buffer): Generator<void, Timestamp, void> {
   let latest = maxTimestamp(batch, 0)
-  const cursor = recordCursor(unpacked)
+  const cursor = recordCursor(decompressed)
   while (cursor.next()) {
     const timestamp = recordTimestamp(cursor, batch)
     if (timestamp > latest) latest = timestamp

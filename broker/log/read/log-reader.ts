@@ -149,7 +149,7 @@ export class LogReader {
       const largest = await segment.largestTimestamp()
       const mayHold =
         largest === null
-          ? segment.hidesSince(timestamp, search.unpack)
+          ? segment.hidesSince(timestamp, search.decompressBatch)
           : largest.timestamp >= timestamp
       if (!(await mayHold)) continue
       const found = await firstRecordSince(segment, search)
@@ -165,7 +165,7 @@ export class LogReader {
     let holder: Segment | null = null
     for (const segment of this.#segments.all) {
       let largest = await segment.largestTimestamp()
-      if (largest === null && (await segment.hidesSince(0, among.unpack))) {
+      if (largest === null && (await segment.hidesSince(0, among.decompressBatch))) {
         largest = await segment.largestTimestamp()
       }
       if (largest === null || largest.timestamp <= best) continue

@@ -5,12 +5,12 @@
 import { baseOffset, batchSize, compressionId, lastOffset } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import type { RecordCursor } from '@samsa/proto/record/record-cursor'
-import { UnpackLimitError } from '@samsa/proto/record/record-error'
+import { DecompressionLimitError } from '@samsa/proto/record/record-error'
 import { latestTimestampWithin, recordCursor, recordTimestamp } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { inlineCompressedBytesMax, inlineDecompressedBytesMax, recordsPerStep } from '../limits.ts'
-import type { UnpackBatch } from '../partition-log.ts'
+import type { DecompressBatch } from '../partition-log.ts'
 import type { Segment } from '../segment/segment.ts'
 import { locateBatch } from '../segment/segment-locate.ts'
 import { scanBatches } from '../segment/segment-scan.ts'
@@ -24,7 +24,7 @@ export interface FoundRecord {
 export interface TimestampSearch {
   readonly timestamp: Timestamp
   readonly fromOffset: number
-  readonly unpack: UnpackBatch | undefined
+  readonly decompressBatch: DecompressBatch | undefined
 }
 
 export async function firstRecordSince(
@@ -72,10 +72,10 @@ export async function firstInBatch(
   batch: Buffer,
   search: TimestampSearch,
 ): Promise<FoundRecord | null> {
-  const here = cursorHere(batch, search.unpack !== undefined)
+  const here = cursorHere(batch, search.decompressBatch !== undefined)
   if (here !== null) return inTimeSlices(firstOf(here, batch, search))
-  const unpacked = (await search.unpack?.(batch)) ?? batch
-  return inTimeSlices(firstOf(recordCursor(unpacked), batch, search))
+  const decompressed = (await search.decompressBatch?.(batch)) ?? batch
+  return inTimeSlices(firstOf(recordCursor(decompressed), batch, search))
 }
 
 /** Null if decompressing here would block the event loop and another thread can do it. */
@@ -85,7 +85,7 @@ function cursorHere(batch: Buffer, canLeave: boolean): RecordCursor | null {
   try {
     return recordCursor(batch, 0, inlineDecompressedBytesMax)
   } catch (error) {
-    if (error instanceof UnpackLimitError) return null
+    if (error instanceof DecompressionLimitError) return null
     throw error
   }
 }

@@ -18,7 +18,7 @@ import { isUnreadable } from '../../disk/disk-errors.ts'
 import type { TimeIndexEntry } from '../index/time-index.ts'
 import type { SegmentNames } from '../lifecycle/log-listing.ts'
 import type { LogConfig } from '../log-config.ts'
-import type { UnpackBatch } from '../partition-log.ts'
+import type { DecompressBatch } from '../partition-log.ts'
 import { latestTimes } from '../read/hidden-times.ts'
 import { type SegmentContext, SegmentFiles } from './segment-files.ts'
 
@@ -173,16 +173,16 @@ export class Segment extends SegmentFiles {
   }
 
   /** Whether it has a record with at least this timestamp that its time index lacks. */
-  async hidesSince(timestamp: Timestamp, unpack?: UnpackBatch): Promise<boolean> {
+  async hidesSince(timestamp: Timestamp, decompressBatch?: DecompressBatch): Promise<boolean> {
     if (this.#doubtfulBytes > 0) {
       // Records are very unlikely to be newer than the file's modification time.
       if ((await this.writtenMs()) < timestamp) return false
-      await this.#findHidden(unpack)
+      await this.#findHidden(decompressBatch)
     }
     return this.#hidden !== null && this.#hidden.timestamp >= timestamp
   }
 
-  async #findHidden(unpack: UnpackBatch | undefined): Promise<void> {
+  async #findHidden(decompressBatch: DecompressBatch | undefined): Promise<void> {
     const { content } = this
     let largest = await this.largestTimestamp()
     const known = largest
@@ -191,7 +191,7 @@ export class Segment extends SegmentFiles {
       file: this.file,
       to,
       nextOffset: this.baseOffset,
-      unpack,
+      decompressBatch,
       onBatch: (timestamp, offset) => {
         if (timestamp > (largest?.timestamp ?? -1)) largest = { timestamp, offset }
       },

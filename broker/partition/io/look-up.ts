@@ -4,16 +4,16 @@
 import { SerialTasks } from '@samsa/proto/limited-tasks'
 import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
-import { unpackedTimesMax } from '../../log/limits.ts'
+import { compressionRatioMax } from '../../log/limits.ts'
 import {
+  type DecompressBatch,
   type PartitionLog,
   type TimestampedOffset,
-  type UnpackBatch,
   wholeLog,
 } from '../../log/partition-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import type { LargeBatches } from '../decompression-thread/large-batches.ts'
 import type { Partition } from '../replica/partition.ts'
-import type { LargeBatches } from '../unpacking-thread/large-batches.ts'
 import { visibleEnd } from './read.ts'
 
 /** A timestamp selects the first record at or after that time. */
@@ -25,13 +25,13 @@ const unpacking = {
   compressionType: 'uncompressed',
   messageTimestampType: 'CreateTime',
   segmentBytes: Number.MAX_SAFE_INTEGER,
-  maxMessageBytes: decompressedBytesMaxDefault / unpackedTimesMax,
+  maxMessageBytes: decompressedBytesMaxDefault / compressionRatioMax,
 } as const
 
 export class LookUps {
   readonly #largeBatches: Pick<LargeBatches, 'check'>
   /** One batch at a time, because the same thread checks the batches of producers. */
-  readonly #unpacked = new SerialTasks()
+  readonly #decompressed = new SerialTasks()
 
   constructor(largeBatches: Pick<LargeBatches, 'check'>) {
     this.#largeBatches = largeBatches
@@ -69,20 +69,20 @@ export class LookUps {
   }
 
   /** Decompresses batches of the log in another thread. */
-  unpackerOf({ config: own }: Pick<PartitionLog, 'config'>): UnpackBatch {
+  decompressorOf({ config: own }: Pick<PartitionLog, 'config'>): DecompressBatch {
     const config = { ...own, ...unpacking }
     const check = { origin: 'coordinator', config, nowMs: 0 } as const
-    return (batch) => this.#unpacked.run(() => this.#largeBatches.check(batch, check))
+    return (batch) => this.#decompressed.run(() => this.#largeBatches.check(batch, check))
   }
 
   #recordAt(
     log: PartitionLog,
     offsetSpec: 'largest-timestamp' | Timestamp,
   ): Promise<TimestampedOffset | null> {
-    const unpack = this.unpackerOf(log)
+    const decompressBatch = this.decompressorOf(log)
     return offsetSpec === 'largest-timestamp'
-      ? wholeLog(log).offsetOfMaxTimestamp(unpack)
-      : wholeLog(log).offsetForTimestamp(offsetSpec, unpack)
+      ? wholeLog(log).offsetOfMaxTimestamp(decompressBatch)
+      : wholeLog(log).offsetForTimestamp(offsetSpec, decompressBatch)
   }
 }
 

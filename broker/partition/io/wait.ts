@@ -26,7 +26,7 @@ export class RecordsWait implements AdvanceListener {
   }
 
   /** Whether a watched partition has advanced or become unavailable. */
-  get hasHeard(): boolean {
+  get hasReceived(): boolean {
     return this.#newBytes > 0
   }
 

@@ -312,7 +312,7 @@ export class Leading implements WriteWaiter {
     if (this.#ended !== null) return
     if (this.#image.replicas.length === 1 && !this.#image.recovering) return
     const proposal = this.#state.propose(this.#context.clock.monotonicMs())
-    if (proposal !== null) this.#context.askForIsr(this, proposal)
+    if (proposal !== null) this.#context.requestIsrChange(this, proposal)
   }
 
   #advanced(): void {

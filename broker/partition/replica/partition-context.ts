@@ -78,5 +78,5 @@ export interface PartitionContext {
   /** Keeps the replica's log as a stray, and gives it a new one; ends its present role. */
   setAside(topicId: TopicId, index: number): void
   /** Sends an ISR change to the controller; the answer goes to the leader. */
-  askForIsr(leader: IsrRequester, proposal: IsrProposal): void
+  requestIsrChange(leader: IsrRequester, proposal: IsrProposal): void
 }

@@ -149,7 +149,7 @@ export class ReplicaManager {
         const partition = this.find(topicId, index)
         if (partition !== undefined) this.#repairs.setAside(partition)
       },
-      askForIsr: (leading, proposal) => {
+      requestIsrChange: (leading, proposal) => {
         const { topicId, index: partitionIndex } = leading
         const onAnswer = (error: KafkaErrorName) => leading.answered(proposal, error)
         isr.ask({ topicId, partitionIndex, proposal, onAnswer })

@@ -70,7 +70,7 @@ export class DirectCall<Sent, Received> extends EventEmitter<Events<Received>> {
     socket.once('connect', () => {
       if (options.secure === null) return this.#start(socket, address)
       options.secure(socket).then(
-        (secured) => this.#start(secured, address),
+        (tlsHandshake) => this.#start(tlsHandshake, address),
         (error: Error) => this.#end(error),
       )
     })

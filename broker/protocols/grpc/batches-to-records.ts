@@ -17,7 +17,7 @@ import type { Timestamp } from '@samsa/proto/record/timestamp'
 import type { AbortedTransaction } from '../../log/partition-log.ts'
 import { headroomBytes } from './response-encoding.ts'
 
-export interface UnpackOptions {
+export interface DecompressionOptions {
   /** Only records at or after it. */
   readonly fromOffset: number
   /** Only records before it. */
@@ -28,17 +28,17 @@ export interface UnpackOptions {
   readonly aborted: readonly AbortedTransaction[] | null
 }
 
-export interface UnpackedRecords {
+export interface DecompressedRecords {
   /** Content of a response; see response-encoding.ts. */
   readonly content: Buffer
   readonly nextOffset: number
 }
 
 /** Yields the content of each response; nothing if there are no records. */
-export function* unpackedRecords(
+export function* decompressedRecords(
   batches: Buffer,
-  options: UnpackOptions,
-): Generator<UnpackedRecords, void> {
+  options: DecompressionOptions,
+): Generator<DecompressedRecords, void> {
   const { fromOffset, endOffset, responseBytes } = options
   const hidden = new HiddenProducers(options.aborted)
   const output = new RecordOutput()
@@ -115,7 +115,7 @@ class RecordOutput {
     this.nextOffset = offset + 1
   }
 
-  take(nextOffset: number): UnpackedRecords {
+  take(nextOffset: number): DecompressedRecords {
     const content = this.#buffer.subarray(headroomBytes, this.#at)
     this.#buffer = Buffer.allocUnsafeSlow(Math.max(initialBytes, this.#at))
     this.#at = headroomBytes

@@ -11,7 +11,7 @@ import { obstacleAt, readForConsumer, recordsIn, visibleEnd } from '../../partit
 import { ended, RecordsWait } from '../../partition/io/wait.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import { assert } from '../../runtime/assert.ts'
-import { unpackedRecords } from './batches-to-records.ts'
+import { decompressedRecords } from './batches-to-records.ts'
 import { StorageError } from './failure.ts'
 import { responseBytesDefault, responseBytesMax } from './limits.ts'
 import { ledPartition } from './partitions.ts'
@@ -206,7 +206,7 @@ export class Reader {
       readonly maxBytes: number
     },
   ): Promise<void> {
-    const pieces = unpackedRecords(read.records, {
+    const pieces = decompressedRecords(read.records, {
       fromOffset: this.#nextOffset,
       endOffset: this.#endOffset,
       responseBytes: read.maxBytes,

@@ -14,7 +14,10 @@ import type {
 import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { ackTypes } from '../../queues/share-partition/acknowledgements.ts'
 import { fetchRecords } from '../../queues/share-partition/fetch-records.ts'
-import type { SharePartition, Taken } from '../../queues/share-partition/share-partition.ts'
+import type {
+  AcquiredRecords,
+  SharePartition,
+} from '../../queues/share-partition/share-partition.ts'
 import type { ShareSession } from '../../queues/share-partition/share-sessions.ts'
 import type { BufferStep } from '../../queues/share-partition/unseen.ts'
 import { assert } from '../../runtime/assert.ts'
@@ -308,7 +311,11 @@ export class WorkStream {
     return new StorageError(error, errorByName(error).text, { context: { leader } })
   }
 
-  async #sendTaken(session: ShareSession, from: SharePartition, taken: Taken): Promise<void> {
+  async #sendTaken(
+    session: ShareSession,
+    from: SharePartition,
+    taken: AcquiredRecords,
+  ): Promise<void> {
     const { services, shareBytes } = this.#options
     const { topicId, partition } = from.key
     services.metrics.onFetched(from.topic, taken.batches.length, taken.records)

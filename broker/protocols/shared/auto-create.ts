@@ -4,7 +4,7 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import type { CreateTopicResult, NewTopic } from '@samsa/controller/requests'
 import type { BrokerConfig } from '../../config/broker-config.ts'
-import { askController, type ControllerResult } from './ask-controller.ts'
+import { type ControllerResult, callController } from './call-controller.ts'
 import type { BrokerServices } from './services.ts'
 
 /**
@@ -22,7 +22,7 @@ export function autoCreateTopics(
 ): Promise<ControllerResult<CreateTopicResult[]>> {
   const config = services.config()
   const topics = names.map((name) => newTopic(name, config, services.metadata()))
-  return askController(services, createdWithinMs, () =>
+  return callController(services, createdWithinMs, () =>
     services.controller.createTopics({ topics, validateOnly: false }),
   )
 }

@@ -1,6 +1,6 @@
 // What a dispatcher (../push/) and the share partition of its queue know of each other. Types only.
 
-import type { UnpackBatch } from '../../log/partition-log.ts'
+import type { DecompressBatch } from '../../log/partition-log.ts'
 import type { AcquiredRange } from './acquire.ts'
 import type { GivenUp, Original } from './dead-letters/dead-letter.ts'
 import type { EarlierTtl } from './select/expiry.ts'
@@ -76,7 +76,7 @@ export interface OpenQueue {
   readonly isFifo: boolean
   readonly hasRetryDelays: boolean
   /** Decompresses a large batch in another thread. */
-  readonly unpack: UnpackBatch
+  readonly decompressBatch: DecompressBatch
   /** Locks records that consumers have from an earlier leader. Returns those that were free. */
   claim(ranges: readonly OffsetRange[]): OffsetRange[]
   /** Until then nothing is delivered, expired or dropped. */

@@ -6,7 +6,7 @@
 // each partition costs a read now, and a write of its state when the member acknowledges.
 
 import type { Clock, Timers } from '../../runtime/clock.ts'
-import type { SharePartition, Taken, TakeRequest } from './share-partition.ts'
+import type { AcquiredRecords, SharePartition, TakeRequest } from './share-partition.ts'
 import type { Rotation } from './share-sessions.ts'
 import type { WaitingFetch } from './waiting-fetches.ts'
 
@@ -24,7 +24,7 @@ export interface FetchRequest extends Omit<TakeRequest, 'maxBytes'> {
   readonly signal: AbortSignal
 }
 
-export type FetchedRecords = ReadonlyMap<SharePartition, Taken>
+export type FetchedRecords = ReadonlyMap<SharePartition, AcquiredRecords>
 
 /** Errors that a client can act on, and that therefore end the wait at once. */
 const pressing: ReadonlySet<unknown> = new Set([
@@ -40,7 +40,7 @@ export async function fetchRecords(
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
 ): Promise<FetchedRecords> {
   const { partitions, waitMaxMs, signal } = request
-  const taken = new Map<SharePartition, Taken>()
+  const taken = new Map<SharePartition, AcquiredRecords>()
   if (partitions.length === 0) return taken
   // The common case: a busy consumer's fetches carry acknowledgements, and so have no wait time.
   if (waitMaxMs <= 0) {
@@ -78,7 +78,7 @@ export async function fetchRecords(
 async function takeRecords(
   request: FetchRequest,
   isDue: boolean,
-  taken: Map<SharePartition, Taken>,
+  taken: Map<SharePartition, AcquiredRecords>,
 ): Promise<void> {
   const { partitions, rotation, minBytes, maxBytes, recordsMax, allocatableBytes } = request
   if (!isDue && minBytes > 1 && (await bytesThere(partitions, minBytes)) < minBytes) return

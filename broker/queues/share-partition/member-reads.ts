@@ -66,7 +66,7 @@ export interface TakeRequest extends Omit<AcquireRequest, 'nowMs'> {
   readonly freshFrom?: number
 }
 
-export interface Taken extends Acquired {
+export interface AcquiredRecords extends Acquired {
   /** Whole batches; `ranges` lists the records in them that were acquired. */
   readonly batches: ResponsePart
   /** If no records were asked for: none of those that were read expires before this time. */
@@ -75,9 +75,9 @@ export interface Taken extends Acquired {
 
 const allocateNew = (sizeBytes: number) => Buffer.allocUnsafe(sizeBytes)
 const noBytes = Buffer.alloc(0)
-const nothing: Taken = { ranges: [], records: 0, batches: noBytes }
+const nothing: AcquiredRecords = { ranges: [], records: 0, batches: noBytes }
 /** The same, because the delivery mark has to be stored first. */
-const unmarked: Taken = { ...nothing }
+const unmarked: AcquiredRecords = { ...nothing }
 
 /** Counts deliverable records, at least 1: the fewer a read finds, the larger the next read is. */
 function countForGroup({ batches }: FoundRecords): number {
@@ -148,7 +148,7 @@ export class MemberReads implements Backlog {
   }
 
   /** Acquires available records for a member; none while a read for another is in progress. */
-  async take(request: TakeRequest): Promise<Taken> {
+  async take(request: TakeRequest): Promise<AcquiredRecords> {
     const offset = this.#fetchOffset()
     const [deliveries, { log }] = [this.#host.deliveries, this.#options.partition]
     if (deliveries === null || log === null || offset === null || !this.isReady) return nothing
@@ -189,7 +189,7 @@ export class MemberReads implements Backlog {
       const { lookUps } = this.#options
       const present = isWhole
         ? found
-        : await select(found, records, noRules, lookUps.unpackerOf(log))
+        : await select(found, records, noRules, lookUps.decompressorOf(log))
       return this.#acquire(present, records, request)
     } catch (error) {
       // The log start offset has advanced; the next #fetchOffset call picks that up.
@@ -290,7 +290,7 @@ export class MemberReads implements Backlog {
     read: QueueRead & Pick<TakeRequest, 'recordsMax'>,
     log: PartitionLog,
     request: TakeRequest,
-  ): Promise<Taken> {
+  ): Promise<AcquiredRecords> {
     const deliveries = this.#host.deliveries
     if (deliveries === null || read.recordsMax === 0) return nothing
     const settings = this.#options.settings()
@@ -315,7 +315,7 @@ export class MemberReads implements Backlog {
     return nothing
   }
 
-  #acquire(found: FoundRecords, read: Buffer, request: TakeRequest): Taken {
+  #acquire(found: FoundRecords, read: Buffer, request: TakeRequest): AcquiredRecords {
     const { isEnabled: isQueue } = this.#options.queue()
     const offsets = isQueue ? countForGroup(found) : found.end - found.from
     if (offsets > 0 && found.isSparse !== true) {
@@ -329,7 +329,7 @@ export class MemberReads implements Backlog {
   }
 
   /** Acquires a range of the file as if it were one batch. */
-  #acquireRange(from: number, range: LogRange, request: TakeRequest): Taken {
+  #acquireRange(from: number, range: LogRange, request: TakeRequest): AcquiredRecords {
     const { records: batches, nextOffset: end } = range
     const found = { from, end, batches: [{ first: from, last: end - 1 }] }
     const { ranges, records } = this.#lock(found, request)

@@ -9,7 +9,7 @@ import { nextIteration } from '../../runtime/time-slices.ts'
 import type { AcquiredRange } from './acquire.ts'
 import type { OpenQueue, QueueRecords, QueueRules, QueueUser } from './dispatch-types.ts'
 import { headCheckMsMax } from './limits.ts'
-import type { Taken } from './member-reads.ts'
+import type { AcquiredRecords } from './member-reads.ts'
 import { withQueueRules } from './queue-options.ts'
 import type { SharePartition } from './share-partition.ts'
 import type { SharePartitions } from './share-partitions.ts'
@@ -23,7 +23,7 @@ export interface QueuePartition {
 }
 
 const notLeader = 'NOT_LEADER_OR_FOLLOWER'
-const nothing: Taken = { batches: Buffer.alloc(0), ranges: [], records: 0 }
+const nothing: AcquiredRecords = { batches: Buffer.alloc(0), ranges: [], records: 0 }
 
 export function openQueue(
   shares: SharePartitions,
@@ -86,8 +86,8 @@ class Queue implements OpenQueue {
     return this.#isClosed || this.#partition.hasEnded
   }
 
-  get unpack(): OpenQueue['unpack'] {
-    return (batch) => this.#partition.unpack(batch)
+  get decompressBatch(): OpenQueue['decompressBatch'] {
+    return (batch) => this.#partition.decompressBatch(batch)
   }
 
   get isReady(): boolean {
@@ -129,7 +129,7 @@ class Queue implements OpenQueue {
     })
   }
 
-  async #take(size: { recordsMax: number; maxBytes: number }): Promise<Taken> {
+  async #take(size: { recordsMax: number; maxBytes: number }): Promise<AcquiredRecords> {
     // The first read of an offset may only move the delivery mark.
     for (let fruitless = 0; fruitless < 2; ) {
       const offset = this.#nextOffset
@@ -147,7 +147,13 @@ class Queue implements OpenQueue {
     return nothing
   }
 
-  #read({ recordsMax, maxBytes }: { recordsMax: number; maxBytes: number }): Promise<Taken> {
+  #read({
+    recordsMax,
+    maxBytes,
+  }: {
+    recordsMax: number
+    maxBytes: number
+  }): Promise<AcquiredRecords> {
     const { groupId, topic, index } = this.#topicPartition
     const partition = this.#partition
     // A leader that is cut off may have a successor.

@@ -24,10 +24,10 @@ import { retryMs, settleMsMax } from './limits.ts'
 import { type LoadedDeliveries, type LoadOptions, loadDeliveries } from './load.ts'
 import { LockTimer } from './lock-timer.ts'
 import {
+  type AcquiredRecords,
   MemberReads,
   type MemberReadsOptions,
   type ReadsHost,
-  type Taken,
   type TakeRequest,
 } from './member-reads.ts'
 import type { RunBudget } from './run-budget.ts'
@@ -39,11 +39,11 @@ import type { DeliverySettings, OffsetRange } from './types.ts'
 import { WaitingFetches } from './waiting-fetches.ts'
 import type { Run } from './window.ts'
 
-export type { Taken, TakeRequest }
+export type { AcquiredRecords, TakeRequest }
 
 export interface SharePartitionOptions extends MemberReadsOptions {
   readonly persister: Persister
-  readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
+  readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
   readonly deadLetters: DeadLetterTopics
   /** Replaces the writer to the group's dead-letter topic. */
   readonly letterWriter?: (options: DeadLetterWriterOptions, deliveries: Deliveries) => LetterWriter
@@ -231,13 +231,13 @@ export class SharePartition implements AdvanceListener, ReadsHost {
     return this.reads.bytesThere(enough)
   }
 
-  take(request: TakeRequest): Promise<Taken> {
+  take(request: TakeRequest): Promise<AcquiredRecords> {
     return this.reads.take(request)
   }
 
-  async unpack(batch: Buffer): Promise<Buffer> {
+  async decompressBatch(batch: Buffer): Promise<Buffer> {
     const { log } = await this.#options.partition.lead()
-    return this.#options.lookUps.unpackerOf(log)(batch)
+    return this.#options.lookUps.decompressorOf(log)(batch)
   }
 
   afterRead(): void {
@@ -347,9 +347,9 @@ export class SharePartition implements AdvanceListener, ReadsHost {
 
   #letterWriter({ log }: Leading, { stateEpoch, deliveries }: LoadedDeliveries): LetterWriter {
     const { deadLetters: topics, lookUps } = this.#options
-    const unpack = lookUps.unpackerOf(log)
+    const decompressBatch = lookUps.decompressorOf(log)
     const { topic } = this
-    const options = { ...this.#options, stateEpoch, topic, log, unpack, topics }
+    const options = { ...this.#options, stateEpoch, topic, log, decompressBatch, topics }
     return options.letterWriter?.(options, deliveries) ?? new DeadLetterWriter(options)
   }
 

@@ -30,7 +30,7 @@ export interface SharePartitionsOptions
   readonly heapBytesMax?: number
   readonly persister: Persister
   readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
-  readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
+  readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
   readonly settings: (groupId: string) => ShareGroupSettings
   /** Returns the queue config of a topic, by name. */
   readonly queue: (topic: string) => QueueConfig

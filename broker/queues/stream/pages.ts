@@ -2,7 +2,7 @@
 
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { recordTimestamp } from '@samsa/proto/record/records'
-import type { UnpackBatch } from '../../log/partition-log.ts'
+import type { DecompressBatch } from '../../log/partition-log.ts'
 import type { ReadAnswer } from '../../peer/gateway/leader.ts'
 import type { QueueMessage } from '../push/types.ts'
 import { foundRecords } from '../share-partition/found-records.ts'
@@ -24,7 +24,7 @@ export interface Page {
 export async function parsePage(
   from: number,
   answer: ReadAnswer,
-  unpack: UnpackBatch,
+  decompressBatch: DecompressBatch,
 ): Promise<Page> {
   const [batches] = answer.bytes
   const records: QueueMessage[] = []
@@ -67,7 +67,7 @@ export async function parsePage(
     },
   }
   const found = foundRecords(answer.offset, { ...answer, records: batches })
-  await readBatches(found.batches, batches, reader, unpack)
+  await readBatches(found.batches, batches, reader, decompressBatch)
   return { from, to, records, isCutOff, sizeBytes: bufferBytes + parsedBytes }
 }
 

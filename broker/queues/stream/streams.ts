@@ -25,7 +25,7 @@ import type { Start, StreamSpec } from './types.ts'
 
 export interface StreamsOptions extends StreamLeaderOptions, Pick<AnyPartition, 'read'> {
   readonly gateway: Gateway
-  readonly lookUps: Pick<LookUps, 'find' | 'unpackerOf'>
+  readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
   readonly locks: LockBudget
   readonly config: () => { readonly memory: Pick<MemoryBudgets, 'limitBytes'> }
   readonly topicConfig: (topic: string) => TopicConfig
@@ -165,7 +165,7 @@ export class Streams {
       wait: (knownEnd) => retrying(this.#ask({ topicId, knownEnd })),
       parse: (from, answer) =>
         parsePage(from, answer, (batch) =>
-          lookUps.unpackerOf({ config: topicConfig(topic) })(batch),
+          lookUps.decompressorOf({ config: topicConfig(topic) })(batch),
         ),
       onError: (error) => logger.error({ vhost, queue, error }, "a stream's consumer is cancelled"),
     })

@@ -5,7 +5,12 @@ import { defaultVhost } from '@samsa/controller/topology/definitions'
 import { group, version } from '@samsa/operator/resources/resource'
 import type { Schema } from '@samsa/operator/resources/schema'
 import { schemaProblems } from '@samsa/operator/resources/schema-problems'
-import { compact, type Finding, isPlain, type Plain } from '@samsa/operator/strimzi/fields'
+import {
+  compact,
+  type Finding,
+  isPlainObject,
+  type PlainObject,
+} from '@samsa/operator/strimzi/fields'
 import { UsageError } from '../../errors.ts'
 import {
   type ClusterRef,
@@ -31,25 +36,26 @@ const nameFields = new Map([
   ['KafkaSchema', 'subject'],
 ])
 
-const partOf = (value: unknown): Plain => (isPlain(value) ? value : {})
-export const listOf = (value: unknown): Plain[] => (Array.isArray(value) ? value.map(partOf) : [])
+const partOf = (value: unknown): PlainObject => (isPlainObject(value) ? value : {})
+export const listOf = (value: unknown): PlainObject[] =>
+  Array.isArray(value) ? value.map(partOf) : []
 
 function keyOf({ kind, name, vhost = defaultVhost, isOperatorPolicy = false }: Subject): string {
   return JSON.stringify([kind, name, vhost, isOperatorPolicy])
 }
 
 export class Exported {
-  readonly resources: Plain[] = []
+  readonly resources: PlainObject[] = []
   readonly findings: Finding[] = []
   /** From the KafkaCluster's status, if the input has that. */
   readonly clusterId: string | undefined
   /** The groups whose configs a resource has. */
   readonly groups = new Set<string>()
   readonly #cluster: ClusterRef
-  readonly #specs = new Map<string, Plain>()
+  readonly #specs = new Map<string, PlainObject>()
   readonly #names = new Set<string>()
 
-  constructor(objects: readonly Plain[], chosen: ClusterRef | undefined) {
+  constructor(objects: readonly PlainObject[], chosen: ClusterRef | undefined) {
     const ours = objects.filter(({ apiVersion }) => apiVersion === `${group}/${version}`)
     const cluster = clusterIn(ours, chosen)
     const { name = '', namespace = chosen?.namespace } = qualifiedNameOf(cluster)
@@ -62,7 +68,7 @@ export class Exported {
     for (const object of ours) this.#know(object)
   }
 
-  #know(object: Plain): void {
+  #know(object: PlainObject): void {
     const [kind, spec] = [String(object['kind']), partOf(object['spec'])]
     const { name, namespace } = qualifiedNameOf(object)
     const reference = partOf(spec['clusterRef'])
@@ -80,7 +86,7 @@ export class Exported {
   }
 
   /** Of the resource that has the subject, among those that exist or are written. */
-  specOf(subject: Subject): Plain | undefined {
+  specOf(subject: Subject): PlainObject | undefined {
     return this.#specs.get(keyOf(subject))
   }
 
@@ -89,7 +95,7 @@ export class Exported {
   }
 
   /** Does nothing if a resource has the subject. */
-  add(schema: Schema, subject: Subject, fields: Plain): void {
+  add(schema: Schema, subject: Subject, fields: PlainObject): void {
     if (this.specOf(subject) !== undefined) return
     const { kind, name, vhost = defaultVhost, isOperatorPolicy = false } = subject
     const parts = [
@@ -131,7 +137,7 @@ function mayBeSame(one: unknown, other: unknown): boolean {
   return one === undefined || other === undefined || one === other
 }
 
-function clusterIn(objects: readonly Plain[], chosen: ClusterRef | undefined): Plain {
+function clusterIn(objects: readonly PlainObject[], chosen: ClusterRef | undefined): PlainObject {
   const all = objects.filter((one) => one['kind'] === 'KafkaCluster' && qualifiedNameOf(one).name)
   const [only, other] = all.filter((one) => {
     const { name, namespace } = qualifiedNameOf(one)

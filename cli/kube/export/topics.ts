@@ -12,7 +12,7 @@ import type { QueueInfo } from '@samsa/kafka-client/queues'
 import type { TopicFacts } from '@samsa/operator/cluster/admin'
 import { topicFacts } from '@samsa/operator/cluster/topic-facts'
 import { kafkaTopic } from '@samsa/operator/resources/kafka-topic'
-import type { Plain } from '@samsa/operator/strimzi/fields'
+import type { PlainObject } from '@samsa/operator/strimzi/fields'
 import { unlessEmpty } from '../resource-parts.ts'
 import type { Exported } from './exported.ts'
 
@@ -67,7 +67,7 @@ async function groupConfigsOf(cluster: Cluster): Promise<Map<string, Configs>> {
 }
 
 /** Sorted, and with integers as people write them. */
-export function configOf(configs: Configs = {}): Plain | undefined {
+export function configOf(configs: Configs = {}): PlainObject | undefined {
   const entries = Object.entries(configs)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => {

@@ -5,8 +5,8 @@ import { ownTopicConfigs } from '@samsa/broker/features/rabbitmq/topology/new-re
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import {
-  askManagement,
   type BindingInfo,
+  callManagement,
   listQueues,
   type QueueInfo,
 } from '@samsa/kafka-client/queues'
@@ -14,7 +14,7 @@ import { kafkaExchange } from '@samsa/operator/resources/kafka-exchange'
 import { kafkaPolicy } from '@samsa/operator/resources/kafka-policy'
 import { kafkaQueue } from '@samsa/operator/resources/kafka-queue'
 import { kafkaTopic } from '@samsa/operator/resources/kafka-topic'
-import { compact, type Plain } from '@samsa/operator/strimzi/fields'
+import { compact, type PlainObject } from '@samsa/operator/strimzi/fields'
 import { tableFromJson } from '@samsa/proto/amqp/field-values'
 import { unlessEmpty } from '../resource-parts.ts'
 import { type Exported, listOf } from './exported.ts'
@@ -35,13 +35,13 @@ interface Policy {
   readonly pattern: string
   readonly 'apply-to': string
   readonly priority: number
-  readonly definition: Plain
+  readonly definition: PlainObject
 }
 
 /** The parts of a definitions.json, and the queues with their topics. */
 export interface Topology {
-  readonly vhosts: readonly { readonly name: string; readonly metadata: Plain }[]
-  readonly users: readonly { readonly name: string; readonly limits?: Plain }[]
+  readonly vhosts: readonly { readonly name: string; readonly metadata: PlainObject }[]
+  readonly users: readonly { readonly name: string; readonly limits?: PlainObject }[]
   readonly topic_permissions?: readonly { readonly user: string }[]
   readonly queues: readonly QueueInfo[]
   readonly exchanges: readonly Exchange[]
@@ -51,7 +51,7 @@ export interface Topology {
 }
 
 export async function readTopology(cluster: Cluster): Promise<Topology> {
-  const definitions = await askManagement<Topology>(cluster, 'GET', '/api/definitions')
+  const definitions = await callManagement<Topology>(cluster, 'GET', '/api/definitions')
   return { ...definitions, queues: await listQueues(cluster) }
 }
 
@@ -132,7 +132,7 @@ function exportQueue(queue: QueueInfo, topics: Topics, exported: Exported): void
 }
 
 /** Without those that the brokers give to the topic of such a queue. */
-function changedConfigs(queue: QueueInfo, { facts }: Topics): Plain | undefined {
+function changedConfigs(queue: QueueInfo, { facts }: Topics): PlainObject | undefined {
   const topic = facts.get(ownTopicOf(queue) ?? '')
   if (topic === undefined) return undefined
   const table = tableFromJson({ ...queue.arguments, 'x-queue-type': queue.type })
@@ -184,7 +184,7 @@ function exportExchanges(topology: Topology, passing: ReadonlySet<string>, expor
   }
 }
 
-function bindingOf(binding: BindingInfo): Plain {
+function bindingOf(binding: BindingInfo): PlainObject {
   const { destination, destination_type: type, routing_key: routingKey } = binding
   return {
     destination,
@@ -194,7 +194,7 @@ function bindingOf(binding: BindingInfo): Plain {
   }
 }
 
-function bindingKey(binding: Plain): string {
+function bindingKey(binding: PlainObject): string {
   const { destination, destinationType = 'queue', routingKey = '', arguments: table } = binding
   const fields = sortedBy(Object.entries(table ?? {}), ([name]) => name)
   return JSON.stringify([destinationType, destination, routingKey, fields])

@@ -8,7 +8,7 @@ import { describeQuotas, entityText } from '@samsa/kafka-client/quotas'
 import { listScram } from '@samsa/kafka-client/users'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'
 import { schemaProblems } from '@samsa/operator/resources/schema-problems'
-import { isPlain, type Plain } from '@samsa/operator/strimzi/fields'
+import { isPlainObject, type PlainObject } from '@samsa/operator/strimzi/fields'
 import { textOf } from '../../commands/acl-list.ts'
 import { aclEntries, fitsUser, isObjectName, unlessEmpty } from '../resource-parts.ts'
 import type { Exported } from './exported.ts'
@@ -62,7 +62,7 @@ function exportUser(principal: string, user: User, exported: Exported): void {
   const known = exported.specOf(subject)
   if (known !== undefined) {
     const { authentication } = known
-    const isOfCertificate = isPlain(authentication) && authentication['type'] === 'tls'
+    const isOfCertificate = isPlainObject(authentication) && authentication['type'] === 'tls'
     if (isOfCertificate === hasCertificate) return
     return exported.leave(
       title,
@@ -81,7 +81,7 @@ function exportUser(principal: string, user: User, exported: Exported): void {
   })
 }
 
-function rightsOf(title: string, acls: readonly Acl[], exported: Exported): Plain {
+function rightsOf(title: string, acls: readonly Acl[], exported: Exported): PlainObject {
   const isOnAll = (acl: Acl) =>
     [acl.permission, acl.operation, acl.patternType, acl.host].join() === 'allow,All,literal,*' &&
     acl.resourceName === (acl.resourceType === 'cluster' ? 'kafka-cluster' : '*')
@@ -97,7 +97,11 @@ function rightsOf(title: string, acls: readonly Acl[], exported: Exported): Plai
   return { superUser: isSuperUser || undefined, acls: entries.slice(0, entriesMax) }
 }
 
-function quotasOf(title: string, quotas: User['quotas'], exported: Exported): Plain | undefined {
+function quotasOf(
+  title: string,
+  quotas: User['quotas'],
+  exported: Exported,
+): PlainObject | undefined {
   const entries = Object.entries(quotas).flatMap(([key, value]) => {
     const field = key.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase())
     const spec = { clusterRef: { name: 'any' }, quotas: { [field]: value } }

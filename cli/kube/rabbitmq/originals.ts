@@ -3,7 +3,13 @@
 import { MessagingError } from '@samsa/broker/features/rabbitmq/errors'
 import type { Schema } from '@samsa/operator/resources/schema'
 import { schemaProblems } from '@samsa/operator/resources/schema-problems'
-import { compact, Fields, type Finding, isPlain, type Plain } from '@samsa/operator/strimzi/fields'
+import {
+  compact,
+  Fields,
+  type Finding,
+  isPlainObject,
+  type PlainObject,
+} from '@samsa/operator/strimzi/fields'
 import { resourceOf } from '@samsa/operator/strimzi/metadata'
 import type { Source } from '@samsa/operator/strimzi/sources'
 import { DecodeError } from '@samsa/proto/wire/errors'
@@ -48,7 +54,7 @@ const advice = new Map([
   ['SuperStream', 'Samsa has no super streams: use a KafkaTopic with partitions'],
 ])
 
-export const isOfRabbitMq = ({ apiVersion }: Plain) =>
+export const isFromRabbitMq = ({ apiVersion }: PlainObject) =>
   String(apiVersion).startsWith('rabbitmq.com/')
 
 /** Two resources with the same key mean the same thing in one cluster. */
@@ -58,21 +64,21 @@ export function keyOf({ home }: Original, ...names: readonly string[]): string {
 
 export class Originals {
   readonly choices: Choices
-  readonly resources: Plain[] = []
+  readonly resources: PlainObject[] = []
   readonly #findings: Finding[] = []
   readonly #all: Original[] = []
-  readonly #secrets: readonly Plain[]
+  readonly #secrets: readonly PlainObject[]
   readonly #owners = new Map<string, Original>()
   readonly #names = new Set<string>()
   #firstReference: string | undefined
 
-  constructor(objects: readonly Plain[], choices: Choices) {
+  constructor(objects: readonly PlainObject[], choices: Choices) {
     this.choices = choices
     this.#secrets = objects.filter(({ kind }) => kind === 'Secret')
-    for (const object of objects.filter(isOfRabbitMq)) this.#add(object)
+    for (const object of objects.filter(isFromRabbitMq)) this.#add(object)
   }
 
-  #add(object: Plain): void {
+  #add(object: PlainObject): void {
     const kind = String(object['kind'])
     const { name = '', namespace } = qualifiedNameOf(object)
     const resource = titleOf(object)
@@ -129,7 +135,7 @@ export class Originals {
     })
     if (found === undefined) return null
     const entries = (field: string, encoding: BufferEncoding) =>
-      Object.entries(isPlain(found[field]) ? found[field] : {}).map(
+      Object.entries(isPlainObject(found[field]) ? found[field] : {}).map(
         ([key, value]) => [key, Buffer.from(textIn(value) ?? '', encoding).toString()] as const,
       )
     return new Map([...entries('data', 'base64'), ...entries('stringData', 'utf8')])
@@ -154,7 +160,12 @@ export class Originals {
     return isFree && isObjectName(desired) ? desired : derivedName(original.kind, original.name)
   }
 
-  add(original: Original, as: { kind: string; spec: Schema }, name: string, fields: Plain): void {
+  add(
+    original: Original,
+    as: { kind: string; spec: Schema },
+    name: string,
+    fields: PlainObject,
+  ): void {
     const { home, namespace, root } = original
     const clusterRef = compact({
       name: home.name,

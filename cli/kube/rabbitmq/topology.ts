@@ -15,7 +15,12 @@ import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definit
 import { kafkaExchange } from '@samsa/operator/resources/kafka-exchange'
 import { kafkaPolicy } from '@samsa/operator/resources/kafka-policy'
 import { kafkaQueue } from '@samsa/operator/resources/kafka-queue'
-import { compact, type Fields, isPlain, type Plain } from '@samsa/operator/strimzi/fields'
+import {
+  compact,
+  type Fields,
+  isPlainObject,
+  type PlainObject,
+} from '@samsa/operator/strimzi/fields'
 import type { FieldTable } from '@samsa/proto/amqp/field-table'
 import { tableFromJson, tableToJson } from '@samsa/proto/amqp/field-values'
 import { unlessEmpty } from '../resource-parts.ts'
@@ -52,13 +57,13 @@ function flagOf(fields: Fields, key: string): boolean | undefined {
   return fields.report('error', key, 'must be true or false')
 }
 
-function tableOf(fields: Fields, key: string): Plain {
+function tableOf(fields: Fields, key: string): PlainObject {
   const value = fields.take(key) ?? {}
-  return isPlain(value) ? value : (fields.report('error', key, 'must be a mapping') ?? {})
+  return isPlainObject(value) ? value : (fields.report('error', key, 'must be a mapping') ?? {})
 }
 
 /** Without what our schema has as defaults. */
-function namesOf(resourceName: string, name: string, vhost: string): Plain {
+function namesOf(resourceName: string, name: string, vhost: string): PlainObject {
   return {
     name: name === resourceName ? undefined : name,
     vhost: vhost === defaultVhost ? undefined : vhost,

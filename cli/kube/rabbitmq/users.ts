@@ -8,7 +8,7 @@ import { scopesOf } from '@samsa/broker/features/rabbitmq/admin/patterns'
 import type { AclBinding } from '@samsa/controller/requests'
 import { aclOf } from '@samsa/kafka-client/acls'
 import { kafkaUser } from '@samsa/operator/resources/kafka-user'
-import type { Plain } from '@samsa/operator/strimzi/fields'
+import type { PlainObject } from '@samsa/operator/strimzi/fields'
 import { aclEntries, isObjectName } from '../resource-parts.ts'
 import { keyOf, type Original, type Originals } from './originals.ts'
 import { requiredText } from './topology.ts'
@@ -18,7 +18,7 @@ interface Account {
   readonly original: Original
   /** Of the KafkaUser. */
   readonly name: string
-  readonly fields: Plain
+  readonly fields: PlainObject
   readonly acls: AclBinding[]
 }
 
@@ -76,7 +76,7 @@ function accountOf(user: Original, originals: Originals) {
   if (provided !== undefined && username === undefined) {
     spec.report('error', 'importCredentialsSecret', "has the user's name: add it to the input")
   }
-  const accountWith = (name: string, fields: Plain) => ({
+  const accountWith = (name: string, fields: PlainObject) => ({
     username,
     account: { original: user, name, fields, acls: [] } satisfies Account,
   })

@@ -14,7 +14,7 @@ import { bad, type Finding, good } from '../../status/conditions.ts'
 import { isOwnTopic, isOwnVhost, type Tenant } from '../tenant-limits.ts'
 import { canonical } from '../write-status.ts'
 import { adoptedOf, created, differenceOf, isEmpty, recreated, type Table } from './declaration.ts'
-import { attempt, keepVhost, management } from './requests.ts'
+import { attempt, management, reconcileVhost } from './requests.ts'
 import type { Outcome, Pass, Row } from './row.ts'
 
 type Binding = NonNullable<KafkaExchange['spec']['bindings']>[number]
@@ -101,7 +101,7 @@ async function keep(
   )
   if (difference !== null) return { finding: difference }
   const own = new Map((predecessor?.status ?? before).bindings?.map((one) => [keyOf(one), one]))
-  const finding = await attempt(pass, keepBindings(pass, exchange, own))
+  const finding = await attempt(pass, reconcileBindings(pass, exchange, own))
   const status = {
     name: nameOf(exchange),
     type,
@@ -114,7 +114,7 @@ async function keep(
 
 async function declare(pass: Pass, exchange: KafkaExchange): Promise<ExchangeInfo> {
   const { spec, status } = exchange
-  await keepVhost(pass, spec.vhost)
+  await reconcileVhost(pass, spec.vhost)
   const builtIn =
     isBuiltIn(exchange) && (await management.find<ExchangeInfo>(pass, urlOf(exchange)))
   if (builtIn) return builtIn
@@ -130,7 +130,7 @@ async function declare(pass: Pass, exchange: KafkaExchange): Promise<ExchangeInf
 }
 
 /** Updates `own` as it goes. */
-async function keepBindings(pass: Pass, exchange: KafkaExchange, own: Map<string, Binding>) {
+async function reconcileBindings(pass: Pass, exchange: KafkaExchange, own: Map<string, Binding>) {
   const desired = new Map(exchange.spec.bindings?.map((one) => [keyOf(one), one]))
   if (desired.size + own.size === 0) return good('Ready')
   const present = await presentBindings(pass, exchange)

@@ -9,7 +9,7 @@ import { good } from '../../status/conditions.ts'
 import { isOwnVhost } from '../tenant-limits.ts'
 import { isSame } from '../write-status.ts'
 import { adoptedOf, created, isEmpty, recreated, type Table } from './declaration.ts'
-import { keepVhost, management } from './requests.ts'
+import { management, reconcileVhost } from './requests.ts'
 import type { Outcome, Pass, Row } from './row.ts'
 
 /** These reach the messages that a queue has already, as message-ttl does not. */
@@ -60,7 +60,7 @@ async function keep(
   const definition = { ...adopted, ...spec.definition }
   const desired = { pattern, 'apply-to': applyTo, priority, definition }
   if (!isSame(present, { ...present, ...desired })) {
-    await keepVhost(pass, vhost)
+    await reconcileVhost(pass, vhost)
     const isSameScope = isSame(present, { ...present, ...desired, definition: has })
     await warnOfLimits(pass, vhost, isSameScope ? has : {}, definition)
     await management.ask(pass, 'PUT', urlOf(policy), desired)

@@ -1,7 +1,7 @@
 // The configs of a KafkaQueue's topic and group. One that leaves the spec gets its former value
 // back: a revert in Git must end a limit, and the brokers' own configs must not go with it.
 
-import { asText, keepConfig } from '../../cluster/keep-topic.ts'
+import { asText, reconcileConfig } from '../../cluster/sync-topic.ts'
 import { deletingRecords } from '../../kube/event-recorder.ts'
 import { formerConfigsMax, type KafkaQueue } from '../../resources/kafka-queue.ts'
 import { bad, type Finding, good } from '../../status/conditions.ts'
@@ -49,7 +49,7 @@ export interface Store {
 }
 
 /** Updates `former` as it goes. `store` is null for a queue in memory. */
-export async function keepConfigs(
+export async function reconcileConfigs(
   pass: Pass,
   { spec }: KafkaQueue,
   store: Store | null,
@@ -78,7 +78,7 @@ export async function keepConfigs(
     const desired = Object.entries({ ...store.config, ...changes }).filter(
       (entry): entry is [string, string] => entry[1] !== null,
     )
-    await keepConfig(keeper, store.topic, store.config, Object.fromEntries(desired))
+    await reconcileConfig(keeper, store.topic, store.config, Object.fromEntries(desired))
     return store.config
   })
   await change(ofGroup, former.group, (all) => admin.setGroupConfig(store.group, all, signal))

@@ -17,8 +17,8 @@ import {
 } from '../tenant-limits.ts'
 import { namerOf, readerOf } from '../topic-claims.ts'
 import { adoptedOf, created, differenceOf, isEmpty, recreated, type Table } from './declaration.ts'
-import { formerFields, formerOf, keepConfigs } from './queue-configs.ts'
-import { attempt, keepVhost, management } from './requests.ts'
+import { formerFields, formerOf, reconcileConfigs } from './queue-configs.ts'
+import { attempt, management, reconcileVhost } from './requests.ts'
 import type { Outcome, Pass, Row } from './row.ts'
 
 /** For a KafkaTopic of the same `kubectl apply` to arrive. Creation times have whole seconds. */
@@ -135,7 +135,7 @@ async function keep(
   const isStream = present.type === 'stream' && store?.is_adopted !== true
   const stored = store && { ...store, config: topic?.config ?? {}, isStream }
   const former = formerOf(predecessor?.status ?? before)
-  const finding = await attempt(pass, keepConfigs(pass, queue, stored, former))
+  const finding = await attempt(pass, reconcileConfigs(pass, queue, stored, former))
   const status = {
     name: present.name,
     type: present.type,
@@ -184,7 +184,7 @@ async function declare(pass: Pass, queue: KafkaQueue, type: unknown, table: Tabl
     }
   }
   const queueType = type ?? status.type
-  await keepVhost(pass, spec.vhost)
+  await reconcileVhost(pass, spec.vhost)
   await management.ask(pass, 'PUT', urlOf(queue), {
     durable: spec.durable ?? true,
     auto_delete: spec.autoDelete ?? false,

@@ -12,7 +12,7 @@ import {
   olderRival,
   recordWithCluster,
 } from '../cluster-ref.ts'
-import { finalize, type Holding, keepFinalizer, nounOf } from '../deletion.ts'
+import { finalize, type Holding, nounOf, reconcileFinalizer } from '../deletion.ts'
 import { suspensionOf } from '../suspension.ts'
 import { isOwnVhost, outsideTenant, tenantOf, vhostRule } from '../tenant-limits.ts'
 import type { TopicReconcilerOptions } from '../topic-reconciler.ts'
@@ -94,7 +94,7 @@ async function keep(job: Job, cluster: KafkaCluster | undefined): Promise<Outcom
   }
   const refusal = refusalOf(job, cluster)
   if (refusal !== null) return { finding: refusal }
-  await keepFinalizer(job, holdingOf(job), signal)
+  await reconcileFinalizer(job, holdingOf(job), signal)
   const isNew = resource.status?.name === undefined
   const predecessor = isNew ? job.predecessor?.(claimKey(row, resource)) : undefined
   const outcome = await row

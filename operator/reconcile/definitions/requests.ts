@@ -21,7 +21,7 @@ export const management = requestsTo('management')
 export const registry = requestsTo('registry')
 
 /** A vhost that exists keeps its settings. */
-export async function keepVhost(pass: Pass, vhost: string): Promise<void> {
+export async function reconcileVhost(pass: Pass, vhost: string): Promise<void> {
   if (vhost !== '/') await management.ask(pass, 'PUT', path`/api/vhosts/${vhost}`, {})
 }
 

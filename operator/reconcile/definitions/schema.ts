@@ -58,7 +58,7 @@ async function keep(
     return { finding: bad('Refused', 'the subject names only a context') }
   }
   // First, because the level decides whether the schema is accepted.
-  const settings = await keepSettings(
+  const settings = await reconcileSettings(
     pass,
     schema,
     schema.status?.settings ?? predecessor?.status?.settings,
@@ -72,7 +72,7 @@ async function keep(
 }
 
 /** Returns the names of the settings that the spec has. */
-async function keepSettings(
+async function reconcileSettings(
   pass: Pass,
   schema: KafkaSchema,
   before: readonly string[] = [],

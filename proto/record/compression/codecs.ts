@@ -2,7 +2,7 @@
 // file and its native module is loaded when first used, because most brokers see one codec or none.
 // Input is untrusted: decompress neither returns nor tries to allocate more than its limit.
 
-import { DecompressedSizeError, RecordError, UnpackLimitError } from '../record-error.ts'
+import { DecompressedSizeError, DecompressionLimitError, RecordError } from '../record-error.ts'
 import type { Codec } from './codec.ts'
 import { gzip } from './gzip.ts'
 import { lz4 } from './lz4.ts'
@@ -36,7 +36,7 @@ export function decompress(id: number, bytes: Buffer, outputBytesMax: number): B
     return codec.decompress(bytes, outputBytesMax)
   } catch (error) {
     const text = `cannot decompress as ${types[id]}: ${reason(error)}`
-    if (isLimit(error)) throw new UnpackLimitError(text, error)
+    if (isLimit(error)) throw new DecompressionLimitError(text, error)
     throw new RecordError('CORRUPT_MESSAGE', text, { cause: error })
   }
 }

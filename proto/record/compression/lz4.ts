@@ -75,7 +75,7 @@ export const lz4: Codec = {
     const isPlain = plainHeaders.has(bytes.readUIntBE(headerPosition, 3))
     const output =
       isPlain && frame.blocks.length <= singleBlocksMax
-        ? unpackBlocks(bytes, frame.blocks)
+        ? decompressBlocks(bytes, frame.blocks)
         : native().decompressFrameSync(bytes.subarray(0, frame.size))
     // The walk and the native reader must agree, or the limit would hold for one of them only.
     if (output.length > outputBytesMax) throw new Error('more inside than was counted')
@@ -93,14 +93,14 @@ export const lz4: Codec = {
   },
 }
 
-function unpackBlocks(bytes: Buffer, blocks: readonly Block[]): Buffer {
+function decompressBlocks(bytes: Buffer, blocks: readonly Block[]): Buffer {
   const [first] = blocks
   if (first === undefined) return Buffer.alloc(0)
-  if (blocks.length === 1) return unpackBlock(bytes, first)
-  return Buffer.concat(blocks.map((block) => unpackBlock(bytes, block)))
+  if (blocks.length === 1) return decompressBlock(bytes, first)
+  return Buffer.concat(blocks.map((block) => decompressBlock(bytes, block)))
 }
 
-function unpackBlock(bytes: Buffer, { start, end, isStored, outputBytes }: Block): Buffer {
+function decompressBlock(bytes: Buffer, { start, end, isStored, outputBytes }: Block): Buffer {
   if (isStored) return bytes.subarray(start, end)
   // The native function expects the decompressed size before the block.
   const block = Buffer.allocUnsafe(4 + end - start)

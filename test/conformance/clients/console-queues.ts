@@ -1,6 +1,6 @@
 // The queues of RabbitMQ's clients in the console: counts, dead letters, redrive, purge and traces.
 
-import { askManagement, deleteQueue } from '@samsa/kafka-client/queues'
+import { callManagement, deleteQueue } from '@samsa/kafka-client/queues'
 import { expect, it } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'
 import { hostile } from '../../support/console/hostile.ts'
@@ -11,7 +11,8 @@ import { inspect } from './console-pages.ts'
 export function queueTests(stage: Stage): void {
   it('lead to their dead letters, and are redriven, purged and traced', async () => {
     const { browser, client, cluster } = stage
-    const post = (path: string, body: object) => askManagement(client, 'POST', `/api/${path}`, body)
+    const post = (path: string, body: object) =>
+      callManagement(client, 'POST', `/api/${path}`, body)
     const dead = hostile('dead')
     const toDead = { 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': dead.text }
     await post('definitions/%2F', {

@@ -6,7 +6,11 @@ import { batchField, batchHeaderBytes, updateCrc } from '@samsa/proto/record/bat
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { RecordError } from '@samsa/proto/record/record-error'
 import { recompressed } from '@samsa/proto/record/repack'
-import { type ProduceRules, unpackProduced, validateProduced } from '@samsa/proto/record/validate'
+import {
+  decompressProduced,
+  type ProduceRules,
+  validateProduced,
+} from '@samsa/proto/record/validate'
 import { compressFrameSync } from 'lz4-napi'
 import type { Random } from '../../simulation/shared/random.ts'
 import { mutate, noise } from '../engine/mutate.ts'
@@ -14,7 +18,7 @@ import { BrokenPromiseError, type Target } from '../engine/target.ts'
 
 const timestampMs = 1_700_000_000_000
 const compressions = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
-const unpackedBytesMax = 64 * 1024
+const decompressedBytesLimit = 64 * 1024
 const words = ['"id":', '"customer"', 'order.created', '{', '}', ',', '0', '0000', '"name":"', '"']
 
 export const packedBatches: Target = {
@@ -29,10 +33,10 @@ export const packedBatches: Target = {
         return withLength(Buffer.concat([batch.subarray(0, batchHeaderBytes), content]))
       },
       run(input) {
-        requireSameVerdict(input, { decompressedBytesMax: unpackedBytesMax })
+        requireSameVerdict(input, { decompressedBytesMax: decompressedBytesLimit })
         const [timestampMin, timestampMax] = [timestampMs, timestampMs + 1_000]
         requireSameVerdict(input, {
-          decompressedBytesMax: unpackedBytesMax,
+          decompressedBytesMax: decompressedBytesLimit,
           keysRequired: true,
           timestampMin,
           timestampMax,
@@ -76,7 +80,7 @@ function withLength(batch: Buffer): Buffer {
 
 function requireSameVerdict(input: Buffer, rules: ProduceRules): void {
   const quick = verdict(input, (batch) => validateProduced(batch, rules))
-  const whole = verdict(input, (batch) => unpackProduced(batch, rules))
+  const whole = verdict(input, (batch) => decompressProduced(batch, rules))
   // A batch damaged beyond the size limit may be rejected with either error.
   const isPastLimit = quick === 'MESSAGE_TOO_LARGE' && whole === 'CORRUPT_MESSAGE'
   if (quick === whole || isPastLimit) return

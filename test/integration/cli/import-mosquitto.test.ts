@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { askManagement } from '@samsa/kafka-client/queues'
+import { callManagement } from '@samsa/kafka-client/queues'
 import { connectAsync } from 'mqtt'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
@@ -110,7 +110,7 @@ it("keeps their hashes out of RabbitMQ's definitions, which could not be importe
   const { signal } = new AbortController()
   const cluster = new Cluster({ bootstrap, requestTimeoutMs: 60_000, signal })
   onTestFinished(() => cluster.close())
-  const { users } = await askManagement<{ users: object[] }>(cluster, 'GET', '/api/definitions')
+  const { users } = await callManagement<{ users: object[] }>(cluster, 'GET', '/api/definitions')
   expect(users).toContainEqual(expect.objectContaining({ name: 'ann', password_hash: '' }))
 })
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
 import { readSecret, secretOf } from '@samsa/cli/command/secret'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { askManagement } from '@samsa/kafka-client/queues'
+import { callManagement } from '@samsa/kafka-client/queues'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type CliOptions, runSamsaAt, succeeded } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
@@ -82,7 +82,7 @@ describe('samsa user', () => {
     ]
     const cluster = new Cluster({ bootstrap, requestTimeoutMs: 60_000, signal })
     onTestFinished(() => cluster.close())
-    const put = (path: string, body: object) => askManagement(cluster, 'PUT', `/api/${path}`, body)
+    const put = (path: string, body: object) => callManagement(cluster, 'PUT', `/api/${path}`, body)
     await put('user-limits/carl/max-channels', { value: 7 })
     await put('topic-permissions/%2F/carl', { exchange: 'amq.topic', write: '^a', read: '^b' })
     const shown = await samsa(['user', 'describe', 'carl'])

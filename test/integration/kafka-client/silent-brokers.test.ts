@@ -4,7 +4,7 @@
 
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { Consumer } from '@samsa/kafka-client/consumer'
-import { defaultCopies } from '@samsa/kafka-client/default-copies'
+import { defaultReplication } from '@samsa/kafka-client/default-replication'
 import { createTopics } from '@samsa/kafka-client/topics'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -108,7 +108,7 @@ describe('a silent broker', () => {
   })
 })
 
-it('defaultCopies skips a broker that has left the cluster', async () => {
+it('defaultReplication skips a broker that has left the cluster', async () => {
   const topic = new FakeTopic(1)
   const configs = [
     {
@@ -127,8 +127,8 @@ it('defaultCopies skips a broker that has left the cluster', async () => {
   })
   topic.port = broker.port
   const cluster = clusterOf(broker)
-  expect(await defaultCopies(cluster, [2, 1])).toBe(3)
-  expect(await defaultCopies(cluster, [2])).toBeNull()
+  expect(await defaultReplication(cluster, [2, 1])).toBe(3)
+  expect(await defaultReplication(cluster, [2])).toBeNull()
 })
 
 describe('a quota', () => {

@@ -3,8 +3,8 @@
 
 import type { ClientQuotas } from '@samsa/broker/access/quota/client-quotas'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
+import { LargeBatches } from '@samsa/broker/partition/decompression-thread/large-batches'
 import { ClientAppends } from '@samsa/broker/partition/io/client-appends'
-import { LargeBatches } from '@samsa/broker/partition/unpacking-thread/large-batches'
 import { fetch as fetchHandler } from '@samsa/broker/protocols/kafka/handlers/fetch'
 import type { RequestContext } from '@samsa/broker/protocols/kafka/handlers/handler'
 import { listOffsets } from '@samsa/broker/protocols/kafka/handlers/list-offsets'

@@ -202,7 +202,7 @@ const partition = [
     'proto/record',
   ]),
   part(
-    'partition/unpacking-thread',
+    'partition/decompression-thread',
     [...threads, 'broker/log/append/batch-check.ts', 'proto/record'],
     ['node:worker_threads'],
   ),
@@ -600,7 +600,7 @@ const features = [
   part('features/rabbitmq/calls.ts', ['broker/peer/calls.ts', shapes]),
   part('features/mqtt/admin/operation.ts', [kafka('admin'), 'proto/kafka']),
   part(
-    'features/rabbitmq/admin/process-figures.ts',
+    'features/rabbitmq/admin/process-stats.ts',
     ['broker/disk', 'broker/log/limits.ts', 'broker/node'],
     ['node:os'],
   ),

@@ -95,7 +95,7 @@ export class ModelBroker {
       brokerEpoch: () => id,
       isRegistered: () => true,
       topicConfig: () => this.#logConfig(),
-      unpackerOf: () => async (batch) => batch,
+      decompressorOf: () => async (batch) => batch,
     }
     this.tiering = new Tiering(this.context)
   }

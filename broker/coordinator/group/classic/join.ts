@@ -16,7 +16,7 @@ import {
 import type { JoinGroupRequest } from '../messages.ts'
 import { admitNewGroup, admitProtocolType } from '../offsets/offset-memory.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armTimer } from '../timer.ts'
 import { joinAnswer, joinError, unknownMemberId } from './answers.ts'
 import { ClassicGroup } from './classic-group.ts'
 import {
@@ -148,7 +148,7 @@ function addPendingMember(
   }
   const deadlineMs = step.now.monotonicMs + timeoutMs
   group.pendingMembers.set(memberId, deadlineMs)
-  arm(step, group, deadlineMs)
+  armTimer(step, group, deadlineMs)
 }
 
 function addMember(

@@ -4,7 +4,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { JoinGroupEvent } from '../events.ts'
 import { newMemberJoinTimeoutMs } from '../limits.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armTimer } from '../timer.ts'
 import {
   answerJoin,
   answerSync,
@@ -41,7 +41,7 @@ export function extendSession(
   timeoutMs: number = member.sessionTimeoutMs,
 ): void {
   member.deadlineMs = step.now.monotonicMs + timeoutMs
-  arm(step, group, member.deadlineMs)
+  armTimer(step, group, member.deadlineMs)
 }
 
 /**

@@ -7,7 +7,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../../runtime/assert.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armTimer } from '../timer.ts'
 import { answerJoin, answerSync, joinAnswer, syncError } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noAssignment, noDeadline } from './classic-member.ts'
@@ -53,7 +53,7 @@ function setJoinPhase(
   phase: NonNullable<ClassicGroup['joinPhase']>,
 ): void {
   group.joinPhase = phase
-  arm(step, group, phase.deadlineMs)
+  armTimer(step, group, phase.deadlineMs)
 }
 
 /** Answers all waiting SyncGroups with an error, because their generation has ended. */
@@ -130,7 +130,7 @@ function beginGeneration(step: Step, group: ClassicGroup): void {
     extendSession(step, group, member)
   }
   group.syncDeadlineMs = step.now.monotonicMs + group.rebalanceTimeoutMs
-  arm(step, group, group.syncDeadlineMs)
+  armTimer(step, group, group.syncDeadlineMs)
 }
 
 function beginEmptyGeneration(step: Step, group: ClassicGroup): void {

@@ -4,7 +4,7 @@
 
 import { abandonedJoinGraceMs } from '../limits.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armTimer } from '../timer.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noDeadline } from './classic-member.ts'
 import { isExpired, removeMember } from './membership.ts'
@@ -59,7 +59,7 @@ function armForNext(step: Step, group: ClassicGroup): void {
   let nextMs = Math.min(group.syncDeadlineMs, group.joinPhase?.deadlineMs ?? noDeadline)
   for (const deadlineMs of group.pendingMembers.values()) nextMs = Math.min(nextMs, deadlineMs)
   for (const member of group.members.values()) nextMs = Math.min(nextMs, member.deadlineMs)
-  if (nextMs !== noDeadline) arm(step, group, nextMs)
+  if (nextMs !== noDeadline) armTimer(step, group, nextMs)
 }
 
 /**
@@ -80,7 +80,7 @@ export function onAbandoned(step: Step, group: ClassicGroup, token: number): voi
     }
     group.setAwaitingJoin(member, null)
     member.deadlineMs = step.now.monotonicMs + abandonedJoinGraceMs
-    arm(step, group, member.deadlineMs)
+    armTimer(step, group, member.deadlineMs)
     return
   }
 }

@@ -4,7 +4,7 @@ import { noDeadline } from '../classic/classic-member.ts'
 import { limitRebalance, restartSessions } from '../deadlines.ts'
 import { deadlinesOf } from '../member-deadlines.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armTimer } from '../timer.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 
@@ -25,7 +25,7 @@ export function limitJoin(step: Step, group: ConsumerGroup, member: ConsumerMemb
   const deadlines = deadlinesOf(group, member.memberId)
   if (deadlines.joinMs !== noDeadline) return
   deadlines.joinMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
-  arm(step, group, deadlines.joinMs)
+  armTimer(step, group, deadlines.joinMs)
 }
 
 /** A member of the classic protocol has joined, and must now send SyncGroup. */
@@ -33,7 +33,7 @@ export function limitSync(step: Step, group: ConsumerGroup, member: ConsumerMemb
   const deadlines = deadlinesOf(group, member.memberId)
   deadlines.joinMs = noDeadline
   deadlines.syncMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
-  arm(step, group, deadlines.syncMs)
+  armTimer(step, group, deadlines.syncMs)
 }
 
 export function limitRevocation(step: Step, group: ConsumerGroup, member: ConsumerMember): void {

@@ -2,7 +2,7 @@
 
 import { limitRebalance, restartSessions } from '../deadlines.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armTimer } from '../timer.ts'
 import type { StreamsGroup } from './streams-group.ts'
 import type { StreamsMember } from './streams-member.ts'
 
@@ -13,5 +13,5 @@ export function limitRevocation(step: Step, group: StreamsGroup, member: Streams
 export function restartDeadlines(step: Step, group: StreamsGroup): void {
   restartSessions(step, group)
   for (const member of group.members.values()) limitRevocation(step, group, member)
-  arm(step, group, group.initialDelayUntilMs)
+  armTimer(step, group, group.initialDelayUntilMs)
 }

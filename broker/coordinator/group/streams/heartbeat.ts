@@ -13,7 +13,7 @@ import type { StreamsHeartbeatEvent } from '../events.ts'
 import { joinEpoch, leaveEpoch, staticLeaveEpoch } from '../member-epochs.ts'
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from '../messages.ts'
 import type { Step } from '../step.ts'
-import { arm } from '../timer.ts'
+import { armTimer } from '../timer.ts'
 import { changeStreams } from './apply.ts'
 import { checkTasks, configureTopology, isReady } from './configured-topology.ts'
 import { limitRevocation } from './deadlines.ts'
@@ -189,7 +189,7 @@ function beginInitialDelay(step: Step, changes: Changes, group: StreamsGroup): v
   changes.add([], () => {
     group.initialDelayUntilMs = noDeadline
   })
-  arm(step, group, group.initialDelayUntilMs)
+  armTimer(step, group, group.initialDelayUntilMs)
 }
 
 function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeatRequest) {

@@ -6,7 +6,7 @@ import { isValidName } from '@samsa/proto/mqtt/names'
 import { isHeldBack, knownDelay } from '@samsa/proto/record/delay'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { recordTimestamp } from '@samsa/proto/record/records'
-import type { UnpackBatch } from '../../../log/partition-log.ts'
+import type { DecompressBatch } from '../../../log/partition-log.ts'
 import type { ReadAnswer } from '../../../peer/gateway/leader.ts'
 import { foundRecords } from '../../../queues/share-partition/found-records.ts'
 import {
@@ -32,7 +32,7 @@ export interface ParseOptions {
   readonly naming: Naming
   /** The page ends at this offset, even within a batch. */
   readonly until?: number | undefined
-  readonly unpack: UnpackBatch
+  readonly decompressBatch: DecompressBatch
   /** With delivery.target, the leader does not hide the records that wait. */
   readonly hasTarget: boolean
   readonly onUnreadable: (offset: number) => void
@@ -41,7 +41,7 @@ export interface ParseOptions {
 export async function parsePage(
   { id: source, topic }: Source,
   answer: ReadAnswer,
-  { naming, until, unpack, hasTarget, onUnreadable }: ParseOptions,
+  { naming, until, decompressBatch, hasTarget, onUnreadable }: ParseOptions,
 ): Promise<ParsedPage> {
   const { offset: from, nextOffset, bytes } = answer
   const [records] = bytes
@@ -77,7 +77,12 @@ export async function parsePage(
       }
     },
   }
-  await readBatches(foundRecords(from, { ...answer, records }).batches, records, reader, unpack)
+  await readBatches(
+    foundRecords(from, { ...answer, records }).batches,
+    records,
+    reader,
+    decompressBatch,
+  )
   const hasMore = to < answer.endOffset
   return { source, from, to, messages, hasMore, sizeBytes: bufferBytes + parsedBytes }
 }

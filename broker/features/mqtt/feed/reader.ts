@@ -4,7 +4,7 @@
 import { mqttTopic } from '@samsa/controller/topic-names'
 import type { Logger } from '@samsa/proto/logger'
 import type { TopicConfig } from '../../../config/topic-configs.ts'
-import type { UnpackBatch } from '../../../log/partition-log.ts'
+import type { DecompressBatch } from '../../../log/partition-log.ts'
 import type { ReadCall } from '../../../peer/gateway/leader.ts'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import type { AnyPartition } from '../../../peer/gateway/partitions.ts'
@@ -19,7 +19,7 @@ export interface ReaderOptions extends Pick<AnyPartition, 'read'> {
   readonly routes: Routes
   readonly namings: Pick<Namings, 'of' | 'fresh'>
   readonly leaders: Leaders
-  readonly unpackerOf: (topic: string) => UnpackBatch
+  readonly decompressorOf: (topic: string) => DecompressBatch
   readonly topicConfig: (topic: string) => Pick<TopicConfig, 'deliveryTarget'>
   /** Divided among the partitions, which may all be read at once, over one stream. */
   readonly budgetBytes: number
@@ -47,7 +47,7 @@ export class Reader {
     { until, ...request }: ReadRequest,
     deadlineMs?: number,
   ): Promise<ParsedPage | null> {
-    const { routes, namings, unpackerOf, topicConfig, budgetBytes, logger } = this.#options
+    const { routes, namings, decompressorOf, topicConfig, budgetBytes, logger } = this.#options
     const source = routes.source(id)
     const maxBytes = Math.min(request.maxBytes, Math.ceil(budgetBytes / routes.sourceCount))
     const answer = source && (await this.#read(source, { ...request, maxBytes }, deadlineMs))
@@ -56,7 +56,7 @@ export class Reader {
       parsePage(source, answer, {
         naming,
         until,
-        unpack: (batch) => unpackerOf(source.topic)(batch),
+        decompressBatch: (batch) => decompressorOf(source.topic)(batch),
         hasTarget: topicConfig(source.topic).deliveryTarget !== '',
         onUnreadable: (offset) =>
           logger.error({ ...routes.describe(id), offset }, 'MQTT skips a damaged batch'),

@@ -53,7 +53,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   #hasClientLeft = false
   #isTakenOver = false
   /** Since the last `#checkInput`. */
-  #hasHeard = false
+  #hasReceived = false
   #disconnect: Disconnect | null = null
 
   constructor(stream: Duplex, peer: Peer, node: NodeContext) {
@@ -78,10 +78,10 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   }
 
   onData(bytes: Buffer): void {
-    this.#node.young?.shortLived(bytes.length)
+    this.#node.youngMemory?.shortLived(bytes.length)
     this.#node.traffic.received.bytes += bytes.length
     if (this.isConnected) this.#silentMs = 0
-    this.#hasHeard = true
+    this.#hasReceived = true
     this.#parser.add(bytes)
     this.#advance(null)
   }
@@ -89,7 +89,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   /** Of a WebSocket's message that is not complete yet. */
   onArriving(bytes: number): void {
     this.#arrivingBytes = bytes
-    this.#hasHeard = true
+    this.#hasReceived = true
     if (!this.isConnected && bytes > 2 * connectBytesMax) this.wire.destroy()
     else this.#countInput()
   }
@@ -226,7 +226,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   }
 
   deliver(message: Message, delivery: Delivery): boolean {
-    const { totals, traffic, young } = this.#node
+    const { totals, traffic, youngMemory } = this.#node
     const to = this.#to
     const outgoing = this.#node.outgoing(message)
     const head = outgoing.head(to.version, delivery)
@@ -239,7 +239,7 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
     if (bytes > head.length) this.wire.push(outgoing.tail)
     totals.messages.delivered++
     traffic.onSent(bytes)
-    young?.shortLived(head.length)
+    youngMemory?.shortLived(head.length)
     this.flow.charge('fetchBytes', bytes)
     return true
   }
@@ -299,8 +299,8 @@ export class MqttConnection implements PushHandler, ClientSocket, Admitted {
   }
 
   #checkInput(): Input {
-    const isBusy = this.#hasHeard || this.#held !== null || this.#isWaking || this.flow.isPaused
-    this.#hasHeard = false
+    const isBusy = this.#hasReceived || this.#held !== null || this.#isWaking || this.flow.isPaused
+    this.#hasReceived = false
     if (this.isOver) return 'empty'
     if (isBusy) return 'busy'
     return this.#parser.pendingBytes + this.#arrivingBytes > 0 ? 'partial' : 'empty'

@@ -30,7 +30,7 @@ export interface NodeContext extends MqttOptions {
   readonly firstArrivals: Arrivals
   readonly unanswered: ByteBudget
   /** Only under a memory limit: it saves memory, but costs processor time. */
-  readonly young: YoungMemory | null
+  readonly youngMemory: YoungMemory | null
   readonly totals: Totals
   readonly traffic: Traffic
   /** Counts and logs it: before 5.0 a client is told nothing. */

@@ -48,7 +48,7 @@ export class MqttServer implements ProtocolServer {
       arrivals: arrivals(memory.network.largeFrameBytes),
       firstArrivals: arrivals(memory.network.ordinaryFrameBytes),
       unanswered: new ByteBudget(memory.queuedRequestBytes),
-      young: memory.limitBytes === null ? null : new YoungMemory(),
+      youngMemory: memory.limitBytes === null ? null : new YoungMemory(),
       totals,
       traffic,
       onEnded: (error, client) => this.#onEnded(error, client),

@@ -3,7 +3,7 @@
 // and a stored format.
 
 import type { Positions, SourceId } from '../feed/types.ts'
-import { type Gaps, longerHalf, packed, unpacked, withGap, withoutFirst } from './gaps.ts'
+import { decompressed, type Gaps, longerHalf, packed, withGap, withoutFirst } from './gaps.ts'
 import { exactRangesMax, gapRecordsMin, gapsMax } from './limits.ts'
 
 export interface Range {
@@ -58,7 +58,7 @@ function noteGap(backlog: Backlog, last: Range, offset: number): void {
 /** Moves the range's start out of a gap, and forgets the gaps before it. */
 export function skipGaps(range: Range): void {
   while (range.gaps !== undefined) {
-    const [first] = unpacked(range.gaps)
+    const [first] = decompressed(range.gaps)
     if (first === undefined || first.from > range.from) return
     range.from = Math.max(range.from, first.to)
     range.gaps = withoutFirst(range.gaps)
@@ -71,7 +71,7 @@ export function readEnd(backlog: Backlog, first: Range): number {
   for (const item of backlog) {
     if (item.kind !== 'range' || item.source !== first.source) continue
     if (item.from < first.from || item.from - end >= gapRecordsMin) break
-    for (const { from } of unpacked(item.gaps)) if (from > item.from) return Math.max(end, from)
+    for (const { from } of decompressed(item.gaps)) if (from > item.from) return Math.max(end, from)
     end = Math.max(end, item.to)
   }
   return end
@@ -97,7 +97,7 @@ export function trimmed(backlog: Backlog, kept: Pick<Range, 'source' | 'from' | 
     if (item.kind !== 'range' || item.source !== kept.source) return [item]
     const [from, to] = [Math.max(item.from, kept.from), Math.min(item.to, kept.to)]
     // Other records will get the offsets that the log has lost.
-    const gaps = packed([...unpacked(item.gaps)].filter((gap) => gap.to < to))
+    const gaps = packed([...decompressed(item.gaps)].filter((gap) => gap.to < to))
     return from < to ? [{ ...item, from, to, ...(item.gaps && { gaps }) }] : []
   })
 }
@@ -107,7 +107,7 @@ export function recordCount(backlog: Backlog): number {
   for (const item of backlog) {
     if (item.kind !== 'range') continue
     count += item.to - item.from
-    for (const { from, to } of unpacked(item.gaps)) {
+    for (const { from, to } of decompressed(item.gaps)) {
       count -= Math.max(0, Math.min(to, item.to) - Math.max(from, item.from))
     }
   }

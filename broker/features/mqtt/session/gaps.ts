@@ -11,7 +11,7 @@ export interface Gap {
   readonly to: number
 }
 
-export function* unpacked(gaps: Gaps = []): Generator<Gap> {
+export function* decompressed(gaps: Gaps = []): Generator<Gap> {
   for (let index = 0, to = 0; index < gaps.length; index += 2) {
     const from = to + (gaps[index] ?? 0)
     to = from + (gaps[index + 1] ?? 0)
@@ -35,6 +35,6 @@ export function withoutFirst(gaps: Gaps): Gaps {
 }
 
 export function longerHalf(gaps: Gaps): Gaps {
-  const byLength = [...unpacked(gaps)].sort((a, b) => b.to - b.from - (a.to - a.from))
+  const byLength = [...decompressed(gaps)].sort((a, b) => b.to - b.from - (a.to - a.from))
   return packed(byLength.slice(0, byLength.length / 2).sort((a, b) => a.from - b.from))
 }

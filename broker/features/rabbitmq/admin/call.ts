@@ -79,7 +79,7 @@ export function vhostsOf({ actor, messaging }: Call): string[] {
 }
 
 /** For a route that needs a right on the cluster. */
-export function needing(operation: 'DESCRIBE' | 'ALTER', handler: Handler): Handler {
+export function withClusterRight(operation: 'DESCRIBE' | 'ALTER', handler: Handler): Handler {
   return (call, ...names) => {
     call.messaging.rights.checkOnCluster(call.actor, operation, api)
     return handler(call, ...names)

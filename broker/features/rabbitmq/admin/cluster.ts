@@ -3,7 +3,7 @@
 import { ownedTopics } from '@samsa/controller/topology/state'
 import { delayedType, routingTypes } from '../topology/arguments.ts'
 import { rabbitMqVersion as version } from '../version.ts'
-import { type Call, needing, nodeName, type Routes } from './call.ts'
+import { type Call, nodeName, type Routes, withClusterRight } from './call.ts'
 import { findConnections } from './connections.ts'
 import { ApiError, found, unlessUnknown } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
@@ -39,18 +39,18 @@ export const clusterRoutes: Routes = {
         stability: 'required',
       }
     }),
-  'PUT feature-flags/:name/enable': needing('ALTER', (_, name) => {
+  'PUT feature-flags/:name/enable': withClusterRight('ALTER', (_, name) => {
     if (!Object.hasOwn(featureFlags, name)) throw new ApiError(400, `no feature flag '${name}'`)
   }),
-  'POST rebalance/queues': needing('ALTER', electPreferredLeaders),
-  'GET nodes': needing('DESCRIBE', nodes),
-  'GET nodes/:name': needing('DESCRIBE', async (call, name) =>
+  'POST rebalance/queues': withClusterRight('ALTER', electPreferredLeaders),
+  'GET nodes': withClusterRight('DESCRIBE', nodes),
+  'GET nodes/:name': withClusterRight('DESCRIBE', async (call, name) =>
     found(
       (await nodes(call)).find((node) => node.name === name),
       `node '${name}'`,
     ),
   ),
-  'GET nodes/:name/memory': needing('DESCRIBE', async ({ services, messaging }, name) => {
+  'GET nodes/:name/memory': withClusterRight('DESCRIBE', async ({ services, messaging }, name) => {
     const ids = [...services.metadata().brokers.keys()]
     const id = found(
       ids.find((one) => nodeName(one) === name),

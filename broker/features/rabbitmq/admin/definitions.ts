@@ -5,7 +5,15 @@ import { reservedPrefix } from '@samsa/controller/topology/definitions'
 import type { ImportedItem } from '@samsa/proto/kafka/management'
 import { permissionTypes } from '../../../access/authorization/acl.ts'
 import { defaultTypeOf, withType } from '../topology/default-type.ts'
-import { type Call, inVhost, isSet, needing, type Routes, userOf, vhostsOf } from './call.ts'
+import {
+  type Call,
+  inVhost,
+  isSet,
+  type Routes,
+  userOf,
+  vhostsOf,
+  withClusterRight,
+} from './call.ts'
 import { product } from './cluster.ts'
 import { ApiError } from './errors.ts'
 import { importDefinitions, mqttSessionsKind } from './import.ts'
@@ -19,8 +27,8 @@ import { hashJson, userViews } from './users.ts'
 import { metadataOf } from './vhosts.ts'
 
 export const definitionRoutes: Routes = {
-  'GET definitions/:vhost?': needing('ALTER', exported),
-  'POST definitions/:vhost?': needing('ALTER', async (call) => {
+  'GET definitions/:vhost?': withClusterRight('ALTER', exported),
+  'POST definitions/:vhost?': withClusterRight('ALTER', async (call) => {
     const file = call.body(definitionsBytesMax)
     const run = (execute: boolean) => importDefinitions(call, file, execute)
     if (isSet(call, 'dry_run')) return run(false)

@@ -2,7 +2,7 @@
 // cluster.
 
 import { described } from '../errors.ts'
-import { Answer, type Call, type Handler, needing, nodeName, type Routes } from './call.ts'
+import { Answer, type Call, type Handler, nodeName, type Routes, withClusterRight } from './call.ts'
 import { found } from './errors.ts'
 import { listenersOf } from './figures.ts'
 
@@ -33,7 +33,10 @@ export const healthRoutes: Routes = {
   'GET health/checks/is-in-service': inCluster,
   'GET health/checks/ready-to-serve-clients': inCluster,
   'GET health/checks/metadata-store/initialized': inCluster,
-  'GET health/checks/node-is-quorum-critical': needing('DESCRIBE', check(quorumCriticalQueues)),
+  'GET health/checks/node-is-quorum-critical': withClusterRight(
+    'DESCRIBE',
+    check(quorumCriticalQueues),
+  ),
   'GET health/checks/port-listener/:port': check(({ services }, name) => {
     const ports = listenersOf(services.config()).map(({ port }) => port)
     const missing = Number(name)

@@ -100,7 +100,7 @@ const ackModes = [
 
 async function get(call: Call, name: string): Promise<object[]> {
   const { topology, push } = call.messaging
-  const queue = topology.findQueueToTake(call.actor, name, api)
+  const queue = topology.findQueueToConsume(call.actor, name, api)
   const fields = call.body()
   const count = Math.min(fields.integer('count', { min: 1 }), messagesMax)
   const mode = fields.word('ackmode', ackModes)
@@ -167,7 +167,7 @@ function viewer(queue: Queue, fields: Fields) {
 /** Stops at the first message that cannot be sent. Each is accepted once its copy is stored. */
 async function redrive(call: Call, name: string): Promise<Redriven> {
   const { topology, push, publisher, rights } = call.messaging
-  const queue = topology.findQueueToTake(call.actor, name, api)
+  const queue = topology.findQueueToConsume(call.actor, name, api)
   const count = Math.min(call.body().integer('count', { min: 1 }), messagesMax)
   const receiver = push.receiver(() => messagesBytesMax)
   let [sent, problem]: [number, string | null] = [0, null]

@@ -1,7 +1,7 @@
 // The routes of parameters, of which only operator policies and limits of vhosts exist. Tools list
 // the other kinds before they do anything, and fail without those routes.
 
-import { type Call, needing, type Routes } from './call.ts'
+import { type Call, type Routes, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { policyViews } from './policies.ts'
 import { limitViews } from './vhosts.ts'
@@ -27,9 +27,9 @@ const ofComponent = (call: Call, name: string) =>
   parameterViews(call).filter(({ component }) => component === name)
 
 export const parameterRoutes: Routes = {
-  'GET parameters': needing('DESCRIBE', parameterViews),
-  'GET parameters/:component/:vhost?': needing('DESCRIBE', ofComponent),
-  'GET parameters/:component/:vhost/:name': needing('DESCRIBE', (call, component, name) =>
+  'GET parameters': withClusterRight('DESCRIBE', parameterViews),
+  'GET parameters/:component/:vhost?': withClusterRight('DESCRIBE', ofComponent),
+  'GET parameters/:component/:vhost/:name': withClusterRight('DESCRIBE', (call, component, name) =>
     found(
       ofComponent(call, component).find((one) => one.name === name),
       `parameter '${name}'`,

@@ -12,12 +12,12 @@ import {
   api,
   type Call,
   inVhost,
-  needing,
   putAnswer,
   type Routes,
   userNames,
   userOf,
   vhostsOf,
+  withClusterRight,
 } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import type { Fields } from './fields.ts'
@@ -27,13 +27,13 @@ import { covers, isAll, scopesOf } from './patterns.ts'
 import { change, changeIfPossible, settingOf } from './user-settings.ts'
 
 export const permissionRoutes: Routes = {
-  'GET permissions': needing('DESCRIBE', shownPermissions),
-  'GET vhosts/:vhost/permissions': needing('DESCRIBE', shownPermissions),
-  'GET users/:user/permissions': needing('DESCRIBE', shownPermissions),
-  'GET permissions/:vhost/:user': needing('DESCRIBE', (call, user) =>
+  'GET permissions': withClusterRight('DESCRIBE', shownPermissions),
+  'GET vhosts/:vhost/permissions': withClusterRight('DESCRIBE', shownPermissions),
+  'GET users/:user/permissions': withClusterRight('DESCRIBE', shownPermissions),
+  'GET permissions/:vhost/:user': withClusterRight('DESCRIBE', (call, user) =>
     found(shownPermissions(call, user)[0], `permission of '${user}'`),
   ),
-  'PUT permissions/:vhost/:user': needing('ALTER', async (call, user) => {
+  'PUT permissions/:vhost/:user': withClusterRight('ALTER', async (call, user) => {
     const fields = call.body()
     // Set-up scripts grant everything, which is what holds without an authorizer.
     if (!enforcesAcls(call) && allowsAll(fields)) {
@@ -52,7 +52,7 @@ export const permissionRoutes: Routes = {
     const hasExisted = old.length > 0 || wordingOf(call, user) !== undefined
     return putAnswer(hasExisted, [...remarks, ...(await noteGranted(call, user, fields))])
   }),
-  'DELETE permissions/:vhost/:user': needing('ALTER', async (call, user) => {
+  'DELETE permissions/:vhost/:user': withClusterRight('ALTER', async (call, user) => {
     if (!enforcesAcls(call)) return await ban(call, user)
     const old = replaceable(call, granteeOf(call, user))
     found(old[0] ?? wordingOf(call, user), `permission of '${user}'`)

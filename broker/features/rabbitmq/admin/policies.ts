@@ -3,7 +3,7 @@
 import { operatorKeys } from '../topology/arguments.ts'
 import type { Policy } from '../topology/model.ts'
 import { operatorPrefix, type PolicyRole, roleOf } from '../topology/policies.ts'
-import { type Call, needing, putAnswer, type Routes, vhostsOf } from './call.ts'
+import { type Call, putAnswer, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { policyJson, policyOf } from './json.ts'
 
@@ -17,8 +17,8 @@ function routesOf(path: string, role: PolicyRole): Routes {
     policyViews(call, role).find((one) => one.name === name)
   const existing = (call: Call, name: string) => found(find(call, name), `policy '${name}'`)
   return {
-    [`GET ${path}/:vhost?`]: needing('DESCRIBE', (call) => policyViews(call, role)),
-    [`GET ${path}/:vhost/:name`]: needing('DESCRIBE', existing),
+    [`GET ${path}/:vhost?`]: withClusterRight('DESCRIBE', (call) => policyViews(call, role)),
+    [`GET ${path}/:vhost/:name`]: withClusterRight('DESCRIBE', existing),
     [`PUT ${path}/:vhost/:name`]: async (call, name) => {
       const hasExisted = find(call, name) !== undefined
       const desired = policyOf(storedName(name, role), call.body())
@@ -29,7 +29,7 @@ function routesOf(path: string, role: PolicyRole): Routes {
       await call.messaging.topology.putPolicy(call.actor, desired)
       return putAnswer(hasExisted)
     },
-    [`DELETE ${path}/:vhost/:name`]: needing('ALTER', async (call, name) => {
+    [`DELETE ${path}/:vhost/:name`]: withClusterRight('ALTER', async (call, name) => {
       existing(call, name)
       await call.messaging.topology.deletePolicy(call.actor, storedName(name, role))
     }),

@@ -48,7 +48,7 @@ export const queueRoutes: Routes = {
     await call.messaging.topology.deleteQueue(call.actor, name, conditions)
   },
   'DELETE queues/:vhost/:name/contents': async ({ actor, messaging }, name) => {
-    const queue = messaging.topology.findQueueToTake(actor, name, api)
+    const queue = messaging.topology.findQueueToConsume(actor, name, api)
     const count = await messaging.push.purge(queue.id)
     messaging.rights.changed(actor, { api, change: `purge ${count} of ${described(queue)}` })
   },

@@ -12,37 +12,40 @@ import {
   type SettingValues,
   userLimitNames,
 } from '../topology/user-settings.ts'
-import { type Call, needing, putAnswer, type Routes, vhostsOf } from './call.ts'
+import { type Call, putAnswer, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { Fields } from './fields.ts'
 import { principalOf } from './grants.ts'
 
 export const userSettingRoutes: Routes = {
-  'GET topic-permissions': needing('DESCRIBE', topicPermissionViews),
-  'GET vhosts/:vhost/topic-permissions': needing('DESCRIBE', topicPermissionViews),
-  'GET users/:user/topic-permissions': needing('DESCRIBE', topicPermissionViews),
-  'GET topic-permissions/:vhost/:user': needing('DESCRIBE', existing),
-  'GET topic-permissions/:vhost/:user/:exchange': needing(
+  'GET topic-permissions': withClusterRight('DESCRIBE', topicPermissionViews),
+  'GET vhosts/:vhost/topic-permissions': withClusterRight('DESCRIBE', topicPermissionViews),
+  'GET users/:user/topic-permissions': withClusterRight('DESCRIBE', topicPermissionViews),
+  'GET topic-permissions/:vhost/:user': withClusterRight('DESCRIBE', existing),
+  'GET topic-permissions/:vhost/:user/:exchange': withClusterRight(
     'DESCRIBE',
     (call, user, exchange) => existing(call, user, exchange)[0],
   ),
-  'PUT topic-permissions/:vhost/:user': needing('ALTER', async (call, user) => {
+  'PUT topic-permissions/:vhost/:user': withClusterRight('ALTER', async (call, user) => {
     const { place: key, patterns } = topicPermissionIn(call, user, call.body())
     const hasExisted = settingOf(call, key) !== undefined
     await change(call, key, patterns)
     return putAnswer(hasExisted)
   }),
-  'DELETE topic-permissions/:vhost/:user': needing('ALTER', deleteTopicPermissions),
-  'DELETE topic-permissions/:vhost/:user/:exchange': needing('ALTER', deleteTopicPermissions),
+  'DELETE topic-permissions/:vhost/:user': withClusterRight('ALTER', deleteTopicPermissions),
+  'DELETE topic-permissions/:vhost/:user/:exchange': withClusterRight(
+    'ALTER',
+    deleteTopicPermissions,
+  ),
   // Samsa's own, for `samsa user`. They also serve a name that has no password any more.
-  'GET user-settings/:user': needing('DESCRIBE', settingViews),
-  'DELETE user-settings/:user': needing('ALTER', removeSettings),
-  'GET user-limits': needing('DESCRIBE', limitViews),
-  'GET user-limits/:user': needing('DESCRIBE', limitViews),
-  'PUT user-limits/:user/:name': needing('ALTER', (call, user, name) =>
+  'GET user-settings/:user': withClusterRight('DESCRIBE', settingViews),
+  'DELETE user-settings/:user': withClusterRight('ALTER', removeSettings),
+  'GET user-limits': withClusterRight('DESCRIBE', limitViews),
+  'GET user-limits/:user': withClusterRight('DESCRIBE', limitViews),
+  'PUT user-limits/:user/:name': withClusterRight('ALTER', (call, user, name) =>
     setLimits(call, user, new Fields({ [name]: call.body().json.value ?? '' }, 'the body')),
   ),
-  'DELETE user-limits/:user/:name': needing('ALTER', (call, user, name) =>
+  'DELETE user-limits/:user/:name': withClusterRight('ALTER', (call, user, name) =>
     setLimits(call, user, new Fields({ [name]: -1 }, 'the body')),
   ),
 }

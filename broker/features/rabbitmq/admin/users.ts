@@ -8,7 +8,7 @@ import type { PasswordHash } from '@samsa/controller/image'
 import { scramMechanismsOf } from '@samsa/controller/scram-credentials'
 import { guest } from '../../../access/security/password/log-in.ts'
 import { scramKeysOf, scramMechanisms } from '../../../access/security/sasl/scram.ts'
-import { type Call, needing, putAnswer, type Routes, userNames, userOf } from './call.ts'
+import { type Call, putAnswer, type Routes, userNames, userOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import type { Fields } from './fields.ts'
 import { principalOf } from './grants.ts'
@@ -18,13 +18,13 @@ import { changeIfPossible, limitsOf, removeSettings, settingOf } from './user-se
 
 export const userRoutes: Routes = {
   'GET whoami': (call) => view(call, userOf(call.actor)),
-  'GET users': needing('DESCRIBE', (call) => listed(call, userViews(call))),
-  'GET users/without-permissions': needing('DESCRIBE', (call) => {
+  'GET users': withClusterRight('DESCRIBE', (call) => listed(call, userViews(call))),
+  'GET users/without-permissions': withClusterRight('DESCRIBE', (call) => {
     const permitted = new Set(shownPermissions(call).map(({ user }) => user))
     return userViews(call).filter(({ name }) => !permitted.has(name))
   }),
-  'GET users/:name': needing('DESCRIBE', existing),
-  'PUT users/:name': needing('ALTER', async (call, name) => {
+  'GET users/:name': withClusterRight('DESCRIBE', existing),
+  'PUT users/:name': withClusterRight('ALTER', async (call, name) => {
     principalOf(name)
     const fields = call.body()
     const tags = fields.has('tags') ? fields.words('tags') : null
@@ -36,10 +36,10 @@ export const userRoutes: Routes = {
     // Ansible takes only 204 for a change, and that has no body.
     return putAnswer(hasExisted, hasExisted ? [] : [...tagRemarks(call, name, fields), ...lost])
   }),
-  'DELETE users/:name': needing('ALTER', (call, name) =>
+  'DELETE users/:name': withClusterRight('ALTER', (call, name) =>
     deleteUser(call, existing(call, name).name),
   ),
-  'POST users/bulk-delete': needing('ALTER', async (call) => {
+  'POST users/bulk-delete': withClusterRight('ALTER', async (call) => {
     const named = new Set(call.body().words('users'))
     for (const { name } of userViews(call)) if (named.has(name)) await deleteUser(call, name)
   }),

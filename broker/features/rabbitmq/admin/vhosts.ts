@@ -2,7 +2,7 @@
 
 import { queueTypes } from '../topology/arguments.ts'
 import { limitNames, settingsIn, type VhostSettings } from '../topology/vhost-settings.ts'
-import { type Call, inVhost, needing, putAnswer, type Routes, vhostsOf } from './call.ts'
+import { type Call, inVhost, putAnswer, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
 import { Fields } from './fields.ts'
@@ -24,7 +24,7 @@ export const vhostRoutes: Routes = {
     await change(there, settings)
     return putAnswer(hasExisted)
   },
-  'DELETE vhosts/:vhost': needing('ALTER', async (call) => {
+  'DELETE vhosts/:vhost': withClusterRight('ALTER', async (call) => {
     if (settingsOf(call).protected_from_deletion) {
       throw new ApiError(412, `vhost '${call.actor.vhost}' is protected from deletion`)
     }
@@ -36,7 +36,7 @@ export const vhostRoutes: Routes = {
     change(call, { protected_from_deletion: true }),
   'DELETE vhosts/:vhost/deletion/protection': (call) =>
     change(call, { protected_from_deletion: undefined }),
-  'GET vhost-limits/:vhost?': needing('DESCRIBE', limitViews),
+  'GET vhost-limits/:vhost?': withClusterRight('DESCRIBE', limitViews),
   'PUT vhost-limits/:vhost/:name': (call, name) =>
     change(call, limitsIn(new Fields({ [name]: call.body().json.value ?? '' }, 'the body'))),
   'DELETE vhost-limits/:vhost/:name': (call, name) =>

@@ -122,7 +122,7 @@ export class Channel {
   async purge(name: string): Promise<number> {
     const { node, actor } = this.#session
     await this.stored()
-    const queue = node.topology.findQueueToTake(actor, name, 'queue.purge')
+    const queue = node.topology.findQueueToConsume(actor, name, 'queue.purge')
     const count = await answerOf(queue, node.queues.purge(queue.id))
     node.rights.changed(actor, { api: 'queue.purge', resource: `TOPIC:${resourceName(queue)}` })
     return count

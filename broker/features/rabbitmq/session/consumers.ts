@@ -128,7 +128,7 @@ export class Consumers {
     const { node, actor, flow, gets } = this.#session
     return gets.run(async () => {
       await flow.nextRoom()
-      const queue = node.topology.findQueueToTake(actor, name, 'basic.get')
+      const queue = node.topology.findQueueToConsume(actor, name, 'basic.get')
       const got = this.#isClosed ? null : await answerOf(queue, this.#receiver.get(queue.id))
       if (got === null || this.#isClosed) return null
       const delivery = this.#deliveryOf(queue, got.message, noAck ? null : got.lock)

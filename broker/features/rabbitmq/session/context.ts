@@ -15,7 +15,7 @@ import type { MessageTotals } from './metrics.ts'
 import type { Client } from './types.ts'
 import type { VhostCounts } from './vhost-counts.ts'
 
-export interface SessionServices extends Omit<FlowServices, 'arrivals' | 'young'> {
+export interface SessionServices extends Omit<FlowServices, 'arrivals' | 'youngMemory'> {
   readonly catalog: Catalog
   readonly topology: Topology
   readonly rights: Rights

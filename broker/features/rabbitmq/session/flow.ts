@@ -19,7 +19,7 @@ export interface FlowServices {
   readonly publishing: Publishing
   readonly arrivals: Arrivals
   /** Only under a memory limit: it saves memory, but costs processor time. */
-  readonly young: YoungMemory | null
+  readonly youngMemory: YoungMemory | null
   readonly quotas: ClientQuotas
   readonly clock: Clock
   readonly timers: Timers
@@ -132,7 +132,7 @@ export class Flow {
   }
 
   onPublished(bytes: number): void {
-    this.#services.young?.shortLived(bytes)
+    this.#services.youngMemory?.shortLived(bytes)
     this.#unstoredBytes += bytes + messageOverheadBytes
     this.#charge('reading', { produceBytes: bytes })
     this.#update()
@@ -145,7 +145,7 @@ export class Flow {
   }
 
   onDelivered(bytes: number): void {
-    this.#services.young?.shortLived(bytes)
+    this.#services.youngMemory?.shortLived(bytes)
     this.#charge('deliveries', { fetchBytes: bytes })
   }
 

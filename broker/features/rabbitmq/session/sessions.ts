@@ -46,7 +46,7 @@ export class Sessions {
         { bytesMax: memory.network.largeFrameBytes, freeBytes: arrivingFreeBytes, messageBytesMax },
         options.timers,
       ),
-      young: memory.limitBytes === null ? null : new YoungMemory(),
+      youngMemory: memory.limitBytes === null ? null : new YoungMemory(),
       uncommitted: new UserShares(memory.queuedRequestBytes),
       channels: new VhostCounts('channels', countMax, options.rights),
       consumers: new VhostCounts('consumers', countMax, options.rights),

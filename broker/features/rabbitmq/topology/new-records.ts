@@ -14,7 +14,7 @@ import {
 } from '@samsa/proto/amqp/field-table'
 import { integerOf, textOf, valueToJson } from '@samsa/proto/amqp/field-values'
 import { zeroUuid } from '@samsa/proto/wire/types'
-import { firstCopies } from '../../../config/internal-topics.ts'
+import { initialReplicationFactor } from '../../../config/internal-topics.ts'
 import { randomUuid } from '../../../runtime/uuid.ts'
 import { queueType } from './declarations.ts'
 import type { Actor, BindingDeclaration, Exchange, Queue, QueueDeclaration } from './model.ts'
@@ -81,7 +81,7 @@ export function ownTopic(
   const isStream = queueType(table) === 'stream'
   const sizeKey = isStream ? 'x-initial-cluster-size' : 'x-quorum-initial-group-size'
   const requested = integerOf(table.get(sizeKey)) ?? 0
-  const replicationFactor = firstCopies(
+  const replicationFactor = initialReplicationFactor(
     Math.max(queueReplicas, defaults.defaultReplicationFactor, requested),
     image,
   )

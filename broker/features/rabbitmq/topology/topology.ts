@@ -59,7 +59,7 @@ export class Topology {
   }
 
   /** For requests that remove messages, which streams do not have. */
-  findQueueToTake(actor: Actor, name: string, api: string): Queue {
+  findQueueToConsume(actor: Actor, name: string, api: string): Queue {
     const queue = this.findQueue(actor, name, 'read', api)
     if (queue.type !== 'stream') return queue
     const why = `${api} not supported by stream queues ${described(queue)}`

@@ -15,13 +15,13 @@ import {
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { Counter, type MetricsRegistry } from '../../../runtime/prometheus.ts'
 import { RegistryError } from '../errors.ts'
-import type { AskRegistry, OperationName, RequestOf } from '../types.ts'
+import type { CallRegistry, OperationName, RequestOf } from '../types.ts'
 import { bodyBytesMax, concurrentRequestsMax, requestsWaitingMax, urlCharsMax } from './limits.ts'
 import { parametersOf } from './parameters.ts'
 import { type Call, routes } from './routes.ts'
 
 export interface RegistryApiOptions extends Pick<BrokerServices, 'audit' | 'metadata'> {
-  readonly schemas: AskRegistry
+  readonly schemas: CallRegistry
   readonly metrics: MetricsRegistry
   readonly logger: Logger
 }

@@ -3,13 +3,13 @@
 
 import type { SchemaId } from '@samsa/proto/schema/framed'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
-import type { AnswerOf, AskRegistry } from '../types.ts'
+import type { AnswerOf, CallRegistry } from '../types.ts'
 import { knownCharsMax, knownCharsMin, knownForMs, lookUpMsMax } from './limits.ts'
 
 type Found = AnswerOf<'resolve'>
 
 export interface KnownSchemasOptions {
-  readonly schemas: AskRegistry
+  readonly schemas: CallRegistry
   readonly clock: Clock
   readonly timers: Timers
 }

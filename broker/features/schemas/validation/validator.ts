@@ -6,7 +6,11 @@ import { batchHeaderBytes, compressionId } from '@samsa/proto/record/batch'
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { badRecordsMax } from '@samsa/proto/record/limits'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
-import { BadRecordsError, RecordError, UnpackLimitError } from '@samsa/proto/record/record-error'
+import {
+  BadRecordsError,
+  DecompressionLimitError,
+  RecordError,
+} from '@samsa/proto/record/record-error'
 import { recordCursor } from '@samsa/proto/record/records'
 import type { SchemaId } from '@samsa/proto/schema/framed'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
@@ -26,7 +30,7 @@ import { concurrentDecompressionsMax, reasonCharsMax } from './limits.ts'
 
 export interface ValidatorOptions extends KnownSchemasOptions {
   readonly topicConfig: (topic: string) => LogConfig
-  readonly lookUps: Pick<LookUps, 'unpackerOf'>
+  readonly lookUps: Pick<LookUps, 'decompressorOf'>
   readonly threads: Pick<SchemaThreads, 'check'>
   readonly metrics: MetricsRegistry
 }
@@ -58,8 +62,8 @@ export class Validator {
       const records = smallRecords(batch)
       if (records !== null) return await this.#checkRecords(log, records)
       await this.#large.run(log.topic, async () => {
-        const unpacked = await this.#options.lookUps.unpackerOf(log)(batch)
-        await this.#checkRecords(log, unpacked.subarray(batchHeaderBytes))
+        const decompressed = await this.#options.lookUps.decompressorOf(log)(batch)
+        await this.#checkRecords(log, decompressed.subarray(batchHeaderBytes))
       })
     } catch (cause) {
       this.#refused.inc({ reason: cause instanceof RecordError ? 'invalid' : 'unavailable' })
@@ -131,7 +135,7 @@ function smallRecords(batch: Buffer): Buffer | null {
       ? null
       : recordCursor(batch, 0, inlineDecompressedBytesMax).payload
   } catch (error) {
-    if (error instanceof UnpackLimitError) return null
+    if (error instanceof DecompressionLimitError) return null
     throw error
   }
 }

@@ -14,7 +14,7 @@ import { latestTimestampWithin } from '@samsa/proto/record/records'
 import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { inlineDecompressedBytesMax } from '../../../log/limits.ts'
 import { batchAt, type LocalLog } from '../../../log/local-log.ts'
-import type { UnpackBatch } from '../../../log/partition-log.ts'
+import type { DecompressBatch } from '../../../log/partition-log.ts'
 import type { ProducerState } from '../../../log/producer/producer-state.ts'
 import { latestInside } from '../../../log/read/hidden-times.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
@@ -40,7 +40,7 @@ export interface CopyOptions {
   /** As they are at `from`; both are advanced. */
   readonly producers: ProducerState
   readonly epochs: Manifest['epochs']
-  readonly unpack: UnpackBatch
+  readonly decompressBatch: DecompressBatch
   /** From that offset on some have no records, or a header is damaged. Rejects to end the copy. */
   readonly onGap: (offset: number) => Promise<void>
   readonly signal: Pick<AbortSignal, 'throwIfAborted'>
@@ -136,7 +136,10 @@ async function scan(records: Buffer, offset: number, options: CopyOptions) {
     }
     const latest =
       latestTimestampWithin(records, at, inlineDecompressedBytesMax) ??
-      (await latestInside(records.subarray(at, at + batchSize(records, at)), options.unpack))
+      (await latestInside(
+        records.subarray(at, at + batchSize(records, at)),
+        options.decompressBatch,
+      ))
     if (latest > maxTimestamp) maxTimestamp = latest
     endOffset = next
     if (at - (positions.at(-1)?.position ?? 0) < indexIntervalBytes) continue

@@ -6,13 +6,13 @@ import type { Timestamp } from '@samsa/proto/record/timestamp'
 import { heldFrom, type LocalLog } from '../../../log/local-log.ts'
 import { storageError } from '../../../log/log-errors.ts'
 import type {
+  DecompressBatch,
   EpochEndOffset,
   LogRead,
   ReadOptions,
   ReplicaStart,
   TieredLog,
   TimestampedOffset,
-  UnpackBatch,
 } from '../../../log/partition-log.ts'
 import { encodeSnapshot } from '../../../log/producer/producer-snapshot.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
@@ -69,15 +69,18 @@ export class TwoTiers implements TieredLog {
     return offset < this.#log.logStartOffset ? enough : this.#log.bytesWithin(offset, upTo, enough)
   }
 
-  async offsetForTimestamp(timestamp: Timestamp, unpack?: UnpackBatch): Promise<Found> {
+  async offsetForTimestamp(
+    timestamp: Timestamp,
+    decompressBatch?: DecompressBatch,
+  ): Promise<Found> {
     // The disk first: what it loses meanwhile is in the bucket.
-    const local = await this.#local(() => this.#log.offsetForTimestamp(timestamp, unpack))
-    return (await this.#inTime(this.#firstSince(timestamp, unpack))) ?? local
+    const local = await this.#local(() => this.#log.offsetForTimestamp(timestamp, decompressBatch))
+    return (await this.#inTime(this.#firstSince(timestamp, decompressBatch))) ?? local
   }
 
-  async offsetOfMaxTimestamp(unpack?: UnpackBatch): Promise<Found> {
-    const local = await this.#local(() => this.#log.offsetOfMaxTimestamp(unpack))
-    return (await this.#inTime(this.#largest(local?.timestamp ?? 0, unpack))) ?? local
+  async offsetOfMaxTimestamp(decompressBatch?: DecompressBatch): Promise<Found> {
+    const local = await this.#local(() => this.#log.offsetOfMaxTimestamp(decompressBatch))
+    return (await this.#inTime(this.#largest(local?.timestamp ?? 0, decompressBatch))) ?? local
   }
 
   /** The former leader may have committed a start that this disk has not got yet. */
@@ -104,7 +107,10 @@ export class TwoTiers implements TieredLog {
     return state.maxTimestamp >= timestamp ? state : null
   }
 
-  async #firstSince(timestamp: Timestamp, unpack: UnpackBatch | undefined): Promise<Found> {
+  async #firstSince(
+    timestamp: Timestamp,
+    decompressBatch: DecompressBatch | undefined,
+  ): Promise<Found> {
     const state = this.#stateWith(timestamp)
     if (state === null) return null
     const { store } = this.#options
@@ -115,17 +121,17 @@ export class TwoTiers implements TieredLog {
       entry.baseOffset < localStart
     const contents = await store.manifests.contents(state.manifest)
     for await (const entry of store.manifests.objects(contents, mayHave)) {
-      const search = { timestamp, fromOffset, unpack }
+      const search = { timestamp, fromOffset, decompressBatch }
       const found = await store.withObject(entry, (object) => firstInObject(object, search))
       if (found !== null) return found
     }
     return null
   }
 
-  async #largest(atLeast: Timestamp, unpack: UnpackBatch | undefined): Promise<Found> {
+  async #largest(atLeast: Timestamp, decompressBatch: DecompressBatch | undefined): Promise<Found> {
     const state = this.#stateWith(atLeast)
     if (state === null) return null
-    const found = await this.#firstSince(state.maxTimestamp, unpack)
+    const found = await this.#firstSince(state.maxTimestamp, decompressBatch)
     if (found !== null || state.maxTimestamp === atLeast) return found
     // That record is deleted. The rest of its object is not searched, as that of a segment is not.
     const { manifests } = this.#options.store
@@ -133,7 +139,7 @@ export class TwoTiers implements TieredLog {
     const first = pages.find(({ endOffset }) => endOffset > state.startOffset)
     const entries = [...(first ? await manifests.page(first) : []), ...pages, ...objects]
     const { maxTimestamp } = spanOf(entries.filter((one) => one.baseOffset >= state.startOffset))
-    return maxTimestamp >= atLeast ? this.#firstSince(maxTimestamp, unpack) : null
+    return maxTimestamp >= atLeast ? this.#firstSince(maxTimestamp, decompressBatch) : null
   }
 
   endOffsetForEpoch(requested: number): EpochEndOffset {

@@ -3,7 +3,7 @@
 
 import type { Outcome } from '@samsa/controller/requests'
 import { BrokerError } from '../../../runtime/errors.ts'
-import { errorFields, refusable } from '../../shared/ask-controller.ts'
+import { errorFields, refusable } from '../../shared/call-controller.ts'
 import type { BrokerServices } from '../../shared/services.ts'
 import { cluster } from '../audit/change.ts'
 import { shownConfig } from '../audit/changes.ts'

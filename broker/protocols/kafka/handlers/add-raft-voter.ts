@@ -7,7 +7,7 @@
 
 import type { Endpoint } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler, RequestOf } from './handler.ts'
 import { otherCluster } from './shared/other-cluster.ts'
 
@@ -17,7 +17,9 @@ export const addRaftVoter: Handler<'addRaftVoter'> = async (request, services) =
   if (refusal !== null) return errorFields(refusal)
   const endpoints = request.listeners.map(endpointOf)
   const voter = { nodeId: voterId, directoryId: voterDirectoryId, endpoints }
-  const result = await askController(services, timeoutMs, () => services.controller.addVoter(voter))
+  const result = await callController(services, timeoutMs, () =>
+    services.controller.addVoter(voter),
+  )
   if (result.type === 'refused') return errorFields(result.outcome)
   return { errorCode: errorCodes.NONE, errorMessage: null }
 }

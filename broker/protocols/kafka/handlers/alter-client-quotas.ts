@@ -4,7 +4,7 @@
 // sets the other values; host names are not resolved.
 
 import type { AlterClientQuotasResult } from '@samsa/controller/requests'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 
 /** The request has no timeout; this is Kafka's default.api.timeout.ms. */
@@ -16,7 +16,7 @@ export const alterClientQuotas: Handler<'alterClientQuotas'> = async (request, s
     entity: entity.map(({ entityType, entityName }) => ({ type: entityType, name: entityName })),
     ops: ops.map(({ key, value, remove }) => ({ key, value, remove })),
   }))
-  const result = await askController(services, timeoutMs, () =>
+  const result = await callController(services, timeoutMs, () =>
     services.controller.alterClientQuotas({ alterations, validateOnly }),
   )
   const results: readonly AlterClientQuotasResult[] =

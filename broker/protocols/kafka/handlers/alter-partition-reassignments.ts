@@ -6,7 +6,7 @@
 
 import type { PartitionReassignment } from '@samsa/controller/requests'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler, RequestOf } from './handler.ts'
 import { byTopic } from './shared/by-topic.ts'
 
@@ -16,7 +16,7 @@ export const alterPartitionReassignments: Handler<'alterPartitionReassignments'>
 ) => {
   const { allowReplicationFactorChange } = request
   const reassignments = reassignmentsOf(request)
-  const reply = await askController(services, request.timeoutMs, () =>
+  const reply = await callController(services, request.timeoutMs, () =>
     services.controller.alterReassignments({ reassignments, allowReplicationFactorChange }),
   )
   if (reply.type === 'refused') {

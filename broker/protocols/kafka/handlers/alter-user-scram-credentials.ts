@@ -5,7 +5,7 @@
 import type { AlterScramCredentialsResult } from '@samsa/controller/requests'
 import { scramKeysOf, scramMechanismOf } from '../../../access/security/sasl/scram.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler, RequestOf } from './handler.ts'
 
 /** The request has no timeout; this is Kafka's default.api.timeout.ms. */
@@ -17,7 +17,7 @@ export const alterUserScramCredentials: Handler<'alterUserScramCredentials'> = a
 ) => {
   const deletions = request.deletions.map(({ name, mechanism }) => ({ name, mechanism }))
   const upsertions = await mapInTimeSlices(request.upsertions, derived)
-  const result = await askController(services, timeoutMs, () =>
+  const result = await callController(services, timeoutMs, () =>
     services.controller.alterScramCredentials({ deletions, upsertions }),
   )
   if (result.type === 'answered') return { results: result.answer.map(resultFields) }

@@ -2,7 +2,7 @@
 // Differs from Kafka: nothing known.
 
 import type { AclBinding } from '@samsa/controller/requests'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 import { authorizerDisabled } from './shared/acl-answers.ts'
 
@@ -15,7 +15,7 @@ export const createAcls: Handler<'createAcls'> = async ({ creations }, services)
   const bindings: AclBinding[] = creations.map(
     ({ resourcePatternType: patternType, ...binding }) => ({ ...binding, patternType }),
   )
-  const result = await askController(services, timeoutMs, () =>
+  const result = await callController(services, timeoutMs, () =>
     services.controller.createAcls({ bindings }),
   )
   if (result.type === 'refused') {

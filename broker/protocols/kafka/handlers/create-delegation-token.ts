@@ -6,7 +6,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { rightsOf } from '../../../access/authorization/authorizer.ts'
-import { askController } from '../../shared/ask-controller.ts'
+import { callController } from '../../shared/call-controller.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf } from './handler.ts'
 import {
@@ -36,7 +36,7 @@ export const createDelegationToken: Handler<'createDelegationToken'> = async (
   const error = refusal(request, owner, services, context)
   if (error !== errorCodes.NONE) return failed(error)
   const { maxLifetimeMs, expiryTimeMs } = services.config().delegationTokens
-  const result = await askController(services, timeoutMs, () =>
+  const result = await callController(services, timeoutMs, () =>
     services.controller.createDelegationToken({
       owner,
       requester: context.principal,

@@ -3,7 +3,7 @@
 // A topic in which named delayed records or half messages wait does not grow (DELAYS.md).
 
 import type { Outcome } from '@samsa/controller/requests'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
 
@@ -43,7 +43,7 @@ export const createPartitions: Handler<'createPartitions'> = async (request, ser
       assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null,
     }))
   const refused = Array.from(refusals, ([{ name }, why]) => ({ name, ...errorFields(why) }))
-  const reply = await askController(services, timeoutMs, () =>
+  const reply = await callController(services, timeoutMs, () =>
     services.controller.createPartitions({ topics, validateOnly }),
   )
   if (reply.type === 'answered') {

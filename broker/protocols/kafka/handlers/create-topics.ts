@@ -10,7 +10,7 @@ import { zeroUuid } from '@samsa/proto/wire/types'
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 import { describeTopic } from '../../../config/describe.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { atMostTwice } from './shared/distinct.ts'
 import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
@@ -34,7 +34,7 @@ export const createTopics: Handler<'createTopics'> = async (request, services, c
     if (quota.allows(partitions)) topics.push(topic)
     else refused.push({ name: topic.name, topicId: zeroUuid, ...errorFields(quotaExceeded) })
   }
-  const reply = await askController(services, timeoutMs, () =>
+  const reply = await callController(services, timeoutMs, () =>
     services.controller.createTopics({ topics, validateOnly }),
   )
   if (reply.type === 'refused') {

@@ -3,7 +3,7 @@
 // Differs from Kafka: nothing known.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 import { authorizerDisabled, filterOf } from './shared/acl-answers.ts'
 
@@ -15,7 +15,7 @@ export const deleteAcls: Handler<'deleteAcls'> = async (request, services) => {
   })
   if (services.authorizer() === null) return refuse(authorizerDisabled)
   const filters = request.filters.map(filterOf)
-  const result = await askController(services, timeoutMs, () =>
+  const result = await callController(services, timeoutMs, () =>
     services.controller.deleteAcls({ filters }),
   )
   if (result.type === 'refused') return refuse(result.outcome)

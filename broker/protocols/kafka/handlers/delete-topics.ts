@@ -7,7 +7,7 @@ import { isMirrored, type MetadataImage } from '@samsa/controller/image'
 import type { DeleteTopicResult, Outcome, TopicReference } from '@samsa/controller/requests'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { InternalTopics } from '../../../config/internal-topics.ts'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler, RequestOf } from './handler.ts'
 import { atMostTwice } from './shared/distinct.ts'
 import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
@@ -40,7 +40,7 @@ export const deleteTopics: Handler<'deleteTopics'> = async (request, services, c
     if (outcome === null) references.push(reference(topic))
     else refused.push({ ...topic, ...outcome })
   }
-  const answered = await askController(services, request.timeoutMs, () =>
+  const answered = await callController(services, request.timeoutMs, () =>
     services.controller.deleteTopics({ topics: references }),
   )
   const results =

@@ -3,7 +3,7 @@
 
 import { matchesFilter } from '@samsa/controller/acls'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { errorFields } from '../../shared/ask-controller.ts'
+import { errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 import { authorizerDisabled, filterOf } from './shared/acl-answers.ts'
 

@@ -7,7 +7,7 @@
 import type { QuorumReplica } from '@samsa/controller/metadata-log'
 import { clusterMetadataTopic } from '@samsa/controller/topic-names'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
-import { errorFields, refusable } from '../../shared/ask-controller.ts'
+import { errorFields, refusable } from '../../shared/call-controller.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 

@@ -6,7 +6,7 @@
 
 import type { ElectLeaders, ElectLeadersResult, Outcome } from '@samsa/controller/requests'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { askController, errorText } from '../../shared/ask-controller.ts'
+import { callController, errorText } from '../../shared/call-controller.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { byTopic } from './shared/by-topic.ts'
 
@@ -22,7 +22,7 @@ export const electLeaders: Handler<'electLeaders'> = async (request, services) =
     return refused(request, { error: 'INVALID_REQUEST', message })
   }
   const partitions = partitionsOf(request)
-  const result = await askController(services, request.timeoutMs, () =>
+  const result = await callController(services, request.timeoutMs, () =>
     services.controller.electLeaders({ electionType, partitions }),
   )
   if (result.type === 'refused') return refused(request, result.outcome)

@@ -4,7 +4,7 @@
 // Differs from Kafka: nothing known.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { askController } from '../../shared/ask-controller.ts'
+import { callController } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 import { noTime, tokenRequestError } from './shared/token-requests.ts'
 
@@ -20,7 +20,7 @@ export const expireDelegationToken: Handler<'expireDelegationToken'> = async (
   if (error !== errorCodes.NONE) return failed(error)
   const tokenId = services.delegationTokens.idOf(hmac)
   if (tokenId === undefined) return failed(errorCodes.DELEGATION_TOKEN_NOT_FOUND)
-  const result = await askController(services, timeoutMs, () =>
+  const result = await callController(services, timeoutMs, () =>
     services.controller.expireDelegationToken({
       tokenId,
       requester: context.principal,

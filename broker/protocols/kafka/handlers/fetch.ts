@@ -103,7 +103,7 @@ async function readOnce(
   await ended(wait, context.signal, { bytesMin: Math.max(1, required - bytes), waitMaxMs, timers })
   if (context.signal.aborted) return []
   const hasNothing = !wasRead && reads.every(({ readableBytes }) => readableBytes === 0)
-  return hasNothing && !wait.hasHeard ? reads : null
+  return hasNothing && !wait.hasReceived ? reads : null
 }
 
 /** Upper bound of the readable bytes; stops searching at `enough`. */

@@ -8,7 +8,7 @@
 // heap get COORDINATOR_NOT_AVAILABLE.
 
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { refusable } from '../../shared/ask-controller.ts'
+import { refusable } from '../../shared/call-controller.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { fencedError } from './shared/fenced-error.ts'

@@ -152,8 +152,8 @@ class ProduceWork {
     const { transactionJoins } = this.#services
     const late = transactionJoins.inOrder(producerId(first.batch, 0), () => {
       const rest = this.#transactional.filter((one) => !this.#appendIfOpen(one))
-      if (rest.length > 0) return this.#joinAndAppend(rest).then(() => this.#unpacked())
-      return this.#large.length === 0 ? undefined : this.#unpacked()
+      if (rest.length > 0) return this.#joinAndAppend(rest).then(() => this.#decompressed())
+      return this.#large.length === 0 ? undefined : this.#decompressed()
     })
     if (late !== undefined) this.#late.push(late)
   }
@@ -254,14 +254,14 @@ class ProduceWork {
     this.#large.push(append.then(start, (error) => this.#answer.fail(result, error)))
   }
 
-  async #unpacked(): Promise<void> {
+  async #decompressed(): Promise<void> {
     await Promise.all(this.#large.splice(0))
   }
 
   /** Waits until all appends are acknowledged or have failed. */
   async finish(): Promise<void> {
     if (this.#late.length > 0) await Promise.all(this.#late)
-    if (this.#large.length > 0) await this.#unpacked()
+    if (this.#large.length > 0) await this.#decompressed()
     let left = this.#started.length
     if (left === 0) return
     const { promise, resolve } = Promise.withResolvers<void>()

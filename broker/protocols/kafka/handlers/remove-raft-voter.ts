@@ -3,7 +3,7 @@
 // Differs from Kafka: nothing known.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { errorFields, refusable } from '../../shared/ask-controller.ts'
+import { errorFields, refusable } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 import { otherCluster } from './shared/other-cluster.ts'
 

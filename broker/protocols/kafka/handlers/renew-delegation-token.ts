@@ -4,7 +4,7 @@
 // DELEGATION_TOKEN_AUTH_DISABLED.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { askController } from '../../shared/ask-controller.ts'
+import { callController } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
 import { boundedMs, noTime, tokenRequestError } from './shared/token-requests.ts'
 
@@ -21,7 +21,7 @@ export const renewDelegationToken: Handler<'renewDelegationToken'> = async (
   const tokenId = services.delegationTokens.idOf(hmac)
   if (tokenId === undefined) return failed(errorCodes.DELEGATION_TOKEN_NOT_FOUND)
   const { expiryTimeMs } = services.config().delegationTokens
-  const result = await askController(services, timeoutMs, () =>
+  const result = await callController(services, timeoutMs, () =>
     services.controller.renewDelegationToken({
       tokenId,
       requester: context.principal,

@@ -4,7 +4,7 @@
 
 import type { Outcome, UpdateFeature } from '@samsa/controller/requests'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { askController, errorFields } from '../../shared/ask-controller.ts'
+import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 
 type Update = RequestOf<'updateFeatures'>['featureUpdates'][number]
@@ -23,7 +23,7 @@ export const updateFeatures: Handler<'updateFeatures'> = async (request, service
     if (upgradeType === undefined) return refused(ofAll(unknownUpgradeType(update)))
     updates.push({ name: update.feature, maxVersionLevel: update.maxVersionLevel, upgradeType })
   }
-  const result = await askController(services, request.timeoutMs, () =>
+  const result = await callController(services, request.timeoutMs, () =>
     services.controller.updateFeatures({ updates, validateOnly: request.validateOnly }),
   )
   if (result.type === 'refused') return refused(result.outcome)

@@ -34,8 +34,8 @@ import {
   frameSizeBytes,
   unsupportedApiVersions,
 } from './encode-response.ts'
+import { type FastPathOptions, serveFastPathProduce } from './fast-path/produce.ts'
 import { untilTopicsKnown } from './new-topics.ts'
-import { type PlainOptions, servePlainProduce } from './plain-produce/plain-produce.ts'
 import { ConnectionRequestContext } from './request-context.ts'
 import { isWide, WideProduces } from './wide-produces.ts'
 
@@ -103,13 +103,13 @@ export interface DispatcherOptions {
 
 export class Dispatcher implements ConnectionService {
   readonly #options: DispatcherOptions
-  readonly #plain: PlainOptions
+  readonly #fastPath: FastPathOptions
   readonly #wide = new WideProduces()
 
   constructor(options: DispatcherOptions) {
     const { services, observer } = options
     this.#options = options
-    this.#plain = {
+    this.#fastPath = {
       services,
       onServed: ({ receivedAtMs }, startedAtMs, chunks) =>
         observer.onServed(apis.produce.name, receivedAtMs, startedAtMs, bytesOf(chunks)),
@@ -135,7 +135,7 @@ export class Dispatcher implements ConnectionService {
   serve(incoming: IncomingRequest): Promise<OutgoingResponse> {
     const before = this.#wide.endOf(incoming.connection)
     if (before !== undefined) return before.then(() => this.serve(incoming))
-    return servePlainProduce(incoming, this.#plain) ?? this.#serveAny(incoming)
+    return serveFastPathProduce(incoming, this.#fastPath) ?? this.#serveAny(incoming)
   }
 
   async #serveAny(incoming: IncomingRequest): Promise<OutgoingResponse> {

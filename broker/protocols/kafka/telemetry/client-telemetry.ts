@@ -28,7 +28,7 @@ const reservedIds: readonly string[] = [zeroId, 'AAAAAAAAAAAAAAAAAAAAAQ']
  * A push is decompressed up to this multiple of the limit, to distinguish one that is too large
  * from a damaged one.
  */
-const unpackedTimesMax = 16
+const compressionRatioMax = 16
 
 export type Caller = Omit<ClientTraits, 'clientInstanceId'>
 
@@ -142,7 +142,7 @@ export class ClientTelemetry {
 
   #read({ compressionType: codec, metrics }: Push): PushedMetrics {
     try {
-      return readMetrics(unpack(codec, metrics, this.#options.bytesMax()))
+      return readMetrics(decompressBatch(codec, metrics, this.#options.bytesMax()))
     } catch (error) {
       if (!(error instanceof OtlpError || error instanceof RecordError)) throw error
       this.#counts.unreadable++
@@ -216,12 +216,12 @@ function tooLarge(): BrokerError {
  * After an error for damaged data, a client never pushes again, so one that is only too large gets
  * another error.
  */
-function unpack(codec: number, packed: Buffer, bytesMax: number): Buffer {
+function decompressBatch(codec: number, packed: Buffer, bytesMax: number): Buffer {
   try {
     return decompress(codec, packed, bytesMax)
   } catch (error) {
     if (!(error instanceof RecordError)) throw error
-    decompress(codec, packed, bytesMax * unpackedTimesMax)
+    decompress(codec, packed, bytesMax * compressionRatioMax)
     throw tooLarge()
   }
 }

@@ -86,7 +86,9 @@ export class TopicSource implements Source {
       return this.take(request)
     if (records === 0) return []
     const reader = new ItemReader(batches, ranges, request.sizeBytes)
-    await readBatches(batchesOf(batches), batches, reader, (batch) => this.#queue.unpack(batch))
+    await readBatches(batchesOf(batches), batches, reader, (batch) =>
+      this.#queue.decompressBatch(batch),
+    )
     const { items } = reader
     if (items.length === records) return items
     const read = new Set(items.map(({ offset }) => offset))

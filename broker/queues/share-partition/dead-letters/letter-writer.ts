@@ -8,7 +8,7 @@ import { batchHeaderBytes } from '@samsa/proto/record/batch'
 import { encodeBatch, type RecordInput } from '@samsa/proto/record/batch-builder'
 import type { DeadLetterSettings, ShareGroupSettings } from '../../../config/share-groups.ts'
 import type { Persister, SharePartitionKey } from '../../../coordinator/share/persister.ts'
-import type { PartitionLog, UnpackBatch } from '../../../log/partition-log.ts'
+import type { DecompressBatch, PartitionLog } from '../../../log/partition-log.ts'
 import type { AppendedOnce, AppendOnceRequest } from '../../../partition/io/append-once.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
@@ -61,7 +61,7 @@ export interface DeadLetterWriterOptions {
   readonly partition: { readonly leaderEpoch: number }
   readonly persister: Pick<Persister, 'read'>
   readonly log: PartitionLog
-  readonly unpack: UnpackBatch
+  readonly decompressBatch: DecompressBatch
   readonly settings: () => Pick<ShareGroupSettings, 'deadLetters' | 'deliveryCountLimit'>
   readonly topics: DeadLetterTopics
   readonly clock: Clock
@@ -204,14 +204,14 @@ export class DeadLetterWriter {
     { batchBytesMax, isQueue: isForQueue }: DeadLetterTopic,
     form: Form,
   ): Promise<Letters> {
-    const { clock, log, unpack, topics, settings } = this.#options
+    const { clock, log, decompressBatch, topics, settings } = this.#options
     const mayHaveHops = topics.hasDeadLetters(this.#origin.topic)
     const letters: Letters = { records: [], ranges: [] }
     const bytesMax = Math.min(batchBytesMax, deadLetterBytesMax) - batchHeaderBytes
     const timestampMs = clock.nowMs()
     let bytes = 0
     const isRead = copiesRecords || mayHaveHops
-    const found = new Ascending(isRead ? originals(log, due, unpack) : null)
+    const found = new Ascending(isRead ? originals(log, due, decompressBatch) : null)
     for (const { first, last, deliveries, reason } of due) {
       const guessed = deliveries >= settings().deliveryCountLimit ? 'delivery_limit' : 'rejected'
       for (let offset = first; offset <= last; offset++) {

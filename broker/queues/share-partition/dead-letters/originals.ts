@@ -5,11 +5,11 @@ import { baseOffset, batchHeaderBytes, batchSize, compressionId } from '@samsa/p
 import { compressionIds } from '@samsa/proto/record/compression/codecs'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { RecordError } from '@samsa/proto/record/record-error'
-import { type PartitionLog, type UnpackBatch, wholeLog } from '../../../log/partition-log.ts'
+import { type DecompressBatch, type PartitionLog, wholeLog } from '../../../log/partition-log.ts'
 import { readForConsumer } from '../../../partition/io/read.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { foundRecords } from '../found-records.ts'
-import { unpacked } from '../select/read-batches.ts'
+import { decompressed } from '../select/read-batches.ts'
 import type { OffsetRange } from '../types.ts'
 import type { Original } from './dead-letter.ts'
 
@@ -17,7 +17,7 @@ import type { Original } from './dead-letter.ts'
 export async function* originals(
   log: PartitionLog,
   ranges: readonly OffsetRange[],
-  unpack: UnpackBatch,
+  decompressBatch: DecompressBatch,
   { committed = false } = {},
 ): AsyncGenerator<readonly [offset: number, Original], void, void> {
   let [index, offset] = [0, wholeLog(log).logStartOffset]
@@ -30,7 +30,7 @@ export async function* originals(
     const { records, nextOffset } = read
     for (const { at } of foundRecords(offset, read).batches) {
       const batch = records.subarray(at, at + batchSize(records, at))
-      const payload = await payloadOf(batch, unpack)
+      const payload = await payloadOf(batch, decompressBatch)
       if (payload === null) continue
       const base = baseOffset(records, at)
       for (const cursor of readable(payload)) {
@@ -63,9 +63,9 @@ async function readAt(log: PartitionLog, offset: number, committed: boolean) {
   }
 }
 
-async function payloadOf(batch: Buffer, unpack: UnpackBatch): Promise<Buffer | null> {
+async function payloadOf(batch: Buffer, decompressBatch: DecompressBatch): Promise<Buffer | null> {
   const isPlain = compressionId(batch, 0) === compressionIds.none
-  return isPlain ? batch.subarray(batchHeaderBytes) : unpacked(batch, unpack)
+  return isPlain ? batch.subarray(batchHeaderBytes) : decompressed(batch, decompressBatch)
 }
 
 /** Yields the records before the first unreadable one. */

@@ -153,10 +153,12 @@ export class QueueLetters implements LetterWriter {
 
   /** A batch, which has all records of `due` before `end` that are still in the log. */
   async #read(due: readonly Due[]): Promise<{ records: DeadRecord[]; end: number }> {
-    const { log, unpack } = this.#options
+    const { log, decompressBatch } = this.#options
     const records: DeadRecord[] = []
     let [index, bytes] = [0, 0]
-    for await (const [offset, original] of originals(log, due, unpack, { committed: true })) {
+    for await (const [offset, original] of originals(log, due, decompressBatch, {
+      committed: true,
+    })) {
       if (bytes >= deadLetterBytesMax || records.length === deadLettersPerBatchMax) {
         return { records, end: offset }
       }

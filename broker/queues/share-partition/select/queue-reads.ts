@@ -41,7 +41,7 @@ import { type RecordStatus, type Urgent, UrgentRecords } from './urgent-records.
 export interface QueueReadsOptions {
   readonly queue: () => QueueConfig & Pick<SelectionRules, 'earlierTtl'>
   readonly settings: () => ShareGroupSettings
-  readonly lookUps: Pick<LookUps, 'unpackerOf'>
+  readonly lookUps: Pick<LookUps, 'decompressorOf'>
   readonly clock: Clock
   readonly timers: Timers
 }
@@ -103,19 +103,19 @@ export class QueueReads {
       if (holds) return { found: { ...found, from: offset }, records }
     }
     const stored = (isKept ? readTail(log, read) : null) ?? (await readForConsumer(log, read))
-    const [all, { records }, unpack] = [
+    const [all, { records }, decompressBatch] = [
       foundRecords(offset, stored),
       stored,
-      lookUps.unpackerOf(log),
+      lookUps.decompressorOf(log),
     ]
     const rules = isEnabled
       ? { nowMs: clock.nowMs(), ttlMs, earlierTtl, filter, freshFrom }
       : noRules
-    const found = await select(all, records, rules, unpack)
+    const found = await select(all, records, rules, decompressBatch)
     if (isKept) this.#keep({ found, records, ttlMs, filter })
     if (keysFrom === undefined) return { found, records }
     const keys = new KeyReader(records, { from: Math.max(offset, keysFrom), end: all.end })
-    await readBatches(all.batches, records, keys, unpack)
+    await readBatches(all.batches, records, keys, decompressBatch)
     return { found: { ...found, keys }, records }
   }
 
@@ -218,7 +218,7 @@ export class QueueReads {
     const { batches, end } = foundRecords(offset, { records, ...rest })
     if (end <= offset) return false
     const reader = new PriorityReader(records, offset, urgent, highPriorityFrom)
-    await readBatches(batches, records, reader, this.#options.lookUps.unpackerOf(log))
+    await readBatches(batches, records, reader, this.#options.lookUps.decompressorOf(log))
     urgent.markScannedTo(end)
     return true
   }

@@ -4,8 +4,8 @@
 
 import { batchHeaderBytes, batchSize, compressionId } from '@samsa/proto/record/batch'
 import { compressionIds, decompress } from '@samsa/proto/record/compression/codecs'
-import { RecordError, UnpackLimitError } from '@samsa/proto/record/record-error'
-import type { UnpackBatch } from '../../../log/partition-log.ts'
+import { DecompressionLimitError, RecordError } from '@samsa/proto/record/record-error'
+import type { DecompressBatch } from '../../../log/partition-log.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { inlineCompressedBytesMax, inlineDecompressedBytesMax } from '../limits.ts'
@@ -25,20 +25,23 @@ export async function readBatches(
   batches: readonly FoundBatch[],
   records: Buffer,
   reader: BatchReader,
-  unpack: UnpackBatch,
+  decompressBatch: DecompressBatch,
 ): Promise<void> {
   const reading = new Reading(batches, records, reader)
   for (;;) {
     const packed = await inTimeSlices(reading.steps())
     if (packed === null) return
-    reading.setUnpacked(await unpacked(packed, unpack))
+    reading.setDecompressed(await decompressed(packed, decompressBatch))
   }
 }
 
 /** Returns null if the batch cannot be decompressed; that error is left to its consumers. */
-export async function unpacked(batch: Buffer, unpack: UnpackBatch): Promise<Buffer | null> {
+export async function decompressed(
+  batch: Buffer,
+  decompressBatch: DecompressBatch,
+): Promise<Buffer | null> {
   try {
-    return (await unpack(batch)).subarray(batchHeaderBytes)
+    return (await decompressBatch(batch)).subarray(batchHeaderBytes)
   } catch (error) {
     if (error instanceof BrokerError && damage.has(error.kafkaError)) return null
     throw error
@@ -58,7 +61,7 @@ class Reading {
   readonly #reader: BatchReader
   #next = 0
   /** Payload of the next batch, if another thread has decompressed it; null if that failed. */
-  #unpacked: Buffer | null | undefined
+  #decompressed: Buffer | null | undefined
 
   constructor(batches: readonly FoundBatch[], records: Buffer, reader: BatchReader) {
     this.#batches = batches
@@ -66,8 +69,8 @@ class Reading {
     this.#reader = reader
   }
 
-  setUnpacked(payload: Buffer | null): void {
-    this.#unpacked = payload
+  setDecompressed(payload: Buffer | null): void {
+    this.#decompressed = payload
   }
 
   /** Returns a batch that another thread must decompress first; null at the end. */
@@ -76,9 +79,9 @@ class Reading {
       const batch = this.#batches[this.#next]
       if (batch === undefined) break
       if (this.#reader.isKnown(batch)) continue
-      const payload = this.#unpacked === undefined ? this.#payloadOf(batch) : this.#unpacked
+      const payload = this.#decompressed === undefined ? this.#payloadOf(batch) : this.#decompressed
       if (payload === undefined) return this.#bytesOf(batch)
-      this.#unpacked = undefined
+      this.#decompressed = undefined
       if (payload === null) this.#reader.leave(batch)
       else yield* this.#read(batch, payload)
       yield
@@ -108,7 +111,7 @@ class Reading {
     try {
       return decompress(codec, content, inlineDecompressedBytesMax)
     } catch (error) {
-      if (error instanceof UnpackLimitError) return undefined
+      if (error instanceof DecompressionLimitError) return undefined
       if (error instanceof RecordError) return null
       throw error
     }

@@ -4,7 +4,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { AdminError } from '../../../../operator/cluster/admin.ts'
 import { KafkaAdmin } from '../../../../operator/cluster/kafka-admin.ts'
-import { keepTopic } from '../../../../operator/cluster/keep-topic.ts'
+import { syncTopic } from '../../../../operator/cluster/sync-topic.ts'
 import { freePort } from '../../../support/conformance/ports.ts'
 import { startTestNode, type TestNode } from '../../../support/node.ts'
 
@@ -113,9 +113,9 @@ describe('a topic', () => {
     const wanted = { name: 't', partitions: 3, replicas: 1, config: { 'retention.ms': 60_000 } }
     expect(await admin.topic('t', signal)).toBeNull()
     const keeper = { admin, brokerConfig: {}, announce: async () => {}, signal }
-    const { known } = await keepTopic(keeper, wanted, {})
+    const { known } = await syncTopic(keeper, wanted, {})
     const more = { ...wanted, partitions: 5, config: { 'retention.bytes': 1_000_000 } }
-    const { facts, problem } = await keepTopic(keeper, more, known)
+    const { facts, problem } = await syncTopic(keeper, more, known)
     expect(problem).toBeNull()
     expect(facts?.partitions).toEqual(Array.from({ length: 5 }, () => ({ replicas: [1] })))
     const kept = await admin.topic('t', signal)

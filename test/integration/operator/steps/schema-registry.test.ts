@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { keepTopic } from '../../../../operator/cluster/keep-topic.ts'
+import { syncTopic } from '../../../../operator/cluster/sync-topic.ts'
 import type { Secret } from '../../../../operator/kube/objects.ts'
 import { decoded } from '../../../../operator/pki/authority.ts'
 import { poolOf, Stage, specOf } from '../../../support/operator/stage.ts'
@@ -35,6 +35,6 @@ it('leaves the configs that the registry has given to a managed topic', async ()
   const config = { 'samsa.schema.registry.enable': 'true', 'flush.messages': '1', 'flush.ms': '5' }
   const facts = { topicId: 'id', partitions: [], config }
   const admin = { topic: async () => facts, setTopicConfig: vi.fn() }
-  await keepTopic({ admin, brokerConfig: {} } as never, { name: '_schemas' }, facts)
+  await syncTopic({ admin, brokerConfig: {} } as never, { name: '_schemas' }, facts)
   expect(admin.setTopicConfig.mock.lastCall?.[1]).toEqual({ 'flush.ms': null })
 })

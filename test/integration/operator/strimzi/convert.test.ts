@@ -5,7 +5,7 @@ import { decoded, encoded, type SecretData } from '@samsa/operator/pki/authority
 import { makeAuthority, makeLeaf } from '@samsa/operator/pki/issue'
 import { isSignedBy, readCertificate } from '@samsa/operator/pki/read'
 import { convertStrimzi } from '@samsa/operator/strimzi/convert'
-import type { Plain } from '@samsa/operator/strimzi/fields'
+import type { PlainObject } from '@samsa/operator/strimzi/fields'
 import { load } from 'js-yaml'
 import { expect, it, onTestFinished } from 'vitest'
 import { applyToStage } from '../../../support/operator/apply.ts'
@@ -15,7 +15,7 @@ const path = new URL('../../../support/operator/strimzi.yaml', import.meta.url)
 const exported = readFileSync(path, 'utf8').replace(/\d{19}/, '"$&"')
 const validity = { fromMs: Date.now(), untilMs: Date.now() + 300 * 86_400_000 }
 
-function secret(name: string, data: SecretData): Plain {
+function secret(name: string, data: SecretData): PlainObject {
   const metadata = { name, namespace: 'ns', ownerReferences: [{ uid: 'of-strimzi' }] }
   return { apiVersion: 'v1', kind: 'Secret', metadata, data: encoded(data) }
 }
@@ -30,7 +30,7 @@ it.each([true, false])('keeps all credentials; generated authority: %s', async (
   const bob = { 'user.crt': certificate, 'user.key': key, 'user.password': 'of-bob' }
   const trusted = { 'ca.crt': cluster.certificate, 'ca.password': 'of-the-store' }
   const authority = `clientsCa: { generateCertificateAuthority: ${isGenerated} }\n      $&`
-  const { items } = load(exported.replace('entityOperator', authority)) as { items: Plain[] }
+  const { items } = load(exported.replace('entityOperator', authority)) as { items: PlainObject[] }
   const { resources, secrets, findings } = convertStrimzi(
     [
       ...items,

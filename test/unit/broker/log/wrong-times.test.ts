@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import zlib from 'node:zlib'
 import type { DiskPartitionLog } from '@samsa/broker/log/disk-partition-log'
 import type { LogConfig } from '@samsa/broker/log/log-config'
-import type { UnpackBatch } from '@samsa/broker/log/partition-log'
+import type { DecompressBatch } from '@samsa/broker/log/partition-log'
 import {
   batchField,
   batchHeaderBytes,
@@ -178,13 +178,13 @@ describe('large compressed batches without a max timestamp', () => {
 
   it('are not decompressed on append, by a leader or a follower', async () => {
     const [leader, follower] = [(await open()).log, (await open()).log]
-    const unpacked = vi.spyOn(zlib, 'gunzipSync')
+    const decompressed = vi.spyOn(zlib, 'gunzipSync')
     const batch = much([-1, -1])
     await leader.append(Buffer.from(batch), { ...client, check: 'done' }).written
-    expect(unpacked).not.toHaveBeenCalled()
+    expect(decompressed).not.toHaveBeenCalled()
     await follower.appendAsFollower(batch).written
-    expect(unpacked.mock.results.filter(({ type }) => type === 'return')).toEqual([])
-    unpacked.mockRestore()
+    expect(decompressed.mock.results.filter(({ type }) => type === 'return')).toEqual([])
+    decompressed.mockRestore()
   })
 
   it('are decompressed by the unpack function passed to a timestamp lookup', async () => {
@@ -197,14 +197,20 @@ describe('large compressed batches without a max timestamp', () => {
       await log.appendAsFollower(batch).written
     }
     log.updateHighWatermark(log.logEndOffset)
-    const unpack = vi.fn<UnpackBatch>(async (batch) => {
+    const decompressBatch = vi.fn<DecompressBatch>(async (batch) => {
       const content = zlib.unzipSync(batch.subarray(batchHeaderBytes))
       return recompressed(batch, content, { compression: 'none', level: undefined })
     })
     const unpackedHere = vi.spyOn(zlib, 'gunzipSync')
-    expect(await log.offsetForTimestamp(6, unpack)).toMatchObject({ offset: 1, timestamp: 7 })
-    expect(await log.offsetOfMaxTimestamp(unpack)).toMatchObject({ offset: 2, timestamp: 9 })
-    expect(unpack).toHaveBeenCalled()
+    expect(await log.offsetForTimestamp(6, decompressBatch)).toMatchObject({
+      offset: 1,
+      timestamp: 7,
+    })
+    expect(await log.offsetOfMaxTimestamp(decompressBatch)).toMatchObject({
+      offset: 2,
+      timestamp: 9,
+    })
+    expect(decompressBatch).toHaveBeenCalled()
     expect(unpackedHere.mock.results.filter(({ type }) => type === 'return')).toEqual([])
     unpackedHere.mockRestore()
   })

@@ -12,7 +12,7 @@ import {
   required,
   text,
   withDefault,
-  withShort,
+  withShortName,
 } from '@samsa/cli/command/options'
 import { UsageError } from '@samsa/cli/errors'
 import { describe, expect, it } from 'vitest'
@@ -57,7 +57,10 @@ describe('options', () => {
   })
 
   it('takes a negative number for the value of the option before it', () => {
-    const signed = { from: withShort('f', text('WHERE', 'A place.')), quiet: flag('Say nothing.') }
+    const signed = {
+      from: withShortName('f', text('WHERE', 'A place.')),
+      quiet: flag('Say nothing.'),
+    }
     const from = (...args: string[]) => readOptions(signed, args).values.from
     expect(from('--from', '-10')).toBe('-10')
     expect(from('--from=-10')).toBe('-10')

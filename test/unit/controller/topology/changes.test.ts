@@ -8,11 +8,11 @@ import { withFeatures } from '@samsa/controller/feature-updates'
 import { featureRecord, queueVersion } from '@samsa/controller/features'
 import { encodedSnapshot, imageOfSnapshot } from '@samsa/controller/image/snapshot'
 import { createPartitions } from '@samsa/controller/partitions'
-import { growInternalTopics } from '@samsa/controller/replication/internal-copies'
+import { growInternalTopics } from '@samsa/controller/replication/replica-targets'
 import { alterScramCredentials, setPasswordHash } from '@samsa/controller/scram-credentials'
 import { createTopics, deleteTopics } from '@samsa/controller/topics'
 import { define, undefine } from '@samsa/controller/topology/changes'
-import { queueCopies } from '@samsa/controller/topology/state'
+import { queueReplicaTargets } from '@samsa/controller/topology/state'
 import { describe, expect, it } from 'vitest'
 import { brokerRecordOf, newTopic } from '../../../support/controller/controllers.ts'
 import { plainImage } from '../../../support/controller/plain-image.ts'
@@ -88,7 +88,9 @@ describe('definitions', () => {
   it("give a queue's own topic replicas on new brokers, but no more partitions", async () => {
     const { cluster } = await filled()
     for (const id of [2, 3]) cluster.setFenced(id, false)
-    cluster.commit(growInternalTopics(cluster.image, queueCopies(cluster.image), cluster.context))
+    cluster.commit(
+      growInternalTopics(cluster.image, queueReplicaTargets(cluster.image), cluster.context),
+    )
     const { image, context } = cluster
     const names = ['_vhost.v.own', '_vhost.v.adopted']
     expect(

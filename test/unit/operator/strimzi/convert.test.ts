@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { isOpen } from '@samsa/operator/desired/windows'
 import type { KafkaCluster } from '@samsa/operator/resources/kafka-cluster'
 import { convertStrimzi } from '@samsa/operator/strimzi/convert'
-import type { Plain } from '@samsa/operator/strimzi/fields'
+import type { PlainObject } from '@samsa/operator/strimzi/fields'
 import type { Choices } from '@samsa/operator/strimzi/sources'
 import { describe, expect, it } from 'vitest'
 import { certificatePath } from '../../../support/tls/certificates.ts'
@@ -24,7 +24,7 @@ const kafka = (over: object = {}, spec: object = {}) =>
   resource('Kafka', 'shop', { kafka: { listeners: [listener], ...over }, ...spec })
 const listening = (over: object) => kafka({ listeners: [{ ...listener, ...over }] })
 
-function convert(objects: Plain[], choices: Partial<Choices> = {}) {
+function convert(objects: PlainObject[], choices: Partial<Choices> = {}) {
   const all = { suffix: '', zones: [], keepsSecrets: true, ...choices }
   const { resources, secrets, findings } = convertStrimzi(objects, all)
   const lines = findings.map(({ level, field, text }) => `${level}: ${field}: ${text}`)

@@ -28,7 +28,7 @@ const content = plain.subarray(batchHeaderBytes)
 const { checkRecords } = native
 
 interface Rules {
-  readonly unpackedBytesMax?: number
+  readonly decompressedBytesLimit?: number
   readonly timeMin?: number
   readonly timeMax?: number
   readonly keysRequired?: boolean
@@ -36,8 +36,14 @@ interface Rules {
 
 /** The largest record timestamp; NaN if the records are not accepted. */
 function check(batch: Buffer, rules: Rules): number | undefined {
-  const { unpackedBytesMax = mebibyte, timeMin = -10, timeMax = 2 ** 40 } = rules
-  return checkRecords?.(batch, unpackedBytesMax, timeMin, timeMax, rules.keysRequired ?? false)
+  const { decompressedBytesLimit = mebibyte, timeMin = -10, timeMax = 2 ** 40 } = rules
+  return checkRecords?.(
+    batch,
+    decompressedBytesLimit,
+    timeMin,
+    timeMax,
+    rules.keysRequired ?? false,
+  )
 }
 
 const latest = (batch: Buffer) => check(batch, {})
@@ -59,9 +65,9 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
   it.each(codecs)('as Samsa compresses them: %s, up to the size limit', (compression) => {
     const batch = encodeBatch(records, { compression })
     expect(latest(batch)).toBe(999)
-    expect(check(batch, { unpackedBytesMax: content.length })).toBe(999)
+    expect(check(batch, { decompressedBytesLimit: content.length })).toBe(999)
     if (compression === 'none') return
-    const tooMuch = check(batch, { unpackedBytesMax: content.length - 1 })
+    const tooMuch = check(batch, { decompressedBytesLimit: content.length - 1 })
     expect(tooMuch).toBe(Number.POSITIVE_INFINITY)
   })
 
@@ -118,7 +124,7 @@ describe.runIf(checkRecords !== undefined)('records are checked in C', () => {
     const size = 256 * mebibyte
     const bomb = packed(plain, compressionIds.gzip, gzipSync(Buffer.alloc(size), { level: 1 }))
     const before = process.memoryUsage.rss()
-    expect(check(bomb, { unpackedBytesMax: size })).toBeNaN()
+    expect(check(bomb, { decompressedBytesLimit: size })).toBeNaN()
     // The memory belongs to the C code, so only a measurement shows that it is returned.
     const keptMiB = (process.memoryUsage.rss() - before) / mebibyte
     console.log(`${keptMiB.toFixed(0)} MiB kept after unpacking ${size / mebibyte} MiB`)

@@ -7,7 +7,7 @@ import type { ConfigOutcome } from '@samsa/controller/decision'
 import { type ConfigOverrides, type ConfigResource, configOverrides } from '@samsa/controller/image'
 import type { AlterConfigsResult, Outcome } from '@samsa/controller/requests'
 import type { BrokerConfig } from '../../../../config/broker-config.ts'
-import { type ControllerResult, errorFields, refusable } from '../../../shared/ask-controller.ts'
+import { type ControllerResult, errorFields, refusable } from '../../../shared/call-controller.ts'
 import type { Services } from '../../services.ts'
 
 interface RequestedResource {

@@ -1,6 +1,6 @@
 // The steps of a Fetch request, each for all partitions: checking, reading and building the
 // response. handlers/fetch.ts runs them in time slices and waits between them; the fast path in
-// request/plain-fetch/ runs them at once.
+// request/fast-path/fetch.ts runs them at once.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'

@@ -5,7 +5,7 @@ import type { NewTopic } from '@samsa/controller/requests'
 import { clusterResource } from '../../../../access/authorization/acl.ts'
 import { type Rights, rightsOf } from '../../../../access/authorization/authorizer.ts'
 import type { InternalTopic } from '../../../../coordinator/group/streams/heartbeat-result.ts'
-import { askController } from '../../../shared/ask-controller.ts'
+import { callController } from '../../../shared/call-controller.ts'
 import type { Services } from '../../services.ts'
 import type { RequestContext } from '../handler.ts'
 
@@ -33,7 +33,7 @@ export async function makeInternalTopics(
       configs: [...configs],
     }),
   )
-  const result = await askController(services, waitMsMax, () =>
+  const result = await callController(services, waitMsMax, () =>
     services.controller.createTopics({ topics, validateOnly: false }),
   )
   if (result.type === 'refused') {

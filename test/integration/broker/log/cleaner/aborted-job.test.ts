@@ -29,7 +29,7 @@ function jobIn(directory: string): CleanJob {
     deleteRetentionMs: 0,
     compression: 'producer',
     compressionLevel: null,
-    unpackedBytesMax: 1000,
+    decompressedBytesLimit: 1000,
     segmentBytes: 1000,
     segmentIndexBytes: 1000,
     indexIntervalBytes: 100,

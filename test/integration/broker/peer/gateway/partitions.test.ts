@@ -1,7 +1,7 @@
 // Appends and reads through real streams, to real replicas whose leader changes.
 
+import { LargeBatches } from '@samsa/broker/partition/decompression-thread/large-batches'
 import { ClientAppends } from '@samsa/broker/partition/io/client-appends'
-import { LargeBatches } from '@samsa/broker/partition/unpacking-thread/large-batches'
 import { NodeGateway } from '@samsa/broker/peer/gateway/node-gateway'
 import { servePartitions } from '@samsa/broker/peer/gateway/partitions'
 import { openStream, serveStreams } from '@samsa/broker/peer/gateway/streams'

@@ -2,7 +2,7 @@
 // records round-trip through a batch, and arbitrary bytes at most cause a decoding error.
 
 import { decodeAppend, decodeStreamAppends } from '@samsa/broker/protocols/grpc/append-decoding'
-import { unpackedRecords } from '@samsa/broker/protocols/grpc/batches-to-records'
+import { decompressedRecords } from '@samsa/broker/protocols/grpc/batches-to-records'
 import { batchOfRecords } from '@samsa/broker/protocols/grpc/records-to-batch'
 import {
   batchesContent,
@@ -178,7 +178,7 @@ describe('records', () => {
         const bytesOfAll = Buffer.concat(stored)
         const range = { fromOffset: 7 + from, endOffset: 7 + from + size }
         const options = { ...range, responseBytes: max, aborted: null }
-        const read = [...unpackedRecords(bytesOfAll, options)].flatMap(
+        const read = [...decompressedRecords(bytesOfAll, options)].flatMap(
           ({ content, nextOffset }) => {
             const encoded = encodeReadResponse({ progress: { nextOffset }, content })
             const response = ReadResponse.decode(encoded)

@@ -12,7 +12,7 @@ import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { queueBatch, recordOf, startMs } from '../../../../support/queue-records.ts'
 
-const unpack = async (batch: Buffer) => {
+const decompressBatch = async (batch: Buffer) => {
   const content = decompress(compressionId(batch, 0), batch.subarray(61), 1 << 26)
   return recompressed(batch, content, { compression: 'none', level: undefined })
 }
@@ -56,7 +56,7 @@ it('expires a record by the smaller of its own TTL and the topic TTL', async () 
         found,
         records,
         { nowMs, ttlMs, filter: null },
-        unpack,
+        decompressBatch,
       )
       for (const { offset, timestampMs, headers } of decodeRecords(records)) {
         const text = headers.findLast(({ key }) => key === 'x-ttl-ms')?.value?.toString() ?? ''
@@ -75,7 +75,7 @@ it('decompresses a large batch off-thread, unless the topic TTL expires all of i
   const large = { value: Buffer.alloc(300_000), headers: { 'x-ttl-ms': '1' } }
   const records = queueBatch([large, {}], { compression: 'gzip' })
   const found = foundRecords(0, { records, nextOffset: 2, abortedTransactions: null })
-  const elsewhere = vi.fn(unpack)
+  const elsewhere = vi.fn(decompressBatch)
   const rules = { nowMs: startMs + 10, ttlMs: Number.POSITIVE_INFINITY, filter: null }
   const { batches } = await select(found, records, rules, elsewhere)
   expect(batches).toEqual([
@@ -93,7 +93,9 @@ it('passes an unreadable batch on to the consumers', async () => {
   expect(() => [...batchRecords(records)]).toThrow()
   const found = foundRecords(0, { records, nextOffset: 1, abortedTransactions: null })
   const rules = { nowMs: startMs + 10, ttlMs: Number.POSITIVE_INFINITY, filter: null }
-  expect((await select(found, records, rules, unpack)).batches).toEqual([{ first: 0, last: 0 }])
+  expect((await select(found, records, rules, decompressBatch)).batches).toEqual([
+    { first: 0, last: 0 },
+  ])
 })
 
 it('still selects records from the batches before and after an unreadable one', async () => {
@@ -106,7 +108,7 @@ it('still selects records from the batches before and after an unreadable one', 
   ])
   const found = foundRecords(0, { records, nextOffset: 5, abortedTransactions: null })
   const rules = { nowMs: startMs + 10, ttlMs: Number.POSITIVE_INFINITY, filter: null }
-  expect((await select(found, records, rules, unpack)).batches).toEqual([
+  expect((await select(found, records, rules, decompressBatch)).batches).toEqual([
     { first: 0, last: 1 },
     { first: 2, last: 2 },
     { first: 3, last: 3, skipReason: 'expired' },

@@ -1,7 +1,7 @@
 // MQTT's rules as a config, and the topics that it creates.
 
 import { replaceOverrides } from '@samsa/broker/config/alter'
-import { mqttCopies, newMqttTopics } from '@samsa/broker/features/mqtt/topics'
+import { mqttReplicaTargets, newMqttTopics } from '@samsa/broker/features/mqtt/topics'
 import type { MetadataImage } from '@samsa/controller/image'
 import { formatRules, parseRules, rulesConfig } from '@samsa/proto/mqtt/rules'
 import { expect, it } from 'vitest'
@@ -44,7 +44,7 @@ it('adds replicas to the topic mqtt only if that asks for several in sync', () =
     brokers: new Map(),
     configs: new Map([['topic:mqtt', own]]),
   } as unknown as MetadataImage
-  const grown = () => mqttCopies(image).map(({ topic }) => topic)
+  const grown = () => mqttReplicaTargets(image).map(({ topic }) => topic)
   expect(grown()).toEqual(['__mqtt_sessions', '__mqtt_retained'])
   for (const { name, value } of messagesTopic(config, image).configs) own.set(name, value)
   expect(grown()).toContain('mqtt')

@@ -1,6 +1,6 @@
 // What a reader of single records sees of transactions.
 
-import { unpackedRecords } from '@samsa/broker/protocols/grpc/batches-to-records'
+import { decompressedRecords } from '@samsa/broker/protocols/grpc/batches-to-records'
 import { batchOfRecords } from '@samsa/broker/protocols/grpc/records-to-batch'
 import { encodeReadResponse } from '@samsa/broker/protocols/grpc/response-encoding'
 import { ReadResponse } from '@samsa/proto/grpc/gen/storage'
@@ -30,7 +30,7 @@ function valuesOf(
   aborted: readonly { producerId: number; firstOffset: number }[] | null,
 ): (string | undefined)[] {
   const options = { fromOffset: 0, endOffset: 1000, responseBytes: 1 << 20, aborted }
-  return [...unpackedRecords(batches, options)].flatMap(({ content, nextOffset }) =>
+  return [...decompressedRecords(batches, options)].flatMap(({ content, nextOffset }) =>
     ReadResponse.decode(encodeReadResponse({ progress: { nextOffset }, content })).records.map(
       ({ value }) => value?.toString(),
     ),
@@ -64,7 +64,7 @@ describe('unpacking', () => {
       times.map((timestampMs) => ({ key: null, value: null, timestampMs })),
     )
     const options = { fromOffset: 0, endOffset: 9, responseBytes: 1 << 20, aborted: null }
-    const [{ content } = { content: Buffer.alloc(0) }] = unpackedRecords(stored, options)
+    const [{ content } = { content: Buffer.alloc(0) }] = decompressedRecords(stored, options)
     // A response carries its records in the same field as an append request.
     const taken = batchOfRecords(content, { batchBytesMax: 1 << 20, nowMs: 0 })
     expect(Array.from(decodeRecords(taken), ({ timestampMs }) => timestampMs)).toEqual(times)

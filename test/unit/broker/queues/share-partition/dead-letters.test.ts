@@ -100,11 +100,11 @@ describe('a dead letter', () => {
     })
     const { options, partition, time } = opened
     let isStopping = true
-    const unpack = async (batch: Buffer) => {
+    const decompressBatch = async (batch: Buffer) => {
       if (isStopping) throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'this broker is stopping')
       return encodeBatch([...decodeRecords(batch)])
     }
-    const lookUps = { ...options.lookUps, unpackerOf: () => unpack }
+    const lookUps = { ...options.lookUps, decompressorOf: () => decompressBatch }
     const shared = await loaded(new SharePartitions({ ...options, lookUps }))
     const records = [{ key: null, value: Buffer.from('a'), headers: [], timestampMs: 0 }]
     await partition.produce(1, encodeBatch(records, { compression: 'gzip' }))

@@ -37,7 +37,7 @@ function start(rules = '') {
   const namings = { of: vi.fn<Namings['of']>(), fresh: vi.fn<Namings['fresh']>() }
   const shared = { routes, leaders, logger, namings, budgetBytes: 1e6, clock: time }
   const topicConfig = () => ({ deliveryTarget: '' })
-  const reader = new Reader({ ...shared, read, topicConfig, unpackerOf: vi.fn() })
+  const reader = new Reader({ ...shared, read, topicConfig, decompressorOf: vi.fn() })
   const retained = { page: vi.fn() }
   const feed = new LogFeed({ ...shared, reader, retained })
   routes.update(image)

@@ -37,7 +37,7 @@ function nodeWith(quota: Record<string, number> = {}) {
   const services = {
     publishing,
     arrivals,
-    young: null,
+    youngMemory: null,
     quotas,
     clock: time,
     timers: time,

@@ -9,7 +9,7 @@ import { KafkaError, StoppedError } from './errors.ts'
  * `default.replication.factor` from the first broker that answers; null when none does, or it
  * answers with an error, as when the user may not read it.
  */
-export async function defaultCopies(
+export async function defaultReplication(
   cluster: Cluster,
   brokers: readonly number[],
 ): Promise<number | null> {

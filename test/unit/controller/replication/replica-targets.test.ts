@@ -2,9 +2,9 @@
 
 import {
   growInternalTopics,
-  hasAllCopies,
-  hasLostCopies,
-} from '@samsa/controller/replication/internal-copies'
+  hasAllReplicas,
+  hasLostReplicas,
+} from '@samsa/controller/replication/replica-targets'
 import { describe, expect, it } from 'vitest'
 import { applied, brokerRecordOf } from '../../../support/controller/controllers.ts'
 import {
@@ -20,7 +20,7 @@ const three = { topic: 't', replicationFactor: 3 }
 
 function grow(image: Parameters<typeof growInternalTopics>[0], copies = three) {
   const { records, response } = growInternalTopics(image, [copies], context)
-  const isWhole = hasAllCopies(image, [copies])
+  const isWhole = hasAllReplicas(image, [copies])
   return { begun: response, isWhole, image: applied(image, records) }
 }
 
@@ -95,7 +95,7 @@ describe('an internal topic below its replication factor', () => {
     const leaving = withPartitions([{ replicas: [1, 2, 3], removing: [3] }])
     const moving = withPartitions([{ replicas: [1, 2, 3, 4], adding: [4], removing: [3] }])
     const hasLost = (before: typeof single, after: typeof single) =>
-      hasLostCopies(before, after, [three])
+      hasLostReplicas(before, after, [three])
     expect(hasLost(growing, single)).toBe(true)
     expect(hasLost(whole, leaving)).toBe(true)
     expect(hasLost(single, growing)).toBe(false)

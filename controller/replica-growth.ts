@@ -2,15 +2,15 @@
 // operator removes from a broker are not added again; every controller keeps track of that, so it
 // also holds after a change of the active one.
 
-import type { Round } from './active-rounds.ts'
 import type { BrokerId, MetadataImage } from './image.ts'
+import type { Round } from './periodic-task.ts'
 import { isActive } from './replication/partition-context.ts'
 
-export interface CopiesRoundsOptions {
+export interface ReplicaGrowthOptions {
   readonly image: () => MetadataImage
-  readonly hasAllCopies: (image: MetadataImage) => boolean
+  readonly hasAllReplicas: (image: MetadataImage) => boolean
   /** Whether replicas were removed between the two images. */
-  readonly hasLostCopies: (before: MetadataImage, after: MetadataImage) => boolean
+  readonly hasLostReplicas: (before: MetadataImage, after: MetadataImage) => boolean
   /**
    * Resolves with the number of partitions that get more replicas. Rejects on an inactive
    * controller.
@@ -18,8 +18,8 @@ export interface CopiesRoundsOptions {
   readonly grow: () => Promise<number>
 }
 
-export class CopiesRounds {
-  readonly #options: CopiesRoundsOptions
+export class ReplicaGrowth {
+  readonly #options: ReplicaGrowthOptions
   /**
    * Brokers already considered: they were present when all replicas existed, or when an operator
    * removed some.
@@ -29,15 +29,15 @@ export class CopiesRounds {
   /** Whether all active brokers of `#seen` are settled. */
   #isDone = false
 
-  constructor(options: CopiesRoundsOptions) {
+  constructor(options: ReplicaGrowthOptions) {
     this.#options = options
   }
 
   async round(): Promise<Round> {
-    const { hasAllCopies, hasLostCopies, grow } = this.#options
+    const { hasAllReplicas, hasLostReplicas, grow } = this.#options
     const image = this.#options.image()
     if (this.#isDone && image === this.#seen) return { count: 0, more: false }
-    const isEnough = hasAllCopies(image) || hasLostCopies(this.#seen ?? image, image)
+    const isEnough = hasAllReplicas(image) || hasLostReplicas(this.#seen ?? image, image)
     this.#seen = image
     // A broker that was unregistered counts as new when it returns.
     this.#settled = new Set([...this.#settled].filter((id) => image.brokers.has(id)))

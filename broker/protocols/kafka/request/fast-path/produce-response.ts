@@ -1,9 +1,9 @@
-// Encodes the response to a Produce request of the fast path (plain-request.ts) without errors,
+// Encodes the response to a Produce request of the fast path (produce-request.ts) without errors,
 // versions 9 to 13, without the schema of proto/kafka/produce.ts. A property test compares the two.
 // The size is known in advance, so the bytes are stored directly, without a `Writer`.
 
 import type { Append } from '../../../../log/partition-log.ts'
-import type { PlainProduce } from './plain-request.ts'
+import type { FastPathProduce } from './produce-request.ts'
 
 const frameSizeBytes = 4
 /** Size, correlation id, tagged fields; after the topics: throttle time, tagged fields. */
@@ -12,7 +12,7 @@ const partitionBytes = 33
 
 /** Returns one chunk, size field included. `appends` are those of all batches, in request order. */
 export function encodePlain(
-  { correlationId, topics }: PlainProduce,
+  { correlationId, topics }: FastPathProduce,
   appends: readonly Append[],
 ): Buffer[] {
   let size = fixedBytes + countBytes(topics.length) + appends.length * partitionBytes

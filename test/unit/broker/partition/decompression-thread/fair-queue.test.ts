@@ -1,6 +1,6 @@
 // The unpacking thread's queue: a producer of many large batches does not delay the others.
 
-import { FairQueue } from '@samsa/broker/partition/unpacking-thread/fair-queue'
+import { FairQueue } from '@samsa/broker/partition/decompression-thread/fair-queue'
 import { expect, it } from 'vitest'
 
 /** Submits all pieces while the first is running, and returns the order in which they ran. */

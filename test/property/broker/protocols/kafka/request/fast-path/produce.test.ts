@@ -15,7 +15,7 @@ import type { PartitionContext } from '@samsa/broker/partition/replica/partition
 import { produce } from '@samsa/broker/protocols/kafka/handlers/produce'
 import { apiTable, register } from '@samsa/broker/protocols/kafka/request/api-table'
 import { Dispatcher } from '@samsa/broker/protocols/kafka/request/dispatcher'
-import { servePlainProduce } from '@samsa/broker/protocols/kafka/request/plain-produce/plain-produce'
+import { serveFastPathProduce } from '@samsa/broker/protocols/kafka/request/fast-path/produce'
 import type { Services } from '@samsa/broker/protocols/kafka/services'
 import type { PartitionImage, TopicImage } from '@samsa/controller/image'
 import { apis } from '@samsa/proto/kafka/apis'
@@ -33,16 +33,16 @@ import {
   readFrom,
   sequencedBatch,
   topicId,
-} from '../../../../../support/disk/log-fixture.ts'
-import { MemoryDisk } from '../../../../../support/disk/memory-disk.ts'
+} from '../../../../../../support/disk/log-fixture.ts'
+import { MemoryDisk } from '../../../../../../support/disk/memory-disk.ts'
 import {
   Access,
   type AccessSetup,
   accessSetup,
   acls,
   ada,
-} from '../../../../../support/rights/random-acls.ts'
-import { turns } from '../../../../../support/turns.ts'
+} from '../../../../../../support/rights/random-acls.ts'
+import { turns } from '../../../../../../support/turns.ts'
 
 interface Place {
   readonly topic: string
@@ -119,7 +119,7 @@ class World {
       brokers: { epochOf: () => 1, isActive: () => true },
       minInsyncReplicas: (topic) => (topic === 'events' ? 2 : 1),
       lagTimeMaxMs: () => 30_000,
-      askForIsr: () => undefined,
+      requestIsrChange: () => undefined,
     }
     for (const topicPartition of places) {
       const { topic, topicId: id, index, config } = topicPartition
@@ -300,7 +300,7 @@ async function generally(frame: Buffer, services: Services): Promise<Buffer | nu
 
 /** The fast path; returns null if the request is not plain. */
 function straight(frame: Buffer, services: Services): Promise<Buffer> | null {
-  const served = servePlainProduce(incomingOf(frame), { services, onServed: () => undefined })
+  const served = serveFastPathProduce(incomingOf(frame), { services, onServed: () => undefined })
   return served?.then(({ chunks }) => Buffer.concat((chunks ?? []) as Buffer[])) ?? null
 }
 

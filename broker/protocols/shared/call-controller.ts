@@ -17,7 +17,7 @@ const timeoutOutcome: Outcome = {
 }
 
 /** After a timeout the change may still be made, as in Kafka. */
-export async function askController<T>(
+export async function callController<T>(
   services: Pick<BrokerServices, 'timers'>,
   timeoutMs: number,
   ask: () => Promise<T>,
@@ -26,7 +26,7 @@ export async function askController<T>(
   return result === timedOut ? { type: 'refused', outcome: timeoutOutcome } : result
 }
 
-/** Like `askController`, without a timeout. */
+/** Like `callController`, without a timeout. */
 export async function refusable<T>(pending: Promise<T>): Promise<ControllerResult<T>> {
   try {
     return { type: 'answered', answer: await pending }

@@ -26,7 +26,7 @@ export async function otherRights(
  * Returns those of `adopted` that remain so. Rejects if the cluster is unreachable or refuses a
  * request.
  */
-export async function keepRights(
+export async function reconcileRights(
   admin: ClusterAdmin,
   username: string,
   desired: DesiredRights & { readonly adopted?: ReadonlySet<string> },

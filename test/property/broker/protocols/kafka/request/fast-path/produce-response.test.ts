@@ -1,11 +1,11 @@
 // The fast path's Produce response beside the schema's, at the counts and offsets where the size of
-// a field changes, which the brokers of plain-produce.test.ts do not reach.
+// a field changes, which the brokers of produce.test.ts do not reach.
 
 import type { Append } from '@samsa/broker/log/partition-log'
 import { emptyResult } from '@samsa/broker/protocols/kafka/handlers/shared/produce-answer'
 import { encodeResponse } from '@samsa/broker/protocols/kafka/request/encode-response'
-import { encodePlain } from '@samsa/broker/protocols/kafka/request/plain-produce/plain-answer'
-import type { PlainProduce } from '@samsa/broker/protocols/kafka/request/plain-produce/plain-request'
+import type { FastPathProduce } from '@samsa/broker/protocols/kafka/request/fast-path/produce-request'
+import { encodePlain } from '@samsa/broker/protocols/kafka/request/fast-path/produce-response'
 import { apis } from '@samsa/proto/kafka/apis'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -42,7 +42,7 @@ it('encodes the same bytes as the schema', async () => {
       }))
       const header = { api: apis.produce, apiVersion, correlationId }
       const expected = await encodeResponse(header, { responses, throttleTimeMs: 0 })
-      const encoded = encodePlain({ correlationId, topics } as unknown as PlainProduce, appends)
+      const encoded = encodePlain({ correlationId, topics } as unknown as FastPathProduce, appends)
       expect(Buffer.concat(encoded).toString('hex')).toBe(
         Buffer.concat(expected as Buffer[]).toString('hex'),
       )

@@ -21,7 +21,7 @@ import { isReassigning } from './reassignments.ts'
 import { minInsyncReplicasConfig } from './topic-rules.ts'
 
 /** The configured replication of an internal topic. */
-export interface InternalTopicCopies {
+export interface ReplicaTarget {
   readonly topic: string
   readonly replicationFactor: number
   /** Set if the topic has its own config for it. */
@@ -35,10 +35,7 @@ const concurrentCopiesMax = 10
  * Whether every partition has all the replicas that the brokers allow, and none is being
  * reassigned.
  */
-export function hasAllCopies(
-  image: MetadataImage,
-  desired: readonly InternalTopicCopies[],
-): boolean {
+export function hasAllReplicas(image: MetadataImage, desired: readonly ReplicaTarget[]): boolean {
   const brokers = [...image.brokers.values()].filter(isActive)
   return desired.every(({ topic, replicationFactor }) => {
     const partitions = image.topicsByName.get(topic)?.partitions ?? []
@@ -56,10 +53,10 @@ export function hasAllCopies(
  * Whether replicas were removed between the two images, or reassignments that add some were
  * cancelled.
  */
-export function hasLostCopies(
+export function hasLostReplicas(
   before: MetadataImage,
   after: MetadataImage,
-  desired: readonly InternalTopicCopies[],
+  desired: readonly ReplicaTarget[],
 ): boolean {
   const copiesOf = ({ replicas, removingReplicas }: PartitionImage) =>
     replicas.length - removingReplicas.length
@@ -76,7 +73,7 @@ export function hasLostCopies(
 /** The response is the number of partitions that get new replicas. */
 export function growInternalTopics(
   image: MetadataImage,
-  desired: readonly InternalTopicCopies[],
+  desired: readonly ReplicaTarget[],
   { topicDefaults }: Pick<DecideContext, 'topicDefaults'>,
 ): Decision<number> {
   const brokers = [...image.brokers.values()].filter(isActive)
@@ -114,7 +111,7 @@ export function growInternalTopics(
  */
 function minInsyncChange(
   image: MetadataImage,
-  { topic, minInsyncReplicas }: InternalTopicCopies,
+  { topic, minInsyncReplicas }: ReplicaTarget,
 ): NewRecord[] {
   const resource = { type: 'topic', name: topic } as const
   const present = configOverrides(image, 'topic', topic).get(minInsyncReplicasConfig)

@@ -2,7 +2,7 @@
 // is left waiting when the node stops.
 
 import type { BatchCheck } from '@samsa/broker/log/append/batch-check'
-import { LargeBatches } from '@samsa/broker/partition/unpacking-thread/large-batches'
+import { LargeBatches } from '@samsa/broker/partition/decompression-thread/large-batches'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { afterEach, expect, it } from 'vitest'
 import { batchOf, logConfig } from '../../../../support/disk/log-fixture.ts'

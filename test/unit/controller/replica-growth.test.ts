@@ -1,8 +1,8 @@
 // When internal topics are checked for missing replicas.
 
-import { CopiesRounds } from '@samsa/controller/copies-rounds'
 import { ControllerError } from '@samsa/controller/errors'
 import type { MetadataImage } from '@samsa/controller/image'
+import { ReplicaGrowth } from '@samsa/controller/replica-growth'
 import { expect, it } from 'vitest'
 import { imageWith } from '../../support/controller/controllers.ts'
 
@@ -12,10 +12,10 @@ it('adds replicas to internal topics until none is missing, and again per new br
   let image = brokers(1)
   let left = 2
   let begun = 0
-  const rounds = new CopiesRounds({
+  const rounds = new ReplicaGrowth({
     image: () => image,
-    hasAllCopies: () => left === 0,
-    hasLostCopies: () => false,
+    hasAllReplicas: () => left === 0,
+    hasLostReplicas: () => false,
     grow: async () => {
       left--
       return ++begun
@@ -40,10 +40,10 @@ it('does not add removed replicas back after a controller failover', async () =>
   let isActive = false
   let hasAll = true
   let begun = 0
-  const rounds = new CopiesRounds({
+  const rounds = new ReplicaGrowth({
     image: () => brokers(1, 2, 3),
-    hasAllCopies: () => hasAll,
-    hasLostCopies: () => false,
+    hasAllReplicas: () => hasAll,
+    hasLostReplicas: () => false,
     grow: async () => {
       if (!isActive) throw new ControllerError('NOT_CONTROLLER', 'another is')
       return ++begun
@@ -60,10 +60,10 @@ it('adds no replicas after a cancelled reassignment until a broker joins', async
   let image = brokers(1, 2)
   let begun = 0
   const growing = brokers(1, 2)
-  const rounds = new CopiesRounds({
+  const rounds = new ReplicaGrowth({
     image: () => image,
-    hasAllCopies: () => false,
-    hasLostCopies: (before, after) => before === growing && after !== growing,
+    hasAllReplicas: () => false,
+    hasLostReplicas: (before, after) => before === growing && after !== growing,
     grow: async () => {
       image = growing
       return ++begun

@@ -11,7 +11,7 @@ export interface Round {
   readonly more: boolean
 }
 
-export interface ActiveRoundsOptions {
+export interface PeriodicTaskOptions {
   readonly round: () => Promise<Round>
   readonly intervalMs: number
   /** Calls once, after the delay; the returned function cancels it. */
@@ -22,12 +22,12 @@ export interface ActiveRoundsOptions {
   readonly onError: (error: unknown) => void
 }
 
-export class ActiveRounds {
-  readonly #options: ActiveRoundsOptions
+export class PeriodicTask {
+  readonly #options: PeriodicTaskOptions
   #cancel: () => void = () => undefined
   #closed = false
 
-  constructor(options: ActiveRoundsOptions) {
+  constructor(options: PeriodicTaskOptions) {
     this.#options = options
     this.#schedule()
   }

@@ -8,7 +8,7 @@ import type { LogManager } from '../../../log/log-manager.ts'
 import { descriptorLimit } from '../../../node/descriptor-shares.ts'
 import type { ProcessStats } from './figures.ts'
 
-export async function processFigures(
+export async function processStats(
   logs: Pick<LogManager, 'describe' | 'full'>,
   config: BrokerConfig,
 ): Promise<ProcessStats> {

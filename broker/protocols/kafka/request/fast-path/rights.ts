@@ -2,11 +2,11 @@
 // either takes the general path, where its guard (protocols/kafka/guards/records.ts) decides again.
 // Nothing is remembered between requests, so a changed ACL applies to the next one.
 
-import type { Connection } from '../../../network/connection.ts'
-import type { Services } from '../services.ts'
+import type { Connection } from '../../../../network/connection.ts'
+import type { Services } from '../../services.ts'
 
 /** Whether the operation is allowed, and the audit log does not record that. No side effects. */
-export function isPlainlyAllowed(
+export function isAllowedOnFastPath(
   services: Services,
   { principal, remoteHost: host }: Connection,
   operation: 'READ' | 'WRITE',

@@ -73,7 +73,7 @@ export function internalRefusal(name: string): string | null {
   return `${name} is an internal topic: the brokers manage it, by the cluster's spec.config`
 }
 
-export async function keepTopic(
+export async function syncTopic(
   keeper: TopicKeeper,
   desired: DesiredTopic,
   { topicId, adoptedConfigs }: KnownTopic,
@@ -113,7 +113,7 @@ async function keep(
   }
   if (partitions > count) await admin.createPartitions(name, partitions, signal)
   const kept = { ...claimedOf(present.config), ...known.adoptedConfigs }
-  await keepConfig(keeper, name, present.config, { ...kept, ...config })
+  await reconcileConfig(keeper, name, present.config, { ...kept, ...config })
   const changed = partitions > count ? await admin.topic(name, signal) : present
   const other = (changed ?? present).partitions.filter(
     (partition) => replicas >= 0 && partition.replicas.length !== replicas,
@@ -159,7 +159,7 @@ function knownOf(
   return { topicId, adoptedConfigs: Object.fromEntries(adopted) }
 }
 
-export async function keepConfig(
+export async function reconcileConfig(
   { admin, brokerConfig, announce, signal }: TopicKeeper,
   name: string,
   present: Configs,

@@ -5,9 +5,9 @@ import { BadRecordsError } from '@samsa/proto/record/record-error'
 import { checkBatch } from '../../log/append/batch-check.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { lowerThreadPriority } from '../../runtime/thread-priority.ts'
-import type { FromUnpackingThread, ToUnpackingThread } from './messages.ts'
+import type { FromDecompressionThread, ToDecompressionThread } from './messages.ts'
 
-function checked({ batch, check }: ToUnpackingThread): FromUnpackingThread {
+function checked({ batch, check }: ToDecompressionThread): FromDecompressionThread {
   try {
     const bytes = Buffer.from(batch.buffer, batch.byteOffset, batch.length)
     const checked = checkBatch(bytes, check)
@@ -25,7 +25,7 @@ function checked({ batch, check }: ToUnpackingThread): FromUnpackingThread {
 }
 
 lowerThreadPriority()
-parentPort?.on('message', (message: ToUnpackingThread) => {
+parentPort?.on('message', (message: ToDecompressionThread) => {
   const answer = checked(message)
   parentPort?.postMessage(answer, answer.type === 'sound' ? [answer.batch.buffer] : [])
 })

@@ -5,12 +5,12 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { BadRecord, RecordErrorCode } from '@samsa/proto/record/record-error'
 import type { BatchCheck } from '../../log/append/batch-check.ts'
 
-export interface ToUnpackingThread {
+export interface ToDecompressionThread {
   readonly batch: Uint8Array<ArrayBuffer>
   readonly check: BatchCheck
 }
 
-export type FromUnpackingThread =
+export type FromDecompressionThread =
   /** The batch to append. */
   | { readonly type: 'sound'; readonly batch: Uint8Array<ArrayBuffer> }
   | { readonly type: 'refused'; readonly error: KafkaErrorName; readonly message: string }

@@ -1,14 +1,14 @@
 // Timed rebalancing, as an example of the active controller's periodic tasks.
 
-import { ActiveRounds, type Round } from '@samsa/controller/active-rounds'
 import { ControllerError } from '@samsa/controller/errors'
+import { PeriodicTask, type Round } from '@samsa/controller/periodic-task'
 import { describe, expect, it } from 'vitest'
 
 function rebalancer(rounds: (Round | Error)[]) {
   const scheduled: { delayMs: number; call: () => void; cancelled: boolean }[] = []
   const elections: number[] = []
   const errors: unknown[] = []
-  const subject = new ActiveRounds({
+  const subject = new PeriodicTask({
     round: async () => {
       const round = rounds.shift() ?? { count: 0, more: false }
       if (round instanceof Error) throw round

@@ -11,24 +11,24 @@ import { OnDemandThread, ThreadEndedError } from '../../runtime/on-demand-thread
 import { threadEntry } from '../../runtime/thread-entry.ts'
 import { inTimeSlices } from '../../runtime/time-slices.ts'
 import { FairQueue } from './fair-queue.ts'
-import type { FromUnpackingThread, ToUnpackingThread } from './messages.ts'
+import type { FromDecompressionThread, ToDecompressionThread } from './messages.ts'
 
-const entry = threadEntry(import.meta.url, 'unpacking-thread')
+const entry = threadEntry(import.meta.url, 'decompression-thread')
 
 const copiedAtOnceBytes = 64 * 1024
 
 export class LargeBatches {
-  readonly #thread: OnDemandThread<ToUnpackingThread, FromUnpackingThread>
+  readonly #thread: OnDemandThread<ToDecompressionThread, FromDecompressionThread>
   readonly #queue = new FairQueue()
 
   constructor(timers: Timers) {
-    const moved = ({ batch }: ToUnpackingThread) => [batch.buffer]
-    this.#thread = new OnDemandThread({ entry, name: 'unpacking', timers, moved })
+    const moved = ({ batch }: ToDecompressionThread) => [batch.buffer]
+    this.#thread = new OnDemandThread({ entry, name: 'decompression', timers, moved })
   }
 
   /** Returns the batch to append. Rejects with a BrokerError if it is refused. */
   async check(batch: Buffer, check: BatchCheck): Promise<Buffer> {
-    let answer: FromUnpackingThread
+    let answer: FromDecompressionThread
     try {
       // Copied, one batch at a time, because it is in memory shared with other requests.
       const task = { client: producerId(batch, 0), cost: batch.length }

@@ -1,5 +1,5 @@
 // The fast path for common Fetch requests: few partitions, all of which the client may read
-// (plain-rights.ts), fetch.min.bytes of 1, and no quotas. Takes the same steps as handlers/fetch.ts
+// (rights.ts), fetch.min.bytes of 1, and no quotas. Takes the same steps as handlers/fetch.ts
 // without a promise for each. Anything unusual that turns up on the way is left to the general
 // path.
 
@@ -32,8 +32,8 @@ import { topicIdsSince, wholeFetchSteps } from '../../handlers/shared/whole-fetc
 import type { Services } from '../../services.ts'
 import type { RequestObserver } from '../dispatcher.ts'
 import { type AnsweredRequest, bytesOf, encodeResponse } from '../encode-response.ts'
-import { isPlainlyAllowed } from '../plain-rights.ts'
 import { ConnectionRequestContext } from '../request-context.ts'
+import { isAllowedOnFastPath } from './rights.ts'
 
 /** Partitions of the request and its session: some 20 microseconds of work. */
 const partitionsMax = 16
@@ -43,7 +43,7 @@ const partitionsMax = 16
 const frameBytesMax = 2048
 const fixedHeaderBytes = 8
 
-export interface PlainFetchOptions {
+export interface FastPathFetchOptions {
   readonly services: Services
   readonly pool: ChunkPool
   readonly observer: RequestObserver
@@ -61,24 +61,24 @@ interface DecodedFetch {
 
 /** State of a connection: its waiting fetch, at most one. */
 interface Client {
-  waiting: PlainFetch | null
+  waiting: FastPathFetch | null
 }
 
-export class PlainFetches {
-  readonly #options: PlainFetchOptions
+export class FastPathFetches {
+  readonly #options: FastPathFetchOptions
   readonly #clients = new WeakMap<Connection, Client>()
 
-  constructor(options: PlainFetchOptions) {
+  constructor(options: FastPathFetchOptions) {
     this.#options = options
   }
 
   /** Returns null, without side effects, if the request needs the general path. */
   serve(incoming: IncomingRequest): Promise<OutgoingResponse> | null {
-    const request = plainRequest(incoming, this.#options.services)
+    const request = fastPathRequest(incoming, this.#options.services)
     if (request === null) return null
     const client = this.#clientOf(incoming.connection)
     return new Promise((resolve, reject) => {
-      new PlainFetch(this.#options, incoming, request, { client, resolve, reject }).begin()
+      new FastPathFetch(this.#options, incoming, request, { client, resolve, reject }).begin()
     })
   }
 
@@ -94,7 +94,7 @@ export class PlainFetches {
 }
 
 /** Decides whether a request takes the fast path; null if not. */
-function plainRequest(
+function fastPathRequest(
   { frame, connection }: IncomingRequest,
   services: Services,
 ): DecodedFetch | null {
@@ -153,7 +153,7 @@ function mayReadAll(
   if (request.replicaId >= 0 || request.replicaState.replicaId >= 0) return false
   const mayRead = (topic: RequestedTopic) => {
     const image = imageOf(topic, apiVersion, services)
-    return image !== undefined && isPlainlyAllowed(services, connection, 'READ', image.name)
+    return image !== undefined && isAllowedOnFastPath(services, connection, 'READ', image.name)
   }
   for (const { requested: header } of services.fetchSessions.topicsOf(request.sessionId)) {
     if (!mayRead(header)) return false
@@ -176,8 +176,8 @@ interface Caller {
   readonly reject: (error: unknown) => void
 }
 
-class PlainFetch {
-  readonly #options: PlainFetchOptions
+class FastPathFetch {
+  readonly #options: FastPathFetchOptions
   readonly #answered: AnsweredRequest
   readonly #caller: Caller
   readonly #work: FetchWork
@@ -186,7 +186,7 @@ class PlainFetch {
   #wait: RecordsWait | null = null
 
   constructor(
-    options: PlainFetchOptions,
+    options: FastPathFetchOptions,
     { connection, receivedAtMs }: IncomingRequest,
     request: DecodedFetch,
     caller: Caller,
@@ -254,7 +254,7 @@ class PlainFetch {
       // The client may have disconnected meanwhile.
       if (context.signal.aborted) return
       this.#caller.client.waiting = null
-      this.#orFail(wait.hasHeard ? () => this.#read(this.#msLeft() <= 0) : answer)
+      this.#orFail(wait.hasReceived ? () => this.#read(this.#msLeft() <= 0) : answer)
     })
   }
 

@@ -1,4 +1,4 @@
-// The fast path for plain Produce requests, as defined in plain-request.ts: from the frame to the
+// The fast path for plain Produce requests, as defined in produce-request.ts: from the frame to the
 // encoded response without a schema, and with a single promise. Appends through the same
 // `ClientAppends` as handlers/produce.ts, and encodes errors with the same code. Owns nothing.
 
@@ -11,10 +11,10 @@ import type { ResponsePart } from '../../../../runtime/file-range.ts'
 import { emptyResult, ProduceAnswer } from '../../handlers/shared/produce-answer.ts'
 import type { Services } from '../../services.ts'
 import { encodeResponse } from '../encode-response.ts'
-import { encodePlain } from './plain-answer.ts'
-import { type PlainBatch, type PlainProduce, readPlain } from './plain-request.ts'
+import { type FastPathBatch, type FastPathProduce, readFastPath } from './produce-request.ts'
+import { encodePlain } from './produce-response.ts'
 
-export interface PlainOptions {
+export interface FastPathOptions {
   readonly services: Services
   readonly onServed: (
     incoming: IncomingRequest,
@@ -24,19 +24,19 @@ export interface PlainOptions {
 }
 
 /** Null: the request is not plain, and nothing was done. */
-export function servePlainProduce(
+export function serveFastPathProduce(
   incoming: IncomingRequest,
-  options: PlainOptions,
+  options: FastPathOptions,
 ): Promise<OutgoingResponse> | null {
-  let request: PlainProduce | null
+  let request: FastPathProduce | null
   try {
-    request = readPlain(incoming, options.services)
+    request = readFastPath(incoming, options.services)
   } catch (error) {
     return Promise.reject(error)
   }
   if (request === null) return null
   const { promise, resolve, reject } = Promise.withResolvers<OutgoingResponse>()
-  new PlainWork(incoming, request, options, { resolve, reject }).start()
+  new FastPathWork(incoming, request, options, { resolve, reject }).start()
   return promise
 }
 
@@ -45,10 +45,10 @@ interface Settle {
   readonly reject: (error: unknown) => void
 }
 
-class PlainWork {
+class FastPathWork {
   readonly #incoming: IncomingRequest
-  readonly #request: PlainProduce
-  readonly #options: PlainOptions
+  readonly #request: FastPathProduce
+  readonly #options: FastPathOptions
   readonly #settle: Settle
   readonly #startedAtMs: number
   readonly #batches: BatchAppend[] = []
@@ -57,8 +57,8 @@ class PlainWork {
 
   constructor(
     incoming: IncomingRequest,
-    request: PlainProduce,
-    options: PlainOptions,
+    request: FastPathProduce,
+    options: FastPathOptions,
     settle: Settle,
   ) {
     this.#incoming = incoming
@@ -124,12 +124,12 @@ class PlainWork {
 
 /** The append of one batch. */
 class BatchAppend implements AckWaiter {
-  readonly #work: PlainWork
-  readonly #batch: PlainBatch
+  readonly #work: FastPathWork
+  readonly #batch: FastPathBatch
   append: Append | null = null
   failure: unknown = null
 
-  constructor(work: PlainWork, batch: PlainBatch) {
+  constructor(work: FastPathWork, batch: FastPathBatch) {
     this.#work = work
     this.#batch = batch
   }

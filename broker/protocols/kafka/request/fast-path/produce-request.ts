@@ -1,7 +1,7 @@
 // Decodes Produce requests for the fast path. A request is plain only if it has a version from 9 to
 // 13, acks 1 or all, no transaction or tagged fields, and only partitions of ordinary topics that
-// this node leads and the client may write to (plain-rights.ts), and if no quotas apply.
-// `readPlain` returns null for any other request, before anything was done with it; also for an
+// this node leads and the client may write to (rights.ts), and if no quotas apply.
+// `readFastPath` returns null for any other request, before anything was done with it; also for an
 // invalid frame, which the general path reports.
 
 import type { TopicImage } from '@samsa/controller/image'
@@ -13,32 +13,32 @@ import { Reader } from '@samsa/proto/wire/reader'
 import type { Connection, IncomingRequest } from '../../../../network/connection.ts'
 import type { Leading } from '../../../../partition/replica/leading.ts'
 import type { Services } from '../../services.ts'
-import { isPlainlyAllowed } from '../plain-rights.ts'
+import { isAllowedOnFastPath } from './rights.ts'
 
-export interface PlainBatch {
+export interface FastPathBatch {
   readonly index: number
   readonly leading: Leading
   /** A view of the frame. */
   readonly bytes: Buffer
 }
 
-export interface PlainTopic {
+export interface FastPathTopic {
   readonly topic: TopicImage
   /**
    * The topic's name or id as encoded in the request; the response repeats it. A view of the frame.
    */
   readonly named: Buffer
   /** At least one. */
-  readonly batches: readonly PlainBatch[]
+  readonly batches: readonly FastPathBatch[]
 }
 
-export interface PlainProduce {
+export interface FastPathProduce {
   readonly apiVersion: number
   readonly correlationId: number
   readonly acks: 'leader' | 'all'
   readonly timeoutMs: number
   /** At least one. */
-  readonly topics: readonly PlainTopic[]
+  readonly topics: readonly FastPathTopic[]
 }
 
 const headerBytesMin = 10
@@ -53,10 +53,10 @@ const clientIdBytesMax = 1_000
 const batchesMax = 1_000
 
 /** Null: the request is not plain. */
-export function readPlain(
+export function readFastPath(
   { frame, connection }: IncomingRequest,
   services: Services,
-): PlainProduce | null {
+): FastPathProduce | null {
   if (frame.length < headerBytesMin || frame.readInt16BE(0) !== apis.produce.key) return null
   const apiVersion = frame.readInt16BE(2)
   if (apiVersion < flexibleSince || apiVersion > versionMax) return null
@@ -74,7 +74,7 @@ function read(
   apiVersion: number,
   connection: Connection,
   services: Services,
-): PlainProduce | null {
+): FastPathProduce | null {
   const reader = new Reader(frame, 4, frame.length, batchesMax)
   const correlationId = reader.int32()
   const clientIdBytes = reader.int16()
@@ -85,7 +85,7 @@ function read(
   const acks = reader.int16()
   if (isTagged || hasTransactionalId || (acks !== -1 && acks !== 1)) return null
   const timeoutMs = reader.int32()
-  const topics: PlainTopic[] = []
+  const topics: FastPathTopic[] = []
   const count = reader.arrayLength(true)
   for (let at = 0; at < count; at++) {
     const start = reader.position
@@ -93,7 +93,7 @@ function read(
     const named = frame.subarray(start, reader.position)
     // The general path decides who may write to internal topics.
     if (topic === undefined || services.config().internalTopics.has(topic.name)) return null
-    if (!isPlainlyAllowed(services, connection, 'WRITE', topic.name)) return null
+    if (!isAllowedOnFastPath(services, connection, 'WRITE', topic.name)) return null
     const batches = readBatches(reader, topic, services)
     if (batches === null || batches.length === 0) return null
     topics.push({ topic, named, batches })
@@ -118,8 +118,8 @@ function readBatches(
   reader: Reader,
   topic: TopicImage,
   { replicas }: Services,
-): PlainBatch[] | null {
-  const batches: PlainBatch[] = []
+): FastPathBatch[] | null {
+  const batches: FastPathBatch[] = []
   const count = reader.arrayLength(true)
   for (let at = 0; at < count; at++) {
     const index = reader.int32()

@@ -11,7 +11,7 @@ import { fetch } from '@samsa/broker/protocols/kafka/handlers/fetch'
 import { wholeFetch } from '@samsa/broker/protocols/kafka/handlers/shared/whole-fetch'
 import { apiTable, register } from '@samsa/broker/protocols/kafka/request/api-table'
 import { Dispatcher } from '@samsa/broker/protocols/kafka/request/dispatcher'
-import { PlainFetches } from '@samsa/broker/protocols/kafka/request/plain-fetch/plain-fetch'
+import { FastPathFetches } from '@samsa/broker/protocols/kafka/request/fast-path/fetch'
 import type { Services } from '@samsa/broker/protocols/kafka/services'
 import { fetchRequest, fetchResponse } from '@samsa/proto/kafka/fetch'
 import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
@@ -28,16 +28,16 @@ import {
   otherTopicId,
   sequencedBatch,
   topicId,
-} from '../../../../../support/disk/log-fixture.ts'
-import { MemoryDisk } from '../../../../../support/disk/memory-disk.ts'
+} from '../../../../../../support/disk/log-fixture.ts'
+import { MemoryDisk } from '../../../../../../support/disk/memory-disk.ts'
 import {
   Access,
   type AccessSetup,
   accessSetup,
   acls,
   ada,
-} from '../../../../../support/rights/random-acls.ts'
-import { turns } from '../../../../../support/turns.ts'
+} from '../../../../../../support/rights/random-acls.ts'
+import { turns } from '../../../../../../support/turns.ts'
 
 const partitionCount = 3
 const correlationId = 7
@@ -163,7 +163,7 @@ class Client {
     ...ada,
     signal: new AbortController().signal,
   } as unknown as Connection
-  readonly #plain: PlainFetches | null
+  readonly #plain: FastPathFetches | null
   #session = { id: 0, epoch: 0, version: 0 }
   #drawn = 0
   wentStraight = 0
@@ -211,7 +211,7 @@ class Client {
     } as unknown as Services
     const shared = { services, pool: new ChunkPool(), observer: { onServed: () => {} } }
     this.#dispatcher = new Dispatcher({ ...shared, apis: servedApis })
-    this.#plain = isStraight ? new PlainFetches(shared) : null
+    this.#plain = isStraight ? new FastPathFetches(shared) : null
   }
 
   ask(fetched: Fetch, ends: readonly number[]): void {
