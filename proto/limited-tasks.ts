@@ -3,12 +3,12 @@
 
 /** If a slot is free, the task starts synchronously, inside `run`. */
 export class LimitedTasks {
-  readonly #atOnceMax: number
+  readonly #concurrencyMax: number
   #running = 0
   readonly #waiting: (() => void)[] = []
 
-  constructor(atOnceMax: number) {
-    this.#atOnceMax = atOnceMax
+  constructor(concurrencyMax: number) {
+    this.#concurrencyMax = concurrencyMax
   }
 
   /** Tasks that have not started yet. */
@@ -17,7 +17,7 @@ export class LimitedTasks {
   }
 
   async run<T>(task: () => Promise<T>): Promise<T> {
-    if (this.#running < this.#atOnceMax) this.#running++
+    if (this.#running < this.#concurrencyMax) this.#running++
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
     try {
       return await task()
@@ -32,13 +32,13 @@ export class LimitedTasks {
 
 /** Like LimitedTasks, but only tasks of one key are queued in order: the keys take turns. */
 export class FairTasks {
-  readonly #atOnceMax: number
+  readonly #concurrencyMax: number
   #running = 0
   /** In the order of their turns. No queue is empty. */
   readonly #waiting = new Map<string, (() => void)[]>()
 
-  constructor(atOnceMax: number) {
-    this.#atOnceMax = atOnceMax
+  constructor(concurrencyMax: number) {
+    this.#concurrencyMax = concurrencyMax
   }
 
   /** Tasks of that key that have not started yet. */
@@ -47,7 +47,7 @@ export class FairTasks {
   }
 
   async run<T>(key: string, task: () => Promise<T>): Promise<T> {
-    if (this.#running < this.#atOnceMax) this.#running++
+    if (this.#running < this.#concurrencyMax) this.#running++
     else await this.#turnOf(key)
     try {
       return await task()
@@ -81,7 +81,7 @@ export class FairTasks {
  */
 export async function forEachLimited<T>(
   items: readonly T[],
-  atOnceMax: number,
+  concurrencyMax: number,
   task: (item: T) => Promise<void>,
 ): Promise<void> {
   const waiting = items.values()
@@ -93,7 +93,7 @@ export async function forEachLimited<T>(
       errors.push(error)
     }
   }
-  await Promise.all(Array.from({ length: atOnceMax }, work))
+  await Promise.all(Array.from({ length: concurrencyMax }, work))
   if (errors.length > 0) throw errors[0]
 }
 

@@ -55,7 +55,7 @@ export function readListeners(values: BrokerValues): Listeners {
   const controller = all.filter(isController)
   const [controllerName = 'CONTROLLER'] = controllerNames
   const controllers = protocolOf.get(controllerName) ?? 'PLAINTEXT'
-  const toldController = advertised.filter(isController)
+  const reportedController = advertised.filter(isController)
   return {
     broker: all.filter((endpoint) => !isController(endpoint)),
     protocols: others,
@@ -63,7 +63,7 @@ export function readListeners(values: BrokerValues): Listeners {
     controllerName,
     nodeProtocols: { controllers, brokers: protocolOf.get(grpcListenerName) ?? controllers },
     httpProtocol: protocolOf.get(httpName) ?? 'PLAINTEXT',
-    advertisedController: toldController.length > 0 ? toldController : controller,
+    advertisedController: reportedController.length > 0 ? reportedController : controller,
     advertised: advertised.filter((one) => !isController(one) && !others.has(one.listener)),
   }
 }

@@ -135,8 +135,8 @@ function grpcBeside({ opened, told }: Reached, broker: Reached, listeners: Liste
   let port = broker.opened.port + grpcPortOffset
   while (taken.has(port)) port++
   if (isLoopback(opened.host) || broker.opened.port === 0 || port > portMax) port = 0
-  const toldHost = isLoopback(opened.host) ? opened.host : told.host
-  return { opened: { host: opened.host, port }, told: { host: toldHost, port } }
+  const reportedHost = isLoopback(opened.host) ? opened.host : told.host
+  return { opened: { host: opened.host, port }, told: { host: reportedHost, port } }
 }
 
 function grpcFields(values: BrokerValues, derived: ReturnType<typeof grpcBeside> | null) {

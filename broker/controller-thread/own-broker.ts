@@ -20,7 +20,7 @@ import {
  * Limit of unacknowledged bytes in the broker's metadata stream (`follow`); as much again may
  * briefly be in the port's queue.
  */
-const underWayBytesMax = 1024 * 1024
+const inFlightBytesMax = 1024 * 1024
 
 /** The methods of the controller's service that the broker calls. */
 export type CalledService = Pick<ControllerService, CalledMethods>
@@ -106,19 +106,19 @@ export class OwnBroker {
   }
 
   #follow(id: number, bytes: Buffer): void {
-    let underWayBytes = 0
+    let inFlightBytes = 0
     const send = (update: Buffer) => {
-      underWayBytes += update.length
+      inFlightBytes += update.length
       this.#send(id, update)
-      return underWayBytes < underWayBytesMax
+      return inFlightBytes < inFlightBytesMax
     }
     try {
       const following = this.#service.follow(follow.requestDeserialize(bytes), send)
       this.#calls.set(id, {
         taken: (byteCount) => {
-          const isBlocked = underWayBytes >= underWayBytesMax
-          underWayBytes -= byteCount
-          if (isBlocked && underWayBytes < underWayBytesMax) following.drained()
+          const isBlocked = inFlightBytes >= inFlightBytesMax
+          inFlightBytes -= byteCount
+          if (isBlocked && inFlightBytes < inFlightBytesMax) following.drained()
         },
         ended: () => following.stop(),
       })

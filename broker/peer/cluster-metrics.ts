@@ -85,13 +85,13 @@ function registerController(registry: MetricsRegistry, controller: ControllerMet
     return pending
   }
   const gauge = (name: string, help: string, read: (status: ControllerStats) => number) => {
-    const made: InstanceType<typeof Gauge> = new Gauge({
+    const metric: InstanceType<typeof Gauge> = new Gauge({
       name,
       help,
       registers: [registry],
       async collect() {
         const status = await ask()
-        if (status !== null) made.set(read(status))
+        if (status !== null) metric.set(read(status))
       },
     })
   }

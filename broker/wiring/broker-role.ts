@@ -9,7 +9,7 @@ import { nodeDisk } from '../disk/node-disk.ts'
 import { features } from '../features/table.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { NetworkServer } from '../network/server.ts'
-import { descriptorShares } from '../node/descriptor-shares.ts'
+import { descriptorLimits } from '../node/descriptor-limits.ts'
 import { brokerEndpoints } from '../node/endpoints.ts'
 import type { NodeIdentity } from '../node/identity.ts'
 import { openNodeLogs } from '../node/logs.ts'
@@ -130,7 +130,7 @@ export class BrokerRole {
     const { staticConfig, logger } = parts
     this.#changes.refreshConfig()
     await this.#features.create(features, opened)
-    const descriptors = await descriptorShares(nodeDisk)
+    const descriptors = await descriptorLimits(nodeDisk)
     const logs = await this.#openLogs(descriptors.logFiles)
     this.#phase = 'the partitions are being opened'
     const replication = await this.#startReplication(logs)

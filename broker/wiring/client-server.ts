@@ -15,9 +15,9 @@ import { ProxyAcceptor } from '../network/proxy-acceptor.ts'
 import { NetworkServer } from '../network/server.ts'
 import {
   connectionsPossible,
-  type DescriptorShares,
+  type DescriptorLimits,
   logFilesPossible,
-} from '../node/descriptor-shares.ts'
+} from '../node/descriptor-limits.ts'
 import { UnansweredRefusal } from '../protocols/kafka/guards/guard.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { apiTable } from '../protocols/kafka/request/api-table.ts'
@@ -48,7 +48,7 @@ export interface ClientServerOptions {
   readonly protocolServers: ReadonlyMap<string, ProtocolServer>
   readonly metrics: TrafficMetrics
   readonly logger: Logger
-  readonly descriptors: DescriptorShares
+  readonly descriptors: DescriptorLimits
   /** Their limit follows the number of connections. */
   readonly logFiles: LogManager['openFiles']
 }

@@ -47,7 +47,7 @@ export function holdRecords(
     indexes: thread,
     targets,
     appends: services.appends,
-    mayCarry: () => hasHeldVersion(image()),
+    mayCopyForward: () => hasHeldVersion(image()),
     traceSink,
     countNamed: serveNamedCounts(calls, (topicId, led) => held.countNamed(topicId, led)),
     topicConfig: (topic) => services.topicConfig(topic),

@@ -39,8 +39,8 @@ export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer
   if (allowed !== undefined) {
     const except = refused.size === 0 ? '' : `, but not from ${[...refused].join(', ')}`
     const where = allowed.host === '*' ? except : `, but only from ${allowed.host}`
-    const brought = allowed.operation === operation || allowed.operation === 'All'
-    const how = brought ? 'An ACL allows it' : `The ${allowed.operation} permission implies it`
+    const isDirect = allowed.operation === operation || allowed.operation === 'All'
+    const how = isDirect ? 'An ACL allows it' : `The ${allowed.operation} permission implies it`
     return { isAllowed: true, verdict: 'Yes.', reason: `${how}${where}.`, because: allowed }
   }
   if (about.length > 0) {

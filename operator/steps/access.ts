@@ -11,7 +11,7 @@ import { type ExposingService, type KubeObject, kinds } from '../kube/objects.ts
 import { bad, good } from '../status/conditions.ts'
 import { reconcileBudget } from './disruption.ts'
 import { reconcileNodesPolicy } from './network-policies.ts'
-import { applyOwn, nameTaken, takenRequeueMs } from './own-objects.ts'
+import { applyOwn, conflictRequeueMs, nameTaken } from './own-objects.ts'
 import { applyRoutes, deleteOtherRoutes } from './routes.ts'
 import type { Pass, Step } from './step.ts'
 
@@ -23,17 +23,17 @@ export const access: Step = {
   condition: 'ListenersReady',
   async run(pass) {
     const { nodes } = pass
-    const taken: string[] = []
-    const budget = await reconcileBudget(pass, taken)
-    const policyRefusal = await reconcileNodesPolicy(pass, taken)
+    const nameConflicts: string[] = []
+    const budget = await reconcileBudget(pass, nameConflicts)
+    const policyRefusal = await reconcileNodesPolicy(pass, nameConflicts)
     await deleteOtherRoutes(pass, (name) => isInUse(pass, pass.services.get(name)))
-    const { created, withoutPort, refused } = await applyServices(pass, taken)
+    const { created, withoutPort, refused } = await applyServices(pass, nameConflicts)
     const routed = await applyRoutes(pass, created)
     refused.push(...[budget.refusal, policyRefusal].filter((one) => one !== null))
     if (withoutPort.length > 0) {
       // Keep the listeners in the status: the next pass reads the node ports from there.
       const ports = `the node ports that ${withoutPort.join(', ')} had are taken`
-      const message = [ports, ...taken, ...refused].join('; ')
+      const message = [ports, ...nameConflicts, ...refused].join('; ')
       return { finding: bad(portRefused, message), requeueAfterMs: refusedRequeueMs }
     }
     const status = { listeners: statusesOf(pass, created) }
@@ -41,9 +41,9 @@ export const access: Step = {
       budget.requeueAfterMs,
       routed.requeueAfterMs ?? budget.requeueAfterMs,
     )
-    if (taken.length > 0) {
-      const finding = bad(nameTaken, [...taken, ...refused].join('; '))
-      return { finding, requeueAfterMs: Math.min(takenRequeueMs, requeueAfterMs), status }
+    if (nameConflicts.length > 0) {
+      const finding = bad(nameTaken, [...nameConflicts, ...refused].join('; '))
+      return { finding, requeueAfterMs: Math.min(conflictRequeueMs, requeueAfterMs), status }
     }
     if (refused.length > 0)
       return { finding: bad('Refused', refused.join('; ')), requeueAfterMs, status }
@@ -62,7 +62,7 @@ interface AppliedServices {
   readonly refused: string[]
 }
 
-async function applyServices(pass: Pass, taken: string[]): Promise<AppliedServices> {
+async function applyServices(pass: Pass, nameConflicts: string[]): Promise<AppliedServices> {
   const { cluster, reached, nodePorts, services: present } = pass
   const desired = services(cluster, reached, nodePorts)
   const anyPort = services(cluster, reached, new Map())
@@ -70,7 +70,7 @@ async function applyServices(pass: Pass, taken: string[]): Promise<AppliedServic
   const withoutPort: string[] = []
   const refused: string[] = []
   const apply = async (service: KubeObject) => {
-    const applied = await applyService(pass, service, taken)
+    const applied = await applyService(pass, service, nameConflicts)
     if (applied !== null) created.push(applied)
   }
   const applyWithPort = async (service: KubeObject, anyOther: KubeObject) => {
@@ -101,12 +101,12 @@ async function applyServices(pass: Pass, taken: string[]): Promise<AppliedServic
 async function applyService(
   pass: Pass,
   service: KubeObject,
-  taken: string[],
+  nameConflicts: string[],
 ): Promise<ExposingService | null> {
   const { cluster, client, services: present, signal } = pass
   const known = present.get(service.metadata.name)
   if (known === undefined || !isOwnedBy(cluster, known)) {
-    return applyOwn(pass, kinds.service, service, taken)
+    return applyOwn(pass, kinds.service, service, nameConflicts)
   }
   return client.apply(kinds.service, withKindMetadata(cluster, service), signal)
 }

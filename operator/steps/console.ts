@@ -23,7 +23,7 @@ import { decoded, encoded } from '../pki/authority.ts'
 import { digestOf, randomSecret, scramCredential } from '../pki/password.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
 import { reconcilePolicy } from './network-policies.ts'
-import { applyOwn, conflictText, isOwn, nameTaken, takenRequeueMs } from './own-objects.ts'
+import { applyOwn, conflictRequeueMs, conflictText, isOwn, nameTaken } from './own-objects.ts'
 import { reconcileConsoleAccount } from './service-account.ts'
 import type { Pass, Step, StepResult } from './step.ts'
 
@@ -49,7 +49,7 @@ export const webConsole: Step = {
     if (cluster.spec.console === undefined) return takeAway(pass, present)
     if (present !== null && !isOwn(cluster, present)) {
       const finding = bad(nameTaken, conflictText(cluster, kinds.secret, present))
-      return { finding, requeueAfterMs: takenRequeueMs }
+      return { finding, requeueAfterMs: conflictRequeueMs }
     }
     const listener = consoleListener(cluster)
     if (listener === null) {
@@ -154,27 +154,31 @@ async function dropUser({ cluster, live, admin, signal }: Pass): Promise<boolean
 
 async function reconcilePods(pass: Pass, listener: Listener, digest: string): Promise<StepResult> {
   const { cluster, image } = pass
-  const taken: string[] = []
-  const account = await reconcileConsoleAccount(pass, taken)
-  const refusal = await reconcilePolicy(pass, consolePolicy(cluster, listener), taken)
+  const nameConflicts: string[] = []
+  const account = await reconcileConsoleAccount(pass, nameConflicts)
+  const refusal = await reconcilePolicy(pass, consolePolicy(cluster, listener), nameConflicts)
   const status = { console: { url: consoleUrl(cluster, listener) } }
   if (refusal !== null)
-    return { finding: bad('Refused', refusal), requeueAfterMs: takenRequeueMs, status }
+    return { finding: bad('Refused', refusal), requeueAfterMs: conflictRequeueMs, status }
   let finding: Finding | null = null
   if (account !== null) {
     const desired = consoleDeployment({ cluster, listener, image, account, digest })
     try {
-      const created = await applyOwn<Deployment>(pass, kinds.deployment, desired, taken)
+      const created = await applyOwn<Deployment>(pass, kinds.deployment, desired, nameConflicts)
       if (created !== null)
         finding = findingOf(created, cluster.metadata.namespace, status.console.url)
     } catch (error) {
       if (!(error instanceof KubeError) || isUnavailable(error)) throw error
       const text = `Deployment ${desired.metadata.name} is refused: ${error.message}`
-      return { finding: bad('Refused', text), requeueAfterMs: takenRequeueMs, status }
+      return { finding: bad('Refused', text), requeueAfterMs: conflictRequeueMs, status }
     }
   }
-  if (finding === null || taken.length > 0) {
-    return { finding: bad(nameTaken, taken.join('; ')), requeueAfterMs: takenRequeueMs, status }
+  if (finding === null || nameConflicts.length > 0) {
+    return {
+      finding: bad(nameTaken, nameConflicts.join('; ')),
+      requeueAfterMs: conflictRequeueMs,
+      status,
+    }
   }
   return { finding, requeueAfterMs: null, status }
 }

@@ -53,16 +53,16 @@ export async function openIfForced(
   await applyOwn(where, kinds.disruptionBudget, disruptionBudget(cluster, name, 0), [])
 }
 
-export interface KeptBudget {
+export interface BudgetResult {
   /** When to check again. */
   readonly requeueAfterMs: number
   /** Error of the API server; null if the budget was applied. */
   readonly refusal: string | null
 }
 
-export async function reconcileBudget(pass: Pass, taken: string[]): Promise<KeptBudget> {
+export async function reconcileBudget(pass: Pass, nameConflicts: string[]): Promise<BudgetResult> {
   const { minAvailable, blockedBy } = disruptionOf(pass)
-  const refusal = await applyBudget(pass, minAvailable, taken)
+  const refusal = await applyBudget(pass, minAvailable, nameConflicts)
   return { requeueAfterMs: blockedBy.length > 0 ? untilOpen(pass) : openRequeueMs, refusal }
 }
 
@@ -70,12 +70,12 @@ export async function reconcileBudget(pass: Pass, taken: string[]): Promise<Kept
 async function applyBudget(
   pass: Pass,
   minAvailable: number,
-  taken: string[],
+  nameConflicts: string[],
 ): Promise<string | null> {
   try {
     const name = await currentName(pass, kinds.disruptionBudget)
     const budget = disruptionBudget(pass.cluster, name, minAvailable)
-    await applyOwn(pass, kinds.disruptionBudget, budget, taken)
+    await applyOwn(pass, kinds.disruptionBudget, budget, nameConflicts)
     return null
   } catch (error) {
     if (!(error instanceof KubeError) || isUnavailable(error)) throw error

@@ -26,10 +26,11 @@ export const monitoring: Step = {
     )
     try {
       if (isRequested) {
-        const taken: string[] = []
+        const nameConflicts: string[] = []
         const monitor = podMonitor(pass, await currentName(pass, kinds.podMonitor))
-        await applyOwn(pass, kinds.podMonitor, monitor, taken)
-        if (taken.length > 0) return { finding: bad(nameTaken, taken.join('; ')), requeueAfterMs }
+        await applyOwn(pass, kinds.podMonitor, monitor, nameConflicts)
+        if (nameConflicts.length > 0)
+          return { finding: bad(nameTaken, nameConflicts.join('; ')), requeueAfterMs }
         return { finding: good('PodMonitorApplied'), requeueAfterMs: null }
       }
       if (wasThere === true) await deletePodMonitor(pass)

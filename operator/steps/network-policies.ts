@@ -9,20 +9,23 @@ import { applyOwn, currentName } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
 /** Returns why Kubernetes refuses the policy; null if it does not. */
-export async function reconcileNodesPolicy(pass: Pass, taken: string[]): Promise<string | null> {
+export async function reconcileNodesPolicy(
+  pass: Pass,
+  nameConflicts: string[],
+): Promise<string | null> {
   const { cluster, client, signal } = pass
   const name = await currentName(pass, kinds.networkPolicy)
-  const refusal = await reconcilePolicy(pass, nodesPolicy(cluster, name), taken)
+  const refusal = await reconcilePolicy(pass, nodesPolicy(cluster, name), nameConflicts)
   if (refusal === null) return null
   const present = await client.get(kinds.networkPolicy, cluster.metadata.namespace, name, signal)
-  if (present === null) await reconcilePolicy(pass, nodesPolicy(cluster, name, true), taken)
+  if (present === null) await reconcilePolicy(pass, nodesPolicy(cluster, name, true), nameConflicts)
   return refusal
 }
 
 export async function reconcilePolicy(
   pass: Pass,
   policy: KubeObject,
-  taken: string[],
+  nameConflicts: string[],
 ): Promise<string | null> {
   const { cluster, client, signal } = pass
   const { namespace, name } = policy.metadata
@@ -34,7 +37,7 @@ export async function reconcilePolicy(
     return null
   }
   try {
-    await applyOwn(pass, kinds.networkPolicy, policy, taken)
+    await applyOwn(pass, kinds.networkPolicy, policy, nameConflicts)
     return null
   } catch (error) {
     if (!(error instanceof KubeError) || isUnavailable(error)) throw error

@@ -11,7 +11,7 @@ import type { Pass } from './step.ts'
 /** Reason of conditions that report such objects. */
 export const nameTaken = 'NameTaken'
 /** Polling interval: foreign objects are not watched. */
-export const takenRequeueMs = 60_000
+export const conflictRequeueMs = 60_000
 
 /** Owned by the cluster, or without owner but labelled for it (deleted owner, or a backup). */
 export function isOwn(cluster: KafkaCluster, present: KubeObject): boolean {
@@ -40,12 +40,12 @@ export async function applyOwn<T extends KubeObject>(
   { cluster, client, signal }: Pick<Pass, 'cluster' | 'client' | 'signal'>,
   kind: Kind,
   object: KubeObject,
-  taken: string[],
+  nameConflicts: string[],
 ): Promise<T | null> {
   const { namespace, name } = object.metadata
   const present = await client.get(kind, namespace, name, signal)
   if (present !== null && !isOwn(cluster, present)) {
-    taken.push(conflictText(cluster, kind, present))
+    nameConflicts.push(conflictText(cluster, kind, present))
     return null
   }
   return client.apply<T>(kind, withKindMetadata(cluster, object), signal)

@@ -19,7 +19,7 @@ import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { deleteAbandonedPods, deleteEndedPods, forceDeleteLostPods } from './lost-pods.ts'
 import { nodesLosingVolumes, whyPodStays } from './lost-volumes.ts'
 import { checkConfig, memoryProblemOf } from './node-config.ts'
-import { applyOwn, conflictText, nameTaken, takenRequeueMs } from './own-objects.ts'
+import { applyOwn, conflictRequeueMs, conflictText, nameTaken } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
 import { recoverIfRequested } from './recovery.ts'
 import { reconcileServiceAccount } from './service-account.ts'
@@ -45,15 +45,18 @@ export const pods: Step = {
       const finding = bad('WaitingForAddresses', waitsFor.join('; '))
       return { finding, requeueAfterMs: null, status: countsOf(pass, []) }
     }
-    const taken: string[] = []
+    const nameConflicts: string[] = []
     const refused: string[] = []
-    const account = await reconcileServiceAccount(pass, { taken, refused })
+    const account = await reconcileServiceAccount(pass, { nameConflicts, refused })
     const facts = [...pass.nodes, ...leavingNodes(pass)].map((node) =>
       podFacts(pass, node, account ?? { name: prefixOf(pass.cluster), pullSecrets: [] }),
     )
     const { problem } = checkConfig(pass)
     // A node needs its ServiceAccount and configuration to start.
-    const unconfigured = await reconcileConfigs(pass, facts, { isValid: problem === null, taken })
+    const unconfigured = await reconcileConfigs(pass, facts, {
+      isValid: problem === null,
+      nameConflicts,
+    })
     if (account === null) for (const { node } of facts) unconfigured.add(node.id)
     refused.push(...(await unknownFields(pass, facts)), ...(await reconcileMetadata(pass)))
     const desired = new Set(pass.nodes.map(({ id }) => id))
@@ -90,7 +93,10 @@ export const pods: Step = {
     const restart = isValid ? await replaceable(pass, dueFacts, refused) : []
     const isAlone = create.length + restart.length === 0 || (await closeBudget(pass))
     for (const one of facts.filter(({ node }) => create.includes(node.id))) {
-      await recreatePod(pass, problem === null ? one : withFormerConfig(one), { taken, refused })
+      await recreatePod(pass, problem === null ? one : withFormerConfig(one), {
+        nameConflicts,
+        refused,
+      })
     }
     if (decision.blockedBy.length > 0) await reportBlocked(pass, decision)
     if (isAlone) for (const id of restart) await replacePod(pass, nodes, id)
@@ -100,9 +106,13 @@ export const pods: Step = {
     if (problem !== null) {
       return { ...outcome, finding: bad('InvalidConfig', problem), requeueAfterMs: endedRequeueMs }
     }
-    if (taken.length + refused.length === 0) return { ...outcome, requeueAfterMs }
-    const finding = bad(taken.length > 0 ? nameTaken : 'Refused', [...taken, ...refused].join('; '))
-    const laterMs = refused.length > 0 ? refusedRequeueMs : sooner(requeueAfterMs, takenRequeueMs)
+    if (nameConflicts.length + refused.length === 0) return { ...outcome, requeueAfterMs }
+    const finding = bad(
+      nameConflicts.length > 0 ? nameTaken : 'Refused',
+      [...nameConflicts, ...refused].join('; '),
+    )
+    const laterMs =
+      refused.length > 0 ? refusedRequeueMs : sooner(requeueAfterMs, conflictRequeueMs)
     return { ...outcome, finding, requeueAfterMs: laterMs }
   },
 }
@@ -114,7 +124,7 @@ export const pods: Step = {
 async function reconcileConfigs(
   pass: Pass,
   facts: readonly PodFacts[],
-  { isValid, taken }: { readonly isValid: boolean; readonly taken: string[] },
+  { isValid, nameConflicts }: { readonly isValid: boolean; readonly nameConflicts: string[] },
 ): Promise<Set<number>> {
   const { cluster, client, signal } = pass
   if (isValid) await announceFixedLoss(pass)
@@ -123,7 +133,7 @@ async function reconcileConfigs(
     const desired = configSecret(one, isValid ? await acceptedFile(pass, one) : {})
     const { namespace, name } = desired.metadata
     const secret = await (isValid
-      ? applyOwn(pass, kinds.secret, desired, taken)
+      ? applyOwn(pass, kinds.secret, desired, nameConflicts)
       : client.get(kinds.secret, namespace, name, signal))
     if (secret === null || !isOwnedBy(cluster, secret)) unconfigured.add(one.node.id)
   }
@@ -222,7 +232,7 @@ function whyOutdated({ metadata: { annotations = {} } }: Pod, facts: PodFacts): 
 }
 
 interface Problems {
-  readonly taken: string[]
+  readonly nameConflicts: string[]
   readonly refused: string[]
 }
 
@@ -264,7 +274,7 @@ async function createPod(
     const present = await client.get(kinds.pod, namespace, name, signal)
     // The conflicting pod is ours, or gone already; the next pass handles it.
     if (present === null || isOwnedBy(cluster, present)) return null
-    problems.taken.push(conflictText(cluster, kinds.pod, present))
+    problems.nameConflicts.push(conflictText(cluster, kinds.pod, present))
   }
   return null
 }

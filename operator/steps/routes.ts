@@ -84,9 +84,9 @@ async function applyRoute(
 ): Promise<Finding | null> {
   const title = `${kind.kind} ${route.metadata.name}`
   try {
-    const taken: string[] = []
-    const applied = await applyOwn<Route>(pass, kind, route, taken)
-    if (applied === null) return bad(nameTaken, taken.join('; '))
+    const nameConflicts: string[] = []
+    const applied = await applyOwn<Route>(pass, kind, route, nameConflicts)
+    if (applied === null) return bad(nameTaken, nameConflicts.join('; '))
     const why = whyNotServed(applied)
     return why === null ? null : bad('RouteNotAccepted', `${title} ${why}`)
   } catch (error) {

@@ -18,13 +18,13 @@ interface ServiceAccount extends KubeObject {
 /** Null if there is none to use; the reason is added to `taken` or `refused`. */
 export async function reconcileServiceAccount(
   pass: Pass,
-  { taken, refused }: { readonly taken: string[]; readonly refused: string[] },
+  { nameConflicts, refused }: { readonly nameConflicts: string[]; readonly refused: string[] },
 ): Promise<Account | null> {
   const { cluster, pods, client, signal } = pass
   const other = suffixedName(cluster)
   // Pods keep the name that they use: changing it back would replace all of them.
   const isMoved = [...pods.values()].some(({ spec }) => spec?.serviceAccountName === other)
-  const conflicts: string[] = []
+  const namesInUse: string[] = []
   for (const name of new Set(isMoved ? [other] : [prefixOf(cluster), other])) {
     const { namespace } = cluster.metadata
     const present = await client.get<ServiceAccount>(kinds.serviceAccount, namespace, name, signal)
@@ -41,26 +41,26 @@ export async function reconcileServiceAccount(
         })
       return created && accountOf(created)
     }
-    conflicts.push(conflictText(cluster, kinds.serviceAccount, present))
+    namesInUse.push(conflictText(cluster, kinds.serviceAccount, present))
     // Wait until it is deleted: a cloud may have granted rights to that name.
     if (belongsToFormerCluster(cluster, present)) break
   }
-  taken.push(...conflicts)
+  nameConflicts.push(...namesInUse)
   return null
 }
 
 /** The console shares the nodes' account unless that has a role: the bucket knows no ACLs. */
 export async function reconcileConsoleAccount(
   pass: Pass,
-  taken: string[],
+  nameConflicts: string[],
 ): Promise<Account | null> {
   const { cluster } = pass
   const { bucket, template } = cluster.spec
   const hasBucket = (bucket ?? cluster.status?.bucket) !== undefined
   const mayHaveRole = template?.serviceAccount !== undefined || (hasBucket && !bucket?.credentials)
-  if (!mayHaveRole) return reconcileServiceAccount(pass, { taken, refused: taken })
+  if (!mayHaveRole) return reconcileServiceAccount(pass, { nameConflicts, refused: nameConflicts })
   const desired = serviceAccount(cluster, consoleName(cluster))
-  const created = await applyOwn<ServiceAccount>(pass, kinds.serviceAccount, desired, taken)
+  const created = await applyOwn<ServiceAccount>(pass, kinds.serviceAccount, desired, nameConflicts)
   return created && accountOf(created)
 }
 

@@ -2,14 +2,14 @@
 
 import type { MirrorChange } from '@samsa/proto/kafka/mirrors'
 import type { AuditedChange } from '../../protocols/kafka/admin/operation.ts'
-import { inFields } from '../../protocols/kafka/admin/operation.ts'
+import { taggedOperation } from '../../protocols/kafka/admin/operation.ts'
 import { cluster } from '../../protocols/kafka/audit/change.ts'
 import type { Feature } from '../feature.ts'
 import type { MirrorService } from './service.ts'
 
 export const mirrors: Feature<MirrorService> = {
   adminOperations: [
-    inFields(
+    taggedOperation(
       'describeCluster',
       'samsaMirrors',
       'samsaMirrors',
@@ -19,7 +19,7 @@ export const mirrors: Feature<MirrorService> = {
       refusal: (error) => error,
       run: (service) => service.describe(),
     }),
-    inFields(
+    taggedOperation(
       'alterReplicaLogDirs',
       'samsaMirror',
       'samsaMirrors',
@@ -30,7 +30,7 @@ export const mirrors: Feature<MirrorService> = {
       run: (service, request) => service.change(request),
     }),
     // For the mirror of another cluster, which follows this one.
-    inFields(
+    taggedOperation(
       'describeCluster',
       'samsaSource',
       'samsaSource',

@@ -39,7 +39,7 @@ export class MirroredPartition {
   /** Settles when the last append is committed, or has failed or been slow to. */
   #appending: Promise<void> | null = null
   /** The producers of this cluster that had a transaction open when the topic failed back. */
-  #ownOpen: Set<number> | null = null
+  #localOpenProducers: Set<number> | null = null
   #isCompared = false
   #sourceStart = 0
   #sourceEnd = -1
@@ -234,8 +234,8 @@ export class MirroredPartition {
   /** One at a time: behind a write that has failed, the next would leave a gap. */
   #append(records: Buffer): void {
     const ids = () => this.#openProducers().map(({ producerId }) => producerId)
-    this.#ownOpen ??= new Set(ids().filter((id) => id < producerIdMax))
-    continueOwn(records, this.#ownOpen)
+    this.#localOpenProducers ??= new Set(ids().filter((id) => id < producerIdMax))
+    continueOwn(records, this.#localOpenProducers)
     const append = this.leading.appendMirrored(records)
     this.#endOffset = append.lastOffset + 1
     this.#appending = append.written
@@ -245,7 +245,7 @@ export class MirroredPartition {
           this.#endOffset = this.leading.log.logEndOffset
           // It must not make the next fetch skip what was not written.
           this.#sourceStart = 0
-          this.#ownOpen = null
+          this.#localOpenProducers = null
           this.interrupted(error.message)
         },
       )

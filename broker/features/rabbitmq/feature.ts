@@ -1,7 +1,7 @@
 // RabbitMQ's model, with AMQP 0-9-1, STOMP and the management API.
 
 import { queueReplicaTargets } from '@samsa/controller/topology/state'
-import { inFields } from '../../protocols/kafka/admin/operation.ts'
+import { taggedOperation } from '../../protocols/kafka/admin/operation.ts'
 import type { Feature } from '../feature.ts'
 import { rabbitConfig } from './config.ts'
 import { delayedMessages } from './publish/delayed-topic.ts'
@@ -23,7 +23,7 @@ export const rabbitmq: Feature<RabbitService> = {
   ],
   adminOperations: [
     // Each route of the management API checks its own right, and records its own changes.
-    inFields(
+    taggedOperation(
       'describeCluster',
       'samsaManagement',
       'samsaManagement',

@@ -1,7 +1,7 @@
 // The schema registry with Confluent's REST API, and the validation of records.
 
 import { schemasReplicaTargets } from '@samsa/controller/schemas-topic'
-import { inFields } from '../../protocols/kafka/admin/operation.ts'
+import { taggedOperation } from '../../protocols/kafka/admin/operation.ts'
 import type { Feature } from '../feature.ts'
 import type { SchemaService } from './service.ts'
 
@@ -17,7 +17,7 @@ export const schemas: Feature<SchemaService> = {
   ],
   adminOperations: [
     // Each route of the REST API checks its own right, and records its own changes.
-    inFields(
+    taggedOperation(
       'describeCluster',
       'samsaRegistry',
       'samsaRegistry',

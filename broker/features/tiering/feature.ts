@@ -3,7 +3,7 @@
 import type { BucketChange } from '@samsa/proto/kafka/bucket'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { AuditedChange } from '../../protocols/kafka/admin/operation.ts'
-import { inFields } from '../../protocols/kafka/admin/operation.ts'
+import { taggedOperation } from '../../protocols/kafka/admin/operation.ts'
 import { cluster } from '../../protocols/kafka/audit/change.ts'
 import type { Feature } from '../feature.ts'
 import { bucketConfig } from './config.ts'
@@ -14,7 +14,7 @@ const success = { errorCode: errorCodes.NONE, errorMessage: null }
 export const tiering: Feature<TieringService> = {
   config: bucketConfig,
   adminOperations: [
-    inFields(
+    taggedOperation(
       'describeCluster',
       'samsaBucket',
       'samsaBucket',
@@ -24,7 +24,7 @@ export const tiering: Feature<TieringService> = {
       refusal: (error) => error,
       run: async ({ tiering }, { topics }) => ({ ...success, ...(await tiering.report(topics)) }),
     }),
-    inFields(
+    taggedOperation(
       'alterReplicaLogDirs',
       'samsaBucket',
       'samsaBucket',

@@ -115,11 +115,11 @@ export class LogCleaning {
   }
 
   /** Starts a cleaning. It becomes void when the log is truncated, closed or loses segments. */
-  begin(plan: CleanPlan): CleaningUnderWay {
+  begin(plan: CleanPlan): CleaningInProgress {
     const onHalfSwapped = (error: unknown) => {
       this.uncleanable = error instanceof Error ? error : new Error(String(error))
     }
-    return new CleaningUnderWay(
+    return new CleaningInProgress(
       this.#state,
       this.#environment,
       this.#maintenance,
@@ -139,7 +139,7 @@ export class LogCleaning {
   }
 }
 
-export class CleaningUnderWay {
+export class CleaningInProgress {
   readonly #state: LogState
   readonly #environment: LogEnvironment
   readonly #maintenance: CleaningMaintenance

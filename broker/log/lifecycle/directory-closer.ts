@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { replaceFile } from '../../disk/atomic-file.ts'
-import { encodeCleanMark } from '../checkpoint/clean-mark.ts'
+import { encodeCleanShutdownMarker } from '../checkpoint/clean-shutdown.ts'
 import { cleanShutdownFile } from '../file-names.ts'
 import { concurrentLogClosesMax } from '../limits.ts'
 import type { LogDirectoryDescription, StrayLog } from '../log-manager.ts'
@@ -25,7 +25,7 @@ export async function closeDirectory(directory: LogDirectory, brokerEpoch: numbe
     const unrecovered = [...directory.unloaded].flatMap(([name, log]) =>
       log.needsRecovery ? [name] : [],
     )
-    const content = encodeCleanMark({ brokerEpoch, unrecovered })
+    const content = encodeCleanShutdownMarker({ brokerEpoch, unrecovered })
     await replaceFile(directory.disk, join(directory.path, cleanShutdownFile), content, 'durable')
   } catch (error) {
     const fields = { directory: directory.path, error }

@@ -134,7 +134,7 @@ class DiskLogManager implements LogManager {
     this.#moves = new ReplicaMoves({
       ...options,
       fileWork: this.#fileWork,
-      atOnceMax: options.concurrentMovesMax ?? options.logDirs.length,
+      concurrencyMax: options.concurrentMovesMax ?? options.logDirs.length,
       bytesPerSecond: () => options.config().moveBytesPerSecond,
       newUnique,
       removeLater: (path, delayMs) => this.#removeLater(path, delayMs),

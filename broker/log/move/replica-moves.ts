@@ -20,7 +20,7 @@ export interface ReplicaMovesOptions {
   readonly logger: Logger
   /** Limits the file operations of requests. */
   readonly fileWork: LimitedTasks
-  readonly atOnceMax: number
+  readonly concurrencyMax: number
   /** replica.alter.log.dirs.io.max.bytes.per.second */
   readonly bytesPerSecond: () => number
   /** A new unique name: 32 letters and digits, as in Kafka. */
@@ -56,7 +56,7 @@ export class ReplicaMoves {
 
   constructor(options: ReplicaMovesOptions) {
     this.#options = options
-    this.#copying = new LimitedTasks(options.atOnceMax)
+    this.#copying = new LimitedTasks(options.concurrencyMax)
     const isStopping = () => this.#isStopping
     const work: ThrottledWork = {
       get aborted() {

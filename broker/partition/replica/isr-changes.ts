@@ -30,7 +30,7 @@ export interface IsrChange {
 export class IsrChanges {
   readonly #options: IsrChangesOptions
   #queue: IsrChange[] = []
-  #isUnderWay = false
+  #isInProgress = false
 
   constructor(options: IsrChangesOptions) {
     this.#options = options
@@ -38,8 +38,8 @@ export class IsrChanges {
 
   ask(change: IsrChange): void {
     this.#queue.push(change)
-    if (this.#isUnderWay) return
-    this.#isUnderWay = true
+    if (this.#isInProgress) return
+    this.#isInProgress = true
     void this.#run()
   }
 
@@ -47,7 +47,7 @@ export class IsrChanges {
     // Collects the changes that are proposed synchronously.
     await Promise.resolve()
     while (this.#queue.length > 0) await this.#send(this.#queue.splice(0, partitionsPerRequestMax))
-    this.#isUnderWay = false
+    this.#isInProgress = false
   }
 
   async #send(changes: readonly IsrChange[]): Promise<void> {

@@ -65,7 +65,7 @@ export interface ReplicaManagerOptions {
 }
 
 /** Whether this replica is in the ISR, eligible to lead, or last known to have been. */
-function isCountedOn({ isr, elr, lastKnownElr }: PartitionImage, nodeId: BrokerId): boolean {
+function isInSyncOrEligible({ isr, elr, lastKnownElr }: PartitionImage, nodeId: BrokerId): boolean {
   return isr.includes(nodeId) || elr.includes(nodeId) || lastKnownElr.includes(nodeId)
 }
 
@@ -366,7 +366,7 @@ export class ReplicaManager {
     const home = image.directories[image.replicas.indexOf(nodeId)]
     if (home === undefined || isReservedDirectory(home)) return false
     if (logs.onlineDirectoryIds.includes(home) || logs.get(topic, index) !== undefined) return false
-    return !this.#mayBegin || isCountedOn(image, nodeId)
+    return !this.#mayBegin || isInSyncOrEligible(image, nodeId)
   }
 
   /** Tries to give the replica a usable log: out of an offline directory, or by a repair. */

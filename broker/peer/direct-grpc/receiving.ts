@@ -101,14 +101,14 @@ export class MessageSplitter {
     return messageHeaderBytes + size
   }
 
-  get #wantedBytes(): number {
+  get #expectedBytes(): number {
     const hasHeader = this.#gatheredBytes >= messageHeaderBytes
     return hasHeader ? this.#sizeAt(this.#gathered, 0) : messageHeaderBytes
   }
 
   /** Returns the number of bytes taken. Memory grows with what arrives, not with what is announced. */
   #gather(data: Buffer): number {
-    const required = this.#wantedBytes
+    const required = this.#expectedBytes
     const count = Math.min(data.length, required - this.#gatheredBytes)
     const total = this.#gatheredBytes + count
     if (total > this.#gathered.length) {
@@ -119,7 +119,7 @@ export class MessageSplitter {
     }
     data.copy(this.#gathered, this.#gatheredBytes, 0, count)
     this.#gatheredBytes = total
-    if (total === this.#wantedBytes) {
+    if (total === this.#expectedBytes) {
       const message = this.#gathered.subarray(messageHeaderBytes)
       this.#gathered = none
       this.#gatheredBytes = 0

@@ -51,10 +51,10 @@ export class NodeGateway implements Gateway {
   #to(nodeId: number): Connection {
     const known = this.#outgoing.get(nodeId)
     if (known?.isLost === false) return known
-    const made = nodeId === this.#options.nodeId ? this.#toItself() : this.#connect(nodeId)
-    this.#outgoing.set(nodeId, made)
-    if (this.#isClosed) made.lose()
-    return made
+    const created = nodeId === this.#options.nodeId ? this.#toItself() : this.#connect(nodeId)
+    this.#outgoing.set(nodeId, created)
+    if (this.#isClosed) created.lose()
+    return created
   }
 
   #optionsFor(nodeId: number, isOutgoing: boolean): ConnectionOptions {

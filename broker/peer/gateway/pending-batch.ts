@@ -9,13 +9,13 @@ import { serialFields } from '../../log/producer/serials.ts'
 export type AppendResult = 'stored' | 'deleted' | 'full' | 'invalid' | 'failed'
 export type OnAppended = (result: AppendResult) => void
 
-export interface BatchTerms {
+export interface BatchSettings {
   readonly firstSerial: number
   readonly deadlineMs: number
 }
 
 export class PendingBatch {
-  readonly terms: BatchTerms
+  readonly terms: BatchSettings
   readonly waiters: OnAppended[] = []
   /** The builder reads them when it builds. */
   readonly #fields: ReturnType<typeof serialFields> & { producerId?: number }
@@ -24,7 +24,7 @@ export class PendingBatch {
   /** Records can be added until a leader may have some of them. */
   isOpen = true
 
-  constructor(terms: BatchTerms, expectedBytes?: number) {
+  constructor(terms: BatchSettings, expectedBytes?: number) {
     this.terms = terms
     this.#fields = serialFields(terms.firstSerial)
     this.#builder = new BatchBuilder(this.#fields, expectedBytes)

@@ -36,7 +36,7 @@ export class AppendStream {
   /** Results waiting to be sent, and those being sent. */
   #done: Done[] = []
   #sent: Done[] | null = null
-  #underWay = 0
+  #inFlightCount = 0
   #bytes = 0
   #isPaused = false
   #isWaiting = false
@@ -76,7 +76,7 @@ export class AppendStream {
 
   #start(id: number, append: StreamAppendMessage['append']): void {
     const sizeBytes = bytesOf(append) + overheadBytes
-    this.#underWay++
+    this.#inFlightCount++
     this.#bytes += sizeBytes
     this.#budget.take(sizeBytes)
     this.#memory.shortLived(sizeBytes)
@@ -137,14 +137,14 @@ export class AppendStream {
 
   #release(done: readonly Done[]): void {
     for (const { sizeBytes } of done) {
-      this.#underWay--
+      this.#inFlightCount--
       this.#bytes -= sizeBytes
       this.#budget.give(sizeBytes)
     }
   }
 
   #finishIfDone(): void {
-    if (!this.#hasEnded || this.#underWay > 0 || this.#isClosed) return
+    if (!this.#hasEnded || this.#inFlightCount > 0 || this.#isClosed) return
     this.#isClosed = true
     this.#call.end()
   }

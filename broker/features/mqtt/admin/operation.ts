@@ -2,11 +2,11 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { aboutBytesMax } from '@samsa/proto/kafka/mqtt-admin'
-import { inFields } from '../../../protocols/kafka/admin/operation.ts'
+import { taggedOperation } from '../../../protocols/kafka/admin/operation.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { MqttAdmin } from './types.ts'
 
-export const mqttOperation = inFields(
+export const mqttOperation = taggedOperation(
   'describeCluster',
   'samsaMqtt',
   'samsaMqtt',

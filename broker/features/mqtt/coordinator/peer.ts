@@ -6,7 +6,7 @@ import { creditBytes, messageBytes, type Sender, type ToNode } from '../session/
 import { uncommittedBytesMax } from './limits.ts'
 import type { WriteQueue } from './write-queue.ts'
 
-interface Pumped {
+interface FlowControlled {
   pump(): void
 }
 
@@ -16,7 +16,7 @@ export class Peer {
   /** By attachment id. */
   readonly routes = new Map<number, Route>()
   readonly #writes: WriteQueue
-  readonly #stalled = new Set<Pumped>()
+  readonly #stalled = new Set<FlowControlled>()
   #uncommittedBytes = 0
 
   constructor(sender: Sender<ToNode>, incarnationId: string, writes: WriteQueue) {
@@ -30,7 +30,7 @@ export class Peer {
   }
 
   /** If not, it is pumped when there is. */
-  hasRoomFor(pumped: Pumped): boolean {
+  hasRoomFor(pumped: FlowControlled): boolean {
     if (this.#hasRoom) return true
     this.#stalled.add(pumped)
     return false
@@ -63,7 +63,7 @@ export class Route {
   readonly receiveMax: number
   credit = creditBytes
   /** A publish was put off. Later ones must not overtake it: the client will repeat them all. */
-  isPutOff = false
+  isDeferred = false
 
   constructor(peer: Peer, to: Pick<Route, 'id' | 'key' | 'clientId' | 'receiveMax'>) {
     this.peer = peer
@@ -73,7 +73,7 @@ export class Route {
     this.receiveMax = to.receiveMax
   }
 
-  hasRoomFor(pumped: Pumped): boolean {
+  hasRoomFor(pumped: FlowControlled): boolean {
     return this.credit > 0 && this.peer.hasRoomFor(pumped)
   }
 

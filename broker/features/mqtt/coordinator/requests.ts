@@ -107,11 +107,11 @@ function publish(
     else item.waiting.push(answer)
     return
   }
-  if (route?.isPutOff) return answer([])
+  if (route?.isDeferred) return answer([])
   const item = host.outbox.post(message, { clientId, packetId }, entry)
   if (item instanceof MqttError) {
     if (item.reason === reasons.serverBusy && route !== null) {
-      route.isPutOff = true
+      route.isDeferred = true
       route.end(item.reason, item.message)
     }
     return answer([item.reason], item.message)

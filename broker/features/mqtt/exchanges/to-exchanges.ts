@@ -1,5 +1,5 @@
 // Passes stored messages on to the exchanges of their rules, in the order of the calls. Owns the
-// line of those that wait for routes or room. Whoever calls limits the bytes that wait.
+// queue of those that wait for routes or room. Whoever calls limits the bytes that wait.
 
 import type { Logger } from '@samsa/proto/logger'
 import type { Message } from '@samsa/proto/mqtt/message'
@@ -30,7 +30,7 @@ const refused = new MqttError(
 
 export class ToExchanges {
   readonly #options: ToExchangesOptions
-  readonly #line = new Set<Waiting>()
+  readonly #queue = new Set<Waiting>()
   /** Null until the first message is passed on. */
   #model: Model | null = null
   #isRunning = false
@@ -63,25 +63,25 @@ export class ToExchanges {
   pass(message: Message, onDone: Waiting['onDone']): void {
     const rule = this.ruleOf(message.name)
     if (rule === undefined) return onDone(null)
-    this.#line.add({ message, rule, onDone })
+    this.#queue.add({ message, rule, onDone })
     // Rejects only for a bug, which ends the process.
     if (!this.#isRunning) void this.#run()
   }
 
   async #run(): Promise<void> {
     this.#isRunning = true
-    while (this.#line.size > 0) {
+    while (this.#queue.size > 0) {
       const model = await this.#load()
       const isShortOfRoom = () => model?.publisher.hasRoom === false
-      for (const waiting of this.#line) {
+      for (const waiting of this.#queue) {
         if (isShortOfRoom()) break
-        this.#line.delete(waiting)
+        this.#queue.delete(waiting)
         if (model === null) waiting.onDone(refused)
         else this.#publish(model, waiting)
         if (isTurnOver()) break
       }
       if (isShortOfRoom()) await new Promise<void>((done) => model?.publisher.whenRoom(done))
-      else if (this.#line.size > 0) await nextTurn()
+      else if (this.#queue.size > 0) await nextTurn()
     }
     this.#isRunning = false
   }

@@ -36,10 +36,10 @@ export class Traffic {
 
   tick(elapsedMs: number): void {
     const [totals, minutes] = [this.#totals(), elapsedMs / 60_000]
-    for (const [figure, total] of Object.entries(totals)) {
-      const rate = (total - (this.#before[figure] ?? 0)) / minutes
+    for (const [stat, total] of Object.entries(totals)) {
+      const rate = (total - (this.#before[stat] ?? 0)) / minutes
       for (const window of windowsMinutes) {
-        const name = `load/${figure}/${window}min`
+        const name = `load/${stat}/${window}min`
         this.#loads[name] = rate + ((this.#loads[name] ?? 0) - rate) * Math.exp(-minutes / window)
       }
     }
@@ -48,8 +48,8 @@ export class Traffic {
 
   counts(): Counts {
     const counts = { ...this.#loads }
-    for (const [figure, total] of Object.entries(this.#totals())) {
-      counts[figure.replace('publish/', 'publish/messages/')] = total
+    for (const [stat, total] of Object.entries(this.#totals())) {
+      counts[stat.replace('publish/', 'publish/messages/')] = total
     }
     return counts
   }

@@ -5,7 +5,7 @@ import type { BrokerConfig } from '../../../config/broker-config.ts'
 import { nodeDisk } from '../../../disk/node-disk.ts'
 import { reserveBytesMax, reserveFractionMax } from '../../../log/limits.ts'
 import type { LogManager } from '../../../log/log-manager.ts'
-import { descriptorLimit } from '../../../node/descriptor-shares.ts'
+import { descriptorLimit } from '../../../node/descriptor-limits.ts'
 import type { ProcessStats } from './figures.ts'
 
 export async function processStats(

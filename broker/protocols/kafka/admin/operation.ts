@@ -51,7 +51,7 @@ export interface FieldOperation<Service, Request = unknown, Answer = unknown>
 export type AdminOperation<Service> = NamedOperation<Service> | FieldOperation<Service>
 
 /** Gives a row the types of its fields. */
-export function inFields<
+export function taggedOperation<
   Api extends CarrierApi,
   RequestField extends keyof RequestOf<Api> & string,
   ResponseField extends keyof ResponseOf<Api> & string,

@@ -7,11 +7,11 @@ import { errorFields, refusable } from '../../shared/call-controller.ts'
 import type { BrokerServices } from '../../shared/services.ts'
 import { cluster } from '../audit/change.ts'
 import { shownConfig } from '../audit/changes.ts'
-import { inFields } from './operation.ts'
+import { taggedOperation } from './operation.ts'
 
 type Services = Pick<BrokerServices, 'config' | 'controller' | 'replicas'>
 
-export const alterStrayLogs = inFields(
+export const alterStrayLogs = taggedOperation(
   'alterReplicaLogDirs',
   'samsaStrays',
   'samsaStrays',

@@ -5,7 +5,7 @@ import { Carrier, type CarrierOptions } from '@samsa/broker/queues/held/carrier'
 import { expect, it } from 'vitest'
 
 /** The records that wait have 1,000 bytes. `check` returns what the index was asked. */
-function carrier(mayCarry: boolean) {
+function carrier(mayCopyForward: boolean) {
   const log = { onOverdue: null as ((overdue: Overdue) => void) | null }
   const asked: string[] = []
   const feed = {
@@ -17,7 +17,7 @@ function carrier(mayCarry: boolean) {
     },
   }
   const end = new AbortController()
-  const options = { leading: { log }, feed, mayCarry: () => mayCarry }
+  const options = { leading: { log }, feed, mayCopyForward: () => mayCopyForward }
   void new Carrier(options as unknown as CarrierOptions, end.signal)
   const check = async (overdue: Overdue) => {
     log.onOverdue?.(overdue)

@@ -4,9 +4,9 @@ import type { Disk } from '@samsa/broker/disk/disk'
 import { nodeDisk } from '@samsa/broker/disk/node-disk'
 import {
   connectionsPossible,
-  descriptorShares,
+  descriptorLimits,
   logFilesPossible,
-} from '@samsa/broker/node/descriptor-shares'
+} from '@samsa/broker/node/descriptor-limits'
 import { expect, it } from 'vitest'
 
 function systemWith(text: string | null): Disk {
@@ -30,11 +30,11 @@ it.each([
   [limits('unlimited'), Number.POSITIVE_INFINITY, 1_000],
   [null, Number.POSITIVE_INFINITY, 1_000],
 ])('derives the shares from the process limits %j', async (text, connections, logFiles) => {
-  expect(await descriptorShares(systemWith(text))).toEqual({ connections, logFiles })
+  expect(await descriptorLimits(systemWith(text))).toEqual({ connections, logFiles })
 })
 
 it('gives a positive connection limit on this system', async () => {
-  expect((await descriptorShares(nodeDisk)).connections).toBeGreaterThan(0)
+  expect((await descriptorLimits(nodeDisk)).connections).toBeGreaterThan(0)
 })
 
 it.each([

@@ -9,13 +9,13 @@ const limitsPath = '/proc/self/limits'
 /** For other nodes, the controller, the HTTP port, Node itself, and files that are open briefly. */
 const othersReserved = 500
 
-export interface DescriptorShares {
+export interface DescriptorLimits {
   /** Infinity if the system does not report a limit. */
   readonly connections: number
   readonly logFiles: number
 }
 
-export async function descriptorShares(disk: Disk): Promise<DescriptorShares> {
+export async function descriptorLimits(disk: Disk): Promise<DescriptorLimits> {
   const limit = await descriptorLimit(disk)
   const required = openFilesReserved + othersReserved
   // Connections get at least half of the descriptors; the other two shares shrink alike.
@@ -31,12 +31,12 @@ export async function descriptorLimit(disk: Disk): Promise<number> {
 }
 
 /** Logs borrow only half of what is free, so that new connections need not wait for a close. */
-export function logFilesPossible(shares: DescriptorShares, connections: number): number {
+export function logFilesPossible(shares: DescriptorLimits, connections: number): number {
   const free = Number.isFinite(shares.connections) ? shares.connections - connections : 0
   return Math.min(openFilesMax, shares.logFiles + Math.floor(free / 2))
 }
 
 /** Less than the share of connections while logs have not returned what they borrowed. */
-export function connectionsPossible(shares: DescriptorShares, logFiles: number): number {
+export function connectionsPossible(shares: DescriptorLimits, logFiles: number): number {
   return shares.connections - Math.max(0, logFiles - shares.logFiles)
 }
