@@ -3,6 +3,7 @@
 
 import type { ClientQuotas } from '@samsa/broker/access/quota/client-quotas'
 import type { BrokerConfig } from '@samsa/broker/config/broker-config'
+import { catalog } from '@samsa/broker/features/table'
 import { LargeBatches } from '@samsa/broker/partition/decompression-thread/large-batches'
 import { ClientAppends } from '@samsa/broker/partition/io/client-appends'
 import { fetch as fetchHandler } from '@samsa/broker/protocols/kafka/handlers/fetch'
@@ -43,7 +44,11 @@ const fetchBytes = 1_000
 
 /** Only the services that the handlers use; accessing any other fails. */
 function servicesOf(run: BrokerRun): Services {
-  const config: Partial<BrokerConfig> = { fetchMaxBytes: fetchBytes, replicaSelectorClass: '' }
+  const config: Partial<BrokerConfig> = {
+    fetchMaxBytes: fetchBytes,
+    replicaSelectorClass: '',
+    internalTopics: catalog.internalTopics,
+  }
   const metrics: Partial<TrafficMetrics> = { onFetched: () => {} }
   const services: Partial<Services> = {
     nodeId: run.host.brokerId,
