@@ -59,7 +59,8 @@ export default defineConfig({
         setupFiles: ['test/support/fresh-seed.ts', 'test/support/shared-process.ts'],
       }),
       project('isolated', { include: [...mocking, ...smoke] }),
-      project('integration', { include: long }),
+      // Its limits are for hangs: beside the other lanes of CI, a test takes many times as long.
+      project('integration', { include: long, testTimeout: 180_000, hookTimeout: 180_000 }),
       // Runs suites again with encrypted segments; they must pass unchanged.
       project('encryption', {
         env: { SAMSA_TEST_ENCRYPTION: '1' },
