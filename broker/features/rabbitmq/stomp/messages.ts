@@ -61,7 +61,10 @@ export function propertiesOf(headers: Headers): Properties {
   return properties
 }
 
-/** As in RabbitMQ, a header wins over a property, and tables such as x-death are left out. */
+/** Strings, ints and longs. As in RabbitMQ, such a header wins over a property of its name. */
+const winningTypes: ReadonlySet<string> = new Set(['S', 'I', 'l'])
+
+/** Tables and arrays, such as x-death, are left out, as in RabbitMQ. */
 export function headersOf(message: Message): Map<string, string> {
   const { properties } = message
   const headers = new Map([['destination', destinationOf(message)]])
@@ -75,8 +78,8 @@ export function headersOf(message: Message): Map<string, string> {
   if (priority !== undefined) headers.set('priority', String(priority))
   if (timestamp !== undefined) headers.set('timestamp', String(timestamp))
   for (const [name, field] of properties.headers ?? []) {
-    // The broker has checked that property, so a header must not replace it.
-    if (name === 'user-id' && properties.userId !== undefined) continue
+    // The broker has checked the property user-id, so no header may replace it.
+    if (headers.has(name) && (name === 'user-id' || !winningTypes.has(field.type))) continue
     const value = typeof field.value === 'bigint' ? field.value : valueToJson(field)
     if (!reserved.has(name) && typeof value !== 'object') headers.set(name, String(value))
   }

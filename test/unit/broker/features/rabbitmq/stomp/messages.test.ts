@@ -13,3 +13,14 @@ it('prefers a header to a property of its name, as RabbitMQ does, but for the ch
     'user-id': 'property',
   })
 })
+
+it('prefers a property to a header of a type that RabbitMQ leaves out', () => {
+  const half = { type: 'f', value: 0.5 } as const
+  const headers = new Map(['content-type', 'weight'].map((name) => [name, half]))
+  const properties = { contentType: 'property', headers }
+  const message = { exchange: '', routingKey: 'q', properties, body: Buffer.alloc(0) }
+  expect(Object.fromEntries(headersOf(message))).toMatchObject({
+    'content-type': 'property',
+    weight: '0.5',
+  })
+})
