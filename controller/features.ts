@@ -35,18 +35,22 @@ export const streamsVersion = { name: 'streams.version', min: 0, max: 1 } as con
 /** Share groups (KIP-932). */
 export const shareVersion = { name: 'share.version', min: 0, max: 1 } as const
 /**
- * Held records (docs/DELAYS.md): names count per key, and waiting records are carried forward.
- * Nodes without this feature would read such a log wrongly, and lose records.
+ * Held records (docs/guides/delayed-messages.md): names count per key, and waiting records are
+ * carried forward. Nodes without this feature would read such a log wrongly, and lose records.
  */
 export const heldVersion = { name: 'samsa.held.version', min: 0, max: 1 } as const
 
 /**
- * Mirrors (docs/MIRRORS.md). The first one finalizes it: earlier nodes cannot read its records.
- * 2: OAUTHBEARER, failing back, and queues and held records that rest until their promotion.
+ * Mirrors (docs/guides/mirrors.md). The first one finalizes it: earlier nodes cannot read its
+ * records. 2: OAUTHBEARER, failing back, and queues and held records that rest until their
+ * promotion.
  */
 export const mirrorVersion = { name: 'samsa.mirror.version', min: 0, max: 2 } as const
 
-/** The bucket (docs/TIERED.md). Its first use finalizes it, as with mirrors; 2: bucket/level.ts. */
+/**
+ * The bucket (docs/operating/backups.md). Its first use finalizes it, as with mirrors; 2:
+ * bucket/level.ts.
+ */
 export const bucketVersion = { name: 'samsa.bucket.version', min: 0, max: 2 } as const
 
 /**

@@ -153,7 +153,9 @@ export interface DelegationToken {
 /** The `partition` of the removal of a topic. */
 export const wholeTopic = -1
 
-/** A deleted topic, or a replica that was taken from a broker: the permission to delete its logs. */
+/**
+ * A deleted topic, or a replica that was taken from a broker: the permission to delete its logs.
+ */
 export interface Removal {
   readonly topicId: TopicId
   readonly partition: number
@@ -163,7 +165,7 @@ export interface Removal {
   readonly leaderEpoch: number
 }
 
-/** Follows another cluster: see docs/MIRRORS.md. */
+/** Follows another cluster: see docs/guides/mirrors.md. */
 export interface MirrorImage {
   readonly name: string
   /** Bootstrap servers; empty once it is deleted. */

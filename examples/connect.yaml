@@ -1,4 +1,5 @@
-# Apache's Kafka Connect on a cluster with TLS, passwords and ACLs: see docs/CONNECT.md.
+# Apache's Kafka Connect on a cluster with TLS, passwords and ACLs: see
+# docs/guides/kafka-connect.md.
 apiVersion: samsa.io/v1
 kind: KafkaCluster
 metadata:
@@ -78,7 +79,8 @@ spec:
     # For exactly.once.source.support.
     - resource: { type: transactionalId, name: connect-, patternType: prefix }
       operations: [Write]
-    # For the connectors: a source writes its topics, and a sink reads them as the group connect-NAME.
+    # For the connectors: a source writes its topics, and a sink reads them as the group
+    # connect-NAME.
     - resource: { type: topic, name: lines }
       operations: [Read, Write]
     - resource: { type: group, name: connect-lines-out }

@@ -1,6 +1,6 @@
 // Lists and cancels held records: those that a topic with delivery.target or queue.enable has yet
-// to deliver, because they are delayed or wait for a commit (docs/DELAYS.md). The partitions'
-// leaders report them. Only Samsa has such topics.
+// to deliver, because they are delayed or wait for a commit (docs/guides/delayed-messages.md). The
+// partitions' leaders report them. Only Samsa has such topics.
 
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { ClientError } from './client-error.ts'

@@ -1,4 +1,4 @@
-// Sessions, retained messages and rules of MQTT (docs/MQTT.md). Only Samsa has them.
+// Sessions, retained messages and rules of MQTT (docs/guides/mqtt.md). Only Samsa has them.
 
 import {
   aboutBytesMax,

@@ -1,5 +1,5 @@
-// The queues of RabbitMQ's clients (docs/RABBITMQ.md). Only Samsa has them: its brokers take the
-// requests of the management API in a tagged field, with the rights of this client.
+// The queues of RabbitMQ's clients (docs/guides/rabbitmq.md). Only Samsa has them: its brokers take
+// the requests of the management API in a tagged field, with the rights of this client.
 
 import type {
   BindingInfo,

@@ -13,7 +13,7 @@ import { earliestTimestamp, latestTimestamp } from './offsets.ts'
 import { planRedrive } from './redrive.ts'
 import type { ShareOffset } from './share-groups.ts'
 
-/** See docs/QUEUES.md. */
+/** See docs/guides/work-queues.md. */
 export interface Backlog {
   readonly ready: number
   readonly locked: number

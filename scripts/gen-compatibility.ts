@@ -95,7 +95,7 @@ A proxy that filters requests by their API must therefore not take DescribeClust
 ## Beyond the APIs
 
 - **Records** have format 2 (magic 2) only, as in Kafka 4.
-- **Tiered storage** is built in, with [a few differences](TIERED.md#tiered-topics).
+- **Tiered storage** is built in, with [a few differences](operating/backups.md#tiered-topics).
 - **Coordinators** keep at most 50,000 groups per partition of \`__consumer_offsets\`, and 100,000
   transactional ids per partition of \`__transaction_state\`. More get POLICY_VIOLATION.
 - **Client listeners** are PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, with PLAIN, SCRAM-SHA-256,

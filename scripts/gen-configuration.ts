@@ -21,7 +21,8 @@ export function configurationPage(): string {
 
 Names and meaning are Kafka's; what starts with \`samsa.\` is our own. So are the four timeouts of
 heartbeats and elections: the table has those in use, DescribeConfigs has Kafka's. A key that no
-table has stops the start and names the nearest one, unless it is [passed over](MIGRATING.md#files).
+table has stops the start and names the nearest one, unless it is
+[passed over](guides/migrate-from-kafka.md#files).
 Changes at run time go by \`samsa config set\`, or by any tool of Kafka.
 
 ## Broker
@@ -95,7 +96,9 @@ export function defaultsOfTopics(): Map<string, string | null> {
   return new Map(Object.entries(topicServerDefaults).map(([key, broker]) => [broker, inUse(key)]))
 }
 
-/** Timeouts for which the tables have Kafka's default, and a node of a cluster uses a shorter one. */
+/**
+ * Timeouts for which the tables have Kafka's default, and a node of a cluster uses a shorter one.
+ */
 function ownTimeouts(): Map<string, number> {
   const text =
     'node.id=1\nprocess.roles=broker\nlog.dirs=data\ncontroller.quorum.voters=2@localhost:1'

@@ -26,6 +26,6 @@ export function versionedFiles(): { readonly path: string; readonly text: string
     withVersion('package-lock.json', inPackages),
     withVersion('charts/samsa/Chart.yaml', inChart),
     withVersion('README.md', inPages),
-    withVersion('docs/START.md', inPages),
+    withVersion('docs/start/kubernetes.md', inPages),
   ]
 }

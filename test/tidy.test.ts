@@ -1,5 +1,5 @@
-// Checks every file against the rules of docs/STYLE.md for files, lines, headers and imports.
-// Exceptions are listed in support/tidy/exceptions.ts.
+// Checks every file against the rules of docs/internals/style.md for files, lines, headers and
+// imports. Exceptions are listed in support/tidy/exceptions.ts.
 
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -296,8 +296,8 @@ describe('docs and generated files', () => {
     expect(page.match(/^\| \d+ \|/gm)).toHaveLength(16)
   })
 
-  it('DEPENDENCIES.md lists every runtime dependency with its version', () => {
-    const page = readText('docs/DEPENDENCIES.md')
+  it('internals/dependencies.md lists every runtime dependency with its version', () => {
+    const page = readText('docs/internals/dependencies.md')
     const missing = Object.entries(dependencies()).filter(
       ([name, version]) => !page.includes(`| ${name} | ${version} |`),
     )

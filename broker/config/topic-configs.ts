@@ -69,7 +69,7 @@ export interface QueueConfig {
 /**
  * delivery.questions.*. A half message is stored, but not delivered until its producer commits it.
  * While it is undecided, the broker asks for the outcome by writing a copy, a "question", to
- * `topic`. See docs/DELAYS.md.
+ * `topic`. See docs/guides/delayed-messages.md.
  */
 export interface DeliveryQuestions {
   readonly firstMs: number
@@ -116,7 +116,7 @@ export interface TopicConfig {
   readonly minCompactionLagMs: number
   readonly minInsyncReplicas: number
   readonly preallocate: boolean
-  /** queue.* and message.ttl.ms; see docs/QUEUES.md. */
+  /** queue.* and message.ttl.ms; see docs/guides/work-queues.md. */
   readonly queue: QueueConfig
   /** -1: no limit. */
   readonly retentionBytes: number

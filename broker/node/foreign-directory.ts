@@ -17,12 +17,14 @@ import {
 
 const wayOn =
   'Nothing was changed. Give Samsa an empty directory, which needs no formatting; to bring ' +
-  'records along, use samsa import or samsa mirror (docs/MIGRATING.md)'
+  'records along, use samsa import or samsa mirror (docs/guides/migrate-from-kafka.md)'
 
 /** Java's `Properties.store` writes the date as a comment. */
 const javaDate = /^#\w{3} \w{3} \d\d \d\d:\d\d:\d\d /m
 
-/** Rejects with a ForeignDirectoryError. A missing or unreadable directory is left to its opener. */
+/**
+ * Rejects with a ForeignDirectoryError. A missing or unreadable directory is left to its opener.
+ */
 export async function refuseForeignDirectory(path: string): Promise<void> {
   const sign = await signOfKafka(path).catch((error: unknown) => {
     if (isSystemError(error)) return null

@@ -160,7 +160,10 @@ const declared = {
     },
     onError: status.INTERNAL,
   }),
-  /** How many records wait under a name (docs/DELAYS.md). The broker must lead all partitions. */
+  /**
+   * How many records wait under a name (docs/guides/delayed-messages.md). The broker must lead all
+   * partitions.
+   */
   countNamedRecords: unary(HeldLeaders.countNamed, {
     timeoutMs: 5_000,
     request: asIs<Partitions>(),
@@ -220,7 +223,9 @@ export type CallName = keyof Declared
 export type RequestOf<Name extends CallName> = Parameters<Declared[Name]['call']>[1]
 export type ResponseOf<Name extends CallName> = Awaited<ReturnType<Declared[Name]['call']>>
 
-/** Served and called by BrokerCalls. Typed so that a row keeps its types where its name is generic. */
+/**
+ * Served and called by BrokerCalls. Typed so that a row keeps its types where its name is generic.
+ */
 export const unaryCalls: {
   readonly [Name in CallName]: UnaryCall<RequestOf<Name>, ResponseOf<Name>>
 } = declared

@@ -1,6 +1,6 @@
 // Wires the topics that hold records for later delivery (those with delivery.target or
-// queue.enable; docs/DELAYS.md) to the replicas of a broker, the partitions that their records go
-// to, and the other brokers.
+// queue.enable; docs/guides/delayed-messages.md) to the replicas of a broker, the partitions that
+// their records go to, and the other brokers.
 
 import { hasHeldVersion } from '@samsa/controller/features'
 import type { Logger } from '@samsa/proto/logger'

@@ -29,7 +29,7 @@ crds:
   # Keeps the CRDs on uninstall. Deleting them would delete all KafkaClusters.
   keep: true
   # Installs admission policies with the CRDs, which refuse older CRDs and operators before 0.3.0
-  # (docs/UPGRADES.md). They stay on uninstall.
+  # (docs/kubernetes/upgrading.md). They stay on uninstall.
   guard: true
 
 # The DNS domain of Kubernetes, for the full names of Services in certificates.

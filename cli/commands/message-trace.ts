@@ -1,6 +1,6 @@
 // `samsa message trace`: shows a record's history: when it was written, held for later delivery
-// (docs/DELAYS.md), cancelled or delivered, and how share groups processed it, as far as its topic
-// is traced (queue.trace.sample).
+// (docs/guides/delayed-messages.md), cancelled or delivered, and how share groups processed it, as
+// far as its topic is traced (queue.trace.sample).
 
 import { readRecord } from '@samsa/kafka-client/record-pages'
 import { type TracedEvent, traceOf } from '@samsa/kafka-client/traces'

@@ -1,4 +1,5 @@
-# A whole shop in one folder: see docs/GITOPS.md, which also has the Secrets that it needs.
+# A whole shop in one folder: see docs/kubernetes/gitops.md, which also has the Secrets that it
+# needs.
 apiVersion: samsa.io/v1
 kind: KafkaCluster
 metadata:

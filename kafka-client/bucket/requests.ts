@@ -1,5 +1,5 @@
-// Asks the brokers about the bucket (docs/TIERED.md). Apache Kafka and older releases ignore the
-// question, and so look like brokers without one.
+// Asks the brokers about the bucket (docs/operating/backups.md). Apache Kafka and older releases
+// ignore the question, and so look like brokers without one.
 
 import type { BucketAnswer, BucketChange } from '@samsa/proto/kafka/bucket'
 import { systemTimers } from '@samsa/proto/timers'

@@ -1,5 +1,6 @@
-// Joins the brokers' reports to the state of the bucket and of the backup (docs/TIERED.md). What no
-// broker has reported is not known, and is never taken for well. Pure.
+// Joins the brokers' reports to the state of the bucket and of the backup
+// (docs/operating/backups.md). What no broker has reported is not known, and is never taken for
+// well. Pure.
 
 import type { BucketAnswer, BucketPartition } from '@samsa/proto/kafka/bucket'
 import { counted } from '../counted.ts'

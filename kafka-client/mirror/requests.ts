@@ -1,4 +1,4 @@
-// Creates, describes and changes mirrors (docs/MIRRORS.md). Only Samsa has them.
+// Creates, describes and changes mirrors (docs/guides/mirrors.md). Only Samsa has them.
 
 import type { MirrorChangeInit, MirrorsAnswer } from '@samsa/proto/kafka/mirrors'
 import { ClientError } from '../client-error.ts'

@@ -1,5 +1,5 @@
-// Samsa's own tagged fields for the bucket (docs/TIERED.md). DescribeCluster reports what one
-// broker knows, and AlterReplicaLogDirs asks it to act, as for mirrors.
+// Samsa's own tagged fields for the bucket (docs/operating/backups.md). DescribeCluster reports
+// what one broker knows, and AlterReplicaLogDirs asks it to act, as for mirrors.
 
 import {
   array,

@@ -1,7 +1,7 @@
 // DescribeProducers (key 61): the producers that a partition's leader remembers. KIP-664. Samsa's
 // own tagged fields, which other implementations skip, also list the partition's held records:
-// those stored but not yet delivered, such as delayed ones (docs/DELAYS.md). They are here because
-// this is the request by which clients ask a leader about its partition.
+// those stored but not yet delivered, such as delayed ones (docs/guides/delayed-messages.md). They
+// are here because this is the request by which clients ask a leader about its partition.
 
 import { message } from '../wire/message.ts'
 import {

@@ -1,4 +1,4 @@
-// Samsa's own tagged fields for mirrors (docs/MIRRORS.md). DescribeCluster reports them, and
+// Samsa's own tagged fields for mirrors (docs/guides/mirrors.md). DescribeCluster reports them, and
 // AlterReplicaLogDirs changes them: it goes to a single broker, and needs ALTER on the cluster.
 
 import { type Decoded, message } from '../wire/message.ts'
@@ -156,7 +156,9 @@ const mirrorReport = {
   }),
   /** Ids of the source, and of the clusters whose rights that follows, also through others. */
   rightsFrom: tagged(0, array(string)),
-  /** For a failing back: the settings that the source lacks, and the logs that this broker leads. */
+  /**
+   * For a failing back: the settings that the source lacks, and the logs that this broker leads.
+   */
   onlyHere: tagged(1, array(errorText)),
   tails: tagged(2, array(tail)),
 }
@@ -188,7 +190,9 @@ export const mirrorSourceAnswer = {
   internalTopics: field(array(string)),
   /** What it has that no mirror brings, in words. */
   staying: field(array(errorText)),
-  /** One for each user. They tell neither names nor keys (broker/features/mirrors/source-users.ts). */
+  /**
+   * One for each user. They tell neither names nor keys (broker/features/mirrors/source-users.ts).
+   */
   passwordMarks: field(array(string)),
 }
 export type MirrorSourceAnswer = Infer<typeof mirrorSourceAnswer>

@@ -1,8 +1,8 @@
 // The headers of delayed records: the delivery time, the id by which a record can be replaced or
 // cancelled until then, and the commit or rollback of half messages, which are held (stored but not
-// delivered) until their producer decides. See docs/DELAYS.md. Reads stored records, whose
-// meaning must never change; queue-headers.ts gives produced ones that form. Of several headers
-// with one name the last counts, as with Kafka's lastHeader.
+// delivered) until their producer decides. See docs/guides/delayed-messages.md. Reads stored
+// records, whose meaning must never change; queue-headers.ts gives produced ones that form. Of
+// several headers with one name the last counts, as with Kafka's lastHeader.
 
 import { RecordError } from './record-error.ts'
 import type { Timestamp } from './timestamp.ts'

@@ -1,4 +1,4 @@
-// Samsa's own broker configs for the bucket, backups and restores (docs/TIERED.md).
+// Samsa's own broker configs for the bucket, backups and restores (docs/operating/backups.md).
 
 import { atLeast, listOf, oneOf } from '../../config/checks.ts'
 import {

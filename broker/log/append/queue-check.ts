@@ -1,6 +1,6 @@
 // Checks the queue headers of a valid batch for a topic with queue.enable or delivery.target
-// (docs/DELAYS.md), and rewrites the batch if they are not in their plain form. A refusal names the
-// records and the reasons (KIP-467).
+// (docs/guides/delayed-messages.md), and rewrites the batch if they are not in their plain form. A
+// refusal names the records and the reasons (KIP-467).
 
 import {
   baseSequence,

@@ -1,7 +1,7 @@
 // Hides held records from consumers: delayed records, records that cancel one, half messages (which
 // wait for their producer's commit or rollback), and the records that decide those. On a topic with
 // queue.enable they stay where they were written, and held/ appends the messages again when they
-// are due. See docs/DELAYS.md.
+// are due. See docs/guides/delayed-messages.md.
 
 import {
   batchField,

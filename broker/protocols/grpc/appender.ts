@@ -55,7 +55,10 @@ export class Appender {
     return { baseOffset, logAppendTimeMs, logStartOffset }
   }
 
-  /** Appends the record that cancels a delayed one by its delay id (docs/DELAYS.md). */
+  /**
+   * Appends the record that cancels a delayed one by its delay id
+   * (docs/guides/delayed-messages.md).
+   */
   async cancel(request: CancelRequest): Promise<void> {
     const { topicId, partition, delayId, timeoutMs } = request
     const { topic } = ledPartition(this.#services, request)

@@ -15,7 +15,7 @@ export interface DueQuery {
   readonly nowMs: number
   /**
    * Selects, instead of records to deliver, the half messages whose producers are due to be asked
-   * for a commit or rollback (docs/DELAYS.md).
+   * for a commit or rollback (docs/guides/delayed-messages.md).
    */
   readonly isQuestion: boolean
   readonly partitionCount: number

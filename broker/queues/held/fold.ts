@@ -1,7 +1,8 @@
 // Applies the batches of a hold log (held-topics.ts) to its index of undelivered records
 // (hold-index.ts): new records, replacements and cancels by name (x-delay-id), half messages
-// (docs/DELAYS.md), transactions, the journal of deliveries (journal.ts), and records that were
-// carried forward (carried.ts). The same log and options always give the same index.
+// (docs/guides/delayed-messages.md), transactions, the journal of deliveries (journal.ts), and
+// records that were carried forward (carried.ts). The same log and options always give the same
+// index.
 
 import {
   baseOffset,

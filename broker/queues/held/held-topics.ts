@@ -1,6 +1,7 @@
 // The hold logs of a node. A hold log is a partition in which records wait until they are due, and
 // are then appended to a target: the topic named by delivery.target or, with queue.enable, the same
-// partition (docs/DELAYS.md). Follows the metadata, and owns a HoldReplica for each local replica.
+// partition (docs/guides/delayed-messages.md). Follows the metadata, and owns a HoldReplica for
+// each local replica.
 
 import {
   configKey,

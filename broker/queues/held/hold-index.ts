@@ -1,8 +1,9 @@
 // The records that a hold log (held-topics.ts) still has to deliver, by due time, offset and name.
 // They include half messages, which wait for their producer's commit or rollback; a question asks
-// the producer for that decision (docs/DELAYS.md). An SQLite table derived from the log, so that
-// millions of records need little memory and a restart reads only new batches. Owns the tables
-// (index-tables.ts); fold.ts decides on their changes. Runs in the thread of held-thread/.
+// the producer for that decision (docs/guides/delayed-messages.md). An SQLite table derived from
+// the log, so that millions of records need little memory and a restart reads only new batches.
+// Owns the tables (index-tables.ts); fold.ts decides on their changes. Runs in the thread of
+// held-thread/.
 
 import type { Waiting } from './carried.ts'
 import { type DueQuery, type DueRecord, DueSearch } from './due-search.ts'
@@ -65,7 +66,9 @@ export class HoldIndex {
     return this.#pending
   }
 
-  /** Records that were cancelled, replaced or rolled back since the log's replica opened the index. */
+  /**
+   * Records that were cancelled, replaced or rolled back since the log's replica opened the index.
+   */
   get cancelled(): number {
     return this.#cancelled
   }

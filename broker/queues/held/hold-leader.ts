@@ -37,7 +37,7 @@ export interface HoldLeaderOptions extends CarrierOptions {
 export interface Destination {
   /**
    * The topic is delivery.questions.topic, where producers are asked to commit or roll back their
-   * half messages (docs/DELAYS.md).
+   * half messages (docs/guides/delayed-messages.md).
    */
   readonly isQuestion: boolean
   readonly topic: TopicImage

@@ -1,7 +1,7 @@
 // The journal of a hold log (held-topics.ts): control records in the log itself, which clients skip
-// (except kafka-go, see docs/DELAYS.md). An entry says which records the leader will deliver, and
-// with which producer id; it is committed before they are sent. So the next leader sends the same
-// batch again, and the target detects duplicates.
+// (except kafka-go, see docs/guides/delayed-messages.md). An entry says which records the leader
+// will deliver, and with which producer id; it is committed before they are sent. So the next
+// leader sends the same batch again, and the target detects duplicates.
 
 import { decodeVersioned, encodeVersioned } from '@samsa/proto/kafka/versioned'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
@@ -18,7 +18,7 @@ export interface Part {
   readonly partition: number
   /**
    * The records are half messages, sent to ask their producers for a commit or rollback
-   * (docs/DELAYS.md); the messages keep waiting.
+   * (docs/guides/delayed-messages.md); the messages keep waiting.
    */
   readonly isQuestion: boolean
   readonly producerId: number

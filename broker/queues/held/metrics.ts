@@ -1,6 +1,6 @@
 // Metrics of held records: those that wait for delivery in topics with delivery.target or
-// queue.enable (docs/DELAYS.md), for the partitions that this broker leads. Stateless; read when
-// they are scraped.
+// queue.enable (docs/guides/delayed-messages.md), for the partitions that this broker leads.
+// Stateless; read when they are scraped.
 
 import { Gauge, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import type { HeldTopics } from './held-topics.ts'

@@ -1,5 +1,5 @@
 // Asks the leaders of a topic's partitions how many records wait there under a name
-// (docs/DELAYS.md), and answers for those that are led here.
+// (docs/guides/delayed-messages.md), and answers for those that are led here.
 
 import type { TopicImage } from '@samsa/controller/image'
 import type { BrokerCalls } from '../../peer/broker-calls.ts'

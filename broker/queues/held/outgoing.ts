@@ -187,8 +187,9 @@ function copyOf(bytes: Buffer | null): Buffer | null {
 }
 
 /**
- * A question asks a producer to commit or roll back its half message (docs/DELAYS.md). It is a copy
- * of the message, so that the producer can identify it.
+ * A question asks a producer to commit or roll back its half message
+ * (docs/guides/delayed-messages.md). It is a copy of the message, so that the producer can identify
+ * it.
  */
 function questionHeaders(original: readonly RecordHeader[], { index }: Origin): RecordHeader[] {
   const headers = original.map(({ key, value }) => {

@@ -1,7 +1,7 @@
 // Trace events of sampled records, and the sampling rule. Pure. Each record of the topic
 // __message_trace has an event as JSON; its key is the traced record's topic, partition and offset.
 // A held record is one that the broker delivers later: a delayed record, or a half message, which
-// waits for its producer to commit or roll it back (docs/DELAYS.md).
+// waits for its producer to commit or roll it back (docs/guides/delayed-messages.md).
 
 export type TraceStage =
   /** The record waits for its time or, as a half message, for a decision. */
@@ -58,7 +58,9 @@ export function traceKey({
   return `${topic}:${partition}:${offset}`
 }
 
-/** Samples the fraction `sampleRate` (0 to 1) of offsets, evenly spread and the same on every node. */
+/**
+ * Samples the fraction `sampleRate` (0 to 1) of offsets, evenly spread and the same on every node.
+ */
 export function isSampled(offset: number, sampleRate: number): boolean {
   let hash = Math.imul(offset % 2 ** 32, 0x9e37_79b1)
   hash = Math.imul(hash ^ (hash >>> 15), 0x85eb_ca77)

@@ -42,7 +42,7 @@ spec:
       message: >-
         Samsa's definitions stay, because older ones would cut fields out of the stored resources.
         An older operator works with them: install its chart with crds.install=false
-        (docs/UPGRADES.md)
+        (docs/kubernetes/upgrading.md)
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -72,7 +72,7 @@ spec:
     - expression: variables.areEarly[0] || !variables.areEarly[1]
       message: >-
         Samsa's operators before 0.3.0 remove adopted retention and rights, and take every listener
-        for Kafka's. To go back all the same, follow docs/UPGRADES.md
+        for Kafka's. To go back all the same, follow docs/kubernetes/upgrading.md
 {{- range list "samsa-definitions-stay" "samsa-operator-stays" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

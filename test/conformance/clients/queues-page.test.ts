@@ -1,5 +1,6 @@
-// Runs the commands and programs of docs/QUEUES.md as written, except for addresses, names and a
-// one-hour delay shortened to seconds. Always against Samsa: Kafka has no delayed delivery.
+// Runs the commands and programs of docs/guides/work-queues.md as written, except for addresses,
+// names and a one-hour delay shortened to seconds. Always against Samsa: Kafka has no delayed
+// delivery.
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,7 +20,7 @@ import {
 } from '../../support/conformance/target.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
 
-const page = readFileSync(join(repositoryDir, 'docs/QUEUES.md'), 'utf8')
+const page = readFileSync(join(repositoryDir, 'docs/guides/work-queues.md'), 'utf8')
 const languages = {
   python: { file: 'page.py', command: (file: string) => [pythonPath, file] },
   java: { file: 'Page.java', command: (file: string) => ['java', ...javaArguments(file, [])] },
@@ -46,7 +47,7 @@ function changed(program: string, part: RegExp, line: string): string {
 
 const accepting = /ACCEPT\)|acknowledge\(\)|AckAccept/
 
-conformanceSuite('docs/QUEUES.md', ['python', 'java', 'go'], () => {
+conformanceSuite('docs/guides/work-queues.md', ['python', 'java', 'go'], () => {
   let cluster: Cluster
   let dir: string
 

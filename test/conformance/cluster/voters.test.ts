@@ -55,7 +55,9 @@ conformanceSuite('voters of the controller quorum under load', [], () => {
       .toEqual(ids)
   }
 
-  /** Follows docs/OPERATIONS.md: the disk is lost, and the node returns with an empty one. */
+  /**
+   * Follows docs/operating/cluster.md: the disk is lost, and the node returns with an empty one.
+   */
   const replace = async (node: ClusterNode) => {
     const { admin } = load.bed
     if (targetKind() === 'kafka') await admin.removeVoter(node)

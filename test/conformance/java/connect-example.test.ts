@@ -1,6 +1,6 @@
-// examples/connect.yaml and the connectors of docs/CONNECT.md: Kafka's worker runs with the example's
-// configuration and the files that its pod would mount, against a real node on which the operator
-// has made the example's topics, user and ACLs.
+// examples/connect.yaml and the connectors of docs/guides/kafka-connect.md: Kafka's worker runs
+// with the example's configuration and the files that its pod would mount, against a real node on
+// which the operator has made the example's topics, user and ACLs.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -32,7 +32,9 @@ const fileOf = (path: string) => readFileSync(new URL(`../../../${path}`, import
 const example = loadAll(fileOf('examples/connect.yaml').replaceAll('shop', 'c')) as Manifest[]
 const ofKind = (...kinds: string[]) => example.filter(({ kind }) => kinds.includes(kind))
 const connectors = [
-  ...fileOf('docs/CONNECT.md').matchAll(/connectors\/([\w-]+)\/config \\\n +-d '(.*)'/g),
+  ...fileOf('docs/guides/kafka-connect.md').matchAll(
+    /connectors\/([\w-]+)\/config \\\n +-d '(.*)'/g,
+  ),
 ]
 
 async function startCluster() {

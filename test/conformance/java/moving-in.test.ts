@@ -219,7 +219,7 @@ conformanceSuite('moving in from Apache Kafka', ['java', 'streams'], () => {
         'kafka-data': kafka.dataDir,
       }
       const fromPage = (pattern: RegExp) =>
-        samsaOutput(samsa.bootstrap, pageCommand('MIRRORS.md', pattern, values))
+        samsaOutput(samsa.bootstrap, pageCommand('guides/mirrors.md', pattern, values))
       expect(await fromPage(/create/)).toMatch(/payments +3/)
       await fromPage(/create.*--execute/)
       for (const node of [samsa.node(1), samsa.node(2)]) {
@@ -255,7 +255,7 @@ conformanceSuite('moving in from Apache Kafka', ['java', 'streams'], () => {
       const importOf = (id: number, pattern: RegExp) => {
         const config = join(samsa.node(id).dir, 'server.properties')
         const values = { '/var/lib/kafka': kafka.node(id).dataDir, 'server.properties': config }
-        return runSamsa(pageCommand('MIGRATING.md', pattern, values))
+        return runSamsa(pageCommand('guides/migrate-from-kafka.md', pattern, values))
       }
       expect((await importOf(1, /import/)).stderr).toContain('Kafka is running')
       // The founder's copy of the metadata lacks this topic.

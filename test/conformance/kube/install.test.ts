@@ -1,5 +1,5 @@
-// Follows docs/START.md from nothing to a topic in the console, with the commands of the page, for
-// each way to bring an image to the nodes.
+// Follows docs/start/kubernetes.md from nothing to a topic in the console, with the commands of the
+// page, for each way to bring an image to the nodes.
 
 import {
   chmodSync,
@@ -31,7 +31,7 @@ const registryHost = process.env['SAMSA_KUBE_IP'] === 'ipv6' ? 'fd89::1' : '10.8
 
 let registry: Registry
 
-const page = codeBlocksOf('docs/START.md').filter(({ language }) => language === 'sh')
+const page = codeBlocksOf('docs/start/kubernetes.md').filter(({ language }) => language === 'sh')
 
 /** The page's command block that starts with `beginning`. */
 function commands(beginning: string): string {
@@ -69,7 +69,9 @@ afterAll(async () => {
 async function topicsInConsole(): Promise<unknown> {
   const [printPassword = '', forward = ''] = commands('kubectl get secret alice').split('\n')
   const password = await walk(printPassword)
-  const url = /http:[\d./:]+\d/.exec(readFileSync(join(root, 'docs/START.md'), 'utf8'))?.[0]
+  const url = /http:[\d./:]+\d/.exec(
+    readFileSync(join(root, 'docs/start/kubernetes.md'), 'utf8'),
+  )?.[0]
   const [program = '', ...args] = forward.split(' ')
   const forwarding = start(program, args)
   try {
@@ -88,7 +90,7 @@ async function topicsInConsole(): Promise<unknown> {
   }
 }
 
-describe('docs/START.md leads from nothing to the first record', () => {
+describe('docs/start/kubernetes.md leads from nothing to the first record', () => {
   const ways = {
     kind: 'kind load',
     k3s: 'docker save',

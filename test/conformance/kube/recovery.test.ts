@@ -27,7 +27,7 @@ async function loseAndRecover(count: number): Promise<void> {
     'the status to name the way back',
     180_000,
   )
-  await plugIn(pageCommand('RECOVERY.md', /^kubectl/, { shop: cluster.name }))
+  await plugIn(pageCommand('operating/recovery.md', /^kubectl/, { shop: cluster.name }))
   const { status, metadata } = await cluster.ready(400_000)
   expect(status?.clusterId).toBe(clusterId)
   expect(status?.voters).toHaveLength(3)

@@ -66,38 +66,42 @@ conformanceSuite('mosquitto_pub and mosquitto_sub', ['mosquitto'], () => {
 })
 
 conformanceSuite('a bridge of Mosquitto', ['mosquitto'], () => {
-  it.runIf(!targetIsMosquitto())('works with the rights that MIGRATING.md names', async () => {
-    const configs = { ...accessConfigs, 'super.users': 'User:ANONYMOUS' }
-    const cluster = await startMqttCluster({ configs })
-    onTestFinished(() => cluster.close())
-    const allow = (right: string) => samsaAt(cluster, `acl add --principal User:* --mqtt ${right}`)
-    await allow('home/# --operation All')
-    await allow('$SYS/broker/connection/%c/state --operation Write')
-    const hub = asBroker(cluster)
-    await new Scene(hub, 4).play(async (atHub) => {
-      const state = await atHub.subscriber('$SYS/broker/connection/+/state')
-      const up = await atHub.subscriber('home/up')
-      await atHub.publish('home/down', 'on', { retain: true })
-      const lines = [
-        'connection hub',
-        `address ${host}:${hub.ports[0]}`,
-        `remote_username ${user.username}`,
-        `remote_password ${user.password}`,
-        'topic home/# both 1',
-      ]
-      const edge = await startMosquitto({ hasRights: false, lines })
-      onTestFinished(() => edge.close())
-      expect(String((await state.next('publish')).payload)).toBe('1')
-      await new Scene(edge, 4).play(async (atEdge) => {
-        const down = await atEdge.subscriber('home/down')
-        expect(String((await down.next('publish')).payload)).toBe('on')
-        await atEdge.publish('home/up', '21.5')
-        expect(String((await up.next('publish')).payload)).toBe('21.5')
+  it.runIf(!targetIsMosquitto())(
+    'works with the rights that guides/migrate-from-kafka.md names',
+    async () => {
+      const configs = { ...accessConfigs, 'super.users': 'User:ANONYMOUS' }
+      const cluster = await startMqttCluster({ configs })
+      onTestFinished(() => cluster.close())
+      const allow = (right: string) =>
+        samsaAt(cluster, `acl add --principal User:* --mqtt ${right}`)
+      await allow('home/# --operation All')
+      await allow('$SYS/broker/connection/%c/state --operation Write')
+      const hub = asBroker(cluster)
+      await new Scene(hub, 4).play(async (atHub) => {
+        const state = await atHub.subscriber('$SYS/broker/connection/+/state')
+        const up = await atHub.subscriber('home/up')
+        await atHub.publish('home/down', 'on', { retain: true })
+        const lines = [
+          'connection hub',
+          `address ${host}:${hub.ports[0]}`,
+          `remote_username ${user.username}`,
+          `remote_password ${user.password}`,
+          'topic home/# both 1',
+        ]
+        const edge = await startMosquitto({ hasRights: false, lines })
+        onTestFinished(() => edge.close())
+        expect(String((await state.next('publish')).payload)).toBe('1')
+        await new Scene(edge, 4).play(async (atEdge) => {
+          const down = await atEdge.subscriber('home/down')
+          expect(String((await down.next('publish')).payload)).toBe('on')
+          await atEdge.publish('home/up', '21.5')
+          expect(String((await up.next('publish')).payload)).toBe('21.5')
+        })
+        await edge.close()
+        expect(String((await state.next('publish')).payload)).toBe('0')
       })
-      await edge.close()
-      expect(String((await state.next('publish')).payload)).toBe('0')
-    })
-  })
+    },
+  )
 })
 
 const echo = (url: string) => `(async () => {

@@ -1,6 +1,6 @@
-// The features of queues in combination, on a real node, against a model of what QUEUES.md and
-// DELAYS.md promise. SAMSA_QUEUE_HISTORIES sets how many random histories run; SAMSA_QUEUE_SEED
-// repeats one.
+// The features of queues in combination, on a real node, against a model of what
+// guides/work-queues.md and guides/delayed-messages.md promise. SAMSA_QUEUE_HISTORIES sets how many
+// random histories run; SAMSA_QUEUE_SEED repeats one.
 
 import { Deliveries } from '@samsa/broker/queues/share-partition/deliveries'
 import { KeyReader } from '@samsa/broker/queues/share-partition/select/keys'

@@ -40,7 +40,7 @@ function commandsAt(port: number, ...more: string[]) {
   return { run, ok, out: async (line: string) => (await ok(line)).stdout }
 }
 
-it('runs the first block of TIERED.md', async () => {
+it('runs the first block of operating/backups.md', async () => {
   const [cwd, port] = [makeBucket(), await freePort([5_000, 10_000, 15_000, 20_000])]
   const shell = await startShellSamsa(join(cwd, 'bin'))
   const PATH = `${shell.folder}:${process.env['PATH']}`
@@ -51,7 +51,7 @@ it('runs the first block of TIERED.md', async () => {
     await dev?.stop()
   }, 60_000)
   let printed = ''
-  for (const line of codeBlocksOf('docs/TIERED.md')[0]?.text.trim().split('\n') ?? []) {
+  for (const line of codeBlocksOf('docs/operating/backups.md')[0]?.text.trim().split('\n') ?? []) {
     if (line.startsWith('# stop')) await dev?.stop()
     else if (line.startsWith('samsa dev')) {
       const script = line.replace('samsa dev', `cd "$0" && exec "$@" dev --port ${port}`)
@@ -86,7 +86,7 @@ it('backs up records and positions, and names what it leaves out', async () => {
   expect(stderr).toMatch(/topic plain: not backed up.*\ntopic frozen: uploads are paused/)
   expect(await out('backup status --check')).toMatch(/^events +tiered +(\d+) B +\1 B +0 B +\d/m)
   const metrics = await (await fetch(`http://127.0.0.1:${old.node.httpPort}/metrics`)).text()
-  expect(notExplainedOnce(metrics, 'docs/MONITORING.md')).toEqual([])
+  expect(notExplainedOnce(metrics, 'docs/operating/monitoring.md')).toEqual([])
   await old.close()
 
   const { node } = await startTieredNode(bucket, ['samsa.restore.from=latest'])

@@ -1,4 +1,5 @@
-// Real nodes lose a majority of the controllers' disks, or all, and get back by docs/RECOVERY.md.
+// Real nodes lose a majority of the controllers' disks, or all, and get back by
+// docs/operating/recovery.md.
 
 import {
   cpSync,
@@ -112,9 +113,12 @@ it(
     launch(5)
     expect((await recover()).stderr).toContain('name a broker by --from')
     const values = { 'server.properties': file(1), 'broker-4:10092': grpc(5) }
-    const plan = async () => (await runSamsa(pageCommand('RECOVERY.md', /recover/, values))).stdout
+    const plan = async () =>
+      (await runSamsa(pageCommand('operating/recovery.md', /recover/, values))).stdout
     await expect.poll(plan, patience).toMatch(/^ +4 .* running broker.*\n +5 .* a copy of 20/m)
-    succeeded(await runSamsa([...pageCommand('RECOVERY.md', /--execute/, values), '--force']))
+    succeeded(
+      await runSamsa([...pageCommand('operating/recovery.md', /--execute/, values), '--force']),
+    )
     await start(1)
     await expectWhole(4)
 

@@ -161,7 +161,10 @@ it('fails back without a full copy, and shows first what only the old cluster ha
   await west.samsa(`mirror create east --source ${east.address()} --execute`)
   await expect.poll(west.status, patience).toMatchObject({ lag: 0 })
   const back = (pattern: RegExp) =>
-    runSamsaAt(east.port(), pageCommand('MIRRORS.md', pattern, { 'west:9092': west.address() }))
+    runSamsaAt(
+      east.port(),
+      pageCommand('guides/mirrors.md', pattern, { 'west:9092': west.address() }),
+    )
   expect((await back(/--fail-back$/)).stderr).toContain('is still a mirror')
   await west.samsa('mirror promote east --force --execute')
 

@@ -1,5 +1,5 @@
-// Runs the tenant commands of ACCESS.md for two tenants: each can access its own resources and none
-// of the other's.
+// Runs the tenant commands of operating/security.md for two tenants: each can access its own
+// resources and none of the other's.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -42,7 +42,7 @@ function clientConfig(user: string, mechanism: string): void {
 
 /** The commands in the page's Tenants section, one list per code block. */
 function blocks(): string[][] {
-  const page = readFileSync('docs/ACCESS.md', 'utf8')
+  const page = readFileSync('docs/operating/security.md', 'utf8')
   const part = /\n## Tenants\n(.*)/s.exec(page)?.[1] ?? ''
   return [...part.matchAll(/```sh\n(.*?)```/gs)].map(([, text = '']) => text.trim().split('\n'))
 }
@@ -68,7 +68,7 @@ async function runAll(commands: readonly string[], tenant: string): Promise<stri
   return said
 }
 
-describe('tenants set up as in ACCESS.md', () => {
+describe('tenants set up as in operating/security.md', () => {
   it(
     'create their own topics and see no others',
     async () => {

@@ -26,10 +26,10 @@ const pages = [
   'README.md',
   'CONTRIBUTING.md',
   'SECURITY.md',
-  ...globSync('docs/*.md', { cwd: checkout }),
+  ...globSync('docs/**/*.md', { cwd: checkout }),
 ]
 // Tested with its programs in test/conformance/clients/queues-page.test.ts.
-const others = new Set(['docs/QUEUES.md'])
+const others = new Set(['docs/guides/work-queues.md'])
 const blocks = pages
   .filter((page) => !others.has(page))
   .sort()
@@ -113,9 +113,9 @@ describe.each([...new Set(toRun.map(({ page }) => page))])('the commands of %s',
   )
 })
 
-it('every metric of a node is explained in MONITORING.md, once', async () => {
+it('every metric of a node is explained in operating/monitoring.md, once', async () => {
   const served = await (await fetch(`http://127.0.0.1:${node.httpPort}/metrics`)).text()
-  expect(notExplainedOnce(served, 'docs/MONITORING.md')).toEqual([])
+  expect(notExplainedOnce(served, 'docs/operating/monitoring.md')).toEqual([])
 })
 
 it('every code block in the docs has a known language', () => {

@@ -101,7 +101,8 @@ export async function loseDisks(...ids: number[]): Promise<void> {
 
 export const untilDone = (id: number, args: string[]) =>
   expect.poll(() => samsaOutput(client(id), args), patience).toBeDefined()
-export const untilWell = (id: number) => untilDone(id, pageCommand('RECOVERY.md', /cluster status/))
+export const untilWell = (id: number) =>
+  untilDone(id, pageCommand('operating/recovery.md', /cluster status/))
 
 /** A broker's copy is up to a second behind, and may not even name the other brokers before. */
 export function untilCopied(id: number): Promise<void> {
@@ -111,7 +112,7 @@ export function untilCopied(id: number): Promise<void> {
 
 /** The founder may have added it. */
 export async function untilVoter(broker: number, id: string): Promise<void> {
-  const args = pageCommand('RECOVERY.md', /add/, { 2: id })
+  const args = pageCommand('operating/recovery.md', /add/, { 2: id })
   const add = async () => {
     const { stdout, stderr } = await runSamsa([...args, '-b', client(broker)])
     return stdout + stderr

@@ -1,5 +1,6 @@
-// What QUEUES.md promises a share group, with one entry for each record: who may get it, how often,
-// in which order, and which dead letter it leaves. Pure; throws at the first broken promise.
+// What guides/work-queues.md promises a share group, with one entry for each record: who may get
+// it, how often, in which order, and which dead letter it leaves. Pure; throws at the first broken
+// promise.
 
 import type { Acquired, Answer } from '../share-worker.ts'
 import type { Arrival } from './held-model.ts'

@@ -1,5 +1,5 @@
-// What DELAYS.md promises, as plain lists: which of the records that producers send reach the
-// queue's topic, and which wait. Pure.
+// What guides/delayed-messages.md promises, as plain lists: which of the records that producers
+// send reach the queue's topic, and which wait. Pure.
 
 export interface Message {
   /** Unique; the value of its record. */

@@ -13,7 +13,7 @@ const pages = [
   'README.md',
   'CONTRIBUTING.md',
   'SECURITY.md',
-  ...globSync(['docs/*.md', '{cli,controller,operator,proto,broker/*}/README.md']),
+  ...globSync(['docs/**/*.md', '{cli,controller,operator,proto,broker/*}/README.md']),
 ]
 /** Code blocks, which may be indented. */
 const block = /^ *```\w*\n([^]*?)^ *```$/gm

@@ -22,8 +22,8 @@ it('CONFIGURATION.md lists the actual topic defaults', () => {
   expect(told).toEqual(told.map(([key = '']) => [key, inUse.get(key)]))
 })
 
-it('DEPENDENCIES.md has every package once', () => {
-  const names = rowsOf('DEPENDENCIES.md').flatMap(([name = '']) => name.split(', '))
+it('internals/dependencies.md has every package once', () => {
+  const names = rowsOf('internals/dependencies.md').flatMap(([name = '']) => name.split(', '))
   const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as {
     readonly [kind: string]: Readonly<Record<string, string>>
   }
@@ -32,7 +32,7 @@ it('DEPENDENCIES.md has every package once', () => {
   expect(packages.filter((name) => !names.includes(name))).toEqual([])
 })
 
-it('KUBERNETES.md explains every metric of the operator, once', async () => {
+it('kubernetes/operator.md explains every metric of the operator, once', async () => {
   const none = () => []
   const sources = { clusters: none, topics: none, users: none, mirrors: none, isLeader: () => true }
   const { registry } = new OperatorMetrics({
@@ -42,5 +42,5 @@ it('KUBERNETES.md explains every metric of the operator, once', async () => {
   })
   const served = await registry.metrics()
   expect(served).toContain('samsa_operator_leader 1')
-  expect(notExplainedOnce(served, 'docs/KUBERNETES.md')).toEqual([])
+  expect(notExplainedOnce(served, 'docs/kubernetes/operator.md')).toEqual([])
 })

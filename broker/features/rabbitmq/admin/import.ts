@@ -69,7 +69,7 @@ function isOfMqttSession(kind: string, { json }: Fields): boolean {
 function mqttSessionsIn(file: Fields): ImportedItem[] {
   if (!file.objects('queues').some((queue) => isOfMqttSession('queue', queue))) return []
   const remark =
-    'devices subscribe again here, and their users need ACLs for MQTT: see docs/MIGRATING.md'
+    'devices subscribe again, and their users need ACLs: see docs/guides/migrate-from-rabbitmq.md'
   const name = 'mqtt-subscription-*'
   return [{ kind: mqttSessionsKind, vhost: null, name, outcome: 'left out', remark }]
 }

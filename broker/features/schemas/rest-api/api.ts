@@ -61,7 +61,8 @@ export class RegistryApi {
     // An address that ends with a slash leaves two.
     const parts = pathParts(path.replace(/^\/+/, '/'))
     const route = routeOf(routes, method, parts)
-    if (route === undefined) throw new HttpError(404, 'no such route: docs/SCHEMAS.md lists them')
+    if (route === undefined)
+      throw new HttpError(404, 'no such route: docs/guides/schemas.md lists them')
     const names = route.pattern.flatMap((part, at) =>
       part[0] === ':' ? [[part.slice(1), parts[at] ?? ''] as const] : [],
     )

@@ -1,6 +1,6 @@
 // Two topic configs make the brokers write to another topic: delivery.target and
-// delivery.questions.topic (docs/DELAYS.md). Setting one to a new value requires WRITE on the topic
-// that it names.
+// delivery.questions.topic (docs/guides/delayed-messages.md). Setting one to a new value requires
+// WRITE on the topic that it names.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Rights } from '../../../access/authorization/authorizer.ts'

@@ -1,6 +1,7 @@
 // CreatePartitions (key 37), versions 0-3: adds partitions to topics (KIP-195).
 // Differs from Kafka: controller_mutation_rate (KIP-599) applies per broker, not at the controller.
-// A topic in which named delayed records or half messages wait does not grow (DELAYS.md).
+// A topic in which named delayed records or half messages wait does not grow
+// (guides/delayed-messages.md).
 
 import type { Outcome } from '@samsa/controller/requests'
 import { callController, errorFields } from '../../shared/call-controller.ts'

@@ -1,5 +1,5 @@
 // The one list of what a client sees differently in Samsa and in Mosquitto 2.0.20, with the
-// reasons. The table in docs/MQTT.md is made of it. Whatever else differs is a fault.
+// reasons. The table in docs/guides/mqtt.md is made of it. Whatever else differs is a fault.
 
 import { groups, isJob, matches, unreadable } from './names.ts'
 import type { Delivery, Seen } from './observer.ts'

@@ -1,5 +1,5 @@
-// The one list of what differs from RabbitMQ. The table in docs/RABBITMQ.md is made from it, and
-// the differential test fails at any other difference. Those without signs need a restart, a
+// The one list of what differs from RabbitMQ. The table in docs/guides/rabbitmq.md is made from it,
+// and the differential test fails at any other difference. Those without signs need a restart, a
 // plugin, a burst or Kafka's clients, which its sequences do not have.
 
 import * as signs from './signs.ts'

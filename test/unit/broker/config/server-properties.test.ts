@@ -33,8 +33,8 @@ describe('a server.properties', () => {
     expect(() => load('broker.id=2')).toThrow('You must set `node.id` to the same value')
   })
 
-  it('may have the client listeners that ACCESS.md shows', () => {
-    const page = readFileSync('docs/ACCESS.md', 'utf8')
+  it('may have the client listeners that operating/security.md shows', () => {
+    const page = readFileSync('docs/operating/security.md', 'utf8')
     const chapter = page.slice(page.indexOf('\n## Securing client listeners'))
     const [, example = ''] = /```properties\n(.*?)```/s.exec(chapter) ?? []
     const { config, warnings } = load(example)
