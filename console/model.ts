@@ -1,6 +1,7 @@
 // The types of the API's responses, shared by the server and the page. Contains no code.
 
 import type { BucketStatus, BucketTopic, DeletedTopic } from '@samsa/kafka-client/bucket/status'
+import type { GroupLag } from '@samsa/kafka-client/group-lag'
 import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/health'
 import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'
 import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror/status'
@@ -68,7 +69,7 @@ export interface Rates {
 
 export interface Lag {
   readonly lag: number
-  /** Some partitions cannot be read, so it may be higher. */
+  /** Some partitions cannot be read or have no committed offset, so it may be higher. */
   readonly isPartial: boolean
 }
 
@@ -346,6 +347,8 @@ export interface GroupPartition {
   readonly memberId: string | null
   /** Its lag is not known because it cannot be read. */
   readonly isUnread: boolean
+  /** Its records, if it has some and no committed offset: the lag is at most so high. */
+  readonly lagMax: number | null
   readonly backlog: Backlog | null
 }
 
@@ -355,6 +358,8 @@ export interface GroupView {
   readonly state: string
   readonly protocol: string
   readonly coordinator: number
+  /** Null if the group has neither offsets nor assigned partitions. */
+  readonly lag: GroupLag | null
   /** As in the list of groups. */
   readonly lagPerSecond: number | null
   readonly members: readonly {

@@ -249,7 +249,7 @@ async function describeStreamsGroup(
  * Returns an empty list for groups that are not consumers, such as Kafka Connect's, whose
  * assignments have another format.
  */
-function assignedTo(memberAssignment: Buffer): TopicPartition[] {
+export function assignedTo(memberAssignment: Buffer): TopicPartition[] {
   try {
     return decodeAssignment(memberAssignment)
   } catch (error) {

@@ -2,6 +2,7 @@
 // with a preview.
 
 import { KafkaError } from '@samsa/kafka-client/errors'
+import { logRangesOf, partitionLags, sumOfLags, topicsOf } from '@samsa/kafka-client/group-lag'
 import {
   deleteGroup,
   describeGroup,
@@ -22,8 +23,6 @@ import {
 } from '@samsa/kafka-client/share-backlog'
 import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/share-groups'
 import { parseTarget } from '@samsa/kafka-client/target'
-import { endsOf } from '@samsa/kafka-client/unread'
-import { sumOf } from '../history/lags.ts'
 import { HttpError } from '../http/errors.ts'
 import { listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
@@ -58,13 +57,15 @@ async function list(call: Call): Promise<GroupRow[]> {
   const topics = isOther && lags !== undefined ? await seen.topics() : null
   const rows = groups.map(async ({ groupId, type, protocolType, state, coordinator }) => {
     const read = lags?.get(groupId)?.filter(({ topic }) => topics?.has(topic) ?? true)
+    const { lag = null, isPartial = false } = read?.length ? sumOfLags(read) : {}
     return {
       groupId,
       type,
       protocol: protocolType,
       state,
       coordinator,
-      ...(read?.length ? sumOf(read) : { lag: null, isPartial: false }),
+      lag,
+      isPartial,
       lagPerSecond: await trendOf(call, groupId),
       topics: read?.map(({ topic }) => topic) ?? null,
     }
@@ -87,23 +88,29 @@ async function view(call: Call): Promise<GroupView> {
       partitions.map((one): [string, string] => [keyOf(one), memberId]),
     ),
   )
-  const offsets = new Map(committed.map((one) => [keyOf(one), one]))
-  const assigned = group.members.flatMap(({ partitions }) => partitions)
-  const all = new Map([...committed, ...assigned].map((one) => [keyOf(one), one]))
-  const ends = await endsOf(cluster, [...all.values()])
-  const unread = new Set(ends.unread.map(keyOf))
-  const partitions = [...all].map(([key, { topic, partition }]): GroupPartition => {
-    const { offset: at = null, lag = null, backlog = null, error = null } = offsets.get(key) ?? {}
-    const end = ends.offsets.get(key) ?? null
+  const backlogs = new Map(committed.map((one) => [keyOf(one), one.backlog]))
+  const position = {
+    // A share group lists the partitions that it has not begun, too.
+    offsets: committed.filter(({ offset, error }) => offset !== null || error !== null),
+    assigned: [...committed, ...group.members.flatMap((one) => one.partitions)].map(
+      ({ topic }) => topic,
+    ),
+  }
+  const logs = await logRangesOf(cluster, topicsOf(position))
+  const lags = partitionLags(position, logs)
+  const partitions = lags.map((one): GroupPartition => {
+    const key = keyOf(one)
+    const end = logs.ends.get(key) ?? null
     return {
-      topic,
-      partition,
-      committed: at,
+      topic: one.topic,
+      partition: one.partition,
+      committed: one.offset,
       end,
-      lag: at === null || end === null ? null : Math.max(0, lag ?? end - at),
+      lag: one.isPartial || end === null ? null : one.lag,
       memberId: owners.get(key) ?? null,
-      isUnread: error !== null || unread.has(key),
-      backlog,
+      isUnread: one.unreadable > 0,
+      lagMax: one.uncommitted > 0 ? one.uncommittedRecords : null,
+      backlog: backlogs.get(key) ?? null,
     }
   })
   return {
@@ -112,6 +119,7 @@ async function view(call: Call): Promise<GroupView> {
     state: group.state,
     protocol: group.protocol,
     coordinator: group.coordinator,
+    lag: lags.length === 0 ? null : sumOfLags(lags),
     lagPerSecond: await trendOf(call, groupId),
     members: group.members.map(({ partitions: owned, ...member }) => {
       return { ...member, partitions: owned.length }

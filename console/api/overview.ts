@@ -40,7 +40,7 @@ async function overview(call: Call): Promise<Overview> {
   })
   const lags = [...lagsOf(survey, visibility.topic)]
     .filter(([groupId]) => visibility.group(groupId))
-    .map(([groupId, lag]) => ({ groupId, ...lag }))
+    .map(([groupId, { lag, isPartial }]) => ({ groupId, lag, isPartial }))
   return {
     clusterId: survey.state.clusterId,
     nodes,

@@ -1,46 +1,40 @@
-// The lag of each group by topic, from a survey. A partition whose lag is not known is never taken
-// for one that is read to its end. Pure.
+// The lag of each group by topic, from a survey, by the rule of kafka-client/group-lag.ts. Pure.
 
-import type { Lag } from '../model.ts'
+import { type GroupLag, partitionLags, sumOfLags } from '@samsa/kafka-client/group-lag'
 import { type Survey, shareStateTopic } from './survey.ts'
 
-export interface TopicLag extends Lag {
+export interface TopicLag extends GroupLag {
   readonly topic: string
+  /** Those with a committed offset. */
   readonly partitions: number
 }
 
-/** By group. Offsets in deleted topics count as no lag. */
+/** By group. */
 export function topicLags(survey: Survey): Map<string, readonly TopicLag[]> {
-  const { committed, ends, partitions } = survey
-  const existing = new Set(partitions.map(({ topic }) => topic))
+  const { committed, assigned, starts = new Map(), ends } = survey
+  const partitionCounts = new Map<string, number>()
+  for (const { topic } of survey.partitions) {
+    partitionCounts.set(topic, (partitionCounts.get(topic) ?? 0) + 1)
+  }
   const groups = [...committed].map(([groupId, offsets]): [string, TopicLag[]] => {
-    const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([topic, all]) => {
-      const lags = all.map(({ partition, offset, lag }) => {
-        const end = ends.get(`${topic}-${partition}`)
-        if (end === undefined || offset === null) return { lag: 0, isPartial: existing.has(topic) }
-        return { lag: Math.max(0, lag ?? end - offset), isPartial: false }
-      })
-      return { topic, partitions: all.length, ...sumOf(lags) }
+    const position = { offsets, assigned: assigned?.get(groupId) ?? [] }
+    const lags = partitionLags(position, { partitionCounts, starts, ends })
+    const topics = [...Map.groupBy(lags, ({ topic }) => topic)].map(([topic, all]) => {
+      const partitions = all.filter(({ offset }) => offset !== null).length
+      return { topic, partitions, ...sumOfLags(all) }
     })
     return [groupId, topics]
   })
   return new Map(groups)
 }
 
-export function sumOf(lags: readonly Lag[]): Lag {
-  return {
-    lag: lags.reduce((sum, { lag }) => sum + lag, 0),
-    isPartial: lags.some(({ isPartial }) => isPartial),
-  }
-}
-
 /** By group, in the topics that count. */
 export function lagsOf(
   survey: Survey,
   isCounted: (topic: string) => boolean = () => true,
-): Map<string, Lag> {
-  const sums = [...topicLags(survey)].map(([groupId, topics]): [string, Lag] => {
-    return [groupId, sumOf(topics.filter(({ topic }) => isCounted(topic)))]
+): Map<string, GroupLag> {
+  const sums = [...topicLags(survey)].map(([groupId, topics]): [string, GroupLag] => {
+    return [groupId, sumOfLags(topics.filter(({ topic }) => isCounted(topic)))]
   })
   return new Map(sums)
 }

@@ -2,16 +2,22 @@
 // counted by log end offsets, bytes by the growth of the leaders' logs.
 
 import { counted } from '@samsa/kafka-client/counted'
+import { sumOfLags } from '@samsa/kafka-client/group-lag'
 import type { Event, Rates } from '../model.ts'
-import { lacksGroups, lagsOf, sumOf } from './lags.ts'
+import { lacksGroups, lagsOf } from './lags.ts'
 import type { Survey } from './survey.ts'
 
 export interface Measured {
   readonly total: Rates
   /** By topic: records and bytes per second. */
   readonly topics: ReadonlyMap<string, { readonly records: number; readonly bytes: number }>
-  /** By group: records that it has not read yet; null if that is not known of all partitions. */
+  /**
+   * By group: records that it has not read yet. Null if that is not known of all partitions, and
+   * when the group has just begun to read, so that the jump from nothing is not taken for growth.
+   */
   readonly lags: ReadonlyMap<string, number | null>
+  /** The sum of the lags that are known, while `total.lag` is null. */
+  readonly lagAtLeast: number | null
 }
 
 /** The size of each partition's log at its leader, so that other replicas are not counted. */
@@ -41,12 +47,18 @@ export function measure(before: Survey, after: Survey): Measured {
     bytesIn += bytes
   }
   const found = [...lagsOf(after)]
-  const lags = new Map(found.map(([groupId, one]) => [groupId, one.isPartial ? null : one.lag]))
-  const all = sumOf(found.map(([, one]) => one))
+  const lags = new Map(
+    found.map(([groupId, { lag: behind, isPartial }]) => {
+      const isNew = behind > 0 && (before.committed.get(groupId)?.length ?? 0) === 0
+      return [groupId, isPartial || isNew ? null : behind]
+    }),
+  )
+  const all = sumOfLags(found.map(([, one]) => one))
   const lag = all.isPartial || lacksGroups(after) ? null : all.lag
   const read = readBetween(before, after, sizesAfter)
   const [recordsOut, bytesOut] = [read.records / seconds, read.bytes / seconds]
-  return { total: { recordsIn, bytesIn, recordsOut, bytesOut, lag }, topics, lags }
+  const total = { recordsIn, bytesIn, recordsOut, bytesOut, lag }
+  return { total, topics, lags, lagAtLeast: lag === null ? all.lag : null }
 }
 
 /** The increase; 0 if a value is unknown, or if it fell by retention or a recreated topic. */

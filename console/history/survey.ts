@@ -6,7 +6,8 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type ClusterState, describeCluster } from '@samsa/kafka-client/cluster-state'
 import { topicConfig } from '@samsa/kafka-client/configs'
 import { isRetriable, KafkaError, UnreachableError } from '@samsa/kafka-client/errors'
-import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
+import { positionsOfGroups, topicsOf } from '@samsa/kafka-client/group-lag'
+import type { GroupOffset } from '@samsa/kafka-client/group-offsets'
 import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
 import { type BrokerSizes, replicaSizes } from '@samsa/kafka-client/log-dirs'
 import { logEnds } from '@samsa/kafka-client/log-ends'
@@ -30,7 +31,7 @@ export interface Survey {
   readonly partitions: readonly PartitionState[]
   /** By partition, such as 'orders-3'. */
   readonly ends: ReadonlyMap<string, number>
-  /** Only of topics in which a group has committed offsets. */
+  /** Only of topics that a group reads. */
   readonly starts?: ReadonlyMap<string, number>
   readonly sizes: ReadonlyMap<number, BrokerSizes>
   readonly reassigning: number
@@ -38,6 +39,8 @@ export interface Survey {
   readonly minInsync: ReadonlyMap<string, number>
   readonly groups: readonly ListedGroup[]
   readonly committed: ReadonlyMap<string, readonly GroupOffset[]>
+  /** By group: the topics of its members. */
+  readonly assigned?: ReadonlyMap<string, readonly string[]>
 }
 
 export interface Surveyed {
@@ -71,8 +74,8 @@ export async function takeSurvey(
     return topic !== shareStateTopic || offsets.has(`${topic}-${index}`)
   })
   const pending = groups.filter(({ type }) => isStateThere || type.toLowerCase() !== 'share')
-  const committed = await offsetsOfGroups(cluster, pending)
-  const read = new Set([...committed.values()].flatMap((all) => all.map(({ topic }) => topic)))
+  const positions = [...(await positionsOfGroups(cluster, pending))]
+  const read = new Set(positions.flatMap(([, position]) => topicsOf(position)))
   const ofRead = led.filter(({ topic }) => read.has(topic))
   const starts = await logEnds(cluster, ofRead, earliestTimestamp)
   // A silent broker would hold up the answer, and is a problem already.
@@ -89,7 +92,8 @@ export async function takeSurvey(
     sizes,
     minInsync: await withNewTopics(cluster, described, minInsync),
     groups,
-    committed,
+    committed: new Map(positions.map(([groupId, { offsets: all }]) => [groupId, all])),
+    assigned: new Map(positions.map(([groupId, { assigned }]) => [groupId, assigned])),
   }
 }
 

@@ -64,7 +64,8 @@ export class Timeline {
 
   /**
    * The change of a series per second, from its points since `sinceMs`, or from its last points if
-   * those reach further back; null if there are too few.
+   * those reach further back; null if there are too few. Points before a gap do not count: the
+   * series may have jumped in it.
    */
   slope(name: string, sinceMs: number): number | null {
     const points = this.#series.get(name)
@@ -73,7 +74,8 @@ export class Timeline {
       // A series that has not begun was 0 all the time.
       const [timeMs = 0, value = 0] = [this.#times[at], points?.[at]]
       if (timeMs < sinceMs && known.length >= slopePointsMin) break
-      if (!Number.isNaN(value)) known.push({ seconds: (timeMs - sinceMs) / 1000, value })
+      if (Number.isNaN(value)) break
+      known.push({ seconds: (timeMs - sinceMs) / 1000, value })
     }
     return known.length < slopePointsMin ? null : slopeOf(known)
   }

@@ -221,9 +221,11 @@ export class Watch {
 }
 
 /** Names of series: 'recordsIn', 'topic:orders', 'lag:billing'. */
-function valuesOf({ total, topics, lags }: Measured, { sizes }: Survey): Map<string, number> {
+function valuesOf(measured: Measured, { sizes }: Survey): Map<string, number> {
+  const { total, topics, lags, lagAtLeast } = measured
   // NaN is a gap in the chart.
   const values = new Map(Object.entries({ ...total, lag: total.lag ?? Number.NaN }))
+  values.set('lagAtLeast', lagAtLeast ?? Number.NaN)
   let used = 0
   for (const { usedBytes } of sizes.values()) used += usedBytes
   values.set('disk', used)

@@ -67,8 +67,17 @@ export function lagTrend({ lag, isPartial, perSecond, hasMembers }: Distance): s
   // A rate that would take over a day to change the lag by its own size is treated as noise.
   const isSteady = Math.abs(perSecond) * daySeconds < lag
   if (isSteady) return hasMembers ? 'steady' : 'no consumers'
-  if (perSecond > 0) return `growing by ${short(perSecond)}/s`
+  if (perSecond > 0) return `growing by ${rate(perSecond)}`
   return `catches up in ${duration((lag / -perSecond) * 1000)}`
+}
+
+/** In a unit in which a slow rate is not rounded to 0. */
+function rate(perSecond: number): string {
+  if (perSecond >= 1) return `${short(perSecond)}/s`
+  if (perSecond * 60 >= 1) return `${short(perSecond * 60)}/min`
+  return perSecond * 3600 >= 1
+    ? `${short(perSecond * 3600)}/h`
+    : `${short(perSecond * daySeconds)}/day`
 }
 
 const daySeconds = 86_400

@@ -1,6 +1,6 @@
 // Puts retention, moved offsets, unread partitions and principals into the page's words. Pure.
 
-import type { OffsetMove, UnreadPartition } from '../../model.ts'
+import type { GroupView, OffsetMove, UnreadPartition } from '../../model.ts'
 import { counted, duration, size } from './format.ts'
 
 /** The values of cleanup.policy, retention.ms and retention.bytes; null if unknown. */
@@ -34,6 +34,15 @@ export function effectOf(moves: readonly OffsetMove[]): string {
     ...(unread > 0 ? [`${counted(unread, 'partition')} will get a first offset`] : []),
   ]
   return text.length === 0 ? 'Nothing would change.' : `${text.join(', ')}.`
+}
+
+/** Why a group's lag is only a lower bound. */
+export function uncommittedText(lag: NonNullable<GroupView['lag']>): string {
+  const has = lag.uncommitted === 1 ? 'has' : 'have'
+  return (
+    `${counted(lag.uncommitted, 'partition')} ${has} no committed offset, so the lag may be ` +
+    `higher by up to ${counted(lag.uncommittedRecords, 'message')}.`
+  )
 }
 
 const unreadReasons = {

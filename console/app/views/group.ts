@@ -23,6 +23,7 @@ import {
 import { Table } from '../parts/table.ts'
 import { send, useApi } from '../server.ts'
 import { count, lagText, lagTrend, short, visible } from '../text/format.ts'
+import { uncommittedText } from '../text/words.ts'
 import { groupState } from './groups.ts'
 import { MoveOffsets } from './move-offsets.ts'
 import { Settings } from './settings.ts'
@@ -98,10 +99,8 @@ interface SummaryProps {
 
 function Summary({ group, history, series }: SummaryProps): JSX.Element {
   const { groupId, backlog, partitions: all, lagPerSecond: perSecond } = group
-  const lag = all.reduce((sum, one) => sum + (one.lag ?? 0), 0)
-  const isPartial = all.some(({ isUnread }) => isUnread)
-  // Without a committed offset it is not known how much the group has read.
-  const isKnown = isPartial || all.some((one) => one.lag !== null)
+  const { lag = 0, isPartial = false } = group.lag ?? {}
+  const isKnown = group.lag !== null
   const topics = new Set(all.map(({ topic }) => topic))
   const hasMembers = group.members.length > 0
   // The number of records is in the path so that the letters are counted again when it changes.
@@ -136,6 +135,7 @@ function Summary({ group, history, series }: SummaryProps): JSX.Element {
         value: link(`Broker ${group.coordinator}`, 'nodes', group.coordinator),
       },
     ]),
+    group.lag?.uncommitted ? h('p', { class: 'hint' }, uncommittedText(group.lag)) : null,
     h(Chart, {
       title: 'Lag',
       history,
@@ -250,7 +250,7 @@ function partitions({ partitions: all, members: there, type }: GroupView): JSX.E
       {
         title: 'Lag',
         isNumber: true,
-        cell: ({ lag, isUnread }) => (isUnread ? notKnown : lag === null ? '–' : count(lag)),
+        cell: lagCell,
         sort: ({ lag }) => lag,
       },
       ...(all.some(({ backlog }) => backlog !== null) ? states : []).map(({ key, title }) => ({
@@ -267,6 +267,12 @@ function partitions({ partitions: all, members: there, type }: GroupView): JSX.E
       },
     ],
   })
+}
+
+function lagCell({ lag, lagMax, isUnread }: GroupPartition): string {
+  if (isUnread) return notKnown
+  if (lagMax !== null) return `up to ${count(lagMax)}`
+  return lag === null ? '–' : count(lag)
 }
 
 function members({ members: all }: GroupView): JSX.Element {

@@ -27,7 +27,7 @@ const reportedAgeMs = 30_000
 export function Overview(): JSX.Element {
   useTitle('Overview')
   const { data, error } = useApi<View>('/api/overview', freshMs)
-  const series = ['recordsIn', 'recordsOut', 'bytesIn', 'bytesOut', 'lag', 'disk']
+  const series = ['recordsIn', 'recordsOut', 'bytesIn', 'bytesOut', 'lag', 'lagAtLeast', 'disk']
     .map((one) => `series=${one}`)
     .join('&')
   const history = useApi<History>(data === undefined ? null : `/api/history?${series}`, freshMs)
@@ -162,7 +162,12 @@ function charts(history: History | undefined): JSX.Element {
       title: 'Consumer lag',
       history,
       format: short,
-      lines: [{ series: 'lag', label: 'messages', color: '--lag' }],
+      lines: [
+        { series: 'lag', label: 'messages', color: '--lag' },
+        ...(history?.series.lagAtLeast?.some(Boolean)
+          ? [{ series: 'lagAtLeast', label: 'or more', color: '--disk' } as const]
+          : []),
+      ],
     }),
     h(Chart, {
       title: 'Disk usage',

@@ -22,6 +22,10 @@ it('says when a group will have read everything', () => {
   expect(told(600, null)).toBe('measuring…')
   expect(told(600, -10)).toBe('catches up in 1 min')
   expect(told(600, 12.4)).toBe('growing by 12/s')
+  expect([0.04, 0.01].map((slow) => told(20, slow))).toEqual([
+    'growing by 2.4/min',
+    'growing by 36/h',
+  ])
   expect(told(1_000_000, 0.1)).toBe('steady')
   expect(told(600, 0, false)).toBe('no consumers')
 })

@@ -75,6 +75,16 @@ describe('rates', () => {
     expect([total.lag, lags.get('billing')]).toEqual([null, null])
   })
 
+  it('have only a lower bound of the lag while an assigned partition has no commit', () => {
+    const assigned = new Map([['billing', ['orders', 'new']]])
+    const { total, lags, lagAtLeast } = measure(before, { ...after, assigned })
+    expect([total.lag, lags.get('billing'), lagAtLeast]).toEqual([null, null, 210])
+  })
+
+  it('leave a gap before the first lag of a group', () => {
+    expect(measure({ ...before, committed: new Map() }, after).lags.get('billing')).toBeNull()
+  })
+
   it('count no bytes as read from a log that keeps no records', () => {
     const { total } = measure(before, { ...after, starts: after.ends })
     expect(total).toMatchObject({ recordsOut: 3, bytesOut: 0 })

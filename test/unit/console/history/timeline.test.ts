@@ -56,4 +56,14 @@ describe('a timeline', () => {
     expect(line.slope('lag', 20_000)).toBeCloseTo(30)
     expect(line.slope('other', 0)).toBe(0)
   })
+
+  it('gives no slope across a gap', () => {
+    const line = new Timeline(options)
+    for (const [at, lag] of [0, 0, Number.NaN, 4_000, 3_900].entries()) {
+      line.add(at * 1_000, values({ lag }))
+    }
+    expect(line.slope('lag', 0)).toBeNull()
+    line.add(5_000, values({ lag: 3_800 }))
+    expect(line.slope('lag', 0)).toBeCloseTo(-100)
+  })
 })
