@@ -3,6 +3,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { commandsFile, commandsPage } from './gen-commands.ts'
 import { compatibilityFile, compatibilityPage } from './gen-compatibility.ts'
 import { configurationFile, configurationPage } from './gen-configuration.ts'
 import { dashboard, dashboardFile } from './gen-dashboard.ts'
@@ -12,6 +13,7 @@ import { versionedFiles } from './gen-version.ts'
 
 const made = [
   ...(await grpcFiles()),
+  { path: commandsFile, text: commandsPage() },
   { path: compatibilityFile, text: compatibilityPage() },
   { path: configurationFile, text: configurationPage() },
   ...resourceFiles(),

@@ -8,6 +8,7 @@ import { findCommand } from '@samsa/cli/command/find'
 import { optionName } from '@samsa/cli/command/options'
 import { commands } from '@samsa/cli/command/table'
 import { describe, expect, it } from 'vitest'
+import { commandsPage } from '../../../scripts/gen-commands.ts'
 
 const pages = [
   'README.md',
@@ -94,11 +95,6 @@ describe.each(pages)('%s', (page) => {
   })
 })
 
-it('README.md lists every command', () => {
-  const listed = mentionsOf('README.md').flatMap((mention) => {
-    const [first = '', second = ''] = mention.split(' ')
-    return [first, ...second.split('|').map((one) => `${first} ${one}`)]
-  })
-  const missing = commands.filter(({ name }) => !listed.includes(name) && !name.startsWith('kube '))
-  expect(missing.map(({ name }) => name)).toEqual([])
+it('COMMANDS.md matches what npm run gen generates from the table of commands', () => {
+  expect(readFileSync('docs/COMMANDS.md', 'utf8')).toBe(commandsPage())
 })
