@@ -68,7 +68,7 @@ export function repeatable<A, R>(args: Type<A>, result: Type<R>): MethodCodec<A,
 export function mapped<Wire, WireIn, Value>(
   type: Type<Wire, WireIn>,
   codec: (wire: Wire, reader: Reader | null) => Value,
-  told: (value: Value) => WireIn,
+  toWire: (value: Value) => WireIn,
 ): Type<Value> {
   return {
     get zero() {
@@ -79,7 +79,7 @@ export function mapped<Wire, WireIn, Value>(
       return {
         bytesMin: inner.bytesMin,
         read: (reader) => codec(inner.read(reader), reader),
-        write: (writer, value) => inner.write(writer, told(value)),
+        write: (writer, value) => inner.write(writer, toWire(value)),
       }
     },
   }

@@ -107,7 +107,7 @@ class Followers {
 }
 
 function isLower(one: readonly number[], other: readonly number[]): boolean {
-  const at = one.findIndex((figure, index) => figure !== other[index])
+  const at = one.findIndex((criterion, index) => criterion !== other[index])
   return (one[at] ?? 0) < (other[at] ?? 0)
 }
 

@@ -15,7 +15,7 @@ import type { Setting, Settings } from './sources/settings.ts'
 import { oldVersionsWarning } from './tls-offer.ts'
 import { ConfigError, type ConfigValue } from './value.ts'
 
-type Judgment = readonly [verdict: Finding['verdict'], message?: string]
+type KeyVerdict = readonly [verdict: Finding['verdict'], message?: string]
 
 /** Anything else may be a line of a secret, such as a private key in PEM, and must not be shown. */
 const keyForm = /\.|^[a-z-]+$/
@@ -52,7 +52,7 @@ function judge(
   name: string,
   setting: Setting,
   listeners: ReadonlySet<string>,
-): Judgment {
+): KeyVerdict {
   const definition = catalog.definitionOf(name)
   if (definition === undefined) return judgeUnknown(catalog, name, setting)
   const value = parse(definition, setting)
@@ -106,7 +106,7 @@ function judgeUnknown(
   { brokerConfigs }: ConfigCatalog,
   name: string,
   { text, variable }: Setting,
-): Judgment {
+): KeyVerdict {
   const reason = foreignReason(name, text)
   if (reason !== undefined) return ['passed over', reason]
   // Containers have many variables for other programs, and Kafka's images ignore them.

@@ -17,7 +17,7 @@ const portMax = 65_535
 /** A listener as it is opened, and as others reach it. */
 interface Reached {
   readonly opened: Endpoint
-  readonly told: Endpoint
+  readonly advertised: Endpoint
 }
 
 export function readNodeAddresses(values: BrokerValues, listeners: Listeners, interBroker: string) {
@@ -37,7 +37,7 @@ export function readNodeAddresses(values: BrokerValues, listeners: Listeners, in
   const isOneMachine =
     named.length > 0 &&
     named.every(({ host }) => isLocalhost(host)) &&
-    (configured === null || coversLocalhost(configured.told.host))
+    (configured === null || coversLocalhost(configured.advertised.host))
   const staysLocal =
     listeners.nodeProtocols.controllers === 'PLAINTEXT' &&
     !values.flag('samsa.nodes.without.tls.enable') &&
@@ -49,7 +49,10 @@ export function readNodeAddresses(values: BrokerValues, listeners: Listeners, in
   const derived = isBroker && beside && broker ? grpcBeside(beside, broker, listeners) : null
   return {
     controllerListeners: withFirst(listeners.controller, controller?.opened),
-    advertisedControllerListeners: withFirst(listeners.advertisedController, controller?.told),
+    advertisedControllerListeners: withFirst(
+      listeners.advertisedController,
+      controller?.advertised,
+    ),
     /** The controller listens on loopback, although its listener names another address. */
     isControllerNarrowed: isNarrowed,
     /** controller.quorum.voters, by node id. */
@@ -66,7 +69,7 @@ export function readNodeAddresses(values: BrokerValues, listeners: Listeners, in
       voters.size === 0 &&
       (servers.length === 0 ||
         (isOnlyController &&
-          isLoopback(controller?.told.host ?? '') &&
+          isLoopback(controller?.advertised.host ?? '') &&
           !values.flag('controller.quorum.auto.join.enable'))),
     ...grpcFields(values, derived),
   }
@@ -87,7 +90,10 @@ function brokerListener(listeners: Listeners, name: string): Reached | null {
   const broker = listeners.broker.filter(({ listener }) => !protocols.has(listener))
   const opened = broker.find(({ listener }) => listener === name) ?? broker[0]
   if (opened === undefined) return null
-  return { opened, told: advertised.find(({ listener }) => listener === opened.listener) ?? opened }
+  return {
+    opened,
+    advertised: advertised.find(({ listener }) => listener === opened.listener) ?? opened,
+  }
 }
 
 /** Without a host of its own it has that of its voter: others may not resolve a container's name. */
@@ -97,17 +103,18 @@ function controllerListener(listeners: Listeners, voter: Address | undefined): R
   const [advertised = opened] = listeners.advertisedController
   const isNamed =
     isEveryAddress(advertised.host) && voter?.port === advertised.port && !isLoopback(voter.host)
-  return { opened, told: isNamed ? { ...advertised, host: voter.host } : advertised }
+  return { opened, advertised: isNamed ? { ...advertised, host: voter.host } : advertised }
 }
 
 function isOwn({ host, port }: Address, own: Reached | null, broker: Reached | null): boolean {
   if (own === null) return false
-  const { opened, told } = own
-  if (host === told.host && port === told.port) return true
+  const { opened, advertised } = own
+  if (host === advertised.host && port === advertised.port) return true
   if (port !== opened.port) return false
   if (isLocalhost(host)) return coversLocalhost(opened.host)
   // A host that maps the broker's port to another may be a proxy for several nodes.
-  const isOfBroker = host === broker?.told.host && broker.told.port === broker.opened.port
+  const isOfBroker =
+    host === broker?.advertised.host && broker.advertised.port === broker.opened.port
   return host === opened.host || (isEveryAddress(opened.host) && isOfBroker)
 }
 
@@ -122,7 +129,7 @@ function coversLocalhost(host: string): boolean {
 
 function onLoopback({ opened }: Reached): Reached {
   const local = { ...opened, host: loopback }
-  return { opened: local, told: local }
+  return { opened: local, advertised: local }
 }
 
 function withFirst(all: readonly Endpoint[], first: Endpoint | undefined): readonly Endpoint[] {
@@ -130,13 +137,13 @@ function withFirst(all: readonly Endpoint[], first: Endpoint | undefined): reado
 }
 
 /** Between machines the port is fixed, for firewalls; on loopback any free one avoids clashes. */
-function grpcBeside({ opened, told }: Reached, broker: Reached, listeners: Listeners) {
+function grpcBeside({ opened, advertised }: Reached, broker: Reached, listeners: Listeners) {
   const taken = new Set([...listeners.broker, ...listeners.controller].map((one) => one.port))
   let port = broker.opened.port + grpcPortOffset
   while (taken.has(port)) port++
   if (isLoopback(opened.host) || broker.opened.port === 0 || port > portMax) port = 0
-  const reportedHost = isLoopback(opened.host) ? opened.host : told.host
-  return { opened: { host: opened.host, port }, told: { host: reportedHost, port } }
+  const reportedHost = isLoopback(opened.host) ? opened.host : advertised.host
+  return { opened: { host: opened.host, port }, advertised: { host: reportedHost, port } }
 }
 
 function grpcFields(values: BrokerValues, derived: ReturnType<typeof grpcBeside> | null) {
@@ -145,7 +152,7 @@ function grpcFields(values: BrokerValues, derived: ReturnType<typeof grpcBeside>
   const isGrpcDerived = configured === null && derived !== null
   return {
     grpcListener: isGrpcDerived ? derived.opened : configured,
-    grpcAdvertisedListener: advertised ?? (isGrpcDerived ? derived.told : null),
+    grpcAdvertisedListener: advertised ?? (isGrpcDerived ? derived.advertised : null),
     /** Then it is for nodes only: nobody has asked for the storage API. */
     isGrpcDerived,
   }

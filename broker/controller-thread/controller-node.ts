@@ -105,7 +105,7 @@ export class ControllerNode {
   readonly #addresses: ControllerAddresses
   readonly #rebalancer: PeriodicTask | null
   readonly #sweeper: PeriodicTask
-  readonly #grower: PeriodicTask
+  readonly #replicationIncreaser: PeriodicTask
   readonly #delay = new EventLoopDelay()
   readonly #succession: Succession
   readonly #closing = new AbortController()
@@ -167,7 +167,7 @@ export class ControllerNode {
     })
     this.#rebalancer = config.autoLeaderRebalanceEnable ? this.#makeRebalancer() : null
     this.#sweeper = this.#makeSweeper()
-    this.#grower = this.#makeGrower()
+    this.#replicationIncreaser = this.#createReplicationIncreaser()
     const [feed, sessions] = [this.#feed, this.#sessions]
     const service = new ControllerService({ controller, feed, sessions, leader, logger, isNode })
     this.#server.add(controllerServiceMethods, service.handlers())
@@ -237,8 +237,8 @@ export class ControllerNode {
     const { imported } = this.#succession
     if (imported === null) return true
     const { signal } = this.#closing
-    const asking = { config, credentials: keys.toControllers, logger, signal }
-    const first = await firstMetadata(imported, asking).catch((error: unknown) => {
+    const callOptions = { config, credentials: keys.toControllers, logger, signal }
+    const first = await firstMetadata(imported, callOptions).catch((error: unknown) => {
       if (signal.aborted) return null
       throw error
     })
@@ -321,7 +321,7 @@ export class ControllerNode {
     this.#registrar?.close()
     this.#rebalancer?.close()
     this.#sweeper.close()
-    this.#grower.close()
+    this.#replicationIncreaser.close()
     this.#stopTicks()
     this.#cancelCollection()
     this.#sessions.close()
@@ -364,7 +364,7 @@ export class ControllerNode {
     })
   }
 
-  #makeGrower(): PeriodicTask {
+  #createReplicationIncreaser(): PeriodicTask {
     const { config, logger } = this.#options
     const desired = () => {
       const image = this.#controller.image()

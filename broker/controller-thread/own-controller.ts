@@ -15,7 +15,7 @@ import { status } from '@samsa/proto/grpc/status-codes'
 import { setTimeout } from '@samsa/proto/timers'
 import type {
   ControllerCaller,
-  Conversation,
+  DuplexCall,
   MetadataStream,
   SessionStream,
 } from '../peer/controller-caller.ts'
@@ -53,7 +53,7 @@ interface Sending<Sent> {
   readonly cancel: () => void
 }
 
-class ThreadStream<Sent, Received> extends EventEmitter implements Conversation<Sent, Received> {
+class ThreadStream<Sent, Received> extends EventEmitter implements DuplexCall<Sent, Received> {
   readonly write: (message: Sent) => void
   readonly end: () => void
   readonly cancel: () => void
@@ -129,7 +129,7 @@ export class OwnController implements ControllerCaller {
     method: CalledMethod,
     request: Uint8Array,
     { requestSerialize, responseDeserialize }: Codecs<Sent, Received>,
-  ): Conversation<Sent, Received> {
+  ): DuplexCall<Sent, Received> {
     const stream = new ThreadStream<Sent, Received>({
       write: (message) =>
         this.#post({ type: 'message', id, bytes: ownBytes(requestSerialize(message)) }),

@@ -25,7 +25,7 @@ const callTimeoutMs = 2_000
 export class Registrar {
   readonly #options: RegistrarOptions
   readonly #unsubscribe: () => void
-  #asking = false
+  #isRegistering = false
   #closed = false
   #retry: { cancel(): void } | null = null
 
@@ -39,8 +39,8 @@ export class Registrar {
     const { controller, registration } = this.#options
     const image = controller.image()
     const isTrue = isRegistered(image, registration)
-    if (this.#closed || this.#asking || isTrue || image.clusterId === '') return
-    this.#asking = true
+    if (this.#closed || this.#isRegistering || isTrue || image.clusterId === '') return
+    this.#isRegistering = true
     this.#ask().catch((error: unknown) => {
       this.#options.logger.debug({ error }, 'this controller is not registered yet')
       this.#retry = this.#options.timers.schedule(retryMs, () => this.#again())
@@ -54,7 +54,7 @@ export class Registrar {
   }
 
   #again(): void {
-    this.#asking = false
+    this.#isRegistering = false
     this.check()
   }
 
@@ -68,7 +68,7 @@ export class Registrar {
       await register(caller, registration)
     }
     // The record is on its way: the next metadata change triggers another check.
-    this.#asking = false
+    this.#isRegistering = false
   }
 }
 

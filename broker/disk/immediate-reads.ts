@@ -24,7 +24,7 @@ export class ImmediateReads {
   readonly #limits: ReadLimits
   /** Null before the first read of an event-loop iteration. */
   #sliceEndMs: number | null = null
-  #restsUntilMs = Number.NEGATIVE_INFINITY
+  #pausedUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(monotonicMs: () => number, limits: ReadLimits) {
     this.#monotonicMs = monotonicMs
@@ -35,7 +35,7 @@ export class ImmediateReads {
   run<T>(read: () => T): Promise<T> | null {
     const { sliceMs, slowMs, restFactor } = this.#limits
     const beganMs = this.#monotonicMs()
-    if (beganMs < this.#restsUntilMs) return null
+    if (beganMs < this.#pausedUntilMs) return null
     if (this.#sliceEndMs === null) {
       this.#sliceEndMs = beganMs + sliceMs
       setImmediate(() => {
@@ -46,7 +46,7 @@ export class ImmediateReads {
     const outcome = new Promise<T>((resolve) => resolve(read()))
     const endedMs = this.#monotonicMs()
     const tookMs = endedMs - beganMs
-    if (tookMs >= slowMs) this.#restsUntilMs = endedMs + tookMs * restFactor
+    if (tookMs >= slowMs) this.#pausedUntilMs = endedMs + tookMs * restFactor
     return outcome
   }
 }

@@ -50,7 +50,7 @@ export class ImmediateWrites {
   #countedSinceMs = Number.NEGATIVE_INFINITY
   #count = 0
   #spentMs = 0
-  #restsUntilMs = Number.NEGATIVE_INFINITY
+  #pausedUntilMs = Number.NEGATIVE_INFINITY
   /** When all stalls so far are made up for, at `restFactor` times their duration. */
   #repaidMs = Number.NEGATIVE_INFINITY
   #flushes = 0
@@ -75,7 +75,7 @@ export class ImmediateWrites {
       if (this.#isLooking) return false
       void this.#check(beganMs)
     }
-    if (this.#isDiskBehind || this.#flushes > 0 || beganMs < this.#restsUntilMs) return false
+    if (this.#isDiskBehind || this.#flushes > 0 || beganMs < this.#pausedUntilMs) return false
     if (bytes > smallBytesMax && !this.#isLargeDue(bytes, beganMs)) return false
     const heldBeforeMs = this.#heldBeforeMs(beganMs)
     try {
@@ -118,13 +118,13 @@ export class ImmediateWrites {
     if (tookMs >= slowMs) return this.#noteStall(tookMs, endedMs)
     this.#spentMs += tookMs
     const isSlow = this.#spentMs >= spentMinMs && this.#spentMs / this.#count >= meanMaxMs
-    if (isSlow) this.#restsUntilMs = endedMs + this.#spentMs * restFactor
+    if (isSlow) this.#pausedUntilMs = endedMs + this.#spentMs * restFactor
   }
 
   #noteStall(tookMs: number, nowMs: number): void {
     this.#repaidMs = Math.max(this.#repaidMs, nowMs) + tookMs * restFactor
     const withinBudgetMs = this.#repaidMs - stallsFreeMs * restFactor
-    this.#restsUntilMs = Math.max(nowMs + tookMs * restFactorMin, withinBudgetMs)
+    this.#pausedUntilMs = Math.max(nowMs + tookMs * restFactorMin, withinBudgetMs)
   }
 
   /**

@@ -334,13 +334,13 @@ export class DiskPartitionLog implements LocalLog {
    */
   async #look<T>(read: () => Promise<T>): Promise<T> {
     if (!this.online) throw storageError(`the log directory of ${this.directory} is offline`)
-    const { cuts } = this.#state
+    const { truncations } = this.#state
     try {
       const result = await read()
-      if (cuts === this.#state.cuts) return result
+      if (truncations === this.#state.truncations) return result
     } catch (error) {
       if (error instanceof BrokerError) throw error
-      if (cuts === this.#state.cuts) {
+      if (truncations === this.#state.truncations) {
         const fields = { directory: this.directory, error }
         this.#environment.logger.error(fields, 'reading a log failed')
         throw storageError(`reading ${this.directory} failed`, error)

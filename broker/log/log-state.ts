@@ -39,7 +39,7 @@ export class LogState {
   keepFrom = 0
   undo: LogUndo | null = null
   /** Number of truncations. A read during one may have seen bytes that are gone. */
-  cuts = 0
+  truncations = 0
   /**
    * The checkpoint may have a higher log start, from before a truncation. After a crash it would
    * hide the records appended below it.
@@ -83,7 +83,7 @@ export class LogState {
   relocated(directory: string): void {
     this.#identity = { ...this.#identity, directory }
     this.snapshots.relocate(directory)
-    this.epochs.distrustFile()
+    this.epochs.markFileStale()
   }
 
   /** Refuses appends until `unblock` is called with the same reason. */
@@ -178,7 +178,7 @@ export class LogState {
 
   /** Call after a truncation to `end`. If nothing is left, the log start is `end`, too. */
   cut(end: number, logStartOffset = Math.min(this.#logStartOffset, end)): void {
-    if (end !== this.#logEndOffset) this.cuts++
+    if (end !== this.#logEndOffset) this.truncations++
     this.#nextOffset = end
     this.#logEndOffset = end
     this.#logStartOffset = logStartOffset

@@ -29,7 +29,7 @@ const fixes: ReadonlyMap<string, string> = new Map([
 ])
 
 /** Null if the client of a finished handshake has shown a trusted certificate, or none. */
-export function distrustOf(socket: TLSSocket): Error | null {
+export function certificateErrorOf(socket: TLSSocket): Error | null {
   const isUntrusted = !socket.authorized && socket.getPeerX509Certificate() !== undefined
   return isUntrusted ? untrusted(socket) : null
 }

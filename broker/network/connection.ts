@@ -418,13 +418,13 @@ export class Connection {
   /** Mutes the connection; of several mutes the longest counts. Closing the connection ends it. */
   #muteFor(muteMs: number): void {
     const nowMs = this.#options.monotonicMs()
-    const askedMs = Math.min(muteMs, muteMaxMs)
+    const requestedMs = Math.min(muteMs, muteMaxMs)
     const before = this.#mute
-    if (before?.holdsReceived === true && before.untilMs >= nowMs + askedMs) return
+    if (before?.holdsReceived === true && before.untilMs >= nowMs + requestedMs) return
     clearTimeout(before?.timer)
     // An earlier, longer mute that no longer holds received requests continues after this one.
-    const allMs = Math.max(askedMs, (before?.untilMs ?? 0) - nowMs)
-    const heldMs = Math.min(askedMs, receivedHeldMaxMs)
+    const allMs = Math.max(requestedMs, (before?.untilMs ?? 0) - nowMs)
+    const heldMs = Math.min(requestedMs, receivedHeldMaxMs)
     const end = () => {
       this.#mute = null
       this.#advance()

@@ -4,7 +4,7 @@
 import type { Socket } from 'node:net'
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
 import {
-  distrustOf,
+  certificateErrorOf,
   type Ends,
   onUntrusted,
   serverOptions,
@@ -78,7 +78,7 @@ export class TlsAcceptor {
   #secured(socket: TLSSocket): void {
     socket.disableRenegotiation()
     const waiting = this.#take(endsOf(socket))
-    const distrust = distrustOf(socket)
+    const distrust = certificateErrorOf(socket)
     if (distrust !== null) {
       socket.destroy()
       waiting?.onFailed(distrust)

@@ -32,12 +32,12 @@ export interface Incoming<Message> {
   cancel(): void
 }
 
-export interface Conversation<Sent, Received> extends Incoming<Received> {
+export interface DuplexCall<Sent, Received> extends Incoming<Received> {
   write(message: Sent): unknown
   end(): unknown
 }
 
-export type SessionStream = Conversation<BrokerMessageInit, BrokerAnswer>
+export type SessionStream = DuplexCall<BrokerMessageInit, BrokerAnswer>
 export type MetadataStream = Incoming<MetadataUpdate>
 
 export interface ControllerCaller {

@@ -162,12 +162,12 @@ export class FollowerStream implements FeedStream {
   }
 
   #withReplicaStart(slot: number, log: PartitionLog, use: (from: ReplicaStart) => void): void {
-    const isWanted = () => this.#waitingSlots.delete(slot) && !this.#isClosed
+    const isNeeded = () => this.#waitingSlots.delete(slot) && !this.#isClosed
     this.#waitingSlots.add(slot)
     // After a failure the follower asks again.
     void log.tiered?.replicaStart().then(
-      (from) => isWanted() && use(from),
-      () => isWanted() && this.#refuse(slot, 'KAFKA_STORAGE_ERROR', null),
+      (from) => isNeeded() && use(from),
+      () => isNeeded() && this.#refuse(slot, 'KAFKA_STORAGE_ERROR', null),
     )
   }
 

@@ -9,7 +9,7 @@ import { atIterationEnd } from '../runtime/iteration-end.ts'
 const joinedBytesMax = 1024 * 1024
 
 /** News that is not urgent. It is encoded late, because an urgent piece often makes it needless. */
-export interface LaterNews {
+export interface DeferredUpdate {
   /** Null if there is nothing to tell any more. */
   takePiece(): Buffer | null
 }
@@ -51,7 +51,7 @@ export class Outbox {
   #isUrgent = false
   /** From when a write is scheduled until it is done. */
   #isBusy = false
-  readonly #later = new Set<LaterNews>()
+  readonly #later = new Set<DeferredUpdate>()
   #timer: { cancel(): void } | null = null
   #isClosed = false
 
@@ -64,14 +64,14 @@ export class Outbox {
   push(piece: Buffer): void {
     if (this.#isClosed) return
     this.#pieces.push(piece)
-    this.#hurry()
+    this.#flushSoon()
   }
 
   /**
    * Takes the piece within half of `waitMaxMs`. It is then sent with the next urgent one, or alone
    * after the other half.
    */
-  pushLater(news: LaterNews, waitMaxMs: number): void {
+  pushLater(news: DeferredUpdate, waitMaxMs: number): void {
     if (this.#isClosed) return
     this.#later.add(news)
     if (this.#timer === null) this.#startTimer(waitMaxMs / 2)
@@ -81,7 +81,7 @@ export class Outbox {
   #startTimer(delayMs: number): void {
     this.#timer = this.#timers.schedule(delayMs, () => {
       this.#timer = null
-      if (this.#pieces.length > 0) this.#hurry()
+      if (this.#pieces.length > 0) this.#flushSoon()
       for (const news of this.#later) {
         const piece = news.takePiece()
         if (piece !== null) this.#pieces.push(piece)
@@ -91,7 +91,7 @@ export class Outbox {
     })
   }
 
-  #hurry(): void {
+  #flushSoon(): void {
     this.#isUrgent = true
     if (this.#isBusy) return
     this.#isBusy = true

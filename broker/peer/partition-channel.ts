@@ -16,7 +16,7 @@ import { BrokerError } from '../runtime/errors.ts'
 import { atIterationEnd } from '../runtime/iteration-end.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
 import { allocateWithHeadroom, type DataFields, dataPiece, dataPieceInPlace } from './data-piece.ts'
-import type { LaterNews } from './outbox.ts'
+import type { DeferredUpdate } from './outbox.ts'
 
 /**
  * Size of one read, like replica.fetch.max.bytes: large enough for the disk, small enough to share.
@@ -249,7 +249,7 @@ interface Unacknowledged {
 }
 
 /** The replication to one follower: the next offset to send, and the bytes not acknowledged. */
-export class Feed implements FollowerFeed, LaterNews {
+export class Feed implements FollowerFeed, DeferredUpdate {
   readonly slot: number
   readonly channel: PartitionChannel
   readonly isThrottled: boolean

@@ -15,7 +15,7 @@ import type {
   Write,
 } from '@samsa/proto/grpc/gen/share-state'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
-import type { StateAnswer, StateQuestion, StoredState } from '../coordinator/share/events.ts'
+import type { StateQuestion, StateResult, StoredState } from '../coordinator/share/events.ts'
 import type { StateBatch, StoredDeliveryState } from '../coordinator/share/persister.ts'
 import { assertNever } from '../runtime/assert.ts'
 import type { Conversion } from './unary-call.ts'
@@ -28,7 +28,7 @@ export const stateQuestions: Conversion<AnyQuestions, QuestionsInit, Questions> 
   read: ({ questions }) => questions.map(questionOf),
 }
 
-export const stateAnswers: Conversion<StateAnswer[], AnswersInit, Answers> = {
+export const stateAnswers: Conversion<StateResult[], AnswersInit, Answers> = {
   write: (answers) => ({ answers: answers.map(answerInit) }),
   read: ({ answers }) => answers.map(answerOf),
 }
@@ -36,9 +36,9 @@ export const stateAnswers: Conversion<StateAnswer[], AnswersInit, Answers> = {
 /** The state can be large, so only a read returns it; a summary omits its batches. */
 export function answerAll(
   questions: AnyQuestions,
-  ask: (question: StateQuestion) => Promise<StateAnswer>,
-): Promise<StateAnswer[]> {
-  const answers = questions.map(async (question): Promise<StateAnswer> => {
+  ask: (question: StateQuestion) => Promise<StateResult>,
+): Promise<StateResult[]> {
+  const answers = questions.map(async (question): Promise<StateResult> => {
     if (question === null) return { error: 'INVALID_REQUEST', state: null }
     const { error, state } = await ask(question)
     if (question.type === 'readSummary') return { error, state: state && { ...state, batches: [] } }
@@ -88,11 +88,11 @@ function questionOf(question: Question): StateQuestion | null {
   }
 }
 
-function answerInit({ error, state }: StateAnswer): AnswerInit {
+function answerInit({ error, state }: StateResult): AnswerInit {
   return { errorCode: errorCodes[error ?? 'NONE'], state }
 }
 
-function answerOf({ errorCode, state }: Answer): StateAnswer {
+function answerOf({ errorCode, state }: Answer): StateResult {
   const { name } = errorByCode(errorCode)
   return {
     error: name === 'NONE' ? null : name,

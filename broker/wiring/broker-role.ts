@@ -182,7 +182,7 @@ export class BrokerRole {
     for (const service of this.#features.services) await service.start?.()
     await server.open()
     await opened.add(keepMetadataCopies(parts, logs))
-    await this.#tidyUpAfterStart(server)
+    await this.#collectStartupGarbage(server)
     return { ports, grpcPort, restoreReport }
   }
 
@@ -192,7 +192,7 @@ export class BrokerRole {
   }
 
   /** Collects the garbage of the start, which V8 would keep while the node is idle. */
-  async #tidyUpAfterStart(server: NetworkServer): Promise<void> {
+  async #collectStartupGarbage(server: NetworkServer): Promise<void> {
     const timer = systemTimers.schedule(settledMs, () => {
       if (server.connectionCount === 0) collectAll()
     })

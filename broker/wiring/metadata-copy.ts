@@ -4,7 +4,7 @@ import { copyOf, type MetadataCopy } from '@samsa/controller/recovery/copy'
 import { nodeDisk } from '../disk/node-disk.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import { serveMetadataCopy } from '../peer/metadata-copies.ts'
-import { CopyKeeper } from '../recovery/copy-keeper.ts'
+import { MetadataCopyWriter } from '../recovery/copy-writer.ts'
 import { serveClaims } from '../recovery/referee.ts'
 import { gaugesIn } from '../runtime/prometheus.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
@@ -23,7 +23,7 @@ export function serveCurrentCopy(parts: BrokerParts, logs: LogManager): void {
 /** Call once the broker is registered: earlier metadata may be older than the copy. */
 export function keepMetadataCopies(parts: BrokerParts, logs: LogManager): () => Promise<void> {
   const { client, image, registry, logger } = parts
-  const keeper = new CopyKeeper({
+  const keeper = new MetadataCopyWriter({
     disk: nodeDisk,
     directories: () => logs.onlineDirectoryPaths,
     image,

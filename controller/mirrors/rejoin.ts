@@ -38,7 +38,7 @@ export function mayRejoin(image: MetadataImage, mirror: string, topic: string): 
 }
 
 /** Null if the log can be cut. What a tiered log has uploaded is final; a backup is made anew. */
-export function whyUncuttable(
+export function whyNotTruncatable(
   { remoteLogs }: MetadataImage,
   topicPartition: { readonly topicId: string; readonly partition: number },
   offset: number,
@@ -72,7 +72,7 @@ export function rejoinTopic(
     }
     const cuts = provided.map(({ partition, offset }) => {
       const { leader = -1, leaderEpoch = 0 } = topic.partitions[partition] ?? {}
-      const why = whyUncuttable(image, { topicId: topic.id, partition }, offset)
+      const why = whyNotTruncatable(image, { topicId: topic.id, partition }, offset)
       if (why !== null) refuse(`Partition ${partition} of ${name}: ${why}.`)
       if (leader < 0 || offset < 0) refuse(`Partition ${partition} of ${name} has no leader.`)
       return { partition, offset, leader, leaderEpoch: leaderEpoch + 1 }

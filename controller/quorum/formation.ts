@@ -78,8 +78,8 @@ export class Formation {
    * Returns the other voters once all of them have an empty log or are joining, so that the founder
    * can add them. Null when a voter belongs to a quorum already.
    */
-  async blankOthers(isComing: (voter: VoterId) => boolean): Promise<VoterId[] | null> {
-    const isOther = ({ blank, voter }: DescribeResponse) => !blank && !isComing(voter as VoterId)
+  async blankOthers(isJoining: (voter: VoterId) => boolean): Promise<VoterId[] | null> {
+    const isOther = ({ blank, voter }: DescribeResponse) => !blank && !isJoining(voter as VoterId)
     const answers = await this.#answersOfOthers(isOther)
     if (answers === null || answers.some(isOther)) return null
     return answers.map(({ voter }) => voter as VoterId)

@@ -436,10 +436,10 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   #completeFounding(): void {
     if (!this.#isSoleVoter || !this.#formation.isFounder || this.#formation.isAlone) return
     const node = this.#running
-    const isComing = (voter: VoterId) =>
+    const isJoining = (voter: VoterId) =>
       !this.#founded.isSet && node.status.configuration.learners.includes(voter)
     this.#background(async () => {
-      const others = await this.#formation.blankOthers(isComing)
+      const others = await this.#formation.blankOthers(isJoining)
       if (others === null || this.#closed !== null) return
       await this.#membership?.add(others, { replaces: true }).catch((error: unknown) => {
         // The next leader or an operator can complete it.

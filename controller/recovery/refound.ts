@@ -48,9 +48,7 @@ export function refound(copy: MetadataImage, options: Refounding): Refounded {
   const risks: Record<PartitionRisk, string[]> = { waiting: [], behind: [], lost: [] }
   for (const topic of copy.topicsById.values()) {
     for (const partition of topic.partitions) {
-      const { isr, peril: risk } = electable(partition, (id) =>
-        survivalOf(id, partition, copy, options),
-      )
+      const { isr, risk } = electable(partition, (id) => survivalOf(id, partition, copy, options))
       if (risk !== null) risks[risk].push(`${topic.name}:${partition.index}`)
       const known = options.newest?.topicsById.get(topic.id)?.partitions[partition.index]
       const leaderEpoch = Math.max(partition.leaderEpoch, known?.leaderEpoch ?? 0)
@@ -89,7 +87,7 @@ function survivalOf(
 function electable(
   { replicas, isr, elr, lastKnownElr }: PartitionImage,
   survival: (id: BrokerId) => Survival,
-): { isr: readonly BrokerId[]; peril: PartitionRisk | null } {
+): { isr: readonly BrokerId[]; risk: PartitionRisk | null } {
   // Eligible replicas have all committed records, but those in sync may have more.
   const complete = isr.length + elr.length > 0 ? [isr, elr] : [lastKnownElr]
   const choices: [readonly (readonly BrokerId[])[], Survival, PartitionRisk | null][] = [
@@ -101,8 +99,8 @@ function electable(
   for (const [groups, wanted, risk] of choices) {
     for (const group of groups) {
       const found = group.filter((id) => replicas.includes(id) && survival(id) === wanted)
-      if (found.length > 0) return { isr: found, peril: risk }
+      if (found.length > 0) return { isr: found, risk }
     }
   }
-  return { isr: complete.flat().filter((id) => replicas.includes(id)), peril: 'lost' }
+  return { isr: complete.flat().filter((id) => replicas.includes(id)), risk: 'lost' }
 }

@@ -273,7 +273,7 @@ export class SessionTracker {
     const { brokerId, epoch } = session
     const silentMs = nowMs - session.lastContactMs
     if (!session.hasTimedOut) this.#allowedSilence.silenceEnded(nowMs, silentMs)
-    else if (this.#allowedSilence.misjudged(nowMs, silentMs)) {
+    else if (this.#allowedSilence.recordFalseSuspicion(nowMs, silentMs)) {
       this.#effects.push({ type: 'misjudged', brokerId, epoch, silentMs })
     }
     session.lastContactMs = nowMs

@@ -28,7 +28,7 @@ export interface KnownTopic {
   readonly adoptedConfigs?: Configs
 }
 
-export interface TopicKeeper {
+export interface TopicSyncContext {
   readonly admin: ClusterAdmin
   /** The cluster's spec.config, which has the defaults of topics. */
   readonly brokerConfig: SpecConfigs
@@ -74,7 +74,7 @@ export function internalRefusal(name: string): string | null {
 }
 
 export async function syncTopic(
-  keeper: TopicKeeper,
+  keeper: TopicSyncContext,
   desired: DesiredTopic,
   { topicId, adoptedConfigs }: KnownTopic,
 ): Promise<KeptTopic> {
@@ -94,7 +94,7 @@ export async function syncTopic(
 }
 
 async function keep(
-  keeper: TopicKeeper,
+  keeper: TopicSyncContext,
   desired: DesiredTopic,
   before: KnownTopic,
 ): Promise<KeptTopic> {
@@ -122,7 +122,7 @@ async function keep(
 }
 
 async function create(
-  { admin, annotations, signal }: TopicKeeper,
+  { admin, annotations, signal }: TopicSyncContext,
   desired: DesiredTopic,
   before: KnownTopic,
 ): Promise<KeptTopic> {
@@ -160,7 +160,7 @@ function knownOf(
 }
 
 export async function reconcileConfig(
-  { admin, brokerConfig, announce, signal }: TopicKeeper,
+  { admin, brokerConfig, announce, signal }: TopicSyncContext,
   name: string,
   present: Configs,
   desired: Configs,

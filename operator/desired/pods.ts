@@ -124,9 +124,9 @@ export function pod(facts: PodFacts): KubeObject {
   // Not part of the hash: some Kubernetes distributions change the account's pull secrets.
   const pulling = { ...spec, ...pullSecretsOf(facts.image, facts.account.pullSecrets) }
   // Puts a failed node's last words into the pod's status. Worth no restart, so not hashed either.
-  const told = { name: containerName, terminationMessagePolicy: 'FallbackToLogsOnError' }
+  const container = { name: containerName, terminationMessagePolicy: 'FallbackToLogsOnError' }
   // Nor is the machine: a pod needs a new image to make use of it.
-  const whole = merged(pulling, { containers: [{ ...told, env: [machineName] }] })
+  const whole = merged(pulling, { containers: [{ ...container, env: [machineName] }] })
   const built = {
     apiVersion: 'v1',
     kind: 'Pod',

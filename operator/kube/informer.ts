@@ -238,8 +238,8 @@ export class Informer<T extends KubeObject> {
     const maxMs = this.#resourceVersion === '' ? listBackoffMaxMs : backoffMaxMs
     const grown = Math.min(maxMs, backoffMinMs * 2 ** this.#failures)
     this.#failures++
-    const askedMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0
-    const delayMs = Math.max(askedMs, grown * (0.5 + random() / 2))
+    const requestedMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0
+    const delayMs = Math.max(requestedMs, grown * (0.5 + random() / 2))
     const { signal } = this.#closing
     return new Promise((resolve) => {
       const end = () => {

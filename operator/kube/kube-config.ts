@@ -17,7 +17,7 @@ export class KubeConfigError extends Error {
 }
 
 /** The default that the library invents if there is no configuration. */
-const madeUp = { context: 'loaded-context', server: 'http://localhost:8080' }
+const placeholders = { context: 'loaded-context', server: 'http://localhost:8080' }
 
 export interface KubeConfigChoice {
   readonly context?: string | undefined
@@ -29,8 +29,8 @@ export function kubeAccess({ context, file }: KubeConfigChoice = {}): KubeAccess
   const config = new KubeConfig()
   if (file === undefined) config.loadFromDefault()
   else config.loadFromFile(file)
-  const isMadeUp = config.getCurrentContext() === madeUp.context
-  if (isMadeUp && config.getCurrentCluster()?.server === madeUp.server) {
+  const isPlaceholder = config.getCurrentContext() === placeholders.context
+  if (isPlaceholder && config.getCurrentCluster()?.server === placeholders.server) {
     throw new KubeConfigError(
       'there is no kubeconfig: write ~/.kube/config, or name one by KUBECONFIG or --kubeconfig',
     )

@@ -115,12 +115,12 @@ export async function reconcileCluster(
     await openIfForced({ cluster: found, client, signal })
     return null
   }
-  const isNews = found.status?.observedGeneration !== found.metadata.generation
+  const hasChanged = found.status?.observedGeneration !== found.metadata.generation
   const former = found.status?.prefix ?? (await prefixFor(options, found, signal))
   const named = (prefix: string) => ({ ...found, status: { ...found.status, prefix } })
   let cluster = named(former ?? newPrefix(found))
-  if (isNews || found.status?.prefix === undefined) {
-    const findings = isNews ? reconciling : new Map()
+  if (hasChanged || found.status?.prefix === undefined) {
+    const findings = hasChanged ? reconciling : new Map()
     const isKept = await writeStatus(options, found, findings, cluster.status, signal)
     // The prefix could not be stored, so topics, users and later passes expect the old names.
     if (!isKept) cluster = named(former ?? name)
@@ -335,8 +335,8 @@ async function runStep(
     const text = error instanceof Error ? error.message : String(error)
     if (isUnavailable(error)) {
       const finding = known(pass.cluster, step) ?? unknown('ApiServerBusy', text)
-      const askedMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0
-      return { finding, requeueAfterMs: null, busyMs: Math.max(stepRetryMs, askedMs) }
+      const requestedMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0
+      return { finding, requeueAfterMs: null, busyMs: Math.max(stepRetryMs, requestedMs) }
     }
     const reason = timeout.aborted ? 'TimedOut' : 'Failed'
     return { finding: bad(reason, text), requeueAfterMs: stepRetryMs, busyMs: null }

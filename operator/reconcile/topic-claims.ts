@@ -63,11 +63,11 @@ export function successorOf(
   const topicsNamed = (name: string) =>
     [...index.topicsNamed(name)].filter((one) => one.metadata.uid !== topic.metadata.uid)
   const name = nameInKafka(topic)
-  return namerOf({ ...index, topicsNamed }, cluster, name) ?? readerOf(index, cluster, name)
+  return declarerOf({ ...index, topicsNamed }, cluster, name) ?? readerOf(index, cluster, name)
 }
 
 /** The KafkaTopic or list that names the topic and is not being deleted, in words. */
-export function namerOf(index: TopicIndex, cluster: KafkaCluster, name: string): string | null {
+export function declarerOf(index: TopicIndex, cluster: KafkaCluster, name: string): string | null {
   const staying = claimsOn(index, cluster, name).find(isStaying)
   if (staying !== undefined) return `KafkaTopic ${keyOf(staying)}`
   return cluster.spec.topics?.some((one) => one.name === name) === true ? listOf(cluster) : null

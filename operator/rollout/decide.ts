@@ -19,7 +19,7 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
   const { nodes, heldBack } = facts
   const create = nodes.filter(({ state }) => state === 'missing').map(({ id }) => id)
   const due = nodes.filter((node) => node.restartReason !== null && node.state !== 'missing')
-  const staying = due.filter(({ staysBecause = null }) => staysBecause !== null)
+  const staying = due.filter(({ protectionReason = null }) => protectionReason !== null)
   const free = due.filter((node) => !staying.includes(node))
   // Pending pods count as stuck: the new spec may fix whatever they are waiting for.
   const stuck = free.filter(({ state }) => state === 'stuck' || state === 'pending')
@@ -41,7 +41,7 @@ export function decideRollout(facts: RolloutFacts): RolloutDecision {
     restart: stuck.map(({ id }) => id),
     blockedBy: blockedBy.slice(0, blockersMax),
   })
-  if (next === undefined) return waiting(staying.flatMap((node) => node.staysBecause ?? []))
+  if (next === undefined) return waiting(staying.flatMap((node) => node.protectionReason ?? []))
   if (heldBack !== null) return waiting([heldBack])
   const unsettled = nodes.filter((node) => !isSettled(node, next))
   if (create.length > 0 || stuck.length > 0 || unsettled.length > 0) {

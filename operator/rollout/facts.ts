@@ -24,7 +24,7 @@ export interface RolloutNode {
   /** Why the pod must be replaced; null if it is up to date. */
   readonly restartReason: string | null
   /** Why the pod must not be deleted, in whatever state it is. */
-  readonly staysBecause?: string | null
+  readonly protectionReason?: string | null
 }
 
 export interface PartitionFacts {

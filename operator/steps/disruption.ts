@@ -10,7 +10,7 @@ import { type Pod, viewOf } from '../observe/pods.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
 import { type Disruption, decideDisruption } from '../rollout/disruption.ts'
 import { bad, type Finding, good } from '../status/conditions.ts'
-import { whyPodStays } from './lost-volumes.ts'
+import { whyPodIsProtected } from './lost-volumes.ts'
 import { applyOwn, currentName } from './own-objects.ts'
 import type { Pass } from './step.ts'
 
@@ -35,7 +35,10 @@ export function disruptionOf(pass: Pass): Disruption {
       return { pod: pod?.metadata.name ?? `${name} ${id}`, state: viewOf(pod).state }
     }),
     live,
-    staying: [...[...pods.keys()].flatMap((id) => whyPodStays(pass, id) ?? []), ...pass.noReturn],
+    staying: [
+      ...[...pods.keys()].flatMap((id) => whyPodIsProtected(pass, id) ?? []),
+      ...pass.noReturn,
+    ],
     isForced: isForced(cluster),
   })
 }

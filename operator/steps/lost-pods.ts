@@ -5,7 +5,7 @@ import type { ClusterFacts } from '../cluster/admin.ts'
 import { annotationKeys } from '../desired/names.ts'
 import { kinds } from '../kube/objects.ts'
 import { hasEnded } from '../observe/pods.ts'
-import { whyPodStays } from './lost-volumes.ts'
+import { whyPodIsProtected } from './lost-volumes.ts'
 import type { Pass } from './step.ts'
 
 /** A frozen node's leases on its volumes (broker/disk/lease) expire within this time. */
@@ -23,7 +23,7 @@ export async function forceDeleteLostPods(pass: Pass): Promise<void> {
   if (live === null || lostNodeTimeoutSeconds === 0) return
   for (const [id, one] of present) {
     const { deletionTimestamp, name } = one.metadata
-    if (deletionTimestamp === undefined || whyPodStays(pass, id) !== null) continue
+    if (deletionTimestamp === undefined || whyPodIsProtected(pass, id) !== null) continue
     const overMs = nowMs - Date.parse(deletionTimestamp)
     if (isAlive(live, id) || overMs < Math.max(leaseMs, lostNodeTimeoutSeconds * 1_000)) continue
     if (one.metadata.annotations?.[annotationKeys.leases] !== 'true') {
@@ -56,7 +56,7 @@ export async function deleteEndedPods(pass: Pass): Promise<number | null> {
   for (const [id, one] of present) {
     const { creationTimestamp = '', deletionTimestamp, name } = one.metadata
     if (!hasEnded(one) || deletionTimestamp !== undefined) continue
-    if (whyPodStays(pass, id) !== null) continue
+    if (whyPodIsProtected(pass, id) !== null) continue
     if (nowMs - Date.parse(creationTimestamp) < ageMinMs) {
       requeueAfterMs = ageMinMs
       continue

@@ -18,7 +18,7 @@ export function nodesLosingVolumes({ claims }: Pass): ReadonlySet<number> {
 }
 
 /** Why the node's pod must be neither deleted nor evicted; null if it may be. */
-export function whyPodStays(pass: Pass, id: number): string | null {
+export function whyPodIsProtected(pass: Pass, id: number): string | null {
   const pod = pass.pods.get(id)
   if (pod === undefined || !pass.claims.some(isDeletedClaimOf(id))) return null
   const why = whyNeeded(id, nodesLosingVolumes(pass), ownFacts(pass))
@@ -69,7 +69,7 @@ function deletedClaims(pass: Pass): Finding | null {
   const states = new Set(
     held.map(
       ({ id, pod }) =>
-        whyPodStays(pass, id) ??
+        whyPodIsProtected(pass, id) ??
         `other nodes have all data of pod ${pod.metadata.name}: delete it to rebuild it from them`,
     ),
   )

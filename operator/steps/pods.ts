@@ -17,7 +17,7 @@ import { announceFixedLoss } from './announce-loss.ts'
 import { closeBudget } from './disruption.ts'
 import { giveUpAdvice, giveUpClaims } from './give-up-claims.ts'
 import { deleteAbandonedPods, deleteEndedPods, forceDeleteLostPods } from './lost-pods.ts'
-import { nodesLosingVolumes, whyPodStays } from './lost-volumes.ts'
+import { nodesLosingVolumes, whyPodIsProtected } from './lost-volumes.ts'
 import { checkConfig, memoryProblemOf } from './node-config.ts'
 import { applyOwn, conflictRequeueMs, conflictText, nameTaken } from './own-objects.ts'
 import { leavingNodes, podFacts, unaddressedBrokers, unknownAddresses } from './pod-facts.ts'
@@ -200,7 +200,7 @@ function rolloutNode(pass: Pass, facts: PodFacts): RolloutNode {
       present === undefined
         ? null
         : (restoreReason ?? whyOutdated(present, facts) ?? whyRecovered(pass, present)),
-    staysBecause: whyPodStays(pass, node.id),
+    protectionReason: whyPodIsProtected(pass, node.id),
   }
 }
 

@@ -5,7 +5,7 @@
 import { annotationKeys } from '../desired/names.ts'
 import { founderId, recoveryContainerName, requestedRecovery } from '../desired/recovery.ts'
 import { kinds } from '../kube/objects.ts'
-import { whyPodStays } from './lost-volumes.ts'
+import { whyPodIsProtected } from './lost-volumes.ts'
 import type { Pass } from './step.ts'
 
 /** The limit of an event's note. */
@@ -33,7 +33,7 @@ export async function recoverIfRequested(pass: Pass): Promise<void> {
     return finish(pass, 'nothing to recover: the quorum has a leader')
   if (pod === undefined || isRequested || pod.metadata.deletionTimestamp !== undefined) return
 
-  const stays = whyPodStays(pass, id)
+  const stays = whyPodIsProtected(pass, id)
   if (stays !== null) return recordEvent(pass, 'RecoveryWaits', stays)
   await client.delete(kinds.pod, pod, {}, signal)
   await recordEvent(pass, 'Recovering', `${pod.metadata.name} starts again, to found a new quorum`)

@@ -36,7 +36,7 @@ export async function unservedBy(
   if (pod === undefined || host === undefined || desired.length === 0) return null
   const hash = namesHash(desired)
   const isKnown = pod.metadata.annotations?.[annotationKeys.servedNames] === hash
-  if (isKnown || !isToBeAsked(pass, node, pod)) return null
+  if (isKnown || !shouldQuery(pass, node, pod)) return null
 
   const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(requestTimeoutMs)])
   const served = await pass.admin.servedCertificates({ host, port: ports.http }, signal)
@@ -53,7 +53,7 @@ export async function unservedBy(
 }
 
 /** `PodsReady` waits for the others, and an outdated pod may read other files than the spec's. */
-function isToBeAsked(pass: Pass, node: ClusterNode, pod: Pod): boolean {
+function shouldQuery(pass: Pass, node: ClusterNode, pod: Pod): boolean {
   if (!hasRole(node.pool, 'broker') || viewOf(pod).state !== 'ready') return false
   const account = { name: pod.spec?.serviceAccountName ?? '', pullSecrets: [] }
   const hash = pod.metadata.annotations?.[annotationKeys.restartHash] ?? ''

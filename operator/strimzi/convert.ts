@@ -36,7 +36,7 @@ export function convertStrimzi(objects: readonly PlainObject[], choices: Choices
   }
   for (const pool of sources.ofKind('KafkaNodePool')) {
     if (sources.kafkaOf(pool) !== undefined) continue
-    pool.root.dismiss()
+    pool.root.ignore()
     pool.root.report('error', '', `becomes part of Kafka ${pool.cluster}: add that to the input`)
   }
   return { resources, secrets, findings: sources.findings() }

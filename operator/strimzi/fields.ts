@@ -120,13 +120,13 @@ export class Fields {
   }
 
   /** Its fields need no report of their own. */
-  dismiss(): void {
+  ignore(): void {
     for (const key of this.keys) this.#read.add(key)
     this.#parts.clear()
   }
 
   leaveAll(text: string): undefined {
-    this.dismiss()
+    this.ignore()
     return this.report('left out', '', text)
   }
 

@@ -89,8 +89,8 @@ export class Sources {
   findings(): Finding[] {
     for (const { kind, root } of this.#all) {
       if (kind === 'Secret') continue
-      root.part('metadata').dismiss()
-      root.part('status').dismiss()
+      root.part('metadata').ignore()
+      root.part('status').ignore()
       root.reportUnread()
     }
     return [...this.#findings.values()]

@@ -15,7 +15,7 @@ export function tieringOf(
   const config = manager.part('config')
   const name = config.text('storage.s3.bucket.name')
   if (manager.text('className') !== `${plugIn}.RemoteStorageManager` || name === undefined) {
-    configured.dismiss()
+    configured.ignore()
     const fix = 'set spec.bucket, or the volumes must hold all records'
     configured.report('less safe', '', `only Aiven's plug-in for S3 is converted: ${fix}`)
     return {}

@@ -34,7 +34,7 @@ export class AllowedSilence {
    * A peer that was given up is heard again after this silence. One beyond the limit was an outage,
    * which no timeout would have covered, and changes nothing: the result is false.
    */
-  misjudged(nowMs: number, silentMs: number): boolean {
+  recordFalseSuspicion(nowMs: number, silentMs: number): boolean {
     if (silentMs > this.#maxMs) return false
     this.adopt(nowMs, margin * silentMs)
     return true
@@ -42,7 +42,7 @@ export class AllowedSilence {
 
   /** A silence ended in time. Keeps a grown time up, without a new mistake, while peers are slow. */
   silenceEnded(nowMs: number, silentMs: number): void {
-    if (this.grownMs(nowMs) > 0) this.misjudged(nowMs, silentMs)
+    if (this.grownMs(nowMs) > 0) this.recordFalseSuspicion(nowMs, silentMs)
   }
 
   adopt(nowMs: number, grownMs: number): void {

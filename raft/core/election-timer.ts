@@ -16,7 +16,7 @@ export class ElectionTimer {
   /** Whether the timer was last set by a message of the leader. */
   #awaitsLeader = false
   /** Until this time the short delays for a leader that is down apply. */
-  #hurryUntilMs = Number.NEGATIVE_INFINITY
+  #fastElectionUntilMs = Number.NEGATIVE_INFINITY
 
   /** `random` is uniform in [0, 1), and differs between voters. */
   constructor(options: RaftOptions, random: () => number, allowedSilence: AllowedSilence) {
@@ -33,7 +33,7 @@ export class ElectionTimer {
   /** Sets the time of the next attempt. */
   restart(nowMs: number): void {
     const { peerDownDelayMaxMs } = this.#options
-    if (this.#isInHurry(nowMs)) {
+    if (this.#isFastElection(nowMs)) {
       this.#dueIn(nowMs, peerDownDelayMaxMs / 2, (3 * peerDownDelayMaxMs) / 2)
     } else this.restartForElection(nowMs)
   }
@@ -56,11 +56,11 @@ export class ElectionTimer {
 
   /** The election is known to be lost: retry soon when the leader is known to be down. */
   electionLost(nowMs: number): void {
-    if (this.#isInHurry(nowMs)) this.restart(nowMs)
+    if (this.#isFastElection(nowMs)) this.restart(nowMs)
   }
 
-  #isInHurry(nowMs: number): boolean {
-    return nowMs < this.#hurryUntilMs
+  #isFastElection(nowMs: number): boolean {
+    return nowMs < this.#fastElectionUntilMs
   }
 
   #dueIn(nowMs: number, leastMs: number, mostMs: number): void {
@@ -91,7 +91,7 @@ export class ElectionTimer {
   }
 
   leaderIsDown(nowMs: number): void {
-    this.#hurryUntilMs = nowMs + 2 * this.#options.electionTimeoutMaxMs
+    this.#fastElectionUntilMs = nowMs + 2 * this.#options.electionTimeoutMaxMs
     this.#dueIn(nowMs, 0, this.#options.peerDownDelayMaxMs)
   }
 
@@ -101,7 +101,7 @@ export class ElectionTimer {
       this.#timeoutScale.silenceEnded(nowMs, silentMs)
       this.#allowedSilence.silenceEnded(nowMs, silentMs)
     }
-    this.#hurryUntilMs = Number.NEGATIVE_INFINITY
+    this.#fastElectionUntilMs = Number.NEGATIVE_INFINITY
     // Only the wait for a known leader grows: an election without a result is repeated soon.
     const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.#options
     const spreadMs =

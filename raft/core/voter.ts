@@ -288,7 +288,7 @@ export class Voter {
   #noteFalseSuspicion(peer: VoterId, message: Message): void {
     const { allowedSilence, outbox } = this.#parts
     const silentMs = this.#suspicions.heard(peer, message, this.#nowMs)
-    if (silentMs === null || !allowedSilence.misjudged(this.#nowMs, silentMs)) return
+    if (silentMs === null || !allowedSilence.recordFalseSuspicion(this.#nowMs, silentMs)) return
     const allowedSilenceMs = allowedSilence.ms(this.#nowMs)
     outbox.emit({ type: 'misjudged', peer, silentMs, allowedSilenceMs })
   }

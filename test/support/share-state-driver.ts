@@ -5,9 +5,9 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { KeyValueRecord } from '../../broker/coordinator/partition-writer.ts'
 import {
   refusedState,
-  type StateAnswer,
   type StateEvent,
   type StateQuestion,
+  type StateResult,
 } from '../../broker/coordinator/share/events.ts'
 import {
   type ShareStateConfig,
@@ -28,7 +28,7 @@ export class ShareStateDriver {
   nowMs = 1_000_000
   #shard = new ShareStateShard()
   #writes: Write[] = []
-  #answers = new Map<number, StateAnswer>()
+  #answers = new Map<number, StateResult>()
   #nextToken = 1
   #nextOffset = 0
 
@@ -46,12 +46,12 @@ export class ShareStateDriver {
     for (const effect of effects) {
       if (effect.type === 'write') this.#writes.push({ ...effect, records: [...effect.records] })
       else if (effect.type === 'report') this.problems.push(effect.problem)
-      else this.#answers.set(effect.token, effect.response as StateAnswer)
+      else this.#answers.set(effect.token, effect.response as StateResult)
     }
   }
 
   /** Sends a request; returns a getter for its response, which may wait for writes. */
-  begin(question: StateQuestion): () => StateAnswer | undefined {
+  begin(question: StateQuestion): () => StateResult | undefined {
     const token = this.#nextToken++
     this.feed({ ...question, token })
     return () => this.#answers.get(token)
@@ -66,7 +66,7 @@ export class ShareStateDriver {
     }
   }
 
-  ask(question: StateQuestion): StateAnswer {
+  ask(question: StateQuestion): StateResult {
     const answer = this.begin(question)
     this.settle()
     return answer() ?? refusedState('UNKNOWN_SERVER_ERROR')

@@ -5,7 +5,7 @@
 import type { Timers } from '../../runtime/clock.ts'
 import type { Watched } from '../authorization/authorizer.ts'
 import type { AuditEvent, AuditKind, AuditLine } from './event.ts'
-import { distinctMax, failedChangesMax, fieldCharsMax, repeatMs, roughMax } from './limits.ts'
+import { coarseMax, distinctMax, failedChangesMax, fieldCharsMax, repeatMs } from './limits.ts'
 import { Repeats } from './repeats.ts'
 
 export interface AuditOptions {
@@ -22,7 +22,7 @@ export class Audit {
   /** Failed changes, separately: a client without rights can attempt thousands. */
   readonly #failedChanges: Repeats
   /** Events grouped by principal and host, once there are too many different ones. */
-  readonly #rough: Repeats
+  readonly #coarse: Repeats
   #flushTimer: { cancel(): void } | null = null
 
   constructor(options: AuditOptions) {
@@ -30,7 +30,7 @@ export class Audit {
     this.#options = options
     this.#byKind = new Map([...kinds].map((kind) => [kind, new Repeats(distinctMax[kind], emit)]))
     this.#failedChanges = new Repeats(failedChangesMax, emit)
-    this.#rough = new Repeats(roughMax, emit)
+    this.#coarse = new Repeats(coarseMax, emit)
   }
 
   /** Which decisions of the authorizer are recorded. */
@@ -50,7 +50,7 @@ export class Audit {
     const repeats = isFailedChange ? this.#failedChanges : ofKind
     this.#flushTimer ??= this.#options.timers.schedule(repeatMs, () => this.#flush())
     const entry = bounded(event)
-    if (!repeats.take(entry) && !this.#rough.take(roughly(entry))) {
+    if (!repeats.take(entry) && !this.#coarse.take(roughly(entry))) {
       this.#options.onDropped(event.event)
     }
   }
@@ -70,7 +70,7 @@ export class Audit {
   }
 
   #all(): readonly Repeats[] {
-    return [...this.#byKind.values(), this.#failedChanges, this.#rough]
+    return [...this.#byKind.values(), this.#failedChanges, this.#coarse]
   }
 }
 

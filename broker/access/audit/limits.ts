@@ -21,7 +21,7 @@ export const distinctMax: Readonly<Record<AuditKind, number>> = {
 export const failedChangesMax = 200
 
 /** Events beyond the limits above are grouped by principal and host; this limits the groups. */
-export const roughMax = 200
+export const coarseMax = 200
 
 /** Longest field: a client can choose names of 32 KiB. */
 export const fieldCharsMax = 512

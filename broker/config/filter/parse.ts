@@ -155,12 +155,12 @@ class Parser {
 
   #value(): Value {
     const { kind, text } = this.#token
-    const isTruth = kind === 'name' && ['true', 'false'].includes(text.toLowerCase())
-    if (kind !== 'text' && kind !== 'number' && !isTruth) {
+    const isBoolean = kind === 'name' && ['true', 'false'].includes(text.toLowerCase())
+    if (kind !== 'text' && kind !== 'number' && !isBoolean) {
       throw this.#expected("a number, or a text in ' '")
     }
     this.#at++
-    if (isTruth) return text.toLowerCase()
+    if (isBoolean) return text.toLowerCase()
     return kind === 'number' ? { number: text } : text
   }
 

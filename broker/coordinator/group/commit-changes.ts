@@ -72,10 +72,10 @@ export function conversionOf(step: Step, groupId: string): PendingWrite | undefi
 /** Handles the end of a group's write. Returns true if it failed and the group was rolled back. */
 export function onGroupChanged(
   step: Step,
-  { after, doomedBy }: PendingWrite & { readonly after: GroupChanged },
+  { after, dependencyError }: PendingWrite & { readonly after: GroupChanged },
   error: KafkaErrorName | null,
 ): boolean {
-  const refusal = doomedBy ?? error
+  const refusal = dependencyError ?? error
   for (const { token, response, refused } of after.answers) {
     step.respond(token, refusal === null ? response : refused(responseErrorOf(refusal)))
   }
@@ -84,7 +84,7 @@ export function onGroupChanged(
     else if (reported !== null)
       step.respond(reported.token, reported.refused(responseErrorOf(refusal)))
   }
-  if (doomedBy !== null) return false
+  if (dependencyError !== null) return false
   const later = step.state.changes.get(after.groupId) ?? []
   // Writes end in order, so this was the first one.
   later.shift()
@@ -96,7 +96,7 @@ export function onGroupChanged(
   for (const writeId of later.toReversed()) {
     const write = changeBy(step, writeId)
     write.after.undo()
-    write.doomedBy = refusal
+    write.dependencyError = refusal
   }
   if (later.length > 0) step.effects.push({ type: 'retract', writeIds: later, error: refusal })
   after.undo()

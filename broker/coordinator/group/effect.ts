@@ -22,7 +22,7 @@ export type Effect =
       readonly type: 'resolveRegexes'
       readonly groupId: string
       readonly regexes: readonly string[]
-      readonly asker: Requester
+      readonly requester: Requester
     }
   /**
    * A request to the store of share partitions' state; the result arrives as a `stateChanged`

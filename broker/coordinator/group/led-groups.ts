@@ -155,7 +155,7 @@ export class LedGroups extends LedShard<RequestEvent, ShardEvent, Effect, GroupC
 
   /** Runs separately from requests, some topics at a time. */
   async #resolveRegexes(effect: Effect & { type: 'resolveRegexes' }): Promise<void> {
-    const { groupId, regexes, asker: requester } = effect
+    const { groupId, regexes, requester } = effect
     const view = this.#topics()
     let matches: ReadonlyMap<string, ReadonlySet<string>> = new Map()
     try {

@@ -14,7 +14,7 @@ export interface PendingWrite {
   /** Events that wait for this write, in order; limited by the number of requests. */
   readonly next: ShardEvent[]
   /** Set if an earlier write of the group that this one depends on has failed. */
-  doomedBy: KafkaErrorName | null
+  dependencyError: KafkaErrorName | null
 }
 
 export class ShardState {

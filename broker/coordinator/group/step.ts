@@ -51,7 +51,7 @@ export class Step {
     { divisible = false, kind }: { divisible?: boolean; kind?: BatchKind } = {},
   ): number {
     const writeId = this.state.nextWriteId++
-    this.state.writes.set(writeId, { after, next: [], doomedBy: null })
+    this.state.writes.set(writeId, { after, next: [], dependencyError: null })
     this.effects.push({ type: 'write', writeId, records, divisible, kind })
     return writeId
   }

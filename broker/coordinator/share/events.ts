@@ -26,7 +26,7 @@ export type StateQuestion = { readonly key: SharePartitionKey } & (
   | { readonly type: 'readSummary' }
 )
 
-export interface StateAnswer {
+export interface StateResult {
   readonly error: KafkaErrorName | null
   /** Null after an error or a delete. */
   readonly state: StoredState | null
@@ -43,7 +43,7 @@ export type StateEvent =
    */
   | { readonly type: 'tidy' }
 
-export function refusedState(error: KafkaErrorName): StateAnswer {
+export function refusedState(error: KafkaErrorName): StateResult {
   return { error, state: null }
 }
 

@@ -6,9 +6,9 @@ import { kafkaPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import {
   refusedState,
-  type StateAnswer,
   type StateQuestion,
   type StateRequest,
+  type StateResult,
   textOfKey,
 } from './events.ts'
 import { LedShareState, type PrunableWriter } from './led-share-state.ts'
@@ -47,8 +47,8 @@ export class ShareCoordinator {
     })
   }
 
-  ask(question: StateQuestion): Promise<StateAnswer> {
-    return this.led.ask<StateAnswer>(textOfKey(question.key), (token) => ({ ...question, token }), {
+  ask(question: StateQuestion): Promise<StateResult> {
+    return this.led.ask<StateResult>(textOfKey(question.key), (token) => ({ ...question, token }), {
       refused: refusedState,
       signal: null,
     })

@@ -12,9 +12,9 @@ import type { KeyValueRecord } from '../partition-writer.ts'
 import { mergePages } from './batch-pages.ts'
 import {
   refusedState,
-  type StateAnswer,
   type StateEvent,
   type StateRequest,
+  type StateResult,
   type StoredState,
   textOfKey,
 } from './events.ts'
@@ -69,7 +69,7 @@ interface Entry {
 
 interface PendingWrite {
   readonly known: Known | null
-  readonly answers: { readonly token: number; readonly answer: StateAnswer } | null
+  readonly answers: { readonly token: number; readonly answer: StateResult } | null
   readonly next: StateRequest[]
 }
 
@@ -337,7 +337,7 @@ const none: StoredState = {
   batches: [],
 }
 
-function respond({ effects }: Step, token: number, response: StateAnswer): void {
+function respond({ effects }: Step, token: number, response: StateResult): void {
   effects.push({ type: 'respond', token, response })
 }
 

@@ -5,7 +5,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Clock, Timers } from '../../runtime/clock.ts'
-import { refusedState, type StateAnswer, type StateQuestion, textOfKey } from './events.ts'
+import { refusedState, type StateQuestion, type StateResult, textOfKey } from './events.ts'
 import { questionsPerCallMax, waitingQuestionsMax } from './limits.ts'
 import type {
   Persister,
@@ -24,12 +24,12 @@ export interface StatePersisterOptions {
   /** Resolves once the topic exists or its creation has failed. */
   readonly makeTopic: () => Promise<void>
   readonly hasPartition: (topicId: string, partition: number) => boolean
-  readonly askHere: (question: StateQuestion) => Promise<StateAnswer>
+  readonly askHere: (question: StateQuestion) => Promise<StateResult>
   /** Resolves with the answers in request order. Rejects if the outcome is unknown. */
   readonly askBroker: (
     brokerId: number,
     questions: readonly StateQuestion[],
-  ) => Promise<readonly StateAnswer[]>
+  ) => Promise<readonly StateResult[]>
   readonly clock: Clock
   readonly timers: Timers
 }
@@ -49,7 +49,7 @@ const retried: ReadonlySet<KafkaErrorName | null> = new Set<KafkaErrorName>([
 
 interface Waiting {
   readonly question: StateQuestion
-  readonly resolve: (answer: StateAnswer) => void
+  readonly resolve: (answer: StateResult) => void
 }
 
 interface Lane {
@@ -100,7 +100,7 @@ export class StatePersister implements Persister {
     for (const end of this.#pauses) end()
   }
 
-  async #ask(question: StateQuestion): Promise<StateAnswer> {
+  async #ask(question: StateQuestion): Promise<StateResult> {
     const { clock, hasPartition } = this.#options
     const { topicId, partition } = question.key
     const endMs = clock.monotonicMs() + givenUpAfterMs
@@ -115,7 +115,7 @@ export class StatePersister implements Persister {
     }
   }
 
-  async #askOnce(question: StateQuestion): Promise<StateAnswer> {
+  async #askOnce(question: StateQuestion): Promise<StateResult> {
     if (this.#isClosed) return refusedState('COORDINATOR_NOT_AVAILABLE')
     const { nodeId, partitionFor, leaderOf, makeTopic, askHere } = this.#options
     if (leaderOf(0) === undefined) await makeTopic()
@@ -126,13 +126,13 @@ export class StatePersister implements Persister {
     return leader === nodeId ? askHere(question) : this.#gather(question, partition)
   }
 
-  #gather(question: StateQuestion, partition: number): Promise<StateAnswer> {
+  #gather(question: StateQuestion, partition: number): Promise<StateResult> {
     const lane = this.#lanes.get(partition) ?? { waiting: [], isBusy: false }
     this.#lanes.set(partition, lane)
     if (lane.waiting.length >= waitingQuestionsMax) {
       return Promise.resolve(refusedState('COORDINATOR_NOT_AVAILABLE'))
     }
-    const { promise, resolve } = Promise.withResolvers<StateAnswer>()
+    const { promise, resolve } = Promise.withResolvers<StateResult>()
     lane.waiting.push({ question, resolve })
     if (!lane.isBusy) {
       lane.isBusy = true
@@ -153,7 +153,7 @@ export class StatePersister implements Persister {
     lane.isBusy = false
   }
 
-  async #call(partition: number, batch: readonly Waiting[]): Promise<readonly StateAnswer[]> {
+  async #call(partition: number, batch: readonly Waiting[]): Promise<readonly StateResult[]> {
     // After close, a call would open a connection that is never closed.
     if (this.#isClosed) return []
     const { nodeId, leaderOf, askBroker } = this.#options

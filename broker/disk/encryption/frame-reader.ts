@@ -30,7 +30,7 @@ export class FrameReader {
   readonly #cipher: FrameCipher
   readonly #memory: ScratchMemory
   readonly #positions = new KnownPositions()
-  #cuts = 0
+  #truncations = 0
 
   constructor(file: DiskFile, cipher: FrameCipher, memory: ScratchMemory) {
     this.#file = file
@@ -40,13 +40,13 @@ export class FrameReader {
 
   /** Call on truncation: known frames may be gone. */
   forget(): void {
-    this.#cuts++
+    this.#truncations++
     this.#positions.clear()
   }
 
   /** Fills `target` with the plain bytes from `position` on, all of which lie before `end`. */
   async read(target: Buffer, position: number, end: FramePosition): Promise<void> {
-    const cuts = this.#cuts
+    const truncations = this.#truncations
     let from = await this.#positionNear(position, end)
     let filled = 0
     while (filled < target.length && from.at < end.at) {
@@ -61,7 +61,7 @@ export class FrameReader {
       this.#memory.release(piece.memory)
     }
     target.fill(0, filled)
-    if (cuts === this.#cuts && filled > 0) this.#positions.add(from)
+    if (truncations === this.#truncations && filled > 0) this.#positions.add(from)
   }
 
   /** Copies a frame's bytes to the target, with zeros for a gap before it. Returns bytes filled. */

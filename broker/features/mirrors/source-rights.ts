@@ -30,10 +30,10 @@ export async function readUpstream({ cluster }: Source, image: MetadataImage): P
   )
   const own = [...image.brokers.values()].flatMap(({ endpoints }) => endpoints.map(addressText))
   // The images of containers give every cluster the same id, and earlier releases tell none.
-  const idsTell = cluster.clusterId !== image.clusterId
+  const hasDistinctIds = cluster.clusterId !== image.clusterId
   const back = following.find(
     ({ source, rightsFrom }) =>
-      (idsTell && rightsFrom.includes(image.clusterId)) ||
+      (hasDistinctIds && rightsFrom.includes(image.clusterId)) ||
       source.split(',').some((address) => own.includes(address.trim())),
   )
   const circle =
@@ -65,9 +65,9 @@ async function rightsOf(source: Source): Promise<SourceRights> {
     describeQuotas(cluster, [], { strict: false }),
   )
   const users = await ifServed(cluster, 'describeUserScramCredentials', () => readUsers(source))
-  const untold = Object.entries({ ACLs: acls, quotas, 'the names of SCRAM users': users })
+  const unavailable = Object.entries({ ACLs: acls, quotas, 'the names of SCRAM users': users })
   return {
-    leftOut: untold.flatMap(([what, reported]) =>
+    leftOut: unavailable.flatMap(([what, reported]) =>
       reported ? [] : `${what}, for which the source has no API`,
     ),
     acls: acls ?? [],

@@ -1,7 +1,7 @@
 // Compares the logs that this broker leads with the source's, for a failing back. Changes nothing.
 
 import { isMirrored } from '@samsa/controller/image'
-import { whyUncuttable } from '@samsa/controller/mirrors/rejoin'
+import { whyNotTruncatable } from '@samsa/controller/mirrors/rejoin'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import type { Topic } from '@samsa/kafka-client/cluster'
 import { TimeoutError, throwIfError } from '@samsa/kafka-client/errors'
@@ -63,7 +63,7 @@ async function tailOf(leading: Leading, topic: Topic | undefined, comparing: Com
   const divergence = await divergenceOf(ours, theirs, {
     isCompacted: log.config.cleanupPolicy.compact,
   })
-  const problem = whyUncuttable(
+  const problem = whyNotTruncatable(
     comparing.context.metadata(),
     { topicId, partition },
     divergence.cutOffset,

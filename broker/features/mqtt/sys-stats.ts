@@ -62,9 +62,9 @@ export class SysStats {
       uptime: `${Math.floor(uptimeMs() / 1000)} seconds`,
       ...(await this.#sums()),
     }
-    return Object.entries<string | number>(sysStats).map(([figure, value]) => {
-      const name = `$SYS/broker/${figure}`
-      const text = figure.startsWith('load/') ? Number(value).toFixed(2) : String(value)
+    return Object.entries<string | number>(sysStats).map(([stat, value]) => {
+      const name = `$SYS/broker/${stat}`
+      const text = stat.startsWith('load/') ? Number(value).toFixed(2) : String(value)
       return { ...form, name, payload: Buffer.from(text), topic: publisher.topicOf(name) }
     })
   }

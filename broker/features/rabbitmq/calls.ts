@@ -18,7 +18,7 @@ import {
   tuple,
   variants,
 } from '../../peer/gateway/shapes.ts'
-import type { NodeStats } from './admin/figures.ts'
+import type { NodeStats } from './admin/node-stats.ts'
 import type { ConnectionView } from './session/types.ts'
 
 const connection = objectOf<ConnectionView>({

@@ -20,14 +20,14 @@ import { Streams, type StreamsOptions } from '../../queues/stream/streams.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import type { MetricsRegistry } from '../../runtime/prometheus.ts'
 import { ClusterConnections } from './admin/cluster-connections.ts'
-import { listenersOf, type NodeStats, type ProcessStats } from './admin/figures.ts'
+import { listenersOf, type NodeStats, type ProcessStats } from './admin/node-stats.ts'
 import { MessagingError } from './errors.ts'
 import type { MqttSide } from './publish/mqtt-target.ts'
 import { Publisher } from './publish/publisher.ts'
 import { Rights, type RightsOptions } from './rights.ts'
 import { PublishGate } from './routing/publish-gate.ts'
 import { Sessions } from './session/sessions.ts'
-import { RetentionKeeper } from './stream/retention-keeper.ts'
+import { RetentionReconciler } from './stream/retention-reconciler.ts'
 import { Catalog, type QueueFollower } from './topology/catalog.ts'
 import { Declarers } from './topology/declarers.ts'
 import { drainTimeoutMs } from './topology/limits.ts'
@@ -49,7 +49,7 @@ export interface MessagingOptions extends RightsOptions, Pick<StreamsOptions, 'r
   readonly lengths: Pick<Push, 'set' | 'remove'>
   readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
   readonly isDiskFull: () => boolean
-  readonly figures: () => Promise<ProcessStats>
+  readonly stats: () => Promise<ProcessStats>
   readonly mqtt: MqttSide
   readonly quotas: ClientQuotas
   readonly registry: MetricsRegistry
@@ -82,7 +82,7 @@ export class Messaging {
   readonly connections: ClusterConnections
   readonly #publisher: Publisher
   readonly #streams: Streams
-  readonly #retention: RetentionKeeper
+  readonly #retention: RetentionReconciler
   readonly #store: DefinitionStore
   readonly #timers: Timers
   readonly #unsubscribe: () => void
@@ -108,7 +108,7 @@ export class Messaging {
     registerQueueMetrics(options.registry, this.push)
     const { rights, push } = this
     const streams = new Streams({ ...options, image, locks: push.locks })
-    this.#retention = new RetentionKeeper(options)
+    this.#retention = new RetentionReconciler(options)
     const ownerOf = (queueId: string) => (streams.has(queueId) ? streams : push)
     const counts: typeof this.counts = {
       stats: (queueId, timeoutMs) => ownerOf(queueId).stats(queueId, timeoutMs),
@@ -143,8 +143,8 @@ export class Messaging {
     })
     this.publisher = new PublishGate(this.#publisher, this.#store, () => this.#sendAway(() => true))
     this.sessions = new Sessions({ ...shared, topology: this.topology, publishing: this.publisher })
-    const figures = () => this.#figures(options)
-    this.connections = new ClusterConnections(options.gateway, this.sessions, image, figures)
+    const stats = () => this.#stats(options)
+    this.connections = new ClusterConnections(options.gateway, this.sessions, image, stats)
     this.#unsubscribe = controller.subscribe((_, delta) => {
       this.#store.onMetadata()
       push.onMetadata(delta)
@@ -180,10 +180,10 @@ export class Messaging {
     this.#unsubscribe()
   }
 
-  async #figures({ figures, config }: MessagingOptions): Promise<NodeStats> {
+  async #stats({ stats, config }: MessagingOptions): Promise<NodeStats> {
     const { sessions, topology } = this
     const churn = { ...sessions.churn, ...topology.churn, queue_deleted: this.#store.deletedQueues }
-    return { ...(await figures()), listeners: listenersOf(config()), churn }
+    return { ...(await stats()), listeners: listenersOf(config()), churn }
   }
 
   #sendAway(matches: (actor: Actor) => boolean): void {

@@ -124,7 +124,7 @@ export class RabbitService implements FeatureService {
         heapBytesMax,
         mqtt: this.mqtt,
         isDiskFull: () => logs.full,
-        figures: () => processStats(logs, services.config()),
+        stats: () => processStats(logs, services.config()),
       })
   }
 }

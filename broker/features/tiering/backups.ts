@@ -84,18 +84,18 @@ export async function readCopy({ store }: Source, { key }: Listed): Promise<Meta
 
 /** The latest copy of a cluster that is neither damaged nor archived, and why it is not the last. */
 export async function latestIntactCopy(source: Source, name: string) {
-  let flaw: ObjectError | null = null
+  let damaged: ObjectError | null = null
   for (const listed of (await listBackups(source, name)).toReversed()) {
     try {
-      return { copy: await readCopy(source, listed), flaw }
+      return { copy: await readCopy(source, listed), damaged }
     } catch (error) {
       // With the right key, the later copy can be had.
       if (!(error instanceof ObjectError && ['damaged', 'archived'].includes(error.defect)))
         throw error
-      flaw ??= error
+      damaged ??= error
     }
   }
-  throw flaw ?? new BucketError(`the bucket has no backup of cluster ${name}`)
+  throw damaged ?? new BucketError(`the bucket has no backup of cluster ${name}`)
 }
 
 /** For restores. Deletions must not go by an older copy, which needs other objects. */

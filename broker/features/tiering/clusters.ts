@@ -44,7 +44,7 @@ export async function clustersOf(bucket: Bucket): Promise<BucketCluster[]> {
   const names = new Set([...found.map(({ name }) => name), ...(await ownersOfLogs(bucket))])
   return [...names].sort().map((name) => {
     const own = found.find((one) => one.name === name)
-    const heirs = found.filter(({ name: other, summary, line }) => {
+    const descendants = found.filter(({ name: other, summary, line }) => {
       if (summary !== null) return summary.formerClusters.includes(name)
       if (other === name || line === lineFoundedBy(other)) return false
       return line === null || (own?.line ?? line) === line
@@ -54,7 +54,7 @@ export async function clustersOf(bucket: Bucket): Promise<BucketCluster[]> {
       backedUpAtMs: own?.summary?.atMs ?? null,
       topicCount: own?.summary?.topicIds.size ?? null,
       restoredFrom: own?.summary?.formerClusters[0] ?? null,
-      neededBy: heirs.map((one) => one.name),
+      neededBy: descendants.map((one) => one.name),
       hasBackup: own !== undefined,
       problem: own?.problem ?? null,
     }

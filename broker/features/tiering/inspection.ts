@@ -8,7 +8,7 @@ import { flawsMax } from './limits.ts'
 import type { Entry } from './log/formats.ts'
 import { missing } from './log/manifests.ts'
 
-export interface Flaw {
+export interface DamagedObject {
   readonly key: string
   readonly defect: Defect
   readonly reason: string
@@ -31,7 +31,7 @@ export interface InspectionScope {
 
 export class Inspection {
   /** The first ones, and all that the disk can replace. */
-  readonly flaws: Flaw[] = []
+  readonly flaws: DamagedObject[] = []
   /** Of all that were found. */
   count = 0
   /** The end of the last object that cannot be replaced. */
@@ -43,7 +43,7 @@ export class Inspection {
   #listed: ReadonlySet<string> | null = null
   #isOldest = true
   /** Flaws come in runs, so the object after one is in doubt. */
-  #followsFlaw = false
+  #followsDamage = false
 
   constructor(led: LedLog, scope: InspectionScope) {
     this.#led = led
@@ -99,20 +99,20 @@ export class Inspection {
     if (entry.endOffset <= (stateOf(this.#led)?.startOffset ?? 0)) return
     // Release 0.3.0 recorded no ids, and its oldest object has its oldest key.
     const isProbed = readsOldest || (keyIds.length === 0 && store.keyIds.length > 0)
-    const isInDoubt = (this.#isOldest && isProbed) || this.#followsFlaw || suspects.has(key)
+    const isInDoubt = (this.#isOldest && isProbed) || this.#followsDamage || suspects.has(key)
     const isUnlisted = this.#listed?.has(key) === false
     const isKeyGone = keyIds.some((id) => id !== '' && !store.keyIds.includes(id))
     this.#isOldest = false
     if (!(readsAll || isInDoubt || isUnlisted || isKeyGone)) return
     // Enough is known to fail the check, so the rest of a long run is taken to be like it.
     const isTaken =
-      this.#followsFlaw && this.count >= flawsMax && !readsAll && !this.#isLocal(entry)
+      this.#followsDamage && this.count >= flawsMax && !readsAll && !this.#isLocal(entry)
     if (isTaken && !(isUnlisted || isKeyGone)) {
       this.hasMore ||= this.flaws.at(-1)?.defect !== 'missing'
       return
     }
     const error = isTaken ? missing(key) : await this.#verify(key, bytes)
-    this.#followsFlaw = error !== null && (await this.#note(error, entry, false))
+    this.#followsDamage = error !== null && (await this.#note(error, entry, false))
   }
 
   async #verify(key: string, bytes: number): Promise<ObjectError | null> {
@@ -137,10 +137,10 @@ export class Inspection {
         ? key === manifest
         : await manifests.has(await manifests.contents(manifest), key)
     if (!isCurrent) return false
-    const flaw = { key, defect, reason, entry, isInMemory }
-    const isLost = !isRepairable(this.#led, flaw)
+    const damaged = { key, defect, reason, entry, isInMemory }
+    const isLost = !isRepairable(this.#led, damaged)
     if (isLost) this.lostEnd = Math.max(this.lostEnd, entry?.endOffset ?? 0)
-    if (++this.count <= flawsMax || !isLost) this.flaws.push(flaw)
+    if (++this.count <= flawsMax || !isLost) this.flaws.push(damaged)
     else this.hasMore ||= defect !== 'missing'
     return true
   }
@@ -151,9 +151,12 @@ export class Inspection {
 }
 
 /** Whether this broker has what it takes to write the object again. */
-export function isRepairable(led: LedLog, flaw: Pick<Flaw, 'entry' | 'isInMemory'>): boolean {
+export function isRepairable(
+  led: LedLog,
+  damaged: Pick<DamagedObject, 'entry' | 'isInMemory'>,
+): boolean {
   const state = stateOf(led)
-  if (flaw.isInMemory && flaw.entry !== null) return true
+  if (damaged.isInMemory && damaged.entry !== null) return true
   if (state?.isTiered !== true) return true
-  return led.log.logStartOffset <= Math.max(state.startOffset, flaw.entry?.baseOffset ?? 0)
+  return led.log.logStartOffset <= Math.max(state.startOffset, damaged.entry?.baseOffset ?? 0)
 }

@@ -3,7 +3,7 @@
 
 import type { Throttle } from '../../log/maintenance/throttle.ts'
 import { type LedLog, stateOf } from './context.ts'
-import { type Flaw, Inspection, isRepairable } from './inspection.ts'
+import { type DamagedObject, Inspection, isRepairable } from './inspection.ts'
 import { firstProbeMs, flawsMax, sweepEveryMs } from './limits.ts'
 
 /** `readRate` is shared by all logs of a broker. */
@@ -14,12 +14,12 @@ const more = 'more'
 
 export class Inspector {
   /** Somebody waits for a reading of all objects that has begun at this time or later. */
-  wantedMs = -1
+  requestedMs = -1
   /** The latest reading of all objects; `atMs` is its beginning, once it has ended. */
   readonly verified = { atMs: -1, bytes: 0, mendedCount: 0, keyIds: new Set<string>() }
   readonly #led: InspectedLog
   #found: Inspection | null = null
-  #flaws: readonly Flaw[] = []
+  #flaws: readonly DamagedObject[] = []
   #suspects = new Set<string>()
   /** Rises with each reason to list the objects; the last inspection has covered `#listedAt`. */
   #misses = 0
@@ -33,7 +33,7 @@ export class Inspector {
     this.#probeAtMs = led.store.monotonicMs() + firstProbeMs
   }
 
-  get flaws(): Flaw[] {
+  get flaws(): DamagedObject[] {
     const state = stateOf(this.#led)
     if (!state?.manifest) return []
     return this.#flaws.filter(({ key, entry }) =>
@@ -41,8 +41,8 @@ export class Inspector {
     )
   }
 
-  get mendable(): Flaw[] {
-    return this.flaws.filter((flaw) => isRepairable(this.#led, flaw))
+  get repairable(): DamagedObject[] {
+    return this.flaws.filter((damaged) => isRepairable(this.#led, damaged))
   }
 
   /** Whether something has happened since the last inspection that it must look into. */
@@ -70,7 +70,7 @@ export class Inspector {
         : `${reported} was unreadable, and is being looked at again`
     }
     const { count, hasMore, lostEnd } = this.#found
-    const lost = this.flaws.find((flaw) => !isRepairable(this.#led, flaw))
+    const lost = this.flaws.find((damaged) => !isRepairable(this.#led, damaged))
     const end = Math.max(lostEnd, lost?.entry?.endOffset ?? this.#led.log.logStartOffset)
     const fix =
       lost === undefined
@@ -82,7 +82,7 @@ export class Inspector {
 
   /** A read has failed. */
   suspect(key: string): void {
-    const isKnown = this.#flaws.some((flaw) => flaw.key === key)
+    const isKnown = this.#flaws.some((damaged) => damaged.key === key)
     if (!isKnown && this.#suspects.size < flawsMax) this.#suspects.add(key)
   }
 
@@ -92,7 +92,7 @@ export class Inspector {
   }
 
   /** Others may hide behind them, such as the objects of a page. */
-  noteRepaired(flaws: readonly Flaw[]): void {
+  noteRepaired(flaws: readonly DamagedObject[]): void {
     if (flaws.length === 0) return
     this.verified.mendedCount += flaws.length
     this.#flaws = this.#flaws.filter((one) => flaws.every(({ key }) => key !== one.key))
@@ -106,7 +106,7 @@ export class Inspector {
 
   get isDue(): boolean {
     const { store } = this.#led
-    if (this.wantedMs > this.verified.atMs) return true
+    if (this.requestedMs > this.verified.atMs) return true
     if (!stateOf(this.#led)?.manifest) return false
     const nowMs = store.monotonicMs()
     if (this.isInDoubt || this.#suspects.size > 0 || nowMs >= this.#probeAtMs) return true
@@ -117,8 +117,8 @@ export class Inspector {
   async inspect(): Promise<void> {
     const { store } = this.#led
     const [misses, keyIds, noted] = [this.#misses, store.keyIds.join(), [...this.#suspects]]
-    const beganMs = Math.max(Math.floor(store.clock.nowMs()), this.wantedMs)
-    const readsAll = this.wantedMs > this.verified.atMs
+    const beganMs = Math.max(Math.floor(store.clock.nowMs()), this.requestedMs)
+    const readsAll = this.requestedMs > this.verified.atMs
     const readsOldest = store.monotonicMs() >= this.#probeAtMs
     const reported = stateOf(this.#led)?.flaws ?? []
     const suspects = new Set([...reported, ...noted, ...this.#flaws.map(({ key }) => key)])

@@ -113,8 +113,8 @@ export class LedPartition {
 
   /** The latest reading of all objects. It counts once the repairs are done. */
   get verified() {
-    const { verified, isInDoubt, mendable } = this.inspector
-    return { ...verified, atMs: isInDoubt || mendable.length > 0 ? -1 : verified.atMs }
+    const { verified, isInDoubt, repairable } = this.inspector
+    return { ...verified, atMs: isInDoubt || repairable.length > 0 ? -1 : verified.atMs }
   }
 
   /** `run` resolves with false if its success says nothing about the problem. */

@@ -11,7 +11,7 @@ export const commitGatherMs = 50
 export const commitsPerRequestMax = 1_000
 
 /** Rounds follow at this interval while somebody waits for a backup. */
-export const hurriedRoundMs = 250
+export const expeditedRoundMs = 250
 /** The first pause after a failure of the store; it doubles up to the usual interval. */
 export const retryMs = 500
 export const catchUpRetryMsMax = 10_000

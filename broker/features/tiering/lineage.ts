@@ -14,9 +14,9 @@ type RestoreConfig = Pick<TieringConfig, 'restoreFrom' | 'isNewIfEmpty' | 'ignor
 export function originOf(
   all: readonly Found[],
   clusterId: string,
-  wishes: RestoreConfig,
+  restoreConfig: RestoreConfig,
 ): Found | null {
-  const { restoreFrom, isNewIfEmpty, ignoredClusters } = wishes
+  const { restoreFrom, isNewIfEmpty, ignoredClusters } = restoreConfig
   const found = all.filter(({ name }) => name === restoreFrom || !ignoredClusters.includes(name))
   if (restoreFrom === 'latest') return latestOf(found, isNewIfEmpty)
   if (restoreFrom !== null) return named(found, restoreFrom)
@@ -64,9 +64,10 @@ function named(found: readonly Found[], name: string): Found {
 }
 
 /** Not so for a trial: the cluster that it was restored from has gone on. */
-function succeeds({ summary: heir }: Found, { name, summary: former }: Found): boolean {
-  if (heir === null || former === null || !heir.formerClusters.includes(name)) return false
-  return Date.parse(timeText(former.atMs)) <= restoredAsOfMs(heir)
+function succeeds({ summary: descendant }: Found, { name, summary: former }: Found): boolean {
+  if (descendant === null || former === null || !descendant.formerClusters.includes(name))
+    return false
+  return Date.parse(timeText(former.atMs)) <= restoredAsOfMs(descendant)
 }
 
 export function isUsed({ summary }: Found): boolean {

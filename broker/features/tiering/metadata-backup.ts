@@ -61,8 +61,8 @@ export class MetadataBackup {
     const { offset, backup } = image
     const next = { sequence: backup.sequence + 1, offset, atMs: Math.floor(store.clock.nowMs()) }
     const topicDefaults = topicDefaultsOf(this.#context)
-    const wishes = { topicDefaults, isOfAllTopics: backsUpAll(this.#context) }
-    const copy = copyOf({ ...image, backup: { ...backup, ...next, ...wishes } }, { nodeId })
+    const options = { topicDefaults, isOfAllTopics: backsUpAll(this.#context) }
+    const copy = copyOf({ ...image, backup: { ...backup, ...next, ...options } }, { nodeId })
     const content = await inTimeSlices(encodeCopyFile(copy))
     this.#lastBytes = content.length
     const keyIds = store.keyIds.join()

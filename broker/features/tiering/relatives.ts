@@ -191,7 +191,7 @@ export class Relatives {
     const image = this.#context.image()
     const { clusterId, backup } = image
     const name = nameInBucket(image)
-    const heirs = this.#users.filter(
+    const descendants = this.#users.filter(
       (one) => !this.#isRetired(one.name) && !backup.formerClusters.includes(one.name),
     )
     const { ignoredClusters } = this.#context.store.config()
@@ -205,7 +205,7 @@ export class Relatives {
           'the bucket has the backup of another cluster with this id; to restore it, start on ' +
           `empty disks with samsa.restore.from=${one.name}`,
       ),
-      ...heirs.map(
+      ...descendants.map(
         (one) =>
           `objects that cluster ${one.name} ${one.summary ? 'has' : 'may have'} restored do not ` +
           'expire; once it is gone for good, add its id to samsa.restore.retired.clusters',

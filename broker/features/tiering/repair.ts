@@ -3,7 +3,7 @@
 
 import type { RemoteLog } from '@samsa/controller/bucket/fields'
 import { changeOf, keysFor, type LedLog } from './context.ts'
-import type { Flaw } from './inspection.ts'
+import type { DamagedObject } from './inspection.ts'
 import { type CopyOptions, copyRange } from './log/copy.ts'
 import type { Entry, Manifest } from './log/formats.ts'
 import { writeManifest, writePage } from './log/manifest-writer.ts'
@@ -12,14 +12,14 @@ export interface RepairPlan {
   readonly state: RemoteLog
   readonly manifest: Manifest
   /** Mendable ones. */
-  readonly flaws: readonly Flaw[]
+  readonly flaws: readonly DamagedObject[]
   readonly onGap: CopyOptions['onGap']
 }
 
 export async function repair(led: LedLog, { state, manifest, flaws, onGap }: RepairPlan) {
   const { log, store } = led
   const newKey = keysFor(led, state, state.sequence + 1)
-  const byKey = new Map(flaws.map((flaw) => [flaw.key, flaw]))
+  const byKey = new Map(flaws.map((damaged) => [damaged.key, damaged]))
   const copy = async ({ baseOffset, endOffset: to }: Entry) => {
     const from = Math.max(baseOffset, log.logStartOffset)
     if (state.isTiered && from > Math.max(baseOffset, state.startOffset)) {
@@ -36,7 +36,7 @@ export async function repair(led: LedLog, { state, manifest, flaws, onGap }: Rep
   }
   const pages: Entry[] = []
   for (const page of manifest.pages) {
-    const isWithin = ({ entry }: Flaw) =>
+    const isWithin = ({ entry }: DamagedObject) =>
       entry !== null && entry.endOffset > page.baseOffset && entry.endOffset <= page.endOffset
     if (!flaws.some(isWithin)) {
       pages.push(page)

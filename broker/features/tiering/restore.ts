@@ -8,7 +8,7 @@ import { examineAll, type Found, latestBackups, latestIntactCopy } from './backu
 import { BucketError } from './bucket/bucket.ts'
 import { takeName } from './claim.ts'
 import { isLowestLiveBroker, orThrow, type TieringContext, topicDefaultsOf } from './context.ts'
-import { foundingLookMsMax, hurriedRoundMs } from './limits.ts'
+import { expeditedRoundMs, foundingLookMsMax } from './limits.ts'
 import { isUsed, originOf } from './lineage.ts'
 import { restoreParts } from './restore-plan.ts'
 
@@ -32,7 +32,7 @@ export async function restoreCluster(
     if (phase !== warned) logger.info({}, phase)
     warned = phase
     onPhase(phase)
-    if (count < desired || !isLowestLiveBroker(context)) await store.pause(hurriedRoundMs)
+    if (count < desired || !isLowestLiveBroker(context)) await store.pause(expeditedRoundMs)
     else await sendParts(context, backup ?? (await latestOf(context, origin)), count)
     // A cluster that runs goes on meanwhile, and deletes what only its earlier backups name.
     backup = null
@@ -43,8 +43,9 @@ export async function restoreCluster(
 type Origin = Awaited<ReturnType<typeof latestOf>>
 
 async function latestOf(context: TieringContext, name: string) {
-  const { copy, flaw } = await latestIntactCopy(context, name)
-  const notes = flaw === null ? [] : [`An older copy of the metadata was used: ${flaw.message}.`]
+  const { copy, damaged } = await latestIntactCopy(context, name)
+  const notes =
+    damaged === null ? [] : [`An older copy of the metadata was used: ${damaged.message}.`]
   return { image: imageOfCopy(copy), notes }
 }
 

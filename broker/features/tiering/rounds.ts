@@ -21,7 +21,7 @@ import {
   concurrentInspectionsMax,
   concurrentPartitionsMax,
   concurrentSweepsMax,
-  hurriedRoundMs,
+  expeditedRoundMs,
   inspectionBytesPerSecond,
   retryMs,
 } from './limits.ts'
@@ -56,7 +56,7 @@ export class Rounds {
   readonly #problems = new Map<RoundTask, string>()
   #hasStore = false
   #unusableSinceMs: number | null = null
-  #hurriedUntilMs = -1
+  #expeditedUntilMs = -1
 
   constructor(options: RoundsOptions) {
     this.#options = options
@@ -146,14 +146,14 @@ export class Rounds {
   async #attempt(task: RoundTask, work: () => Promise<void>): Promise<boolean> {
     const { logger, store, image } = this.#options
     // Brokers of a new cluster wait for the first one.
-    const isNews = image().backup.sequence > 0 || isLowestLiveBroker(this.#options)
+    const shouldLog = image().backup.sequence > 0 || isLowestLiveBroker(this.#options)
     try {
       await work()
       if (this.#problems.delete(task)) logger.info({ duty: task }, 'the bucket is in use')
       return true
     } catch (error) {
       const { message } = error as Error
-      if (this.#problems.get(task) !== message && isNews && !store.aborted) {
+      if (this.#problems.get(task) !== message && shouldLog && !store.aborted) {
         logger.warn(
           { duty: task, reason: message },
           'work on the bucket failed, and will be repeated',
@@ -173,8 +173,8 @@ export class Rounds {
   }
 
   async #inspect(partition: LedPartition): Promise<void> {
-    const { wantedMs, verified } = partition.inspector
-    const tasks = wantedMs > verified.atMs ? this.#verifications : this.#inspections
+    const { requestedMs, verified } = partition.inspector
+    const tasks = requestedMs > verified.atMs ? this.#verifications : this.#inspections
     partition.isInspecting = true
     await tasks.run(async () => this.#hasStore && partition.needsInspection && partition.inspect())
     partition.isInspecting = false
@@ -186,7 +186,7 @@ export class Rounds {
     await this.#requireStore()
     this.#readBytesPerSecond = bytesPerSecond > 0 ? bytesPerSecond : inspectionBytesPerSecond
     for (const { inspector } of this.partitions()) {
-      inspector.wantedMs = Math.max(inspector.wantedMs, sinceMs)
+      inspector.requestedMs = Math.max(inspector.requestedMs, sinceMs)
     }
     await this.#startUploads()
   }
@@ -256,28 +256,28 @@ export class Rounds {
   }
 
   /** Begins to upload all that was committed before that time. */
-  async hurry(what: 'positions' | 'records', wantedMs: number): Promise<void> {
+  async expedite(what: 'positions' | 'records', requestedMs: number): Promise<void> {
     const { store } = this.#options
     await this.#requireStore()
     for (const { led, uploader } of this.partitions()) {
       const isPosition = led.log.topic === offsetsTopic || led.log.topic === shareStateTopic
-      if (isPosition === (what === 'positions')) uploader.wantedMs = wantedMs
+      if (isPosition === (what === 'positions')) uploader.requestedMs = requestedMs
     }
-    const isRunning = store.monotonicMs() < this.#hurriedUntilMs
-    this.#hurriedUntilMs = store.monotonicMs() + store.config().intervalMs
+    const isRunning = store.monotonicMs() < this.#expeditedUntilMs
+    this.#expeditedUntilMs = store.monotonicMs() + store.config().intervalMs
     // Uploads report their own errors.
-    if (!isRunning) void this.#hurriedRounds()
+    if (!isRunning) void this.#expeditedRounds()
     else await this.#startUploads()
   }
 
   /** For transactions that were open, and leaders that had not caught up. */
-  async #hurriedRounds(): Promise<void> {
+  async #expeditedRounds(): Promise<void> {
     const { store } = this.#options
-    const isBehind = ({ uploader }: LedPartition) => uploader.completeAtMs < uploader.wantedMs
-    while (!store.aborted && store.monotonicMs() < this.#hurriedUntilMs) {
+    const isBehind = ({ uploader }: LedPartition) => uploader.completeAtMs < uploader.requestedMs
+    while (!store.aborted && store.monotonicMs() < this.#expeditedUntilMs) {
       await this.#startUploads()
-      await store.pause(hurriedRoundMs)
-      if (![...this.#led.values()].some(isBehind)) this.#hurriedUntilMs = -1
+      await store.pause(expeditedRoundMs)
+      if (![...this.#led.values()].some(isBehind)) this.#expeditedUntilMs = -1
     }
   }
 

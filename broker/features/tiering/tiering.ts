@@ -175,7 +175,7 @@ export class Tiering implements PartitionTiering {
     // Records of this very millisecond are wanted, too.
     const nowMs = Math.floor(store.clock.nowMs()) + 1
     try {
-      if (action === 'positions' || action === 'records') await this.rounds.hurry(action, nowMs)
+      if (action === 'positions' || action === 'records') await this.rounds.expedite(action, nowMs)
       else if (action === 'metadata') await this.rounds.backUpMetadata()
       else if (action === 'verify')
         await this.rounds.verify(Math.min(sinceMs || nowMs, nowMs), bytesPerSecond)

@@ -34,7 +34,7 @@ export class Uploader {
   /** The same for the manifest that the latest backup of the metadata names. */
   backedUpAtMs: number
   /** Somebody waits for `completeAtMs` to reach this. */
-  wantedMs = -1
+  requestedMs = -1
   /** The oldest one that the bucket has not reached. */
   #mark: Mark | null = null
   /** The oldest `completeAtMs` that waits for a backup of the metadata up to an offset. */
@@ -137,7 +137,7 @@ export class Uploader {
     if (this.#target() > this.pendingFrom) return true
     if (state === undefined) return false
     if (hasGap(state, log) || isInherited(nameInBucket(image()), state)) return true
-    if (this.#losses > 0 || this.#inspector.mendable.length > 0) return true
+    if (this.#losses > 0 || this.#inspector.repairable.length > 0) return true
     if (this.#unreportedFlaws(state) !== null) return true
     if (state.isTiered) return state.first !== null && state.first.endOffset <= state.startOffset
     const isAtRest = state.manifest !== '' && state.endOffset >= log.highWatermark
@@ -159,7 +159,7 @@ export class Uploader {
     const waitMs = Math.min(store.config().backupLagMs / 2, localMs < 0 ? Infinity : localMs)
     // A clock that was wrong may have left a time in the future.
     const isOld = Math.abs(store.clock.nowMs() - this.completeAtMs) >= waitMs
-    if (isOld || this.completeAtMs < this.wantedMs) return log.lastStableOffset
+    if (isOld || this.completeAtMs < this.requestedMs) return log.lastStableOffset
     return log.segmentAt(log.lastStableOffset).baseOffset
   }
 
@@ -196,14 +196,14 @@ export class Uploader {
     } else {
       this.#hasOrphans = true
       const losses = this.#losses
-      const { mendable } = this.#inspector
+      const { repairable } = this.#inspector
       const isKept = manifest !== null && (state.isTiered || this.#isRepairableBackup(state))
       const onGap = (offset: number) => this.#check(offset)
-      if (isKept && mendable.length > 0)
-        await repair(led, { state, manifest, flaws: mendable, onGap })
-      else await this.#upload(state, mendable.length > 0 ? null : manifest)
+      if (isKept && repairable.length > 0)
+        await repair(led, { state, manifest, flaws: repairable, onGap })
+      else await this.#upload(state, repairable.length > 0 ? null : manifest)
       this.#losses -= losses
-      this.#inspector.noteRepaired(mendable)
+      this.#inspector.noteRepaired(repairable)
     }
     this.#hasOrphans = false
     return !hadOrphans
@@ -213,8 +213,8 @@ export class Uploader {
   async #download({ manifest: key }: RemoteLog): Promise<Manifest | null> {
     if (key === '') return null
     const manifest = await this.#led.store.manifests.download(key).catch((error: unknown) => {
-      const flaw = { entry: null, isInMemory: false }
-      if (error instanceof ObjectError && isRepairable(this.#led, flaw)) return null
+      const damaged = { entry: null, isInMemory: false }
+      if (error instanceof ObjectError && isRepairable(this.#led, damaged)) return null
       throw error
     })
     if (manifest === null && this.#losses === 0) this.noteLoss()

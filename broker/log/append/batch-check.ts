@@ -73,7 +73,7 @@ export class LargeBatchError extends Error {
  * invalid.
  */
 export function checkBatch(batch: Buffer, check: BatchCheck): Buffer {
-  return checkOrRestamp(batch, check, unpackedMax(check.config))
+  return checkOrRestamp(batch, check, decompressedBytesMax(check.config))
 }
 
 /** Like `checkBatch`, but throws a LargeBatchError if it would take long. */
@@ -222,7 +222,7 @@ function produceRules(config: LogConfig, nowMs: number, decompressedBytes: numbe
 }
 
 /** The largest decompressed size allowed for a batch of this topic. */
-export function unpackedMax({ maxMessageBytes }: LogConfig): number {
+export function decompressedBytesMax({ maxMessageBytes }: LogConfig): number {
   return Math.max(decompressedBytesLimit, compressionRatioMax * maxMessageBytes)
 }
 

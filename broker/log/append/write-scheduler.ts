@@ -21,7 +21,7 @@ export class WriteScheduler {
   /** Batches queued since the last start. */
   #batches = 0
   /** Time of the last start, if it had several batches. */
-  #crowdedMs = Number.NEGATIVE_INFINITY
+  #lastMultiBatchWriteMs = Number.NEGATIVE_INFINITY
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
@@ -42,7 +42,7 @@ export class WriteScheduler {
    * write, and a tenth of the CPU time; further ones save nothing.
    */
   readonly #startOrGather = (): void => {
-    const isStream = this.#clock.monotonicMs() - this.#crowdedMs < streamGapMaxMs
+    const isStream = this.#clock.monotonicMs() - this.#lastMultiBatchWriteMs < streamGapMaxMs
     if (isStream && this.pendingBytes <= fewBytesMax) setImmediate(runWithDeferred, this.#start)
     else runWithDeferred(this.#start)
   }
@@ -50,7 +50,8 @@ export class WriteScheduler {
   readonly #start = (): void => {
     const writers = this.#ready
     this.#ready = []
-    this.#crowdedMs = this.#batches > 1 ? this.#clock.monotonicMs() : Number.NEGATIVE_INFINITY
+    this.#lastMultiBatchWriteMs =
+      this.#batches > 1 ? this.#clock.monotonicMs() : Number.NEGATIVE_INFINITY
     this.#batches = 0
     for (const writer of writers) writer.run()
   }

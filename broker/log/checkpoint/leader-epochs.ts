@@ -95,7 +95,7 @@ export class LeaderEpochs {
   #keep(first: EpochStart[]): void {
     if (first.length === this.#starts.length) return
     this.#starts = first
-    if (this.#latestInFile !== null && this.latest < this.#latestInFile) this.distrustFile()
+    if (this.#latestInFile !== null && this.latest < this.#latestInFile) this.markFileStale()
   }
 
   /** Whether the file has the epochs of all offsets below `offset`, and no removed one. */
@@ -103,7 +103,7 @@ export class LeaderEpochs {
     return this.#latestInFile !== null && this.epochFor(offset - 1) <= this.#latestInFile
   }
 
-  distrustFile(): void {
+  markFileStale(): void {
     this.#latestInFile = null
   }
 
@@ -113,7 +113,7 @@ export class LeaderEpochs {
    */
   async save(endOffset: number, write: (content: Buffer) => Promise<void>): Promise<void> {
     const version = this.#version
-    this.distrustFile()
+    this.markFileStale()
     await write(this.encode(endOffset))
     if (version === this.#version) this.#latestInFile = this.epochFor(endOffset - 1)
   }

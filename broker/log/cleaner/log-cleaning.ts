@@ -4,7 +4,7 @@
 
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import { decompressedBytesMaxDefault } from '@samsa/proto/record/limits'
-import { unpackedMax } from '../append/batch-check.ts'
+import { decompressedBytesMax } from '../append/batch-check.ts'
 import type { AbortedTxn } from '../index/transaction-index.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogEnvironment } from '../log-environment.ts'
@@ -85,7 +85,7 @@ export class LogCleaning {
       deleteRetentionMs: config.deleteRetentionMs,
       ...compressionOf(config),
       // max.message.bytes may have been larger when the batches were appended.
-      decompressedBytesLimit: Math.max(decompressedBytesMaxDefault, unpackedMax(config)),
+      decompressedBytesLimit: Math.max(decompressedBytesMaxDefault, decompressedBytesMax(config)),
       segmentBytes: config.segmentBytes,
       segmentIndexBytes: config.segmentIndexBytes,
       indexIntervalBytes: config.indexIntervalBytes,
@@ -143,7 +143,7 @@ export class CleaningInProgress {
   readonly #state: LogState
   readonly #environment: LogEnvironment
   readonly #maintenance: CleaningMaintenance
-  readonly #cuts: number
+  readonly #truncations: number
   readonly #directory: string
   /** In order; replaced segments are updated. */
   #segments: readonly Segment[]
@@ -166,14 +166,15 @@ export class CleaningInProgress {
     this.#state = state
     this.#environment = environment
     this.#maintenance = maintenance
-    this.#cuts = state.cuts
+    this.#truncations = state.truncations
     this.#directory = state.identity.directory
     this.#segments = plan.segments
   }
 
   get isVoid(): boolean {
-    const { cuts, blocked, segments, identity } = this.#state
-    if (cuts !== this.#cuts || blocked !== null || !this.#environment.online) return true
+    const { truncations, blocked, segments, identity } = this.#state
+    if (truncations !== this.#truncations || blocked !== null || !this.#environment.online)
+      return true
     if (identity.directory !== this.#directory) return true
     // Otherwise the next cleaning could start while files are being renamed.
     if (this.#isSwapping) return false

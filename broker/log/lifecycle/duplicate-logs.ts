@@ -21,7 +21,7 @@ interface Found {
    * Modification time of partition.metadata. Of equal logs the newer is kept: it is the move's
    * target.
    */
-  readonly madeMs: number
+  readonly createdMs: number
 }
 
 export interface DuplicateOptions {
@@ -64,11 +64,11 @@ export async function settleDuplicates(
       const key = `${log.topicId} ${log.topic} ${log.partition}`
       const before = seen.get(key)
       if (before === undefined) {
-        seen.set(key, { log, directory, madeMs: 0 })
+        seen.set(key, { log, directory, createdMs: 0 })
         continue
       }
-      const both = [await withAge(before), await withAge({ log, directory, madeMs: 0 })]
-      both.sort((a, b) => compareProgress(b.log, a.log) || b.madeMs - a.madeMs)
+      const both = [await withAge(before), await withAge({ log, directory, createdMs: 0 })]
+      both.sort((a, b) => compareProgress(b.log, a.log) || b.createdMs - a.createdMs)
       const [kept = before, other = before] = both
       seen.set(key, kept)
       await putAside(other, kept, options)
@@ -79,10 +79,10 @@ export async function settleDuplicates(
 async function withAge({ log, directory }: Found): Promise<Found> {
   try {
     const status = await directory.disk.status(join(log.directory, partitionMetadataFile))
-    return { log, directory, madeMs: status?.modifiedMs ?? 0 }
+    return { log, directory, createdMs: status?.modifiedMs ?? 0 }
   } catch (error) {
     directory.fail(error)
-    return { log, directory, madeMs: 0 }
+    return { log, directory, createdMs: 0 }
   }
 }
 

@@ -166,7 +166,7 @@ class LogLoader {
       if (!(error instanceof CheckpointDamagedError)) throw error
       logger.warn({ path, error }, 'leader epochs are read again from the log')
       this.#areEpochsValid = false
-      this.#epochs.distrustFile()
+      this.#epochs.markFileStale()
     }
   }
 

@@ -41,20 +41,20 @@ export class DiskLogCheck implements LogCheck {
   #open: OpenBatch | null = null
   /** Position of a batch that failed its first check; -1 for none. */
   #doubtAt = -1
-  #cuts: number
+  #truncations: number
   /** Reused: a new buffer for each piece costs more in page faults and collections than its check. */
   #buffer = Buffer.alloc(0)
 
   constructor(state: LogState) {
     this.#state = state
-    this.#cuts = state.cuts
+    this.#truncations = state.truncations
   }
 
   async next(maxBytes: number): Promise<CheckedPiece> {
     const state = this.#state
     // A log that is being truncated or closed is not checked.
     if (state.blocked !== null) return { bytes: 0, isLast: true, damage: null }
-    if (this.#cuts !== state.cuts || this.#isGone) this.#findPosition()
+    if (this.#truncations !== state.truncations || this.#isGone) this.#findPosition()
     const segment = this.#segment
     if (segment === null) return { bytes: 0, isLast: true, damage: null }
     const to = segment.writtenBytes
@@ -81,7 +81,9 @@ export class DiskLogCheck implements LogCheck {
   }
 
   get #isStale(): boolean {
-    return this.#state.blocked !== null || this.#cuts !== this.#state.cuts || this.#isGone
+    return (
+      this.#state.blocked !== null || this.#truncations !== this.#state.truncations || this.#isGone
+    )
   }
 
   /** Whether the segment was deleted, by retention, compaction or a truncation. */
@@ -91,8 +93,8 @@ export class DiskLogCheck implements LogCheck {
 
   /** Finds the segment to continue with after the log changed, and starts at its beginning. */
   #findPosition(): void {
-    const { segments, cuts } = this.#state
-    this.#cuts = cuts
+    const { segments, truncations } = this.#state
+    this.#truncations = truncations
     const known = this.#segment
     const from = known === null ? 0 : Math.min(known.baseOffset, segments.active.baseOffset)
     this.#enter(segments.all.find(({ baseOffset: base }) => base >= from) ?? null)

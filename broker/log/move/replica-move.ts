@@ -137,7 +137,7 @@ export class ReplicaMove implements MoveTarget {
 }
 
 /** The reason for a failed move; if the target disk failed, its directory goes offline. */
-export function blameFor(error: unknown, to: LogDirectory): string {
+export function explainFailedMove(error: unknown, to: LogDirectory): string {
   const cause = error instanceof TargetDiskError ? error.cause : error
   if (isDiskFull(cause)) return `${to.path} has no room for it`
   if (error instanceof TargetDiskError && isSystemError(cause)) to.fail(cause)

@@ -12,7 +12,7 @@ import { futureDirectoryName, partitionDirectoryName } from '../file-names.ts'
 import type { LogDirectory } from '../lifecycle/log-directory.ts'
 import { storageError } from '../log-errors.ts'
 import { Throttle, type ThrottledWork } from '../maintenance/throttle.ts'
-import { blameFor, type MovePace, ReplicaMove } from './replica-move.ts'
+import { explainFailedMove, type MovePace, ReplicaMove } from './replica-move.ts'
 
 export interface ReplicaMovesOptions {
   readonly clock: Clock
@@ -98,7 +98,7 @@ export class ReplicaMoves {
         await writePartitionMetadata(to.disk, folder, log, 'rebuildable')
       })
     } catch (error) {
-      throw storageError(`${folder} could not be made: ${blameFor(error, to)}`, error)
+      throw storageError(`${folder} could not be made: ${explainFailedMove(error, to)}`, error)
     }
     await this.resume({ log, from, to, folder })
   }
@@ -152,7 +152,7 @@ export class ReplicaMoves {
     } catch (error) {
       // Closing the copy can fail after the log has changed its directory.
       if (log.directoryId === to.directoryId) onMoved(log)
-      const reason = blameFor(error, to)
+      const reason = explainFailedMove(error, to)
       // The move may have been cancelled because the log is being deleted; then there is nothing to
       // report.
       if (shouldContinue()) {

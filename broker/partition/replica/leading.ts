@@ -272,11 +272,11 @@ export class Leading implements WriteWaiter {
   updated(image: PartitionImage): void {
     const { metrics, clock } = this.#context
     const before = this.#state.isr.length
-    const isNews = image.partitionEpoch > this.#image.partitionEpoch
+    const hasChanged = image.partitionEpoch > this.#image.partitionEpoch
     this.#image = image
     const moved = this.#state.updated(clock.monotonicMs(), image)
-    if (isNews && this.#state.isr.length < before) metrics.isrShrinks++
-    if (isNews && this.#state.isr.length > before) metrics.isrExpands++
+    if (hasChanged && this.#state.isr.length < before) metrics.isrShrinks++
+    if (hasChanged && this.#state.isr.length > before) metrics.isrExpands++
     for (const [id, feed] of this.#feeds) {
       if (image.replicas.includes(id)) continue
       this.unfollow(feed)

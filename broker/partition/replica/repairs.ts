@@ -135,13 +135,13 @@ export class Repairs {
   }
 
   #leaveIsr(partition: Partition): void {
-    if (this.#isDispensable(partition)) partition.following?.leave()
+    if (this.#hasMinIsrWithout(partition)) partition.following?.leave()
     // Another member may have left the ISR since this replica asked to leave.
     else partition.following?.stay()
   }
 
   /** Whether the ISR has enough members without this replica for acks=all. */
-  #isDispensable({ image: { isr }, topic }: Partition): boolean {
+  #hasMinIsrWithout({ image: { isr }, topic }: Partition): boolean {
     return isr.includes(this.#context.nodeId) && isr.length > this.#context.minInsyncReplicas(topic)
   }
 
@@ -161,7 +161,7 @@ export class Repairs {
     if (!partition.isLeader) return isReplaceable(image, nodeId)
     // While this replica leads, no follower can catch up: the ISR would stay too small.
     const blocksFollowers = this.#blockingFollowers.has(partition) && image.isr.length > 1
-    return blocksFollowers || this.#isDispensable(partition)
+    return blocksFollowers || this.#hasMinIsrWithout(partition)
   }
 
   /** The replica is no longer on this node. */

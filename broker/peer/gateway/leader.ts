@@ -27,7 +27,7 @@ export type AppendCall = TypeOf<typeof calls.appends.request>
 export type AppendAnswer = TypeOf<typeof calls.appends.answer>
 export type LeaderRead = TypeOf<typeof calls.reads.request>
 export type ReadCall = Omit<LeaderRead, 'leaderEpoch'>
-export type ReadAnswer = TypeOf<typeof calls.reads.answer>
+export type ReadResponse = TypeOf<typeof calls.reads.answer>
 
 export interface LeaderOptions {
   readonly image: () => MetadataImage
@@ -50,7 +50,7 @@ export async function appendHere(call: AppendCall, options: LeaderOptions): Prom
   }
 }
 
-export async function readHere(call: LeaderRead, options: LeaderOptions): Promise<ReadAnswer> {
+export async function readHere(call: LeaderRead, options: LeaderOptions): Promise<ReadResponse> {
   const { committed, waitMs, containing } = call
   const partition = ledPartition(call, options)
   const { log, leaderEpoch, isCaughtUp } = await partition.lead()
@@ -81,8 +81,8 @@ export async function readHere(call: LeaderRead, options: LeaderOptions): Promis
     readTail(log, read) ?? (await readForConsumer(log, read))
   // A log that was truncated within a gap of offsets; the caller would ask again at once.
   if (nextOffset === offset) throw new BrokerError('OFFSET_NOT_AVAILABLE', 'no batch follows yet')
-  const isWanted = containing === undefined || mayContain(records, containing)
-  return { offset, nextOffset, endOffset, abortedTransactions, bytes: [isWanted ? records : none] }
+  const isNeeded = containing === undefined || mayContain(records, containing)
+  return { offset, nextOffset, endOffset, abortedTransactions, bytes: [isNeeded ? records : none] }
 }
 
 const none = Buffer.alloc(0)

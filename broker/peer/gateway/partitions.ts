@@ -5,8 +5,8 @@ import { calls } from '../calls.ts'
 import {
   appendHere,
   type LeaderOptions,
-  type ReadAnswer,
   type ReadCall,
+  type ReadResponse,
   readHere,
 } from './leader.ts'
 import { Producer, type ProducerOptions } from './producer.ts'
@@ -15,7 +15,7 @@ import type { Gateway } from './service.ts'
 export interface AnyPartition {
   readonly producer: Producer
   /** Whole batches, as for a consumer. Ask again after a BrokerError that is retriable. */
-  readonly read: (call: ReadCall) => Promise<ReadAnswer>
+  readonly read: (call: ReadCall) => Promise<ReadResponse>
 }
 
 export function servePartitions(

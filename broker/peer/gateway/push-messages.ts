@@ -78,11 +78,11 @@ export const toLeader = {
   leave: { session },
 }
 
-/** See queues/push/parcel.ts. */
-const parcel = { labels: array(number), bytes: array(buffer) }
+/** See queues/push/record-bundle.ts. */
+const bundle = { labels: array(number), bytes: array(buffer) }
 
 export const reply = {
-  ...parcel,
+  ...bundle,
   /** The consumer's rank (0 if it is refused), or the number of purged messages. */
   value: number,
   /** The node now holds the records. */
@@ -105,7 +105,7 @@ export const reply = {
 
 export const fromLeader = {
   ask: { session, leaderEpoch: number },
-  deliver: { session, isFifo: boolean, ...parcel },
+  deliver: { session, isFifo: boolean, ...bundle },
   reply: { session, id: number, ...reply },
   demand: { session, id: number, hasDemand: boolean },
   stored: { session, sequence: number },

@@ -27,7 +27,7 @@ export const readersMax = 4096
 export const workersMax = 4096
 
 /** Records that a worker (the caller of a Work stream) may request in advance. */
-export const wantedRecordsMax = 10_000
+export const requestedRecordsMax = 10_000
 
 /** Pending acknowledgements of a worker; beyond this its stream is not read. */
 export const acknowledgementsMax = 10_000

@@ -24,7 +24,7 @@ import { assert } from '../../runtime/assert.ts'
 import { acknowledge, memberOf } from '../shared/share-requests.ts'
 import { acquiredRecords } from './acquired-records.ts'
 import { failureOf, StorageError } from './failure.ts'
-import { acknowledgementsMax, itemsMax, wantedRecordsMax } from './limits.ts'
+import { acknowledgementsMax, itemsMax, requestedRecordsMax } from './limits.ts'
 import { leaderOf } from './partitions.ts'
 import { type Malformed, wellFormed } from './request-decoding.ts'
 import type { Services } from './services.ts'
@@ -103,7 +103,7 @@ export class WorkStream {
       this.#session ??= this.#open(request)
       if (request.partitions !== null) this.#work(this.#session, request.partitions.partitions)
       if (request.moreRecords < 0) throw invalid('more_records is below 0')
-      this.#required = Math.min(wantedRecordsMax, this.#required + request.moreRecords)
+      this.#required = Math.min(requestedRecordsMax, this.#required + request.moreRecords)
       for (const one of request.acknowledgements) void this.#acknowledge(this.#session, one)
     } catch (error) {
       return this.abort(error)

@@ -7,7 +7,7 @@ import type { AddressInfo, Socket } from 'node:net'
 import type { SecureContextOptions, TLSSocket, Server as TlsServer } from 'node:tls'
 import type { Access, HttpCaller } from '../../access/security/http/gate.ts'
 import {
-  distrustOf,
+  certificateErrorOf,
   type Ends,
   onUntrusted,
   serverOptions,
@@ -119,7 +119,7 @@ function reportRefusals(server: TlsServer, { clientAuth, onRefused }: HttpTls): 
     if (error !== null) onRefused(callerHost(ends), error.message)
   }
   if (clientAuth === 'required') onUntrusted(server, report)
-  server.on('secureConnection', (socket) => report(socket, distrustOf(socket)))
+  server.on('secureConnection', (socket) => report(socket, certificateErrorOf(socket)))
   server.on('tlsClientError', (error, socket) => {
     // Probes that only connect are no log-ins.
     if (/certificate/.test(error.message)) report(socket, error)

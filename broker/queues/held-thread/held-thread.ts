@@ -4,7 +4,7 @@
 import type { Timers } from '../../runtime/clock.ts'
 import { OnDemandThread } from '../../runtime/on-demand-thread.ts'
 import { threadEntry } from '../../runtime/thread-entry.ts'
-import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'
+import type { IndexRequest, IndexResponse } from '../held/hold-indexes.ts'
 import { bytesOf, type FromHeldThread, movable, packed } from './messages.ts'
 
 const entry = threadEntry(import.meta.url, 'held-thread')
@@ -25,10 +25,10 @@ export class HeldThread {
   /** Rejects if the request fails or the thread has ended; the index must then be reopened. */
   async ask<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
-  ): Promise<IndexAnswer<Type>> {
+  ): Promise<IndexResponse<Type>> {
     const answer = await this.#thread.ask(() => packed(request))
     if (answer.type === 'failed') throw new Error(answer.message)
-    return answer.answer as IndexAnswer<Type>
+    return answer.answer as IndexResponse<Type>
   }
 
   close(): Promise<void> {

@@ -1,10 +1,10 @@
 // The messages of the thread that keeps the indexes of undelivered records (held/hold-indexes.ts).
 
 import { isMarkedAsUntransferable } from 'node:worker_threads'
-import type { IndexAnswer, IndexRequest } from '../held/hold-indexes.ts'
+import type { IndexRequest, IndexResponse } from '../held/hold-indexes.ts'
 
 export type FromHeldThread =
-  | { readonly type: 'answer'; readonly answer: IndexAnswer<IndexRequest['type']> }
+  | { readonly type: 'answer'; readonly answer: IndexResponse<IndexRequest['type']> }
   | { readonly type: 'failed'; readonly message: string }
 
 /** The batches that a request carries; its sender does not use them afterwards. */

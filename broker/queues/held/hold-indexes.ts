@@ -102,7 +102,7 @@ export type IndexRequest =
   | ({ readonly type: 'toCarry'; readonly path: string } & CarryQuery)
   | { readonly type: 'close'; readonly path: string }
 
-export type IndexAnswer<Type extends IndexRequest['type']> = Answers[Type]
+export type IndexResponse<Type extends IndexRequest['type']> = Answers[Type]
 
 /** Records in one plan: a few milliseconds of work. */
 const plannedMax = 2_000
@@ -120,7 +120,7 @@ export class HoldIndexes {
     this.#open = new OpenIndexes(connectedMax)
   }
 
-  answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
+  answer(request: IndexRequest): IndexResponse<IndexRequest['type']> {
     const isBulk = request.type === 'fold' && (request.batches?.length ?? 0) > shortFoldBytesMax
     setYielding(isBulk || this.#bursting.has(request.path))
     // Waking this thread may have preempted the thread that sent the request.
@@ -133,7 +133,7 @@ export class HoldIndexes {
     }
   }
 
-  #answer(request: IndexRequest): IndexAnswer<IndexRequest['type']> {
+  #answer(request: IndexRequest): IndexResponse<IndexRequest['type']> {
     switch (request.type) {
       case 'open':
         return this.#reopen(request)

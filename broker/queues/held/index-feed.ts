@@ -16,7 +16,7 @@ import { readStored } from '../../partition/io/read.ts'
 import type { Partition } from '../../partition/replica/partition.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import type { TraceEvent } from '../trace/event.ts'
-import type { IndexAnswer, IndexRequest, IndexStatus } from './hold-indexes.ts'
+import type { IndexRequest, IndexResponse, IndexStatus } from './hold-indexes.ts'
 import type { Traced } from './hold-trace.ts'
 import type { HoldPosition, QuestionTimes } from './index-entries.ts'
 
@@ -24,7 +24,7 @@ export interface Indexes {
   /** Rejects if the index is not open or the request fails. */
   ask<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
-  ): Promise<IndexAnswer<Type>>
+  ): Promise<IndexResponse<Type>>
 }
 
 /**
@@ -96,7 +96,7 @@ export class IndexFeed implements Indexes {
   /** Sends a request. After a failure, such as the thread ending, catchUp reopens the index. */
   async ask<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
-  ): Promise<IndexAnswer<Type>> {
+  ): Promise<IndexResponse<Type>> {
     try {
       return await this.#indexes.ask<Type>(request)
     } catch (error) {

@@ -6,7 +6,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { HoldIndex } from './hold-index.ts'
 
 /** An index without a connection; `offset` is its position, and null while it has no file. */
-interface Resting {
+interface ClosedIndex {
   readonly offset: number | null
   readonly cancelled: number
 }
@@ -15,7 +15,7 @@ export class OpenIndexes {
   readonly #connectedMax: number
   /** Least recently used first. */
   readonly #connected = new Map<string, HoldIndex>()
-  readonly #resting = new Map<string, Resting>()
+  readonly #closed = new Map<string, ClosedIndex>()
   /** Answers for all that have no file. */
   #blank: HoldIndex | null = null
 
@@ -31,15 +31,15 @@ export class OpenIndexes {
     } catch {
       removeFiles(path)
     }
-    this.#resting.set(path, { offset: null, cancelled: 0 })
+    this.#closed.set(path, { offset: null, cancelled: 0 })
   }
 
   has(path: string): boolean {
-    return this.#connected.has(path) || this.#resting.has(path)
+    return this.#connected.has(path) || this.#closed.has(path)
   }
 
   isBlank(path: string): boolean {
-    return this.#resting.get(path)?.offset === null
+    return this.#closed.get(path)?.offset === null
   }
 
   /** The result must not be changed. */
@@ -56,13 +56,13 @@ export class OpenIndexes {
       this.#connected.set(path, known)
       return known
     }
-    const resting = this.#resting.get(path)
-    if (resting === undefined) throw new Error(`the index ${path} is not open`)
-    this.#resting.delete(path)
+    const closed = this.#closed.get(path)
+    if (closed === undefined) throw new Error(`the index ${path} is not open`)
+    this.#closed.delete(path)
     // A write-ahead log may have outlasted its file.
-    if (resting.offset === null) removeFiles(path)
-    const index = this.#connect(path, resting.cancelled)
-    if (index.position.offset === (resting.offset ?? 0)) return index
+    if (closed.offset === null) removeFiles(path)
+    const index = this.#connect(path, closed.cancelled)
+    if (index.position.offset === (closed.offset ?? 0)) return index
     // The next batches would be added to an index that lacks the earlier ones.
     this.close(path)
     throw new Error(`the index ${path} was changed or removed while it was not in use`)
@@ -78,13 +78,13 @@ export class OpenIndexes {
 
   #rest(path: string, index: HoldIndex): void {
     this.close(path)
-    this.#resting.set(path, { offset: index.position.offset, cancelled: index.cancelled })
+    this.#closed.set(path, { offset: index.position.offset, cancelled: index.cancelled })
   }
 
   close(path: string): void {
     const index = this.#connected.get(path)
     this.#connected.delete(path)
-    this.#resting.delete(path)
+    this.#closed.delete(path)
     index?.close()
   }
 

@@ -75,7 +75,7 @@ export class Deliveries extends WindowView {
   /** The log start offset. The window may start earlier, while dead letters are pending. */
   #logStart = 0
   #mark = new DeliveryMark()
-  #doubtfulEnd = 0
+  #maybeWrittenEnd = 0
   #order: KeyOrder | null = null
 
   constructor(startOffset: number) {
@@ -99,17 +99,17 @@ export class Deliveries extends WindowView {
     for (const batch of state.batches) restore(window, batch, { nowMs, dueMsMax })
     window.advance()
     deliveries.#mark = new DeliveryMark(state.deliveryMark)
-    deliveries.#doubtfulEnd = Math.min(state.deliveryMark ?? 0, logEnd)
+    deliveries.#maybeWrittenEnd = Math.min(state.deliveryMark ?? 0, logEnd)
     const lockEndMs = nowMs + (settings.recordLockDurationMs ?? 0)
-    if (settings.hasHandover) reserve(window, { last: deliveries.#doubtfulEnd - 1, lockEndMs })
+    if (settings.hasHandover) reserve(window, { last: deliveries.#maybeWrittenEnd - 1, lockEndMs })
     deliveries.#nextLockEndMs = window.lowest(timeOf)
     deliveries.#orderFor(settings)
     return deliveries
   }
 
   /** An earlier leader may have delivered the records before this offset. */
-  get doubtfulEnd(): number {
-    return this.#doubtfulEnd
+  get maybeWrittenEnd(): number {
+    return this.#maybeWrittenEnd
   }
 
   /** The offset from which an ordered group needs the keys of a read. */

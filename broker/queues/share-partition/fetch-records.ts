@@ -27,7 +27,7 @@ export interface FetchRequest extends Omit<TakeRequest, 'maxBytes'> {
 export type FetchedRecords = ReadonlyMap<SharePartition, AcquiredRecords>
 
 /** Errors that a client can act on, and that therefore end the wait at once. */
-const pressing: ReadonlySet<unknown> = new Set([
+const actionableErrors: ReadonlySet<unknown> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ])
@@ -59,7 +59,8 @@ export async function fetchRecords(
   try {
     for (;;) {
       entry.begin()
-      isDue ||= clock.monotonicMs() >= endMs || partitions.some(({ error }) => pressing.has(error))
+      isDue ||=
+        clock.monotonicMs() >= endMs || partitions.some(({ error }) => actionableErrors.has(error))
       // Read before the attempt: if the wait ends during it, one more attempt follows.
       const isLast = isDue
       await takeRecords(request, isLast, taken)

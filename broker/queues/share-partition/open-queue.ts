@@ -124,24 +124,24 @@ class Queue implements OpenQueue {
     return this.#inTurn(async () => {
       const { batches, ranges, records } = await this.#take({ recordsMax, maxBytes })
       assert(Buffer.isBuffer(batches), 'no range of a file was asked for')
-      const doubtfulEnd = this.#partition.deliveries?.doubtfulEnd ?? 0
-      return { batches, records, ranges: ranges.flatMap((range) => marked(range, doubtfulEnd)) }
+      const maybeWrittenEnd = this.#partition.deliveries?.maybeWrittenEnd ?? 0
+      return { batches, records, ranges: ranges.flatMap((range) => marked(range, maybeWrittenEnd)) }
     })
   }
 
   async #take(size: { recordsMax: number; maxBytes: number }): Promise<AcquiredRecords> {
     // The first read of an offset may only move the delivery mark.
-    for (let fruitless = 0; fruitless < 2; ) {
+    for (let emptyReads = 0; emptyReads < 2; ) {
       const offset = this.#nextOffset
       if (offset === null) break
       if (!this.#partition.isReady) {
         await new Promise<void>((resolve) => (this.#wake = resolve))
-        fruitless = 0
+        emptyReads = 0
         continue
       }
       const taken = await this.#read(size)
       if (taken.records > 0) return taken
-      fruitless = this.#nextOffset === offset && this.#partition.isReady ? fruitless + 1 : 0
+      emptyReads = this.#nextOffset === offset && this.#partition.isReady ? emptyReads + 1 : 0
       await nextIteration()
     }
     return nothing
@@ -258,12 +258,18 @@ class Queue implements OpenQueue {
   }
 }
 
-/** A first delivery before `doubtfulEnd` counts as the second: it may be. */
-function marked(range: AcquiredRange, doubtfulEnd: number): AcquiredRange[] {
+/** A first delivery before `maybeWrittenEnd` counts as the second: it may be. */
+function marked(range: AcquiredRange, maybeWrittenEnd: number): AcquiredRange[] {
   const { firstOffset, lastOffset, deliveryCount } = range
-  if (deliveryCount > 1 || firstOffset >= doubtfulEnd) return [range]
-  const again = { firstOffset, lastOffset: Math.min(lastOffset, doubtfulEnd - 1), deliveryCount: 2 }
-  return lastOffset < doubtfulEnd ? [again] : [again, { ...range, firstOffset: doubtfulEnd }]
+  if (deliveryCount > 1 || firstOffset >= maybeWrittenEnd) return [range]
+  const again = {
+    firstOffset,
+    lastOffset: Math.min(lastOffset, maybeWrittenEnd - 1),
+    deliveryCount: 2,
+  }
+  return lastOffset < maybeWrittenEnd
+    ? [again]
+    : [again, { ...range, firstOffset: maybeWrittenEnd }]
 }
 
 function ignore(): void {}

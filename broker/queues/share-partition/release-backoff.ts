@@ -22,13 +22,13 @@ export function releaseDelayMs(
  * after the other, as during an outage, are one run.
  */
 export function retryDueMs(
-  { deliveries, delayMs: askedMs }: Pick<Run, 'deliveries' | 'delayMs'>,
+  { deliveries, delayMs: requestedMs }: Pick<Run, 'deliveries' | 'delayMs'>,
   delaysMs: readonly number[],
   nowMs: number,
 ): number {
-  const delayMs = askedMs || (delaysMs[Math.min(deliveries, delaysMs.length) - 1] ?? 0)
-  const grainMs = 2 ** Math.max(0, Math.floor(Math.log2(delayMs)) - 5)
-  return Math.ceil((nowMs + delayMs) / grainMs) * grainMs
+  const delayMs = requestedMs || (delaysMs[Math.min(deliveries, delaysMs.length) - 1] ?? 0)
+  const granularityMs = 2 ** Math.max(0, Math.floor(Math.log2(delayMs)) - 5)
+  return Math.ceil((nowMs + delayMs) / granularityMs) * granularityMs
 }
 
 /** Hashes a number to a value between 0 and 1. */

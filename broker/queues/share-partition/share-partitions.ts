@@ -61,7 +61,7 @@ export class SharePartitions {
   readonly #settling = new Map<string, Promise<void>>()
   readonly #connections = new WeakMap<object, Set<ShareSession>>()
   /** By group: what keeps it in use without sessions. */
-  readonly #keepers = new Map<string, Set<{ readonly creates: boolean }>>()
+  readonly #pins = new Map<string, Set<{ readonly creates: boolean }>>()
   readonly #budget: RunBudget
   readonly #sweeps = new ExpirySweeps()
   #count = 0
@@ -124,7 +124,7 @@ export class SharePartitions {
       ...this.#options,
       clock: anchored(this.#options.clock),
       budget: this.#budget,
-      isKept: () => [...(this.#keepers.get(groupId) ?? [])].some(({ creates }) => creates),
+      isKept: () => [...(this.#pins.get(groupId) ?? [])].some(({ creates }) => creates),
       key,
       partition,
       settings: () => this.#options.settings(groupId),
@@ -264,10 +264,10 @@ export class SharePartitions {
   }
 
   #keep(groupId: string, keeper: { readonly creates: boolean }): () => Promise<void> {
-    const keepers = this.#keepers.get(groupId) ?? new Set()
-    this.#keepers.set(groupId, keepers.add(keeper))
+    const pins = this.#pins.get(groupId) ?? new Set()
+    this.#pins.set(groupId, pins.add(keeper))
     return async () => {
-      if (keepers.delete(keeper) && keepers.size === 0) this.#keepers.delete(groupId)
+      if (pins.delete(keeper) && pins.size === 0) this.#pins.delete(groupId)
       if (!this.#isUsed(groupId)) await this.#endGroup(groupId)
     }
   }
@@ -306,7 +306,7 @@ export class SharePartitions {
   }
 
   #isUsed(groupId: string): boolean {
-    return this.sessions.has(groupId) || this.#keepers.has(groupId)
+    return this.sessions.has(groupId) || this.#pins.has(groupId)
   }
 
   /** Ends the share partitions of a group without sessions here, after storing pending changes. */

@@ -35,7 +35,7 @@ export class StateWrites {
   /** The highest that it may have. */
   #sentStart: number
   /** The last write that a member's acknowledgement waits for. */
-  #pressing = 0
+  #lastUrgentWrite = 0
   #current: Promise<void> | null = null
   #retry: { cancel(): void } | null = null
   #isClosed = false
@@ -57,7 +57,7 @@ export class StateWrites {
 
   /** Resolves with the error for a member whose acknowledgement is in this write, or null. */
   acknowledged(write: number): Promise<Outcome> {
-    this.#pressing = write
+    this.#lastUrgentWrite = write
     return this.#outcomeOf(write)
   }
 
@@ -110,7 +110,7 @@ export class StateWrites {
     onWritten(error)
     if (error === null || this.#isClosed) return
     // If no acknowledgement waits, retry after a delay, or with the next change.
-    if (this.#pressing > this.#begun) this.store()
+    if (this.#lastUrgentWrite > this.#begun) this.store()
     else this.#retry = timers.schedule(retryMs, () => this.store())
   }
 

@@ -1,7 +1,7 @@
 // A stream as the consumers of one node see it. Owns its reads, which consumers at the same offset
 // share, and the one request with which all of them wait at its end.
 
-import type { ReadAnswer } from '../../peer/gateway/leader.ts'
+import type { ReadResponse } from '../../peer/gateway/leader.ts'
 import type { LogAnswer } from './leader.ts'
 import type { Page, PageCache } from './pages.ts'
 
@@ -9,9 +9,9 @@ export interface FeedOptions {
   readonly topicId: string
   readonly cache: PageCache
   /** Like `wait`, it gives null after a pause if no leader has answered. */
-  readonly read: (offset: number) => Promise<ReadAnswer | null>
+  readonly read: (offset: number) => Promise<ReadResponse | null>
   readonly wait: (knownEnd: number) => Promise<LogAnswer | null>
-  readonly parse: (from: number, answer: ReadAnswer) => Promise<Page>
+  readonly parse: (from: number, answer: ReadResponse) => Promise<Page>
   readonly onError: (error: unknown) => void
 }
 

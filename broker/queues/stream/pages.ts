@@ -3,7 +3,7 @@
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { recordTimestamp } from '@samsa/proto/record/records'
 import type { DecompressBatch } from '../../log/partition-log.ts'
-import type { ReadAnswer } from '../../peer/gateway/leader.ts'
+import type { ReadResponse } from '../../peer/gateway/leader.ts'
 import type { QueueMessage } from '../push/types.ts'
 import { foundRecords } from '../share-partition/found-records.ts'
 import { type BatchReader, readBatches } from '../share-partition/select/read-batches.ts'
@@ -23,7 +23,7 @@ export interface Page {
 /** `from` is the offset that was asked for, which retention may have deleted. */
 export async function parsePage(
   from: number,
-  answer: ReadAnswer,
+  answer: ReadResponse,
   decompressBatch: DecompressBatch,
 ): Promise<Page> {
   const [batches] = answer.bytes

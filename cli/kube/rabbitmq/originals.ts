@@ -182,8 +182,8 @@ export class Originals {
   /** Call it last: it adds the fields that were not read. */
   findings(): Finding[] {
     for (const { root } of this.#all) {
-      root.part('metadata').dismiss()
-      root.part('status').dismiss()
+      root.part('metadata').ignore()
+      root.part('status').ignore()
       root.reportUnread()
     }
     return this.#findings

@@ -5,7 +5,7 @@ import { asText, reconcileConfig } from '../../cluster/sync-topic.ts'
 import { deletingRecords } from '../../kube/event-recorder.ts'
 import { formerConfigsMax, type KafkaQueue } from '../../resources/kafka-queue.ts'
 import { bad, type Finding, good } from '../../status/conditions.ts'
-import { namerOf } from '../topic-claims.ts'
+import { declarerOf } from '../topic-claims.ts'
 import { isEmpty } from './declaration.ts'
 import type { Pass } from './row.ts'
 
@@ -62,7 +62,7 @@ export async function reconcileConfigs(
     return bad('Refused', 'a queue in memory has no topic or group to configure')
   }
   // Each would revert the other's configs.
-  const namer = namerOf(pass, cluster, store.topic)
+  const namer = declarerOf(pass, cluster, store.topic)
   if (namer !== null) former.topic.clear()
   if (!isEmpty(ofTopic) && (namer !== null || spec.arguments?.['x-topic'] !== undefined)) {
     const location = namer ?? 'a KafkaTopic'

@@ -15,7 +15,7 @@ import {
   isTopicForQueues,
   type Tenant,
 } from '../tenant-limits.ts'
-import { namerOf, readerOf } from '../topic-claims.ts'
+import { declarerOf, readerOf } from '../topic-claims.ts'
 import { adoptedOf, created, differenceOf, isEmpty, recreated, type Table } from './declaration.ts'
 import { formerFields, formerOf, reconcileConfigs } from './queue-configs.ts'
 import { attempt, management, reconcileVhost } from './requests.ts'
@@ -61,7 +61,7 @@ export const queueRow: Row<KafkaQueue> = {
       [...pass.queuesOn(topic)].filter((one) => one.metadata.uid !== queue.metadata.uid)
     const user =
       toDelete &&
-      (namerOf(pass, pass.cluster, toDelete) ??
+      (declarerOf(pass, pass.cluster, toDelete) ??
         readerOf({ ...pass, queuesOn }, pass.cluster, toDelete))
     if (user) return await pass.handOver(`${user}, which needs its topic`)
     if ((deleteIfEmpty && messages !== 0) || (deleteIfUnused && consumers !== 0)) {
@@ -177,7 +177,7 @@ async function declare(pass: Pass, queue: KafkaQueue, type: unknown, table: Tabl
     const awaited = lost && (await awaitedRestore(admin, lost, metadata.annotations, signal))
     if (awaited !== null) return bad(awaited.reason, `${pass.what} is gone: ${awaited.note}`)
     // Or the queue would create that topic as its own, with a retention of minutes.
-    if (configured !== undefined || namerOf(pass, cluster, topic) !== null)
+    if (configured !== undefined || declarerOf(pass, cluster, topic) !== null)
       return topicNotFound(topic)
     if (Math.abs(pass.nowMs - Date.parse(metadata.creationTimestamp)) < settleMs) {
       return bad('Settling', `the queue waits a moment for a KafkaTopic that may name ${topic}`)

@@ -33,7 +33,11 @@ it('prints what the comments of its commands say', async () => {
     SAMSA_BOOTSTRAP_SERVER: `127.0.0.1:${port}`,
   }
   const commands = blocks.find(({ text }) => text.includes('three-protocols.js'))?.text ?? 'false'
-  const { stdout } = await run('bash', ['-ec', commands], { env, cwd: checkout, timeoutMs: 120_000 })
+  const { stdout } = await run('bash', ['-ec', commands], {
+    env,
+    cwd: checkout,
+    timeoutMs: 120_000,
+  })
   const promised = [...commands.matchAll(/# ([^,\n]+)/g)].map(([, line]) => line)
   expect(stdout.toString().trim().split('\n')).toEqual(promised)
 })

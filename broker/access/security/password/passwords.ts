@@ -41,7 +41,7 @@ export class Passwords {
   readonly #waiting = new Map<string, Promise<Verdict>>()
   readonly #derivations = new FairTasks(concurrentDerivationsMax)
   /** Used for unknown users, so that refusing them takes as long. */
-  readonly #madeUp: ScramCredential = {
+  readonly #dummyCredential: ScramCredential = {
     name: '',
     mechanism: scramMechanisms['SCRAM-SHA-512'].number,
     iterations: scramMechanisms['SCRAM-SHA-512'].iterationsMin,
@@ -78,7 +78,7 @@ export class Passwords {
 
   async #derive(attempt: PasswordAttempt, shown: string): Promise<Verdict> {
     const credential = this.#credentialOf(attempt.user)
-    const matches = await matchesKey(credential ?? this.#madeUp, attempt.password)
+    const matches = await matchesKey(credential ?? this.#dummyCredential, attempt.password)
     if (credential !== this.#credentialOf(attempt.user)) return this.#derive(attempt, shown)
     if (credential === undefined || !matches) return 'wrong'
     this.#remembered.set(credential, shown)

@@ -116,8 +116,8 @@ export class ScramExchange implements SaslExchange {
     firstRound: Pick<FirstRound, 'name' | 'gs2Header' | 'clientFirstBare'>,
   ): SaslStep {
     // Computed for every user, so that unknown ones do not differ in time.
-    const madeUp = this.#dummyKeys(firstRound.name)
-    const keys = found?.keys ?? madeUp
+    const dummy = this.#dummyKeys(firstRound.name)
+    const keys = found?.keys ?? dummy
     const nonce = `${clientNonce}${this.#options.nonce}`
     const serverFirst = `r=${nonce},s=${keys.salt.toString('base64')},i=${keys.iterations}`
     this.#first = { ...firstRound, clientNonce, nonce, serverFirst, keys, found }

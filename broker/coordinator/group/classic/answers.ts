@@ -22,7 +22,7 @@ export function joinError(memberId: string, error: KafkaErrorName): JoinGroupRes
 }
 
 /** The response for a member of the current generation. */
-export function joinAnswer(
+export function joinResponse(
   group: ClassicGroup,
   member: ClassicMember,
   overrides: Partial<JoinGroupResponse> = {},
@@ -61,7 +61,7 @@ export function syncAnswer(group: ClassicGroup, member: ClassicMember): SyncGrou
 }
 
 /** Answers the member's waiting JoinGroup; false if it has none. */
-export function answerJoin(
+export function respondToJoin(
   step: Step,
   group: ClassicGroup,
   member: ClassicMember,
@@ -74,7 +74,7 @@ export function answerJoin(
 }
 
 /** Answers the member's waiting SyncGroup; false if it has none. */
-export function answerSync(
+export function respondToSync(
   step: Step,
   member: ClassicMember,
   response: SyncGroupResponse,
@@ -89,8 +89,8 @@ export function answerSync(
 /** Answers all waiting requests of a group that no longer exists. */
 export function answerWaiting(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
   for (const member of group.members.values()) {
-    answerJoin(step, group, member, joinError(member.memberId, error))
-    answerSync(step, member, syncError(error))
+    respondToJoin(step, group, member, joinError(member.memberId, error))
+    respondToSync(step, member, syncError(error))
   }
 }
 
@@ -113,6 +113,6 @@ export function awaitSync(
   member: ClassicMember,
   token: Token<SyncGroupResponse>,
 ): void {
-  answerSync(step, member, syncError('REBALANCE_IN_PROGRESS'))
+  respondToSync(step, member, syncError('REBALANCE_IN_PROGRESS'))
   member.awaitingSync = token
 }

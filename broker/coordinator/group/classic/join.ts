@@ -17,7 +17,7 @@ import type { JoinGroupRequest } from '../messages.ts'
 import { admitNewGroup, admitProtocolType } from '../offsets/offset-memory.ts'
 import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
-import { joinAnswer, joinError, unknownMemberId } from './answers.ts'
+import { joinError, joinResponse, unknownMemberId } from './answers.ts'
 import { ClassicGroup } from './classic-group.ts'
 import {
   type ClassicMember,
@@ -202,7 +202,7 @@ function joinKnownMember(step: Step, group: ClassicGroup, event: JoinGroupEvent)
   } else {
     // It may have missed the response to its first JoinGroup: send the current generation again.
     const members = group.state === 'Stable' ? { members: [] } : {}
-    step.respond(token, joinAnswer(group, member, members))
+    step.respond(token, joinResponse(group, member, members))
   }
 }
 

@@ -6,10 +6,10 @@ import { newMemberJoinTimeoutMs } from '../limits.ts'
 import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
 import {
-  answerJoin,
-  answerSync,
   awaitJoin,
   joinError,
+  respondToJoin,
+  respondToSync,
   syncError,
   unknownMemberId,
 } from './answers.ts'
@@ -58,8 +58,8 @@ export function isExpired(member: ClassicMember, nowMs: number): boolean {
  * rebalance.
  */
 export function removeMember(step: Step, group: ClassicGroup, member: ClassicMember): void {
-  answerJoin(step, group, member, joinError(unknownMemberId, 'UNKNOWN_MEMBER_ID'))
-  answerSync(step, member, syncError('UNKNOWN_MEMBER_ID'))
+  respondToJoin(step, group, member, joinError(unknownMemberId, 'UNKNOWN_MEMBER_ID'))
+  respondToSync(step, member, syncError('UNKNOWN_MEMBER_ID'))
   member.deadlineMs = noDeadline
   group.remove(member.memberId)
 }

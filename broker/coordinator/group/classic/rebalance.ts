@@ -8,7 +8,7 @@ import { assert } from '../../../runtime/assert.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
-import { answerJoin, answerSync, joinAnswer, syncError } from './answers.ts'
+import { joinResponse, respondToJoin, respondToSync, syncError } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noAssignment, noDeadline } from './classic-member.ts'
 import { extendSession, removeMember } from './membership.ts'
@@ -61,7 +61,7 @@ export function dropAssignments(step: Step, group: ClassicGroup, error: KafkaErr
   assert(group.state === 'CompletingRebalance', 'assignments are dropped before they are stable')
   for (const member of group.members.values()) {
     member.assignment = noAssignment
-    if (answerSync(step, member, syncError(error))) extendSession(step, group, member)
+    if (respondToSync(step, member, syncError(error))) extendSession(step, group, member)
   }
 }
 
@@ -124,7 +124,7 @@ function beginGeneration(step: Step, group: ClassicGroup): void {
   group.updateSubscribedTopics()
   group.transitionTo('CompletingRebalance', step.now.wallMs)
   for (const member of group.members.values()) {
-    answerJoin(step, group, member, joinAnswer(group, member))
+    respondToJoin(step, group, member, joinResponse(group, member))
     member.isNew = false
     group.pendingSync.add(member.memberId)
     extendSession(step, group, member)

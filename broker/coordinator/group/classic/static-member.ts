@@ -10,10 +10,10 @@ import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { responseErrorOf } from '../write-errors.ts'
 import {
-  answerJoin,
-  answerSync,
-  joinAnswer,
   joinError,
+  joinResponse,
+  respondToJoin,
+  respondToSync,
   syncError,
   unknownMemberId,
 } from './answers.ts'
@@ -34,8 +34,8 @@ export function replaceStaticMember(
   assert(group.state !== 'Empty', 'an empty group has no static member')
   const leaderBefore = group.leaderId
   // Requests that still wait with the old id belong to the previous process.
-  answerJoin(step, group, old, joinError(old.memberId, 'FENCED_INSTANCE_ID'))
-  answerSync(step, old, syncError('FENCED_INSTANCE_ID'))
+  respondToJoin(step, group, old, joinError(old.memberId, 'FENCED_INSTANCE_ID'))
+  respondToSync(step, old, syncError('FENCED_INSTANCE_ID'))
   const before: ClassicMember = { ...old }
   const member: ClassicMember = {
     ...old,
@@ -117,11 +117,11 @@ export function onStaticMemberStored(
   // joined with protocols that only the new process supports.
   if (group.state !== 'Stable') return
   if (error !== null) {
-    const refused = joinAnswer(group, member, {
+    const refused = joinResponse(group, member, {
       ...joinError(unknownMemberId, responseErrorOf(error)),
       leader: stored.leaderBefore ?? '',
     })
-    answerJoin(step, group, member, refused)
+    respondToJoin(step, group, member, refused)
     const restored: ClassicMember = { ...stored.before }
     group.replace(member, restored)
     extendSession(step, group, restored)
@@ -130,7 +130,7 @@ export function onStaticMemberStored(
   }
   // Its subscription may have changed; the record has the new one.
   group.updateSubscribedTopics()
-  answerJoin(step, group, member, answerAfterReplacement(group, member, stored))
+  respondToJoin(step, group, member, answerAfterReplacement(group, member, stored))
 }
 
 /** Later records already contain the id that was undone, so write a corrected one after them. */
@@ -149,11 +149,11 @@ function answerAfterReplacement(
   group: ClassicGroup,
   member: ClassicMember,
   { apiVersion, leaderBefore }: AfterWrite & { type: 'staticMemberStored' },
-): ReturnType<typeof joinAnswer> {
+): ReturnType<typeof joinResponse> {
   if (apiVersion >= skipAssignmentSince) {
-    return joinAnswer(group, member, { skipAssignment: group.leaderId === member.memberId })
+    return joinResponse(group, member, { skipAssignment: group.leaderId === member.memberId })
   }
   // Report the previous leader id, so that an older client that was the leader acts as a follower.
   // Otherwise it would send a new assignment, which the other members would not fetch.
-  return joinAnswer(group, member, { members: [], leader: leaderBefore ?? '' })
+  return joinResponse(group, member, { members: [], leader: leaderBefore ?? '' })
 }

@@ -10,7 +10,7 @@ import type { SyncGroupRequest } from '../messages.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { responseErrorOf } from '../write-errors.ts'
-import { answerSync, awaitSync, syncAnswer, syncError } from './answers.ts'
+import { awaitSync, respondToSync, syncAnswer, syncError } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noAssignment, noDeadline } from './classic-member.ts'
 import { extendSession, validateMember } from './membership.ts'
@@ -133,7 +133,7 @@ export function onAssignmentStored(
   }
   for (const member of group.members.values()) {
     member.assignment = stored.assignments.get(member.memberId) ?? noAssignment
-    if (answerSync(step, member, syncAnswer(group, member))) extendSession(step, group, member)
+    if (respondToSync(step, member, syncAnswer(group, member))) extendSession(step, group, member)
   }
   group.transitionTo('Stable', step.now.wallMs)
 }

@@ -66,7 +66,7 @@ export function refreshRegexes(step: Step, group: ConsumerGroup, requester: Requ
     type: 'resolveRegexes',
     groupId,
     regexes: [...regexMembers.keys()],
-    asker: { principal, clientHost },
+    requester: { principal, clientHost },
   })
 }
 

@@ -21,7 +21,7 @@ import { newShareMember, type ShareMember, sameMetadata, sameSubscription } from
 import {
   awaitsState,
   beginInitializing,
-  isAskedAgain,
+  isRepeatedRequest,
   rememberAwaited,
   rememberRequested,
   type StateTopics,
@@ -67,7 +67,7 @@ function beat(step: Step, changes: Changes, event: ShareHeartbeatEvent): ShareHe
     !isKnown ||
     !sameSubscription(before, updated) ||
     hasUnassigned(step, group) ||
-    isAskedAgain(group, missing)
+    isRepeatedRequest(group, missing)
   refreshEpoch(step, changes, { group, must })
   refreshTarget(step, changes, group)
   const member = reconcileShareMember(step, changes, { group, member: updated })

@@ -13,23 +13,23 @@ interface PendingRequest {
 }
 
 /** Partitions of subscribed topics without a state, for which none is being created. */
-export function withoutState(group: ShareGroup, asking: PendingRequest): StateTopics {
+export function withoutState(group: ShareGroup, pending: PendingRequest): StateTopics {
   const { initialized, initializing } = group.statePartitions
   const missing = new Map<string, StateTopic>()
   for (const name of group.subscribedTopics) {
-    const topic = asking.topics.byName(name)
+    const topic = pending.topics.byName(name)
     if (topic === undefined) continue
     const known = initialized.get(topic.id)?.partitions
     if ((known?.size ?? 0) >= topic.partitionCount) continue
     const lastRequest = group.requested.get(topic.id)
-    const isComing = (index: number) => {
+    const isInitializing = (index: number) => {
       const atMs = lastRequest?.get(index)?.atMs ?? Number.NEGATIVE_INFINITY
-      const isRecent = asking.nowMs - atMs < asking.retryIntervalMs
+      const isRecent = pending.nowMs - atMs < pending.retryIntervalMs
       return isRecent && initializing.get(topic.id)?.partitions.has(index) === true
     }
     const partitions = new Set<number>()
     for (let index = 0; index < topic.partitionCount; index++) {
-      if (known?.has(index) !== true && !isComing(index)) partitions.add(index)
+      if (known?.has(index) !== true && !isInitializing(index)) partitions.add(index)
     }
     if (partitions.size > 0) missing.set(topic.id, { name, partitions })
   }
@@ -37,7 +37,7 @@ export function withoutState(group: ShareGroup, asking: PendingRequest): StateTo
 }
 
 /** Whether some of these states were requested before with an unknown result. */
-export function isAskedAgain({ statePartitions }: ShareGroup, topics: StateTopics): boolean {
+export function isRepeatedRequest({ statePartitions }: ShareGroup, topics: StateTopics): boolean {
   for (const [topicId, { partitions }] of topics) {
     const before = statePartitions.initializing.get(topicId)?.partitions
     for (const partition of partitions) if (before?.has(partition) === true) return true

@@ -242,11 +242,12 @@ function answer(
   group: StreamsGroup,
   { request, before, member, status }: Answering,
 ): StreamsHeartbeatResult {
-  const isNews = request.memberEpoch === joinEpoch || !sameTasks(before.assigned, member.assigned)
-  if (isNews && member.userEndpoint !== null) group.endpointEpoch++
+  const hasChanged =
+    request.memberEpoch === joinEpoch || !sameTasks(before.assigned, member.assigned)
+  if (hasChanged && member.userEndpoint !== null) group.endpointEpoch++
   // A member that reports other tasks than its assigned ones may have missed a response.
   const owned = ownedOf(request)
-  const mustReport = isNews || (owned !== null && !sameTasks(owned, member.assigned))
+  const mustReport = hasChanged || (owned !== null && !sameTasks(owned, member.assigned))
   const { problem, missingTopics } = group.configured ?? { problem: null, missingTopics: [] }
   if (problem !== null) status.push(problem)
   const requester =

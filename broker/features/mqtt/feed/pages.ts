@@ -7,7 +7,7 @@ import { isHeldBack, knownDelay } from '@samsa/proto/record/delay'
 import { RecordCursor } from '@samsa/proto/record/record-cursor'
 import { recordTimestamp } from '@samsa/proto/record/records'
 import type { DecompressBatch } from '../../../log/partition-log.ts'
-import type { ReadAnswer } from '../../../peer/gateway/leader.ts'
+import type { ReadResponse } from '../../../peer/gateway/leader.ts'
 import { foundRecords } from '../../../queues/share-partition/found-records.ts'
 import {
   type BatchReader,
@@ -40,7 +40,7 @@ export interface ParseOptions {
 
 export async function parsePage(
   { id: source, topic }: Source,
-  answer: ReadAnswer,
+  answer: ReadResponse,
   { naming, until, decompressBatch, hasTarget, onUnreadable }: ParseOptions,
 ): Promise<ParsedPage> {
   const { offset: from, nextOffset, bytes } = answer

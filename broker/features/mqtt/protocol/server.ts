@@ -90,20 +90,20 @@ export class MqttServer implements ProtocolServer {
     const { logger, totals } = this.#node
     const name = reasonName(reason)
     totals.closes[name] = (totals.closes[name] ?? 0) + 1
-    const isNews = this.#isNews(`ended ${reason}`) && reason !== reasons.serverShuttingDown
+    const shouldLog = this.#shouldLog(`ended ${reason}`) && reason !== reasons.serverShuttingDown
     const fields = { ...client, reason: message.slice(0, 1000) }
-    logger[isNews ? 'info' : 'debug'](fields, 'an MQTT client was refused or disconnected')
+    logger[shouldLog ? 'info' : 'debug'](fields, 'an MQTT client was refused or disconnected')
   }
 
   #onDropped({ reason, message }: MqttError, dropped: object): void {
     const { logger, totals } = this.#node
     totals.messages.dropped++
-    const level = this.#isNews(`dropped ${reason}`) ? 'warn' : 'debug'
+    const level = this.#shouldLog(`dropped ${reason}`) ? 'warn' : 'debug'
     const fields = { ...dropped, reason: message.slice(0, 1000) }
     logger[level](fields, 'an MQTT message was dropped, and its client cannot be told')
   }
 
-  #isNews(kind: string): boolean {
+  #shouldLog(kind: string): boolean {
     const minute = Math.floor(this.#node.services.clock.monotonicMs() / 60_000)
     const before = this.#logged.get(kind)
     const count = before?.minute === minute ? before.count + 1 : 1

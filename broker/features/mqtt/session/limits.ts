@@ -15,7 +15,7 @@ export const keptPagesMax = 32
 /** Records and deliveries after which a router yields to the event loop. */
 export const sliceSteps = 50_000
 /** Between two rounds of the figures under $SYS, as in Mosquitto. */
-export const figuresMs = 10_000
+export const sysStatsIntervalMs = 10_000
 export const retryMs = 200
 /** How long a partition is still read after its last filter is gone. */
 export const unfollowMs = 10_000

@@ -22,7 +22,7 @@ import type {
 import type { Actor, Rights } from '../rights.ts'
 import type { SysStats } from '../sys-stats.ts'
 import { FilterTrie } from './filter-trie.ts'
-import { figuresMs, keptPagesMax, retryMs, sliceSteps, unfollowMs } from './limits.ts'
+import { keptPagesMax, retryMs, sliceSteps, sysStatsIntervalMs, unfollowMs } from './limits.ts'
 import type { Session, SessionHost } from './session.ts'
 import type { Subscribed } from './subscriptions.ts'
 
@@ -59,7 +59,7 @@ export class Router implements SessionHost {
   readonly #keepingPages = new Set<Session>()
   #stopListening: (() => void) | null = null
   #unfollowTimer: { cancel(): void } | null = null
-  #figuresTimer: { cancel(): void } | null = null
+  #statsTimer: { cancel(): void } | null = null
   #steps = 0
   #nextSlice: Promise<void> | null = null
 
@@ -72,7 +72,7 @@ export class Router implements SessionHost {
   /** Call when the stored sessions are in the trie. */
   start(positions: Positions): void {
     this.#followNeeded(positions)
-    if (this.trie.hasFirstLevel(sys)) this.#offerFiguresLater()
+    if (this.trie.hasFirstLevel(sys)) this.#offerStatsLater()
     this.#stopListening = this.#options.feed.onChange(() => {
       this.#keepOnly(new Set(this.#options.feed.sources()))
       this.#followNeeded({})
@@ -104,7 +104,7 @@ export class Router implements SessionHost {
     this.#stopListening?.()
     this.#stopListening = null
     this.#unfollowTimer?.cancel()
-    this.#figuresTimer?.cancel()
+    this.#statsTimer?.cancel()
     this.#keepOnly(new Set())
   }
 
@@ -144,7 +144,7 @@ export class Router implements SessionHost {
         const present = this.#sourcesOf(filters)
         const requested = new Set(sources)
         if (!present.every((source) => requested.has(source))) return this.catchUp(filters, onDone)
-        if (filters.some(isOfSys)) this.#offerFiguresLater()
+        if (filters.some(isOfSys)) this.#offerStatsLater()
         onDone(this.positions(present))
       }
       this.#waiting.add(check)
@@ -241,22 +241,25 @@ export class Router implements SessionHost {
     for (const [session, matching] of bySession) session.offer(source, message, matching)
   }
 
-  #offerFiguresLater(): void {
+  #offerStatsLater(): void {
     // It never rejects.
-    this.#figuresTimer ??= this.#options.timers.schedule(figuresMs, () => void this.#offerFigures())
+    this.#statsTimer ??= this.#options.timers.schedule(
+      sysStatsIntervalMs,
+      () => void this.#offerStats(),
+    )
   }
 
-  async #offerFigures(): Promise<void> {
+  async #offerStats(): Promise<void> {
     const messages = this.trie.hasFirstLevel(sys) ? await this.#options.sysStats.messages() : []
     for (const message of messages) {
       if (this.#steps > sliceSteps) await this.#yield()
       if (this.#stopListening === null) return
       const sessions = new Map(this.trie.match(message.name).flatMap((each) => [...each.entries()]))
       this.#steps += sessions.size
-      for (const session of sessions.keys()) session.offerFigure(message)
+      for (const session of sessions.keys()) session.offerStat(message)
     }
-    this.#figuresTimer = null
-    if (this.trie.hasFirstLevel(sys)) this.#offerFiguresLater()
+    this.#statsTimer = null
+    if (this.trie.hasFirstLevel(sys)) this.#offerStatsLater()
   }
 
   #yield(): Promise<void> {
@@ -277,10 +280,10 @@ export class Router implements SessionHost {
 
   readonly readRetained: SessionHost['readRetained'] = (query, onRead) => {
     const stored = this.#options.feed.retained(query)
-    this.#pass(isOfSys(query.filter) ? this.#withFigures(query, stored) : stored, onRead)
+    this.#pass(isOfSys(query.filter) ? this.#withStats(query, stored) : stored, onRead)
   }
 
-  async #withFigures({ filter, after }: RetainedQuery, stored: Promise<RetainedPage>) {
+  async #withStats({ filter, after }: RetainedQuery, stored: Promise<RetainedPage>) {
     const [{ messages, next }, all] = await Promise.all([stored, this.#options.sysStats.messages()])
     const sysStats = all.filter(
       ({ name }) => name > after && name <= (next ?? name) && matches(filter, name),

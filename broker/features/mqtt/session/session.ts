@@ -179,7 +179,7 @@ export class Session {
   }
 
   /** Takes a message of QoS 0 that is not in the log. It is dropped unless it can be sent now. */
-  offerFigure(message: LogMessage): void {
+  offerStat(message: LogMessage): void {
     const delivery = this.#deliveryOptionsOf(message, this.matching(message.name))
     if (delivery !== null && this.backlog.length === 0) this.#dispatch(message, delivery, {})
   }

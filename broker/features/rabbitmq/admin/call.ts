@@ -58,7 +58,7 @@ export class Answer {
 }
 
 /** `remarks` say how the result differs from what was asked for. */
-export function putAnswer(hasExisted: boolean, remarks: readonly string[] = []): Answer {
+export function putResponse(hasExisted: boolean, remarks: readonly string[] = []): Answer {
   return remarks.length > 0 ? new Answer(201, { remarks }) : new Answer(hasExisted ? 204 : 201)
 }
 

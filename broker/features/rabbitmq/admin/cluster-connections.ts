@@ -7,8 +7,8 @@ import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import { calls } from '../calls.ts'
 import type { ConnectionView } from '../session/types.ts'
 import { unlessUnknown } from './errors.ts'
-import type { NodeStats } from './figures.ts'
 import { answerTimeoutMs, detailsTimeoutMs } from './limits.ts'
+import type { NodeStats } from './node-stats.ts'
 
 export type ConnectionQuery = TypeOf<typeof calls.connections.request>
 
@@ -30,7 +30,7 @@ export class ClusterConnections {
     gateway: Gateway,
     sessions: OwnConnections,
     image: () => MetadataImage,
-    figures: () => Promise<NodeStats>,
+    ownStats: () => Promise<NodeStats>,
   ) {
     this.#image = image
     this.#links = gateway.serve(calls.connections, {
@@ -39,7 +39,7 @@ export class ClusterConnections {
         const { closeReason } = query
         if (closeReason) for (const { name } of views) sessions.disconnect(name, closeReason)
         const answer = { views, alarm: sessions.alarm }
-        return query.wantsFigures ? figures().then((own) => ({ ...answer, figures: own })) : answer
+        return query.wantsFigures ? ownStats().then((own) => ({ ...answer, figures: own })) : answer
       },
     })
   }
@@ -56,7 +56,7 @@ export class ClusterConnections {
   }
 
   /** By node; lacks those that do not answer. */
-  async figures(): Promise<Map<number, NodeStats>> {
+  async stats(): Promise<Map<number, NodeStats>> {
     const responses = this.#askAll({ name: '', wantsFigures: true, timeoutMs: detailsTimeoutMs })
     const answers = await Promise.all(responses.map((answer) => answer.catch(unlessUnknown)))
     return new Map(answers.flatMap((one) => (one?.figures ? [[one.nodeId, one.figures]] : [])))

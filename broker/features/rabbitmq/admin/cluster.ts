@@ -7,7 +7,7 @@ import { type Call, nodeName, type Routes, withClusterRight } from './call.ts'
 import { findConnections } from './connections.ts'
 import { ApiError, found, unlessUnknown } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
-import { memoryJson, type NodeStats, nodeJson } from './figures.ts'
+import { memoryJson, type NodeStats, nodeJson } from './node-stats.ts'
 import { audited } from './permissions.ts'
 import { sumOf, visibleQueues } from './queues.ts'
 
@@ -56,22 +56,22 @@ export const clusterRoutes: Routes = {
       ids.find((one) => nodeName(one) === name),
       `node '${name}'`,
     )
-    const figures = (await messaging.connections.figures()).get(id)
-    if (figures === undefined) throw new ApiError(503, `node '${name}' does not tell its memory`)
-    return { memory: memoryJson(figures) }
+    const stats = (await messaging.connections.stats()).get(id)
+    if (stats === undefined) throw new ApiError(503, `node '${name}' does not tell its memory`)
+    return { memory: memoryJson(stats) }
   }),
 }
 
 async function nodes({ services, messaging }: Call) {
-  const all = await messaging.connections.figures()
+  const all = await messaging.connections.stats()
   return [...services.metadata().brokers.values()].map(({ id, fenced, inControlledShutdown }) => {
-    const figures = all.get(id)
+    const stats = all.get(id)
     return {
       name: nodeName(id),
       type: 'disc',
       running: !fenced,
       being_drained: inControlledShutdown,
-      ...(figures && nodeJson(figures)),
+      ...(stats && nodeJson(stats)),
     }
   })
 }
@@ -80,10 +80,10 @@ async function nodes({ services, messaging }: Call) {
 async function overview(call: Call) {
   const { services, counts, messaging, actor } = call
   const queues = visibleQueues(call)
-  const [counted, connections, figures] = await Promise.all([
+  const [counted, connections, stats] = await Promise.all([
     counts.withRates(queues),
     findConnections(call).catch(unlessUnknown),
-    messaging.rights.mayOnCluster(actor, 'DESCRIBE') ? messaging.connections.figures() : null,
+    messaging.rights.mayOnCluster(actor, 'DESCRIBE') ? messaging.connections.stats() : null,
   ])
   const { message_stats, consumers, ...queue_totals } = sumOf([...counted.values()])
   const isComplete = counted.size === queues.length
@@ -96,7 +96,7 @@ async function overview(call: Call) {
     node: nodeName(services.nodeId),
     rates_mode: 'basic',
     exchange_types: [...routingTypes, delayedType].map((name) => ({ name, enabled: true })),
-    ...(figures && ofAllNodes(figures)),
+    ...(stats && ofAllNodes(stats)),
     ...(isComplete && { queue_totals, message_stats }),
     object_totals: {
       queues: queues.length,
@@ -108,13 +108,13 @@ async function overview(call: Call) {
   }
 }
 
-function ofAllNodes(figures: ReadonlyMap<number, NodeStats>) {
+function ofAllNodes(stats: ReadonlyMap<number, NodeStats>) {
   const churn_rates: Record<string, number> = {}
-  for (const { churn } of figures.values()) {
+  for (const { churn } of stats.values()) {
     for (const [name, count] of Object.entries(churn))
       churn_rates[name] = (churn_rates[name] ?? 0) + count
   }
-  const listeners = [...figures].flatMap(([id, node]) =>
+  const listeners = [...stats].flatMap(([id, node]) =>
     node.listeners.map((listener) => ({ node: nodeName(id), ...listener })),
   )
   return { churn_rates, listeners }

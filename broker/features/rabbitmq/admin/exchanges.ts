@@ -5,7 +5,7 @@ import { tableToJson } from '@samsa/proto/amqp/field-values'
 import { described } from '../errors.ts'
 import type { BindingDeclaration, Exchange } from '../topology/model.ts'
 import { digestOf } from '../topology/names.ts'
-import { Answer, api, type Call, isSet, putAnswer, type Routes, vhostsOf } from './call.ts'
+import { Answer, api, type Call, isSet, putResponse, type Routes, vhostsOf } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { type BindingEnds, bindingJson, bindingOf, exchangeJson, exchangeOf } from './json.ts'
 import { listed } from './lists.ts'
@@ -18,7 +18,7 @@ export const exchangeRoutes: Routes = {
     const { actor, messaging } = call
     const hasExisted = messaging.catalog.exchange(actor.vhost, name) !== undefined
     await messaging.topology.declareExchange(actor, exchangeOf(name, call.body()))
-    return putAnswer(hasExisted)
+    return putResponse(hasExisted)
   },
   'DELETE exchanges/:vhost/:name': async (call, text) => {
     const { name } = visibleExchange(call, text)

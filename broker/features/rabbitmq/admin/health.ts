@@ -4,7 +4,7 @@
 import { described } from '../errors.ts'
 import { Answer, type Call, type Handler, nodeName, type Routes, withClusterRight } from './call.ts'
 import { found } from './errors.ts'
-import { listenersOf } from './figures.ts'
+import { listenersOf } from './node-stats.ts'
 
 /** With the fields by which tools explain it. */
 type Problem = { readonly reason: string } & Record<string, unknown>

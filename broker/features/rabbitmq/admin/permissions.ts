@@ -12,7 +12,7 @@ import {
   api,
   type Call,
   inVhost,
-  putAnswer,
+  putResponse,
   type Routes,
   userNames,
   userOf,
@@ -37,7 +37,7 @@ export const permissionRoutes: Routes = {
     const fields = call.body()
     // Set-up scripts grant everything, which is what holds without an authorizer.
     if (!enforcesAcls(call) && allowsAll(fields)) {
-      return putAnswer(true, await noteGranted(call, user, fields))
+      return putResponse(true, await noteGranted(call, user, fields))
     }
     const grantee = granteeOf(call, user)
     const { acls, remarks } = grantsOf(grantee, fields)
@@ -50,7 +50,7 @@ export const permissionRoutes: Routes = {
     )
     await grant(call, acls, grantee, fields)
     const hasExisted = old.length > 0 || wordingOf(call, user) !== undefined
-    return putAnswer(hasExisted, [...remarks, ...(await noteGranted(call, user, fields))])
+    return putResponse(hasExisted, [...remarks, ...(await noteGranted(call, user, fields))])
   }),
   'DELETE permissions/:vhost/:user': withClusterRight('ALTER', async (call, user) => {
     if (!enforcesAcls(call)) return await ban(call, user)

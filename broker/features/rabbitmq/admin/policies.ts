@@ -3,7 +3,7 @@
 import { operatorKeys } from '../topology/arguments.ts'
 import type { Policy } from '../topology/model.ts'
 import { operatorPrefix, type PolicyRole, roleOf } from '../topology/policies.ts'
-import { type Call, putAnswer, type Routes, vhostsOf, withClusterRight } from './call.ts'
+import { type Call, putResponse, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { policyJson, policyOf } from './json.ts'
 
@@ -27,7 +27,7 @@ function routesOf(path: string, role: PolicyRole): Routes {
         throw new ApiError(400, `not for an operator policy: ${foreign.join(', ')}`)
       }
       await call.messaging.topology.putPolicy(call.actor, desired)
-      return putAnswer(hasExisted)
+      return putResponse(hasExisted)
     },
     [`DELETE ${path}/:vhost/:name`]: withClusterRight('ALTER', async (call, name) => {
       existing(call, name)

@@ -13,7 +13,7 @@ import {
   inVhost,
   isSet,
   nodeName,
-  putAnswer,
+  putResponse,
   type Routes,
   vhostsOf,
 } from './call.ts'
@@ -40,7 +40,7 @@ export const queueRoutes: Routes = {
     const { actor, messaging } = call
     const hasExisted = messaging.catalog.queue(actor.vhost, name) !== undefined
     await messaging.topology.declareQueue(actor, queueOf(name, call.body()))
-    return putAnswer(hasExisted)
+    return putResponse(hasExisted)
   },
   'DELETE queues/:vhost/:name': async (call, name) => {
     visibleQueue(call, name)

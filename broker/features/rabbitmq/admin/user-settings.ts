@@ -12,7 +12,7 @@ import {
   type SettingValues,
   userLimitNames,
 } from '../topology/user-settings.ts'
-import { type Call, putAnswer, type Routes, vhostsOf, withClusterRight } from './call.ts'
+import { type Call, putResponse, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { Fields } from './fields.ts'
 import { principalOf } from './grants.ts'
@@ -30,7 +30,7 @@ export const userSettingRoutes: Routes = {
     const { place: key, patterns } = topicPermissionIn(call, user, call.body())
     const hasExisted = settingOf(call, key) !== undefined
     await change(call, key, patterns)
-    return putAnswer(hasExisted)
+    return putResponse(hasExisted)
   }),
   'DELETE topic-permissions/:vhost/:user': withClusterRight('ALTER', deleteTopicPermissions),
   'DELETE topic-permissions/:vhost/:user/:exchange': withClusterRight(

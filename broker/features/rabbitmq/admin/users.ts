@@ -8,7 +8,7 @@ import type { PasswordHash } from '@samsa/controller/image'
 import { scramMechanismsOf } from '@samsa/controller/scram-credentials'
 import { guest } from '../../../access/security/password/log-in.ts'
 import { scramKeysOf, scramMechanisms } from '../../../access/security/sasl/scram.ts'
-import { type Call, putAnswer, type Routes, userNames, userOf, withClusterRight } from './call.ts'
+import { type Call, putResponse, type Routes, userNames, userOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import type { Fields } from './fields.ts'
 import { principalOf } from './grants.ts'
@@ -34,7 +34,7 @@ export const userRoutes: Routes = {
     } else if (!hasExisted) throw new ApiError(400, 'password or password_hash is missing')
     const lost = tags === null ? [] : await setTags(call, name, tags)
     // Ansible takes only 204 for a change, and that has no body.
-    return putAnswer(hasExisted, hasExisted ? [] : [...tagRemarks(call, name, fields), ...lost])
+    return putResponse(hasExisted, hasExisted ? [] : [...tagRemarks(call, name, fields), ...lost])
   }),
   'DELETE users/:name': withClusterRight('ALTER', (call, name) =>
     deleteUser(call, existing(call, name).name),

@@ -2,7 +2,7 @@
 
 import { queueTypes } from '../topology/arguments.ts'
 import { limitNames, settingsIn, type VhostSettings } from '../topology/vhost-settings.ts'
-import { type Call, inVhost, putAnswer, type Routes, vhostsOf, withClusterRight } from './call.ts'
+import { type Call, inVhost, putResponse, type Routes, vhostsOf, withClusterRight } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { visibleExchanges } from './exchanges.ts'
 import { Fields } from './fields.ts'
@@ -22,7 +22,7 @@ export const vhostRoutes: Routes = {
     if (remarks.length > 0) throw new ApiError(400, remarks.join('; '))
     const hasExisted = call.messaging.catalog.hasVhost(vhost)
     await change(there, settings)
-    return putAnswer(hasExisted)
+    return putResponse(hasExisted)
   },
   'DELETE vhosts/:vhost': withClusterRight('ALTER', async (call) => {
     if (settingsOf(call).protected_from_deletion) {

@@ -96,7 +96,7 @@ export function contentBytes({ value, headers }: MessageRecord): number {
 }
 
 /** With a value and headers in memory of their own. */
-export function copyOf<Given extends MessageRecord>(record: Given): Given {
+export function copyOf<Input extends MessageRecord>(record: Input): Input {
   const headers = record.headers.map(({ key, value }) => ({
     key,
     value: value && Buffer.from(value),

@@ -44,7 +44,7 @@ export class Peer {
   confirmed = -1
   /** Why the last update failed. */
   problem = 'no answer'
-  #untold: Set<string>
+  #unsent: Set<string>
   #isFirst = true
   #isDue = false
   #isSending = false
@@ -54,12 +54,12 @@ export class Peer {
   constructor(options: PeerOptions) {
     this.#options = options
     this.incarnationId = options.incarnationId
-    this.#untold = new Set(options.own.keys())
+    this.#unsent = new Set(options.own.keys())
   }
 
   /** Sends an update, with the present state of these keys. */
   report(keys: Iterable<string> = []): void {
-    for (const key of keys) this.#untold.add(key)
+    for (const key of keys) this.#unsent.add(key)
     this.#isDue = true
     if (this.#isSending) return
     this.#isSending = true
@@ -93,9 +93,9 @@ export class Peer {
     const options = this.#options
     const { own } = options
     while (this.#isDue && !this.#isClosed) {
-      const keys = [...this.#untold].slice(0, updateDefinitionsMax)
-      for (const key of keys) this.#untold.delete(key)
-      const [version, isLast] = [options.version(), this.#untold.size === 0]
+      const keys = [...this.#unsent].slice(0, updateDefinitionsMax)
+      for (const key of keys) this.#unsent.delete(key)
+      const [version, isLast] = [options.version(), this.#unsent.size === 0]
       this.#isDue = !isLast
       try {
         await options.send({
@@ -111,8 +111,8 @@ export class Peer {
         this.problem = error instanceof Error ? error.message : String(error)
         this.report(keys)
         // Removals must not pile up for a broker that cannot be reached.
-        this.#isFirst ||= this.#untold.size > 2 * own.size + updateDefinitionsMax
-        if (this.#isFirst) this.#untold = new Set(own.keys())
+        this.#isFirst ||= this.#unsent.size > 2 * own.size + updateDefinitionsMax
+        if (this.#isFirst) this.#unsent = new Set(own.keys())
         await pause(options.timers)
       }
     }

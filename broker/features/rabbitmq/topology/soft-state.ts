@@ -28,12 +28,12 @@ export interface SoftStateOptions {
   /** `find` may give something else for these keys now. */
   onChanged(keys: readonly string[]): void
   /** Another broker asks for a change of a queue that this one owns. */
-  onAsked(definition: Definition): void
+  onChangeRequested(definition: Definition): void
   onFenced(): void
   /** Whether the controller answers this broker. */
   inContact(): boolean
   /** Resolves when the deletions that were decided without the latest update are done. */
-  tidied(): Promise<void>
+  cleanedUp(): Promise<void>
 }
 
 /** Brokers of earlier releases have no clients that publish to exchanges. */
@@ -231,7 +231,7 @@ export class SoftState {
     }
     const lost = []
     if (request.type === 'change') {
-      for (const bytes of request.bytes) options.onAsked(decodeDefinition(bytes))
+      for (const bytes of request.bytes) options.onChangeRequested(decodeDefinition(bytes))
       await this.spread()
     } else {
       const keys = peer.receive(request, request.sequence)
@@ -242,7 +242,7 @@ export class SoftState {
         if (id !== undefined && this.#own.has(key)) lost.push({ key, id })
       }
     }
-    await options.tidied()
+    await options.cleanedUp()
     return { offset: options.image().offset, lost }
   }
 }

@@ -65,8 +65,8 @@ export class DefinitionStore {
       ...options,
       image: () => options.controller.image(),
       onChanged: (keys) => this.#refresh(keys),
-      onAsked: (definition) => this.#changeOwn(definition),
-      tidied: () => this.tidied(),
+      onChangeRequested: (definition) => this.#changeOwn(definition),
+      cleanedUp: () => this.cleanedUp(),
     })
   }
 
@@ -92,7 +92,7 @@ export class DefinitionStore {
   }
 
   /** Resolves when no automatic deletion of an exchange is under way. */
-  async tidied(): Promise<void> {
+  async cleanedUp(): Promise<void> {
     // Lets #deleteUnbound run first.
     await Promise.resolve()
     await Promise.all(this.#deletions)
@@ -176,7 +176,7 @@ export class DefinitionStore {
   async #finish(owner: number | null, changes: readonly Definition[]): Promise<void> {
     if (owner === this.#options.nodeId) for (const change of changes) this.#changeOwn(change)
     else if (owner !== null) await this.#soft.ask(owner, changes).catch(unavailable)
-    await this.tidied()
+    await this.cleanedUp()
     await this.#soft.spread()
   }
 

@@ -127,7 +127,7 @@ export class Topology {
     const { catalog, store, rights } = this.#options
     const { name, type: exchangeType, isDurable, isAutoDelete, isInternal } = desired
     const [{ vhost }, api] = [actor, 'exchange.declare']
-    await store.tidied()
+    await store.cleanedUp()
     const known = this.#exchange(actor, name, 'create', api)
     checkExchange(vhost, desired, known)
     if (known !== undefined) return store.confirm()
@@ -163,7 +163,7 @@ export class Topology {
   async bind(actor: Actor, desired: BindingDeclaration): Promise<void> {
     const { catalog, store } = this.#options
     const api = `${desired.destinationKind}.bind`
-    await store.tidied()
+    await store.cleanedUp()
     const [source, destination] = this.#endsOf(actor, desired, api)
     if (source === undefined) missing(actor, desired.source)
     if (destination === undefined) missing(actor, desired.destination, desired.destinationKind)

@@ -48,7 +48,7 @@ export class SubjectRights {
 
   mayReadVersion(subjectVersion: SubjectVersion): boolean {
     if (this.#has('DESCRIBE', subjectVersion.subject)) return true
-    return this.#isLent(
+    return this.#isAllowedByReferrer(
       'DESCRIBE',
       subjectVersion.subject,
       this.#basis.state.referrersTo(subjectVersion),
@@ -68,7 +68,7 @@ export class SubjectRights {
 
   /** Whether the caller has the right to some subject that needs this one, also through others. */
   reaches(operation: Operation, subject: string): boolean {
-    return this.#isLent(operation, subject, this.#basis.state.referrersOf(subject))
+    return this.#isAllowedByReferrer(operation, subject, this.#basis.state.referrersOf(subject))
   }
 
   demandRead(subject: string): void {
@@ -94,7 +94,11 @@ export class SubjectRights {
   }
 
   /** Not by the caller's own references, or a right that was once used could never be taken. */
-  #isLent(operation: Operation, subject: string, referrers: readonly Version[]): boolean {
+  #isAllowedByReferrer(
+    operation: Operation,
+    subject: string,
+    referrers: readonly Version[],
+  ): boolean {
     const [{ isDenied }, resource] = [this.#basis, resourceOf(subject)]
     if (isDenied('READ', resource) || isDenied('DESCRIBE', resource)) return false
     const seen = new Set(referrers)

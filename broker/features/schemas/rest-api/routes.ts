@@ -19,7 +19,7 @@ export interface Call extends Parameters {
 /** Returns JSON, the bytes of the body, or null for none. */
 type Handler = (call: Call) => unknown
 
-function asking(name: OperationName): Handler {
+function handlerOf(name: OperationName): Handler {
   return ({ ask }) => ask(name)
 }
 
@@ -35,48 +35,48 @@ const table: Readonly<Record<string, Handler>> = {
     const clusters = { 'kafka-cluster': clusterId, 'schema-registry-cluster': 'schema-registry' }
     return { scope: { path: [], clusters } }
   },
-  'GET /contexts': asking('listContexts'),
-  'DELETE /contexts/:context': asking('deleteContext'),
+  'GET /contexts': handlerOf('listContexts'),
+  'DELETE /contexts/:context': handlerOf('deleteContext'),
 
-  'GET /schemas': asking('listSchemas'),
+  'GET /schemas': handlerOf('listSchemas'),
   'GET /schemas/types': () => schemaTypes,
-  'GET /schemas/ids/:id': asking('getById'),
+  'GET /schemas/ids/:id': handlerOf('getById'),
   'GET /schemas/ids/:id/schema': textOf('getById'),
-  'GET /schemas/ids/:id/subjects': asking('subjectsOfId'),
-  'GET /schemas/ids/:id/versions': asking('versionsOfId'),
-  'GET /schemas/guids/:guid': asking('getByGuid'),
-  'GET /schemas/guids/:guid/ids': asking('idsOfGuid'),
+  'GET /schemas/ids/:id/subjects': handlerOf('subjectsOfId'),
+  'GET /schemas/ids/:id/versions': handlerOf('versionsOfId'),
+  'GET /schemas/guids/:guid': handlerOf('getByGuid'),
+  'GET /schemas/guids/:guid/ids': handlerOf('idsOfGuid'),
 
-  'GET /subjects': asking('listSubjects'),
+  'GET /subjects': handlerOf('listSubjects'),
   'POST /subjects/:subject': ({ ask, body }) => ask('lookUp', { schema: body(schemaBody) }),
-  'DELETE /subjects/:subject': asking('deleteSubject'),
-  'GET /subjects/:subject/metadata': asking('getByMetadata'),
-  'GET /subjects/:subject/versions': asking('listVersions'),
+  'DELETE /subjects/:subject': handlerOf('deleteSubject'),
+  'GET /subjects/:subject/metadata': handlerOf('getByMetadata'),
+  'GET /subjects/:subject/versions': handlerOf('listVersions'),
   'POST /subjects/:subject/versions': ({ ask, body }) => {
     const schema = body(schemaBody)
     checkRules(schema.ruleSet)
     return ask('register', { schema })
   },
-  'GET /subjects/:subject/versions/:version': asking('getVersion'),
-  'DELETE /subjects/:subject/versions/:version': asking('deleteVersion'),
+  'GET /subjects/:subject/versions/:version': handlerOf('getVersion'),
+  'DELETE /subjects/:subject/versions/:version': handlerOf('deleteVersion'),
   'GET /subjects/:subject/versions/:version/schema': textOf('getVersion'),
-  'GET /subjects/:subject/versions/:version/referencedby': asking('referencedBy'),
+  'GET /subjects/:subject/versions/:version/referencedby': handlerOf('referencedBy'),
   'POST /compatibility/subjects/:subject/versions/:version?': async ({ ask, body, verbose }) => {
     const verdict = await ask('check', { schema: body(schemaBody) })
     return verbose ? verdict : { is_compatible: verdict.is_compatible }
   },
 
-  'GET /config/:subject?': asking('getConfig'),
+  'GET /config/:subject?': handlerOf('getConfig'),
   'PUT /config/:subject?': async ({ ask, body }) => {
     const config = body(configBody)
     for (const rules of [config.defaultRuleSet, config.overrideRuleSet]) checkRules(rules)
     const { compatibilityLevel, ...rest } = await ask('setConfig', { config })
     return { compatibility: compatibilityLevel, ...rest }
   },
-  'DELETE /config/:subject?': asking('deleteConfig'),
-  'GET /mode/:subject?': asking('getMode'),
+  'DELETE /config/:subject?': handlerOf('deleteConfig'),
+  'GET /mode/:subject?': handlerOf('getMode'),
   'PUT /mode/:subject?': ({ ask, body }) => ask('setMode', { mode: body(modeBody).mode ?? '' }),
-  'DELETE /mode/:subject?': asking('deleteMode'),
+  'DELETE /mode/:subject?': handlerOf('deleteMode'),
 }
 
 /** Each is also served below /contexts/NAME, which clients take as the registry's address. */

@@ -19,7 +19,7 @@ const late = 'the schema registry does not answer in time'
 export class KnownSchemas {
   readonly #options: KnownSchemasOptions
   /** In the order of their last look-up. */
-  readonly #known = new Map<SchemaId, { found: Found; chars: number; askedMs: number }>()
+  readonly #known = new Map<SchemaId, { found: Found; chars: number; requestedMs: number }>()
   #chars = 0
   /** While a look-up is overdue, others fail at once: their waits would add up. */
   readonly #overdue = new Set<unknown>()
@@ -38,8 +38,8 @@ export class KnownSchemas {
       return this.#inTime(id)
     }
     const nowMs = this.#options.clock.monotonicMs()
-    if (nowMs - known.askedMs < knownForMs) return known.found
-    known.askedMs = nowMs
+    if (nowMs - known.requestedMs < knownForMs) return known.found
+    known.requestedMs = nowMs
     return this.#inTime(id).catch(() => known.found)
   }
 
@@ -69,7 +69,7 @@ export class KnownSchemas {
       if (this.#chars <= knownCharsMax) break
       this.#forget(oldest)
     }
-    this.#known.set(id, { found, chars, askedMs: clock.monotonicMs() })
+    this.#known.set(id, { found, chars, requestedMs: clock.monotonicMs() })
     return found
   }
 

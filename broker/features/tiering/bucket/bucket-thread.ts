@@ -90,8 +90,8 @@ export class BucketThread implements Bucket, Verifier {
     await withTimeout(worker.terminate(), closeMsMax, systemTimers)
   }
 
-  #ask<Asked extends Call>(call: Asked, moved: ArrayBuffer[] = []) {
-    return new Promise<Results[Asked['type']]>((resolve, reject) => {
+  #ask<Request extends Call>(call: Request, moved: ArrayBuffer[] = []) {
+    return new Promise<Results[Request['type']]>((resolve, reject) => {
       if (this.#isClosed) return reject(new BucketError('the bucket is closed'))
       if (this.#hang !== null) return reject(new BucketError(this.#hang))
       const id = this.#nextId++

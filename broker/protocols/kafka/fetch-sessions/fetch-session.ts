@@ -65,7 +65,7 @@ export class FetchedPartition {
 
   report(row: PartitionRow): boolean {
     const { highWatermark, logStartOffset = neverReported, errorCode } = row
-    const isNews =
+    const hasChanged =
       highWatermark !== this.highWatermark ||
       logStartOffset !== this.logStartOffset ||
       errorCode !== 0 ||
@@ -75,7 +75,7 @@ export class FetchedPartition {
     // After an error, the next row is sent even if the offsets are unchanged.
     this.highWatermark = errorCode === 0 ? highWatermark : neverReported
     this.logStartOffset = logStartOffset
-    return isNews
+    return hasChanged
   }
 }
 

@@ -92,12 +92,12 @@ async function finder(
   await untilServed(topic, led, keys.slice(0, awaitedKeysMax), services)
   const image = services.metadata()
   // Cached by partition, because many keys may map to the same one.
-  const keepers = new Map<number, Found>()
+  const foundByPartition = new Map<number, Found>()
   return (key) => {
     if (!coordinator.isKey(key)) return invalidKey
     const index = led.partitionFor(key)
-    const keeper = keepers.get(index) ?? keeperOf(topic, index, image, context)
-    keepers.set(index, keeper)
+    const keeper = foundByPartition.get(index) ?? keeperOf(topic, index, image, context)
+    foundByPartition.set(index, keeper)
     return keeper
   }
 }

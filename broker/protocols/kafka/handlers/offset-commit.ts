@@ -13,7 +13,7 @@ import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { withoutStaleEpochs } from './shared/stale-epochs.ts'
 
 type RequestedTopic = RequestOf<'offsetCommit'>['topics'][number]
-type AnsweredTopic = ResponseOf<'offsetCommit'>['topics'][number]
+type ResponseTopic = ResponseOf<'offsetCommit'>['topics'][number]
 
 const topicIdsSince = 10
 
@@ -21,7 +21,7 @@ export const offsetCommit: Handler<'offsetCommit'> = async (request, services, c
   const image = services.metadata()
   const usesIds = context.apiVersion >= topicIdsSince
   const topics: RequestedTopic[] = []
-  const refused = new Map<RequestedTopic, AnsweredTopic>()
+  const refused = new Map<RequestedTopic, ResponseTopic>()
   for (const requested of request.topics) {
     const topic = topicOf(requested, image, usesIds)
     const { existing, answer } = sort(requested, topic, usesIds)
@@ -51,7 +51,7 @@ function sort(requested: RequestedTopic, topic: TopicImage | undefined, usesIds:
     topic?.partitions[partitionIndex] !== undefined
   const existing = requested.partitions.filter(exists)
   const missing = requested.partitions.filter((partition) => !exists(partition))
-  const answer: AnsweredTopic = {
+  const answer: ResponseTopic = {
     name: requested.name,
     topicId: requested.topicId,
     partitions: missing.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
@@ -60,7 +60,7 @@ function sort(requested: RequestedTopic, topic: TopicImage | undefined, usesIds:
 }
 
 /** Merges rows of the same topic, keeping the order; a request may have 50,000 for one topic. */
-function merged(topics: readonly AnsweredTopic[], usesIds: boolean): AnsweredTopic[] {
+function merged(topics: readonly ResponseTopic[], usesIds: boolean): ResponseTopic[] {
   const rows = Map.groupBy(topics, ({ topicId, name }) => (usesIds ? topicId : name))
   return Array.from(rows.values(), (same) => ({
     ...same[0],

@@ -14,8 +14,8 @@ import { distinct } from './shared/distinct.ts'
 
 type RequestedGroup = RequestOf<'offsetFetch'>['groups'][number]
 type RequestedTopic = NonNullable<RequestedGroup['topics']>[number]
-type AnsweredGroup = NonNullable<ResponseOf<'offsetFetch'>['groups']>[number]
-type AnsweredTopic = AnsweredGroup['topics'][number]
+type ResponseGroup = NonNullable<ResponseOf<'offsetFetch'>['groups']>[number]
+type ResponseTopic = ResponseGroup['topics'][number]
 
 const severalGroupsSince = 8
 const topLevelErrorSince = 2
@@ -37,7 +37,7 @@ async function fetchGroup(
   requireStable: boolean,
   services: Services,
   context: RequestContext,
-): Promise<AnsweredGroup> {
+): Promise<ResponseGroup> {
   if (context.apiVersion < topicIdsSince) {
     return services.groups.fetchOffsets(requested, { requireStable }, context)
   }
@@ -57,12 +57,12 @@ function withName(topic: RequestedTopic, image: MetadataImage): RequestedTopic[]
 }
 
 /** A deleted topic has no id, so it is left out. */
-function withId(topic: AnsweredTopic, image: MetadataImage): AnsweredTopic[] {
+function withId(topic: ResponseTopic, image: MetadataImage): ResponseTopic[] {
   const topicId = image.topicsByName.get(topic.name ?? '')?.id
   return topicId === undefined ? [] : [{ ...topic, topicId }]
 }
 
-function unknownTopic({ topicId, partitionIndexes }: RequestedTopic): AnsweredTopic {
+function unknownTopic({ topicId, partitionIndexes }: RequestedTopic): ResponseTopic {
   return { topicId, partitions: failed(partitionIndexes, errorCodes.UNKNOWN_TOPIC_ID) }
 }
 

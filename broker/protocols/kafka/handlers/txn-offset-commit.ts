@@ -15,7 +15,7 @@ import { withoutStaleEpochs } from './shared/stale-epochs.ts'
 import { joinError, joinTransaction } from './shared/transactional-appends.ts'
 
 type CommitRequest = RequestOf<'txnOffsetCommit'>
-type AnsweredTopic = ResponseOf<'txnOffsetCommit'>['topics'][number]
+type ResponseTopic = ResponseOf<'txnOffsetCommit'>['topics'][number]
 
 const implicitSince = 5
 const abortableSince = 4
@@ -25,7 +25,7 @@ export const txnOffsetCommit: Handler<'txnOffsetCommit'> = async (request, servi
   const image = services.metadata()
   const topicIds = new Map<string, string>()
   const known: CommitRequest['topics'] = []
-  const unknown: AnsweredTopic[] = []
+  const unknown: ResponseTopic[] = []
   for (const requested of request.topics) {
     const topic = image.topicsByName.get(requested.name)
     const count = topic?.partitions.length ?? 0
@@ -112,7 +112,7 @@ function answerOf({ name, partitions }: CommitRequest['topics'][number], error: 
 }
 
 /** Merges rows of the same topic, keeping the order; a request may have 50,000 for one topic. */
-function merged(topics: readonly AnsweredTopic[]): AnsweredTopic[] {
+function merged(topics: readonly ResponseTopic[]): ResponseTopic[] {
   const rows = Map.groupBy(topics, ({ name }) => name)
   return Array.from(rows, ([name, same]) => ({
     name,

@@ -18,7 +18,7 @@ import type {
   SessionEvent,
   Settlement,
 } from '../messages.ts'
-import { messagesOf, readParcel } from '../parcel.ts'
+import { messagesOf, readBundle } from '../record-bundle.ts'
 import type { QueueMessage } from '../types.ts'
 
 /** A consumer, as one partition sees it. */
@@ -218,7 +218,7 @@ export class Attachment {
     if (event.session !== this.#session?.id || link !== this.#session.link) return
     switch (event.type) {
       case 'deliver':
-        return readParcel(event, this.address.partition, (message, id, sizeBytes) => {
+        return readBundle(event, this.address.partition, (message, id, sizeBytes) => {
           this.#consumers.get(id)?.onMessage(message, sizeBytes, event.isFifo)
         })
       case 'reply':

@@ -3,7 +3,7 @@
 import type { BrokerError } from '../../../runtime/errors.ts'
 import { requestMsMax } from '../limits.ts'
 import type { Reply } from '../messages.ts'
-import { messagesOf } from '../parcel.ts'
+import { messagesOf } from '../record-bundle.ts'
 import type { GetResult, QueueMessage, QueueSpec, QueueStats } from '../types.ts'
 import { Attachment, type AttachmentOptions } from './attachment.ts'
 

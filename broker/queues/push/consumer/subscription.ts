@@ -146,10 +146,10 @@ export class Subscription implements Consumer, FeedOwner, QueueWatcher {
 
 /** Offers to each member; those that take are the last next time. Returns whether any took. */
 export function inTurn<T>(members: Set<T>, takes: (member: T) => boolean): boolean {
-  const takers = [...members].filter(takes)
-  for (const taker of takers) {
-    members.delete(taker)
-    members.add(taker)
+  const recipients = [...members].filter(takes)
+  for (const recipient of recipients) {
+    members.delete(recipient)
+    members.add(recipient)
   }
-  return takers.length > 0
+  return recipients.length > 0
 }

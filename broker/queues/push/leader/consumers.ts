@@ -3,7 +3,7 @@
 
 import { takenBytesMax, takenMax } from '../limits.ts'
 import type { ConsumerInfo, Grant, Progress } from '../messages.ts'
-import type { Item } from '../parcel.ts'
+import type { Item } from '../record-bundle.ts'
 import type { QueueSettings } from '../types.ts'
 import type { ReadLimits } from './source.ts'
 

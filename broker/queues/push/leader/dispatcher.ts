@@ -5,7 +5,7 @@
 import { assertNever } from '../../../runtime/assert.ts'
 import { takenBytesMax, takenMax } from '../limits.ts'
 import type { PushLink, Request, ToLeader } from '../messages.ts'
-import { type Item, ParcelBuilder, parcelOf } from '../parcel.ts'
+import { bundleOf, type Item, RecordBundleBuilder } from '../record-bundle.ts'
 import type { QueueStats } from '../types.ts'
 import { Consumers } from './consumers.ts'
 import { type Node, Nodes, type NodesOptions } from './nodes.ts'
@@ -141,7 +141,7 @@ export class Dispatcher {
 
   #distribute(items: readonly Item[]): void {
     if (items.length === 0 || this.#isClosed) return
-    const parcels = new Map<Node, ParcelBuilder>()
+    const bundles = new Map<Node, RecordBundleBuilder>()
     for (const [index, item] of items.entries()) {
       const consumer = this.#consumers.assign(item)
       if (consumer === undefined) {
@@ -149,12 +149,12 @@ export class Dispatcher {
         break
       }
       const { node, id } = consumer
-      if (!parcels.has(node)) parcels.set(node, new ParcelBuilder())
-      parcels.get(node)?.add(id, item)
+      if (!bundles.has(node)) bundles.set(node, new RecordBundleBuilder())
+      bundles.get(node)?.add(id, item)
       this.#assign(node, item)
     }
     const { isFifo } = this.source
-    for (const [node, parcel] of parcels) node.send({ type: 'deliver', isFifo, ...parcel.build() })
+    for (const [node, bundle] of bundles) node.send({ type: 'deliver', isFifo, ...bundle.build() })
     this.#isWoken = true
   }
 
@@ -181,7 +181,7 @@ export class Dispatcher {
     if (node.requests.get(id) !== request) return this.#putBack(items)
     node.requests.delete(id)
     const value = this.#perform(node, id, request, items)
-    const reply = { id, value, isLocked: isGet, stats: this.stats(), ...parcelOf(items) }
+    const reply = { id, value, isLocked: isGet, stats: this.stats(), ...bundleOf(items) }
     const { session } = node
     if (request.type === 'purge' && !(await this.source.stored())) return
     if (node.session === session) node.send({ type: 'reply', ...reply })

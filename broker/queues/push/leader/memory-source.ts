@@ -14,7 +14,7 @@ import { priorityOf } from '../../share-partition/select/urgent-records.ts'
 import type { MessageBudget } from '../budgets.ts'
 import { crowdedWarnEveryMs, messageOverheadBytes } from '../limits.ts'
 import type { Settlement } from '../messages.ts'
-import { type Item, messagesOf, parcelOf } from '../parcel.ts'
+import { bundleOf, type Item, messagesOf } from '../record-bundle.ts'
 import type { DeadMessage, PutResult } from '../types.ts'
 import type { ReadLimits, Source, SourceHost } from './source.ts'
 
@@ -216,7 +216,7 @@ export class MemorySource implements Source {
     kept.lane.messages.delete(kept.position)
     const free = () => this.#charge(-costOf(kept))
     if (reason === null || !this.#host.settings().hasDeadLetters) return free()
-    const dead = messagesOf(parcelOf([kept]), 0).map((record) => ({ record, reason }))
+    const dead = messagesOf(bundleOf([kept]), 0).map((record) => ({ record, reason }))
     const report = ([refusal]: readonly LetterRefusal[]) => {
       if (refusal !== undefined) throw new Error(`a dead letter is dropped: ${refusal.why}`)
     }

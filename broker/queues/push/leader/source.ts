@@ -3,7 +3,7 @@
 
 import type { LetterRefusal } from '../../share-partition/dispatch-types.ts'
 import type { Settlement } from '../messages.ts'
-import type { Item } from '../parcel.ts'
+import type { Item } from '../record-bundle.ts'
 import type { DeadMessage, QueueSettings, QueueStats } from '../types.ts'
 
 export interface Source {

@@ -11,7 +11,7 @@ import { type BatchReader, readBatches } from '../../share-partition/select/read
 import type { FoundBatch, OffsetRange } from '../../share-partition/types.ts'
 import { takenMax } from '../limits.ts'
 import type { Settlement } from '../messages.ts'
-import type { Item } from '../parcel.ts'
+import type { Item } from '../record-bundle.ts'
 import type { QueueSettings } from '../types.ts'
 import { Deferred } from './deferred.ts'
 import type { ReadLimits, Source, SourceHost } from './source.ts'

@@ -35,7 +35,7 @@ export class QueueLetters implements LetterWriter {
   readonly #user: QueueUser
   readonly #refused = new RefusedLetters()
   /** An earlier leader may have written letters of the records before this offset. */
-  readonly #doubtfulEnd: number
+  readonly #maybeWrittenEnd: number
   #wasTurnOfLine = false
   #isClosed = false
   #pause: { readonly isIdle: boolean; end(): void } | null = null
@@ -44,7 +44,7 @@ export class QueueLetters implements LetterWriter {
     this.#options = options
     this.#window = window
     this.#user = user
-    this.#doubtfulEnd = (window.dueLetters().at(-1)?.last ?? -1) + 1
+    this.#maybeWrittenEnd = (window.dueLetters().at(-1)?.last ?? -1) + 1
   }
 
   get refusedCount(): number {
@@ -164,7 +164,7 @@ export class QueueLetters implements LetterWriter {
       }
       while ((due[index]?.last ?? offset) < offset) index++
       const { deliveries = 0, reason = null } = due[index] ?? {}
-      const [copies, isRepeat] = [this.#refused.copiesOf(offset), offset < this.#doubtfulEnd]
+      const [copies, isRepeat] = [this.#refused.copiesOf(offset), offset < this.#maybeWrittenEnd]
       records.push({
         ...original,
         offset,

@@ -119,14 +119,14 @@ export class RecordSelector implements BatchReader {
     if (filter?.accepts(this.#filterText) === false) return 'unfiltered'
     const timestamp = recordTimestamp(cursor, this.#records, at)
     const isEarlier = earlierTtl !== undefined && timestamp <= earlierTtl.untilMs
-    const lifeMs = Math.min(isEarlier ? earlierTtl.ttlMs : ttlMs, ttlOf(headers.text(0)))
+    const effectiveTtlMs = Math.min(isEarlier ? earlierTtl.ttlMs : ttlMs, ttlOf(headers.text(0)))
     const offset = baseOffset(this.#records, at) + cursor.offsetDelta
-    if (lifeMs === 0 && freshFrom !== undefined) {
+    if (effectiveTtlMs === 0 && freshFrom !== undefined) {
       if (offset < freshFrom) return 'expired'
       this.nextExpiryMs = 0
       return undefined
     }
-    const endMs = expiryMs(timestamp, lifeMs)
+    const endMs = expiryMs(timestamp, effectiveTtlMs)
     if (endMs < this.#nowMsAt(offset)) return 'expired'
     this.nextExpiryMs = Math.min(this.nextExpiryMs, endMs)
     return undefined

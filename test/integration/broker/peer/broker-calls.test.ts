@@ -1,7 +1,7 @@
 // Unary calls between brokers, over a real connection: requests and responses arrive unchanged,
 // failures as their rows say, and partitions go to their leaders.
 
-import type { StateAnswer, StateQuestion } from '@samsa/broker/coordinator/share/events'
+import type { StateQuestion, StateResult } from '@samsa/broker/coordinator/share/events'
 import { BrokerCalls } from '@samsa/broker/peer/broker-calls'
 import { BrokerClients } from '@samsa/broker/peer/broker-clients'
 import { GrpcServer } from '@samsa/broker/peer/grpc-server'
@@ -26,7 +26,7 @@ const questions: readonly StateQuestion[] = [
   { type: 'delete', key },
   { type: 'readSummary', key },
 ]
-const answers: readonly StateAnswer[] = [
+const answers: readonly StateResult[] = [
   { error: null, state: null },
   { error: null, state },
   { error: 'FENCED_STATE_EPOCH', state: null },

@@ -51,10 +51,10 @@ describe('the derived gRPC listener', () => {
     [[servers('localhost:9093')], '127.0.0.1', '127.0.0.1', 0],
     [[servers('localhost:9093'), broker], '127.0.0.1', '127.0.0.1', 0],
     [[open, 'listeners=PLAINTEXT://:9092,CONTROLLER://a:10092'], 'a', 'a', 10_093],
-  ])('of %j is at "%s", advertised as %s, port %d', (lines, host, told, port) => {
+  ])('of %j is at "%s", advertised as %s, port %d', (lines, host, advertised, port) => {
     expect(load(lines).config).toMatchObject({
       grpcListener: { host, port },
-      grpcAdvertisedListener: { host: told, port },
+      grpcAdvertisedListener: { host: advertised, port },
       isGrpcDerived: true,
     })
   })

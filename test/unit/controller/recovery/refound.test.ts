@@ -49,11 +49,11 @@ it.each([
   [{ isr: [1, 2] }, 'lost silent kept', [2], 'waiting'],
   [{ isr: [1, 2] }, 'lost lost kept', [3], 'behind'],
   [{ isr: [1, 2] }, 'lost lost lost', [1, 2], 'lost'],
-])('with %j and the disks %s, %j may lead', (state, disks, isr, peril) => {
+])('with %j and the disks %s, %j may lead', (state, disks, isr, risk) => {
   const { image, risks } = recovered(state, disks)
   expect(image.topicsById.get(topicId)?.partitions).toMatchObject([{ isr, leader: -1, elr: [] }])
   const named = Object.entries(risks).find(([, names]) => names.includes('orders:0'))
-  expect(named?.[0]).toBe(peril)
+  expect(named?.[0]).toBe(risk)
 })
 
 it('gives the recoveries of different controllers different epochs, whenever they run', () => {

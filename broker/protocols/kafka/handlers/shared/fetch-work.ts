@@ -242,8 +242,8 @@ export function* answerOf(
   reads: readonly PartitionRead[],
   { request, services, context }: FetchWork,
 ): Generator<void, ResponseOf<'fetch'>, void> {
-  const { session, kept, isOvertaken, begun } = request.fetched
-  if (isOvertaken()) return { errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH, responses: [] }
+  const { session, kept, isSuperseded, begun } = request.fetched
+  if (isSuperseded()) return { errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH, responses: [] }
   let hints: LeaderHints | null = null
   const topics = new Map<FetchedTopic, PartitionRow[]>()
   let count = 0

@@ -39,8 +39,8 @@ function* lookAtMarked(
   watch: SessionWatch<FetchedPartition>,
 ): Generator<void, boolean, void> {
   const { request, settings, services } = work
-  const { session, isOvertaken } = request.fetched
-  if (isOvertaken()) return false
+  const { session, isSuperseded } = request.fetched
+  if (isSuperseded()) return false
   const scope = scopeOf(work)
   const nowMs = services.clock.monotonicMs()
   const marked = watch.beginLook(scope, nowMs)
@@ -51,7 +51,7 @@ function* lookAtMarked(
   for (const requested of marked ?? session.partitions) {
     if (++count % partitionsPerStep === 0) {
       yield
-      if (isOvertaken()) return false
+      if (isSuperseded()) return false
     }
     if (requested.topic !== topic) {
       topic = requested.topic

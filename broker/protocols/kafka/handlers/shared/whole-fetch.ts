@@ -38,7 +38,7 @@ export interface Fetched {
    * Whether a later request has changed the session: its partitions were not authorized for this
    * one.
    */
-  readonly isOvertaken: () => boolean
+  readonly isSuperseded: () => boolean
   /** A new session and its owner; null if none was requested. */
   readonly begun: { readonly session: FetchSession; readonly owner: SessionOwner } | null
   readonly error: SessionError | null
@@ -73,7 +73,7 @@ export function* wholeFetchSteps(
   return { ...request, topics, fetched }
 }
 
-const isNeverOvertaken = () => false
+const isNeverSuperseded = () => false
 
 function* begin(
   request: FetchRequest,
@@ -82,7 +82,7 @@ function* begin(
 ): Generator<void, Fetched, void> {
   const { sessionId, sessionEpoch } = request
   const owner = { principal, usesTopicIds: apiVersion >= topicIdsSince }
-  const nothing = { kept: null, isOvertaken: isNeverOvertaken, begun: null, error: null }
+  const nothing = { kept: null, isSuperseded: isNeverSuperseded, begun: null, error: null }
   if (sessionEpoch === firstRequest || sessionEpoch === lastRequest) {
     if (sessionId !== noSession) fetchSessions.end(sessionId, principal)
     const list = sessionEpoch === lastRequest ? FetchList.of(request) : null
@@ -94,14 +94,14 @@ function* begin(
   const kept = fetchSessions.resume(request, owner, clock.monotonicMs())
   if (typeof kept === 'string') return { ...nothing, session: new FetchSession(), error: kept }
   const { session, epoch } = kept
-  const isOvertaken = () => kept.epoch !== epoch
+  const isSuperseded = () => kept.epoch !== epoch
   for (const _ of session.update(request)) {
     yield
     // The later request was authorized for the topics that it found, and would read any added now.
-    if (isOvertaken()) {
+    if (isSuperseded()) {
       return { ...nothing, session: new FetchSession(), error: 'INVALID_FETCH_SESSION_EPOCH' }
     }
   }
   const isKept = fetchSessions.resized(kept, clock.monotonicMs())
-  return { ...nothing, session, kept: isKept ? kept : null, isOvertaken }
+  return { ...nothing, session, kept: isKept ? kept : null, isSuperseded }
 }

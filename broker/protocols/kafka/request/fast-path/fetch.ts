@@ -234,8 +234,8 @@ class FastPathFetch {
     if (reading === null) return this.#goGeneralWay()
     reading
       .then(() => {
-        const isNews = reads.some((read) => read.newBytes > 0 || read.isUrgent)
-        if (isNews || (isDue && !reads.some((read) => read.isDownloading))) this.#answer(reads)
+        const hasNewData = reads.some((read) => read.newBytes > 0 || read.isUrgent)
+        if (hasNewData || (isDue && !reads.some((read) => read.isDownloading))) this.#answer(reads)
         else this.#goGeneralWay()
       })
       .catch((error: unknown) => this.#fail(error))

@@ -3,11 +3,11 @@
 import { Audit } from '@samsa/broker/access/audit/audit'
 import type { AuditEvent, AuditKind, AuditLine } from '@samsa/broker/access/audit/event'
 import {
+  coarseMax,
   distinctMax,
   failedChangesMax,
   fieldCharsMax,
   repeatMs,
-  roughMax,
 } from '@samsa/broker/access/audit/limits'
 import { describe, expect, it } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
@@ -83,7 +83,7 @@ describe('the audit log', () => {
   it('counts events beyond its limits as dropped', () => {
     const { audit, lines, dropped } = start('denied')
     for (let i = 0; i < 1_000; i++) audit.record({ ...ofTopic(i), host: `10.0.0.${i}` })
-    expect(lines).toHaveLength(distinctMax.denied + roughMax)
+    expect(lines).toHaveLength(distinctMax.denied + coarseMax)
     expect(dropped).toHaveLength(1_000 - lines.length)
   })
 

@@ -1,11 +1,11 @@
 // The Persister: routing, batching and retries.
 
-import type { StateAnswer, StateQuestion } from '@samsa/broker/coordinator/share/events'
+import type { StateQuestion, StateResult } from '@samsa/broker/coordinator/share/events'
 import { StatePersister } from '@samsa/broker/coordinator/share/state-persister'
 import { expect, it } from 'vitest'
 import { FakeTime } from '../../../../support/fake-time.ts'
 
-const done: StateAnswer = { error: null, state: null }
+const done: StateResult = { error: null, state: null }
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const key = (partition: number) => ({ groupId: 'g', topicId, partition })
 
@@ -16,7 +16,7 @@ class Surroundings {
   readonly here: StateQuestion[] = []
   readonly calls: { readonly broker: number; readonly partitions: number[] }[] = []
   topicsMade = 0
-  answer: () => StateAnswer = () => done
+  answer: () => StateResult = () => done
   isReachable = true
 
   readonly persister = new StatePersister({
@@ -99,7 +99,7 @@ it('gives up retrying after half a minute, and returns a final error at once', a
 
 it('reports a topic as unknown only if this node does not know it either', async () => {
   const around = new Surroundings()
-  const answers: StateAnswer[] = [{ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null }, done]
+  const answers: StateResult[] = [{ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null }, done]
   around.answer = () => answers.shift() ?? done
   expect(await around.settled(around.persister.delete(key(0)))).toBeNull()
   around.answer = () => ({ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null })

@@ -169,16 +169,16 @@ describe('objects that another cluster needs', () => {
     'stay when their owner %s the topic, until the heir is retired',
     (what) =>
       scene(tiered, async (old) => {
-        const heir = await beside(await filled(old), latest)
+        const descendant = await beside(await filled(old), latest)
         const data = `${old.name}/${old.state.folder}/data-`
         old.config.deletedTopicMs = 0
         if (what === 'deletes') old.metadata.deleteTopic()
         await (what === 'trims' ? trim(old) : old.settle())
-        expect(inventory(heir).missing).toEqual([])
-        expect(await notesOf(old)).toContain(`cluster ${heir.name} has restored`)
-        heir.stop()
+        expect(inventory(descendant).missing).toEqual([])
+        expect(await notesOf(old)).toContain(`cluster ${descendant.name} has restored`)
+        descendant.stop()
         const slow = { intervalMs: 200_000, backupLagMs: 2_000_000 }
-        old.config = { ...old.config, ...slow, retiredClusters: [heir.name] }
+        old.config = { ...old.config, ...slow, retiredClusters: [descendant.name] }
         await old.world.sleep(2_500_000)
         expect([old.bucket.keys(data), old.metadata.image.restorableTopics.size]).toEqual([[], 0])
       })(),
@@ -187,7 +187,7 @@ describe('objects that another cluster needs', () => {
   it(
     'stay while the backup of an heir cannot be read, but not for that of a stranger',
     scene(tiered, async (s) => {
-      const heir = await lost(await beside(await filled(s), latest))
+      const descendant = await lost(await beside(await filled(s), latest))
       const stranger = await lost(await beside(s, {}))
       const hide = ({ name }: Scene) => {
         s.bucket.before = (request, key) =>
@@ -195,13 +195,13 @@ describe('objects that another cluster needs', () => {
           key.includes(`backups/${name}/`) &&
           Promise.reject(new BucketError('no key'))
       }
-      hide(heir)
+      hide(descendant)
       await s.restart(1, 'process', () => s.metadata.elect(1))
       await s.commit()
       const before = dataOf(s)
       await trim(s)
       expect(dataOf(s)).toEqual(before)
-      await s.bucket.remove(s.bucket.keys(`backups/${heir.name}/`))
+      await s.bucket.remove(s.bucket.keys(`backups/${descendant.name}/`))
       asReleased(s)
       hide(stranger)
       await s.restart(1, 'process', () => s.metadata.elect(1))

@@ -7,7 +7,7 @@ import {
   overrunBytesMax,
   putBatchBytes,
 } from '@samsa/broker/queues/push/limits'
-import { ParcelBuilder } from '@samsa/broker/queues/push/parcel'
+import { RecordBundleBuilder } from '@samsa/broker/queues/push/record-bundle'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PushCluster, queueId, type TestQueue } from '../../../../support/push-cluster.ts'
 
@@ -128,10 +128,10 @@ describe.each(['topic', 'memory'] as const)('a queue of the kind %s', (kind) => 
   it('delivers together and by priority, up to the highest that the queue has', async () => {
     const cluster = await open({ priorityMax: 5 })
     for (const text of '05391') await cluster.publish(text, { headers: { 'x-priority': text } })
-    const parcels = vi.spyOn(ParcelBuilder.prototype, 'build')
-    onTestFinished(() => parcels.mockRestore())
+    const bundles = vi.spyOn(RecordBundleBuilder.prototype, 'build')
+    onTestFinished(() => bundles.mockRestore())
     expect((await cluster.consume(2)).seen.join('')).toBe('59310')
-    expect(parcels.mock.results.filter(({ value }) => value.bytes.length > 0)).toHaveLength(1)
+    expect(bundles.mock.results.filter(({ value }) => value.bytes.length > 0)).toHaveLength(1)
   })
 
   it('applies a changed prefetch to credit that the leader already has', async () => {

@@ -6,7 +6,7 @@ import type { Namings } from '@samsa/broker/features/mqtt/feed/namings'
 import { Reader } from '@samsa/broker/features/mqtt/feed/reader'
 import { Routes } from '@samsa/broker/features/mqtt/feed/routes'
 import type { Page } from '@samsa/broker/features/mqtt/feed/types'
-import type { ReadAnswer } from '@samsa/broker/peer/gateway/leader'
+import type { ReadResponse } from '@samsa/broker/peer/gateway/leader'
 import { Leaders } from '@samsa/broker/peer/gateway/leaders'
 import { configKey, type MetadataImage } from '@samsa/controller/image'
 import { rulesConfig } from '@samsa/proto/mqtt/rules'
@@ -32,8 +32,8 @@ function start(rules = '') {
   const logger = { debug() {}, info() {}, warn() {}, error() {} }
   const routes = new Routes()
   const leaders = new Leaders({ image: () => image, clock: time, timers: time })
-  const reads: ((answer: ReadAnswer) => void)[] = []
-  const read = () => new Promise<ReadAnswer>((resolve) => reads.push(resolve))
+  const reads: ((answer: ReadResponse) => void)[] = []
+  const read = () => new Promise<ReadResponse>((resolve) => reads.push(resolve))
   const namings = { of: vi.fn<Namings['of']>(), fresh: vi.fn<Namings['fresh']>() }
   const shared = { routes, leaders, logger, namings, budgetBytes: 1e6, clock: time }
   const topicConfig = () => ({ deliveryTarget: '' })

@@ -14,13 +14,13 @@ export interface Item {
   readonly end: number
 }
 
-export interface Parcel {
+export interface RecordBundle {
   /** For each record: its consumer, offset, timestamp and delivery count. */
   readonly labels: readonly number[]
   readonly bytes: readonly Buffer[]
 }
 
-export class ParcelBuilder {
+export class RecordBundleBuilder {
   readonly #labels: number[] = []
   readonly #parts: { readonly payload: Buffer; readonly start: number; end: number }[] = []
 
@@ -31,20 +31,20 @@ export class ParcelBuilder {
     else this.#parts.push({ payload, start, end })
   }
 
-  build(): Parcel {
+  build(): RecordBundle {
     const bytes = this.#parts.map(({ payload, start, end }) => payload.subarray(start, end))
     return { labels: this.#labels, bytes }
   }
 }
 
-export function parcelOf(items: readonly Item[]): Parcel {
-  const builder = new ParcelBuilder()
+export function bundleOf(items: readonly Item[]): RecordBundle {
+  const builder = new RecordBundleBuilder()
   for (const item of items) builder.add(0, item)
   return builder.build()
 }
 
-export function readParcel(
-  { labels, bytes }: Parcel,
+export function readBundle(
+  { labels, bytes }: RecordBundle,
   partition: number,
   onMessage: (message: QueueMessage, consumer: number, sizeBytes: number) => void,
 ): void {
@@ -66,8 +66,8 @@ export function readParcel(
   }
 }
 
-export function messagesOf(parcel: Parcel, partition: number): QueueMessage[] {
+export function messagesOf(bundle: RecordBundle, partition: number): QueueMessage[] {
   const messages: QueueMessage[] = []
-  readParcel(parcel, partition, (message) => messages.push(message))
+  readBundle(bundle, partition, (message) => messages.push(message))
   return messages
 }

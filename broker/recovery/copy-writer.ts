@@ -22,7 +22,7 @@ const delayMaxMs = 60_000
 const bytesPerMs = 500
 const closeWithinMs = 2_000
 
-export interface CopyKeeperOptions {
+export interface MetadataCopyWriterOptions {
   readonly disk: Disk
   /** The log directories that this process holds, and that are online. */
   readonly directories: () => readonly string[]
@@ -33,8 +33,8 @@ export interface CopyKeeperOptions {
   readonly logger: Logger
 }
 
-export class CopyKeeper {
-  readonly #options: CopyKeeperOptions
+export class MetadataCopyWriter {
+  readonly #options: MetadataCopyWriterOptions
   /** Directories whose copy this process has written. */
   readonly #own = new Set<string>()
   #savedOffset = -1
@@ -44,7 +44,7 @@ export class CopyKeeper {
   #saving: Promise<void> = Promise.resolve()
   #isClosed = false
 
-  constructor(options: CopyKeeperOptions) {
+  constructor(options: MetadataCopyWriterOptions) {
     this.#options = options
   }
 

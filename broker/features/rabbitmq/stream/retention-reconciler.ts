@@ -16,7 +16,7 @@ export interface KeeperOptions {
   readonly logger: Logger
 }
 
-export class RetentionKeeper {
+export class RetentionReconciler {
   readonly #options: KeeperOptions
   readonly #streams = new Map<string, Queue>()
   #state: 'idle' | 'busy' | 'closed' = 'idle'
