@@ -9,7 +9,7 @@ import { retryDelaysMs } from './retry-delays.ts'
 import type { ConfigValue } from './value.ts'
 
 /** Locks of a partition without share.partition.max.record.locks: its state must stay storable. */
-export const manyRecordLocks = 250_000
+export const recordLocksHardMax = 250_000
 
 /** Where a share group starts in a partition for which it has no state. */
 export type ShareOffsetReset =
@@ -25,7 +25,7 @@ export interface DeadLetterSettings {
    * on.failure=archive, as in Kafka: after some failures a record is archived without its dead
    * letter.
    */
-  readonly mayBeLost: boolean
+  readonly archivesOnFailure: boolean
 }
 
 /** share.release.backoff.* of a group that has backoff enabled (KIP-1395). */
@@ -64,7 +64,7 @@ export interface ShareGroupSettings {
   /** share.delivery.order=key */
   readonly isOrdered: boolean
   /** share.record.lock.mode=connection */
-  readonly hasLastingLocks: boolean
+  readonly hasConnectionLocks: boolean
   /** A new leader keeps what members may have for them, for `recordLockDurationMs`. */
   readonly hasHandover: boolean
   /** See share-partition/delivery-mark.ts. */
@@ -82,7 +82,7 @@ export function shareGroupSettings(
   const filter = String(value('filter'))
   const delays = retryDelaysMs(value('retry.delays'))
   const isOrdered = value('delivery.order') === 'key'
-  const hasLastingLocks = value('record.lock.mode') === 'connection'
+  const hasConnectionLocks = value('record.lock.mode') === 'connection'
   const hasManyLocks = value('partition.max.record.locks.enable') === false
   const followsDelays = delays.length > 0 && !overrides.has('share.delivery.count.limit')
   const limit = followsDelays ? delays.length + 1 : number('delivery.count.limit')
@@ -92,7 +92,7 @@ export function shareGroupSettings(
     assignmentIntervalMs: number('assignment.interval.ms'),
     recordLockDurationMs: number('record.lock.duration.ms'),
     deliveryCountLimit: value('delivery.count.limit.enable') === true ? limit : Infinity,
-    recordLocksMax: hasManyLocks ? manyRecordLocks : number('partition.max.record.locks'),
+    recordLocksMax: hasManyLocks ? recordLocksHardMax : number('partition.max.record.locks'),
     offsetReset: shareOffsetReset(String(value('auto.offset.reset'))),
     isReadCommitted: value('isolation.level') === 'read_committed',
     mayRenew: value('renew.acknowledge.enable') === true,
@@ -102,9 +102,9 @@ export function shareGroupSettings(
     strictPriorityMax: 0,
     retryDelaysMs: delays.length > 0 ? delays : null,
     isOrdered,
-    hasLastingLocks,
-    hasHandover: isOrdered || hasLastingLocks,
-    marksDeliveries: isOrdered || hasLastingLocks,
+    hasConnectionLocks,
+    hasHandover: isOrdered || hasConnectionLocks,
+    marksDeliveries: isOrdered || hasConnectionLocks,
     hasLargeWindow: isOrdered || hasManyLocks || delays.length > 0,
     filter: filter === '' ? null : parseFilter(filter),
   }
@@ -139,7 +139,7 @@ function deadLetterSettings(
     topic,
     copiesRecords: value('copy.record.enable') === true,
     takesExpired: value('expired.enable') === true,
-    mayBeLost: value('on.failure') === 'archive',
+    archivesOnFailure: value('on.failure') === 'archive',
   }
 }
 

@@ -31,7 +31,7 @@ export interface FormationSetup {
   readonly signal: AbortSignal
 }
 
-export interface Joining {
+export interface JoiningNode {
   readonly self: VoterId
   readonly isVoter: () => boolean
   /** Whether a leader is sending to this node, as a voter or an observer. */
@@ -66,41 +66,41 @@ export class Formation {
    * Whether this node founds the quorum. The voter with the lowest id waits until all others have
    * answered, or one of them has a log.
    */
-  async mayFound(): Promise<boolean> {
+  async mayFoundQuorum(): Promise<boolean> {
     if (!this.isFounder) return false
     // An empty log has a cluster if it awaits an imported or a recovered quorum.
     const isNew = ({ blank, clusterId }: DescribeResponse) => blank && !clusterId
-    const answers = await this.#answersOfOthers((answer) => !isNew(answer))
-    return answers?.every(isNew) ?? false
+    const responses = await this.#describeOtherVoters((response) => !isNew(response))
+    return responses?.every(isNew) ?? false
   }
 
   /**
    * Returns the other voters once all of them have an empty log or are joining, so that the founder
    * can add them. Null when a voter belongs to a quorum already.
    */
-  async blankOthers(isJoining: (voter: VoterId) => boolean): Promise<VoterId[] | null> {
+  async otherEmptyVoters(isJoining: (voter: VoterId) => boolean): Promise<VoterId[] | null> {
     const isOther = ({ blank, voter }: DescribeResponse) => !blank && !isJoining(voter as VoterId)
-    const answers = await this.#answersOfOthers(isOther)
-    if (answers === null || answers.some(isOther)) return null
-    return answers.map(({ voter }) => voter as VoterId)
+    const responses = await this.#describeOtherVoters(isOther)
+    if (responses === null || responses.some(isOther)) return null
+    return responses.map(({ voter }) => voter as VoterId)
   }
 
   /**
    * Collects the answers of all other voters; returns early with a single answer that `settles`.
    * Null when aborted.
    */
-  async #answersOfOthers(
-    settles: (answer: DescribeResponse) => boolean,
+  async #describeOtherVoters(
+    settles: (response: DescribeResponse) => boolean,
   ): Promise<DescribeResponse[] | null> {
     const { peers, signal } = this.#setup
     for (let delayMs = retryMinMs; !signal.aborted; ) {
       const pending = this.#others.map((other) =>
-        this.#answerOf(other, peers.describe(other, signal)),
+        this.#responseOf(other, peers.describe(other, signal)),
       )
-      const answers = (await Promise.all(pending)).filter((answer) => answer !== null)
-      const settled = answers.find(settles)
+      const responses = (await Promise.all(pending)).filter((response) => response !== null)
+      const settled = responses.find(settles)
       if (settled !== undefined) return [settled]
-      if (answers.length === this.#others.length) return answers
+      if (responses.length === this.#others.length) return responses
       await this.#pause(delayMs)
       delayMs = Math.min(2 * delayMs, retryMaxMs)
     }
@@ -108,26 +108,29 @@ export class Formation {
   }
 
   /** Ignores the answer of a different node at that address. */
-  async #answerOf(
+  async #responseOf(
     { nodeId }: StaticVoter,
     pending: Promise<DescribeResponse | null>,
   ): Promise<DescribeResponse | null> {
-    const answer = await pending
-    return answer !== null && nodeIdOf(answer.voter as VoterId) === nodeId ? answer : null
+    const response = await pending
+    return response !== null && nodeIdOf(response.voter as VoterId) === nodeId ? response : null
   }
 
   /**
    * Asks the leader to add this node as a voter until it is one. With `waitsForLeader` it first
    * waits a while for a leader's messages.
    */
-  async join(of: Joining, { waitsForLeader }: { readonly waitsForLeader: boolean }): Promise<void> {
+  async join(
+    node: JoiningNode,
+    { waitsForLeader }: { readonly waitsForLeader: boolean },
+  ): Promise<void> {
     const { signal } = this.#setup
     // An outdated log may still list this node as a voter although it was removed while it was
     // down; then no leader sends to it.
-    const isDone = () => of.isVoter() && of.isFollowing()
+    const isDone = () => node.isVoter() && node.isFollowing()
     if (waitsForLeader) await this.#pause(leaderHeardWithinMs)
     while (!signal.aborted && !isDone()) {
-      await this.#callLeader(of, { isObserver: false, isDone })
+      await this.#callLeader(node, { isObserver: false, isDone })
       await this.#pause(joinRetryMs)
     }
   }
@@ -137,24 +140,24 @@ export class Formation {
    * while: before this node is added, after it was removed, or when it was dropped as silent.
    */
   async keepFollowing(
-    of: Joining,
+    node: JoiningNode,
     { waitsForLeader }: { readonly waitsForLeader: boolean },
   ): Promise<void> {
     const { clock, signal } = this.#setup
     let since = waitsForLeader ? clock.nowMs() : Number.NEGATIVE_INFINITY
     while (!signal.aborted) {
-      if (of.isFollowing()) {
+      if (node.isFollowing()) {
         since = clock.nowMs()
         this.#refusals = null
       } else if (clock.nowMs() - since >= leaderHeardWithinMs) {
-        await this.#callLeader(of, { isObserver: true, isDone: of.isFollowing })
+        await this.#callLeader(node, { isObserver: true, isDone: node.isFollowing })
       }
       await this.#pause(followCheckMs)
     }
   }
 
   async #callLeader(
-    of: Joining,
+    node: JoiningNode,
     { isObserver, isDone }: { readonly isObserver: boolean; readonly isDone: () => boolean },
   ): Promise<void> {
     const { peers, signal } = this.#setup
@@ -163,28 +166,28 @@ export class Formation {
       this.#refusals = null
       return
     }
-    const who = { voter: of.self, clusterId: of.clusterId(), observer: isObserver }
-    const reason = await peers.join(leader, { ...who, ...of.ownAddress() }, signal)
+    const who = { voter: node.self, clusterId: node.clusterId(), observer: isObserver }
+    const reason = await peers.join(leader, { ...who, ...node.ownAddress() }, signal)
     if (reason === null) this.#refusals = null
-    else if (!signal.aborted) this.#noteRefusal(of, reason)
+    else if (!signal.aborted) this.#noteRefusal(node, reason)
   }
 
   /** Reports refusals once they have lasted, and then whenever their reason changes. */
-  #noteRefusal(of: Joining, reason: string): void {
+  #noteRefusal(node: JoiningNode, reason: string): void {
     const nowMs = this.#setup.clock.nowMs()
     this.#refusals ??= { sinceMs: nowMs, reported: null }
     const { sinceMs, reported } = this.#refusals
     if (nowMs - sinceMs < reportRefusalAfterMs || reason === reported) return
     this.#refusals.reported = reason
-    of.refused(reason)
+    node.refused(reason)
   }
 
   async #leader(): Promise<Address | null> {
     const { peers, signal, bootstrapServers, members } = this.#setup
     for (const address of [...this.#others, ...bootstrapServers, ...members()]) {
-      const answer = await peers.describe(address, signal)
-      if (answer === null || answer.leader === '' || answer.leaderPort === 0) continue
-      return { host: answer.leaderHost, port: answer.leaderPort }
+      const response = await peers.describe(address, signal)
+      if (response === null || response.leader === '' || response.leaderPort === 0) continue
+      return { host: response.leaderHost, port: response.leaderPort }
     }
     return null
   }

@@ -196,12 +196,12 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     await this.#founded.read()
     const { isAlone, isFounder } = this.#formation
     const { damaged } = opened.state
-    const mayFound = isBlank(opened) && !damaged && this.#options.clusterId() === ''
+    const mayFoundQuorum = isBlank(opened) && !damaged && this.#options.clusterId() === ''
     if (isBlank(opened) && damaged && isAlone) {
       throw new StorageDamagedError(`the only voter cannot heal by itself: ${opened.damage}`)
     }
-    if (mayFound && isFounder && !isAlone) return this.#form(opened)
-    await this.#startNode(opened, mayFound && isAlone)
+    if (mayFoundQuorum && isFounder && !isAlone) return this.#form(opened)
+    await this.#startNode(opened, mayFoundQuorum && isAlone)
     if (this.#isSoleVoter) await this.#untilLeads()
   }
 
@@ -211,7 +211,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     const { events } = this.#options
     events.forming()
     this.#background(async () => {
-      const isFounder = await this.#formation.mayFound()
+      const isFounder = await this.#formation.mayFoundQuorum()
       this.#isForming = false
       if (this.#stop.signal.aborted) return
       if (isFounder) events.founding()
@@ -439,7 +439,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     const isJoining = (voter: VoterId) =>
       !this.#founded.isSet && node.status.configuration.learners.includes(voter)
     this.#background(async () => {
-      const others = await this.#formation.blankOthers(isJoining)
+      const others = await this.#formation.otherEmptyVoters(isJoining)
       if (others === null || this.#closed !== null) return
       await this.#membership?.add(others, { replaces: true }).catch((error: unknown) => {
         // The next leader or an operator can complete it.

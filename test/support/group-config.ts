@@ -51,7 +51,7 @@ export const defaultGroupConfig: GroupConfig = {
       strictPriorityMax: 0,
       retryDelaysMs: null,
       isOrdered: false,
-      hasLastingLocks: false,
+      hasConnectionLocks: false,
       hasHandover: false,
       marksDeliveries: false,
       hasLargeWindow: false,

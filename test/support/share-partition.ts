@@ -43,7 +43,7 @@ export const shareSettings: ShareGroupSettings = {
   strictPriorityMax: 0,
   retryDelaysMs: null,
   isOrdered: false,
-  hasLastingLocks: false,
+  hasConnectionLocks: false,
   hasHandover: false,
   marksDeliveries: false,
   hasLargeWindow: false,

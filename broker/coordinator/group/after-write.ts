@@ -15,7 +15,7 @@ import type { OffsetChange, OffsetKey } from './offsets/offset-store.ts'
 import type { Token } from './token.ts'
 
 /** The responses to a request for a successful and for a failed write. */
-export interface Answer {
+export interface PendingResponse {
   readonly token: number
   readonly response: unknown
   readonly refused: (error: KafkaErrorName) => unknown
@@ -105,7 +105,7 @@ export type AfterWrite =
       readonly type: 'groupChanged'
       readonly groupId: string
       readonly undo: () => void
-      readonly answers: Answer[]
+      readonly answers: PendingResponse[]
       readonly followUps: FollowUp[]
       readonly convertsGroup: boolean
     }

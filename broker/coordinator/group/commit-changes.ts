@@ -3,7 +3,7 @@
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../runtime/assert.ts'
-import type { AfterWrite, Answer } from './after-write.ts'
+import type { AfterWrite, PendingResponse } from './after-write.ts'
 import type { Changes } from './changes.ts'
 import { answerWaiting } from './classic/answers.ts'
 import type { PendingWrite } from './shard-state.ts'
@@ -13,7 +13,7 @@ import { responseErrorOf } from './write-errors.ts'
 type GroupChanged = AfterWrite & { type: 'groupChanged' }
 
 /** Writes the changes; the response, if any, is sent when they are durable. */
-export function commitChanges(step: Step, changes: Changes, answer: Answer | null): void {
+export function commitChanges(step: Step, changes: Changes, answer: PendingResponse | null): void {
   const { groupId, records, undo, convertsGroup, followUps } = changes
   const answers = answer === null ? [] : [answer]
   if (records.length > 0) {

@@ -28,7 +28,7 @@ export function extendSession(step: Step, group: HeartbeatGroup, member: Session
  * Sets the rebalance timeout for a member that must give up partitions or tasks, and clears it for
  * others.
  */
-export function limitRebalance(
+export function startRebalanceDeadline(
   step: Step,
   group: HeartbeatGroup,
   member: { readonly memberId: string; readonly rebalanceTimeoutMs: number },

@@ -92,9 +92,9 @@ export function recordStatusOf(
 
 export function lockEndOf(
   { owner, nowMs, isUnseen = false }: Pick<AcquireRequest, 'owner' | 'nowMs' | 'isUnseen'>,
-  { hasLastingLocks = false, recordLockDurationMs }: DeliverySettings,
+  { hasConnectionLocks = false, recordLockDurationMs }: DeliverySettings,
 ): number {
-  const lasts = hasLastingLocks || isUnseen || owner === dispatcher
+  const lasts = hasConnectionLocks || isUnseen || owner === dispatcher
   return lasts ? Infinity : nowMs + recordLockDurationMs
 }
 

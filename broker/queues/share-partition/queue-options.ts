@@ -1,11 +1,11 @@
 // Lays the rules of a queue over the configs of its group and its topic.
 
-import { manyRecordLocks, type ShareGroupSettings } from '../../config/share-groups.ts'
+import { recordLocksHardMax, type ShareGroupSettings } from '../../config/share-groups.ts'
 import { QueueLetters } from './dead-letters/queue-letters.ts'
 import type { QueueRules, QueueUser } from './dispatch-types.ts'
 import type { SharePartitionOptions } from './share-partition.ts'
 
-const routed = { topic: '', copiesRecords: true, takesExpired: true, mayBeLost: false }
+const routed = { topic: '', copiesRecords: true, takesExpired: true, archivesOnFailure: false }
 
 export function withQueueRules(
   options: SharePartitionOptions,
@@ -43,7 +43,7 @@ function groupSettings(settings: ShareGroupSettings, rules: QueueRules): ShareGr
   return {
     ...settings,
     deliveryCountLimit: rules.deliveryLimit,
-    recordLocksMax: manyRecordLocks,
+    recordLocksMax: recordLocksHardMax,
     isReadCommitted: true,
     deadLetters: rules.hasDeadLetters ? routed : null,
     hasPriorities: (rules.highPriorityFrom ?? rules.priorityMax) > 0 && !settings.isOrdered,

@@ -179,8 +179,8 @@ export class SharePartitions {
     const old = this.sessions.find(groupId, memberId)
     // A client that restarts its session on the same connection keeps its acquired records,
     // unless their locks never expire: it may have dropped its acknowledgements.
-    const { hasLastingLocks } = this.settingsOf(groupId)
-    const owner = old?.connection === connection && !hasLastingLocks ? old.owner : null
+    const { hasConnectionLocks } = this.settingsOf(groupId)
+    const owner = old?.connection === connection && !hasConnectionLocks ? old.owner : null
     if (old !== undefined) {
       this.sessions.close(old)
       if (owner === null) this.#release(old)

@@ -55,7 +55,7 @@ export function compareKeywords(reader: Rules, writer: Writer, comparer: Compare
 }
 
 /** The problem with a keyword, if the reader has it and it is not met. */
-function demand(reader: Rules, key: keyof Rules, isMet: () => boolean): Problems {
+function requireKeyword(reader: Rules, key: keyof Rules, isMet: () => boolean): Problems {
   const value = reader[key]
   if (value === undefined || value === false || isMet()) return []
   const shown = typeof value === 'object' ? `"${key}"` : `"${key}": ${JSON.stringify(value)}`
@@ -65,12 +65,12 @@ function demand(reader: Rules, key: keyof Rules, isMet: () => boolean): Problems
 function unchanged(key: keyof Rules, ...companions: (keyof Rules)[]): Check {
   const valuesIn = (rules: Rules) => [key, ...companions].map((one) => rules[one])
   return (reader, writer) =>
-    demand(reader, key, () => writer.some((one) => same(valuesIn(reader), valuesIn(one))))
+    requireKeyword(reader, key, () => writer.some((one) => same(valuesIn(reader), valuesIn(one))))
 }
 
 function sizes(reader: Rules, writer: Writer): Problems {
   return (Object.keys(sizeLimits) as SizeLimit[]).flatMap((key) =>
-    demand(reader, key, () => {
+    requireKeyword(reader, key, () => {
       if (!typesOf(writer).includes(sizeLimits[key])) return true
       const limit = reader[key] ?? 0
       const limits = writer.flatMap((one) => one[key] ?? [])
@@ -84,9 +84,11 @@ function numbers(reader: Rules, writer: Writer): Problems {
   if (typesOf(writer).includes('integer')) steps.push(1)
   return [
     ...numberLimits.flatMap((key) =>
-      demand(reader, key, () => writer.some((one) => keepsLimit(one, key, reader[key] ?? 0))),
+      requireKeyword(reader, key, () =>
+        writer.some((one) => keepsLimit(one, key, reader[key] ?? 0)),
+      ),
     ),
-    ...demand(reader, 'multipleOf', () =>
+    ...requireKeyword(reader, 'multipleOf', () =>
       steps.some((one) => isMultiple(one, reader.multipleOf ?? 1)),
     ),
   ]
@@ -189,13 +191,13 @@ function logic(reader: Rules, writer: Writer, { compare }: Comparer): Problems {
   const excludes = ({ not }: Rules) => not && compare(not, [reader.not ?? nothing]).length === 0
   const branches = reader.if ? (['then', 'else'] as const) : []
   return [
-    ...demand(reader, 'not', () => writer.some(excludes)),
+    ...requireKeyword(reader, 'not', () => writer.some(excludes)),
     ...branches.flatMap((key) => {
       const written = writer.flatMap((one) => (same(one.if, reader.if) && one[key]) || [])
       return below(`(${key})`, compare(reader[key] ?? anything, [...writer, ...written]))
     }),
     // The branches of an anyOf may well overlap.
-    ...demand(
+    ...requireKeyword(
       reader,
       'oneOf',
       () => writer.some((one) => one.oneOf) || !writer.some((one) => one.anyOf),

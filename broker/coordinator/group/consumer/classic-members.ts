@@ -19,7 +19,7 @@ import type { Step } from '../step.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, newMember, sameNames, sortedTopics } from './consumer-member.ts'
 import { type ClassicSubscription, readSubscription, writeAssignment } from './consumer-protocol.ts'
-import { limitJoin, limitSync } from './deadlines.ts'
+import { startJoinDeadline, startSyncDeadline } from './deadlines.ts'
 import { allowsDowngrade, downgradeGroup } from './downgrade.ts'
 import { storeMember } from './heartbeat.ts'
 import { replaceStaticMember, staticMember, unknownMember } from './identify.ts'
@@ -92,7 +92,7 @@ function join(
     })
   } else {
     extendSession(step, group, member)
-    limitSync(step, group, member)
+    startSyncDeadline(step, group, member)
   }
   return {
     errorCode: errorCodes.NONE,
@@ -208,7 +208,7 @@ export function syncClassically(step: Step, group: ConsumerGroup, event: SyncGro
       )
     }
     if (group.groupEpoch > member.memberEpoch && member.state !== 'UnrevokedPartitions') {
-      limitJoin(step, group, member)
+      startJoinDeadline(step, group, member)
       throw new BrokerError('REBALANCE_IN_PROGRESS', 'The member is to join again.')
     }
     deadlinesOf(group, member.memberId).syncMs = noDeadline
@@ -237,7 +237,7 @@ export function heartbeatClassically(
       member.state === 'UnrevokedPartitions' ||
       (member.state === 'UnreleasedPartitions' && !waitsForOthers(group, member))
     if (!isBehind) return refused('NONE')
-    limitJoin(step, group, member)
+    startJoinDeadline(step, group, member)
     return refused('REBALANCE_IN_PROGRESS')
   })
 }

@@ -1,7 +1,7 @@
 // The deadlines of a consumer group's members besides their sessions.
 
 import { noDeadline } from '../classic/classic-member.ts'
-import { limitRebalance, restartSessions } from '../deadlines.ts'
+import { restartSessions, startRebalanceDeadline } from '../deadlines.ts'
 import { deadlinesOf } from '../member-deadlines.ts'
 import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
@@ -21,7 +21,7 @@ export function onDisconnected(
 }
 
 /** A member of the classic protocol must rejoin within its rebalance timeout. */
-export function limitJoin(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
+export function startJoinDeadline(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
   const deadlines = deadlinesOf(group, member.memberId)
   if (deadlines.joinMs !== noDeadline) return
   deadlines.joinMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
@@ -29,19 +29,23 @@ export function limitJoin(step: Step, group: ConsumerGroup, member: ConsumerMemb
 }
 
 /** A member of the classic protocol has joined, and must now send SyncGroup. */
-export function limitSync(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
+export function startSyncDeadline(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
   const deadlines = deadlinesOf(group, member.memberId)
   deadlines.joinMs = noDeadline
   deadlines.syncMs = step.now.monotonicMs + Math.max(member.rebalanceTimeoutMs, 0)
   armTimer(step, group, deadlines.syncMs)
 }
 
-export function limitRevocation(step: Step, group: ConsumerGroup, member: ConsumerMember): void {
+export function startRevocationDeadline(
+  step: Step,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+): void {
   const mustRevoke = member.state === 'UnrevokedPartitions' && member.classic === null
-  limitRebalance(step, group, member, mustRevoke)
+  startRebalanceDeadline(step, group, member, mustRevoke)
 }
 
 export function restartDeadlines(step: Step, group: ConsumerGroup): void {
   restartSessions(step, group)
-  for (const member of group.members.values()) limitRevocation(step, group, member)
+  for (const member of group.members.values()) startRevocationDeadline(step, group, member)
 }

@@ -5,7 +5,7 @@ import type { Step } from '../step.ts'
 import { changeConsumer } from './apply.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { type ConsumerMember, isReconciled } from './consumer-member.ts'
-import { limitRevocation } from './deadlines.ts'
+import { startRevocationDeadline } from './deadlines.ts'
 import { noPartitions, sameAssigned, type TopicPartitions } from './partitions.ts'
 import { reconcile } from './reconcile.ts'
 import { subscribedTopicIds } from './subscription.ts'
@@ -39,7 +39,7 @@ export function reconcileMember(
   })
   if (sameState(member, next)) return member
   changeConsumer(changes, { type: 'current', groupId, memberId, value: next })
-  limitRevocation(step, group, next)
+  startRevocationDeadline(step, group, next)
   return next
 }
 

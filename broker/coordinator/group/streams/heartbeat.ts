@@ -16,7 +16,7 @@ import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
 import { changeStreams } from './apply.ts'
 import { checkTasks, configureTopology, isReady } from './configured-topology.ts'
-import { limitRevocation } from './deadlines.ts'
+import { startRevocationDeadline } from './deadlines.ts'
 import { endpointsOf } from './endpoints.ts'
 import type { StreamsHeartbeatResult } from './heartbeat-result.ts'
 import { groupForHeartbeat, memberForHeartbeat } from './identify.ts'
@@ -226,7 +226,7 @@ function reconcileMember(
   })
   if (next === member) return member
   changeStreams(changes, { type: 'current', groupId, memberId, value: next })
-  limitRevocation(step, group, next)
+  startRevocationDeadline(step, group, next)
   return next
 }
 

@@ -34,7 +34,7 @@ import { fromBroker, Presence } from './presence.ts'
 import { type Connection, readStored, record } from './records.ts'
 import { executeRequest, type RequestHost } from './requests.ts'
 import { SessionTable, type TableHost } from './session-table.ts'
-import { fitting, WriteQueue } from './write-queue.ts'
+import { recordsThatFit, WriteQueue } from './write-queue.ts'
 
 export interface ShardOptions extends RouterOptions {
   readonly image: () => MetadataImage
@@ -115,7 +115,7 @@ export class Shard implements TableHost, RequestHost {
     this.#writingSinceMs = this.clock.monotonicMs()
     await this.#retry('write', async () => {
       while (rest.length > 0 && !this.#abort.signal.aborted) {
-        const batch = fitting(rest, this.#batchBytesMax)
+        const batch = recordsThatFit(rest, this.#batchBytesMax)
         await this.#options.writer.append(this.#partition, batch, as)
         rest = rest.slice(batch.length)
       }

@@ -85,7 +85,7 @@ export function storedBytes({ key, value }: KeyValueRecord): number {
 }
 
 /** Those that one batch takes, and at least one. */
-export function fitting(records: readonly KeyValueRecord[], batchBytesMax: number) {
+export function recordsThatFit(records: readonly KeyValueRecord[], batchBytesMax: number) {
   let bytes = batchHeaderBytes
   return records.filter((one, index) => {
     bytes += storedBytes(one)

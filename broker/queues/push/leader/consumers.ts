@@ -33,7 +33,7 @@ export class Consumers<Node extends Holder> {
   readonly #all = new Set<Consumer<Node>>()
   readonly #sharing = new Set<Consumer<Node>>()
   /** Those with credit, in the order of their turns. */
-  readonly #line: Consumer<Node>[] = []
+  readonly #readyQueue: Consumer<Node>[] = []
   readonly #settings: () => Settings
   /** The one with the lowest rank; if priorities choose the active one, among the highest. */
   #first: Consumer<Node> | null = null
@@ -76,7 +76,7 @@ export class Consumers<Node extends Holder> {
       this.#all.delete(consumer)
       this.#sharing.delete(consumer)
       if (consumer === this.#served) this.#served = null
-      if (hasCredit(consumer)) this.#line.splice(this.#line.indexOf(consumer), 1)
+      if (hasCredit(consumer)) this.#readyQueue.splice(this.#readyQueue.indexOf(consumer), 1)
     }
     if (this.#first === null || this.#all.has(this.#first)) return
     this.#first = null
@@ -91,18 +91,19 @@ export class Consumers<Node extends Holder> {
   }
 
   grant(consumer: Consumer<Node>, grant: Grant): void {
-    const isInLine = hasCredit(consumer)
+    const isQueued = hasCredit(consumer)
     this.confirm(consumer, grant)
     consumer.credit += grant.count
     consumer.creditBytes += grant.sizeBytes
-    if (!isInLine) this.#enqueue(consumer)
+    if (!isQueued) this.#enqueue(consumer)
   }
 
   #enqueue(consumer: Consumer<Node>): void {
     if (!hasCredit(consumer)) return
-    const index = this.#line.findLastIndex(({ priority }) => priority >= consumer.priority) + 1
-    if (index === this.#line.length) this.#line.push(consumer)
-    else this.#line.splice(index, 0, consumer)
+    const index =
+      this.#readyQueue.findLastIndex(({ priority }) => priority >= consumer.priority) + 1
+    if (index === this.#readyQueue.length) this.#readyQueue.push(consumer)
+    else this.#readyQueue.splice(index, 0, consumer)
   }
 
   #isActive(consumer: Consumer<Node>): boolean {
@@ -119,7 +120,7 @@ export class Consumers<Node extends Holder> {
   /** What can be delivered now, up to the size of one take. */
   credit(): ReadLimits {
     let [count, sizeBytes] = [0, 0]
-    for (const consumer of this.#line) {
+    for (const consumer of this.#readyQueue) {
       if (count >= takenMax) break
       if (!this.#mayReceive(consumer)) continue
       count += consumer.credit
@@ -130,9 +131,9 @@ export class Consumers<Node extends Holder> {
 
   /** Charges the item to the consumer whose turn it is, if there is one. */
   assign({ offset, start, end }: Item): Consumer<Node> | undefined {
-    const index = this.#line.findIndex(this.#mayReceive)
+    const index = this.#readyQueue.findIndex(this.#mayReceive)
     if (index < 0) return undefined
-    const consumer = index === 0 ? this.#line.shift() : this.#line.splice(index, 1)[0]
+    const consumer = index === 0 ? this.#readyQueue.shift() : this.#readyQueue.splice(index, 1)[0]
     if (consumer === undefined) return undefined
     this.#served = consumer
     consumer.credit--

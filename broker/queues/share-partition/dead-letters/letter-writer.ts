@@ -125,7 +125,7 @@ export class DeadLetterWriter {
       failures++
       metrics.of(this.#origin.group).failedDeadLetterWrites++
       topics.onProblem(this.#origin.group, deadLetters.topic, result)
-      if (deadLetters.mayBeLost && failures >= deadLetterAttemptsMax) return due
+      if (deadLetters.archivesOnFailure && failures >= deadLetterAttemptsMax) return due
       await this.#pause(Math.min(retryMs * 2 ** (failures - 1), deadLetterRetryMsMax))
     }
     return []

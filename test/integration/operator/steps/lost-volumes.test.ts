@@ -22,7 +22,7 @@ async function running(nodes: number, replicas = nodes): Promise<void> {
 
 const restart = () => stage.annotate({ 'samsa.io/restart-at': 'now' })
 const claimUids = () => stage.list('v1/persistentvolumeclaims').map((one) => one.metadata.uid)
-const mayFound = (pod: string) => stage.properties(pod).includes('controller.quorum.voters=')
+const mayFoundQuorum = (pod: string) => stage.properties(pod).includes('controller.quorum.voters=')
 const podPlace = (name: string) => ({ collection: 'v1/pods', namespace: 'ns', name })
 
 describe('a claim that is being deleted', () => {
@@ -174,10 +174,10 @@ describe('a cluster that has an id', () => {
   it('takes the list of voters from its founder, without a restart', async () => {
     stage.create()
     await stage.pass()
-    expect(mayFound('c-nodes-0')).toBe(true)
+    expect(mayFoundQuorum('c-nodes-0')).toBe(true)
     const pods = stage.podUids()
     await stage.settle()
-    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(mayFoundQuorum('c-nodes-0')).toBe(false)
     expect(stage.properties('c-nodes-0')).toMatch(/bootstrap.servers=c-nodes-0\S+,c-nodes-1\S+,/)
     expect(stage.podUids()).toEqual(pods)
   })
@@ -187,7 +187,7 @@ describe('a cluster that has an id', () => {
     stage.server.store.delete(clusterPlace)
     stage.create()
     await stage.pass()
-    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(mayFoundQuorum('c-nodes-0')).toBe(false)
   })
 
   it.each([
@@ -196,7 +196,7 @@ describe('a cluster that has an id', () => {
     [3, [0, 1, 2]],
   ])('keeps it, and names the cause, when %i controllers lose claims %j', async (nodes, lost) => {
     await lose(nodes, lost)
-    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(mayFoundQuorum('c-nodes-0')).toBe(false)
     expect(stage.status().clusterId).toBe('cluster-id')
     const { reason, message } = stage.condition('Ready') ?? {}
     expect(reason).toBe('VolumesLost')
@@ -221,14 +221,14 @@ describe('a cluster that has an id', () => {
     await lose(1, [0])
     stage.annotate({ 'samsa.io/abandon-cluster-id': 'a-typo' })
     await stage.passes(2)
-    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(mayFoundQuorum('c-nodes-0')).toBe(false)
     stage.annotate({ 'samsa.io/abandon-cluster-id': 'cluster-id' })
-    stage.kubelet.isBad = () => !mayFound('c-nodes-0')
+    stage.kubelet.isBad = () => !mayFoundQuorum('c-nodes-0')
     stage.cluster.clusterId = 'second'
     await stage.settle()
     expect(stage.status().clusterId).toBe('second')
     expect(stage.events('Abandoned')).toHaveLength(1)
-    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(mayFoundQuorum('c-nodes-0')).toBe(false)
   })
 
   it('is not abandoned while a volume has its data', async () => {
@@ -236,7 +236,7 @@ describe('a cluster that has an id', () => {
     const pods = stage.podUids()
     stage.annotate({ 'samsa.io/abandon-cluster-id': 'cluster-id' })
     await stage.passes(2)
-    expect(mayFound('c-nodes-0')).toBe(false)
+    expect(mayFoundQuorum('c-nodes-0')).toBe(false)
     expect(stage.podUids()).toEqual(pods)
     expect(stage.events('NotAbandoned')[0]).toContain('delete data-0-c-2 and their pods')
   })

@@ -28,7 +28,7 @@ describe('the settings of a share group', () => {
       strictPriorityMax: 0,
       retryDelaysMs: null,
       isOrdered: false,
-      hasLastingLocks: false,
+      hasConnectionLocks: false,
       hasHandover: false,
       marksDeliveries: false,
       hasLargeWindow: false,
@@ -38,9 +38,9 @@ describe('the settings of a share group', () => {
   it('enable dead letters when a dead-letter topic is set', () => {
     const topic = { 'errors.deadletterqueue.topic.name': 'dlq.orders' }
     const usual = { topic: 'dlq.orders', copiesRecords: false, takesExpired: false }
-    expect(settingsOf(topic).deadLetters).toEqual({ ...usual, mayBeLost: false })
+    expect(settingsOf(topic).deadLetters).toEqual({ ...usual, archivesOnFailure: false })
     const own = { ...topic, 'errors.deadletterqueue.on.failure': 'archive' }
-    expect(settingsOf(own).deadLetters).toEqual({ ...usual, mayBeLost: true })
+    expect(settingsOf(own).deadLetters).toEqual({ ...usual, archivesOnFailure: true })
   })
 
   it('cap the release backoff at the broker’s maximum', () => {

@@ -88,7 +88,12 @@ class Leader {
 
 const settings = {
   deliveryCountLimit: 3,
-  deadLetters: { topic: 'dlq', copiesRecords: false, takesExpired: false, mayBeLost: false },
+  deadLetters: {
+    topic: 'dlq',
+    copiesRecords: false,
+    takesExpired: false,
+    archivesOnFailure: false,
+  },
 }
 
 class Run {

@@ -45,7 +45,7 @@ const setting = fc.record({
     topic: 'dlq.t',
     copiesRecords: false,
     takesExpired: false,
-    mayBeLost: false,
+    archivesOnFailure: false,
   }),
   // The first delay is already at the maximum, so the backoff is deterministic.
   releaseBackoff: fc.constantFrom(null, { isExponential: false, firstMs: 1_000, maxMs: 70 }),

@@ -21,7 +21,7 @@ const deadLetters: DeadLetterSettings = {
   topic: 'dlq.events',
   copiesRecords: false,
   takesExpired: false,
-  mayBeLost: false,
+  archivesOnFailure: false,
 }
 
 const reject = (first: number, last = first) => [
@@ -349,7 +349,7 @@ describe('a record that is given up', () => {
   })
 
   it('is finished without a dead letter after five failures if the group allows it', async () => {
-    const { shared, deadLetters, persister, time } = await open({ mayBeLost: true })
+    const { shared, deadLetters, persister, time } = await open({ archivesOnFailure: true })
     deadLetters.fault = 'refused'
     await shared.acknowledge(1, reject(0, 3))
     for (const delayMs of [1_000, 2_000, 4_000]) {

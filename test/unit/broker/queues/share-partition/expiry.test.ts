@@ -78,7 +78,12 @@ it('a batch with only expired records is left out of the response', async () => 
 })
 
 it('expired records get dead letters with the reason, if the group enables that', async () => {
-  const deadLetters = { topic: 'dlq', copiesRecords: false, takesExpired: true, mayBeLost: false }
+  const deadLetters = {
+    topic: 'dlq',
+    copiesRecords: false,
+    takesExpired: true,
+    archivesOnFailure: false,
+  }
   const opened = await openSharePartitions({ deadLetters }, queue)
   const shared = await loaded(opened.sharePartitions)
   await opened.partition.produce(3, queueBatch([brief, {}, brief]))
@@ -91,7 +96,12 @@ it('expired records get dead letters with the reason, if the group enables that'
 })
 
 describe('expired records behind one that does not expire', () => {
-  const deadLetters = { topic: 'dlq', copiesRecords: false, takesExpired: true, mayBeLost: false }
+  const deadLetters = {
+    topic: 'dlq',
+    copiesRecords: false,
+    takesExpired: true,
+    archivesOnFailure: false,
+  }
   const later = { headers: { 'x-ttl-ms': '500' } }
 
   async function openBacklog() {

@@ -46,7 +46,7 @@ describe('records that are given up', () => {
 describe('a record that is deleted while its rejection is being stored', () => {
   it('is finished if the write fails, so that the group reads on', () => {
     const deadLetters = { topic: 'dlq.t', copiesRecords: false, takesExpired: false }
-    const withLetters = { ...settings, deadLetters: { ...deadLetters, mayBeLost: false } }
+    const withLetters = { ...settings, deadLetters: { ...deadLetters, archivesOnFailure: false } }
     const deliveries = acquired()
     const rejected = { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [3] }
     deliveries.acknowledge(1, [rejected], 0, withLetters)

@@ -45,7 +45,7 @@ async function stage(keys: readonly (string | null)[], settings = {}) {
 it('a retry keeps its place and its time at a new leader, while other keys go on', async () => {
   const long = 'k'.repeat(100)
   const keys = [`${long}a`, `${long}a`, `${long}b`, `${long}b`, null, null]
-  const settings = { retryDelaysMs: [3_600_000], hasLastingLocks: true }
+  const settings = { retryDelaysMs: [3_600_000], hasConnectionLocks: true }
   const { take, leader, elect, time } = await stage(keys, settings)
   expect(await take()).toEqual([0, 2, 4, 5])
   await (await leader()).acknowledge(1, [...answer(0, release), ...answer(2, accept)])
@@ -60,7 +60,7 @@ it('a retry keeps its place and its time at a new leader, while other keys go on
 })
 
 it('a new leader grants locks that had not ended, and frees the others later', async () => {
-  const { take, leader, elect, time } = await stage(['a', 'b', 'c'], { hasLastingLocks: true })
+  const { take, leader, elect, time } = await stage(['a', 'b', 'c'], { hasConnectionLocks: true })
   await take()
   await (await leader()).acknowledge(1, answer(2, release))
   const next = await elect()

@@ -19,7 +19,12 @@ import {
 it('counts records by delivery state, dead-letter writes and share state writes', async () => {
   const { partition, sharePartitions, deadLetters, persister, time } = await openSharePartitions({
     releaseBackoff: { isExponential: false, firstMs: 5_000, maxMs: 5_000 },
-    deadLetters: { topic: 'dlq.a', copiesRecords: false, takesExpired: false, mayBeLost: false },
+    deadLetters: {
+      topic: 'dlq.a',
+      copiesRecords: false,
+      takesExpired: false,
+      archivesOnFailure: false,
+    },
   })
   const registry = new Registry()
   registerShareGroupMetrics(registry, sharePartitions, () => time.now)

@@ -14,7 +14,12 @@ const plain = {
   recordLocksMax: 2000,
   mayRenew: true,
 }
-const deadLetters = { topic: 'dlq.t', copiesRecords: false, takesExpired: false, mayBeLost: false }
+const deadLetters = {
+  topic: 'dlq.t',
+  copiesRecords: false,
+  takesExpired: false,
+  archivesOnFailure: false,
+}
 const readRecords = 500
 
 interface Work {
