@@ -46,27 +46,37 @@ export function figuresOf({ runs, machine, command, options }: Results): string 
   )
   return [
     `\`\`\`text\n${command}\n\n${machine.join('\n')}\n\`\`\``,
-    `Shown is ${best}${scale}. Ratios are Samsa's figure divided by Kafka's.`,
+    `The tables show ${best}${scale}. A ratio is Samsa's figure divided by Kafka's.`,
     ...steadyCost(steady),
     ...steadyLatency(steady),
-    ...section('Flat out: processor time of the brokers (user + system)', others, [
-      { title: 'CPU-s per GB', figure: 'cpuSecondsPerGb', digits: 2, hasRatio: true },
-      { title: 'CPU-µs per record', figure: 'cpuMicrosecondsPerRecord', digits: 1, hasRatio: true },
+    ...section('Full speed: CPU time of the brokers (user + system)', others, [
+      { title: 'CPU seconds per GB', figure: 'cpuSecondsPerGb', digits: 2, hasRatio: true },
+      {
+        title: 'CPU time per record, µs',
+        figure: 'cpuMicrosecondsPerRecord',
+        digits: 1,
+        hasRatio: true,
+      },
     ]),
-    ...section('Flat out: rate and latency, as the client sees them', others, [
+    ...section('Full speed: throughput and latency at the client', others, [
       { title: 'records/s', figure: 'recordsPerSecond', digits: 0, hasRatio: true },
       { title: 'p99, ms', figure: 'p99Ms', digits: 1 },
     ]),
-    ...section('What others notice of the load: one small record every 2 ms', others, [
+    ...section('Latency of another client that sends a small record every 2 ms', others, [
       { title: 'p99.9, ms', figure: 'bystanderP999Ms', digits: 1 },
       { title: 'longest, ms', figure: 'bystanderLongestMs', digits: 0 },
     ]),
-    ...section('Memory and time to start', others, [
+    ...section('Memory and startup time', others, [
       { title: 'resident memory, MB', figure: 'residentIdleMb', digits: 0, hasRatio: true },
-      { title: 'CPU-ms a second', figure: 'idleCpuMsPerSecond', digits: 1, hasRatio: true },
-      { title: 'from start to first answer, ms', figure: 'startMs', digits: 0, hasRatio: true },
+      { title: 'CPU time per second, ms', figure: 'idleCpuMsPerSecond', digits: 1, hasRatio: true },
+      {
+        title: 'time from start to first response, ms',
+        figure: 'startMs',
+        digits: 0,
+        hasRatio: true,
+      },
       { title: 'peak resident memory, MB', figure: 'residentPeakMb', digits: 0, hasRatio: true },
-      { title: 'longest silence, ms', figure: 'killGapMs', digits: 0, hasRatio: true },
+      { title: 'longest interruption, ms', figure: 'killGapMs', digits: 0, hasRatio: true },
     ]),
   ].join('\n\n')
 }
@@ -75,13 +85,18 @@ export function figuresOf({ runs, machine, command, options }: Results): string 
 const headlines: readonly (Column & { row: Workload })[] = [
   {
     row: 'cluster-steady-1000-tls',
-    title: 'CPU-µs per record',
+    title: 'CPU time per record, µs',
     figure: 'cpuMicrosecondsPerRecord',
     digits: 0,
   },
-  { row: 'cluster-produce-1k', title: 'records/s flat out', figure: 'recordsPerSecond', digits: 0 },
+  {
+    row: 'cluster-produce-1k',
+    title: 'records/s at full speed',
+    figure: 'recordsPerSecond',
+    digits: 0,
+  },
   { row: 'idle', title: 'resident memory, MB', figure: 'residentIdleMb', digits: 0 },
-  { row: 'idle', title: 'from start to first answer, ms', figure: 'startMs', digits: 0 },
+  { row: 'idle', title: 'time from start to first response, ms', figure: 'startMs', digits: 0 },
 ]
 
 export function headlinesOf({ runs, machine }: Results): string {
@@ -96,7 +111,7 @@ export function headlinesOf({ runs, machine }: Results): string {
   }
   const said = (name: string) =>
     machine.find((line) => line.startsWith(`${name}:`))?.replace(/^\w+: +/, '')
-  const head = ['', '', `Samsa ${said('Samsa') ?? ''}`.trim(), 'Kafka 4.3.1']
+  const head = ['Load', 'Measurement', `Samsa ${said('Samsa') ?? ''}`.trim(), 'Kafka 4.3.1']
   const link = '[all figures and the method](docs/PERFORMANCE.md)'
   const source = `Measured on ${said('machine')}: ${link}.`
   return `${table(head, lines.slice(0, headlineCount))}\n\n${source}`
@@ -111,8 +126,12 @@ function steadyCost(runs: readonly Run[]): string[] {
     format(bestOf(own, 'relay', figure), 0),
     format(bestOf(own, 'kafka', 'cpuCompilerPercent'), 0),
   ])
-  const head = ['CPU-µs per record', 'Samsa', 'Kafka', 'ratio', 'goal', 'naive relay']
-  return titled('Steady loads: processor time of the brokers', [...head, "Kafka's JIT, %"], lines)
+  const head = ['Load', 'Samsa, µs', 'Kafka, µs', 'Ratio', 'Goal', 'Minimal relay, µs']
+  return titled(
+    'Steady load: CPU time of the brokers per record',
+    [...head, "Kafka's JIT compiler, %"],
+    lines,
+  )
 }
 
 function steadyLatency(runs: readonly Run[]): string[] {
@@ -126,9 +145,9 @@ function steadyLatency(runs: readonly Run[]): string[] {
     ...ratioAndGoal(name, own, 'p99Ms'),
     compared.map((system) => format(bestOf(own, system, 'cpuBusyPercent'), 0)).join(' / '),
   ])
-  const head = ['p50 / p99 / p99.9, ms', 'Samsa', 'Kafka', 'ratio of p99', 'goal']
-  const busy = 'cores busy with Samsa / Kafka, %'
-  return titled('Steady loads: latency from producer to consumer', [...head, busy], lines)
+  const head = ['Load', 'Samsa, p50 / p99 / p99.9 in ms', 'Kafka, the same', 'Ratio of p99', 'Goal']
+  const busy = 'CPU use with Samsa / Kafka, %'
+  return titled('Steady load: latency from producer to consumer', [...head, busy], lines)
 }
 
 function section(title: string, runs: readonly Run[], columns: readonly Column[]): string[] {
@@ -142,7 +161,7 @@ function section(title: string, runs: readonly Run[], columns: readonly Column[]
       return [[headingOf(name), unit, ...cells, ...ratio]]
     }),
   )
-  return titled(title, ['', '', 'Samsa', 'Kafka', 'ratio', 'goal'], lines)
+  return titled(title, ['Load', 'Measurement', 'Samsa', 'Kafka', 'Ratio', 'Goal'], lines)
 }
 
 /** Formats a table cell; a CPU time is followed by its user and system parts. */

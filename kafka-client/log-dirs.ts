@@ -6,7 +6,7 @@ import { ConnectionError, throwIfError } from './errors.ts'
 /** Replica sizes in bytes on one broker, by partition, such as 'orders-3'. */
 export type ReplicaSizes = ReadonlyMap<string, number>
 
-/** A log that a broker keeps but does not serve; see docs/operating/disks.md. */
+/** A log that a broker keeps but does not serve; see docs/operating/stray-logs.md. */
 export interface StrayLog {
   readonly broker: number
   readonly path: string

@@ -1,5 +1,5 @@
 // Lists, adopts and removes stray logs: those that a broker keeps but does not serve
-// (docs/operating/disks.md). Only Samsa reports them.
+// (docs/operating/stray-logs.md). Only Samsa reports them.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'

@@ -87,7 +87,7 @@ export async function openEncryption(
   })
   const key = 'samsa.log.encryption.key.file'
   // Must not suggest creating a new key: existing segments need the old one.
-  const fix = 'put the keys back, or make the first as docs/operating/disks.md says'
+  const fix = 'put the keys back, or make the first as docs/operating/encryption.md says'
   return { keys: await openNamed({ key, fix }, opening), isOn }
 }
 

@@ -1,7 +1,7 @@
 // DescribeLogDirs (key 35): the log directories of a broker and the replicas in them. KIP-113,
 // KIP-784 top-level error (v3), KIP-827 size of the volume (v4), cordoned directories (v5).
 // Samsa's own tagged fields, which other implementations skip, list stray logs and mark directories
-// that refuse writes (docs/operating/disks.md).
+// that refuse writes (docs/operating/stray-logs.md and disk-failures.md).
 
 import { message } from '../wire/message.ts'
 import {

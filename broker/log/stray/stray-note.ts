@@ -7,7 +7,7 @@ import type { Disk } from '../../disk/disk.ts'
 import { strayNoteFile } from '../file-names.ts'
 import type { TopicId } from '../partition-log.ts'
 
-/** Why a log is not served; docs/operating/disks.md explains each. */
+/** Why a log is not served; docs/operating/stray-logs.md explains each. */
 export type StrayReason = 'unknown-topic' | 'not-assigned' | 'diverged' | 'left-over'
 
 export interface StrayNote {

@@ -56,7 +56,7 @@ conformanceSuite('voters of the controller quorum under load', [], () => {
   }
 
   /**
-   * Follows docs/operating/cluster.md: the disk is lost, and the node returns with an empty one.
+   * Follows docs/operating/changing-a-cluster.md: the node returns with an empty disk.
    */
   const replace = async (node: ClusterNode) => {
     const { admin } = load.bed

@@ -22,7 +22,7 @@ it('refuses to put records back into a topic, and the ways that it names work', 
   await ok('produce jobs --format json', JSON.stringify(record))
   const before = JSON.parse(await out('consume jobs -e --json'))
   await ok('topic trim jobs --before end')
-  const block = codeBlocksOf('docs/operating/backups.md').find(({ text }) =>
+  const block = codeBlocksOf('docs/operating/restore-topic.md').find(({ text }) =>
     text.includes('jobs-before'),
   )
   const [restore = '', pipe = ''] = block?.text.trim().split('\n') ?? []

@@ -1,5 +1,5 @@
 // A cluster created by `samsa dev` that can be grown, restarted node by node and switched to
-// another version, following the instructions in README.md and operating/cluster.md.
+// another version, following the instructions in README.md and operating/upgrading.md.
 
 import { appendFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

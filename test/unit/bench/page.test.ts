@@ -59,10 +59,10 @@ it('leads with the steady rows, and has the goals beside the ratios', () => {
 
 it('gives the README three figures, with version and machine', () => {
   expect(headlinesOf(resultsOf(runs)).split('\n')).toEqual([
-    '| | | Samsa 1.2.3 | Kafka 4.3.1 |',
+    '| Load | Measurement | Samsa 1.2.3 | Kafka 4.3.1 |',
     '|--|--|--|--|',
-    '| three nodes, TLS: 1,000 records/s | CPU-µs per record | 500 | 1,200 |',
-    '| three nodes: produce 1 KiB, acks=all | records/s flat out | 9,000 | 3,000 |',
+    '| three nodes, TLS: 1,000 records/s | CPU time per record, µs | 500 | 1,200 |',
+    '| three nodes: produce 1 KiB, acks=all | records/s at full speed | 9,000 | 3,000 |',
     '| an idle node | resident memory, MB | 80 | 320 |',
     '',
     'Measured on 2 x Abacus: [all figures and the method](docs/PERFORMANCE.md).',
