@@ -159,9 +159,9 @@ describe('samsa dev --nodes 3', () => {
     }
     expect((await json<Plan>('partition', 'rebalance')).moves).toEqual([])
 
-    // At 1 kB/s the moves would take a minute.
-    const slowly = ['--throttle', '1kB', '--execute', '--no-wait']
-    await moves('partition', 'reassign', 'moved', '--brokers', '1,3', ...slowly)
+    // Any higher rate lets the first reads pass, which may be all that these partitions have.
+    const stalled = ['--throttle', '0', '--execute', '--no-wait']
+    await moves('partition', 'reassign', 'moved', '--brokers', '1,3', ...stalled)
     expect(await json('partition', 'reassign', '--status')).not.toEqual([])
     expect(await json('config', 'get', '--topic', 'moved')).toContainEqual(
       expect.objectContaining({ name: 'follower.replication.throttled.replicas' }),
@@ -185,8 +185,8 @@ describe('samsa dev --nodes 3', () => {
     const lines = Array.from({ length: 20_000 }, (_, index) => `${index % 997}:${index}\n`).join('')
     await samsa('topic', 'create', 'single', '--replica-assignment', '1,1,1,1,1,1')
     await produce('single', lines)
-    const slowly = ['--throttle', '1kB', '--execute', '--no-wait']
-    await moves('partition', 'reassign', 'single', '--brokers', '2', ...slowly)
+    const stalled = ['--throttle', '0', '--execute', '--no-wait']
+    await moves('partition', 'reassign', 'single', '--brokers', '2', ...stalled)
     const plan = await json<Plan>('partition', 'reassign', 'single', '--missing-replicas')
     const planned = (plan.moves as { partition: number }[]).map(({ partition }) => partition)
     const moving = await json<{ index: number }[]>('partition', 'reassign', '--status')
