@@ -24,6 +24,7 @@ import { expireInBackground } from '../queues/share-groups/expiry.ts'
 import { collectAll } from '../runtime/garbage.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeClientServer } from './client-server.ts'
+import { nodeDescription } from './describe-node.ts'
 import { Features } from './features.ts'
 import { holdRecords } from './held.ts'
 import { MetadataChanges } from './metadata-changes.ts'
@@ -142,6 +143,7 @@ export class BrokerRole {
       replicas: replication.replicas,
       held: () => this.#held,
       features: this.#features,
+      describe: () => nodeDescription(this.#tls, this.#options.keys),
     })
     this.#services = services
     await this.#startQueues(services)

@@ -1,6 +1,7 @@
 // Joins the parts of a broker and its replicas to the services that protocols use.
 
 import { supportedFeatures } from '@samsa/controller/features'
+import type { NodeDescription } from '@samsa/proto/kafka/describe-node'
 import { Admissions } from '../access/security/admissions.ts'
 import { PasswordLogIn } from '../access/security/password/log-in.ts'
 import type { FeatureServices } from '../features/feature.ts'
@@ -9,6 +10,7 @@ import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import { serveEndOffsets } from '../peer/end-offsets.ts'
 import type { OwnAppends } from '../peer/own-appends.ts'
 import { AdminOperations } from '../protocols/kafka/admin/admin-operations.ts'
+import { describeNode } from '../protocols/kafka/admin/describe-node.ts'
 import { alterStrayLogs } from '../protocols/kafka/admin/stray-logs.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
@@ -36,11 +38,12 @@ export interface NodeServices extends Services, FeatureServices {
 interface OpenedParts extends Pick<NodeServices, 'held'> {
   readonly replicas: ReplicaManager
   readonly features: Features
+  readonly describe: () => Promise<NodeDescription>
 }
 
 export function makeServices(
   parts: BrokerParts,
-  { replicas, held, features }: OpenedParts,
+  { replicas, held, features, describe }: OpenedParts,
 ): NodeServices {
   const { nodeId, config, image, calls, largeBatches, client } = parts
   const { groups, transactions } = parts.coordinators
@@ -60,7 +63,11 @@ export function makeServices(
   const shares: Shares = makeShares(parts, { replicas, held, lookUps, ...appends })
   const access = makeAccess(parts)
   const core = { config: () => config.broker, controller: client, replicas }
-  const operations = [{ row: alterStrayLogs, service: core }, ...features.adminOperations()]
+  const operations = [
+    { row: alterStrayLogs, service: core },
+    { row: describeNode, service: describe },
+    ...features.adminOperations(),
+  ]
   return {
     ...core,
     nodeId,

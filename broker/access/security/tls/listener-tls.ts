@@ -45,6 +45,11 @@ export class ListenerTls {
     })
   }
 
+  /** Those that new connections use. */
+  get certificates(): Pick<SecureContextOptions, 'cert' | 'ca'> {
+    return { cert: this.#material.cert, ca: this.#material.ca }
+  }
+
   /** SHA-256 of the certificate that new connections get. */
   get fingerprint(): string {
     this.#fingerprint ??= new X509Certificate(String(this.#material.cert)).fingerprint256

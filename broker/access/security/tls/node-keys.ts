@@ -65,6 +65,15 @@ export class NodeKeys {
     return acceptor
   }
 
+  get listener(): string {
+    return this.#options.listener
+  }
+
+  /** Those that new connections use. */
+  get certificates(): Pick<SecureContextOptions, 'cert' | 'ca'> {
+    return { cert: this.#material.cert, ca: this.#material.ca }
+  }
+
   /** For the next outgoing connection. */
   get context(): SecureContext {
     return this.#context

@@ -1,0 +1,25 @@
+// Collects the answer to the admin operation `node.describe`. Loads no TLS code without TLS.
+
+import { version } from '@samsa/kafka-client/version'
+import { type NodeDescription, nodeCertificatesMax } from '@samsa/proto/kafka/describe-node'
+import type { ListenerTls } from '../access/security/tls/listener-tls.ts'
+import type { OpenedKeys } from '../node/node-keys.ts'
+
+export async function nodeDescription(
+  listeners: ReadonlyMap<string, ListenerTls>,
+  { ofControllers, ofBrokers }: OpenedKeys,
+): Promise<NodeDescription> {
+  const runtime = `Node.js ${process.version} on ${process.platform} ${process.arch}`
+  const ofNode = [...new Set([ofControllers, ofBrokers])].filter((keys) => keys !== null)
+  const inUse = [
+    ...[...listeners].map(([listener, { certificates }]) => ({ listener, certificates })),
+    ...ofNode,
+  ]
+  if (inUse.length === 0) return { release: version(), runtime, certificates: [] }
+  const { certificatesOf } = await import('../access/security/tls/certificate-dates.ts')
+  const certificates = inUse
+    .flatMap((one) => certificatesOf(one.listener, one.certificates))
+    .toSorted((a, b) => Number(a.isTrusted) - Number(b.isTrusted) || a.validToMs - b.validToMs)
+    .slice(0, nodeCertificatesMax)
+  return { release: version(), runtime, certificates }
+}

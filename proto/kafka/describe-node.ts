@@ -1,0 +1,23 @@
+// The admin operation `node.describe`: what a broker runs, and the certificates that it uses.
+
+export const describeNodeName = 'node.describe'
+
+/** Those that expire first are reported. */
+export const nodeCertificatesMax = 200
+
+export interface NodeCertificate {
+  readonly listener: string
+  /** Whether it is in the trust store; otherwise it is in the chain that the node presents. */
+  readonly isTrusted: boolean
+  readonly subject: string
+  readonly validFromMs: number
+  readonly validToMs: number
+}
+
+export interface NodeDescription {
+  /** Of Samsa, such as '0.4.0'. */
+  readonly release: string
+  /** Such as 'Node.js v22.19.0 on linux x64'. */
+  readonly runtime: string
+  readonly certificates: readonly NodeCertificate[]
+}
