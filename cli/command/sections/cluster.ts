@@ -18,6 +18,12 @@ export const cluster: CommandGroup = {
       load: async () => (await import('../../commands/console.ts')).serveConsole,
     },
     {
+      name: 'doctor',
+      summary: "Name a cluster's risks with their fixes, or write a bundle for a bug report.",
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/doctor.ts')).doctor,
+    },
+    {
       name: 'cluster features',
       summary: 'Show the feature levels; raise them after an upgrade.',
       load: async () => (await import('../../commands/cluster-features.ts')).clusterFeatures,

@@ -43,5 +43,9 @@ export const console: readonly Layer[] = [
   { path: 'console/api', values: ['console', 'kafka-client'], packages: ['diff'] },
   { path: 'console/assets', packages: ['node:fs', 'node:module', 'node:url'] },
   // Runs in browsers.
-  { path: 'console/app', types: ['console/model.ts'], packages: ['preact', 'uplot'] },
+  {
+    path: 'console/app',
+    types: ['console/model.ts', 'kafka-client/doctor/types.ts'],
+    packages: ['preact', 'uplot'],
+  },
 ]

@@ -136,6 +136,13 @@ const kafkaClient: readonly Layer[] = [
     values: ['kafka-client', 'proto'],
     packages: ['node:http', 'node:https', 'node:tls', 'node:util'],
   },
+  // Imports nothing, so that code for browsers can use these types.
+  { path: 'kafka-client/doctor/types.ts' },
+  {
+    path: 'kafka-client/doctor/scrape.ts',
+    values: ['kafka-client', 'proto/address.ts'],
+    packages: ['node:http', 'node:https'],
+  },
   // Pure: plans depend only on their inputs.
   { path: 'kafka-client/plan', values: ['kafka-client/client-error.ts'] },
 ]
