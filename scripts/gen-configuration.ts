@@ -22,7 +22,7 @@ export function configurationPage(): string {
 Names and meaning are Kafka's; what starts with \`samsa.\` is our own. So are the four timeouts of
 heartbeats and elections: the table has those in use, DescribeConfigs has Kafka's. A key that no
 table has stops the start and names the nearest one, unless it is
-[passed over](guides/migrate-from-kafka.md#files).
+[passed over](guides/migrate-from-kafka.md#settings-that-work-or-are-ignored).
 Changes at run time go by \`samsa config set\`, or by any tool of Kafka.
 
 ## Broker

@@ -280,7 +280,7 @@ export class Partition implements PartitionIdentity {
     void ready.then(lead, () => undefined)
   }
 
-  /** Null unless the log still has records that a failing back gave up (docs/guides/mirrors.md). */
+  /** Null unless the log still has records that a failing back gave up (guides/second-region.md). */
   #dueTruncation(log: PartitionLog): number | null {
     const { topic, index } = this
     const truncate = this.#context.isMirrored(topic)

@@ -67,7 +67,7 @@ conformanceSuite('mosquitto_pub and mosquitto_sub', ['mosquitto'], () => {
 
 conformanceSuite('a bridge of Mosquitto', ['mosquitto'], () => {
   it.runIf(!targetIsMosquitto())(
-    'works with the rights that guides/migrate-from-kafka.md names',
+    'works with the rights that guides/migrate-from-mosquitto.md names',
     async () => {
       const configs = { ...accessConfigs, 'super.users': 'User:ANONYMOUS' }
       const cluster = await startMqttCluster({ configs })

@@ -1,4 +1,4 @@
-// The command of docs/guides/migrate-from-kafka.md, as it is written there, moves a backlog from
+// The command of docs/guides/migrate-from-rabbitmq.md, as it is written there, moves a backlog from
 // RabbitMQ to Samsa.
 
 import { readFileSync } from 'node:fs'
@@ -13,7 +13,7 @@ import { startRabbitMq } from '../../support/rabbit/rabbitmq.ts'
 import { consume, quorum, Scene } from '../../support/rabbit/scene.ts'
 import { asBroker, fewInternalPartitions } from '../../support/rabbit/start-broker.ts'
 
-const page = readFileSync(join(repositoryDir, 'docs/guides/migrate-from-kafka.md'), 'utf8')
+const page = readFileSync(join(repositoryDir, 'docs/guides/migrate-from-rabbitmq.md'), 'utf8')
 const bodies = Array.from({ length: 2_000 }, (_, index) => `order-${index}`)
 const properties = { correlationId: 'c', contentType: 'text/plain', headers: { tries: 2 } }
 

@@ -56,7 +56,7 @@ describe('a directory of Kafka', () => {
     const [first, directory] = [make({}), make(files)]
     const before = filesOf(directory)
     await expect(startTestNode([`log.dirs=${first},${directory}`])).rejects.toThrow(
-      /is a data directory of Apache Kafka: .* Nothing was changed.*MIGRATING/,
+      /is a data directory of Apache Kafka: .* Nothing was changed.*migrate-from-kafka/,
     )
     expect(filesOf(directory)).toEqual(before)
     expect(filesOf(first)).toEqual([])

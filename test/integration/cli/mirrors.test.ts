@@ -328,10 +328,10 @@ it(
     await expect.poll(status, patience).toMatchObject({ lag: null })
     expect((await tryHere('mirror status --check')).code).toBe(1)
     const { stderr } = succeeded(
-      await runSamsaAt(target.port, pageCommand('guides/mirrors.md', /--force$/)),
+      await runSamsaAt(target.port, pageCommand('guides/second-region.md', /--force$/)),
     )
     expect(stderr).toContain('from 0:2 on (how many is not known); 1 open transaction aborted')
-    await samsaOutput(target.port, pageCommand('guides/mirrors.md', /--force --execute/))
+    await samsaOutput(target.port, pageCommand('guides/second-region.md', /--force --execute/))
     await here('produce -t orders', 'b\n')
     expect(await here('consume -t orders -e --isolation read_committed')).toBe('a\nb\n')
   },

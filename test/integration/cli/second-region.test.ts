@@ -163,7 +163,7 @@ it('fails back without a full copy, and shows first what only the old cluster ha
   const back = (pattern: RegExp) =>
     runSamsaAt(
       east.port(),
-      pageCommand('guides/mirrors.md', pattern, { 'west:9092': west.address() }),
+      pageCommand('guides/second-region.md', pattern, { 'west:9092': west.address() }),
     )
   expect((await back(/--fail-back$/)).stderr).toContain('is still a mirror')
   await west.samsa('mirror promote east --force --execute')

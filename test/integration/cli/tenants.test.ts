@@ -1,4 +1,4 @@
-// Runs the tenant commands of operating/security.md for two tenants: each can access its own
+// Runs the tenant commands of operating/quotas.md for two tenants: each can access its own
 // resources and none of the other's.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -40,10 +40,10 @@ function clientConfig(user: string, mechanism: string): void {
   writeFileSync(join(dir, `${user}.properties`), [...lines, ...logIn].join('\n'))
 }
 
-/** The commands in the page's Tenants section, one list per code block. */
+/** The commands in the page's section on tenants, one list per code block. */
 function blocks(): string[][] {
-  const page = readFileSync('docs/operating/security.md', 'utf8')
-  const part = /\n## Tenants\n(.*)/s.exec(page)?.[1] ?? ''
+  const page = readFileSync('docs/operating/quotas.md', 'utf8')
+  const part = /\n## Set up a tenant\n(.*?)\n## /s.exec(page)?.[1] ?? ''
   return [...part.matchAll(/```sh\n(.*?)```/gs)].map(([, text = '']) => text.trim().split('\n'))
 }
 
@@ -68,7 +68,7 @@ async function runAll(commands: readonly string[], tenant: string): Promise<stri
   return said
 }
 
-describe('tenants set up as in operating/security.md', () => {
+describe('tenants set up as in operating/quotas.md', () => {
   it(
     'create their own topics and see no others',
     async () => {

@@ -62,7 +62,7 @@ export class RegistryApi {
     const parts = pathParts(path.replace(/^\/+/, '/'))
     const route = routeOf(routes, method, parts)
     if (route === undefined)
-      throw new HttpError(404, 'no such route: docs/guides/schemas.md lists them')
+      throw new HttpError(404, 'no such route: docs/SCHEMA-REGISTRY.md lists them')
     const names = route.pattern.flatMap((part, at) =>
       part[0] === ':' ? [[part.slice(1), parts[at] ?? ''] as const] : [],
     )

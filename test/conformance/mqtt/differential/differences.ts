@@ -1,5 +1,5 @@
 // The one list of what a client sees differently in Samsa and in Mosquitto 2.0.20, with the
-// reasons. The table in docs/guides/mqtt.md is made of it. Whatever else differs is a fault.
+// reasons. The table in docs/MQTT.md is made of it. Whatever else differs is a fault.
 
 import { groups, isJob, matches, unreadable } from './names.ts'
 import type { Delivery, Seen } from './observer.ts'
@@ -78,9 +78,11 @@ function merged({ samsa, mosquitto }: Pair, session: Session | undefined): Seen 
 export const differences: readonly Difference[] = [
   {
     about: 'slow clients',
-    samsa: 'They fall behind, keep the order, and lose nothing while they stay connected',
-    mosquitto: 'Lets QoS 0 overtake what waits, and drops all beyond `max_queued_messages`',
-    why: 'The log has the messages anyway, and an older value never replaces a newer one',
+    samsa: 'A slow client falls behind, gets messages in order, and loses nothing while connected.',
+    mosquitto:
+      'QoS 0 messages overtake waiting messages, and messages beyond `max_queued_messages` are ' +
+      'dropped.',
+    why: 'The log has the messages anyway, and an older value never replaces a newer value.',
     examples: [
       example({ ...clean, limit: 'window' }, subscribe(name), {
         type: 'publish',
@@ -98,9 +100,11 @@ export const differences: readonly Difference[] = [
   },
   {
     about: 'overlapping subscriptions',
-    samsa: 'One copy, at the highest QoS, with all identifiers',
-    mosquitto: 'A copy for each in 5.0; before, one at the QoS of any',
-    why: 'Nothing is handled twice, or below the QoS that was asked for',
+    samsa: 'The client gets a single copy, at the highest QoS, with all subscription identifiers.',
+    mosquitto:
+      'In 5.0, the client gets a copy per subscription. In 3.x, the client gets a single copy, ' +
+      'at the QoS of any matching subscription.',
+    why: 'No message is handled twice, or below the requested QoS.',
     examples: [clean, { version: 4 } as const].map((login) =>
       example(login, subscribe(name, { qos: 0 }), subscribe('x/~/#'), publish()),
     ),
@@ -123,12 +127,16 @@ export const differences: readonly Difference[] = [
         : { mosquitto: merged(pair, after[Number(key)]) },
   },
   {
-    about: 'a filter that is subscribed again',
+    about: 'subscribing to the same filter again',
     samsa:
-      'All its options are replaced, also for messages that wait. One that is sent again has the ' +
-      'identifiers of the subscriptions that match then',
-    mosquitto: 'Keeps No Local and Retain As Published, and the identifiers of the first attempt',
-    why: 'The standard demands the former, and a client knows only its present identifiers',
+      'All options are replaced, also for waiting messages. A resent message has the ' +
+      'identifiers of the subscriptions that match at that time.',
+    mosquitto:
+      'No Local and Retain As Published keep their old values. A resent message has the ' +
+      'identifiers of the first attempt.',
+    why:
+      'The standard requires replacing the options, and a client knows only its current ' +
+      'identifiers.',
     examples: [
       example(clean, subscribe(name, { nl: true }), subscribe(name), publish({}, 0)),
       example({ ...kept, acks: 'none' }, subscribe(name), publish(), {
@@ -160,9 +168,10 @@ export const differences: readonly Difference[] = [
   },
   {
     about: 'a filter under which nothing may be read',
-    samsa: 'It is [refused](#rights)',
-    mosquitto: 'Grants it, and sends nothing',
-    why: 'The client learns why nothing comes',
+    samsa:
+      'The subscription is [refused](guides/mqtt-security.md#find-out-why-a-client-is-refused).',
+    mosquitto: 'The subscription is granted, but no message is sent.',
+    why: 'The client learns why no messages arrive.',
     examples: [example(clean, subscribe('inbox/~'))],
     avoids({ step, before }) {
       const session = before[step.who]
@@ -192,10 +201,11 @@ export const differences: readonly Difference[] = [
   {
     about: "another user's client id",
     samsa:
-      'The CONNECT is [refused](#rights). A user who takes over an anonymous session may get ' +
-      'queued messages that only it may read',
-    mosquitto: 'Hands the session over',
-    why: "Nobody can disconnect another user's device, or take its session",
+      'The CONNECT is [refused](guides/mqtt-security.md#move-a-client-id-to-another-user). A ' +
+      'user who takes over an anonymous session may get queued messages that the anonymous ' +
+      'client was not allowed to read.',
+    mosquitto: 'The new user takes over the session.',
+    why: "Nobody can disconnect another user's device, or take the device's session.",
     examples: [
       example({ ...kept, user: 'ann' }, subscribe(name), { type: 'connect', login: kept }),
     ],
@@ -209,10 +219,13 @@ export const differences: readonly Difference[] = [
   {
     about: 'shared subscriptions',
     samsa:
-      "Only connected members get messages. A lost member's QoS 1 goes to another, and its QoS 2 " +
-      'waits for it. A message that only an offline member may read holds up later ones',
-    mosquitto: 'Deals to all members in turn, also to those that are offline or may not read',
-    why: 'Work goes on while a worker is away',
+      'Only connected members get messages. When a member disconnects, its QoS 1 messages go to ' +
+      'another member, and its QoS 2 messages wait for its return. A message that only an ' +
+      'offline member may read blocks later messages.',
+    mosquitto:
+      'All members get messages in turn, including members that are offline or may not read the ' +
+      'message.',
+    why: 'Work continues while a worker is away.',
     examples: [
       example(
         kept,
@@ -236,12 +249,13 @@ export const differences: readonly Difference[] = [
   {
     about: 'wills',
     samsa:
-      'They are also sent at a takeover, after a DISCONNECT that names an error or a second ' +
-      'CONNECT, and, if delayed, ' +
-      'when the session ends early. The closing connection gets none. One that its topic refuses ' +
-      'is dropped, with a warning',
-    mosquitto: 'Sends none in these cases, unless the takeover ends the session',
-    why: 'The standards demand it. A will is always before the messages of the next connection',
+      'A will is also sent after a takeover, a DISCONNECT with an error code, or a second ' +
+      'CONNECT. A delayed will is sent when the session ends early. The closing connection does ' +
+      'not receive its own will. A will that the Kafka topic refuses is dropped with a warning.',
+    mosquitto: 'No will is sent in these cases, unless the takeover ends the session.',
+    why:
+      'The standards require these wills. A will always comes before the messages of the ' +
+      "client's next connection.",
     examples: [
       example({ ...kept, will }, subscribe('x/~'), { type: 'reconnect' }),
       example({ ...clean, will }, { type: 'disconnect', how: 'with an error' }),
@@ -283,10 +297,11 @@ export const differences: readonly Difference[] = [
   {
     about: 'retained messages',
     samsa:
-      'One that is replaced before it is sent, or sent again, is skipped. They are copied from ' +
-      'their topic within about 100 ms; retention does not wait for that',
-    mosquitto: 'Sends the old one, too',
-    why: 'Its successor follows, and a session keeps no payloads',
+      'A retained message is skipped if a newer message replaces it before it is sent or ' +
+      'resent. Retained messages are copied out of their Kafka topic within about 100 ms, and ' +
+      'retention does not wait for that copy.',
+    mosquitto: 'The replaced message is sent too.',
+    why: 'The newer message follows anyway, and a session stores no payloads.',
     examples: [
       example(
         { ...kept, acks: 'none' },
@@ -308,9 +323,9 @@ export const differences: readonly Difference[] = [
   },
   {
     about: 'a publish without subscribers',
-    samsa: 'PUBACK says success',
-    mosquitto: 'Says 0x10, no matching subscribers',
-    why: "The record is stored for Kafka's consumers",
+    samsa: 'PUBACK reports success.',
+    mosquitto: 'PUBACK reports 0x10, no matching subscribers.',
+    why: 'The record is stored for Kafka consumers.',
     examples: [example(clean, publish({ name: 'unheard/~' }))],
     levels: ({ mosquitto }, { messages }) =>
       messages.some((one) => one.name === 'unheard/~')
@@ -320,10 +335,14 @@ export const differences: readonly Difference[] = [
   {
     about: 'QoS 2',
     samsa:
-      'A message is passed on before its PUBREC. An unknown PUBREL gets 0x92, and an unknown ' +
-      'PUBREC no answer',
-    mosquitto: 'Waits for PUBREL, and answers both with success',
-    why: 'PUBREC means that the message is stored. A release too early could let one come twice',
+      'A message is passed on to subscribers before PUBREC is sent. An unknown PUBREL gets ' +
+      '0x92, and an unknown PUBREC gets no response.',
+    mosquitto:
+      'A message is passed on after PUBREL. An unknown PUBREL or PUBREC gets a success ' +
+      'response.',
+    why:
+      'PUBREC means that the message is stored. Responding to an unknown PUBREC could cause a ' +
+      'duplicate.',
     examples: (['an unknown PUBREL', 'an unknown PUBREC'] as const).map((what) =>
       example(clean, { type: 'odd', what }),
     ),
@@ -337,12 +356,14 @@ export const differences: readonly Difference[] = [
     },
   },
   {
-    about: 'a packet that breaks the protocol',
-    samsa: 'The connection is closed, in 5.0 with the code that the standard names and a text',
+    about: 'protocol violations',
+    samsa:
+      'The connection is closed. In 5.0, the client gets the reason code that the standard ' +
+      'specifies, and an explanation.',
     mosquitto:
-      'Often gives another code or none. It ends the session at a second CONNECT, and in 3.1 ' +
-      'takes a SUBSCRIBE without a filter',
-    why: 'The developer learns what is wrong',
+      'The client often gets a different code or none. A second CONNECT ends the session. In ' +
+      '3.1, a SUBSCRIBE without a filter is accepted.',
+    why: 'The developer learns what is wrong.',
     examples: [
       example(clean, { type: 'odd', what: 'alias 0' }),
       example(clean, { type: 'stranger', what: 'a will with #', version: 5 }),
@@ -368,22 +389,22 @@ export const differences: readonly Difference[] = [
   },
   {
     about: 'UNSUBSCRIBE',
-    samsa: 'It also drops what is queued for the filter',
-    mosquitto: 'Still sends that',
-    why: 'A client can get rid of a backlog. The standards allow both',
+    samsa: 'Messages that are queued for the filter are dropped.',
+    mosquitto: 'Queued messages are still sent.',
+    why: 'A client can get rid of a backlog. The standards allow both behaviors.',
   },
   {
-    about: 'a takeover',
+    about: 'takeover by a new connection',
     samsa:
-      'The former connection is read until nothing more comes, for at most 4 s, and its ' +
-      'packets are carried out first',
-    mosquitto: 'Closes it at once',
-    why: 'A client that reconnects quickly loses nothing',
+      'Samsa first reads and processes the remaining packets of the old connection, for at most ' +
+      '4 seconds.',
+    mosquitto: 'The old connection is closed immediately.',
+    why: 'A client that reconnects quickly loses nothing.',
   },
   {
-    about: 'a publish that waits for a quota or memory',
-    samsa: 'Later packets wait behind it, also PINGREQ',
-    mosquitto: 'Has no quotas, and drops what does not fit',
-    why: 'No message is dropped for a budget',
+    about: 'a publish that waits for a quota or for memory',
+    samsa: 'Later packets wait behind the publish, including PINGREQ.',
+    mosquitto: 'There are no quotas, and messages that do not fit are dropped.',
+    why: 'No message is dropped because of a quota or a memory limit.',
   },
 ]

@@ -33,9 +33,9 @@ describe('a server.properties', () => {
     expect(() => load('broker.id=2')).toThrow('You must set `node.id` to the same value')
   })
 
-  it('may have the client listeners that operating/security.md shows', () => {
-    const page = readFileSync('docs/operating/security.md', 'utf8')
-    const chapter = page.slice(page.indexOf('\n## Securing client listeners'))
+  it('may have the client listeners that operating/tls.md shows', () => {
+    const page = readFileSync('docs/operating/tls.md', 'utf8')
+    const chapter = page.slice(page.indexOf('\n## Enable TLS for clients'))
     const [, example = ''] = /```properties\n(.*?)```/s.exec(chapter) ?? []
     const { config, warnings } = load(example)
     expect(config.listeners.map(({ listener }) => listener)).toEqual(['INTERNAL', 'EXTERNAL'])
