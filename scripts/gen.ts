@@ -6,7 +6,7 @@ import { dirname } from 'node:path'
 import { commandsFile, commandsPage } from './gen-commands.ts'
 import { compatibilityFile, compatibilityPage } from './gen-compatibility.ts'
 import { configurationFile, configurationPage } from './gen-configuration.ts'
-import { dashboard, dashboardFile } from './gen-dashboard.ts'
+import { monitoringFiles } from './gen-dashboard.ts'
 import { grpcFiles } from './gen-grpc.ts'
 import { resourceFiles } from './gen-resources.ts'
 import { versionedFiles } from './gen-version.ts'
@@ -17,7 +17,7 @@ const made = [
   { path: compatibilityFile, text: compatibilityPage() },
   { path: configurationFile, text: configurationPage() },
   ...resourceFiles(),
-  { path: dashboardFile, text: dashboard() },
+  ...monitoringFiles(),
   ...versionedFiles(),
 ]
 

@@ -8,6 +8,7 @@ import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { installFromCondaForge, must, works } from './setup-commands.ts'
+import { setUpPrometheus } from './setup-prometheus.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const venvDir = join(root, '.cache/venv')
@@ -30,6 +31,7 @@ function main(): void {
   setUpGo()
   setUpGrpcurl()
   setUpMinio()
+  setUpPrometheus()
 }
 
 /** The suites use apt's package index as real input; it exists once the lists are downloaded. */

@@ -175,7 +175,7 @@ describe('the chart', () => {
     const { stdout } = render('alerts.enabled=true', 'alerts.labels.release=prometheus')
     const [rules = ''] = kindsOf(stdout, 'PrometheusRule')
     expect(rules).toContain('release: prometheus')
-    expect(rules).toContain('summary: A disk of {{ $labels.pod }} is full')
+    expect(rules).toContain('summary: A disk of {{ or $labels.pod $labels.instance }} is full')
   })
 
   it('uses the given metrics token Secret, and sets no token by default', () => {

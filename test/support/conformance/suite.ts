@@ -12,6 +12,7 @@ import {
   grpcurlPath,
   isCi,
   minioPath,
+  prometheusDir,
   pythonPath,
   targetIsMosquitto,
   targetIsRabbitMq,
@@ -28,6 +29,7 @@ export type Tool =
   | 'go'
   | 'grpcurl'
   | 'minio'
+  | 'prometheus'
   | 'apt-cache'
   | Exclude<Part, 'perf-test'>
 
@@ -48,6 +50,7 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   streams: { isThere: streamsIsSetUp, howToGet: 'npm run setup -- java' },
   grpcurl: { isThere: () => runs(grpcurlPath, ['-version']), howToGet: 'npm run setup -- clients' },
   minio: { isThere: () => existsSync(minioPath), howToGet: 'npm run setup -- clients' },
+  prometheus: { isThere: () => existsSync(prometheusDir), howToGet: 'npm run setup -- clients' },
   go: { isThere: () => runs('go', ['version']), howToGet: 'install Go' },
   'apt-cache': {
     isThere: packageIndexIsThere,

@@ -16,6 +16,7 @@ export const pythonPath = join(cacheDir, 'venv/bin/python')
 /** Installed by `npm run setup -- clients`. */
 export const grpcurlPath = join(repositoryDir, '.cache/bin/grpcurl')
 export const minioPath = join(repositoryDir, '.cache/bin/minio')
+export const prometheusDir = join(cacheDir, 'prometheus')
 export const pythonScriptsDir = join(repositoryDir, 'test/support/conformance/python')
 export const goModuleDir = join(repositoryDir, 'test/go')
 

@@ -1,9 +1,10 @@
-// The dashboard is up to date and queries only metrics that exist.
+// The dashboard and the rule file are up to date and query only metrics that exist.
+// test/conformance/clients/prometheus.test.ts runs the queries.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { dashboard, dashboardFile, dashboardMetrics } from '../../../scripts/gen-dashboard.ts'
+import { monitoringFiles } from '../../../scripts/gen-dashboard.ts'
 
 const root = join(import.meta.dirname, '../../..')
 
@@ -33,11 +34,12 @@ describe('the alerts', () => {
 })
 
 describe('the dashboard', () => {
-  it('matches the committed file', () => {
-    expect(readFileSync(dashboardFile, 'utf8')).toBe(dashboard())
+  it('and the rule file match the committed files', () => {
+    for (const { path, text } of monitoringFiles()) expect(readFileSync(path, 'utf8')).toBe(text)
   })
 
   it('uses only metrics that exist', () => {
-    expect(notMeasured(dashboardMetrics())).toEqual([])
+    const page = readFileSync(join(root, 'monitoring/grafana-dashboard.json'), 'utf8')
+    expect(notMeasured([...new Set(page.match(/(samsa|process)_\w+/g))])).toEqual([])
   })
 })

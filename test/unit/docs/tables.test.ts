@@ -32,7 +32,7 @@ it('internals/dependencies.md has every package once', () => {
   expect(packages.filter((name) => !names.includes(name))).toEqual([])
 })
 
-it('kubernetes/operator.md explains every metric of the operator, once', async () => {
+it('METRICS.md explains every metric of the operator, once', async () => {
   const none = () => []
   const sources = { clusters: none, topics: none, users: none, mirrors: none, isLeader: () => true }
   const { registry } = new OperatorMetrics({
@@ -42,5 +42,5 @@ it('kubernetes/operator.md explains every metric of the operator, once', async (
   })
   const served = await registry.metrics()
   expect(served).toContain('samsa_operator_leader 1')
-  expect(notExplainedOnce(served, 'docs/kubernetes/operator.md')).toEqual([])
+  expect(notExplainedOnce(served, 'docs/METRICS.md')).toEqual([])
 })
