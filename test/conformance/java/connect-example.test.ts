@@ -1,6 +1,6 @@
-// examples/connect.yaml and the connectors of docs/guides/kafka-connect.md: Kafka's worker runs
-// with the example's configuration and the files that its pod would mount, against a real node on
-// which the operator has made the example's topics, user and ACLs.
+// examples/kubernetes/connect.yaml and the connectors of docs/guides/kafka-connect.md: Kafka's
+// worker runs with the example's configuration and the files that its pod would mount, against a
+// real node on which the operator has made the example's topics, user and ACLs.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -29,7 +29,9 @@ interface Pod {
 
 const fileOf = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 // The cluster of a stage is named c.
-const example = loadAll(fileOf('examples/connect.yaml').replaceAll('shop', 'c')) as Manifest[]
+const example = loadAll(
+  fileOf('examples/kubernetes/connect.yaml').replaceAll('shop', 'c'),
+) as Manifest[]
 const ofKind = (...kinds: string[]) => example.filter(({ kind }) => kinds.includes(kind))
 const connectors = [
   ...fileOf('docs/guides/kafka-connect.md').matchAll(

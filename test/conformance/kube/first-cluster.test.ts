@@ -11,7 +11,7 @@ import { kcatImage, runInPod } from '../../support/kube/run-in-pod.ts'
 import { TestCluster } from '../../support/kube/test-cluster.ts'
 
 const namespace = 'first'
-const example = new URL('../../../examples/three-brokers.yaml', import.meta.url).pathname
+const example = new URL('../../../examples/kubernetes/three-brokers.yaml', import.meta.url).pathname
 const cluster = new TestCluster(namespace)
 
 beforeAll(async () => {

@@ -1,6 +1,6 @@
-// examples/shop as Git runs it: applied with pruning, renamed, rolled back, and twice deleted with
-// its volumes and applied again. After each step every record is there, and a second apply changes
-// nothing.
+// examples/kubernetes/shop as Git runs it: applied with pruning, renamed, rolled back, and twice
+// deleted with its volumes and applied again. After each step every record is there, and a second
+// apply changes nothing.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -44,7 +44,7 @@ const listed = async (what: string): Promise<Resource[]> =>
 
 /** With the test's bucket, and the worst case: whatever is pruned may be deleted. */
 function readFolder(): Resource[] {
-  const path = join(repositoryDir, 'examples/shop')
+  const path = join(repositoryDir, 'examples/kubernetes/shop')
   const texts = readdirSync(path).map((name) =>
     readFileSync(join(path, name), 'utf8')
       .replace('s3://events', `s3://${minio.bucket}`)
@@ -144,7 +144,7 @@ conformanceSuite('a shop in a folder', ['minio'], () => {
   it('could also have Kafka Connect, and what was converted from RabbitMQ', async () => {
     const original = join(repositoryDir, 'test/support/operator/rabbitmq.yaml')
     const converted = succeeded(await runSamsa(['kube', 'convert', original])).stdout
-    const connect = readFileSync(join(repositoryDir, 'examples/connect.yaml'), 'utf8')
+    const connect = readFileSync(join(repositoryDir, 'examples/kubernetes/connect.yaml'), 'utf8')
     const input = connect + converted.replaceAll('namespace: ns', `namespace: ${namespace}`)
     const args = ['apply', '--dry-run=server', '--warnings-as-errors', '-f', '-']
     const { text } = await run('kubectl', ['-n', namespace, ...args], { input })

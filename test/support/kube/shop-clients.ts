@@ -1,5 +1,5 @@
-// The clients of examples/shop. They write by every protocol, as the example's users, and remember
-// what the cluster has acknowledged.
+// The clients of examples/kubernetes/shop. They write by every protocol, as the example's users,
+// and remember what the cluster has acknowledged.
 
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'

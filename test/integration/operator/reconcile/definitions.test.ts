@@ -440,7 +440,7 @@ describe('each of them', { timeout }, () => {
 
   it('of the example becomes ready, and routes as it says', async () => {
     type Manifest = { kind: string; metadata: { name: string }; spec: object }
-    const example = readFileSync('examples/queues-and-schemas.yaml', 'utf8')
+    const example = readFileSync('examples/kubernetes/queues-and-schemas.yaml', 'utf8')
     const applied = (loadAll(example.replaceAll('name: shop', 'name: c')) as Manifest[]).map(
       ({ kind, metadata, spec }) => {
         const schema = definitions.find((one) => one.kind === kind)?.spec ?? kafkaTopic.spec
