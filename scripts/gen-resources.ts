@@ -85,8 +85,10 @@ function page(): string {
 
 <!-- Made by \`npm run gen\` from operator/resources: change it there. -->
 
-The custom resources of Kubernetes that the operator serves, in group \`samsa.io\`, version \`v1\`.
-What a rule forbids is refused by the API server, with the rule's words.
+This page lists every field of Samsa's Kubernetes resources, which have the API version
+\`samsa.io/v1\`. Each kind also has validation rules. The API server refuses a resource that breaks
+a rule, and returns the rule's text. For tasks and examples, see
+[Run Samsa on Kubernetes](kubernetes/operator.md).
 
 ${resources.map((resource) => section(resource)).join('\n')}`
 }
@@ -110,7 +112,7 @@ Rules:
 
 ${rules.length === 0 ? 'none.' : rules.join('\n')}
 
-| status | type | | meaning |
+| status field | type | default | meaning |
 |--|--|--|--|
 ${[...rows(statusSchema, 'status')].join('\n')}
 `
