@@ -26,10 +26,10 @@ const outside = [
   ['83-87', 'the state of share groups', betweenNodes],
 ] as const
 
-const byRoute = 'none: each route checks its own'
+const byRoute = 'checked separately for each route'
 const carriers = [
-  ['DescribeCluster', '`samsaManagement`', "RabbitMQ's management API, with its changes", byRoute],
-  ['DescribeCluster', '`samsaRegistry`', "the schema registry's API, with its changes", byRoute],
+  ['DescribeCluster', '`samsaManagement`', "RabbitMQ's management API, including writes", byRoute],
+  ['DescribeCluster', '`samsaRegistry`', "the schema registry's API, including writes", byRoute],
   [
     'DescribeCluster',
     '`samsaMqtt`',
@@ -37,7 +37,12 @@ const carriers = [
     'Describe to list sessions, Alter to change; retained messages are checked by name',
   ],
   ['DescribeCluster', '`samsaMirrors`, `samsaBucket`', 'describe mirrors and backups', 'Describe'],
-  ['DescribeCluster', '`samsaSource`', "what another cluster's mirror follows", 'DescribeConfigs'],
+  [
+    'DescribeCluster',
+    '`samsaSource`',
+    "the state that another cluster's mirror copies",
+    'DescribeConfigs',
+  ],
   [
     'AlterReplicaLogDirs',
     '`samsaMirror`, `samsaBucket`, `samsaStrays`',
@@ -47,8 +52,8 @@ const carriers = [
   [
     'DescribeCluster',
     '`samsaOperation`',
-    'every later operation, as a name and a body of JSON',
-    'that of the operation',
+    'all other operations, each as a name and a JSON body',
+    'depends on the operation',
   ],
 ]
 
@@ -62,8 +67,10 @@ export function compatibilityPage(): string {
 
 <!-- Made by \`npm run gen\` from broker/protocols/kafka/handlers: change it there. -->
 
-Samsa speaks the wire protocol of Apache Kafka 4.3.1. ApiVersions returns the versions of that
-release for each served API, and leaves out the others, so that clients and tools can adapt.
+This page lists the Kafka APIs that Samsa supports, and how Samsa differs from Kafka. Samsa
+implements the wire protocol of Apache Kafka 4.3.1. For each supported API, the ApiVersions response
+lists the same versions as that release of Kafka. Unsupported APIs are left out of the response, so
+that clients and tools can adapt.
 
 ## Served APIs
 
@@ -71,8 +78,9 @@ release for each served API, and leaves out the others, so that clients and tool
 |--:|--|--|--|
 ${servedRows.join('\n')}
 
-As in Kafka, ApiVersions returns Produce from version 0 on, but versions below 3 are refused:
-older librdkafka would otherwise turn compression off (KAFKA-18659).
+As in Kafka, ApiVersions lists Produce from version 0, although versions below 3 are refused. If
+version 0 were missing from the list, older releases of librdkafka would turn compression off
+(KAFKA-18659).
 
 ## Other APIs
 
@@ -82,33 +90,39 @@ ${[...missingRows, ...outsideRows].join('\n')}
 
 ## Admin operations
 
-Samsa's commands, console and operator need operations for which Kafka has no API. These travel
-in tagged fields, which Kafka's clients never send and Kafka's brokers ignore, so they need no other
-port or log-in. Each operation demands its own right, and its changes are in the audit log.
+Samsa's commands, console and operator need some operations for which Kafka has no API. These
+operations are sent in tagged fields of ordinary Kafka requests, so they need no separate port or
+authentication. Kafka's clients never send these fields, and Kafka's brokers ignore them. Each
+operation requires its own permission, and changes are recorded in the audit log.
 
-| API | field | operations | right on the cluster |
+| API | field | operations | permission on the cluster |
 |--|--|--|--|
 ${carriers.map((cells) => `| ${cells.join(' | ')} |`).join('\n')}
 
-A proxy that filters requests by their API must therefore not take DescribeCluster for read-only.
+A DescribeCluster request can therefore change data. A proxy that filters requests by API must not
+treat DescribeCluster as read-only.
 
 ## Beyond the APIs
 
-- **Records** have format 2 (magic 2) only, as in Kafka 4.
-- **Tiered storage** is built in, with [a few differences](operating/backups.md#tiered-topics).
+- **Records** must have format 2 (magic 2), as in Kafka 4.
+- **Tiered storage** is built in, with
+  [a few differences](operating/tiered-storage.md#differences-from-kafka).
 - **Coordinators** keep at most 50,000 groups per partition of \`__consumer_offsets\`, and 100,000
-  transactional ids per partition of \`__transaction_state\`. More get POLICY_VIOLATION.
+  transactional ids per partition of \`__transaction_state\`. Requests for further groups or ids
+  fail with POLICY_VIOLATION.
 - **Client listeners** are PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, with PLAIN, SCRAM-SHA-256,
   SCRAM-SHA-512 and OAUTHBEARER. Key stores and trust stores are JKS, PKCS12 or PEM.
-- **ACLs** are those of Kafka's StandardAuthorizer. Java classes cannot be loaded.
-- **OAUTHBEARER** accepts only signed tokens (KIP-768) with public keys: RS, PS and ES with 256,
-  384 or 512 bits, and EdDSA. \`samsa.sasl.oauthbearer.allowed.urls\` must contain the URL of the
-  keys, as Kafka's JVM property \`org.apache.kafka.sasl.oauthbearer.allowed.urls\`. Plain
-  \`http:\` is only accepted for this machine.
-- **KafkaJS** (2.2.4) with \`idempotent: true\` can lose an acknowledged record, with Kafka as with
-  Samsa. After a lost response it gives the same sequence number to the next waiting \`send()\`,
-  which the broker takes for a duplicate. Await each \`send()\` of a producer before the next, and
-  repeat one that fails before sending others.
+- **ACLs** work as with Kafka's StandardAuthorizer. Samsa cannot load Java classes, such as a custom
+  authorizer.
+- **OAUTHBEARER** accepts only tokens that are verified with a public key (KIP-768). The algorithms
+  are RS, PS and ES with 256, 384 or 512 bits, and EdDSA. The URL of the keys must be listed in
+  \`samsa.sasl.oauthbearer.allowed.urls\`, which replaces Kafka's JVM property
+  \`org.apache.kafka.sasl.oauthbearer.allowed.urls\`. A plain \`http:\` URL is accepted only if it
+  points to the node's own machine.
+- **KafkaJS** 2.2.4 with \`idempotent: true\` can lose an acknowledged record, both with Kafka and
+  with Samsa. After a lost response, KafkaJS reuses the sequence number for the next waiting
+  \`send()\`, and the broker then drops that batch as a duplicate. To avoid the loss, await each
+  \`send()\` of a producer before the next, and retry a failed \`send()\` before you send others.
 `
 }
 

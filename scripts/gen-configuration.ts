@@ -19,16 +19,26 @@ export function configurationPage(): string {
 
 <!-- Made by \`npm run gen\` from broker/config: change it there. -->
 
-Names and meaning are Kafka's; what starts with \`samsa.\` is our own. So are the four timeouts of
-heartbeats and elections: the table has those in use, DescribeConfigs has Kafka's. A key that no
-table has stops the start and names the nearest one, unless it is
-[passed over](guides/migrate-from-kafka.md#settings-that-work-or-are-ignored).
-Changes at run time go by \`samsa config set\`, or by any tool of Kafka.
+This page lists every config of brokers, topics and groups. Configs have the same names and meanings
+as in Kafka. Keys that start with \`samsa.\` exist only in Samsa.
+
+To change a config while the cluster runs, use \`samsa config set\` or any of Kafka's tools.
 
 ## Broker
 
-In \`server.properties\`, or as \`--override key=value\`. The column "changes" says whether a node
-takes a new value while it runs: for itself, or for the whole cluster.
+Set broker configs in \`server.properties\`, or with \`--override key=value\`. An unknown key stops
+the node from starting, and the error suggests the most similar key. Some keys of ZooKeeper,
+Confluent and common plug-ins are
+[ignored instead](guides/migrate-from-kafka.md#settings-that-work-or-are-ignored).
+
+The column "changes" shows whether you can change a config without a restart: \`broker\` means for
+a single broker, \`cluster\` means for a single broker or the whole cluster, and \`-\` means that a
+restart is needed.
+
+Four timeouts for heartbeats and elections have shorter defaults than in Kafka. The table shows the
+defaults that Samsa uses, while a DescribeConfigs request returns Kafka's defaults. The four are:
+
+${[...timeouts.keys()].map((name) => `- \`${name}\``).join('\n')}
 
 | key | default | changes | meaning |
 |--|--|--|--|
@@ -36,11 +46,15 @@ ${broker.filter(isEffective).map(brokerRow).join('\n')}
 
 ## Topic
 
+Set a topic config with \`samsa config set --topic NAME key=value\`, or when you create the topic.
+
 | key | default | meaning |
 |--|--|--|
 ${shown(topicConfigs.definitions).filter(isEffective).map(row).join('\n')}
 
 ## Group
+
+Set a group config with \`samsa config set --group NAME key=value\`.
 
 | key | default | meaning |
 |--|--|--|
@@ -48,7 +62,8 @@ ${shown(groupConfigs.definitions).map(row).join('\n')}
 
 ## Keys without effect
 
-A file that sets one of these gets a warning in the log:
+Samsa accepts these broker configs so that Kafka's files work, but the configs have no effect.
+A node logs a warning if its file sets any of them.
 
 | key | meaning |
 |--|--|
@@ -57,17 +72,17 @@ ${broker
   .map(acceptedRow)
   .join('\n')}
 
-To run without one of these would be less safe than the file asks for, so that any value but the
-default stops the start:
+Samsa does not support the following configs, and ignoring them would make the cluster less safe
+than you intended. Any value other than the default therefore stops the node from starting:
 
 ${names(broker, 'refused')}
 
-Topic configs that are accepted, stored and shown, and change nothing yet:
+Topic configs that are accepted, stored and shown, but have no effect:
 
 ${names(shown(topicConfigs.definitions), 'accepted')}
 
-Group configs that are accepted and stored, but change nothing and are not shown. Their defaults for
-a broker, with the prefix \`group.\`, get the warning:
+The following group configs are accepted and stored, but have no effect and are not shown. The
+matching broker configs, which have the prefix \`group.\`, cause a warning in the log.
 
 ${names(groupConfigs.definitions, 'accepted')}
 `
@@ -135,7 +150,7 @@ function acceptedRow({ name, doc }: ConfigDefinition): string {
 }
 
 function defaultOf(definition: ConfigDefinition): string {
-  if (definition.default === undefined) return '(must be given)'
+  if (definition.default === undefined) return '(required)'
   const text = defaultText(definition)
   return text === null || text === '' ? '-' : cell(text)
 }

@@ -15,10 +15,10 @@ export const groupCoordinatorConfigs: readonly ConfigDefinition[] = [
   }),
   int('group.max.size', intMax, 'medium', {
     check: atLeast(1),
-    effective: 'Most members of a classic group.',
+    effective: 'Maximum number of members of a classic group.',
   }),
   int('offset.metadata.max.bytes', 4096, 'high', {
-    effective: 'Longest note that may go with a committed offset.',
+    effective: 'Maximum size of the metadata that is committed with an offset.',
   }),
   int('offsets.commit.timeout.ms', 5000, 'high', {
     check: atLeast(1),
@@ -34,7 +34,7 @@ export const groupCoordinatorConfigs: readonly ConfigDefinition[] = [
   }),
   long('offsets.retention.check.interval.ms', 600_000, 'high', {
     check: atLeast(1),
-    effective: 'Interval between checks for offsets to drop.',
+    effective: 'Interval between checks for expired offsets.',
   }),
   int('offsets.topic.num.partitions', 50, 'high', {
     check: atLeast(1),
@@ -43,7 +43,8 @@ export const groupCoordinatorConfigs: readonly ConfigDefinition[] = [
   short('offsets.topic.replication.factor', 3, 'high', {
     check: atLeast(1),
     effective:
-      'Replicas of __consumer_offsets; with fewer brokers as many as there are, and more as brokers join.',
+      'Replicas of __consumer_offsets. With fewer brokers, the topic starts smaller and gains ' +
+      'replicas as brokers join.',
   }),
   int('offsets.topic.segment.bytes', 104_857_600, 'high', {
     check: atLeast(1),
@@ -54,7 +55,7 @@ export const groupCoordinatorConfigs: readonly ConfigDefinition[] = [
   }),
   int('group.coordinator.threads', 4, 'high', {
     check: atLeast(1),
-    accepted: 'Threads of the group coordinator; a node here has one event loop.',
+    accepted: 'Threads of the group coordinator. A Samsa node has a single event loop.',
   }),
   int('group.coordinator.background.threads', 2, 'high', {
     check: atLeast(1),

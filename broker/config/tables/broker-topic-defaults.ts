@@ -9,10 +9,10 @@ export const topicDefaultConfigs: readonly ConfigDefinition[] = [
   }),
   int('num.partitions', 1, 'medium', {
     check: atLeast(1),
-    effective: 'Partitions of a topic created without a count.',
+    effective: 'Default number of partitions of a new topic.',
   }),
   int('default.replication.factor', 1, 'medium', {
-    effective: 'Replicas of a topic created without a factor.',
+    effective: 'Default number of replicas of a new topic.',
   }),
   flag('delete.topic.enable', true, 'high', {
     effective: 'Whether topics may be deleted.',
@@ -31,7 +31,7 @@ export const topicDefaultConfigs: readonly ConfigDefinition[] = [
   int('min.insync.replicas', 1, 'high', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    effective: 'In-sync replicas without which a write with acks=all is refused.',
+    effective: 'Minimum number of in-sync replicas for a write with acks=all to be accepted.',
   }),
   flag('unclean.leader.election.enable', false, 'high', {
     dynamic: 'cluster-wide',
@@ -40,21 +40,22 @@ export const topicDefaultConfigs: readonly ConfigDefinition[] = [
   string('compression.type', 'producer', 'high', {
     check: oneOf('uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'),
     dynamic: 'cluster-wide',
-    effective: 'Compression on disk; producer: as sent by the producer.',
+    effective:
+      'Codec of stored batches. The value producer keeps the codec that the producer used.',
   }),
   int('compression.gzip.level', -1, 'medium', {
     check: gzipLevel,
     dynamic: 'cluster-wide',
-    effective: "Level when compression.type is gzip; -1 is the codec's own.",
+    effective: "Compression level when compression.type is gzip; -1 uses gzip's default.",
   }),
   int('compression.lz4.level', 9, 'medium', {
     check: between(1, 17),
     dynamic: 'cluster-wide',
-    effective: 'Level when compression.type is lz4.',
+    effective: 'Compression level when compression.type is lz4.',
   }),
   int('compression.zstd.level', 3, 'medium', {
     check: between(-131_072, 22),
     dynamic: 'cluster-wide',
-    effective: 'Level when compression.type is zstd.',
+    effective: 'Compression level when compression.type is zstd.',
   }),
 ]

@@ -30,11 +30,11 @@ export const nextGenerationGroupConfigs: readonly ConfigDefinition[] = [
   }),
   int('group.consumer.max.size', intMax, 'medium', {
     check: atLeast(1),
-    effective: 'Most members of a group.',
+    effective: 'Maximum number of members of a group that uses the consumer protocol.',
   }),
   list('group.consumer.assignors', ['uniform', 'range'], 'medium', {
     check: listOf({}),
-    effective: 'Assignors on offer; the first is the default.',
+    effective: 'Assignors that consumer groups can use; the first is the default.',
   }),
   int('group.consumer.assignment.interval.ms', 1000, 'medium', {
     check: atLeast(0),
@@ -57,7 +57,8 @@ export const nextGenerationGroupConfigs: readonly ConfigDefinition[] = [
   string('group.consumer.migration.policy', 'bidirectional', 'medium', {
     check: oneOfAnyCase('DISABLED', 'DOWNGRADE', 'UPGRADE', 'BIDIRECTIONAL'),
     effective:
-      'Which ways a group with members may change between the classic and the consumer protocol.',
+      'Directions in which a group with members may switch between the classic and the consumer ' +
+      'protocol.',
   }),
   int('group.consumer.regex.refresh.interval.ms', 600_000, 'medium', {
     check: atLeast(10_000),
@@ -90,7 +91,7 @@ export const nextGenerationGroupConfigs: readonly ConfigDefinition[] = [
   }),
   int('group.streams.max.size', intMax, 'medium', {
     check: atLeast(1),
-    effective: 'Most members of a Streams group.',
+    effective: 'Maximum number of members of a Streams group.',
   }),
   int('group.streams.num.standby.replicas', 0, 'medium', {
     check: atLeast(0),

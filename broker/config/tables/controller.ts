@@ -6,15 +6,15 @@ import { type ConfigDefinition, flag, int, list, long, string } from '../definit
 export const controllerConfigs: readonly ConfigDefinition[] = [
   list('controller.listener.names', [], 'high', {
     check: listOf({ empty: 'allowed' }),
-    effective: 'Listeners of the controller, for gRPC; the first one is opened.',
+    effective: "Names of the controller's listeners, which use gRPC. Only the first is opened.",
   }),
   list('controller.quorum.voters', [], 'high', {
     check: quorumVoters,
-    effective: "The controllers, as id@host:port, when the quorum's members never change.",
+    effective: 'The controllers that form the initial quorum, as id@host:port.',
   }),
   list('controller.quorum.bootstrap.servers', [], 'high', {
     check: bootstrapServers,
-    effective: 'Addresses at which some controllers may be found.',
+    effective: 'Addresses of some controllers, through which this node finds the quorum.',
   }),
   flag('controller.quorum.auto.join.enable', false, 'low', {
     effective: 'Whether a new controller becomes a voter by itself.',
@@ -45,11 +45,11 @@ export const controllerConfigs: readonly ConfigDefinition[] = [
   }),
   int('controller.quorum.fetch.max.bytes', 1_048_576, 'low', {
     check: atLeast(1),
-    accepted: 'Most bytes of records in one answer between voters.',
+    accepted: 'Maximum bytes of records in a response between voters.',
   }),
   int('controller.quorum.fetch.snapshot.max.bytes', 1_048_576, 'low', {
     check: atLeast(1),
-    accepted: 'Most bytes of a snapshot in one answer between voters.',
+    accepted: 'Maximum bytes of a snapshot in a response between voters.',
   }),
   long('controller.performance.sample.period.ms', 60_000, 'medium', {
     check: atLeast(100),

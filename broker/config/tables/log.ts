@@ -24,39 +24,42 @@ export const logConfigs: readonly ConfigDefinition[] = [
   list('cordoned.log.dirs', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'per-broker',
-    effective: 'Log directories that get no new replicas while there are others; * is all.',
+    effective:
+      'Log directories that get no new replicas while other directories exist; * means all.',
   }),
   int('log.segment.bytes', 1_073_741_824, 'high', {
     check: atLeast(1_048_576),
     dynamic: 'cluster-wide',
-    effective: 'Size at which a segment is closed and the next begun.',
+    effective: 'Size at which a new segment is started.',
   }),
   long('log.roll.ms', null, 'high', {
     dynamic: 'cluster-wide',
-    effective: 'Age at which a segment is closed and the next begun; log.roll.hours when unset.',
+    effective: 'Age at which a new segment is started. Defaults to log.roll.hours.',
   }),
   int('log.roll.hours', 168, 'high', {
     check: atLeast(1),
-    effective: 'log.roll.ms in hours.',
+    effective: 'Maximum age of a segment in hours, used when log.roll.ms is unset.',
   }),
   long('log.roll.jitter.ms', null, 'high', {
     dynamic: 'cluster-wide',
     effective:
-      'Most that is taken off log.roll.ms at random, so that segments do not roll all at once.',
+      'Maximum random time subtracted from log.roll.ms, so that segments do not all roll at once.',
   }),
   int('log.roll.jitter.hours', 0, 'high', {
     check: atLeast(0),
-    effective: 'log.roll.jitter.ms in hours.',
+    effective: 'Maximum jitter in hours, used when log.roll.jitter.ms is unset.',
   }),
   long('log.retention.ms', null, 'high', {
     dynamic: 'cluster-wide',
-    effective: 'Age at which segments are deleted; -1 is never; log.retention.minutes when unset.',
+    effective:
+      'Age at which segments are deleted; -1 means never. Defaults to log.retention.minutes.',
   }),
   int('log.retention.minutes', null, 'high', {
-    effective: 'log.retention.ms in minutes; log.retention.hours when unset.',
+    effective: 'Retention time in minutes, used when log.retention.ms is unset.',
   }),
   int('log.retention.hours', 168, 'high', {
-    effective: 'log.retention.ms in hours.',
+    effective:
+      'Retention time in hours, used when log.retention.ms and log.retention.minutes are unset.',
   }),
   long('log.retention.bytes', -1, 'high', {
     dynamic: 'cluster-wide',
@@ -74,7 +77,7 @@ export const logConfigs: readonly ConfigDefinition[] = [
   int('log.index.size.max.bytes', 10_485_760, 'medium', {
     check: atLeast(4),
     dynamic: 'cluster-wide',
-    effective: 'Largest offset index of a segment.',
+    effective: 'Maximum size of the offset index of a segment.',
   }),
   int('log.index.interval.bytes', 4096, 'medium', {
     check: atLeast(0),
@@ -84,12 +87,13 @@ export const logConfigs: readonly ConfigDefinition[] = [
   long('log.flush.interval.messages', longMax, 'high', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    effective: 'Records after which a log is forced to disk.',
+    effective: 'Number of records after which a log is synced to disk.',
   }),
   long('log.flush.interval.ms', null, 'high', {
     dynamic: 'cluster-wide',
     effective:
-      'Longest wait of a record to be forced to disk; else log.flush.scheduler.interval.ms.',
+      'Maximum time before a record is synced to disk. Defaults to ' +
+      'log.flush.scheduler.interval.ms.',
   }),
   long('log.flush.scheduler.interval.ms', longMax, 'high', {
     effective: 'Interval between checks for logs to flush.',
@@ -138,11 +142,12 @@ export const logConfigs: readonly ConfigDefinition[] = [
   int('num.recovery.threads.per.data.dir', 2, 'high', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    accepted: 'Threads that recover logs at the start; a node here has one event loop.',
+    accepted: 'Threads that recover logs at startup. A Samsa node has a single event loop.',
   }),
   int('num.replica.alter.log.dirs.threads', null, 'high', {
     effective:
-      'Replicas that move between log directories at a time; unset, as many as directories.',
+      'Number of replicas that move between log directories at a time. Defaults to the number ' +
+      'of directories.',
   }),
   flag('log.cleaner.enable', true, 'medium', {
     effective: 'Whether logs are compacted.',
@@ -150,7 +155,7 @@ export const logConfigs: readonly ConfigDefinition[] = [
   int('log.cleaner.threads', 1, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
-    effective: 'Threads that compact logs: one here, however many are asked for; 0 is none.',
+    effective: '0 turns compaction off. For any other value, Samsa uses a single thread.',
   }),
   long('log.cleaner.backoff.ms', 15_000, 'medium', {
     check: atLeast(0),
@@ -160,7 +165,7 @@ export const logConfigs: readonly ConfigDefinition[] = [
   double('log.cleaner.min.cleanable.ratio', 0.5, 'medium', {
     check: between(0, 1),
     dynamic: 'cluster-wide',
-    effective: 'Share of a log not yet compacted at which it is due.',
+    effective: 'Fraction of a log that must be uncompacted before the log is compacted again.',
   }),
   long('log.cleaner.min.compaction.lag.ms', 0, 'medium', {
     check: atLeast(0),
@@ -170,7 +175,8 @@ export const logConfigs: readonly ConfigDefinition[] = [
   long('log.cleaner.max.compaction.lag.ms', longMax, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    effective: 'Time after which a record is compacted whatever the ratio.',
+    effective:
+      'Maximum time before a record is compacted, regardless of log.cleaner.min.cleanable.ratio.',
   }),
   long('log.cleaner.delete.retention.ms', 86_400_000, 'medium', {
     check: atLeast(0),
@@ -180,7 +186,8 @@ export const logConfigs: readonly ConfigDefinition[] = [
   long('log.cleaner.dedupe.buffer.size', 134_217_728, 'medium', {
     dynamic: 'cluster-wide',
     effective:
-      "Memory for the cleaner's key map, at most; 32 MiB where it is not set, less under a small memory limit.",
+      "Maximum memory for the cleaner's key map. When unset, Samsa uses 32 MiB, or less under a " +
+      'small memory limit.',
   }),
   int('log.cleaner.io.buffer.size', 524_288, 'medium', {
     check: atLeast(0),
@@ -193,6 +200,6 @@ export const logConfigs: readonly ConfigDefinition[] = [
   }),
   double('log.cleaner.io.max.bytes.per.second', Number.MAX_VALUE, 'medium', {
     dynamic: 'cluster-wide',
-    effective: 'Most bytes that the cleaner reads and writes a second.',
+    effective: 'Maximum bytes per second that the cleaner reads and writes.',
   }),
 ]

@@ -30,6 +30,7 @@ export const metricsConfigs: readonly ConfigDefinition[] = [
   }),
   int('telemetry.max.bytes', 1_048_576, 'low', {
     check: atLeast(1),
-    effective: 'Largest report that a client may push, packed or unpacked.',
+    effective:
+      'Maximum size of the metrics that a client may push, both compressed and decompressed.',
   }),
 ]

@@ -18,7 +18,7 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
     effective: "This node's number, unique in the cluster.",
   }),
   int('broker.id', -1, 'high', {
-    effective: 'Older name of node.id; where both are given they must agree.',
+    effective: 'Older name of node.id. If both are set, they must be equal.',
   }),
   list('process.roles', required, 'high', {
     check: listOf({ of: ['broker', 'controller'] }),
@@ -26,10 +26,10 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
   }),
   string('broker.rack', null, 'medium', {
     effective:
-      'Rack or zone of this node, for spreading replicas and for reads from the nearest one.',
+      'Rack or zone of this node, used to spread replicas and to read from the nearest replica.',
   }),
   flag('controlled.shutdown.enable', true, 'medium', {
-    accepted: 'Whether leadership moves away before a planned stop; here it always does.',
+    accepted: 'Whether leadership moves away before a planned stop. In Samsa it always does.',
   }),
   int('initial.broker.registration.timeout.ms', 60_000, 'medium', {
     accepted: 'How long a starting broker tries to register before it gives up.',
@@ -51,15 +51,16 @@ export const nodeConfigs: readonly ConfigDefinition[] = [
   int('background.threads', 10, 'high', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    accepted: 'Threads for background work; a node here has one event loop.',
+    accepted: 'Threads for background work. A Samsa node has a single event loop.',
   }),
   int('request.timeout.ms', 30_000, 'high', {
-    accepted: "How long a request of the broker's own waits for an answer.",
+    accepted: 'How long the broker waits for the response to its own request.',
   }),
   list('config.providers', [], 'low', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'cluster-wide',
-    effective: 'Providers that fill in ${...} from files and variables; only read at the start.',
+    effective:
+      'Providers that replace ${...} with values from files and variables. Read only at startup.',
   }),
   flag('unstable.api.versions.enable', false, 'high', {
     internal: true,

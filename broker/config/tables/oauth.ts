@@ -21,23 +21,27 @@ export const oauthConfigs: readonly ConfigDefinition[] = [
     effective: 'URL of the keys of the token issuer: https:, file:, or http: on this machine.',
   }),
   long('sasl.oauthbearer.jwks.endpoint.refresh.ms', 3_600_000, 'low', {
-    effective: 'Age at which those keys are fetched again before they are used.',
+    effective: "Age at which the token issuer's keys are fetched again before use.",
   }),
   long('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms', 100, 'low', {
-    effective: 'Pause after the first failed try to fetch the keys, doubled with each.',
+    effective:
+      "Delay after the first failed attempt to fetch the issuer's keys. Doubles with each failure.",
   }),
   long('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms', 10_000, 'low', {
-    effective: 'Longest such pause; also the interval for fetching unknown keys.',
+    effective:
+      "Maximum delay between attempts to fetch the issuer's keys, and the interval for fetching " +
+      'unknown keys.',
   }),
   list('sasl.oauthbearer.expected.audience', [], 'high', {
     check: listOf({ empty: 'allowed' }),
-    effective: 'Audiences of which a token must name one; without any, it may name none.',
+    effective:
+      'A token must name one of these audiences. When unset, a token must not name any audience.',
   }),
   string('sasl.oauthbearer.expected.issuer', null, 'high', {
-    effective: 'Issuer that a token must name; any when unset.',
+    effective: 'Issuer that a token must name. When unset, any issuer is accepted.',
   }),
   int('sasl.oauthbearer.clock.skew.seconds', 30, 'low', {
-    effective: "By how much the issuer's clock may differ.",
+    effective: 'Allowed difference between the clocks of the token issuer and the broker.',
   }),
   string('sasl.oauthbearer.scope', null, 'medium', {
     accepted: "Scope of the broker's own token.",
@@ -72,7 +76,7 @@ export const oauthConfigs: readonly ConfigDefinition[] = [
   }),
   string('sasl.oauthbearer.assertion.algorithm', 'RS256', 'medium', {
     check: oneOfAnyCase('ES256', 'RS256'),
-    accepted: 'Signature of the assertion that a token is asked for with.',
+    accepted: 'Algorithm that signs the assertion with which a token is requested.',
   }),
   string('sasl.oauthbearer.assertion.file', null, 'medium', {
     accepted: 'File with a ready assertion.',
@@ -84,7 +88,7 @@ export const oauthConfigs: readonly ConfigDefinition[] = [
     accepted: 'File with the key that signs assertions.',
   }),
   password('sasl.oauthbearer.assertion.private.key.passphrase', null, 'medium', {
-    accepted: 'Password of that key.',
+    accepted: 'Password of the key that signs assertions.',
   }),
   string('sasl.oauthbearer.assertion.claim.aud', null, 'medium', {
     accepted: 'Audience of an assertion.',

@@ -8,7 +8,9 @@ export const groupConfigs: readonly ConfigDefinition[] = [
   // Dead letters (KIP-1191, Kafka 4.4); expired.enable and on.failure are Samsa's.
   string('errors.deadletterqueue.topic.name', '', 'medium', {
     check: deadLetterTopic,
-    effective: 'Topic for what the share group rejects or gives up; none if empty.',
+    effective:
+      'Topic for the records that the share group rejects or gives up. If empty, no dead ' +
+      'letters are written.',
   }),
   flag('errors.deadletterqueue.copy.record.enable', false, 'medium', {
     effective: 'Whether a dead letter has the key, value and headers of its record.',
@@ -18,7 +20,9 @@ export const groupConfigs: readonly ConfigDefinition[] = [
   }),
   string('errors.deadletterqueue.on.failure', 'retry', 'medium', {
     check: oneOf('retry', 'archive'),
-    effective: 'archive: a record is given up without its dead letter after five failures.',
+    effective:
+      'If a dead letter cannot be written, retry keeps trying, and archive gives the record up ' +
+      'after five failures.',
   }),
   int('consumer.session.timeout.ms', 45_000, 'medium', {
     check: atLeast(1),
@@ -50,50 +54,63 @@ export const groupConfigs: readonly ConfigDefinition[] = [
   }),
   int('share.delivery.count.limit', 5, 'medium', {
     check: atLeast(2),
-    effective: 'Deliveries of a record before it is given up.',
+    effective: 'Maximum number of delivery attempts for a record.',
   }),
   int('share.partition.max.record.locks', 2000, 'medium', {
     check: atLeast(100),
-    effective: 'Records of a partition that may be locked at one time.',
+    effective: 'Maximum number of records of a partition that can be locked at the same time.',
   }),
   string('share.auto.offset.reset', 'latest', 'medium', {
     check: offsetReset,
-    effective: 'Where the share group starts: latest, earliest, or by_duration: and how long ago.',
+    effective:
+      'Where the share group starts reading: latest, earliest, or by_duration:DURATION for that ' +
+      'long ago.',
   }),
   // Release backoff (KIP-1395, Kafka 4.5).
   string('share.release.backoff.mode', 'off', 'medium', {
     check: oneOf('off', 'fixed', 'exponential'),
-    effective: 'Whether a released record waits before it is delivered again, and ever longer.',
+    effective: 'Delay before a released record is delivered again: off, fixed or exponential.',
   }),
   int('share.release.backoff.ms', 2000, 'medium', {
     check: atLeast(1),
-    effective: 'How long a released record waits the first time.',
+    effective: 'Delay before a released record is delivered again for the first time.',
   }),
   int('share.release.backoff.max.ms', 60_000, 'medium', {
     check: atLeast(1),
-    effective: 'How long a released record waits at most.',
+    effective: 'Maximum delay before a released record is delivered again.',
   }),
   string('share.retry.delays', '', 'medium', {
     check: retryDelays,
-    effective: 'Pauses before the retries of a released record. They survive restarts.',
+    effective:
+      'Delays before the successive retries of a released record. These delays survive restarts.',
   }),
   string('share.delivery.order', 'none', 'medium', {
     check: oneOf('none', 'key'),
-    effective: 'key: a record is delivered once the earlier ones with its key are finished.',
+    effective:
+      'Order of delivery. With key, a record is delivered only after earlier records with the ' +
+      'same key are finished.',
   }),
   string('share.record.lock.mode', 'timed', 'medium', {
     check: oneOf('timed', 'connection'),
-    effective: "connection: a lock lasts as long as its consumer's connection.",
+    effective:
+      "How a lock ends: timed locks expire, and connection locks last as long as the consumer's " +
+      'connection.',
   }),
   flag('share.delivery.count.limit.enable', true, 'medium', {
-    effective: 'false: a record is delivered any number of times.',
+    effective:
+      'Whether share.delivery.count.limit applies. If false, a record can be delivered any ' +
+      'number of times.',
   }),
   flag('share.partition.max.record.locks.enable', true, 'medium', {
-    effective: 'false: 250,000 records of a partition may be locked at one time.',
+    effective:
+      'Whether share.partition.max.record.locks applies. If false, the limit is 250,000 records ' +
+      'per partition.',
   }),
   string('share.filter', '', 'medium', {
     check: headerFilter,
-    effective: 'Which records of topics with queue.enable the share group gets, by their headers.',
+    effective:
+      'Filter on headers that selects the records for this share group, in topics with ' +
+      'queue.enable.',
   }),
   string('share.isolation.level', 'read_uncommitted', 'medium', {
     check: oneOf('read_committed', 'read_uncommitted'),

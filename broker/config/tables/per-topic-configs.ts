@@ -21,27 +21,28 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   string('compression.type', 'producer', 'medium', {
     check: oneOf('uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'),
-    effective: 'Compression on disk; producer: as sent by the producer.',
+    effective:
+      'Codec of stored batches. The value producer keeps the codec that the producer used.',
   }),
   int('compression.gzip.level', -1, 'medium', {
     check: gzipLevel,
-    effective: "Level when compression.type is gzip; -1 is the codec's own.",
+    effective: "Compression level when compression.type is gzip; -1 uses gzip's default.",
   }),
   int('compression.lz4.level', 9, 'medium', {
     check: between(1, 17),
-    effective: 'Level when compression.type is lz4.',
+    effective: 'Compression level when compression.type is lz4.',
   }),
   int('compression.zstd.level', 3, 'medium', {
     check: between(-131_072, 22),
-    effective: 'Level when compression.type is zstd.',
+    effective: 'Compression level when compression.type is zstd.',
   }),
   ...['key', 'value'].flatMap((part) => [
     flag(`confluent.${part}.schema.validation`, false, 'medium', {
-      effective: `Whether a record's ${part} needs the id of a schema of its subject, unless null.`,
+      effective: `Whether a non-null ${part} must have the id of a schema of its subject.`,
     }),
     string(`confluent.${part}.subject.name.strategy`, nameStrategies.topic, 'medium', {
       check: oneOf(...Object.values(nameStrategies)),
-      effective: `How the subject of ${part}s is named: by the topic, the record's type or both.`,
+      effective: `Whether the subject for ${part}s is named after the topic, the record type or both.`,
     }),
   ]),
   long('delete.retention.ms', 86_400_000, 'medium', {
@@ -54,7 +55,8 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   long('delivery.questions.first.ms', 6_000, 'low', {
     check: atLeast(0),
-    effective: 'Time after which the producer of a half message is asked what became of it.',
+    effective:
+      'Time after which the producer of a half message is first asked to commit or roll it back.',
   }),
   long('delivery.questions.interval.ms', 30_000, 'low', {
     check: atLeast(1),
@@ -62,14 +64,17 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   int('delivery.questions.max', 15, 'low', {
     check: atLeast(0),
-    effective: 'Questions about one half message; after the last it waits on, without any.',
+    effective:
+      'Maximum number of questions about a half message. After the last question, the message ' +
+      'keeps waiting.',
   }),
   string('delivery.questions.topic', '', 'medium', {
-    effective: 'Topic in which the producers of half messages are asked what became of them.',
+    effective: 'Topic to which the questions for the producers of half messages are written.',
   }),
   string('delivery.target', '', 'medium', {
     effective:
-      'Topic that the records of this one are delivered to: when their headers say, others at once.',
+      "Topic to which this topic's records are delivered. Headers can delay a record; other " +
+      'records are delivered at once.',
   }),
   flag('errors.deadletterqueue.group.enable', false, 'medium', {
     effective: 'Whether share groups may write their dead letters to the topic (KIP-1191).',
@@ -81,15 +86,17 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   long('flush.messages', longMax, 'medium', {
     check: atLeast(1),
     effective:
-      'Records after which the log is forced to disk; 1 makes every acknowledged write durable.',
+      'Number of records after which the log is synced to disk; 1 makes every acknowledged ' +
+      'write durable.',
   }),
   long('flush.ms', longMax, 'medium', {
     check: atLeast(0),
-    effective: 'Longest time a record waits to be forced to disk.',
+    effective: 'Maximum time before a record is synced to disk.',
   }),
   list('follower.replication.throttled.replicas', [], 'medium', {
     check: throttledReplicas,
-    effective: 'Replicas whose fetching is throttled, as partition:broker, or * for all.',
+    effective:
+      'Replicas that are throttled when they fetch as followers, as partition:broker; * means all.',
   }),
   int('index.interval.bytes', 4096, 'medium', {
     check: atLeast(0),
@@ -101,7 +108,8 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   list('leader.replication.throttled.replicas', [], 'medium', {
     check: throttledReplicas,
-    effective: 'Leaders whose sending is throttled, as partition:broker, or * for all.',
+    effective:
+      'Replicas that are throttled when they send as leaders, as partition:broker; * means all.',
   }),
   long('local.retention.bytes', -2, 'medium', {
     check: atLeast(-2),
@@ -113,7 +121,8 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   long('max.compaction.lag.ms', longMax, 'medium', {
     check: atLeast(1),
-    effective: 'Time after which a record is compacted whatever the ratio.',
+    effective:
+      'Maximum time before a record is compacted, regardless of min.cleanable.dirty.ratio.',
   }),
   int('max.message.bytes', 1_048_588, 'medium', {
     check: atLeast(0),
@@ -133,11 +142,13 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   long('message.ttl.ms', -1, 'medium', {
     check: atLeast(-1),
-    effective: 'Age from which share groups get a record no more, with queue.enable; -1 is never.',
+    effective:
+      'Age after which share groups no longer receive a record; -1 means never. Needs ' +
+      'queue.enable.',
   }),
   double('min.cleanable.dirty.ratio', 0.5, 'medium', {
     check: between(0, 1),
-    effective: 'Share of the log not yet compacted at which it is due.',
+    effective: 'Fraction of the log that must be uncompacted before the log is compacted again.',
   }),
   long('min.compaction.lag.ms', 0, 'medium', {
     check: atLeast(0),
@@ -145,7 +156,7 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   int('min.insync.replicas', 1, 'medium', {
     check: atLeast(1),
-    effective: 'In-sync replicas without which a write with acks=all is refused.',
+    effective: 'Minimum number of in-sync replicas for a write with acks=all to be accepted.',
   }),
   flag('preallocate', false, 'medium', {
     effective: "Whether a new segment's file gets its full size at once.",
@@ -155,29 +166,35 @@ export const topicConfigs: readonly ConfigDefinition[] = [
       'Whether headers can delay records and, for share groups, expire, prioritize and filter them.',
   }),
   list('queue.groups', [], 'medium', {
-    effective: 'Share groups whose unfinished records retention never deletes.',
+    effective: 'Share groups that must finish a record before retention may delete it.',
   }),
   long('queue.length.max', -1, 'medium', {
     check: atLeast(-1),
-    effective: 'Most records of a partition that wait for one of queue.groups; -1 is no limit.',
+    effective:
+      'Maximum number of records per partition that wait for a group in queue.groups; -1 means ' +
+      'no limit.',
   }),
   long('queue.length.max.bytes', -1, 'medium', {
     check: atLeast(-1),
-    effective: 'Like queue.length.max, for the bytes of their values.',
+    effective:
+      'Maximum bytes of values per partition that wait for a group in queue.groups; -1 means no ' +
+      'limit.',
   }),
   string('queue.overflow', 'reject', 'medium', {
     check: oneOf('reject', 'drop-head'),
-    effective: 'At a limit on length: reject refuses new records, drop-head gives up the oldest.',
+    effective:
+      'What happens at a length limit: reject refuses new records, and drop-head discards the ' +
+      'oldest.',
   }),
   double('queue.trace.sample', 0, 'medium', {
     check: between(0, 1),
-    effective: 'Share of records that leave a trace, with queue.enable or delivery.target.',
+    effective: 'Fraction of the records that are traced. Needs queue.enable or delivery.target.',
   }),
   flag('remote.log.copy.disable', false, 'medium', {
-    effective: 'Whether a tiered topic stops copying segments to the store.',
+    effective: 'Whether a tiered topic pauses its uploads to the bucket.',
   }),
   flag('remote.log.delete.on.disable', false, 'medium', {
-    effective: 'Whether tiered segments go when tiering is switched off.',
+    effective: 'Whether the segments in the bucket are deleted when tiered storage is turned off.',
   }),
   flag('remote.storage.enable', false, 'medium', {
     effective: 'Whether the topic is tiered: kept in the bucket, and on disks only for a while.',
@@ -191,28 +208,31 @@ export const topicConfigs: readonly ConfigDefinition[] = [
   }),
   flag('samsa.schema.registry.enable', false, 'low', {
     effective:
-      'For _schemas. The built-in registry sets it, to be the only writer; set to false, it is off.',
+      "Set on _schemas by the built-in registry, which is then the topic's only writer. If " +
+      'false, the registry is off.',
   }),
   string('samsa.schema.validation.mode', 'id', 'medium', {
     check: oneOf('id', 'full'),
-    effective: 'What confluent.*.schema.validation checks: the id, or with full also the content.',
+    effective:
+      'What confluent.*.schema.validation checks: id checks the schema id, and full also checks ' +
+      'the content.',
   }),
   int('segment.bytes', 1_073_741_824, 'medium', {
     check: atLeast(1_048_576),
-    effective: 'Size at which a segment is closed and the next begun.',
+    effective: 'Size at which a new segment is started.',
   }),
   int('segment.index.bytes', 10_485_760, 'medium', {
     check: atLeast(4),
-    effective: 'Largest offset index of a segment.',
+    effective: 'Maximum size of the offset index of a segment.',
   }),
   long('segment.jitter.ms', 0, 'medium', {
     check: atLeast(0),
     effective:
-      'Most that is taken off segment.ms at random, so that segments do not roll all at once.',
+      'Maximum random time subtracted from segment.ms, so that segments do not all roll at once.',
   }),
   long('segment.ms', 604_800_000, 'medium', {
     check: atLeast(1),
-    effective: 'Age at which a segment is closed and the next begun.',
+    effective: 'Age at which a new segment is started.',
   }),
   flag('unclean.leader.election.enable', false, 'medium', {
     effective: 'Whether a replica that may lack acknowledged records can lead as a last resort.',

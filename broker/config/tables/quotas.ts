@@ -7,11 +7,12 @@ import { type ConfigDefinition, className, int } from '../definition.ts'
 export const quotaConfigs: readonly ConfigDefinition[] = [
   int('quota.window.num', 11, 'low', {
     check: atLeast(1),
-    effective: 'Windows after which a debt of processor time is forgotten.',
+    effective:
+      'Maximum number of windows for which a client is throttled for using too much CPU time.',
   }),
   int('quota.window.size.seconds', 1, 'low', {
     check: atLeast(1),
-    effective: 'Unused quota that a client may use at once.',
+    effective: 'Length of a quota window. A client can save up unused quota for this long.',
   }),
   int('replication.quota.window.num', 11, 'low', {
     check: atLeast(1),
@@ -31,11 +32,12 @@ export const quotaConfigs: readonly ConfigDefinition[] = [
   }),
   int('controller.quota.window.num', 11, 'low', {
     check: atLeast(1),
-    effective: 'Windows of controller_mutation_rate that a client may save and use at once.',
+    effective:
+      'Number of windows for which a client can save up its controller_mutation_rate quota.',
   }),
   int('controller.quota.window.size.seconds', 1, 'low', {
     check: atLeast(1),
-    effective: 'Length of such a window.',
+    effective: 'Length of a window of the controller_mutation_rate quota.',
   }),
   className('client.quota.callback.class', null, 'low', {
     accepted: 'Java class that decides quotas.',

@@ -19,10 +19,10 @@ export const replicationConfigs: readonly ConfigDefinition[] = [
     accepted: 'Fetch size of a follower for all partitions.',
   }),
   int('replica.fetch.min.bytes', 1, 'high', {
-    accepted: 'Bytes for which a leader lets a follower wait.',
+    accepted: 'Minimum bytes that a leader collects before it responds to a follower.',
   }),
   int('replica.fetch.wait.max.ms', 500, 'high', {
-    accepted: 'Longest that a leader lets a follower wait.',
+    accepted: "Maximum time that a follower's fetch waits at the leader.",
   }),
   int('replica.fetch.backoff.ms', 1000, 'medium', {
     check: atLeast(0),
@@ -36,15 +36,16 @@ export const replicationConfigs: readonly ConfigDefinition[] = [
   }),
   string('replica.selector.class', null, 'medium', {
     effective:
-      'Which replica a consumer reads from: with ...RackAwareReplicaSelector one of its own rack.',
+      'Chooses the replica that a consumer reads from. RackAwareReplicaSelector prefers the ' +
+      "consumer's rack.",
   }),
   int('num.replica.fetchers', 1, 'high', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    accepted: 'Fetching threads for each leader; here one stream carries all partitions.',
+    accepted: 'Fetcher threads for each leader. In Samsa, a single stream carries all partitions.',
   }),
   flag('auto.leader.rebalance.enable', true, 'high', {
-    effective: 'Whether leadership goes back to preferred replicas by itself.',
+    effective: 'Whether leadership returns to the preferred replicas automatically.',
   }),
   long('leader.imbalance.check.interval.seconds', 300, 'high', {
     check: atLeast(1),
@@ -56,17 +57,19 @@ export const replicationConfigs: readonly ConfigDefinition[] = [
     accepted: 'Interval between checks for unclean elections; here they happen at once.',
   }),
   int('fetch.purgatory.purge.interval.requests', 1000, 'medium', {
-    accepted: 'Finished waiting fetches after which their list is tidied.',
+    accepted: "Number of requests between purges of Kafka's purgatory for Fetch.",
   }),
   int('producer.purgatory.purge.interval.requests', 1000, 'medium', {
-    accepted: 'Finished waiting produces after which their list is tidied.',
+    accepted: "Number of requests between purges of Kafka's purgatory for Produce.",
   }),
   int('delete.records.purgatory.purge.interval.requests', 1, 'medium', {
-    accepted: 'Finished waiting deletions after which their list is tidied.',
+    accepted: "Number of requests between purges of Kafka's purgatory for DeleteRecords.",
   }),
   flag('follower.fetch.last.tiered.offset.enable', false, 'medium', {
     dynamic: 'cluster-wide',
-    effective: 'Whether new followers of tiered topics start where the uploads end; on unless set.',
+    effective:
+      'Whether new followers of tiered topics start where the uploads end. Samsa treats this as ' +
+      'true unless it is set.',
   }),
   int('controller.socket.timeout.ms', 30_000, 'medium', {
     accepted: "How long a broker waits for the controller's answer.",
@@ -74,16 +77,16 @@ export const replicationConfigs: readonly ConfigDefinition[] = [
   long('leader.replication.throttled.rate', longMax, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
-    effective: 'Bytes a second that a leader sends to throttled replicas that are not in sync.',
+    effective: 'Bytes per second that a leader sends to throttled replicas that are not in sync.',
   }),
   long('follower.replication.throttled.rate', longMax, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
-    effective: 'Bytes a second that throttled replicas of a follower fetch from each leader.',
+    effective: 'Bytes per second that a follower fetches from each leader for throttled replicas.',
   }),
   long('replica.alter.log.dirs.io.max.bytes.per.second', longMax, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
-    effective: 'Bytes a second at which replicas move between log directories, all together.',
+    effective: 'Maximum total bytes per second for moving replicas between log directories.',
   }),
 ]

@@ -9,8 +9,8 @@ export const auditKinds = ['log-in', 'failed-log-in', 'denied', 'allowed', 'chan
 export const samsaConfigs: readonly ConfigDefinition[] = [
   string('samsa.machine', null, 'medium', {
     effective:
-      'Machine that this broker runs on, to keep replicas on different ones; also set by the ' +
-      'variable SAMSA_MACHINE.',
+      "Name of this broker's machine, used to place replicas on different machines. The " +
+      'variable SAMSA_MACHINE also sets it.',
   }),
   list('samsa.listener.protocol.map', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
@@ -24,53 +24,65 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
   list('samsa.proxy.protocol.trusted.addresses', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
     effective:
-      'Addresses and networks that alone may connect to those listeners; also per listener.',
+      'The only addresses and networks that may connect to samsa.proxy.protocol.listeners. Can ' +
+      'also be set per listener.',
   }),
   flag('samsa.guest.enable', false, 'low', {
-    effective: 'Whether guest/guest logs in on AMQP, STOMP and management listeners on loopback.',
+    effective:
+      'Whether AMQP, STOMP and management listeners on loopback accept the user guest with the ' +
+      'password guest.',
   }),
   list('samsa.websocket.allowed.origins', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'cluster-wide',
-    effective: 'Web pages that may connect by WebSocket, as https://HOST[:PORT]; * for all.',
+    effective:
+      'Origins of web pages that may connect by WebSocket, as https://HOST[:PORT]; * allows all.',
   }),
   string('samsa.http.listener', null, 'medium', {
     check: hostAndPort,
-    effective: 'host:port of /healthz, /readyz and /metrics; not served when unset.',
+    effective:
+      'The host:port for /healthz, /readyz and /metrics. When unset, these paths are not served.',
   }),
   string('samsa.http.bearer.token.file', null, 'medium', {
-    effective: 'File with the tokens, one a line, that open /metrics; read again when it changes.',
+    effective:
+      'File with the bearer tokens that may read /metrics, one per line. Reloaded when it changes.',
   }),
   flag('samsa.http.basic.auth.enable', false, 'medium', {
-    effective: 'Whether SCRAM users with the right to describe the cluster may read /metrics.',
+    effective: 'Whether SCRAM users with the permission Describe on the cluster may read /metrics.',
   }),
   flag('samsa.http.without.authentication.enable', false, 'medium', {
     effective:
-      'Whether /metrics is open to other machines while nothing is set that opens it to some.',
+      'Whether other machines may read /metrics without authentication, if no authentication is ' +
+      'configured.',
   }),
   string('samsa.grpc.listener', null, 'medium', {
     check: hostAndPort,
     effective:
-      'host:port for replication and the storage API; when unset, a cluster derives one for replication.',
+      'The host:port for replication and the storage API. When unset, a cluster derives a port ' +
+      'for replication only.',
   }),
   string('samsa.grpc.advertised.listener', null, 'medium', {
     check: hostAndPort,
-    effective: 'host:port at which other nodes reach samsa.grpc.listener; the same when unset.',
+    effective:
+      'The host:port at which other nodes reach samsa.grpc.listener. Defaults to that ' +
+      "listener's address.",
   }),
   string('samsa.replication.transport', 'builtin', 'low', {
     check: oneOf('builtin', 'grpc-js'),
     effective:
-      "How this broker follows leaders: by Samsa's own HTTP/2, or by grpc-js, which costs more.",
+      'HTTP/2 implementation with which this broker follows leaders: builtin, or grpc-js, which ' +
+      'uses more CPU time.',
   }),
   long('samsa.log.dir.reserve.bytes', 268_435_456, 'medium', {
     check: atLeast(0),
     dynamic: 'cluster-wide',
     effective:
-      'Free space of a log directory below which it refuses writes. Unless set, at most a tenth of the disk.',
+      'A log directory refuses writes when it has less free space than this. When unset, at ' +
+      'most a tenth of the disk.',
   }),
   int('samsa.log.recovery.snapshot.interval.ms', 300_000, 'low', {
     check: atLeast(1),
-    effective: 'Time between two rounds of the snapshots that shorten recovery after a crash.',
+    effective: 'Interval between the snapshots that shorten recovery after a crash.',
   }),
   long('samsa.log.recovery.snapshot.min.bytes', 8_388_608, 'low', {
     check: atLeast(1),
@@ -81,37 +93,41 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     check: atLeast(0),
     dynamic: 'cluster-wide',
     effective:
-      'How fast logs at rest are read, again and again, to find bits that flipped; 0: not at all.',
+      'Speed of the background check that repeatedly reads all logs to find damage; 0 turns the ' +
+      'check off.',
   }),
   flag('samsa.log.encryption.enable', false, 'medium', {
-    effective: 'Whether segments of logs that begin from now on are encrypted, by AES-256-GCM.',
+    effective: 'Whether new segments are encrypted with AES-256-GCM.',
   }),
   string('samsa.log.encryption.key.file', null, 'medium', {
     effective:
-      'File with a key a line, `id = 32 bytes in base64`: the first for new segments, all to read.',
+      'File with one key per line, as `id = 32 bytes in base64`. The first key encrypts new ' +
+      'segments; all keys decrypt.',
   }),
   flag('samsa.compressed.records.check.enable', false, 'medium', {
     dynamic: 'cluster-wide',
-    accepted: 'Compressed batches are always unpacked and checked record by record.',
+    accepted: 'Compressed batches are always decompressed and checked record by record.',
   }),
   flag('samsa.nodes.without.tls.enable', false, 'medium', {
     effective:
-      'Whether nodes may talk to each other in the clear beyond this machine, and to anybody else.',
+      'Whether nodes on different machines may connect without TLS. Anyone who reaches these ' +
+      'ports can then act as a node.',
   }),
   password('samsa.bootstrap.scram', null, 'medium', {
-    effective:
-      'Users that a new cluster begins with, in the notation of kafka-storage.sh --add-scram.',
+    effective: 'Initial users of a new cluster, in the notation of kafka-storage.sh --add-scram.',
   }),
   flag('samsa.sasl.plain.without.tls.enable', false, 'low', {
     effective:
-      'Whether listeners without TLS may take passwords: PLAIN, AMQP, STOMP, MQTT, HTTP APIs.',
+      'Whether listeners without TLS may accept passwords, for PLAIN, AMQP, STOMP, MQTT and the ' +
+      'HTTP APIs.',
   }),
   flag('samsa.sasl.oauthbearer.without.tls.enable', false, 'low', {
-    effective: 'Whether SASL_PLAINTEXT listeners may offer OAUTHBEARER: tokens are sent in clear.',
+    effective:
+      'Whether SASL_PLAINTEXT listeners may offer OAUTHBEARER, which sends tokens unencrypted.',
   }),
   list('samsa.sasl.oauthbearer.allowed.urls', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
-    effective: 'URLs, letter by letter, that keys of OAUTHBEARER tokens may be fetched from.',
+    effective: 'Exact URLs from which the keys for verifying OAUTHBEARER tokens may be fetched.',
   }),
   list('samsa.audit.events', ['failed-log-in', 'denied'], 'medium', {
     check: listOf({ empty: 'allowed', of: auditKinds }),
@@ -121,7 +137,9 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     effective: 'Whether the audit log is also written to the topic __samsa_audit.',
   }),
   flag('samsa.native.module.enable', true, 'low', {
-    effective: "Whether Samsa's C module is used if it is built; without it a node costs more.",
+    effective:
+      "Whether Samsa's C module is used, if it is built. Without the module, a node uses more " +
+      'CPU time.',
   }),
   string('samsa.log.level', 'info', 'low', {
     check: oneOf('trace', 'debug', 'info', 'warn', 'error', 'fatal'),

@@ -22,7 +22,8 @@ export const saslConfigs: readonly ConfigDefinition[] = [
   list('sasl.enabled.mechanisms', ['GSSAPI'], 'medium', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'per-broker',
-    effective: 'Mechanisms on offer: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER.',
+    effective:
+      'SASL mechanisms that clients may use: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER.',
   }),
   string('sasl.mechanism.inter.broker.protocol', 'GSSAPI', 'medium', {
     dynamic: 'per-broker',
@@ -33,22 +34,24 @@ export const saslConfigs: readonly ConfigDefinition[] = [
   }),
   password('sasl.jaas.config', null, 'medium', {
     dynamic: 'per-broker',
-    effective: 'Log-in settings in JAAS form: the users of PLAIN, as user_<name> options.',
+    effective:
+      'Authentication settings in JAAS format. The users of PLAIN are options of the form ' +
+      '`user_NAME`.',
   }),
   className('sasl.server.callback.handler.class', null, 'medium', {
     accepted: 'Java class that checks a log-in.',
   }),
   int('sasl.server.max.receive.size', 524_288, 'medium', {
-    effective: 'Largest log-in message.',
+    effective: 'Maximum size of an authentication message.',
   }),
   className('sasl.client.callback.handler.class', null, 'medium', {
-    accepted: "Java class that answers for the broker's own log-in.",
+    accepted: 'Java class that handles SASL callbacks when the broker acts as a client.',
   }),
   className('sasl.login.class', null, 'medium', {
     accepted: "Java class for the broker's own log-in.",
   }),
   className('sasl.login.callback.handler.class', null, 'medium', {
-    accepted: "Java class that answers the broker's own log-in.",
+    accepted: "Java class that handles the callbacks of the broker's own login.",
   }),
   int('sasl.login.connect.timeout.ms', null, 'low', {
     accepted: "How long a connection to the token's issuer may take.",
@@ -64,11 +67,11 @@ export const saslConfigs: readonly ConfigDefinition[] = [
   }),
   double('sasl.login.refresh.window.factor', 0.8, 'medium', {
     dynamic: 'per-broker',
-    accepted: "Share of a credential's life after which it is renewed.",
+    accepted: "Fraction of a credential's lifetime after which it is renewed.",
   }),
   double('sasl.login.refresh.window.jitter', 0.05, 'medium', {
     dynamic: 'per-broker',
-    accepted: 'Random share added to that.',
+    accepted: 'Random fraction added to the time at which a credential is renewed.',
   }),
   short('sasl.login.refresh.min.period.seconds', 60, 'medium', {
     dynamic: 'per-broker',
@@ -76,10 +79,10 @@ export const saslConfigs: readonly ConfigDefinition[] = [
   }),
   short('sasl.login.refresh.buffer.seconds', 300, 'medium', {
     dynamic: 'per-broker',
-    accepted: 'Time before the end by which a credential must be renewed.',
+    accepted: 'How long before its expiry a credential must be renewed.',
   }),
   long('connections.max.reauth.ms', 0, 'medium', {
-    effective: 'Time after which a client must log in again; 0 is never.',
+    effective: 'Time after which a client must authenticate again; 0 means never.',
   }),
   className(
     'principal.builder.class',
@@ -92,12 +95,12 @@ export const saslConfigs: readonly ConfigDefinition[] = [
   ),
   string('authorizer.class.name', '', 'low', {
     check: nonNullString,
-    effective: `The authorizer: none if empty, or ACLs with ${standardAuthorizer}.`,
+    effective: `Set to ${standardAuthorizer} to enforce ACLs. If empty, ACLs are not checked.`,
   }),
   // In Kafka, the authorizer itself reads these two.
   string('super.users', '', 'medium', {
     internal: true,
-    effective: 'Principals with all rights, as User:a;User:b.',
+    effective: 'Principals that have all permissions, as User:a;User:b.',
   }),
   flag('allow.everyone.if.no.acl.found', false, 'medium', {
     internal: true,
@@ -113,11 +116,11 @@ export const saslConfigs: readonly ConfigDefinition[] = [
   }),
   double('sasl.kerberos.ticket.renew.window.factor', 0.8, 'medium', {
     dynamic: 'per-broker',
-    accepted: "Share of a ticket's life after which it is renewed.",
+    accepted: "Fraction of a ticket's lifetime after which it is renewed.",
   }),
   double('sasl.kerberos.ticket.renew.jitter', 0.05, 'medium', {
     dynamic: 'per-broker',
-    accepted: 'Random share added to that.',
+    accepted: 'Random fraction added to the time at which a ticket is renewed.',
   }),
   long('sasl.kerberos.min.time.before.relogin', 60_000, 'medium', {
     dynamic: 'per-broker',
@@ -130,11 +133,12 @@ export const saslConfigs: readonly ConfigDefinition[] = [
   }),
   password('delegation.token.secret.key', null, 'medium', {
     effective:
-      'Key, the same on all nodes, that delegation tokens follow from; none are made without it.',
+      'Secret from which delegation tokens are derived; must be equal on all nodes. Tokens are ' +
+      'disabled when unset.',
   }),
   long('delegation.token.expiry.time.ms', 86_400_000, 'medium', {
     check: atLeast(1),
-    effective: 'Time for which a delegation token is valid before it is renewed.',
+    effective: 'Time for which a delegation token is valid unless it is renewed.',
   }),
   long('delegation.token.max.lifetime.ms', 604_800_000, 'medium', {
     check: atLeast(1),

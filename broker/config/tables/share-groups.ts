@@ -30,15 +30,15 @@ export const shareGroupConfigs: readonly ConfigDefinition[] = [
   }),
   int('group.share.max.size', 200, 'medium', {
     check: between(1, 1000),
-    effective: 'Most members of a share group.',
+    effective: 'Maximum number of members of a share group.',
   }),
   int('group.share.max.share.sessions', 2000, 'medium', {
     check: atLeast(1),
-    effective: 'Share sessions kept at one time.',
+    effective: 'Maximum number of share sessions on a broker.',
   }),
   list('group.share.assignors', ['simple'], 'medium', {
     check: listOf({}),
-    accepted: 'The one assignor of share groups.',
+    accepted: 'Assignor of share groups.',
   }),
   int('group.share.assignment.interval.ms', 1000, 'medium', {
     check: atLeast(0),
@@ -60,7 +60,7 @@ export const shareGroupConfigs: readonly ConfigDefinition[] = [
   }),
   int('group.share.delivery.count.limit', 5, 'medium', {
     check: between(2, 10),
-    effective: 'Deliveries of a record before it is given up.',
+    effective: 'Maximum number of delivery attempts for a record.',
   }),
   int('group.share.min.delivery.count.limit', 2, 'medium', {
     check: between(2, 5),
@@ -84,7 +84,7 @@ export const shareGroupConfigs: readonly ConfigDefinition[] = [
   }),
   int('group.share.partition.max.record.locks', 2000, 'medium', {
     check: between(100, 10_000),
-    effective: 'Records of a partition that may be locked at one time.',
+    effective: 'Maximum number of records of a partition that can be locked at the same time.',
   }),
   int('group.share.min.partition.max.record.locks', 100, 'medium', {
     check: between(100, 2000),
@@ -100,7 +100,7 @@ export const shareGroupConfigs: readonly ConfigDefinition[] = [
   }),
   string('errors.deadletterqueue.topic.name.prefix', 'dlq.', 'medium', {
     dynamic: 'cluster-wide',
-    effective: 'How names of dead-letter topics must begin; empty: as they like.',
+    effective: 'Required prefix of the names of dead-letter topics. If empty, any name is allowed.',
   }),
   flag('errors.deadletterqueue.auto.create.topics.enable', false, 'medium', {
     dynamic: 'cluster-wide',
@@ -109,7 +109,7 @@ export const shareGroupConfigs: readonly ConfigDefinition[] = [
   int('group.share.initialize.retry.interval.ms', 30_000, 'low', {
     check: atLeast(1),
     internal: true,
-    effective: "Time between two tries to set up a share partition's state.",
+    effective: 'Time between attempts to initialize the state of a share partition.',
   }),
   string(
     'group.share.persister.class.name',
@@ -175,6 +175,6 @@ export const shareGroupConfigs: readonly ConfigDefinition[] = [
     accepted: 'Largest write buffer that the share coordinator keeps for the next write.',
   }),
   int('share.fetch.purgatory.purge.interval.requests', 1000, 'medium', {
-    accepted: 'Finished waiting share fetches after which their list is tidied.',
+    accepted: "Number of requests between purges of Kafka's purgatory for ShareFetch.",
   }),
 ]

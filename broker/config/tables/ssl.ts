@@ -6,7 +6,7 @@ import { type ConfigDefinition, className, flag, list, password, string } from '
 export const sslConfigs: readonly ConfigDefinition[] = [
   string('ssl.protocol', 'TLSv1.3', 'medium', {
     dynamic: 'per-broker',
-    accepted: 'Protocol to make contexts with.',
+    accepted: "Protocol of Java's SSLContext.",
   }),
   string('ssl.provider', null, 'medium', {
     dynamic: 'per-broker',
@@ -15,58 +15,65 @@ export const sslConfigs: readonly ConfigDefinition[] = [
   list('ssl.enabled.protocols', ['TLSv1.2', 'TLSv1.3'], 'medium', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'per-broker',
-    effective: 'TLS versions on offer: TLSv1.2 and TLSv1.3. Older ones are passed over.',
+    effective: 'Allowed TLS versions: TLSv1.2 and TLSv1.3. Older versions are ignored.',
   }),
   list('ssl.cipher.suites', [], 'medium', {
     check: listOf({ empty: 'allowed' }),
     dynamic: 'per-broker',
-    effective: "Cipher suites on offer, by Java's names; Node's choice when empty.",
+    effective:
+      'Allowed cipher suites, by their Java names. When empty, the defaults of Node.js apply.',
   }),
   string('ssl.client.auth', 'none', 'medium', {
     check: oneOf('required', 'requested', 'none'),
     dynamic: 'per-broker',
     effective:
-      'Whether a client must show a certificate. For SASL_SSL listeners only their own setting applies.',
+      'Whether a client must present a certificate. A SASL_SSL listener uses only its ' +
+      'per-listener setting.',
   }),
   string('ssl.keystore.location', null, 'medium', {
     dynamic: 'per-broker',
-    effective: "File with the broker's key and certificates; read again when it changes.",
+    effective: "Key store file with the broker's key and certificates. Reloaded when it changes.",
   }),
   password('ssl.keystore.password', null, 'medium', {
     dynamic: 'per-broker',
-    effective: 'Password of that file, where it is JKS or PKCS12.',
+    effective: 'Password of a JKS or PKCS12 key store.',
   }),
   string('ssl.keystore.type', 'JKS', 'medium', {
     dynamic: 'per-broker',
-    effective: 'Format of that file: JKS, PKCS12 or PEM. Among these, its content decides.',
+    effective:
+      'Format of the key store: JKS, PKCS12 or PEM. Samsa detects the actual format from the ' +
+      'content.',
   }),
   password('ssl.keystore.key', null, 'medium', {
     dynamic: 'per-broker',
-    effective: "The broker's key itself, in PEM.",
+    effective: "The broker's private key as PEM text, instead of a key store file.",
   }),
   password('ssl.keystore.certificate.chain', null, 'medium', {
     dynamic: 'per-broker',
-    effective: "The broker's certificates themselves, in PEM.",
+    effective: "The broker's certificate chain as PEM text, instead of a key store file.",
   }),
   password('ssl.key.password', null, 'medium', {
     dynamic: 'per-broker',
-    effective: "Password of the broker's key, if it is not that of the file.",
+    effective:
+      "Password of the broker's private key, if it differs from the password of the key store.",
   }),
   string('ssl.truststore.location', null, 'medium', {
     dynamic: 'per-broker',
-    effective: 'File with the certificates to trust; read again when it changes.',
+    effective: 'Trust store file with the trusted certificates. Reloaded when it changes.',
   }),
   password('ssl.truststore.password', null, 'medium', {
     dynamic: 'per-broker',
-    effective: 'Password of that file, where it is JKS or PKCS12.',
+    effective: 'Password of a JKS or PKCS12 trust store.',
   }),
   string('ssl.truststore.type', 'JKS', 'medium', {
     dynamic: 'per-broker',
-    effective: 'Format of that file: JKS, PKCS12 or PEM. Among these, its content decides.',
+    effective:
+      'Format of the trust store: JKS, PKCS12 or PEM. Samsa detects the actual format from the ' +
+      'content.',
   }),
   password('ssl.truststore.certificates', null, 'medium', {
     dynamic: 'per-broker',
-    effective: 'The certificates to trust themselves, in PEM.',
+    effective: 'The trusted certificates as PEM text, instead of a trust store file.',
   }),
   string('ssl.keymanager.algorithm', 'SunX509', 'medium', {
     dynamic: 'per-broker',

@@ -5,18 +5,19 @@ import { type ConfigDefinition, double, flag, int, long, longMax, string } from 
 
 export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   flag('remote.log.storage.system.enable', false, 'medium', {
-    effective: 'Whether topics may be tiered. Unless set, they may if there is a samsa.bucket.',
+    effective:
+      'Whether topics may be tiered. When unset, topics may be tiered if samsa.bucket is set.',
   }),
   string('remote.log.storage.manager.class.name', null, 'medium', {
     check: nonEmptyString,
     accepted: 'Java class that stores tiered segments.',
   }),
   string('remote.log.storage.manager.class.path', null, 'medium', {
-    accepted: 'Where that class is found.',
+    accepted: 'Class path of the remote storage manager.',
   }),
   string('remote.log.storage.manager.impl.prefix', 'rsm.config.', 'medium', {
     check: nonEmptyString,
-    accepted: "Prefix of that class's own settings.",
+    accepted: 'Prefix of the settings of the remote storage manager.',
   }),
   string(
     'remote.log.metadata.manager.class.name',
@@ -28,19 +29,19 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
     },
   ),
   string('remote.log.metadata.manager.class.path', null, 'medium', {
-    accepted: 'Where that class is found.',
+    accepted: 'Class path of the remote log metadata manager.',
   }),
   string('remote.log.metadata.manager.impl.prefix', 'rlmm.config.', 'medium', {
     check: nonEmptyString,
-    accepted: "Prefix of that class's own settings.",
+    accepted: 'Prefix of the settings of the remote log metadata manager.',
   }),
   string('remote.log.metadata.manager.listener.name', null, 'medium', {
     check: nonEmptyString,
-    accepted: 'Listener by which that class reaches the broker.',
+    accepted: 'Listener through which the remote log metadata manager reaches the broker.',
   }),
   int('remote.log.metadata.custom.metadata.max.bytes', 128, 'low', {
     check: atLeast(0),
-    accepted: 'Largest note that the store may keep with a segment.',
+    accepted: 'Maximum size of the custom metadata that a plug-in keeps with a segment.',
   }),
   long('remote.log.index.file.cache.total.size.bytes', 1_073_741_824, 'low', {
     check: atLeast(1),
@@ -73,7 +74,7 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   }),
   long('remote.log.manager.task.interval.ms', 30_000, 'low', {
     check: atLeast(1),
-    effective: 'Time between two runs of the tiering work.',
+    effective: 'Interval between rounds of uploads to the bucket and deletions from it.',
   }),
   long('remote.log.manager.task.retry.backoff.ms', 500, 'low', {
     check: atLeast(1),
@@ -93,7 +94,7 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   long('remote.log.manager.copy.max.bytes.per.second', longMax, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    effective: 'Most bytes a second copied to the store.',
+    effective: 'Maximum bytes per second that a broker uploads to the bucket.',
   }),
   int('remote.log.manager.copy.quota.window.num', 11, 'medium', {
     check: atLeast(1),
@@ -106,7 +107,7 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   long('remote.log.manager.fetch.max.bytes.per.second', longMax, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    effective: 'Most bytes a second fetched from the store.',
+    effective: 'Maximum bytes per second that a broker downloads from the bucket.',
   }),
   int('remote.log.manager.fetch.quota.window.num', 11, 'medium', {
     check: atLeast(1),
@@ -123,17 +124,18 @@ export const tieredStorageConfigs: readonly ConfigDefinition[] = [
   }),
   int('remote.log.reader.max.pending.tasks', 100, 'medium', {
     check: atLeast(1),
-    effective: 'Reads from the store that may wait.',
+    effective: 'Maximum number of waiting reads from the bucket.',
   }),
   int('remote.fetch.max.wait.ms', 500, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    effective: 'Time that a fetch without other records waits for the store, at least.',
+    effective:
+      'Minimum time that a fetch waits for the bucket if the fetch has no other records to return.',
   }),
   long('remote.list.offsets.request.timeout.ms', 30_000, 'medium', {
     check: atLeast(1),
     dynamic: 'cluster-wide',
-    effective: 'Timeout for the remote store when an offset is looked up.',
+    effective: 'Timeout for looking up an offset in the bucket.',
   }),
   long('log.local.retention.bytes', -2, 'medium', {
     check: atLeast(-2),

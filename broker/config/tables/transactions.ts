@@ -12,7 +12,7 @@ export const transactionConfigs: readonly ConfigDefinition[] = [
   int('producer.id.expiration.check.interval.ms', 600_000, 'low', {
     check: atLeast(1),
     internal: true,
-    effective: 'Interval between checks for producers to drop.',
+    effective: 'Interval between checks for expired producer ids.',
   }),
   int('transactional.id.expiration.ms', 604_800_000, 'high', {
     check: atLeast(1),
@@ -29,7 +29,8 @@ export const transactionConfigs: readonly ConfigDefinition[] = [
   short('transaction.state.log.replication.factor', 3, 'high', {
     check: atLeast(1),
     effective:
-      'Replicas of __transaction_state; with fewer brokers as many as there are, and more as brokers join.',
+      'Replicas of __transaction_state. With fewer brokers, the topic starts smaller and gains ' +
+      'replicas as brokers join.',
   }),
   int('transaction.state.log.min.isr', 2, 'high', {
     check: atLeast(1),
@@ -49,7 +50,7 @@ export const transactionConfigs: readonly ConfigDefinition[] = [
   }),
   int('transaction.remove.expired.transaction.cleanup.interval.ms', 3_600_000, 'low', {
     check: atLeast(1),
-    effective: 'Interval between checks for transactional ids to drop.',
+    effective: 'Interval between checks for expired transactional ids.',
   }),
   flag('transaction.partition.verification.enable', true, 'low', {
     dynamic: 'cluster-wide',
@@ -61,10 +62,11 @@ export const transactionConfigs: readonly ConfigDefinition[] = [
   int('add.partitions.to.txn.retry.backoff.ms', 20, 'high', {
     check: atLeast(1),
     effective:
-      'Pause before a partition is added to a transaction again that is still being ended.',
+      'Delay before a broker retries adding a partition while the previous transaction is ending.',
   }),
   int('add.partitions.to.txn.retry.backoff.max.ms', 100, 'high', {
     check: atLeast(0),
-    effective: 'How long a broker goes on with that before the client has to.',
+    effective:
+      'How long a broker retries adding a partition to a transaction before the client must retry.',
   }),
 ]

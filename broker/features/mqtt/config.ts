@@ -55,30 +55,35 @@ function keys(internalTopics: InternalTopics): ConfigDefinition[] {
   return [
     list('samsa.mqtt.anonymous.listeners', [], 'medium', {
       check: listOf({ empty: 'allowed' }),
-      effective: 'MQTT listeners that admit clients without a log-in, as User:ANONYMOUS.',
+      effective: 'MQTT listeners that accept clients without authentication, as User:ANONYMOUS.',
     }),
     list('samsa.mqtt.rules', [], 'medium', {
       check: rulesCheck((text) => targetProblem(text, internalTopics)),
       dynamic: 'cluster-wide',
       effective:
-        'Kafka topics of MQTT names, as FILTER=TOPIC[:LEVEL+LEVEL]; only as a dynamic config.',
+        'Rules that store MQTT messages in Kafka topics, as FILTER=TOPIC[:LEVEL+LEVEL]. Works ' +
+        'only as a dynamic config.',
     }),
     list('samsa.mqtt.exchange.rules', [], 'medium', {
       check: rulesCheck((text) => void parseExchangeRules(text)),
       dynamic: 'cluster-wide',
-      effective: 'Exchanges that MQTT names lead to and come from, as FILTER=EXCHANGE[@VHOST].',
+      effective:
+        'Rules that connect MQTT topic filters with exchanges in both directions, as ' +
+        'FILTER=EXCHANGE[@VHOST].',
     }),
     long('samsa.mqtt.session.expiry.ms', -1, 'medium', {
       check: atLeast(-1),
       dynamic: 'cluster-wide',
       effective:
-        'Time offline after which an MQTT session ends that has no expiry of its own; -1: never.',
+        'How long the session of an offline MQTT client is kept if the client set no expiry; -1 ' +
+        'means forever.',
     }),
     long(retainedBytesKey, 134_217_728, 'low', {
       check: atLeast(0),
       dynamic: 'cluster-wide',
       effective:
-        'Memory for retained messages; more are not sent. Unless set, less under a memory limit.',
+        'Memory for retained messages; messages beyond it are not sent. ' +
+        'When unset, less under a small memory limit.',
     }),
   ]
 }

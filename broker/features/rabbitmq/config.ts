@@ -9,7 +9,8 @@ export const rabbitConfig: ConfigSection<{ readonly consumerTimeoutMs: number }>
     int('samsa.consumer.timeout.ms', 1_800_000, 'medium', {
       check: atLeast(0),
       dynamic: 'cluster-wide',
-      effective: 'Time for a consumer of AMQP or STOMP to acknowledge a message; 0: no limit.',
+      effective:
+        'Time within which an AMQP or STOMP consumer must acknowledge a message; 0 means no limit.',
     }),
   ],
   read: (values) => ({ consumerTimeoutMs: values.number('samsa.consumer.timeout.ms') }),
