@@ -107,7 +107,9 @@ export function bundleOf(
       [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, own]) => ({
         name,
         configs: configs?.get(name) ?? null,
-        partitions: own.map(({ topic: _, isInternal: __, ...partition }) => partition),
+        partitions: own.map(({ index, leader, leaderEpoch, replicas, isr, elr, offline }) => {
+          return { index, leader, leaderEpoch, replicas, isr, elr, offline }
+        }),
       })),
     reassignments: take('reassignments', snapshot.reassignments),
     groups:

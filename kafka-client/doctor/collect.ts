@@ -69,10 +69,20 @@ export async function collectSnapshot(
   ])
   return {
     atMs: Date.now(),
-    ...{ isSamsa, state, listsFenced, brokers, quorum, reassignments },
+    isSamsa,
+    state,
+    listsFenced,
+    brokers,
+    quorum,
+    reassignments,
     ...withOffsets(listed, offsets),
     hiddenTopics: whyTopicsMayLack(valueOr(listed, []), collected),
-    ...{ minInsync, backup, groups, transactions, rules, mirrors },
+    minInsync,
+    backup,
+    groups,
+    transactions,
+    rules,
+    mirrors,
   }
 }
 

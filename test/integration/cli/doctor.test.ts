@@ -147,11 +147,11 @@ describe('a single node', () => {
     expect([unobserved.code, unobserved.stderr]).toEqual([1, 'samsa: not checked: groups\n'])
 
     // The group stays behind, but moves: the doctor ends long before its hour is over.
-    let isRunning = true
+    const doctor = { isRunning: true }
     const observing = doctorAt(node.port, '--observe', '1h').finally(() => {
-      isRunning = false
+      doctor.isRunning = false
     })
-    for (let step = 0; isRunning; step++) {
+    for (let step = 0; doctor.isRunning; step++) {
       await stalled.commit([{ topic: 'jobs', partition: 0, offset: 3 + (step % 5) }], 30_000)
     }
     expect(namesIn(await observing, 'group-stalled')).toEqual([])
@@ -224,6 +224,18 @@ it("finds a listener's certificate that expires, until its file is replaced", as
   await issue(90)
   const passed = async () => checksThat(await doctorAt(node.port), 'passed')
   await expect.poll(passed, eventually).toContain('certificates')
+})
+
+it('passes a backup that is up to date, and finds a paused topic', async () => {
+  const { node, samsa } = await ownNode(`samsa.bucket=${mkdtempSync(join(dir, 'bucket-'))}`)
+  await samsa('topic create orders -c remote.storage.enable=true')
+  await samsa('produce orders', 'a\n')
+  await samsa('backup now')
+  const passed = async () => checksThat(await doctorAt(node.port), 'passed')
+  await expect.poll(passed, eventually).toContain('backup')
+  await samsa('topic alter orders -c remote.log.copy.disable=true')
+  const omitted = async () => namesIn(await doctorAt(node.port), 'backup-incomplete')
+  await expect.poll(omitted, eventually).toEqual(['orders'])
 })
 
 it('finds a mirror whose source is gone', async () => {

@@ -24,13 +24,23 @@ const ids = [1, 2, 3]
 const denied = unknown('denied', 'no permission')
 
 const partition = (changes: Partial<PartitionState> = {}): PartitionState => ({
-  ...{ topic: 'orders', index: 0, isInternal: false, leader: 1, leaderEpoch: 0 },
-  ...{ replicas: ids, isr: changes.replicas ?? ids, elr: [], offline: [] },
+  topic: 'orders',
+  index: 0,
+  isInternal: false,
+  leader: 1,
+  leaderEpoch: 0,
+  replicas: ids,
+  isr: changes.replicas ?? ids,
+  elr: [],
+  offline: [],
   ...changes,
 })
 const disks = (usableBytes: number, usedBytes: number, changes = {}) =>
   known({
-    ...{ usedBytes, usableBytes, failedDirs: [], strays: [] },
+    usedBytes,
+    usableBytes,
+    failedDirs: [],
+    strays: [],
     disks: [{ path: '/data', totalBytes: 1000, usableBytes, isFull: false }],
     ...changes,
   })
@@ -44,15 +54,30 @@ const broker = (id: number): BrokerSnapshot => ({
 })
 const quorum = (voters: number[], down: number[] = []) =>
   known({
-    ...{ leaderId: 1, epoch: 1, highWatermark: 1 },
+    leaderId: 1,
+    epoch: 1,
+    highWatermark: 1,
     members: voters.map((id) => ({
-      ...{ id, directoryId: '', isVoter: true, logEndOffset: 1, listeners: [] },
-      ...{ lastFetchMs: down.includes(id) ? atMs - 60_000 : atMs, lastCaughtUpMs: atMs },
+      id,
+      directoryId: '',
+      isVoter: true,
+      logEndOffset: 1,
+      listeners: [],
+      lastFetchMs: down.includes(id) ? atMs - 60_000 : atMs,
+      lastCaughtUpMs: atMs,
     })),
   })
 const bucket: BucketStatus = {
-  ...{ bucket: 'b', lagMs: 1, metadataLagMs: 1, maxLagMs: 10, problems: [], topics: [] },
-  ...{ localTopics: [], deletedTopics: [], restoredFrom: null, restoreReport: [] },
+  bucket: 'b',
+  lagMs: 1,
+  metadataLagMs: 1,
+  maxLagMs: 10,
+  problems: [],
+  topics: [],
+  localTopics: [],
+  deletedTopics: [],
+  restoredFrom: null,
+  restoreReport: [],
   keptClusters: [],
 }
 const state = (changes: (id: number) => object = () => ({})) => ({
@@ -68,12 +93,22 @@ const state = (changes: (id: number) => object = () => ({})) => ({
   features: [{ name: 'share.version', level: 1 }],
 })
 const healthy: Snapshot = {
-  ...{ atMs, isSamsa: true, state: state(), listsFenced: true, brokers: ids.map(broker) },
-  ...{ quorum: quorum(ids), partitions: known([partition()]), hiddenTopics: null },
-  ...{ unprobedCount: known(0), reassignments: known([]), backup: known(bucket) },
+  atMs,
+  isSamsa: true,
+  state: state(),
+  listsFenced: true,
+  brokers: ids.map(broker),
+  quorum: quorum(ids),
+  partitions: known([partition()]),
+  hiddenTopics: null,
+  unprobedCount: known(0),
+  reassignments: known([]),
+  backup: known(bucket),
   minInsync: known(new Map([['orders', 2]])),
   groups: known({ groups: [], observedMs: 10_000, gaps: [] }),
-  ...{ transactions: known({ open: [], gaps: [] }), rules: known([]), mirrors: known([]) },
+  transactions: known({ open: [], gaps: [] }),
+  rules: known([]),
+  mirrors: known([]),
 }
 
 type Changes = Partial<Snapshot>
