@@ -24,6 +24,12 @@ export const cluster: CommandGroup = {
       load: async () => (await import('../../commands/doctor.ts')).doctor,
     },
     {
+      name: 'bench',
+      summary: 'Produce and consume at a fixed rate or flat out, and show rates and latencies.',
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/bench.ts')).bench,
+    },
+    {
       name: 'cluster features',
       summary: 'Show the feature levels; raise them after an upgrade.',
       load: async () => (await import('../../commands/cluster-features.ts')).clusterFeatures,

@@ -143,6 +143,11 @@ const kafkaClient: readonly Layer[] = [
     values: ['kafka-client', 'proto/address.ts'],
     packages: ['node:http', 'node:https'],
   },
+  {
+    path: 'kafka-client/bench',
+    values: ['kafka-client', 'proto'],
+    packages: ['node:crypto', 'node:perf_hooks'],
+  },
   // Pure: plans depend only on their inputs.
   { path: 'kafka-client/plan', values: ['kafka-client/client-error.ts'] },
 ]
