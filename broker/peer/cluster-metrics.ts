@@ -6,7 +6,6 @@ import type { MetadataImage } from '@samsa/controller/image'
 import { Gauge, gaugesIn, type MetricsRegistry } from '../runtime/prometheus.ts'
 
 export interface ClusterMetricsSources {
-  readonly nodeId: number
   readonly client: { image(): MetadataImage }
   /** Null if the node has no controller. */
   readonly controller: ControllerMetricsSource | null
@@ -32,13 +31,20 @@ interface ControllerStats {
 
 export function registerClusterMetrics(
   registry: MetricsRegistry,
-  { nodeId, client, controller }: ClusterMetricsSources,
+  { client, controller }: ClusterMetricsSources,
 ): void {
   const gauge = gaugesIn(registry)
   const brokers = () => [...client.image().brokers.values()]
-  gauge('samsa_active_controller_count', '1 where this node is the active controller.', () =>
-    client.image().controllerId === nodeId ? 1 : 0,
-  )
+  const status = controller === null ? null : sharedStatus(controller)
+  const active: InstanceType<typeof Gauge> = new Gauge({
+    name: 'samsa_active_controller_count',
+    help: '1 where this node is the active controller.',
+    registers: [registry],
+    // Not from the metadata, which still names the last active controller when the quorum is lost.
+    async collect() {
+      active.set((await status?.())?.isActive === true ? 1 : 0)
+    },
+  })
   gauge('samsa_active_broker_count', 'Brokers that are registered and not fenced.', () => {
     return brokers().filter(({ fenced }) => !fenced).length
   })
@@ -63,7 +69,7 @@ export function registerClusterMetrics(
       ({ partitions }) => partitions.filter(({ leader }) => leader < 0).length,
     )
   })
-  if (controller !== null) registerController(registry, controller)
+  if (status !== null) registerController(registry, status)
 }
 
 function sum(
@@ -75,22 +81,27 @@ function sum(
   return total
 }
 
-function registerController(registry: MetricsRegistry, controller: ControllerMetricsSource): void {
-  /** One request to the controller's thread per scrape: all metrics are collected together. */
+type StatusOf = ControllerMetricsSource['status']
+
+/** One request to the controller's thread per scrape: all metrics are collected together. */
+function sharedStatus(controller: ControllerMetricsSource): StatusOf {
   let pending: Promise<ControllerStats | null> | null = null
-  const ask = () => {
+  return () => {
     pending ??= controller.status().finally(() => {
       pending = null
     })
     return pending
   }
+}
+
+function registerController(registry: MetricsRegistry, statusOf: StatusOf): void {
   const gauge = (name: string, help: string, read: (status: ControllerStats) => number) => {
     const metric: InstanceType<typeof Gauge> = new Gauge({
       name,
       help,
       registers: [registry],
       async collect() {
-        const status = await ask()
+        const status = await statusOf()
         if (status !== null) metric.set(read(status))
       },
     })

@@ -17,7 +17,6 @@ import {
   registerShareGroupMetrics,
 } from '../queues/share-partition/metrics.ts'
 import { registerMemoryMetrics } from '../runtime/memory-metrics.ts'
-import { registerProcessMetrics } from '../runtime/process-metrics.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import type { BrokerParts } from './parts.ts'
 
@@ -36,7 +35,6 @@ export function registerBrokerMetrics(
   registerLogMetrics(registry, replicas.logs)
   registerPartitionMetrics(registry, replicas)
   registerReplicaMetrics(registry, replicas)
-  registerProcessMetrics(registry, parts.staticConfig.memory.limitBytes)
   registerMemoryMetrics(registry, {
     ...groups.memory,
     transactional_ids: transactions.memory,

@@ -14,6 +14,7 @@ import { type NodeIdentity, readIdentity } from '../node/identity.ts'
 import { type OpenedKeys, openKeys } from '../node/node-keys.ts'
 import { registerClusterMetrics } from '../peer/cluster-metrics.ts'
 import type { HttpServer } from '../protocols/http/http-server.ts'
+import { registerProcessMetrics } from '../runtime/process-metrics.ts'
 import { Registry } from '../runtime/prometheus.ts'
 import { randomUuid } from '../runtime/uuid.ts'
 import { AuditLog } from './audit-log.ts'
@@ -209,9 +210,9 @@ class Node {
   }
 
   async #openHttp({ client }: ClusterLink): Promise<HttpServer | null> {
-    const { nodeId } = this.#staticConfig
     if (this.#staticConfig.http === null) return null
-    registerClusterMetrics(this.#registry, { nodeId, client, controller: this.#thread })
+    registerClusterMetrics(this.#registry, { client, controller: this.#thread })
+    registerProcessMetrics(this.#registry, this.#staticConfig.memory.limitBytes)
     const http = await openHttp({
       staticConfig: this.#staticConfig,
       http: this.#staticConfig.http,

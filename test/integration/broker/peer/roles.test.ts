@@ -10,7 +10,8 @@ import { freePort } from '../../../support/conformance/ports.ts'
 import { waitFor } from '../../../support/conformance/wait.ts'
 
 const silent = { debug() {}, info() {}, warn() {}, error() {} }
-const timeoutMs = 20_000
+/** The first node loads the broker's modules, which vitest must transform. */
+const timeoutMs = 120_000
 
 let dir = ''
 let controllerPort = 0
@@ -81,7 +82,9 @@ describe('a node', () => {
     expect(controller.ports.size).toBe(0)
     expect(await ready(httpPort)).toBe('ok')
     expect(await ready(controller.httpPort ?? 0)).toBe('ok')
-  }, 60_000)
+    const metrics = await fetch(`http://127.0.0.1:${controller.httpPort}/metrics`)
+    expect(await metrics.text()).toMatch(/^process_resident_memory_bytes \d+/m)
+  })
 
   it('can be aborted while it waits for a controller, and releases its directories', async () => {
     const giveUp = new AbortController()
@@ -92,13 +95,13 @@ describe('a node', () => {
     nodes.push(await startNode({ config: controllerConfig(), logger: silent }))
     nodes.push(await startNode({ config: brokerConfig(), logger: silent }))
     expect(await ready(httpPort)).toBe('ok')
-  }, 60_000)
+  })
 
   it('refuses the log directory of a running controller', async () => {
     nodes.push(await startNode({ config: controllerConfig(), logger: silent }))
     const second = startNode({ config: controllerConfig(), logger: silent })
     await expect(second).rejects.toThrow('in use by another process')
-  }, 60_000)
+  })
 
   it('reports which address is already in use', async () => {
     nodes.push(await startNode({ config: controllerConfig(), logger: silent }))
@@ -115,5 +118,5 @@ describe('a node', () => {
       address: '127.0.0.1',
       port: controllerPort,
     })
-  }, 60_000)
+  })
 })
