@@ -169,7 +169,8 @@ conformanceSuite('our share consumer', [], () => {
     const second = open(groupId, topic)
     const got: SharedRecord[] = []
     const endMs = performance.now() + 2 * lockMs
-    while (performance.now() < endMs) {
+    // The second consumer may need longer than that to join.
+    while (performance.now() < endMs || got.length === 0) {
       await first.renew([kept])
       const records = await second.poll(lockMs / 4)
       for (const record of records) second.acknowledge(record)

@@ -38,9 +38,9 @@ public final class TimedOut {
     private static void overstay(KafkaProducer<String, String> producer, String way)
             throws Exception {
         producer.beginTransaction();
-        producer.send(record(way + "-lost")).get();
+        long offset = producer.send(record(way + "-lost")).get().offset();
         // Waits for the abort marker, which follows the record.
-        for (long before = end(); end() == before; ) Thread.sleep(50);
+        while (end() < offset + 2) Thread.sleep(50);
         try {
             switch (way) {
                 case "commit" -> producer.commitTransaction();
