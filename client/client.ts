@@ -13,6 +13,13 @@ import {
   Storage,
   type Topic,
 } from '@samsa/proto/grpc/gen/storage'
+import {
+  type AdminContext,
+  type Configs,
+  configureGroup,
+  createTopic,
+  type TopicOptions,
+} from './admin.ts'
 import { Connections, parseBootstrap } from './connections.ts'
 import { errorOfCall, errorOfFailure } from './errors.ts'
 import { requestTimeoutMsDefault } from './limits.ts'
@@ -20,6 +27,7 @@ import { Producer, type ProducerOptions } from './producer.ts'
 import { Reader, type ReaderOptions } from './reader.ts'
 import { withRetries } from './retry.ts'
 import { Topics } from './topics.ts'
+import { emitWarning, type SamsaWarning, skippedRecords, type Warn } from './warnings.ts'
 import { Worker, type WorkerOptions } from './worker.ts'
 
 export interface ClientOptions {
@@ -33,6 +41,8 @@ export interface ClientOptions {
    * omitted.
    */
   readonly credentials?: ChannelCredentials
+  /** Receives warnings about likely mistakes. Default: `process.emitWarning`. */
+  readonly onWarning?: (warning: SamsaWarning) => void
 }
 
 export type Place = 'earliest' | 'latest' | 'maxTimestamp' | { readonly timestampMs: number }
@@ -61,6 +71,7 @@ export class SamsaClient {
   readonly #connections: Connections
   readonly #topics: Topics
   readonly #requestTimeoutMs: number
+  readonly #warn: Warn
   readonly #closing = new AbortController()
   readonly #producers: Producer[] = []
   readonly #readers: Reader[] = []
@@ -71,6 +82,9 @@ export class SamsaClient {
     const { bootstrap, requestTimeoutMs = requestTimeoutMsDefault } = options
     this.#connections = new Connections(options.credentials)
     this.#requestTimeoutMs = requestTimeoutMs
+    const { onWarning = emitWarning } = options
+    // Outside the client's own work, which the application's callback must not be able to break.
+    this.#warn = (warning) => queueMicrotask(() => onWarning(warning))
     this.#topics = new Topics({
       connections: this.#connections,
       bootstrap: parseBootstrap(bootstrap),
@@ -81,12 +95,7 @@ export class SamsaClient {
 
   /** Creates an idempotent producer. */
   producer(options: ProducerOptions = {}): Producer {
-    const context = {
-      connections: this.#connections,
-      topics: this.#topics,
-      requestTimeoutMs: this.#requestTimeoutMs,
-    }
-    const producer = new Producer(context, options)
+    const producer = new Producer({ ...this.#context(), warn: this.#warn }, options)
     this.#producers.push(producer)
     return producer
   }
@@ -99,9 +108,23 @@ export class SamsaClient {
 
   /** Shares the records of topics with the other workers of a group. */
   worker(options: WorkerOptions): Worker {
-    const worker = new Worker({ connections: this.#connections, topics: this.#topics }, options)
+    // The warning never rejects, and the worker does not wait for it.
+    const onStartAtEnd = (topic: string) => void this.#warnOfSkipped(options.group, topic)
+    const worker = new Worker({ ...this.#context(), onStartAtEnd }, options)
     this.#workers.push(worker)
     return worker
+  }
+
+  /** Resolves with false if the topic existed already; that topic is not changed. */
+  async createTopic(topic: string, options: TopicOptions = {}): Promise<boolean> {
+    const created = await createTopic(this.#context(), topic, options)
+    this.#topics.forget(topic)
+    return created
+  }
+
+  /** Sets configs of a group, which need not exist yet. Null restores a config's default. */
+  configureGroup(group: string, configs: Configs): Promise<void> {
+    return configureGroup(this.#context(), group, configs)
   }
 
   async clusterId(): Promise<string> {
@@ -166,6 +189,27 @@ export class SamsaClient {
     await Promise.all(this.#producers.splice(0).map((producer) => producer.close()))
     this.#closing.abort()
     this.#connections.close()
+  }
+
+  #context(): AdminContext {
+    return {
+      connections: this.#connections,
+      topics: this.#topics,
+      requestTimeoutMs: this.#requestTimeoutMs,
+      signal: this.#closing.signal,
+    }
+  }
+
+  async #warnOfSkipped(group: string, topic: string): Promise<void> {
+    try {
+      const starts = await this.listOffsets(topic, 'earliest')
+      const ends = await this.listOffsets(topic, 'latest')
+      if (starts.every(({ offset }, index) => offset === ends[index]?.offset)) return
+    } catch {
+      // The topic may have records, unless the request has failed because the client is closed.
+      if (this.#closing.signal.aborted) return
+    }
+    this.#warn(skippedRecords(group, topic))
   }
 
   async #listOffset(

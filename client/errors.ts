@@ -66,9 +66,19 @@ export function errorOfCall(error: unknown): SamsaError {
   const failure = metadata instanceof Metadata ? failureIn(metadata) : null
   if (failure !== null) return errorOfFailure(failure, error)
   const text = details ?? (error instanceof Error ? error.message : String(error))
+  if (code === status.UNIMPLEMENTED) {
+    return new SamsaError('UNSUPPORTED_VERSION', `the broker is too old: ${text}`, { cause: error })
+  }
   const name = code === status.DEADLINE_EXCEEDED ? 'REQUEST_TIMED_OUT' : 'NETWORK_EXCEPTION'
   const retriable = code === undefined || passingStatuses.has(code)
   return new SamsaError(name, text, { retriable, isAmbiguous: true, cause: error })
+}
+
+/** The same error, with advice after its message. */
+export function withAdvice(error: SamsaError, advice: string): SamsaError {
+  const { code, message, retriable, leader, isAmbiguous, cause } = error
+  const text = `${message.slice(`${code}: `.length).replace(/[.\s]+$/, '')}. ${advice}`
+  return new SamsaError(code, text, { retriable, leader, isAmbiguous, cause })
 }
 
 /** The same error, for a request that may have taken effect. */

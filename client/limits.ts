@@ -43,6 +43,9 @@ export const responseBytesDefault = mebibyte
  */
 export const topicsAgeMaxMs = 60_000
 
+/** How long to wait for an address to answer a request of the Kafka protocol. */
+export const kafkaProbeTimeoutMs = 1_000
+
 /** Records that each broker may send ahead of a worker. */
 export const prefetchDefault = 100
 

@@ -5,9 +5,10 @@ import { callUnary } from '@samsa/proto/grpc/calls'
 import { Storage } from '@samsa/proto/grpc/gen/storage'
 import type { CompressionType } from '@samsa/proto/record/compression/codecs'
 import { delayHeaders } from '@samsa/proto/record/delay'
+import { createTopic } from './admin.ts'
 import { AppendLink } from './append-link.ts'
 import type { Connections } from './connections.ts'
-import { errorOfCall, SamsaError } from './errors.ts'
+import { errorOfCall, SamsaError, withAdvice } from './errors.ts'
 import { FlushBarrier } from './flush-barrier.ts'
 import {
   batchBytesDefault,
@@ -18,8 +19,10 @@ import {
 } from './limits.ts'
 import { acksOf, type Identity, type OutgoingRecord, PartitionQueue } from './partition-queue.ts'
 import { Partitioner } from './partitioner.ts'
+import { type Bytes, outgoing, type RecordToSend } from './record-to-send.ts'
 import { withRetries } from './retry.ts'
 import type { Topics } from './topics.ts'
+import { delayHeaderOf, ignoredDelay, type Warn } from './warnings.ts'
 
 export interface ProducerOptions {
   /** When a record counts as appended: on all in-sync replicas (default), or on the leader. */
@@ -35,20 +38,14 @@ export interface ProducerOptions {
   readonly bufferBytes?: number
   /** How long to retry delivering a record. Default: two minutes. */
   readonly deliveryTimeoutMs?: number
+  /**
+   * Creates a missing topic with the default configs, if the broker has auto.create.topics.enable.
+   * Default: true, as in Kafka's producers.
+   */
+  readonly autoCreateTopics?: boolean
 }
 
-export type Bytes = Buffer | string
-
-export interface RecordToSend {
-  readonly topic: string
-  /** Chosen by the key if omitted, as in Kafka's clients. */
-  readonly partition?: number
-  readonly key?: Bytes | null
-  readonly value: Bytes | null
-  readonly headers?: Readonly<Record<string, Bytes | null>>
-  /** The current time if omitted. */
-  readonly timestampMs?: number
-}
+export type { Bytes, RecordToSend }
 
 /** A delayed record, by its `x-delay-id` and the key or partition that it was sent with. */
 export type RecordToCancel = { readonly topic: string; readonly delayId: Bytes } & (
@@ -66,6 +63,7 @@ export interface ProducerContext {
   readonly connections: Connections
   readonly topics: Topics
   readonly requestTimeoutMs: number
+  readonly warn: Warn
 }
 
 interface Pending {
@@ -85,6 +83,8 @@ interface TopicState {
   /** Null until the first answer. */
   partitionCount: number | null
   askedMs: number
+  /** Whether a delay that the topic ignores has been reported. */
+  hasWarned: boolean
 }
 
 export class Producer {
@@ -110,6 +110,7 @@ export class Producer {
       batchBytes: Math.min(options.batchBytes ?? batchBytesDefault, batchBytesMax),
       bufferBytes: options.bufferBytes ?? bufferBytesDefault,
       deliveryTimeoutMs: options.deliveryTimeoutMs ?? deliveryTimeoutMsDefault,
+      autoCreateTopics: options.autoCreateTopics ?? true,
     }
   }
 
@@ -117,9 +118,15 @@ export class Producer {
    * Resolves once the record is acknowledged. Records of one partition keep the order of the calls,
    * even if the caller does not await them.
    */
-  send({ topic, partition, ...content }: RecordToSend): Promise<Appended> {
+  send(input: RecordToSend): Promise<Appended> {
     if (this.#closed !== null) return Promise.reject(closedError())
-    const record = outgoing(content)
+    let record: OutgoingRecord
+    try {
+      record = outgoing(input)
+    } catch (error) {
+      return Promise.reject(error)
+    }
+    const { topic, partition } = input
     const barrier = this.#barrier
     barrier.add()
     return new Promise<Appended>((resolve, reject) => {
@@ -184,6 +191,7 @@ export class Producer {
       partitioner,
       partitionCount: null,
       askedMs: 0,
+      hasWarned: false,
     }
     this.#states.set(topic, created)
     void this.#requestPartitionCount(topic, created)
@@ -192,18 +200,56 @@ export class Producer {
 
   /** Requests the topic's number of partitions; rejects the waiting records if that fails. */
   async #requestPartitionCount(topic: string, state: TopicState): Promise<void> {
-    const { topics, requestTimeoutMs } = this.#context
-    const timeoutMs = Math.min(requestTimeoutMs, newTopicTimeoutMs)
     state.askedMs = performance.now()
     try {
-      const options = { timeoutMs, signal: this.#closing.signal }
-      state.partitionCount = await withRetries(options, () => topics.partitionCount(topic))
+      // A topic that is deleted while the producer uses it is not created again.
+      const mayCreate = this.#options.autoCreateTopics && state.partitionCount === null
+      state.partitionCount = await this.#partitionCount(topic, mayCreate)
       this.#enqueuePending(state)
     } catch (error) {
       if (state.partitionCount !== null) return
       this.#states.delete(topic)
       for (const { reject } of state.pending.splice(0)) reject(errorOfCall(error))
     }
+  }
+
+  async #partitionCount(topic: string, mayCreate: boolean): Promise<number> {
+    const { topics, requestTimeoutMs } = this.#context
+    const { signal } = this.#closing
+    const timeoutMs = Math.min(requestTimeoutMs, newTopicTimeoutMs)
+    const count = () => withRetries({ timeoutMs, signal }, () => topics.partitionCount(topic))
+    try {
+      if (!mayCreate) return await count()
+      try {
+        return await topics.partitionCount(topic)
+      } catch (error) {
+        if (!isMissingTopic(error)) throw error
+      }
+      await this.#createIfAllowed(topic)
+      return await count()
+    } catch (error) {
+      if (!isMissingTopic(error)) throw error
+      throw withAdvice(error, `Create it with client.createTopic or 'samsa topic create ${topic}'`)
+    }
+  }
+
+  async #createIfAllowed(topic: string): Promise<void> {
+    try {
+      const context = { ...this.#context, signal: this.#closing.signal }
+      await createTopic(context, topic, { isAutomatic: true })
+    } catch (error) {
+      // Another client may have just created the topic, so the caller still waits for it.
+      const { code } = errorOfCall(error)
+      if (code !== 'POLICY_VIOLATION' && code !== 'UNSUPPORTED_VERSION') throw error
+    }
+  }
+
+  #warnOfIgnoredDelay(state: TopicState, record: OutgoingRecord): void {
+    const header = delayHeaderOf(record)
+    const { topics, warn } = this.#context
+    if (header === undefined || !topics.ignoresDelays(state.topic)) return
+    state.hasWarned = true
+    warn(ignoredDelay(state.topic, header))
   }
 
   /**
@@ -217,6 +263,7 @@ export class Producer {
     for (const { topic, partition: requested, record, bytes, resolve, reject } of pending) {
       if (!this.#hasRoom(bytes)) break
       placed++
+      if (!state.hasWarned) this.#warnOfIgnoredDelay(state, record)
       const max = this.#options.batchBytes
       const partition = requested ?? partitioner.choose(record.key, partitionCount, { bytes, max })
       this.#bufferedBytes += bytes
@@ -308,22 +355,12 @@ const initTimeoutMs = 5_000
 /** Estimated memory of a record besides its key, value and headers. */
 const recordOverheadBytes = 32
 
+function isMissingTopic(error: unknown): error is SamsaError {
+  return error instanceof SamsaError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'
+}
+
 function closedError(): SamsaError {
   return new SamsaError('INVALID_REQUEST', 'the producer is closed')
-}
-
-function outgoing(content: Omit<RecordToSend, 'topic' | 'partition'>): OutgoingRecord {
-  const { key = null, value, headers = {}, timestampMs = Date.now() } = content
-  return {
-    key: bufferOf(key),
-    value: bufferOf(value),
-    headers: Object.entries(headers).map(([name, part]) => ({ key: name, value: bufferOf(part) })),
-    timestampMs,
-  }
-}
-
-function bufferOf(bytes: Bytes | null): Buffer | null {
-  return typeof bytes === 'string' ? Buffer.from(bytes) : bytes
 }
 
 function sizeOf({ key, value, headers }: OutgoingRecord): number {

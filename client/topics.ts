@@ -11,6 +11,7 @@ import {
   type Topic,
 } from '@samsa/proto/grpc/gen/storage'
 import { setInterval } from '@samsa/proto/timers'
+import { BootstrapCheck } from './bootstrap-check.ts'
 import type { Connections } from './connections.ts'
 import { errorOfCall, errorOfFailure, SamsaError } from './errors.ts'
 import { topicsAgeMaxMs } from './limits.ts'
@@ -32,6 +33,7 @@ interface PartitionLeader {
 
 interface KnownTopic {
   readonly topicId: string
+  readonly ignoresDelays: boolean
   /** Node id and epoch of each partition's leader. */
   readonly leaders: { nodeId: number; leaderEpoch: number }[]
   askedMs: number
@@ -44,13 +46,21 @@ export class Topics {
   readonly #asking = new Map<string, Promise<void>>()
   /** Index of the broker to ask first: the last one that answered. */
   #next = 0
+  /** Null once a broker has answered. */
+  #check: BootstrapCheck | null
 
   constructor(options: TopicsOptions) {
     this.#options = options
+    this.#check = new BootstrapCheck(options.bootstrap)
   }
 
   async partitionCount(topic: string): Promise<number> {
     return (await this.#known(topic)).leaders.length
+  }
+
+  /** Whether the topic, as last described, delivers delayed records at once. */
+  ignoresDelays(topic: string): boolean {
+    return this.#topics.get(topic)?.ignoresDelays === true
   }
 
   async topicId(topic: string): Promise<string> {
@@ -165,14 +175,14 @@ export class Topics {
     }
   }
 
-  #store({ name, topicId, partitions }: Topic): void {
+  #store({ name, topicId, partitions, ignoresDelays }: Topic): void {
     const before = this.#topics.get(name)
     const leaders = partitions.map(({ partition, leader: nodeId, leaderEpoch }) => {
       const old = before?.topicId === topicId ? before.leaders[partition] : undefined
       // Keep the known leader if this broker's answer is older.
       return old !== undefined && old.leaderEpoch > leaderEpoch ? old : { nodeId, leaderEpoch }
     })
-    this.#topics.set(name, { topicId, leaders, askedMs: performance.now() })
+    this.#topics.set(name, { topicId, ignoresDelays, leaders, askedMs: performance.now() })
   }
 
   /** Asks the brokers one after another. */
@@ -189,12 +199,14 @@ export class Topics {
           { timeoutMs, signal },
         )
         this.#next--
+        this.#check = null
         for (const broker of answer.brokers) {
           if (broker.port > 0) this.#addresses.set(broker.nodeId, addressText(broker))
         }
         return answer
-      } catch (error) {
-        throw errorOfCall(error)
+      } catch (cause) {
+        const error = errorOfCall(cause)
+        throw (await this.#check?.explain(address, error)) ?? error
       }
     })
   }

@@ -45,6 +45,8 @@ export interface WorkerOptions {
 export interface WorkerContext {
   readonly connections: Connections
   readonly topics: Topics
+  /** Called for a topic that is new to the group, which starts at its end. */
+  readonly onStartAtEnd: (topic: string) => void
 }
 
 interface Received extends Arrived {
@@ -80,6 +82,10 @@ export class Worker implements AsyncIterable<WorkRecord> {
   #closed: Promise<void> | null = null
 
   constructor(context: WorkerContext, options: WorkerOptions) {
+    if (typeof options.group !== 'string' || !Array.isArray(options.topics)) {
+      const text = "a worker needs a group and a list of topics: { group: 'g', topics: ['t'] }"
+      throw new SamsaError('INVALID_REQUEST', text)
+    }
     this.#context = context
     this.#options = options
     this.#prefetch = options.prefetch ?? prefetchDefault
@@ -190,7 +196,9 @@ export class Worker implements AsyncIterable<WorkRecord> {
     try {
       for await (const answer of stream) {
         onAnswer()
-        this.#assigned = (answer as ShareAssignment).partitions
+        const { partitions, topicsFromEnd } = answer as ShareAssignment
+        for (const topic of topicsFromEnd) this.#context.onStartAtEnd(topic)
+        this.#assigned = partitions
         for (const { topic, topicId } of this.#assigned) this.#names.set(topicId, topic)
         void this.#spread()
       }

@@ -8,16 +8,18 @@ import type {
   DescribeTopicsResponseInit,
   TopicInit,
 } from '@samsa/proto/grpc/gen/storage'
-import type { InternalTopics } from '../../config/internal-topics.ts'
 import { failureOf, StorageError } from './failure.ts'
 import { itemsMax, pageSizeDefault } from './limits.ts'
 import { grpcAddress, topicNamed } from './partitions.ts'
+import type { Services } from './services.ts'
+
+type TopicServices = Pick<Services, 'metadata' | 'config' | 'topicConfig'>
 
 export function describeTopics(
-  image: MetadataImage,
+  services: TopicServices,
   request: DescribeTopicsRequest,
-  internalTopics: InternalTopics,
 ): DescribeTopicsResponseInit {
+  const image = services.metadata()
   const { topics, pageSize, pageToken } = request
   if (topics.length > itemsMax) {
     throw new StorageError('INVALID_REQUEST', `more than ${itemsMax} topics in a request`)
@@ -27,7 +29,7 @@ export function describeTopics(
   if (topics.length > 0) {
     return {
       ...common,
-      topics: topics.map((name) => named(image, name, internalTopics)),
+      topics: topics.map((name) => named(services, name)),
       nextPageToken: '',
     }
   }
@@ -36,7 +38,7 @@ export function describeTopics(
   const page = names.slice(0, size)
   return {
     ...common,
-    topics: page.map((name) => named(image, name, internalTopics)),
+    topics: page.map((name) => named(services, name)),
     nextPageToken: names.length > size ? (page.at(-1) ?? '') : '',
   }
 }
@@ -46,10 +48,15 @@ function brokersOf(image: MetadataImage): BrokerInit[] {
   return alive.map(({ id, rack }) => ({ nodeId: id, rack, ...grpcAddress(image, id) }))
 }
 
-function named(image: MetadataImage, name: string, internalTopics: InternalTopics): TopicInit {
+function named(services: TopicServices, name: string): TopicInit {
+  const image = services.metadata()
   try {
     const topic = topicNamed(image, { topic: name, topicId: '' })
-    return { ...topicOf(image, topic), internal: internalTopics.has(topic.name) }
+    return {
+      ...topicOf(image, topic),
+      internal: services.config().internalTopics.has(name),
+      ignoresDelays: !services.topicConfig(name).holdsRecords,
+    }
   } catch (error) {
     return { name, error: failureOf(error) }
   }

@@ -15,6 +15,7 @@ export type Services = Pick<
   | 'groups'
   | 'producerIds'
   | 'authorizer'
+  | 'audit'
   | 'sharePartitions'
   | 'clock'
   | 'timers'

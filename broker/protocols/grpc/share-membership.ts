@@ -1,6 +1,7 @@
 // A JoinShareGroup call: keeps the caller in a share group while the call is open. Sends heartbeats
 // for it, streams its assignments, and leaves the group when the caller disconnects.
 
+import { configOverrides } from '@samsa/controller/image'
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { JoinShareGroupRequest, ShareAssignmentInit } from '@samsa/proto/grpc/gen/storage'
 import { errorByCode, errorCodes } from '@samsa/proto/kafka/errors'
@@ -34,6 +35,8 @@ const rejoinAfterMs = 500
 export class ShareMembership {
   readonly #options: ShareMembershipOptions
   #epoch = joinEpoch
+  /** Sent with the first assignment. */
+  #topicsFromEnd: string[] = []
 
   constructor(options: ShareMembershipOptions) {
     this.#options = options
@@ -53,11 +56,28 @@ export class ShareMembership {
     if (!services.metadata().topicsByName.has(offsetsTopic)) {
       await autoCreateTopics(services, [offsetsTopic])
     }
+    this.#topicsFromEnd = await this.#findTopicsFromEnd()
     try {
       while (!signal.aborted) await this.#pause(await this.#heartbeat())
     } finally {
       if (this.#epoch !== joinEpoch) await this.#ask(leaveEpoch)
     }
+  }
+
+  /** Must run before the member joins, which gives the group a state for each of its topics. */
+  async #findTopicsFromEnd(): Promise<string[]> {
+    const { services, request } = this.#options
+    const { groupId, topics } = request
+    const overrides = configOverrides(services.metadata(), 'group', groupId)
+    if (overrides.has('share.auto.offset.reset')) return []
+    const state = await services.groups.shareState(groupId, this.#caller())
+    // The heartbeat reports any other error.
+    if (typeof state === 'string' && state !== 'GROUP_ID_NOT_FOUND') return []
+    return topics.filter((name) => {
+      const topic = services.metadata().topicsByName.get(name)
+      if (topic === undefined || (typeof state !== 'string' && state.has(topic.id))) return false
+      return services.topicConfig(name).backlog?.groups.includes(groupId) !== true
+    })
   }
 
   /** Returns the delay until the next heartbeat, in milliseconds. */
@@ -75,14 +95,19 @@ export class ShareMembership {
   }
 
   #ask(memberEpoch: number): Promise<ShareHeartbeatResponse> {
-    const { services, request, clientHost } = this.#options
+    const { services, request } = this.#options
     const { groupId, memberId, topics } = request
     const subscribedTopicNames = memberEpoch === joinEpoch ? topics : null
     return services.groups.shareHeartbeat(
       { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames },
-      // Never aborted: the leave request is sent after the caller has disconnected.
-      { apiVersion, clientId: null, clientHost, principal: 'User:ANONYMOUS', signal: forGood },
+      this.#caller(),
     )
+  }
+
+  #caller() {
+    const { clientHost } = this.#options
+    // Never aborted: the leave request is sent after the caller has disconnected.
+    return { apiVersion, clientId: null, clientHost, principal: 'User:ANONYMOUS', signal: forGood }
   }
 
   #refused(errorCode: number, message: string | null): StorageError {
@@ -101,7 +126,7 @@ export class ShareMembership {
       const topic = topicsById.get(topicId)?.name ?? ''
       return indexes.map((partition) => ({ topic, topicId, partition }))
     })
-    return this.#options.send({ partitions })
+    return this.#options.send({ partitions, topicsFromEnd: this.#topicsFromEnd.splice(0) })
   }
 
   #pause(durationMs: number): Promise<void> {

@@ -13,7 +13,13 @@ import {
   type AppendResponseInit,
   type CancelRequest,
   type CancelResponseInit,
+  type ConfigureGroupRequest,
+  type ConfigureGroupResponseInit,
+  type CreateTopicRequest,
+  type CreateTopicResponseInit,
   CancelRequest as cancelCodec,
+  ConfigureGroupRequest as configureGroupCodec,
+  CreateTopicRequest as createTopicCodec,
   type DescribeTopicsRequest,
   type DescribeTopicsResponseInit,
   DescribeTopicsRequest as describeTopicsCodec,
@@ -35,6 +41,7 @@ import {
 import { callerHost } from '../../runtime/address.ts'
 import { ByteBudget } from '../../runtime/byte-budget.ts'
 import { YoungMemory } from '../../runtime/young-memory.ts'
+import { configureGroup, createTopic } from './admin.ts'
 import { type AppendMessage, decodeAppend, decodeStreamAppends } from './append-decoding.ts'
 import { type AppendCall, AppendStream } from './append-stream.ts'
 import { Appender } from './appender.ts'
@@ -72,6 +79,11 @@ export const storageDefinition = {
   describeTopics: {
     ...Storage.describeTopics,
     requestDeserialize: plainDecoder(describeTopicsCodec),
+  },
+  createTopic: { ...Storage.createTopic, requestDeserialize: plainDecoder(createTopicCodec) },
+  configureGroup: {
+    ...Storage.configureGroup,
+    requestDeserialize: plainDecoder(configureGroupCodec),
   },
   fetchCommittedOffsets: {
     ...Storage.fetchCommittedOffsets,
@@ -137,10 +149,15 @@ export class StorageService {
     const list: Unary<ListOffsetsRequest, ListOffsetsResponseInit> = (call, callback) =>
       this.#answer(callback, () => listOffsets(this.#services, wellFormed(call.request)))
     const describe: Unary<DescribeTopicsRequest, DescribeTopicsResponseInit> = (call, callback) =>
-      this.#answer(callback, async () => {
-        const { internalTopics } = this.#services.config()
-        return describeTopics(this.#services.metadata(), wellFormed(call.request), internalTopics)
-      })
+      this.#answer(callback, async () => describeTopics(this.#services, wellFormed(call.request)))
+    const create: Unary<CreateTopicRequest, CreateTopicResponseInit> = (call, callback) =>
+      this.#answer(callback, () =>
+        createTopic(this.#services, wellFormed(call.request), callerOf(call).clientHost),
+      )
+    const configure: Unary<ConfigureGroupRequest, ConfigureGroupResponseInit> = (call, callback) =>
+      this.#answer(callback, () =>
+        configureGroup(this.#services, wellFormed(call.request), callerOf(call).clientHost),
+      )
     const committed: Unary<FetchCommittedOffsetsRequest, FetchCommittedOffsetsResponseInit> = (
       call,
       callback,
@@ -151,6 +168,8 @@ export class StorageService {
       initProducer,
       listOffsets: list,
       describeTopics: describe,
+      createTopic: create,
+      configureGroup: configure,
       fetchCommittedOffsets: committed,
       appendStream: (call: AppendCall) => this.#appendStream(call),
       read: (call: ReadCall) => void this.#read(call),

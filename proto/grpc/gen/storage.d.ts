@@ -408,6 +408,7 @@ export type Topic = {
   internal: boolean
   partitions: Partition[]
   error: Failure | null
+  ignoresDelays: boolean
 }
 export interface TopicInit {
   readonly name?: string | null
@@ -415,6 +416,7 @@ export interface TopicInit {
   readonly internal?: boolean | null
   readonly partitions?: readonly PartitionInit[] | null
   readonly error?: FailureInit | null
+  readonly ignoresDelays?: boolean | null
 }
 export const Topic: Codec<TopicInit, Topic>
 
@@ -433,6 +435,56 @@ export interface PartitionInit {
   readonly inSyncReplicas?: readonly number[] | null
 }
 export const Partition: Codec<PartitionInit, Partition>
+
+export type CreateTopicRequest = {
+  topic: string
+  partitions: number
+  replicationFactor: number
+  configs: Config[]
+  isAutomatic: boolean
+}
+export interface CreateTopicRequestInit {
+  readonly topic?: string | null
+  readonly partitions?: number | null
+  readonly replicationFactor?: number | null
+  readonly configs?: readonly ConfigInit[] | null
+  readonly isAutomatic?: boolean | null
+}
+export const CreateTopicRequest: Codec<CreateTopicRequestInit, CreateTopicRequest>
+
+export type Config = {
+  name: string
+  value: string | null
+}
+export interface ConfigInit {
+  readonly name?: string | null
+  readonly value?: string | null
+}
+export const Config: Codec<ConfigInit, Config>
+
+export type CreateTopicResponse = {
+  created: boolean
+}
+export interface CreateTopicResponseInit {
+  readonly created?: boolean | null
+}
+export const CreateTopicResponse: Codec<CreateTopicResponseInit, CreateTopicResponse>
+
+export type ConfigureGroupRequest = {
+  groupId: string
+  configs: Config[]
+}
+export interface ConfigureGroupRequestInit {
+  readonly groupId?: string | null
+  readonly configs?: readonly ConfigInit[] | null
+}
+export const ConfigureGroupRequest: Codec<ConfigureGroupRequestInit, ConfigureGroupRequest>
+
+export type ConfigureGroupResponse = {
+}
+export interface ConfigureGroupResponseInit {
+}
+export const ConfigureGroupResponse: Codec<ConfigureGroupResponseInit, ConfigureGroupResponse>
 
 export type FetchCommittedOffsetsRequest = {
   groupId: string
@@ -492,9 +544,11 @@ export const JoinShareGroupRequest: Codec<JoinShareGroupRequestInit, JoinShareGr
 
 export type ShareAssignment = {
   partitions: SharedPartition[]
+  topicsFromEnd: string[]
 }
 export interface ShareAssignmentInit {
   readonly partitions?: readonly SharedPartitionInit[] | null
+  readonly topicsFromEnd?: readonly string[] | null
 }
 export const ShareAssignment: Codec<ShareAssignmentInit, ShareAssignment>
 
@@ -620,6 +674,8 @@ export const Storage: {
   readonly read: Method<ReadRequestInit, ReadRequest, ReadResponseInit, ReadResponse>
   readonly listOffsets: Method<ListOffsetsRequestInit, ListOffsetsRequest, ListOffsetsResponseInit, ListOffsetsResponse>
   readonly describeTopics: Method<DescribeTopicsRequestInit, DescribeTopicsRequest, DescribeTopicsResponseInit, DescribeTopicsResponse>
+  readonly createTopic: Method<CreateTopicRequestInit, CreateTopicRequest, CreateTopicResponseInit, CreateTopicResponse>
+  readonly configureGroup: Method<ConfigureGroupRequestInit, ConfigureGroupRequest, ConfigureGroupResponseInit, ConfigureGroupResponse>
   readonly fetchCommittedOffsets: Method<FetchCommittedOffsetsRequestInit, FetchCommittedOffsetsRequest, FetchCommittedOffsetsResponseInit, FetchCommittedOffsetsResponse>
   readonly joinShareGroup: Method<JoinShareGroupRequestInit, JoinShareGroupRequest, ShareAssignmentInit, ShareAssignment>
   readonly work: Method<WorkRequestInit, WorkRequest, WorkResponseInit, WorkResponse>
@@ -632,6 +688,8 @@ export type StorageHandlers = {
   read: grpc.handleServerStreamingCall<ReadRequest, ReadResponseInit>
   listOffsets: grpc.handleUnaryCall<ListOffsetsRequest, ListOffsetsResponseInit>
   describeTopics: grpc.handleUnaryCall<DescribeTopicsRequest, DescribeTopicsResponseInit>
+  createTopic: grpc.handleUnaryCall<CreateTopicRequest, CreateTopicResponseInit>
+  configureGroup: grpc.handleUnaryCall<ConfigureGroupRequest, ConfigureGroupResponseInit>
   fetchCommittedOffsets: grpc.handleUnaryCall<FetchCommittedOffsetsRequest, FetchCommittedOffsetsResponseInit>
   joinShareGroup: grpc.handleServerStreamingCall<JoinShareGroupRequest, ShareAssignmentInit>
   work: grpc.handleBidiStreamingCall<WorkRequest, WorkResponseInit>

@@ -3200,6 +3200,7 @@ const samsa = $root.samsa = (() => {
                 Topic.prototype.internal = false;
                 Topic.prototype.partitions = $util.emptyArray;
                 Topic.prototype.error = null;
+                Topic.prototype.ignoresDelays = false;
 
                 Topic.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -3219,6 +3220,8 @@ const samsa = $root.samsa = (() => {
                             $root.samsa.storage.v1.Partition.encode(message.partitions[i], writer.uint32(34).fork(), _depth + 1).ldelim();
                     if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
                         $root.samsa.storage.v1.Failure.encode(message.error, writer.uint32(42).fork(), _depth + 1).ldelim();
+                    if (message.ignoresDelays != null && $Object.hasOwnProperty.call(message, "ignoresDelays") && message.ignoresDelays !== false)
+                        writer.uint32(48).bool(message.ignoresDelays);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -3291,6 +3294,15 @@ const samsa = $root.samsa = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.error = $root.samsa.storage.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.error);
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.ignoresDelays = value;
+                                else
+                                    delete message.ignoresDelays;
                                 continue;
                             }
                         }
@@ -3453,6 +3465,480 @@ const samsa = $root.samsa = (() => {
                 };
 
                 return Partition;
+            })();
+
+            v1.CreateTopicRequest = (function() {
+
+                const CreateTopicRequest = function (properties) {
+                    this.configs = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                CreateTopicRequest.prototype.topic = "";
+                CreateTopicRequest.prototype.partitions = 0;
+                CreateTopicRequest.prototype.replicationFactor = 0;
+                CreateTopicRequest.prototype.configs = $util.emptyArray;
+                CreateTopicRequest.prototype.isAutomatic = false;
+
+                CreateTopicRequest.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.topic != null && $Object.hasOwnProperty.call(message, "topic") && message.topic !== "")
+                        writer.uint32(10).string(message.topic);
+                    if (message.partitions != null && $Object.hasOwnProperty.call(message, "partitions") && message.partitions !== 0)
+                        writer.uint32(16).int32(message.partitions);
+                    if (message.replicationFactor != null && $Object.hasOwnProperty.call(message, "replicationFactor") && message.replicationFactor !== 0)
+                        writer.uint32(24).int32(message.replicationFactor);
+                    if (message.configs != null && message.configs.length)
+                        for (let i = 0; i < message.configs.length; ++i)
+                            $root.samsa.storage.v1.Config.encode(message.configs[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                    if (message.isAutomatic != null && $Object.hasOwnProperty.call(message, "isAutomatic") && message.isAutomatic !== false)
+                        writer.uint32(40).bool(message.isAutomatic);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                CreateTopicRequest.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.CreateTopicRequest();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.topic = value;
+                                else
+                                    delete message.topic;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.partitions = value;
+                                else
+                                    delete message.partitions;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.replicationFactor = value;
+                                else
+                                    delete message.replicationFactor;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.configs && message.configs.length))
+                                    message.configs = [];
+                                message.configs.push($root.samsa.storage.v1.Config.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isAutomatic = value;
+                                else
+                                    delete message.isAutomatic;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return CreateTopicRequest;
+            })();
+
+            v1.Config = (function() {
+
+                const Config = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Config.prototype.name = "";
+                Config.prototype.value = null;
+
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(Config.prototype, "_value", {
+                    get: $util.oneOfGetter($oneOfFields = ["value"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                Config.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                        writer.uint32(10).string(message.name);
+                    if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                        writer.uint32(18).string(message.value);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                Config.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.Config();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.name = value;
+                                else
+                                    delete message.name;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                message.value = reader.stringVerify();
+                                message._value = "value";
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Config;
+            })();
+
+            v1.CreateTopicResponse = (function() {
+
+                const CreateTopicResponse = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                CreateTopicResponse.prototype.created = false;
+
+                CreateTopicResponse.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.created != null && $Object.hasOwnProperty.call(message, "created") && message.created !== false)
+                        writer.uint32(8).bool(message.created);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                CreateTopicResponse.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.CreateTopicResponse();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.created = value;
+                                else
+                                    delete message.created;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return CreateTopicResponse;
+            })();
+
+            v1.ConfigureGroupRequest = (function() {
+
+                const ConfigureGroupRequest = function (properties) {
+                    this.configs = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                ConfigureGroupRequest.prototype.groupId = "";
+                ConfigureGroupRequest.prototype.configs = $util.emptyArray;
+
+                ConfigureGroupRequest.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.groupId != null && $Object.hasOwnProperty.call(message, "groupId") && message.groupId !== "")
+                        writer.uint32(10).string(message.groupId);
+                    if (message.configs != null && message.configs.length)
+                        for (let i = 0; i < message.configs.length; ++i)
+                            $root.samsa.storage.v1.Config.encode(message.configs[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                ConfigureGroupRequest.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.ConfigureGroupRequest();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.groupId = value;
+                                else
+                                    delete message.groupId;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.configs && message.configs.length))
+                                    message.configs = [];
+                                message.configs.push($root.samsa.storage.v1.Config.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ConfigureGroupRequest;
+            })();
+
+            v1.ConfigureGroupResponse = (function() {
+
+                const ConfigureGroupResponse = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                ConfigureGroupResponse.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                ConfigureGroupResponse.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.samsa.storage.v1.ConfigureGroupResponse();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        reader.skipType(tag & 7, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ConfigureGroupResponse;
             })();
 
             v1.FetchCommittedOffsetsRequest = (function() {
@@ -3968,6 +4454,7 @@ const samsa = $root.samsa = (() => {
 
                 const ShareAssignment = function (properties) {
                     this.partitions = [];
+                    this.topicsFromEnd = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -3975,6 +4462,7 @@ const samsa = $root.samsa = (() => {
                 };
 
                 ShareAssignment.prototype.partitions = $util.emptyArray;
+                ShareAssignment.prototype.topicsFromEnd = $util.emptyArray;
 
                 ShareAssignment.encode = function (message, writer, _depth) {
                     if (!writer)
@@ -3986,6 +4474,9 @@ const samsa = $root.samsa = (() => {
                     if (message.partitions != null && message.partitions.length)
                         for (let i = 0; i < message.partitions.length; ++i)
                             $root.samsa.storage.v1.SharedPartition.encode(message.partitions[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                    if (message.topicsFromEnd != null && message.topicsFromEnd.length)
+                        for (let i = 0; i < message.topicsFromEnd.length; ++i)
+                            writer.uint32(18).string(message.topicsFromEnd[i]);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -4025,6 +4516,14 @@ const samsa = $root.samsa = (() => {
                                 if (!(message.partitions && message.partitions.length))
                                     message.partitions = [];
                                 message.partitions.push($root.samsa.storage.v1.SharedPartition.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.topicsFromEnd && message.topicsFromEnd.length))
+                                    message.topicsFromEnd = [];
+                                message.topicsFromEnd.push(reader.stringVerify());
                                 continue;
                             }
                         }
@@ -5048,6 +5547,11 @@ export const DescribeTopicsResponse = $root.samsa.storage.v1.DescribeTopicsRespo
 export const Broker = $root.samsa.storage.v1.Broker
 export const Topic = $root.samsa.storage.v1.Topic
 export const Partition = $root.samsa.storage.v1.Partition
+export const CreateTopicRequest = $root.samsa.storage.v1.CreateTopicRequest
+export const Config = $root.samsa.storage.v1.Config
+export const CreateTopicResponse = $root.samsa.storage.v1.CreateTopicResponse
+export const ConfigureGroupRequest = $root.samsa.storage.v1.ConfigureGroupRequest
+export const ConfigureGroupResponse = $root.samsa.storage.v1.ConfigureGroupResponse
 export const FetchCommittedOffsetsRequest = $root.samsa.storage.v1.FetchCommittedOffsetsRequest
 export const TopicPartition = $root.samsa.storage.v1.TopicPartition
 export const FetchCommittedOffsetsResponse = $root.samsa.storage.v1.FetchCommittedOffsetsResponse
@@ -5075,6 +5579,8 @@ export const Storage = {
   read: defineMethod({ path: '/samsa.storage.v1.Storage/Read', request: ReadRequest, response: ReadResponse, requestStream: false, responseStream: true }),
   listOffsets: defineMethod({ path: '/samsa.storage.v1.Storage/ListOffsets', request: ListOffsetsRequest, response: ListOffsetsResponse, requestStream: false, responseStream: false }),
   describeTopics: defineMethod({ path: '/samsa.storage.v1.Storage/DescribeTopics', request: DescribeTopicsRequest, response: DescribeTopicsResponse, requestStream: false, responseStream: false }),
+  createTopic: defineMethod({ path: '/samsa.storage.v1.Storage/CreateTopic', request: CreateTopicRequest, response: CreateTopicResponse, requestStream: false, responseStream: false }),
+  configureGroup: defineMethod({ path: '/samsa.storage.v1.Storage/ConfigureGroup', request: ConfigureGroupRequest, response: ConfigureGroupResponse, requestStream: false, responseStream: false }),
   fetchCommittedOffsets: defineMethod({ path: '/samsa.storage.v1.Storage/FetchCommittedOffsets', request: FetchCommittedOffsetsRequest, response: FetchCommittedOffsetsResponse, requestStream: false, responseStream: false }),
   joinShareGroup: defineMethod({ path: '/samsa.storage.v1.Storage/JoinShareGroup', request: JoinShareGroupRequest, response: ShareAssignment, requestStream: false, responseStream: true }),
   work: defineMethod({ path: '/samsa.storage.v1.Storage/Work', request: WorkRequest, response: WorkResponse, requestStream: true, responseStream: true }),

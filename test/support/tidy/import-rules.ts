@@ -372,7 +372,7 @@ const client: readonly Layer[] = [
   {
     path: 'client',
     values: ['proto/address.ts', 'proto/grpc', 'proto/record', 'proto/timers.ts'],
-    packages: ['@grpc/grpc-js'],
+    packages: ['@grpc/grpc-js', 'node:net'],
   },
 ]
 
@@ -410,6 +410,7 @@ const tools: readonly Layer[] = [
     packages: ['*'],
   },
   { path: 'scripts/setup-commands.ts', values: ['test/support'], packages: ['*'] },
+  { path: 'scripts/setup-debezium.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/setup-mqtt.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/setup-prometheus.ts', values: ['scripts', 'test/support'], packages: ['*'] },
   { path: 'scripts/setup-rabbit.ts', values: ['scripts', 'test/support'], packages: ['*'] },

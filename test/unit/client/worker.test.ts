@@ -25,7 +25,7 @@ it('schedules a single leader lookup retry, however many partitions have no lead
   const worker = new Worker(context as unknown as WorkerContext, { group: 'g', topics: ['t'] })
   const next = worker[Symbol.asyncIterator]().next()
   const partitions = [0, 1, 2, 3].map((partition) => ({ topic: 't', topicId: 'id', partition }))
-  stream.push({ partitions })
+  stream.push({ partitions, topicsFromEnd: [] })
   await vi.waitFor(() => expect(leader).toHaveBeenCalledTimes(4))
   await new Promise((resolve) => setImmediate(resolve))
   expect(pause).toHaveBeenCalledTimes(1)

@@ -1,0 +1,83 @@
+// Creates topics and sets the configs of groups, at any broker. Both requests are safe to repeat.
+
+import { callUnary } from '@samsa/proto/grpc/calls'
+import { type ConfigInit, Storage } from '@samsa/proto/grpc/gen/storage'
+import type { Connections } from './connections.ts'
+import { SamsaError } from './errors.ts'
+import { isInt32 } from './record-to-send.ts'
+import { withRetries } from './retry.ts'
+import type { Topics } from './topics.ts'
+
+export interface AdminContext {
+  readonly connections: Connections
+  readonly topics: Topics
+  readonly requestTimeoutMs: number
+  readonly signal: AbortSignal
+}
+
+/** Configs by Kafka's names. Null stands for the default. */
+export type Configs = Readonly<Record<string, string | number | boolean | null>>
+
+export interface TopicOptions {
+  /** Default: the cluster's num.partitions. */
+  readonly partitions?: number
+  /** Default: the cluster's default.replication.factor. */
+  readonly replicationFactor?: number
+  readonly configs?: Configs
+}
+
+export async function createTopic(
+  { connections, topics, requestTimeoutMs: timeoutMs, signal }: AdminContext,
+  topic: string,
+  options: TopicOptions & { readonly isAutomatic?: boolean },
+): Promise<boolean> {
+  const request = {
+    topic: nameOf('topic', topic),
+    partitions: countOf('partitions', options.partitions),
+    replicationFactor: countOf('replicationFactor', options.replicationFactor),
+    configs: entriesOf(options.configs ?? {}),
+    isAutomatic: options.isAutomatic ?? false,
+  }
+  const { created } = await withRetries({ timeoutMs, signal }, () =>
+    callUnary(connections.to(topics.anyBroker()), Storage.createTopic, request, {
+      timeoutMs,
+      signal,
+    }),
+  )
+  return created
+}
+
+export async function configureGroup(
+  { connections, topics, requestTimeoutMs: timeoutMs, signal }: AdminContext,
+  group: string,
+  configs: Configs,
+): Promise<void> {
+  const request = { groupId: nameOf('group', group), configs: entriesOf(configs) }
+  await withRetries({ timeoutMs, signal }, () =>
+    callUnary(connections.to(topics.anyBroker()), Storage.configureGroup, request, {
+      timeoutMs,
+      signal,
+    }),
+  )
+}
+
+function nameOf(what: string, name: unknown): string {
+  if (typeof name === 'string') return name
+  throw new SamsaError('INVALID_REQUEST', `the ${what} must be a string`)
+}
+
+/** 0 requests the default. */
+function countOf(name: string, count: unknown): number {
+  if (count === undefined) return 0
+  if (isInt32(count) && count > 0) return count
+  throw new SamsaError('INVALID_REQUEST', `${name} must be a whole number above 0`)
+}
+
+function entriesOf(configs: Configs): ConfigInit[] {
+  return Object.entries(configs).map(([name, value]) => {
+    if (value === null) return { name }
+    if (['string', 'number', 'boolean'].includes(typeof value))
+      return { name, value: String(value) }
+    throw new SamsaError('INVALID_CONFIG', `${name} must be a string, a number, a boolean or null`)
+  })
+}

@@ -1,0 +1,40 @@
+// Warnings about requests that succeed, but probably do not do what the application intends.
+
+import { delayHeaders } from '@samsa/proto/record/delay'
+import type { OutgoingRecord } from './partition-queue.ts'
+
+export interface SamsaWarning {
+  readonly code: 'SAMSA_DELAY_IGNORED' | 'SAMSA_RECORDS_SKIPPED'
+  readonly message: string
+}
+
+export type Warn = (warning: SamsaWarning) => void
+
+export function emitWarning({ code, message }: SamsaWarning): void {
+  process.emitWarning(message, { code })
+}
+
+const { delayMs, deliverAt, cancel, half } = delayHeaders
+const delaying: ReadonlySet<string> = new Set([delayMs, deliverAt, cancel, half])
+
+/** The name of a header that asks the broker not to deliver the record now. */
+export function delayHeaderOf({ headers }: OutgoingRecord): string | undefined {
+  for (const { key } of headers) if (delaying.has(key.toLowerCase())) return key
+  return undefined
+}
+
+export function ignoredDelay(topic: string, header: string): SamsaWarning {
+  const message =
+    `The topic ${topic} ignores the header ${header}, and delivers such records at once. ` +
+    `To delay them, run: samsa config set queue.enable=true --topic ${topic}`
+  return { code: 'SAMSA_DELAY_IGNORED', message }
+}
+
+export function skippedRecords(group: string, topic: string): SamsaWarning {
+  const message =
+    `The group ${group} is new to the topic ${topic}, and skips the records that were sent ` +
+    `before. To get them, stop the workers and run: samsa group reset ${group} --topic ${topic} ` +
+    "--to earliest. A new group gets all records if its share.auto.offset.reset is 'earliest': " +
+    'set that first, with client.configureGroup.'
+  return { code: 'SAMSA_RECORDS_SKIPPED', message }
+}
