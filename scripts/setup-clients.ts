@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { installFromCondaForge, must, works } from './setup-commands.ts'
+import { aptGet, installFromCondaForge, installFromDebian, must, works } from './setup-commands.ts'
 import { setUpPrometheus } from './setup-prometheus.ts'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
@@ -17,8 +17,6 @@ const pythonPackages = ['confluent-kafka==2.16.1', 'grpcio==1.85.1', 'grpcio-too
 const binDir = join(root, '.cache/bin')
 const grpcurl = 'github.com/fullstorydev/grpcurl/cmd/grpcurl@v1.9.3'
 const minio = 'minio-server=2025.01.20.14.49.07'
-/** Shares a lock with test/kube, which may be set up concurrently: apt-get does not wait. */
-const aptGet = ['/run/lock/samsa-apt', 'apt-get']
 
 function main(): void {
   setUpPackageIndex()
@@ -45,12 +43,7 @@ function setUpPackageIndex(): void {
 
 function setUpPackage(name: string, shows: readonly string[], program = name): void {
   if (works(program, [...shows])) return report(name, 'there')
-  const install = [...aptGet, 'install', '--yes', '--quiet', name]
-  if (!works('flock', install)) {
-    // Outdated or missing package lists name packages that the mirror no longer has.
-    must('flock', [...aptGet, 'update', '--quiet'])
-    must('flock', install)
-  }
+  installFromDebian(name)
   report(name, 'installed')
 }
 

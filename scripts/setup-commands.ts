@@ -31,6 +31,17 @@ export function must(
   process.exit(1)
 }
 
+/** Arguments of flock. test/kube shares the lock, because apt-get does not wait for another. */
+export const aptGet = ['/run/lock/samsa-apt', 'apt-get']
+
+export function installFromDebian(name: string): void {
+  const install = [...aptGet, 'install', '--yes', '--quiet', name]
+  if (works('flock', install)) return
+  // Outdated or missing package lists name packages that the mirror no longer has.
+  must('flock', [...aptGet, 'update', '--quiet'])
+  must('flock', install)
+}
+
 export function installFromCondaForge(prefix: string, wanted: string): void {
   const channel = ['--override-channels', '--channel', 'conda-forge']
   must('micromamba', ['create', '--yes', '--quiet', '--prefix', prefix, ...channel, wanted])

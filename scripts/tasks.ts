@@ -70,7 +70,7 @@ const suites: TaskGroup['tasks'] = {
 
 const setups: TaskGroup['tasks'] = {
   clients: script('scripts/setup-clients.ts', "Kafka's third-party clients, Chromium and MinIO"),
-  java: script('scripts/setup-java.ts', "Apache Kafka's jars"),
+  java: script('scripts/setup-java.ts', "Apache Kafka's jars, Debezium and PostgreSQL"),
   rabbit: script('scripts/setup-rabbit.ts', 'RabbitMQ, clients and tools; arguments choose some'),
   mqtt: script('scripts/setup-mqtt.ts', 'Mosquitto and three clients; arguments choose some'),
   schemas: script('scripts/setup-schemas.ts', "Confluent's clients; arguments choose some"),

@@ -19,8 +19,10 @@ export type Part =
   | 'mqtt-suites'
   | 'serializers'
   | 'confluent-kafka-go'
+  | 'debezium'
 
-export function setupOf(part: Part): 'rabbit' | 'mqtt' | 'schemas' {
+export function setupOf(part: Part): 'rabbit' | 'mqtt' | 'schemas' | 'java' {
+  if (part === 'debezium') return 'java'
   if (part === 'serializers' || part === 'confluent-kafka-go') return 'schemas'
   return part === 'mosquitto' || part === 'mqtt-suites' ? 'mqtt' : 'rabbit'
 }

@@ -7,6 +7,7 @@ import { beforeAll, describe } from 'vitest'
 import { chromiumIsThere } from './browser.ts'
 import { isInstalled, type Part, setupOf } from './installed.ts'
 import { javaIsSetUp } from './java.ts'
+import { postgresBinDir } from './postgres.ts'
 import { streamsIsSetUp } from './streams-app.ts'
 import {
   grpcurlPath,
@@ -30,6 +31,7 @@ export type Tool =
   | 'grpcurl'
   | 'minio'
   | 'prometheus'
+  | 'postgres'
   | 'apt-cache'
   | Exclude<Part, 'perf-test'>
 
@@ -51,6 +53,8 @@ const toolChecks: Record<Tool, { isThere: () => boolean; howToGet: string }> = {
   grpcurl: { isThere: () => runs(grpcurlPath, ['-version']), howToGet: 'npm run setup -- clients' },
   minio: { isThere: () => existsSync(minioPath), howToGet: 'npm run setup -- clients' },
   prometheus: { isThere: () => existsSync(prometheusDir), howToGet: 'npm run setup -- clients' },
+  postgres: { isThere: () => postgresBinDir() !== undefined, howToGet: 'npm run setup -- java' },
+  debezium: { isThere: () => isInstalled('debezium'), howToGet: 'npm run setup -- java' },
   go: { isThere: () => runs('go', ['version']), howToGet: 'install Go' },
   'apt-cache': {
     isThere: packageIndexIsThere,
