@@ -1,6 +1,6 @@
-// Runs the commands and programs of docs/guides/work-queues.md as written, except for addresses,
-// names and a one-hour delay shortened to seconds. Always against Samsa: Kafka has no delayed
-// delivery.
+// Runs the commands and programs of the guides on work queues, and the programs of the guide on
+// delays, as written, except for addresses, names and a one-hour delay shortened to seconds. Always
+// against Samsa: Kafka has no delayed delivery.
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,8 +19,12 @@ import {
   samsaMain,
 } from '../../support/conformance/target.ts'
 import { waitFor } from '../../support/conformance/wait.ts'
+import { codeBlocksOf } from '../../support/docs/code-blocks.ts'
+import { queueGuides } from '../../support/docs/queue-guides.ts'
 
-const page = readFileSync(join(repositoryDir, 'docs/guides/work-queues.md'), 'utf8')
+const page = [...queueGuides, 'docs/guides/delayed-messages.md']
+  .map((path) => readFileSync(join(repositoryDir, path), 'utf8'))
+  .join('\n')
 const languages = {
   python: { file: 'page.py', command: (file: string) => [pythonPath, file] },
   java: { file: 'Page.java', command: (file: string) => ['java', ...javaArguments(file, [])] },
@@ -47,7 +51,7 @@ function changed(program: string, part: RegExp, line: string): string {
 
 const accepting = /ACCEPT\)|acknowledge\(\)|AckAccept/
 
-conformanceSuite('docs/guides/work-queues.md', ['python', 'java', 'go'], () => {
+conformanceSuite('the guides on queues', ['python', 'java', 'go'], () => {
   let cluster: Cluster
   let dir: string
 
@@ -70,11 +74,21 @@ conformanceSuite('docs/guides/work-queues.md', ['python', 'java', 'go'], () => {
       .replaceAll(/\b(mails|mailers)\b/g, `${language}-$1`)
   }
 
-  async function shell(section: string, language: Language): Promise<string> {
+  async function bash(commands: string): Promise<string> {
     const command = `samsa() { '${nodePath}' '${samsaMain}' "$@" -b ${cluster.bootstrap}; }`
-    const commands = here(snippet(section, 'sh'), language)
     return (await run('bash', ['-ec', `${command}\n${commands}`])).stdout.toString()
   }
+
+  const shell = (section: string, language: Language) =>
+    bash(here(snippet(section, 'sh'), language))
+
+  it('run all their commands in order', { timeout: 600_000 }, async () => {
+    const blocks = queueGuides.flatMap(codeBlocksOf)
+    const toRun = blocks.filter(({ language, notRun }) => language === 'sh' && notRun === undefined)
+    const printed: string[] = []
+    for (const { text } of toRun) printed.push(await bash(text))
+    expect(printed.join('')).toContain('Welcome.')
+  })
 
   interface Program {
     readonly name: string
@@ -110,8 +124,8 @@ conformanceSuite('docs/guides/work-queues.md', ['python', 'java', 'go'], () => {
   }
 
   it.each(Object.keys(languages) as Language[])('works in %s', async (language) => {
-    const worker = snippet('One worker for each message', language)
-    const sender = snippet('In an hour', language)
+    const worker = snippet('Write a worker', language)
+    const sender = snippet('Send a delayed message', language)
     const instead = (section: string) => changed(sender, /x-delay-ms/, snippet(section, language))
     const sending = (program: string, value: string, id: string, delayMs = '1000') => {
       const changes = program.replace('Please pay.', value).replaceAll('invoice-17', id)
@@ -119,17 +133,22 @@ conformanceSuite('docs/guides/work-queues.md', ['python', 'java', 'go'], () => {
     }
     const fails = await sending(sender, 'Fails.', 'a')
     const cancelled = await sending(sender, 'Cancelled.', 'b', '20000')
-    const cancels = await sending(instead('Cancel it'), 'Cancels.', 'b')
+    const cancels = await sending(instead('Cancel or replace a message'), 'Cancels.', 'b')
     const last = await sending(sender, 'Last.', 'c', '20000')
-    const headers = snippet('Not too late', language) + snippet('Urgent messages first', language)
+    const headers =
+      snippet('Expire old messages', language) + snippet('Deliver urgent messages first', language)
     const inTime = await sending(changed(sender, /x-delay-ms/, headers), 'In time.', 'd')
     const accepts = await made(worker, language)
-    const releasing = changed(worker, accepting, snippet('Three times, then keep it', language))
+    const releasing = changed(
+      worker,
+      accepting,
+      snippet('Try three times, then keep the message', language),
+    )
     const releases = await made(releasing, language)
-    await shell('One worker for each message', language)
-    await shell('Three times, then keep it', language)
-    await shell('In an hour', language)
-    await shell('Not too late', language)
+    await shell('Create a queue', language)
+    await shell('Try three times, then keep the message', language)
+    await shell('Send a delayed message', language)
+    await shell('Deliver urgent messages first', language)
     // If the cancelled record were delivered, it would arrive before the last one.
     for (const { name, args } of [fails, cancelled, cancels, last]) await run(name, args)
     const tries = await work(releases, (said) => said.split('Fails.').length > 3)

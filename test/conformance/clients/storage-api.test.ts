@@ -1,7 +1,7 @@
 // The storage API with third-party clients: grpcurl, using reflection alone, and Python's grpcio,
 // using the .proto file. Always against Samsa: Kafka has no equivalent.
 
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { connect, type SamsaClient } from '@samsa/client/client'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { type Cluster, startCluster } from '../../support/conformance/cluster.ts'
@@ -10,6 +10,7 @@ import { run } from '../../support/conformance/processes.ts'
 import { samsaGrpcPort } from '../../support/conformance/samsa-server.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { grpcurlPath, repositoryDir } from '../../support/conformance/target.ts'
+import { codeBlocksOf } from '../../support/docs/code-blocks.ts'
 import { createTopicAt } from '../../support/topics.ts'
 
 const service = 'samsa.storage.v1.Storage'
@@ -46,6 +47,14 @@ conformanceSuite('the storage API', ['grpcurl', 'python'], () => {
     expect(described).toContain('rpc Read ( .samsa.storage.v1.ReadRequest ) returns ( stream')
     const record = (await grpcurl([address, 'describe', 'samsa.storage.v1.Record'])).stdout
     expect(record.toString()).toContain('optional bytes key = 3;')
+  })
+
+  it('runs the commands of its guide', async () => {
+    const blocks = codeBlocksOf('docs/guides/grpc.md').filter(({ language }) => language === 'sh')
+    const commands = blocks.map(({ text }) => text.replaceAll('127.0.0.1:19092', address)).join('')
+    const env = { PATH: `${dirname(grpcurlPath)}:${process.env.PATH}` }
+    const { stdout } = await run('bash', ['-ec', commands], { env })
+    expect(stdout.toString()).toContain('"value": "aGVsbG8="')
   })
 
   it('reports SERVING to a health check', async () => {

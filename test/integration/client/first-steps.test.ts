@@ -9,6 +9,8 @@ import type { WorkerOptions } from '@samsa/client/worker'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../support/cli/run-cli.ts'
 import { freePort } from '../../support/conformance/ports.ts'
+import { run } from '../../support/conformance/processes.ts'
+import { checkout, codeBlocksOf } from '../../support/docs/code-blocks.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
 let node: TestNode
@@ -53,6 +55,15 @@ async function firstJob(group: string, topic: string): Promise<string | undefine
 
 const samsa = (command: string) =>
   runSamsa([...command.split(' '), '--bootstrap-server', `127.0.0.1:${node.port}`])
+
+it("the README's first program does its job, without warnings", async () => {
+  const text = codeBlocksOf('client/README.md')[0]?.text ?? ''
+  const program = text.replace('localhost:19092', `127.0.0.1:${node.grpcPort}`)
+  const args = ['--input-type=module', '--eval', program]
+  const { stdout, stderr } = await run(process.execPath, args, { cwd: checkout })
+  expect(stdout.toString()).toBe('sending {"to":"customer-17"}\n')
+  expect(stderr).not.toContain('SAMSA_')
+})
 
 describe('records from JavaScript', () => {
   it('have numbers and booleans in headers as text, and any Uint8Array as bytes', async () => {
@@ -193,9 +204,9 @@ describe('warnings', () => {
     await expect.poll(() => warnings, { timeout: 30_000 }).toHaveLength(1)
     await worker.close()
     await next
-    const [{ code = '', message = '' } = {}] = warnings.splice(0)
-    expect(code).toBe('SAMSA_RECORDS_SKIPPED')
-    const command = `${/samsa (group reset .*? earliest)/.exec(message)?.[1]} --yes`
+    const [warning] = warnings.splice(0)
+    expect(warning?.code).toBe('SAMSA_RECORDS_SKIPPED')
+    const command = `${/samsa (group reset .*? earliest)/.exec(warning?.message ?? '')?.[1]} --yes`
     // The group refuses a reset until the worker has left it.
     await expect.poll(async () => (await samsa(command)).code, { timeout: 30_000 }).toBe(0)
     expect(await firstJob('late', 'backlog')).toBe('early')

@@ -18,6 +18,7 @@ import { exitOf, run, start, tail } from '../../support/conformance/processes.ts
 import { waitFor } from '../../support/conformance/wait.ts'
 import { type CodeBlock, checkout, codeBlocksOf } from '../../support/docs/code-blocks.ts'
 import { notExplainedOnce } from '../../support/docs/metrics.ts'
+import { queueGuides } from '../../support/docs/queue-guides.ts'
 import { type ShellSamsa, startShellSamsa } from '../../support/docs/shell-samsa.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 
@@ -28,8 +29,8 @@ const pages = [
   'SECURITY.md',
   ...globSync('docs/**/*.md', { cwd: checkout }),
 ]
-// Tested with its programs in test/conformance/clients/queues-page.test.ts.
-const others = new Set(['docs/guides/work-queues.md'])
+// Tested with their programs in test/conformance/clients/queues-page.test.ts.
+const others = new Set(queueGuides)
 const blocks = pages
   .filter((page) => !others.has(page))
   .sort()

@@ -14,7 +14,12 @@ const pages = [
   'README.md',
   'CONTRIBUTING.md',
   'SECURITY.md',
-  ...globSync(['docs/**/*.md', '{cli,controller,operator,proto,broker/*}/README.md']),
+  ...globSync([
+    'docs/**/*.md',
+    'examples/{,*/}README.md',
+    'client/README.md',
+    '{cli,controller,operator,proto,broker/*}/README.md',
+  ]),
 ]
 /** Code blocks, which may be indented. */
 const block = /^ *```\w*\n([^]*?)^ *```$/gm
