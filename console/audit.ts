@@ -10,6 +10,8 @@ import { auditedItemsMax, auditedTextMax } from './limits.ts'
 
 export interface Attempt {
   readonly audited: Audited
+  /** Only in a console with several clusters. */
+  readonly cluster?: string | undefined
   /** Null without a log-in, unless the console's own user has a name. */
   readonly user: string | null
   readonly host: string | undefined
@@ -23,7 +25,7 @@ export interface Attempt {
 
 /** `failure`: null if the request succeeded. */
 export function auditLine(
-  { audited, user, host, forwardedFor, names, fields }: Attempt,
+  { audited, cluster, user, host, forwardedFor, names, fields }: Attempt,
   failure: { readonly error: unknown } | null,
   timeMs: number,
 ): string {
@@ -32,6 +34,7 @@ export function auditLine(
     time: new Date(timeMs).toISOString(),
     name: 'samsa.audit',
     event: 'change',
+    cluster,
     user,
     host,
     // Keep the end: proxies append their entries after the text that the client sent.

@@ -7,19 +7,22 @@ import type { Address } from '@samsa/proto/address'
 import { connectionsMax, headerBytesMax, requestTimeoutMs } from './limits.ts'
 import type { Console } from './server.ts'
 
+/** A Console, or the Consoles of several clusters. */
+export type Handler = Pick<Console, 'handle' | 'watch' | 'close'>
+
 export interface RunningConsole {
   readonly port: number
   /** Creates the console now, without waiting for a request. */
-  open(): Promise<Console>
+  open(): Promise<Handler>
   close(): Promise<void>
 }
 
 /** `open` is called at the first request, or earlier through the result's open(). */
 export async function listen(
   { host, port }: Address,
-  open: () => Promise<Console>,
+  open: () => Promise<Handler>,
 ): Promise<RunningConsole> {
-  let opened: Promise<Console> | undefined
+  let opened: Promise<Handler> | undefined
   const openOnce = () => {
     opened ??= open().catch((error: unknown) => {
       // The next request tries again.

@@ -7,49 +7,90 @@ import { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import type { RegistryChoice } from '@samsa/kafka-client/schema-registry/transport'
 import { version } from '@samsa/kafka-client/version'
+import { nameRoutes } from './api/names.ts'
 import { Assets } from './assets/assets.ts'
 import { icon } from './assets/icon.ts'
 import { auditLine } from './audit.ts'
+import type { ConnectOptions } from './connect/worker.ts'
 import { Pulse } from './history/pulse.ts'
 import { takeSurvey } from './history/survey.ts'
 import { Watch } from './history/watch.ts'
-import { sendBytes, sendJson, sendText, untilTaken } from './http/answers.ts'
+import { sendBytes, sendFailure, sendJson, sendText, untilTaken } from './http/answers.ts'
 import { readFields } from './http/body.ts'
 import { HttpError, statusOf } from './http/errors.ts'
 import { type Fields, fieldsOf, textField } from './http/fields.ts'
-import { refusalOf } from './http/guard.ts'
-import { Download, findRoute } from './http/routes.ts'
-import { bodyBytesMax, logInBytesMax, promptAnswerMs, stalledAnswerMs } from './limits.ts'
-import type { Session } from './model.ts'
-import { cookieOf, secretIn } from './people/cookie.ts'
+import { Download, findRoute, type Route } from './http/routes.ts'
+import { guard, isFilePath, oneOf, type Target, targetOf } from './http/target.ts'
+import {
+  bodyBytesMax,
+  headerBytesMax,
+  logInBytesMax,
+  promptAnswerMs,
+  stalledAnswerMs,
+} from './limits.ts'
+import { clusterPath } from './path-prefix.ts'
+import { Cookie, type CookieScope } from './people/cookie.ts'
 import { isTokenOf, People, type PeopleOptions, type Person } from './people/people.ts'
 import { routes } from './routes.ts'
+import type { ClusterChoice, ConsoleSession } from './session.ts'
+import type { OidcOptions } from './sign-on/provider.ts'
+import type { SignOn } from './sign-on/sign-on.ts'
 
-export interface ConsoleOptions extends PeopleOptions {
+/** The options that each of several clusters has for itself. */
+export interface ClusterOptions extends PeopleOptions {
+  /** The schema registry; null if there is none. */
+  readonly registry: RegistryChoice | null
+  /** For single sign-on, with the mechanism OAUTHBEARER. */
+  readonly oidc?: OidcOptions | undefined
+  readonly connect?: ConnectOptions | undefined
+}
+
+export interface SiteOptions {
   readonly isReadOnly: boolean
   /** Host names that the console is reached by, besides localhost and IP addresses. */
   readonly names: ReadonlySet<string>
   /** Whether browsers reach it by https, through a proxy. */
   readonly isSecure: boolean
-  /** The schema registry; null if there is none. */
-  readonly registry: RegistryChoice | null
-  /** Called for internal errors, and when surveys start to fail although the cluster answers. */
+  /** The path that it is hosted under, such as '/samsa'. */
+  readonly pathPrefix?: string
+  /**
+   * Called for internal errors, when surveys start to fail although the cluster answers, and with
+   * the reason why a single sign-on has failed.
+   */
   readonly onError: (error: unknown) => void
   /** Gets a line of JSON for each change requested in a session, whether or not it succeeded. */
   readonly onAudit: (line: string) => void
 }
 
+export interface ConsoleOptions extends ClusterOptions, SiteOptions {
+  /** Set if the cluster is one of several (clusters.ts). */
+  readonly clusters?: ClusterChoice
+}
+
+const coreRoutes = [...routes, ...nameRoutes]
+/** Where the identity provider sends browsers back. Not under /api, which refuses other sites. */
+const callbackPath = '/log-in/callback'
+
 export class Console {
   readonly #options: ConsoleOptions
   readonly #people: People
-  readonly #assets = new Assets()
+  /** The parts of the path of this cluster's pages. */
+  readonly #prefixes: readonly string[]
+  readonly #assets: Assets
+  readonly #cookie: Cookie
   readonly #schemas = new WeakMap<object, Schemas>()
   readonly #watch: Watch | null
   readonly #watching: Cluster[] = []
+  #signOn: Promise<SignOn> | undefined
+  #connectRoutes: Promise<readonly Route[]> | undefined
 
   constructor(options: ConsoleOptions) {
     this.#options = options
     this.#people = new People(options)
+    const { pathPrefix = '', clusters } = options
+    this.#prefixes = [pathPrefix, clusters === undefined ? '' : clusterPath(clusters.current)]
+    this.#assets = new Assets(this.#prefixes.join(''))
+    this.#cookie = Cookie.ofSession(cookieScopeOf(options))
     // Without its own user, the console cannot survey a cluster that requires a log-in.
     const { mechanism, security } = options
     const isWatched = mechanism === null || security.logIn !== null
@@ -89,46 +130,28 @@ export class Console {
     try {
       await this.#answer(request, response)
     } catch (error) {
-      const status = statusOf(error)
-      if (status === undefined) this.#options.onError(error)
-      if (response.headersSent) return void response.destroy()
-      const reason =
-        status === undefined
-          ? 'internal error: see the log of samsa console'
-          : (error as Error).message
-      await sendJson(request, response, { error: reason }, status ?? 500)
+      await sendFailure(request, response, error, this.#options.onError)
     }
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { method = 'GET', headers, url: target = '/' } = request
-    if (!URL.canParse(target, base)) throw new HttpError(400, 'the URL is not valid')
-    const url = new URL(target, base)
-    const refusal = refusalOf(
-      {
-        method,
-        host: headers.host,
-        origin: headers.origin,
-        site: oneOf(headers['sec-fetch-site']),
-        contentType: headers['content-type']?.split(';')[0]?.trim().toLowerCase(),
-        isOpening:
-          method === 'GET' &&
-          headers['sec-fetch-mode'] === 'navigate' &&
-          headers['sec-fetch-dest'] === 'document' &&
-          !url.pathname.startsWith('/api/'),
-      },
-      this.#options.names,
-    )
-    if (refusal !== null) throw new HttpError(refusal.status, refusal.reason)
-    if (url.pathname === '/api/session') return await this.#session(request, response)
-    if (url.pathname.startsWith('/api/')) return await this.#api(request, response, url)
-    if (method !== 'GET' && method !== 'HEAD') throw new HttpError(405, 'only GET is served here')
-    if (url.pathname === '/icon.svg') return sendText(response, 'image/svg+xml', icon)
-    const asset = this.#assets.read(url.pathname)
-    if (asset !== undefined) return sendBytes(request, response, asset)
-    if (/\.[a-z0-9]+$/.test(url.pathname) && !/^\/(topics|groups|schemas)\//.test(url.pathname)) {
-      throw new HttpError(404, 'there is no such file')
+    const { method = 'GET' } = request
+    const target = targetOf(request, this.#prefixes)
+    const { path, query } = target
+    guard(request, path, this.#options.names)
+    if (path === '/api/session') return await this.#session(request, response)
+    if (path === '/api/sign-on' && method === 'POST') {
+      return await this.#startSignOn(request, response)
     }
+    if (path.startsWith('/api/')) return await this.#api(request, response, target)
+    if (method !== 'GET' && method !== 'HEAD') throw new HttpError(405, 'only GET is served here')
+    if (path === callbackPath) {
+      return await (await this.#loadSignOn()).finish(request, response, query)
+    }
+    if (path === '/icon.svg') return sendText(response, 'image/svg+xml', icon)
+    const asset = this.#assets.read(path)
+    if (asset !== undefined) return sendBytes(request, response, asset)
+    if (isFilePath(path)) throw new HttpError(404, 'there is no such file')
     sendBytes(request, response, { type: 'text/html; charset=utf-8', bytes: this.#assets.document })
   }
 
@@ -142,15 +165,19 @@ export class Console {
       secret = await this.#people.logIn(user, password, Date.now())
       // End the earlier session: its cookie is replaced, so the user could no longer log out.
       if (earlier !== undefined) this.#people.logOut(earlier)
-      response.setHeader('set-cookie', cookieOf(secret, this.#options.isSecure))
+      response.setHeader('set-cookie', this.#cookie.header(secret))
     } else if (request.method === 'DELETE') {
       if (secret !== undefined) this.#people.logOut(secret)
       secret = undefined
-      response.setHeader('set-cookie', cookieOf('', this.#options.isSecure))
+      response.setHeader('set-cookie', this.#cookie.header(''))
     }
     const person = await this.#people.find(secret, Date.now())
-    const session: Session = {
+    const session: ConsoleSession = {
       user: person?.name ?? null,
+      displayName: person?.displayName ?? null,
+      hasSingleSignOn: this.#options.oidc !== undefined,
+      hasConnect: this.#options.connect !== undefined,
+      clusters: this.#options.clusters ?? null,
       isLoggedIn: person !== null,
       needsLogIn: this.#people.needsLogIn,
       isReadOnly: this.#options.isReadOnly,
@@ -161,11 +188,48 @@ export class Console {
     await sendJson(request, response, session)
   }
 
-  async #api(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void> {
-    const found = findRoute(routes, request.method ?? 'GET', url.pathname)
-    if (found === undefined) throw new HttpError(404, 'there is no such API route')
+  /** Responds with the URL of the identity provider's log-in page. */
+  async #startSignOn(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const path = textField(fieldsOf(await readFields(request, headerBytesMax)), 'path')
+    const url = await (await this.#loadSignOn()).start(response, path)
+    // End the earlier session now: its cookie is not sent when the browser comes back.
+    this.#people.logOut(this.#secretOf(request) ?? '')
+    await sendJson(request, response, { url })
+  }
+
+  async #loadSignOn(): Promise<SignOn> {
+    const { oidc, clusters, onError } = this.#options
+    if (oidc === undefined) throw new HttpError(404, 'this console has no single sign-on')
+    this.#signOn ??= import('./sign-on/sign-on.ts').then(
+      ({ SignOn }) =>
+        new SignOn({
+          oidc,
+          basePath: this.#prefixes.join(''),
+          callbackPath,
+          scope: cookieScopeOf(this.#options),
+          people: this.#people,
+          report: (reason) => onError(clusters ? `${clusters.current}: ${reason}` : reason),
+        }),
+    )
+    return await this.#signOn
+  }
+
+  async #routesFor(path: string): Promise<readonly Route[]> {
+    const { connect } = this.#options
+    if (connect === undefined || !path.startsWith('/api/connectors')) return coreRoutes
+    this.#connectRoutes ??= import('./connect/routes.ts').then((one) => one.connectRoutes(connect))
+    return await this.#connectRoutes
+  }
+
+  async #api(request: IncomingMessage, response: ServerResponse, target: Target): Promise<void> {
     // Read before any await: a closed socket has no address.
     const host = request.socket.remoteAddress
+    const found = findRoute(
+      await this.#routesFor(target.path),
+      request.method ?? 'GET',
+      target.path,
+    )
+    if (found === undefined) throw new HttpError(404, 'there is no such API route')
     const person = await this.#people.find(this.#secretOf(request), Date.now())
     if (person === null) throw new HttpError(401, 'log in first')
     const { route, names } = found
@@ -174,7 +238,8 @@ export class Console {
       const { audited } = route
       if (audited === null) return
       const forwardedFor = oneOf(request.headers['x-forwarded-for'])
-      const attempt = { audited, user: person.name, host, forwardedFor, names, fields }
+      const cluster = this.#options.clusters?.current
+      const attempt = { audited, cluster, user: person.name, host, forwardedFor, names, fields }
       this.#options.onAudit(auditLine(attempt, failure, Date.now()))
     }
     const { logIn, tls } = this.#options.security
@@ -197,7 +262,7 @@ export class Console {
           reading: person.reading,
           schemas: this.#schemasOf(person),
           names,
-          query: url.searchParams,
+          query: target.query,
           fields,
         })
         isDone = true
@@ -224,7 +289,7 @@ export class Console {
   }
 
   #secretOf(request: IncomingMessage): string | undefined {
-    return secretIn(request.headers.cookie, this.#options.isSecure)
+    return this.#cookie.valueIn(request.headers.cookie)
   }
 
   #checkChange(request: IncomingMessage, person: Person, changes: boolean): void {
@@ -237,11 +302,8 @@ export class Console {
   }
 }
 
-/** A dummy base URL, since requests contain only a path. */
-const base = 'http://console'
-
-function oneOf(header: string | string[] | undefined): string | undefined {
-  return typeof header === 'string' ? header : header?.[0]
+function cookieScopeOf({ isSecure, pathPrefix = '', clusters }: ConsoleOptions): CookieScope {
+  return { isSecure, pathPrefix, cluster: clusters?.current ?? null }
 }
 
 /** Always sent as an attachment, so that the browser never renders the bytes. */

@@ -45,6 +45,7 @@ const inlined: readonly string[] = [
   'node-forge',
   'js-yaml',
   '@aws-sdk/client-s3',
+  'openid-client',
   // Bundled into the console's page.
   'preact',
   'uplot',

@@ -1,49 +1,92 @@
 // Opens the console's port and prints its URL. The console itself is loaded at the first request,
 // or at once with `isWatching`.
 
-import { listen } from '@samsa/console/listen'
-import type { RegistryChoice } from '@samsa/kafka-client/schema-registry/transport'
-import type { ClientSecurity, PasswordLogIn } from '@samsa/kafka-client/security'
+import { type Handler, listen } from '@samsa/console/listen'
+import { isClusterName, pathPrefixOf, prefixProblem } from '@samsa/console/path-prefix'
+import type { ClusterOptions } from '@samsa/console/server'
 import type { Address } from '@samsa/proto/address'
 import { type Io, write } from '../command/io.ts'
-import { CommandError } from '../errors.ts'
+import { CommandError, UsageError } from '../errors.ts'
 import type { Beside } from './beside.ts'
 
-export interface ConsoleSettings {
-  readonly bootstrap: readonly Address[]
+export type ClusterSettings = Omit<ClusterOptions, 'requestTimeoutMs' | 'signal'>
+
+interface SharedSettings {
   readonly requestTimeoutMs: number
-  readonly security: ClientSecurity
-  /** The log-in mechanism; null if no log-in is required. */
-  readonly mechanism: PasswordLogIn['mechanism'] | null
   readonly isReadOnly: boolean
-  readonly registry: RegistryChoice | null
   /** Whether to collect data for the charts from the start, instead of from the first visit. */
   readonly isWatching: boolean
-  /** The address that browsers use, if its name or port differs. */
+  /** The address that browsers use, if its name, port or path differs. */
   readonly url: URL | null
   readonly signal: AbortSignal
 }
 
+/** For one cluster, or for several by their names. */
+export type ConsoleSettings = SharedSettings &
+  (ClusterSettings | { readonly clusters: ReadonlyMap<string, ClusterSettings> })
+
+/** Each cluster has its own surveys, history and sessions. */
+const clustersMax = 20
+
+export function checkClusterNames(names: readonly string[]): void {
+  if (names.length > clustersMax) {
+    throw new UsageError(`a console serves at most ${clustersMax} clusters`)
+  }
+  const unfit = names.find((name) => !isClusterName(name))
+  if (unfit === undefined) return
+  throw new UsageError(
+    `the context '${unfit}' cannot be named in a URL: use up to 63 letters, digits, - _ and .`,
+  )
+}
+
+export function parseConsoleUrl(input: string): URL {
+  const url = URL.parse(input)
+  if (url === null || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname) {
+    throw new UsageError(
+      '--url is not a URL such as https://console.example.com or https://tools.example.com/samsa',
+    )
+  }
+  const problem = prefixProblem(pathPrefixOf(url))
+  if (problem !== null) throw new UsageError(`--url ${url.href}: ${problem}`)
+  return url
+}
+
 export async function openConsole(
   address: Address,
-  { url, isWatching, ...settings }: ConsoleSettings,
+  settings: ConsoleSettings,
   io: Io,
 ): Promise<Beside> {
+  const { url, isWatching, isReadOnly, requestTimeoutMs, signal } = settings
   const onError = (error: unknown) => {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     void write(io.stderr, `samsa: console: ${text}\n`)
   }
   // Not awaited: writing to stderr never fails, and a slow reader must not hold up changes.
   const onAudit = (line: string) => void write(io.stderr, line)
-  const open = async () => {
-    const { Console } = await import('@samsa/console/server').catch((error: unknown) => {
+  const create = async (): Promise<Handler> => {
+    const site = {
+      names: new Set(url === null ? [] : [url.hostname]),
+      isSecure: url?.protocol === 'https:',
+      pathPrefix: url === null ? '' : pathPrefixOf(url),
+      isReadOnly,
+      onError,
+      onAudit,
+    }
+    if (!('clusters' in settings)) {
+      const { Console } = await import('@samsa/console/server')
+      return new Console({ ...settings, ...site })
+    }
+    const { Consoles } = await import('@samsa/console/clusters')
+    const clusters = [...settings.clusters].map(
+      ([name, cluster]) => [name, { ...cluster, requestTimeoutMs, signal }] as const,
+    )
+    return new Consoles(site, new Map(clusters))
+  }
+  const open = () =>
+    create().catch((error: unknown) => {
       onError(error)
       throw error
     })
-    const names = new Set(url === null ? [] : [url.hostname])
-    const isSecure = url?.protocol === 'https:'
-    return new Console({ ...settings, names, isSecure, onError, onAudit })
-  }
   const running = await listen(address, open).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'EADDRINUSE') throw error
     throw new CommandError(`${address.host}:${address.port} is in use already`)

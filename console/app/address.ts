@@ -1,6 +1,8 @@
 // Client-side routing. Every view has its own URL, so that it can be shared and the back button
 // works. Owns the browser's location; links change it without reloading the page.
+// Views write paths from the console's root, such as '/topics'; the base path is added here.
 
+import { options as preactOptions } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { partsOf, pathOf } from './text/path.ts'
 
@@ -12,11 +14,45 @@ export interface PageLocation {
 
 const changed = 'samsa-address'
 
+/**
+ * The path that the console is hosted under, with that of the cluster if it has several. Unit tests
+ * load views without a document.
+ */
+export const basePath =
+  globalThis.document?.querySelector('meta[name=samsa-base]')?.getAttribute('content') ?? ''
+
+function isUnderBase(path: string): boolean {
+  return path.startsWith(basePath) && /^([/?]|$)/.test(path.slice(basePath.length))
+}
+
+/** The URL for a path from the console's root. A path that has the base already stays as it is. */
+export function withBase(path: string): string {
+  return path.startsWith('/') && !isUnderBase(path) ? basePath + path : path
+}
+
+export function withoutBase(path: string): string {
+  return isUnderBase(path) ? path.slice(basePath.length) || '/' : path
+}
+
+/** Adds the base path to all links and images, so that they also work in a new tab. */
+export function applyBasePath(): void {
+  if (basePath === '') return
+  // The console was opened at its own port, without the proxy.
+  history.replaceState(null, '', withBase(location.pathname) + location.search)
+  preactOptions.vnode = ({ type, props }) => {
+    if (type !== 'a' && type !== 'img') return
+    const attributes: Record<string, unknown> = props
+    const name = type === 'a' ? 'href' : 'src'
+    const path = attributes[name]
+    if (typeof path === 'string') attributes[name] = withBase(path)
+  }
+}
+
 export function locationOf(url: {
   readonly pathname: string
   readonly search: string
 }): PageLocation {
-  return { path: partsOf(url.pathname), query: new URLSearchParams(url.search) }
+  return { path: partsOf(withoutBase(url.pathname)), query: new URLSearchParams(url.search) }
 }
 
 export function pathTo(...parts: readonly (string | number)[]): string {
@@ -38,9 +74,10 @@ export function useLocation(): PageLocation {
 }
 
 export function goTo(path: string, { replace = false }: { readonly replace?: boolean } = {}): void {
-  const isOther = new URL(path, location.href).pathname !== location.pathname
-  if (replace) history.replaceState(null, '', path)
-  else history.pushState(null, '', path)
+  const url = withBase(path)
+  const isOther = new URL(url, location.href).pathname !== location.pathname
+  if (replace) history.replaceState(null, '', url)
+  else history.pushState(null, '', url)
   dispatchEvent(new Event(changed))
   if (!replace) scrollTo(0, 0)
   // As after a page load, keyboard and screen reader users continue at the start of the content.

@@ -2,10 +2,11 @@
 
 import { h, type JSX, render } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import type { Session } from '../model.ts'
-import { followLinks, type PageLocation, pathTo, useLocation } from './address.ts'
+import type { ConsoleSession } from '../session.ts'
+import { applyBasePath, followLinks, type PageLocation, pathTo, useLocation } from './address.ts'
 import { empty, failure, loading } from './parts/elements.ts'
 import { Frame } from './parts/frame.ts'
+import { lazyView } from './parts/lazy-view.ts'
 import { loggedOut, readSession } from './server.ts'
 import { Access } from './views/access.ts'
 import { Backup } from './views/backup.ts'
@@ -24,9 +25,11 @@ import { Topic } from './views/topic.ts'
 import { Topics } from './views/topics.ts'
 import { Transactions } from './views/transactions.ts'
 
+const Connect = lazyView(async () => (await import('./views/connectors.ts')).Connect)
+
 function Page(): JSX.Element {
   const page = useLocation()
-  const [session, setSession] = useState<Session>()
+  const [session, setSession] = useState<ConsoleSession>()
   const [error, setError] = useState<Error>()
   // Not useEffect, which would send the request only after the next paint.
   useLayoutEffect(() => {
@@ -37,12 +40,12 @@ function Page(): JSX.Element {
   }, [])
   if (session === undefined)
     return h('main', null, error === undefined ? loading() : failure(error))
-  if (!session.isLoggedIn) return h(LogIn, { session, onDone: setSession })
-  const mayChange = !session.isReadOnly
-  return h(Frame, { session, page, onSession: setSession }, viewOf(page, mayChange))
+  if (!session.isLoggedIn) return h(LogIn, { session, page, onDone: setSession })
+  return h(Frame, { session, page, onSession: setSession }, viewOf(page, session))
 }
 
-function viewOf({ path, query }: PageLocation, mayChange: boolean): JSX.Element {
+function viewOf({ path, query }: PageLocation, session: ConsoleSession): JSX.Element {
+  const mayChange = !session.isReadOnly
   const [view, name, part] = path
   switch (view) {
     case undefined:
@@ -65,6 +68,9 @@ function viewOf({ path, query }: PageLocation, mayChange: boolean): JSX.Element 
         : h(Subject, { key: name, subject: name, query })
     case 'mqtt':
       return h(Mqtt, { part: name, query, mayChange })
+    case 'connectors':
+      if (session.hasConnect) return h(Connect, { name, query, mayChange })
+      break
     case 'mirrors':
       return h(Mirrors, {})
     case 'backup':
@@ -83,5 +89,6 @@ function viewOf({ path, query }: PageLocation, mayChange: boolean): JSX.Element 
   return empty('Page not found.', h('a', { href: '/' }, 'Go to the overview'))
 }
 
+applyBasePath()
 followLinks()
 render(h(Page, null), document.body)

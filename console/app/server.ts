@@ -1,25 +1,26 @@
 // Sends requests to the console's server, and refreshes their results while the page is visible.
 
 import { useCallback, useLayoutEffect, useState } from 'preact/hooks'
-import type { Session } from '../model.ts'
+import type { ConsoleSession } from '../session.ts'
+import { withBase } from './address.ts'
 import { answerIn, ServerError } from './answer.ts'
 import { useStaleSince } from './staleness.ts'
 
 let token = ''
 
-export async function readSession(): Promise<Session> {
-  return remembered(await request<Session>('/api/session', { method: 'GET' }))
+export async function readSession(): Promise<ConsoleSession> {
+  return remembered(await request<ConsoleSession>('/api/session', { method: 'GET' }))
 }
 
-export async function logIn(user: string, password: string): Promise<Session> {
-  return remembered(await send<Session>('/api/session', { user, password }))
+export async function logIn(user: string, password: string): Promise<ConsoleSession> {
+  return remembered(await send<ConsoleSession>('/api/session', { user, password }))
 }
 
-export async function logOut(): Promise<Session> {
-  return remembered(await send<Session>('/api/session', {}, 'DELETE'))
+export async function logOut(): Promise<ConsoleSession> {
+  return remembered(await send<ConsoleSession>('/api/session', {}, 'DELETE'))
 }
 
-function remembered(session: Session): Session {
+function remembered(session: ConsoleSession): ConsoleSession {
   token = session.token
   return session
 }
@@ -59,7 +60,7 @@ async function request<T>(path: string, init: RequestInit): Promise<T> {
 async function responseTo(path: string, init: RequestInit): Promise<Response> {
   let response: Response
   try {
-    response = await fetch(path, init)
+    response = await fetch(withBase(path), init)
   } catch (error) {
     if (error instanceof DOMException && error.name === 'AbortError') throw error
     throw new ServerError(0, 'The console does not answer: is samsa console still running?')

@@ -5,8 +5,9 @@ import { readFileSync } from 'node:fs'
 import { type Asset, readSource } from './source.ts'
 
 /** Made by scripts/build.ts, beside dist/cli. */
-const builtFiles: Readonly<Record<string, string>> = {
+export const builtFiles: Readonly<Record<string, string>> = {
   '/app/main.js': 'text/javascript; charset=utf-8',
+  '/app/connectors.js': 'text/javascript; charset=utf-8',
   '/app/style.css': 'text/css; charset=utf-8',
   '/fonts/next.woff2': 'font/woff2',
   '/fonts/mono.woff2': 'font/woff2',
@@ -15,6 +16,12 @@ const builtFiles: Readonly<Record<string, string>> = {
 export class Assets {
   readonly #isSource = import.meta.url.endsWith('.ts')
   readonly #built = new Map<string, Asset>()
+  readonly #basePath: string
+
+  /** `basePath`: the path of the pages, '' for the root; it must need no escaping in HTML. */
+  constructor(basePath: string) {
+    this.#basePath = basePath
+  }
 
   read(path: string): Asset | undefined {
     if (this.#isSource) return readSource(path)
@@ -32,6 +39,7 @@ export class Assets {
 
   /** The same document for every view: the page selects the view by its URL. */
   get document(): Buffer {
+    const base = this.#basePath
     const script = this.#isSource ? '/app/main.ts' : '/app/main.js'
     return Buffer.from(`<!doctype html>
 <html lang="en">
@@ -39,11 +47,12 @@ export class Assets {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
+<meta name="samsa-base" content="${base}">
 <title>Samsa</title>
-<link rel="icon" href="/icon.svg" type="image/svg+xml">
-<link rel="preload" href="/fonts/next.woff2" as="font" type="font/woff2" crossorigin>
-<link rel="stylesheet" href="/app/style.css">
-<script type="module" src="${script}"></script>
+<link rel="icon" href="${base}/icon.svg" type="image/svg+xml">
+<link rel="preload" href="${base}/fonts/next.woff2" as="font" type="font/woff2" crossorigin>
+<link rel="stylesheet" href="${base}/app/style.css">
+<script type="module" src="${base}${script}"></script>
 </head>
 <body><noscript>The console needs JavaScript.</noscript></body>
 </html>

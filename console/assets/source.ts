@@ -18,18 +18,29 @@ const packages: Readonly<Record<string, string>> = {
   uplot: 'uplot/dist/uPlot.esm.js',
 }
 const fonts = ['next', 'mono'] as const
+const stylesheets = ['style.css', 'frame.css']
 
 export function readSource(path: string): Asset | undefined {
   const font = fonts.find((one) => path === `/fonts/${one}.woff2`)
   if (font !== undefined) return { type: 'font/woff2', bytes: readFileSync(fontPath(font)) }
-  if (path.startsWith('/lib/')) return readPackage(path.slice('/lib/'.length).replace(/\.js$/, ''))
+  if (path.startsWith('/lib/')) return readPackage(path)
+  if (path === '/app/style.css') {
+    return { type: 'text/css; charset=utf-8', bytes: Buffer.from(readStyles()) }
+  }
   // Matches only our own file names, so that a path cannot escape the folder.
-  if (!/^\/app(?:\/[a-z0-9-]+)+\.(?:ts|css)$/.test(path)) return undefined
+  if (!/^\/app(?:\/[a-z0-9-]+)+\.ts$/.test(path)) return undefined
   const file = new URL(`..${path}`, import.meta.url)
   const text = readIfThere(file)
   if (text === undefined) return undefined
-  if (path.endsWith('.css')) return { type: 'text/css; charset=utf-8', bytes: Buffer.from(text) }
-  return scriptOf(withoutTypes(text))
+  return scriptOf(withoutTypes(text), path)
+}
+
+/** All stylesheets as one. Its URLs are made relative, as the console may be under a path. */
+export function readStyles(): string {
+  return stylesheets
+    .map((name) => readFileSync(new URL(`../app/${name}`, import.meta.url), 'utf8'))
+    .join('\n')
+    .replaceAll("url('/", "url('../")
 }
 
 export function fontPath(font: (typeof fonts)[number]): string {
@@ -38,17 +49,18 @@ export function fontPath(font: (typeof fonts)[number]): string {
   return fileURLToPath(import.meta.resolve(file))
 }
 
-function readPackage(name: string): Asset | undefined {
-  const found = packages[name]
+function readPackage(path: string): Asset | undefined {
+  const found = packages[path.slice('/lib/'.length).replace(/\.js$/, '')]
   if (found === undefined) return undefined
-  return scriptOf(readFileSync(fileURLToPath(import.meta.resolve(found)), 'utf8'))
+  return scriptOf(readFileSync(fileURLToPath(import.meta.resolve(found)), 'utf8'), path)
 }
 
-function scriptOf(text: string): Asset {
+function scriptOf(text: string, path: string): Asset {
+  const root = '../'.repeat(path.split('/').length - 2)
   const linked = text.replaceAll(
     /(\bfrom\s*|\bimport\s*)(["'])([a-z][a-z/]*)\2/g,
     (whole, before: string, quote: string, name: string) =>
-      packages[name] === undefined ? whole : `${before}${quote}/lib/${name}.js${quote}`,
+      packages[name] === undefined ? whole : `${before}${quote}${root}lib/${name}.js${quote}`,
   )
   return { type: 'text/javascript; charset=utf-8', bytes: Buffer.from(linked) }
 }

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import type { Asset } from '../assets/source.ts'
+import { statusOf } from './errors.ts'
 import { securityHeaders } from './headers.ts'
 
 /** Smaller responses are not compressed: they take about one packet anyway. */
@@ -36,6 +37,27 @@ export function sendBytes(request: IncomingMessage, response: ServerResponse, as
 export function sendText(response: ServerResponse, type: string, text: string | Buffer): void {
   response.setHeader('cache-control', 'no-store')
   send(response, type, Buffer.from(text))
+}
+
+export function sendRedirect(response: ServerResponse, location: string): void {
+  response.statusCode = 303
+  response.setHeader('location', location)
+  sendText(response, 'text/plain; charset=utf-8', '')
+}
+
+/** The details of a bug go to `onBug`, and not to the browser. */
+export async function sendFailure(
+  request: IncomingMessage,
+  response: ServerResponse,
+  error: unknown,
+  onBug: (error: unknown) => void,
+): Promise<void> {
+  const status = statusOf(error)
+  if (status === undefined) onBug(error)
+  if (response.headersSent) return void response.destroy()
+  const reason =
+    status === undefined ? 'internal error: see the log of samsa console' : (error as Error).message
+  await sendJson(request, response, { error: reason }, status ?? 500)
 }
 
 /** Resolves when an ended response has left the process, or its connection has closed. */

@@ -1,12 +1,12 @@
-// Logged-in users. Each has their own connections, opened with their name and password, so that the
-// brokers authorize their requests. Without log-in all visitors share the user of --command-config.
-// Owns the sessions; a password is kept no longer than its session.
+// Logged-in users. Each has their own connections, opened with their password or access token, so
+// that the brokers authorize their requests. Without log-in all visitors share the user of
+// --command-config. Owns the sessions; credentials are kept no longer than their session.
 
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { LogInRefusedError } from '@samsa/kafka-client/errors'
-import type { ClientSecurity, PasswordLogIn } from '@samsa/kafka-client/security'
+import type { ClientLogIn, ClientMechanism, ClientSecurity } from '@samsa/kafka-client/security'
 import type { Address } from '@samsa/proto/address'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import { setInterval } from '@samsa/proto/timers'
@@ -26,8 +26,17 @@ import {
 import { Listings } from './listings.ts'
 import { Seen } from './seen.ts'
 
+export interface Credentials {
+  /** The name by which the brokers know the user. */
+  readonly name: string
+  readonly displayName: string | null
+  readonly logIn: ClientLogIn
+}
+
 export interface Person {
   readonly name: string | null
+  /** The name that the identity provider has for the user. */
+  readonly displayName: string | null
   readonly cluster: Cluster
   readonly seen: Seen
   /** Limits concurrent requests, so that one user cannot take all memory and time. */
@@ -56,8 +65,8 @@ export interface PeopleOptions {
   readonly requestTimeoutMs: number
   readonly signal: AbortSignal
   readonly security: ClientSecurity
-  /** SASL mechanism for log-ins; null if the console has no log-in. */
-  readonly mechanism: PasswordLogIn['mechanism'] | null
+  /** SASL mechanism for log-ins, OAUTHBEARER for single sign-on; null without log-in. */
+  readonly mechanism: ClientMechanism | null
 }
 
 const secretBytes = 32
@@ -80,7 +89,7 @@ export class People {
     this.#everybody =
       mechanism === null
         ? personOf(
-            name ? security.logIn.username : null,
+            { name: name ? security.logIn.username : null, displayName: null },
             this.#open(security),
             this.#listings,
             limitsOf(this.#reading, everybodyFactor),
@@ -95,8 +104,8 @@ export class People {
   }
 
   /**
-   * The user of a session, by its cookie's secret; null if there is none, or if the cluster no
-   * longer accepts its password. Marks it as used.
+   * The user of a session, by its cookie's secret; null if there is none, if the cluster no longer
+   * accepts its credentials, or if its token cannot be refreshed. Marks it as used.
    */
   async find(secret: string | undefined, nowMs: number): Promise<Person | null> {
     if (this.#everybody !== null) return this.#everybody
@@ -104,6 +113,8 @@ export class People {
     const entry = secret === undefined ? undefined : this.#sessions.get(secret)
     if (secret === undefined || entry === undefined) return null
     entry.lastSeenMs = nowMs
+    await this.#checkToken(secret, entry)
+    if (!this.#sessions.has(secret)) return null
     // Math.abs makes the check run after the clock was set back, too.
     if (Math.abs(nowMs - entry.checkedMs) >= passwordCheckMs) {
       entry.checkedMs = nowMs
@@ -111,6 +122,16 @@ export class People {
     }
     await entry.check
     return this.#sessions.has(secret) ? entry.person : null
+  }
+
+  /** Brokers may keep serving a connection whose token has expired, so the console checks, too. */
+  async #checkToken(secret: string, { security: { logIn } }: SessionEntry): Promise<void> {
+    try {
+      if (logIn?.mechanism === 'OAUTHBEARER') await logIn.token()
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error
+      this.logOut(secret)
+    }
   }
 
   /**
@@ -137,14 +158,31 @@ export class People {
 
   /** Logs in to the cluster, and returns the secret for the session cookie. */
   async logIn(username: string, password: string, nowMs: number): Promise<string> {
-    const { mechanism, security } = this.#options
+    const { mechanism } = this.#options
     if (mechanism === null) throw new HttpError(409, 'this console has no log-in')
+    if (mechanism === 'OAUTHBEARER') {
+      throw new HttpError(409, 'this console takes no passwords: use single sign-on')
+    }
+    const logIn = { mechanism, username, password, isToken: false }
+    return await this.logInWith(async () => ({ name: username, displayName: null, logIn }), nowMs)
+  }
+
+  /** As `logIn`. Obtaining the credentials counts towards the limit of concurrent log-ins. */
+  async logInWith(obtain: () => Promise<Credentials>, nowMs: number): Promise<string> {
     this.#endIdle(nowMs)
     if (this.#loggingIn >= concurrentLogInsMax) throw new HttpError(429, tooMany)
     this.#loggingIn++
-    let logIn: PasswordLogIn | null = { mechanism, username, password, isToken: false }
+    try {
+      return await this.#startSession(await obtain(), nowMs)
+    } finally {
+      this.#loggingIn--
+    }
+  }
+
+  async #startSession(user: Credentials, nowMs: number): Promise<string> {
+    let logIn: ClientLogIn | null = user.logIn
     const own: ClientSecurity = {
-      tls: security.tls,
+      tls: this.#options.security.tls,
       // Read for each new connection: a closed client connects again for retries and for requests
       // that were still waiting.
       get logIn() {
@@ -159,15 +197,13 @@ export class People {
     }
     try {
       await cluster.refresh([])
-      this.#makeRoom(username)
+      this.#makeRoom(user.name)
     } catch (error) {
       end()
       throw error
-    } finally {
-      this.#loggingIn--
     }
     const secret = newSecret()
-    const person = personOf(username, cluster, this.#listings, this.#limitsOf(username))
+    const person = personOf(user, cluster, this.#listings, this.#limitsOf(user.name))
     this.#sessions.set(secret, {
       person,
       end,
@@ -236,13 +272,14 @@ function limitsOf(reading: Person['reading'], factor = 1): Limits {
 }
 
 function personOf(
-  name: string | null,
+  { name, displayName }: Pick<Person, 'name' | 'displayName'>,
   cluster: Cluster,
   listings: Listings,
   { requests, waitingMax, reading }: Limits,
 ): Person {
   return {
     name,
+    displayName,
     cluster,
     seen: new Seen(cluster, listings),
     requests,

@@ -15,11 +15,22 @@ export const console: readonly Layer[] = [
       'kafka-client/schema-registry/registry.ts',
     ],
     types: ['console', 'kafka-client/cluster.ts', 'kafka-client/schema-registry'],
-    packages: ['node:http', 'node:net', 'node:util', 'node:zlib'],
+    packages: ['node:http', 'node:https', 'node:net', 'node:util', 'node:zlib'],
   },
   {
     path: 'console/people',
     values: ['console/http', 'console/limits.ts', 'kafka-client', 'proto/timers.ts'],
+    packages: ['node:crypto'],
+  },
+  {
+    path: 'console/sign-on',
+    values: ['console/http', 'console/people/cookie.ts'],
+    types: ['console/people', 'console/session.ts'],
+    packages: ['node:crypto', 'openid-client'],
+  },
+  {
+    path: 'console/connect',
+    values: ['console/http', 'kafka-client/acls.ts', 'kafka-client/errors.ts'],
     packages: ['node:crypto'],
   },
   {
@@ -45,7 +56,12 @@ export const console: readonly Layer[] = [
   // Runs in browsers.
   {
     path: 'console/app',
-    types: ['console/model.ts', 'kafka-client/doctor/types.ts'],
+    types: [
+      'console/model.ts',
+      'console/session.ts',
+      'console/connect/types.ts',
+      'kafka-client/doctor/types.ts',
+    ],
     packages: ['preact', 'uplot'],
   },
 ]
