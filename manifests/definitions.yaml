@@ -1118,12 +1118,126 @@ spec:
                     url:
                       type: string
                       maxLength: 300
-                      pattern: "^https?://[a-zA-Z0-9._-]+(:[0-9]+)?/?$"
-                      description: "What browsers open, where an Ingress or another proxy stands before it: https://console.example.com. The console answers to no other name."
+                      pattern: "^https?://[a-zA-Z0-9._-]+(:[0-9]+)?(/[a-zA-Z0-9_~-][a-zA-Z0-9._~-]*)*/?$"
+                      description: "What browsers open, where an Ingress or another proxy stands before it: https://console.example.com, or with a path https://tools.example.com/samsa. The console answers to no other name."
                     listener:
                       type: string
                       maxLength: 253
-                      description: "Name of the listener that it connects to. When absent: one with names and passwords, internal ones and those with TLS first."
+                      description: "Name of the listener that it connects to. When absent: one with names and passwords, or with oauth if `oidc` is set; internal ones and those with TLS first."
+                    oidc:
+                      type: object
+                      properties:
+                        clientId:
+                          type: string
+                          maxLength: 1024
+                          minLength: 1
+                          description: "The client of the console at the issuer."
+                        clientSecret:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "That client's secret; a public client when absent."
+                        scope:
+                          type: string
+                          maxLength: 1024
+                          description: "Scopes beside `openid`, separated by spaces; `profile` when absent."
+                        parameters:
+                          type: string
+                          maxLength: 1024
+                          description: "Added to the authorization request, as a query string: `audience=kafka`."
+                        trusted:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "The issuer's authorities in PEM; the public ones when absent."
+                        tokenEndpointUri:
+                          type: string
+                          maxLength: 2048
+                          pattern: "^https://[^\\s]+$"
+                          description: "The issuer's URL for tokens. With it the console collects the data of its charts as the client's own user, by client credentials. When absent, there are no charts."
+                      required:
+                        - clientId
+                      description: "Single sign-on by OpenID Connect, at the `validIssuerUri` of a listener with oauth. The redirect URI is `url` followed by /log-in/callback."
+                      x-kubernetes-validations:
+                        - rule: "!has(self.tokenEndpointUri) || has(self.clientSecret)"
+                          message: "tokenEndpointUri needs clientSecret"
+                    connect:
+                      type: object
+                      properties:
+                        url:
+                          type: string
+                          maxLength: 300
+                          pattern: "^https?://[a-zA-Z0-9._-]+(:[0-9]+)?(/[a-zA-Z0-9._~/-]*)?$"
+                          description: "URL of the REST API of its workers."
+                        username:
+                          type: string
+                          maxLength: 1024
+                          minLength: 1
+                          description: "User for HTTP Basic authentication."
+                        password:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "That user's password."
+                        trusted:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Name of the Secret."
+                            key:
+                              type: string
+                              maxLength: 253
+                              minLength: 1
+                              description: "Key in it."
+                          required:
+                            - name
+                            - key
+                          description: "The workers' authorities in PEM; the public ones when absent."
+                      required:
+                        - url
+                      description: "A Kafka Connect cluster, whose connectors the console shows and changes."
+                      x-kubernetes-validations:
+                        - rule: "has(self.username) == has(self.password)"
+                          message: "username and password go together"
                     networkPolicyPeers:
                       type: array
                       items:
@@ -1150,6 +1264,9 @@ spec:
                           description: "Merged into its Service."
                       description: "Changes to the operator's own objects."
                   description: "Pages for browsers that show and change the cluster. People log in as its users. Where no listener asks for names and passwords, only `kubectl port-forward` reaches them."
+                  x-kubernetes-validations:
+                    - rule: "!has(self.oidc) || has(self.url)"
+                      message: "oidc needs url"
                 template:
                   type: object
                   properties:
@@ -1539,8 +1656,8 @@ spec:
                   message: "there must be one broker at least"
                 - rule: "!has(self.config) || !has(self.config.default__dot__replication__dot__factor) || int(self.config.default__dot__replication__dot__factor) <= self.nodePools.filter(pool, 'broker' in pool.roles).map(pool, pool.replicas).sum()"
                   message: "default.replication.factor cannot be above the number of brokers"
-                - rule: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && !has(one.proxyProtocol) && (!has(self.console.listener) || one.name == self.console.listener) && (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth'])))"
-                  message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none, and protocol kafka, without proxyProtocol; console.listener can only name one of these"
+                - rule: "!has(self.console) || self.listeners.exists(one, (!has(one.protocol) || one.protocol == 'kafka') && !has(one.proxyProtocol) && (!has(self.console.listener) || one.name == self.console.listener) && (has(self.console.oidc) ? (has(one.authentication) && one.authentication.type == 'oauth') : (!has(one.authentication) || !(one.authentication.type in ['tls', 'oauth']))))"
+                  message: "the console needs a listener with authentication scram-sha-512, scram-sha-256 or none (with console.oidc: oauth), and protocol kafka, without proxyProtocol; console.listener can only name one of these"
                 - rule: "!has(self.schemaRegistry) || !self.listeners.exists(one, one.name == 'registry' || one.port == self.schemaRegistry.port)"
                   message: "beside schemaRegistry no listener can have its port, or the name registry"
                 - rule: "!has(self.schemaRegistry) || has(self.schemaRegistry.authentication) || self.listeners.all(one, !has(one.authentication) || one.authentication.type == 'none')"

@@ -25,7 +25,9 @@ export const consoleUser = 'samsa:console'
 /** Key of the password in the console's Secret. */
 export const passwordKey = 'password'
 export const configFile = 'client.properties'
-const configDir = '/etc/samsa'
+/** The authorities of the identity provider, if the spec names them. */
+export const issuerCaFile = 'issuer-ca.pem'
+export const configDir = '/etc/samsa'
 
 const defaultResources = {
   requests: { cpu: '50m', memory: '128Mi' },
@@ -42,14 +44,20 @@ export function consoleLabels({ metadata }: KafkaCluster): Record<string, string
 /** The best listener for the console; null if none is usable. */
 export function consoleListener({ spec }: KafkaCluster): Listener | null {
   const named = spec.console?.listener
+  const fits = (type = 'none') =>
+    spec.console?.oidc === undefined ? type !== 'tls' && type !== 'oauth' : type === 'oauth'
   const usable = spec.listeners
     .filter((one) => isKafka(one) && one.proxyProtocol === undefined)
     .filter(
       ({ name, authentication }) =>
-        !['tls', 'oauth'].includes(authentication?.type ?? 'none') &&
-        (named === undefined || name === named),
+        fits(authentication?.type) && (named === undefined || name === named),
     )
   return usable.toSorted((a, b) => rankOf(a) - rankOf(b))[0] ?? null
+}
+
+/** By password or by single sign-on. */
+export function hasLogIn(listener: Listener): boolean {
+  return mechanismOf(listener) !== null || listener.authentication?.type === 'oauth'
 }
 
 /** The lower, the better. */
@@ -63,7 +71,7 @@ function rankOf(listener: Listener): number {
 /** The URL to open in a browser. */
 export function consoleUrl(cluster: KafkaCluster, listener: Listener): string {
   const { namespace } = cluster.metadata
-  if (mechanismOf(listener) === null) return `http://127.0.0.1:${consolePort}`
+  if (!hasLogIn(listener)) return `http://127.0.0.1:${consolePort}`
   return (
     cluster.spec.console?.url ?? `http://${consoleName(cluster)}.${namespace}.svc:${consolePort}`
   )
@@ -123,8 +131,8 @@ export function consoleDeployment(facts: ConsoleFacts): KubeObject {
 }
 
 function podSpec({ cluster, listener, image, account }: ConsoleFacts): Record<string, unknown> {
-  const hasLogIn = mechanismOf(listener) !== null
   const probe = { httpGet: { path: '/icon.svg', port: 'http' }, periodSeconds: 10 }
+  const files = [configFile, ...(cluster.spec.console?.oidc?.trusted ? [issuerCaFile] : [])]
   const container = {
     name: 'console',
     // The operator's image, not that of spec.version: older releases may have no console.
@@ -134,7 +142,7 @@ function podSpec({ cluster, listener, image, account }: ConsoleFacts): Record<st
     ports: [{ name: 'http', containerPort: consolePort, protocol: 'TCP' }],
     resources: cluster.spec.console?.resources ?? defaultResources,
     // Probes come from outside the pod, so they cannot reach a console without log-in.
-    ...(hasLogIn && {
+    ...(hasLogIn(listener) && {
       readinessProbe: { ...probe, periodSeconds: 5 },
       livenessProbe: { ...probe, timeoutSeconds: 5, failureThreshold: 6 },
     }),
@@ -153,7 +161,7 @@ function podSpec({ cluster, listener, image, account }: ConsoleFacts): Record<st
         secret: {
           secretName: consoleName(cluster),
           defaultMode: 0o440,
-          items: [{ key: configFile, path: configFile }],
+          items: files.map((key) => ({ key, path: key })),
         },
       },
     ],
@@ -164,13 +172,12 @@ function podSpec({ cluster, listener, image, account }: ConsoleFacts): Record<st
 function argsOf(cluster: KafkaCluster, listener: Listener): string[] {
   const { namespace } = cluster.metadata
   const host = `${bootstrapServiceName(cluster, listener)}.${namespace}.svc`
-  const hasLogIn = mechanismOf(listener) !== null
   return [
     'console',
     `--bootstrap-server=${host}:${bootstrapPortOf(listener)}`,
     `--command-config=${configDir}/${configFile}`,
-    `--listen=${hasLogIn ? '0.0.0.0' : '127.0.0.1'}:${consolePort}`,
-    ...(hasLogIn ? ['--log-in', `--url=${consoleUrl(cluster, listener)}`] : []),
+    `--listen=${hasLogIn(listener) ? '0.0.0.0' : '127.0.0.1'}:${consolePort}`,
+    ...(hasLogIn(listener) ? ['--log-in', `--url=${consoleUrl(cluster, listener)}`] : []),
     ...(cluster.spec.console?.readOnly === true ? ['--read-only'] : []),
   ]
 }

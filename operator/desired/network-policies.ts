@@ -3,8 +3,7 @@
 
 import type { KubeObject } from '../kube/objects.ts'
 import type { KafkaCluster } from '../resources/kafka-cluster.ts'
-import { consoleLabels, consoleListener, consoleName } from './console.ts'
-import { mechanismOf } from './listener-security.ts'
+import { consoleLabels, consoleListener, consoleName, hasLogIn } from './console.ts'
 import {
   consolePort,
   type Listener,
@@ -64,7 +63,7 @@ export function consolePolicy(cluster: KafkaCluster, listener: Listener): KubeOb
     own: [],
     configured: cluster.spec.console?.networkPolicyPeers,
   }
-  const rules = mechanismOf(listener) === null ? [] : rulesOf(cluster, [openPort])
+  const rules = hasLogIn(listener) ? rulesOf(cluster, [openPort]) : []
   return policy(cluster, consoleName(cluster), { matchLabels: consoleLabels(cluster) }, rules)
 }
 

@@ -14,6 +14,7 @@ import {
   consoleUser,
   passwordKey,
 } from '../desired/console.ts'
+import { type SecretKey, secretKeysOf, serviceConfig } from '../desired/console-services.ts'
 import { mechanismOf } from '../desired/listener-security.ts'
 import { consolePort, isOwnedBy, type Listener, ownedMetadata } from '../desired/names.ts'
 import { consolePolicy } from '../desired/network-policies.ts'
@@ -53,8 +54,8 @@ export const webConsole: Step = {
     }
     const listener = consoleListener(cluster)
     if (listener === null) {
-      const text =
-        'no listener has authentication scram-sha-512, scram-sha-256 or none, and no proxyProtocol'
+      const types = cluster.spec.console.oidc ? 'oauth' : 'scram-sha-512, scram-sha-256 or none'
+      const text = `no listener has authentication ${types}, and no proxyProtocol`
       return { finding: bad('NoListener', text), requeueAfterMs: null }
     }
     const trusted = await trustedOf(pass, listener)
@@ -64,22 +65,52 @@ export const webConsole: Step = {
         requeueAfterMs,
       }
     }
+    const secrets = await readSecrets(pass)
+    if ('missing' in secrets) {
+      const text = `there is no Secret ${secrets.missing.name} with the key ${secrets.missing.key}`
+      return { finding: bad('SecretMissing', text), requeueAfterMs }
+    }
     const user = await reconcileUser(pass, listener, present)
     if (user === null) {
       return { finding: bad('ClusterUnreachable', pass.adminProblem ?? ''), requeueAfterMs }
     }
     const { password } = user
     const settings = consoleSettings({ listener, trusted, password })
-    const data = {
-      [configFile]: formatProperties(settings),
-      ...(password !== null && { [passwordKey]: password }),
+    const dataWith = (part: keyof ReadSecret) => {
+      const services = serviceConfig(cluster, listener, (where) => secrets.get(where)?.[part] ?? '')
+      return {
+        [configFile]: formatProperties([...settings, ...services.settings]),
+        ...services.files,
+        ...(password !== null && { [passwordKey]: password }),
+      }
     }
+    const data = dataWith('value')
     const metadata = ownedMetadata(cluster, name)
     const annotations = user.applied === null ? {} : { [appliedAnnotation]: user.applied }
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, annotations } }
     await client.apply(kinds.secret, { ...secret, data: encoded(data) } as Secret, signal)
-    return reconcilePods(pass, listener, digestOf(JSON.stringify(data)))
+    // Readers of the Deployment see the digest, so it has the versions of the user's Secrets.
+    return reconcilePods(pass, listener, digestOf(JSON.stringify(dataWith('version'))))
   },
+}
+
+interface ReadSecret {
+  readonly value: string
+  readonly version: string
+}
+
+/** The values of the Secrets that `spec.console` names. */
+async function readSecrets({ cluster, client, signal }: Pass) {
+  const found = new Map<SecretKey, ReadSecret>()
+  const { namespace } = cluster.metadata
+  for (const where of secretKeysOf(cluster)) {
+    const secret = await client.get<Secret>(kinds.secret, namespace, where.name, signal)
+    const [, value] = Object.entries(decoded(secret?.data)).find(([key]) => key === where.key) ?? []
+    if (!value) return { missing: where }
+    const version = `${where.name} ${where.key} ${secret?.metadata.resourceVersion}`
+    found.set(where, { value, version })
+  }
+  return found
 }
 
 /** The authority to trust; undefined if not known yet, null if none has to be configured. */

@@ -158,6 +158,23 @@ describe('the console of a cluster', () => {
     expect(digest()).not.toBe(before)
   })
 
+  it("waits for the Secret of Kafka Connect's password, and rolls when that changes", async () => {
+    const password = { name: 'connect', key: 'password' }
+    stage.create(closed({ connect: { url: 'http://connect:8083', username: 'ui', password } }))
+    await expect(stage.settle(12)).rejects.toThrow(/not ready/)
+    expect(stage.condition('ConsoleReady')).toMatchObject({ reason: 'SecretMissing' })
+    const where = { ...place('v1/secrets'), name: 'connect' }
+    const digestWith = async (text: string) => {
+      const data = { password: Buffer.from(`${text}\n`).toString('base64') }
+      stage.server.store.create(where, { apiVersion: 'v1', kind: 'Secret', metadata: {}, data })
+      await stage.settle()
+      expect(settings()['connect.basic.auth.user.info']).toBe(`ui:${text}`)
+      stage.server.store.delete(where)
+      return digest()
+    }
+    expect(await digestWith('first')).not.toBe(await digestWith('second'))
+  })
+
   it('is deleted, with its user and ACLs, when spec.console is removed', async () => {
     stage.create(closed())
     await stage.settle()
