@@ -4,7 +4,7 @@ import { newTopicName, withOwnTopic } from '@samsa/kafka-client/bench/own-topic'
 import type { BenchResult } from '@samsa/kafka-client/bench/types'
 import { Cluster } from '@samsa/kafka-client/cluster'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
+import { runSamsaAt, samsaOutput, succeeded } from '../../support/cli/run-cli.ts'
 import { startTestNode, type TestNode } from '../../support/node.ts'
 import { startThreeNodes } from '../../support/replica/three-nodes.ts'
 
@@ -110,6 +110,23 @@ it.each(['--rate 0', '--rate fast', '--duration 0', '--record-size 15B', '-t a -
     expect((await run(`bench ${options}`)).code).toBe(2)
   },
 )
+
+it('needs the permissions of the manual, and names a topic that it may not delete', async () => {
+  const guarded = await startTestNode([
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    // Only until the first ACL of a resource.
+    'allow.everyone.if.no.acl.found=true',
+  ])
+  onTestFinished(() => guarded.close())
+  const there = (line: string) => runSamsaAt(guarded.port, line.split(' '))
+  const allow = 'acl add --principal User:ANONYMOUS --topic samsa-bench- --prefixed --operation'
+  for (const line of ['Create', 'Write', 'Read']) succeeded(await there(`${allow} ${line}`))
+  succeeded(await there('acl add --principal User:ANONYMOUS --on-cluster --operation Alter'))
+  const { code, stderr } = await there(`bench ${short}`)
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/'samsa topic delete samsa-bench-\w+'/)])
+  succeeded(await there(`${allow} Delete`))
+  succeeded(await there(`bench ${short}`))
+})
 
 it('writes each record once while a leader stops', async () => {
   const nodes = await startThreeNodes()

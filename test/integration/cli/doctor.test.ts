@@ -293,7 +293,7 @@ describe('a node with an authorizer and secrets', () => {
     await samsa('user add alice', 'canary-of-alice\n')
     await samsa('topic create orders -c retention.ms=123456789')
     await samsa('produce orders --key-separator :', 'canary-key:canary-value\n')
-    await samsa('topic create payments')
+    await samsa('consume orders --group billing --from earliest --max-messages 1')
   })
   afterAll(() => node.close())
 
@@ -309,14 +309,14 @@ describe('a node with an authorizer and secrets', () => {
     await expect.poll(reasons, eventually).toContain('this user may not describe 1 topic')
     expect(namesIn(await asUser(), 'single-replica')).toEqual(['orders'])
     await allow('--topic * --operation Describe --operation DescribeConfigs')
+    await expect.poll(reasons, eventually).toEqual(['the offsets of 1 group could not be read'])
+    await allow('--group * --operation Describe')
+    await allow('--transactional-id * --operation Describe')
     await expect.poll(reasons, eventually).toEqual([])
   })
 
   it('writes a bundle with configs, topics, groups and metrics, and without secrets', async () => {
     const client = await node.connect()
-    await resetOffsets(clientOf(node.port), 'billing', [
-      { topic: 'orders', partition: 0, offset: 0 },
-    ])
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: 'canary' }]
     const commit = { groupId: 'billing', memberId: '', topics: [{ name: 'orders', partitions }] }
     await client.send('offsetCommit', 8, { ...commit, generationIdOrMemberEpoch: -1 })
