@@ -69,8 +69,8 @@ export const bench = defineCommand({
   positionals: '',
   options: benchOptions,
   notes: `Works with any Kafka cluster. It creates a topic samsa-bench-ID, and deletes it at the end,
-also after Ctrl-C. At a fixed rate, a record's latency counts from the time at which it should have
-been sent. A warning says if the rate was not reached, or this command was the bottleneck.
+also after Ctrl-C. At a fixed rate, a record's latency counts from the time at which it was due.
+A warning says if the rate was not reached, or if this command was the bottleneck.
 
 Examples:
   samsa bench

@@ -16,7 +16,8 @@ export function warningsOf(
     const unsent =
       unsentRecords === 0
         ? ''
-        : ` The latencies lack ${counted(unsentRecords, 'record')} that could not be sent in time, so the true ones are higher.`
+        : ` The latencies lack ${counted(unsentRecords, 'record')} that could not be sent in ` +
+          'time, so the true ones are higher.'
     add(
       'rate-not-reached',
       `The rate was not reached: ${formatCount(Math.round(produced.recordsPerSecond))} of ` +
