@@ -19,7 +19,7 @@ export async function runCli(args: readonly string[], io: Io): Promise<number> {
     return 0
   } catch (error) {
     if (error instanceof OutputClosedError) return 0
-    const { exitCode, reason } = explain(error)
+    const { exitCode, reason } = await explain(error)
     await write(io.stderr, `samsa: ${reason}\n`)
     return exitCode
   }
@@ -68,9 +68,10 @@ function outputOf({ isService, ignoresClosedStdout }: CommandEntry, { stdout }: 
 }
 
 /** The error line for the user. Bugs keep their stack trace. */
-function explain(error: unknown): { exitCode: number; reason: string } {
+async function explain(error: unknown): Promise<{ exitCode: number; reason: string }> {
   if (error instanceof ClientError) {
-    return { exitCode: exitCodeOf(error), reason: oneLine(error.message) }
+    const { messageWithHint } = await import('./command/hints.ts')
+    return { exitCode: exitCodeOf(error), reason: oneLine(messageWithHint(error)) }
   }
   if (error instanceof Error && 'exitCode' in error && typeof error.exitCode === 'number') {
     return { exitCode: error.exitCode, reason: oneLine(error.message) }

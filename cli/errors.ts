@@ -21,6 +21,15 @@ export class UsageError extends CommandError {
   }
 }
 
+/** Its message suggests the name that was meant, in place of the general hint for its cause. */
+export class MistypedNameError extends CommandError {
+  override readonly name = 'MistypedNameError'
+
+  constructor(reason: string, suggestion: string, cause: Error) {
+    super(`${reason}; did you mean '${suggestion}'?`, 1, { cause })
+  }
+}
+
 /** The reader of the output has closed it (`samsa consume ... | head`); not a failure. */
 export class OutputClosedError extends CommandError {
   override readonly name = 'OutputClosedError'

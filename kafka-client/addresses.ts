@@ -12,7 +12,7 @@ export function parseAddresses(text: string): Address[] {
     .map((part) => part.trim())
     .filter((part) => part !== '')
     .map(parseAddress)
-  if (addresses.length === 0) throw new InputError('--bootstrap-server names no address')
+  if (addresses.length === 0) throw new InputError('no address is given: write host:port')
   return addresses
 }
 

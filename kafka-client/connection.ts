@@ -18,7 +18,7 @@ import { DecodeError } from '@samsa/proto/wire/errors'
 import type { Decoded, Encodable, VersionRange } from '@samsa/proto/wire/message'
 import { Reader } from '@samsa/proto/wire/reader'
 import { Writer } from '@samsa/proto/wire/writer'
-import { ClientError, InputError } from './client-error.ts'
+import { ClientError, InputError, withHintKey } from './client-error.ts'
 import {
   AuthenticationError,
   ConnectionError,
@@ -103,9 +103,9 @@ export class Connection {
     })
     socket.on('error', (error) => this.#fail(connectionError(address, error)))
     socket.on('close', () => {
-      const hint = ': it may ask for TLS or a log-in, see --command-config'
-      const why = this.#isServed ? '' : hint
-      this.#fail(new ConnectionError(`${address} closed the connection${why}`))
+      const why = this.#isServed ? '' : ': it may ask for TLS or a log-in'
+      const error = new ConnectionError(`${address} closed the connection${why}`)
+      this.#fail(this.#isServed ? error : withHintKey(error, 'closed-at-once'))
     })
   }
 
@@ -133,8 +133,8 @@ export class Connection {
     } catch (error) {
       socket.destroy()
       if (!(error instanceof TimeoutError)) throw error
-      const fix = 'it hangs or is not a broker: name another with --bootstrap-server'
-      throw new TimeoutError(`${error.message}; ${fix}`, { cause: error })
+      const message = `${error.message}; it hangs or is not a broker`
+      throw withHintKey(new TimeoutError(message, { cause: error }), 'silent-address')
     } finally {
       signal?.removeEventListener('abort', stop)
     }
@@ -410,8 +410,8 @@ function connectionError(
 ): ConnectionError | AuthenticationError {
   const cause = { cause: error }
   if (error.code === 'ECONNREFUSED') {
-    const fix = "start a node ('samsa dev') or name another with --bootstrap-server"
-    return new ConnectionError(`nothing listens at ${address}; ${fix}`, cause)
+    const refused = new ConnectionError(`nothing listens at ${address}`, cause)
+    return withHintKey(refused, 'connection-refused')
   }
   // TLS errors of OpenSSL and Node: retrying does not help.
   const isTls =
@@ -420,11 +420,8 @@ function connectionError(
   if (isTls) {
     // A TLS alert about a certificate comes from the broker and concerns the client's certificate.
     const isRefused = /alert .*(certificate|unknown ca)/.test(error.message)
-    const keys = isRefused
-      ? 'ssl.keystore.location'
-      : 'security.protocol and ssl.truststore.location'
-    const fix = `look at ${keys} of --command-config`
-    return new AuthenticationError(`${address}: no TLS: ${error.message}; ${fix}`, cause)
+    const failed = new AuthenticationError(`${address}: no TLS: ${error.message}`, cause)
+    return withHintKey(failed, isRefused ? 'untrusted-client' : 'untrusted-broker')
   }
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {
     return new ConnectionError(

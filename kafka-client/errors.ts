@@ -2,7 +2,7 @@
 // how to fix it.
 
 import { errorByCode, type KafkaErrorName } from '@samsa/proto/kafka/errors'
-import { ClientError } from './client-error.ts'
+import { ClientError, withHintKey } from './client-error.ts'
 
 /** The connection was refused, lost or silent. A retry may help. */
 export class ConnectionError extends ClientError {
@@ -43,16 +43,11 @@ export class StoppedError extends ClientError {
   }
 }
 
+/** Advice that holds in any program. cli/command/hints.ts has what names commands and options. */
 const fixes: { readonly [N in KafkaErrorName]?: string } = {
-  UNKNOWN_TOPIC_OR_PARTITION: "'samsa topic list' shows the topics, 'samsa topic create' makes one",
-  TOPIC_ALREADY_EXISTS: '--if-not-exists accepts that',
-  INVALID_REPLICATION_FACTOR: 'give a --replication-factor from 1 to the number of brokers',
   INVALID_PARTITIONS: 'partitions can only be added: give a larger number than there are',
-  NON_EMPTY_GROUP:
-    "stop its members first; 'samsa group describe' names them. A queue's group stays in use " +
-    "until 'samsa queue delete'",
-  GROUP_ID_NOT_FOUND: "'samsa group list' shows the groups",
-  MESSAGE_TOO_LARGE: "raise the topic's max.message.bytes by 'samsa config set'",
+  NON_EMPTY_GROUP: 'stop its members first',
+  MESSAGE_TOO_LARGE: "raise the topic's max.message.bytes",
   NOT_ENOUGH_REPLICAS: "too few brokers are in sync for the topic's min.insync.replicas",
   NOT_ENOUGH_REPLICAS_AFTER_APPEND:
     "too few brokers are in sync for the topic's min.insync.replicas",
@@ -61,19 +56,16 @@ const fixes: { readonly [N in KafkaErrorName]?: string } = {
   TOPIC_AUTHORIZATION_FAILED: 'the cluster asks for permissions that this client does not have',
   CLUSTER_AUTHORIZATION_FAILED: 'the cluster asks for permissions that this client does not have',
   GROUP_AUTHORIZATION_FAILED: 'the cluster asks for permissions that this client does not have',
-  OFFSET_OUT_OF_RANGE: "'samsa topic describe' shows the offsets that there are",
   GROUP_SUBSCRIBED_TO_TOPIC: 'stop the members that read the topic first',
   INVALID_TOPIC_EXCEPTION:
     'a topic name is 1 to 249 letters, digits, dots, underscores and hyphens',
-  THROTTLING_QUOTA_EXCEEDED:
-    "a longer --request-timeout waits for it; 'samsa quota list' shows controller_mutation_rate",
   SECURITY_DISABLED: 'set authorizer.class.name in the configuration of the brokers',
   POLICY_VIOLATION: "the cluster's own rules forbid it",
 }
 
 /** Kafka's words, which Samsa's brokers use, too. */
 const withoutTiering = 'Tiered Storage functionality is disabled'
-const tieringFix = "Samsa needs samsa.bucket on all nodes, or 'samsa dev --bucket DIR'"
+const tieringFix = 'Samsa needs samsa.bucket on all nodes'
 
 /** An error response of a broker. */
 export class KafkaError extends ClientError {
@@ -93,8 +85,10 @@ export class KafkaError extends ClientError {
     const summary = detail ?? ''
     const text = summary === '' ? info.text : summary
     const reason = `${about}: ${info.name}: ${text.replace(/[.\s]+$/, '')}`
-    const fix = summary.includes(withoutTiering) ? tieringFix : fixes[info.name]
+    const needsBucket = summary.includes(withoutTiering)
+    const fix = needsBucket ? tieringFix : fixes[info.name]
     super(fix === undefined ? reason : `${reason}; ${fix}`)
+    if (needsBucket) withHintKey(this, 'no-bucket')
     this.kafkaError = info.name
     this.retriable = info.retriable
     this.about = about

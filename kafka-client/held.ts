@@ -206,7 +206,8 @@ export async function cancelNamed(
   if (unread.length === 0) return { found: records.length, late }
   const missed = late === 0 ? '' : ` and ${late} fell due before`
   const text = `${records.length - late} cancelled${missed}, but more of this name may wait`
-  throw new ClientError(`${text}: ${unreadableError(unread).message}`)
+  const cause = unreadableError(unread)
+  throw new ClientError(`${text}: ${cause.message}`, { cause })
 }
 
 /** Returns how many of the records fell due before the cancellation. */

@@ -21,7 +21,7 @@ import {
   RuleError,
   rulesConfig,
 } from '@samsa/proto/mqtt/rules'
-import { ClientError, InputError } from './client-error.ts'
+import { ClientError, InputError, withHintKey } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import {
   type Config,
@@ -73,7 +73,7 @@ export async function mqttItems<Action extends keyof MqttItems>(
 export async function endSession(cluster: Cluster, clientId: string): Promise<void> {
   const ended = await mqttItems(cluster, 'end-session', clientId)
   if (ended.length > 0) return
-  throw new ClientError(`client '${clientId}' has no session; 'samsa mqtt clients' lists them`)
+  throw withHintKey(new ClientError(`client '${clientId}' has no session`), 'unknown-mqtt-client')
 }
 
 /** Returns the ids of those that it has ended. */

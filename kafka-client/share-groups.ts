@@ -2,7 +2,7 @@
 // partitions, not commits, and have their own APIs.
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { ClientError } from './client-error.ts'
+import { ClientError, withHintKey } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { isRetriable, throwIfError } from './errors.ts'
 import { describeShareGroup, findCoordinator, type NewOffset } from './groups.ts'
@@ -85,8 +85,8 @@ export async function purgeSharePartition(
     const { response } = await sent.catch((cause: Error) => {
       if (!isRetriable(cause)) throw cause
       // A repeated purge would take messages that have arrived since the first.
-      const fix = "see 'samsa group describe'"
-      throw new ClientError(`${about} may have been purged, ${fix}: ${cause.message}`, { cause })
+      const error = new ClientError(`${about} may have been purged: ${cause.message}`, { cause })
+      throw withHintKey(error, 'purge-unconfirmed')
     })
     const purged = response.responses[0]?.partitions[0]?.samsaPurged
     // The answers of a broker that takes the request for a reset of no offsets.

@@ -1,6 +1,6 @@
 // Partitions that cannot be read at present: finds them, and makes the error that names them.
 
-import { ClientError } from './client-error.ts'
+import { ClientError, withHintKey } from './client-error.ts'
 import type { Cluster } from './cluster.ts'
 import { counted } from './counted.ts'
 import { KafkaError } from './errors.ts'
@@ -61,9 +61,7 @@ export function unreadableError(unread: readonly UnreadablePartition[]): ClientE
     return `${names.join(', ')} (${reason})`
   })
   const what = `${counted(unread.length, 'partition')} could not be read: ${parts.join('; ')}`
-  return new ClientError(`${what}; 'samsa cluster status' shows what is down`, {
-    cause: unread[0]?.error,
-  })
+  return withHintKey(new ClientError(what, { cause: unread[0]?.error }), 'unreadable-partitions')
 }
 
 function reasonOf(error: unknown): string {

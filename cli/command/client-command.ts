@@ -27,12 +27,12 @@ export const connectionOptions = {
     text(
       'HOST:PORT',
       'Brokers to start from, separated by commas; if left out, $SAMSA_BOOTSTRAP_SERVER, the ' +
-        `current context, or ${defaultServer}.`,
+        `current context, bootstrap.servers of --command-config, or ${defaultServer}.`,
     ),
   ),
   commandConfig: text(
     'FILE',
-    "How to connect, in the names of Kafka's clients: security.protocol, ssl.*, sasl.*.",
+    "How to connect, in the names of Kafka's clients: bootstrap.servers, security.protocol, ssl.*, sasl.*.",
   ),
   context: text('NAME', "A cluster saved by 'samsa context add'."),
   requestTimeout: withDefault(
@@ -93,7 +93,7 @@ export async function withCluster(
     bootstrap: parseAddresses(bootstrapServer),
     requestTimeoutMs: options.requestTimeout,
     signal: io.signal,
-    security: await readClientConfig(commandConfig, { env: io.env, warn: warningPrinter(io) }),
+    security: await readClientConfig(commandConfig, { bootstrapServer, env: io.env, warn: warningPrinter(io) }),
   })
   try {
     await use(cluster, context)

@@ -1,7 +1,7 @@
 // Reads --command-config FILE: connection settings in the names of Kafka's clients. Passwords
 // belong in this file, not on the command line; errors never show a value.
 
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
 import { parseJaas } from '@samsa/broker/config/jaas'
 import { type Property, parseProperties } from '@samsa/broker/config/properties'
@@ -15,7 +15,7 @@ import {
 import { propertiesText } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
 import { readBearerLogIn } from './client-bearer.ts'
-import { checkSettings, type Settings, settingsOf } from './client-settings.ts'
+import { checkSettings, type Settings, serversOf, settingsOf } from './client-settings.ts'
 import { readTls, readTrusted } from './client-tls.ts'
 
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
@@ -25,6 +25,8 @@ interface Reading {
   /** The option that names the file, if it is not --command-config. */
   readonly option?: string
   readonly mayLackUser?: boolean
+  /** Where the connections go, to warn if the file names only other brokers. */
+  readonly bootstrapServer?: string
   /** For `config.providers`. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined
   /** Called for lines that have no effect, or not the one that they seem to have. */
@@ -37,7 +39,7 @@ interface Reading {
  */
 export async function readClientConfig(
   path: string | undefined,
-  { mayLackUser = false, env, warn, option }: Reading = {},
+  { mayLackUser = false, env, warn, option, bootstrapServer }: Reading = {},
 ): Promise<ClientSecurity> {
   if (path === undefined) return noSecurity
   const warnOf = (warning: string) => warn?.(`${path}: ${warning}`)
@@ -45,6 +47,10 @@ export async function readClientConfig(
   const warnings = withErrorPrefix(path, () => checkSettings(properties))
   for (const warning of warnings) warnOf(warning)
   const settings = settingsOf(properties)
+  const named = serversOf(settings)?.split(',')
+  if (named && bootstrapServer?.split(',').every((one) => !named.includes(one.trim()))) {
+    warnOf(`bootstrap.servers is not used: the address is ${bootstrapServer}`)
+  }
   const configured = settings.get('security.protocol') ?? 'PLAINTEXT'
   const protocol = protocols.find((one) => one === configured.toUpperCase())
   if (protocol === undefined) {
@@ -57,6 +63,14 @@ export async function readClientConfig(
         ? await readLogIn(settings, path)
         : null,
   }
+}
+
+/** The file's bootstrap.servers, unless a config provider has to supply the value. */
+export function readBootstrapServers(path: string): string | undefined {
+  // A pipe, as of a shell's `<(…)`, can be read once only: its security settings would be lost.
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return undefined
+  const servers = serversOf(settingsOf(readProperties(path, '--command-config')))
+  return servers?.includes('${') ? undefined : servers
 }
 
 function lacksUser(settings: Settings): boolean {

@@ -10,6 +10,7 @@ import { nearest } from './nearest.ts'
 export type Settings = ReadonlyMap<string, string>
 
 export const known: readonly string[] = [
+  'bootstrap.servers',
   'security.protocol',
   'sasl.mechanism',
   'sasl.jaas.config',
@@ -61,6 +62,11 @@ function isHarmless(key: string, value: string): boolean {
 /** The last value of a key counts. Spaces around a value do not, except in a log-in's secret. */
 export function settingsOf(properties: readonly Property[]): Settings {
   return new Map(properties.map(({ key, value }) => [key, keepsSpaces(key) ? value : value.trim()]))
+}
+
+/** Kafka's clients accept a protocol before each address, and ignore it. */
+export function serversOf(settings: Settings): string | undefined {
+  return settings.get('bootstrap.servers')?.replaceAll(/[\w-]+:\/\/|\s/g, '') || undefined
 }
 
 /** Java's clients trim the passwords of stores and keys, as a node does. */

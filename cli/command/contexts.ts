@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { dirname, join } from 'node:path'
 import { fileText, visible } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
+import { readBootstrapServers } from './client-config.ts'
 import { nearest } from './nearest.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -40,10 +41,13 @@ export function chosenCluster(options: ClusterOptions, env: Environment): Contex
     return { bootstrapServer, commandConfig }
   }
   const found = context === undefined ? byDefault(env) : contextOf(env, context, '--context')
-  return { ...found, ...(commandConfig !== undefined && { commandConfig }) }
+  if (commandConfig === undefined) return found ?? { bootstrapServer: defaultServer }
+  // The file's address comes last: scripts combine a context or the variable with such a file.
+  const address = found ?? { bootstrapServer: readBootstrapServers(commandConfig) ?? defaultServer }
+  return { ...address, commandConfig }
 }
 
-function byDefault(env: Environment): Context {
+function byDefault(env: Environment): Context | undefined {
   const server = env['SAMSA_BOOTSTRAP_SERVER'] ?? ''
   if (server !== '') {
     return { bootstrapServer: server, commandConfig: env['SAMSA_COMMAND_CONFIG'] || undefined }
@@ -51,9 +55,7 @@ function byDefault(env: Environment): Context {
   const named = env['SAMSA_CONTEXT'] ?? ''
   if (named !== '') return contextOf(env, named, 'SAMSA_CONTEXT')
   const { current } = readContexts(env)
-  return current === null
-    ? { bootstrapServer: defaultServer }
-    : contextOf(env, current, 'the current context')
+  return current === null ? undefined : contextOf(env, current, 'the current context')
 }
 
 function contextOf(env: Environment, name: string, from: string): Context {

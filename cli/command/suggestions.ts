@@ -6,7 +6,7 @@ import type { Cluster } from '@samsa/kafka-client/cluster'
 import type { ConfigResource } from '@samsa/kafka-client/configs'
 import { KafkaError } from '@samsa/kafka-client/errors'
 import { listGroups } from '@samsa/kafka-client/groups'
-import { CommandError } from '../errors.ts'
+import { MistypedNameError } from '../errors.ts'
 import { nearest } from './nearest.ts'
 
 /** The words of Samsa's brokers, and of Kafka's. */
@@ -18,7 +18,7 @@ export async function withSuggestion(cluster: Cluster, error: unknown): Promise<
   if (!(error instanceof KafkaError)) return error
   const near = await meantBy(cluster, error)
   if (near === undefined) return error
-  return new CommandError(`${error.reason}; did you mean '${near}'?`, 1, { cause: error })
+  return new MistypedNameError(error.reason, near, error)
 }
 
 async function meantBy(

@@ -30,12 +30,13 @@ Example:
   samsa context add production -b kafka.example.com:9093 --command-config admin.properties`,
   async run({ options, positionals: [name = ''], io }) {
     const { env = {} } = io
-    parseAddresses(options.bootstrapServer)
-    await readClientConfig(options.commandConfig, { env, warn: warningPrinter(io) })
+    const { bootstrapServer } = options
+    parseAddresses(bootstrapServer)
+    await readClientConfig(options.commandConfig, { bootstrapServer, env, warn: warningPrinter(io) })
     if (options.schemaRegistry !== undefined) refusePassword(options.schemaRegistry)
     const { current, contexts } = readContexts(env)
     const added = {
-      bootstrapServer: options.bootstrapServer,
+      bootstrapServer,
       commandConfig:
         options.commandConfig === undefined ? undefined : resolve(options.commandConfig),
       schemaRegistry: options.schemaRegistry,

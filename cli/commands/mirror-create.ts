@@ -56,6 +56,7 @@ Example:
       source,
       security: await readClientConfig(options.sourceConfig, {
         option: '--source-config',
+        bootstrapServer: source,
         env: io.env,
         warn: warningPrinter(io),
       }),

@@ -6,7 +6,7 @@ import type { BucketAnswer } from '@samsa/proto/kafka/bucket'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { backupAgainMs } from '../limits.ts'
-import { bucketReports, changeBucket, noBucket } from './requests.ts'
+import { bucketReports, changeBucket, noBucketError } from './requests.ts'
 import { type BucketStatus, otherBucket, statusOf } from './status.ts'
 import type { Wait } from './wait.ts'
 
@@ -40,7 +40,7 @@ export class Backup {
   async step(): Promise<Wait[]> {
     const reports = await bucketReports(this.#cluster)
     const status = statusOf(reports)
-    if (status === null) throw new ClientError(noBucket)
+    if (status === null) throw noBucketError()
     const answers = new Map<number, BucketAnswer>()
     for (const [id, answer] of reports.answers) {
       if (answer?.bucket === status.bucket) answers.set(id, answer)

@@ -4,7 +4,7 @@
 import type { BucketAnswer, BucketChange } from '@samsa/proto/kafka/bucket'
 import { systemTimers } from '@samsa/proto/timers'
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
-import { ClientError } from '../client-error.ts'
+import { ClientError, withHintKey } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaError, StoppedError, throwIfError } from '../errors.ts'
 import { bucketTimeoutMs } from '../limits.ts'
@@ -19,8 +19,10 @@ type Action =
   | 'verify-metadata'
   | 'erase'
 
-export const noBucket =
-  "this cluster has no bucket: set samsa.bucket on all nodes, or run 'samsa dev --bucket DIR'"
+export function noBucketError(): ClientError {
+  const error = new ClientError('this cluster has no bucket: set samsa.bucket on all nodes')
+  return withHintKey(error, 'no-bucket')
+}
 
 /**
  * Null for a cluster without a bucket. `topics` are reported with their partitions. Rejects if no
@@ -36,7 +38,7 @@ export async function bucketStatus(
 
 export async function requireBucket(cluster: Cluster): Promise<BucketStatus> {
   const status = await bucketStatus(cluster)
-  if (status === null) throw new ClientError(noBucket)
+  if (status === null) throw noBucketError()
   return status
 }
 
@@ -95,7 +97,7 @@ export async function changeBucket(
   const call = { lane: 'bucket' }
   const { response } = await cluster.toBroker(broker, 'alterReplicaLogDirs', body, call)
   const answer = checked(response.samsaBucket, `broker ${broker}`)
-  if (answer === null) throw new ClientError(noBucket)
+  if (answer === null) throw noBucketError()
   return answer
 }
 
@@ -106,7 +108,7 @@ export async function restoreTopic(
 ): Promise<void> {
   const body = { dirs: [], samsaBucket: { action: 'restore-topic', ...topic } }
   const { samsaBucket } = await cluster.toController('alterReplicaLogDirs', body)
-  if (checked(samsaBucket, `topic ${topic.name}`) === null) throw new ClientError(noBucket)
+  if (checked(samsaBucket, `topic ${topic.name}`) === null) throw noBucketError()
 }
 
 function failureOf(broker: number, error: unknown): string {

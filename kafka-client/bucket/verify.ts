@@ -1,10 +1,9 @@
 // Has the brokers read all objects of the backup. Each step starts from their reports, so that a
 // partition is read by its new leader if the former one has not finished.
 
-import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { backupAgainMs } from '../limits.ts'
-import { bucketReports, changeBucket, noBucket } from './requests.ts'
+import { bucketReports, changeBucket, noBucketError } from './requests.ts'
 import { statusOf } from './status.ts'
 import type { Wait } from './wait.ts'
 
@@ -35,7 +34,7 @@ export class Verification {
   async step(): Promise<Wait[]> {
     const reports = await bucketReports(this.#cluster)
     const status = statusOf(reports)
-    if (status === null) throw new ClientError(noBucket)
+    if (status === null) throw noBucketError()
     const rows = [...reports.answers].flatMap(([id, answer]) =>
       (answer?.topics ?? []).map((topic) => {
         const isDone = topic.verified.atMs >= (this.#goals.get(id) ?? Number.POSITIVE_INFINITY)

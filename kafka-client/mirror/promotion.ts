@@ -2,7 +2,7 @@
 // was interrupted is simply made again. Copying stops before the last check, so that no leader
 // appends the start of a transaction whose end would never come.
 
-import { ClientError } from '../client-error.ts'
+import { ClientError, withHintKey } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { counted } from '../counted.ts'
 import { pause } from '../retry.ts'
@@ -37,7 +37,7 @@ export function chosenTopics(status: MirrorStatus, { topics }: Promotion): Mirro
 export async function findMirror(cluster: Cluster, name: string): Promise<MirrorStatus> {
   const found = (await describeMirrors(cluster)).find((mirror) => mirror.name === name)
   if (found === undefined)
-    throw new PromotionError(`there is no mirror ${name}; 'samsa mirror status' lists them`)
+    throw withHintKey(new PromotionError(`there is no mirror ${name}`), 'unknown-mirror')
   return found
 }
 

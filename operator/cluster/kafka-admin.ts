@@ -387,8 +387,7 @@ function unless(name: KafkaError['kafkaError']): (error: unknown) => void {
 function adminError(error: unknown): AdminError {
   if (error instanceof AdminError) return error
   const text = error instanceof Error ? error.message : String(error)
-  // The client's advice is for users of the command, who can start a node or name another.
-  const message = text.replace(/(nothing listens at \S+); .*/, '$1: no broker is ready')
+  const message = text.replace(/nothing listens at \S+$/, '$&: no broker is ready')
   const code = error instanceof KafkaError && !error.retriable ? error.kafkaError : 'UNREACHABLE'
   return new AdminError(code, message, { cause: error })
 }

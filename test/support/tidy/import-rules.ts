@@ -190,7 +190,7 @@ const cli: readonly Layer[] = [
   { path: 'cli/command/watch-output.ts', packages: ['node:child_process', 'node:fs'] },
   {
     path: 'cli/command/contexts.ts',
-    values: ['cli/command/nearest.ts', 'cli/errors.ts'],
+    values: ['cli/command/client-config.ts', 'cli/command/nearest.ts', 'cli/errors.ts'],
     packages: ['node:fs', 'node:path'],
   },
   // Properties, JAAS and URLs are read as the node reads them.

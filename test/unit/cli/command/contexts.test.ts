@@ -3,9 +3,10 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { readClientConfig } from '@samsa/cli/command/client-config'
 import { chosenCluster } from '@samsa/cli/command/contexts'
 import { chosenRegistry } from '@samsa/cli/command/schema-registry'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { runSamsa } from '../../../support/cli/run-cli.ts'
 
 let home = ''
@@ -120,5 +121,31 @@ describe('samsa context', () => {
     writeFileSync(path, `\uFEFF${saved.toString()}`)
     expect((await run('list')).code).toBe(0)
     writeFileSync(path, saved)
+  })
+})
+
+describe('bootstrap.servers of --command-config', () => {
+  function fileWith(text: string): string {
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-servers-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    writeFileSync(join(folder, 'client.properties'), text)
+    return join(folder, 'client.properties')
+  }
+
+  it('replaces only the default address', () => {
+    const given = { ...none, commandConfig: fileWith('bootstrap.servers=SSL://a:1, b:2\n') }
+    expect(chosenCluster(given, {}).bootstrapServer).toBe('a:1,b:2')
+    expect(chosenCluster({ ...given, bootstrapServer: 'c:3' }, {}).bootstrapServer).toBe('c:3')
+    expect(chosenCluster(given, { SAMSA_BOOTSTRAP_SERVER: 'd:4' }).bootstrapServer).toBe('d:4')
+  })
+
+  it.each([
+    ['b:2', []],
+    ['c:3', [expect.stringContaining('bootstrap.servers is not used: the address is c:3')]],
+  ])('causes a warning only if the command goes elsewhere: %s', async (bootstrapServer, all) => {
+    const warnings: string[] = []
+    const warn = (warning: string) => void warnings.push(warning)
+    await readClientConfig(fileWith('bootstrap.servers=a:1,b:2\n'), { bootstrapServer, warn })
+    expect(warnings).toEqual(all)
   })
 })
