@@ -4,6 +4,7 @@
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { counted } from '@samsa/kafka-client/counted'
 import { noSecurity } from '@samsa/kafka-client/security'
 import { propertiesText } from '@samsa/proto/text'
 import { defineCommand } from '../command/command.ts'
@@ -13,41 +14,64 @@ import { chosenRegistry } from '../command/schema-registry.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import type { Beside } from '../serve/beside.ts'
 import { type DevBucket, prepareBucket, withBucket } from '../serve/dev-bucket.ts'
-import { chooseListeners, listenerLine, portOptions } from '../serve/dev-listeners.ts'
-import { type DevCluster, devProperties, logDirOf, nodesOf } from '../serve/dev-properties.ts'
+import {
+  chooseListeners,
+  type DesiredListeners,
+  listenerLine,
+  listenerRow,
+  portOptions,
+} from '../serve/dev-listeners.ts'
+import {
+  derivedPorts,
+  findFreePort,
+  nodesMax,
+  portMax,
+  portOffsets,
+  upwardPortMax,
+} from '../serve/dev-ports.ts'
+import {
+  type DevCluster,
+  type DevListener,
+  devProperties,
+  logDirOf,
+  nodesOf,
+} from '../serve/dev-properties.ts'
+import type { AddressRow, DevTerminal } from '../serve/dev-terminal.ts'
 
 const host = '127.0.0.1'
 const defaultPort = 9092
 const requestTimeoutMs = 30_000
-const consolePortOffset = 5_000
-const grpcPortOffset = 10_000
-const controllerPortOffset = 15_000
-const httpPortOffset = 20_000
-const nodesMax = 100
-const portMax = 65_535 - httpPortOffset - (nodesMax - 1)
 
 export const dev = defineCommand({
   positionals: '',
   options: {
+    demo: flag('Fill topics, groups, queues, MQTT devices and schemas with live example data.'),
     nodes: integer('COUNT', 'Nodes of the cluster; if left out, as many as DIR holds, or 1.', {
       min: 1,
       max: nodesMax,
     }),
     port: withDefault(
-      integer('PORT', 'Kafka port of the first node.', { min: 1, max: portMax }),
+      integer('PORT', 'Kafka port of the first node; 0 for a free one.', { max: portMax }),
       defaultPort,
     ),
-    ...portOptions(portMax + httpPortOffset),
+    ...portOptions(portMax),
     dataDir: withDefault(text('DIR', 'Where the nodes keep their data.'), './data'),
     bucket: text('DIR|URL', 'For tiered topics and backups: a folder, or s3://NAME/PREFIX.'),
     restore: flag("Restore the bucket's latest backup into a new data directory."),
     restoreFrom: text('ID', 'The same for one of several clusters (samsa.restore.from).'),
     restoreIgnore: text('ID,...', 'Pass over their backups (samsa.restore.ignored.clusters).'),
   },
-  notes: `Node n keeps its data, its server.properties and its pid in DIR/node-n. With P as the
-first Kafka port, its ports are P + n - 1 for Kafka; ${grpcPortOffset} above that for gRPC;
-${controllerPortOffset} above for its controller, where there are several nodes; ${httpPortOffset}
-above for /healthz, /readyz and /metrics. The console for browsers is ${consolePortOffset} above P.
+  notes: `In a terminal it prints its addresses and then warnings and errors; the full log is
+in DIR/dev.log. Into a pipe or a file it prints the full log, as JSON lines on stderr.
+
+--demo uses only names that begin with demo. (demo/ in MQTT), and opens AMQP and MQTT on free ports
+if they have none. It does not start if one of its topics or queues exists and is not its own.
+
+Node n keeps its data, its server.properties and its pid in DIR/node-n. With P as the
+first Kafka port, its ports are P + n - 1 for Kafka; ${portOffsets.grpc} above that for gRPC;
+${portOffsets.controller} above for its controller, where there are several nodes;
+${portOffsets.http} above for /healthz, /readyz and /metrics. The console for browsers is
+${portOffsets.console} above P. If P is above ${upwardPortMax}, these ports are as far below it.
 The first node is the controller; of 3 or 4 nodes the first 3 are, and of more the first 5.
 Topics have as many copies as there are nodes, up to 3. A directory that was made with fewer nodes
 grows: the new nodes join. To go back to one node, give every topic one replica there,
@@ -63,7 +87,6 @@ broker config samsa.websocket.allowed.origins, except pages from localhost that 
 --bucket and --restore are written to each server.properties, and hold for later starts. S3 is
 reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.`,
   async run({ options, io }) {
-    const { port } = options
     const dataDir = resolve(options.dataDir)
     const nodes = nodesToStart(options.nodes, dataDir)
     const { refuseDataOfKafka } = await import('../serve/kafka-data.ts')
@@ -71,21 +94,7 @@ reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS
     // Checked before writing, as a running node's files must not change.
     const { refuseRunning } = await import('../serve/pid-file.ts')
     for (let id = 1; id <= nodes; id++) await refuseRunning(join(dataDir, `node-${id}`))
-    const takesDefaults = port === defaultPort
-    const listeners = await chooseListeners({ options, takesDefaults, host, nodes }, io)
-    const beside = async () => {
-      for (const one of listeners) await write(io.stdout, listenerLine(host, one))
-      return await openDevConsole(port, io)
-    }
-    const cluster: DevCluster = {
-      nodes,
-      host,
-      kafkaPort: port,
-      grpcPort: port + grpcPortOffset,
-      controllerPort: port + controllerPortOffset,
-      httpPort: port + httpPortOffset,
-      listeners,
-    }
+    const cluster = await chooseAddresses(options, nodes, io)
     const first = firstProperties(dataDir)
     const nodesBefore = first === null ? nodes : nodesOf(first)
     const bucket = prepareBucket({ ...options, nodes, dataDir, first: first ?? '' })
@@ -93,28 +102,135 @@ reached by AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS
       id: index + 1,
       configFile: prepareNode(index + 1, cluster, dataDir, bucket),
     }))
-    const [only] = prepared
-    if (nodes === 1 && only !== undefined) {
-      const { serveNode } = await import('../serve/serve-node.ts')
-      return await serveNode({ configFile: only.configFile, overrides: [], beside }, io)
+    const terminal =
+      io.stdoutIsTerminal === true && io.stderrIsTerminal
+        ? new (await import('../serve/dev-terminal.ts')).DevTerminal(io, dataDir)
+        : undefined
+    const output = terminal?.io ?? io
+    const hint = nodesBefore < Math.min(3, nodes) ? replicationHint(cluster.kafkaPort, nodes) : null
+    const bucketUrl = bucket?.url ?? null
+    const beside = () =>
+      openServices({ cluster, dataDir, bucketUrl, isDemo: options.demo, terminal }, output)
+    // Not in server.properties: an earlier release would refuse to start with the unknown key.
+    const overrides = [`samsa.console.url=${consoleUrl(cluster)}`]
+    try {
+      const [only] = prepared
+      if (nodes === 1 && only !== undefined) {
+        const { serveNode } = await import('../serve/serve-node.ts')
+        const logOutput = terminal?.io.stderr
+        return await serveNode(
+          { configFile: only.configFile, overrides, beside, logOutput },
+          output,
+        )
+      }
+      const { serveCluster } = await import('../serve/serve-cluster.ts')
+      const addresses = kafkaAddresses(cluster)
+      await serveCluster(prepared, {
+        addresses,
+        bucket: bucketUrl,
+        overrides,
+        hint,
+        io: output,
+        beside,
+      })
+    } finally {
+      terminal?.close()
     }
-    const addresses = prepared.map(({ id }) => `${host}:${port + id - 1}`).join(',')
-    const { serveCluster } = await import('../serve/serve-cluster.ts')
-    const hint = nodesBefore < Math.min(3, nodes) ? replicationHint(port, nodes) : null
-    await serveCluster(prepared, {
-      addresses,
-      bucket: bucket?.url ?? null,
-      hint,
-      io,
-      beside,
-    })
   },
 })
 
-async function openDevConsole(port: number, io: Io): Promise<Beside> {
+type Addresses = DevCluster & {
+  readonly consolePort: number
+  readonly listeners: readonly DevListener[]
+}
+
+async function chooseAddresses(
+  options: DesiredListeners['options'] & { readonly port: number; readonly demo: boolean },
+  nodes: number,
+  io: Io,
+): Promise<Addresses> {
+  if (options.port + nodes - 1 > portMax) {
+    throw new UsageError(`--port ${options.port} leaves no ports for ${nodes} nodes`)
+  }
+  const takesDefaults = options.port === defaultPort
+  const listeners = await chooseListeners({ options, takesDefaults, host, nodes }, io)
+  const portsOf = (port: number) => Object.values(derivedPorts(port))
+  const reserved = listeners.map(({ port }) => port)
+  const port = options.port || (await findFreePort({ host, nodes, portsOf, reserved }))
+  reserved.push(...portsOf(port))
+  for (const protocol of options.demo ? (['amqp', 'mqtt'] as const) : []) {
+    const isChosen = listeners.some((one) => one.protocol === protocol)
+    if (isChosen || options[`${protocol}Port`] === 0) continue
+    const free = await findFreePort({ host, nodes, reserved })
+    listeners.push({ protocol, port: free })
+    reserved.push(free)
+  }
+  return { nodes, host, listeners, ...derivedPorts(port) }
+}
+
+function kafkaAddresses({ nodes, kafkaPort }: Addresses): string {
+  return Array.from({ length: nodes }, (_, index) => `${host}:${kafkaPort + index}`).join(',')
+}
+
+function consoleUrl({ consolePort }: Addresses): string {
+  return `http://${host}:${consolePort}/`
+}
+
+interface ServiceOptions {
+  readonly cluster: Addresses
+  readonly dataDir: string
+  readonly bucketUrl: string | null
+  readonly isDemo: boolean
+  readonly terminal: DevTerminal | undefined
+}
+
+/** Once the nodes are ready: opens the console, prints the addresses, and starts the demo. */
+async function openServices(options: ServiceOptions, io: Io): Promise<Beside> {
+  const { cluster, dataDir, bucketUrl, terminal } = options
+  const { nodes, listeners } = cluster
+  for (const one of listeners) await write(io.stdout, listenerLine(host, one))
+  const console = await openDevConsole(cluster, io)
+  const rows: (AddressRow | null)[] = [
+    console && ['Console', consoleUrl(cluster)],
+    ['Kafka', kafkaAddresses(cluster)],
+    ...listeners.map((one) => listenerRow(host, one)),
+    ['gRPC', `${host}:${cluster.grpcPort}`],
+    ['Metrics', `http://${host}:${cluster.httpPort}/metrics`],
+    bucketUrl === null ? null : ['Bucket', bucketUrl],
+    ['Data', dataDir],
+  ]
+  const seconds = (performance.now() / 1000).toFixed(2)
+  const what = `${counted(nodes, 'node')}${options.isDemo ? ' with demo data' : ''}`
+  await terminal?.printAddresses(
+    `samsa ready: ${what}, in ${seconds} s`,
+    rows.filter((row) => row !== null),
+  )
+  const portOf = (protocol: string) => listeners.find((one) => one.protocol === protocol)?.port
+  const demo = options.isDemo
+    ? (await import('../demo/demo.ts')).startDemo({
+        ...cluster,
+        amqpPort: portOf('amqp'),
+        mqttPort: portOf('mqtt'),
+        dataDir,
+        warn: (text) => io.stderr.write(`samsa: demo: ${text}\n`),
+      })
+    : undefined
+  return {
+    async close() {
+      await demo?.close()
+      await console?.close()
+    },
+  }
+}
+
+/** Null if it cannot be opened. */
+async function openDevConsole(
+  { kafkaPort, consolePort }: Addresses,
+  io: Io,
+): Promise<Beside | null> {
   const { openConsole } = await import('../serve/serve-console.ts')
-  const listen = { host, port: port + consolePortOffset }
-  const bootstrap = [{ host, port }]
+  const listen = { host, port: consolePort }
+  const bootstrap = [{ host, port: kafkaPort }]
   const common = { requestTimeoutMs, security: noSecurity, mechanism: null, signal: io.signal }
   const registry = await chosenRegistry(undefined, { bootstrapServer: host }, io.env ?? {})
   const options = {
@@ -130,7 +246,7 @@ async function openDevConsole(port: number, io: Io): Promise<Beside> {
   } catch (error) {
     // The console is optional, so the cluster keeps running.
     await write(io.stderr, `samsa: no console: ${(error as Error).message}\n`)
-    return { close: async () => undefined }
+    return null
   }
 }
 

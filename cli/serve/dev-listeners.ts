@@ -3,13 +3,27 @@
 import { type Io, write } from '../command/io.ts'
 import { integer, type OptionTable } from '../command/options.ts'
 import type { DevListener, ListenerProtocol } from './dev-properties.ts'
+import type { AddressRow } from './dev-terminal.ts'
 
-const table: Record<ListenerProtocol, { title: string; scheme: string; port: number }> = {
-  amqp: { title: 'AMQP', scheme: 'amqp', port: 5672 },
-  management: { title: "RabbitMQ's management API", scheme: 'http', port: 15_672 },
-  stomp: { title: 'STOMP', scheme: 'stomp', port: 61_613 },
-  mqtt: { title: 'MQTT', scheme: 'mqtt', port: 1883 },
-  registry: { title: 'the schema registry', scheme: 'http', port: 8081 },
+interface Protocol {
+  /** In the table of addresses. */
+  readonly name: string
+  readonly title: string
+  readonly scheme: string
+  readonly port: number
+}
+
+const table: Record<ListenerProtocol, Protocol> = {
+  amqp: { name: 'AMQP (RabbitMQ)', title: 'AMQP', scheme: 'amqp', port: 5672 },
+  management: {
+    name: 'Management API',
+    title: "RabbitMQ's management API",
+    scheme: 'http',
+    port: 15_672,
+  },
+  stomp: { name: 'STOMP', title: 'STOMP', scheme: 'stomp', port: 61_613 },
+  mqtt: { name: 'MQTT', title: 'MQTT', scheme: 'mqtt', port: 1883 },
+  registry: { name: 'Schema registry', title: 'the schema registry', scheme: 'http', port: 8081 },
 }
 const protocols = Object.keys(table) as ListenerProtocol[]
 
@@ -57,7 +71,15 @@ export async function chooseListeners(
 }
 
 /** Tells people how to reach the first node. */
-export function listenerLine(host: string, { protocol, port }: DevListener): string {
+export function listenerLine(host: string, listener: DevListener): string {
+  return `${listener.protocol}: ${listenerUrl(host, listener)}\n`
+}
+
+export function listenerRow(host: string, listener: DevListener): AddressRow {
+  return [table[listener.protocol].name, listenerUrl(host, listener)]
+}
+
+function listenerUrl(host: string, { protocol, port }: DevListener): string {
   const logIn = protocol === 'mqtt' || protocol === 'registry' ? '' : 'guest:guest@'
-  return `${protocol}: ${table[protocol].scheme}://${logIn}${host}:${port}\n`
+  return `${table[protocol].scheme}://${logIn}${host}:${port}`
 }

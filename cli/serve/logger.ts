@@ -2,7 +2,7 @@
 // and synchronously when the process ends. stdout is reserved for the ready line. If stderr cannot
 // be written (full disk, closed terminal), log lines are lost but the process continues.
 
-import { type Logger, pino } from 'pino'
+import { type DestinationStream, type Logger, type LoggerOptions, pino } from 'pino'
 
 export interface NodeLogger {
   readonly logger: Logger
@@ -13,20 +13,24 @@ export interface NodeLogger {
 /** Buffer limit while stderr is slow or blocked; further lines are dropped. */
 const bufferedBytesMax = 4 * 1024 * 1024
 
-export function openLogger(level: string, base: Readonly<Record<string, unknown>>): NodeLogger {
+/** `output` takes the lines in place of stderr, and must not buffer them. */
+export function openLogger(
+  level: string,
+  base: Readonly<Record<string, unknown>>,
+  output?: DestinationStream,
+): NodeLogger {
+  const options: LoggerOptions = {
+    level,
+    base,
+    timestamp: pino.stdTimeFunctions.isoTime,
+    formatters: { level: (label) => ({ level: label }) },
+    serializers: { error: pino.stdSerializers.err },
+  }
+  if (output !== undefined) return { logger: pino(options, output), flush: () => undefined }
   const destination = openDestination((lines) => {
     logger.warn({ lines }, 'lines of this log are missing: it could not be written')
   })
-  const logger = pino(
-    {
-      level,
-      base,
-      timestamp: pino.stdTimeFunctions.isoTime,
-      formatters: { level: (label) => ({ level: label }) },
-      serializers: { error: pino.stdSerializers.err },
-    },
-    destination,
-  )
+  const logger = pino(options, destination)
   const flush = () => {
     try {
       destination.flushSync()

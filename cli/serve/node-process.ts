@@ -17,6 +17,8 @@ export interface ExitStatus {
 export interface NodeProcessOptions {
   readonly id: number
   readonly configFile: string
+  /** As KEY=VALUE. */
+  readonly overrides: readonly string[]
   /** Its share of the memory limit; null if there is none. */
   readonly limitBytes: number | null
   readonly env: Environment
@@ -35,12 +37,13 @@ export class NodeProcess {
   #lastLine = ''
   #isRunning = true
 
-  constructor({ id, configFile, limitBytes, env, onLine }: NodeProcessOptions) {
+  constructor({ id, configFile, overrides, limitBytes, env, onLine }: NodeProcessOptions) {
     this.id = id
     this.configFile = configFile
     // Run the same program with the same Node and options.
     const program = [...process.execArgv, ...heapFlags(limitBytes, env), process.argv[1] ?? '']
-    this.#child = spawn(process.execPath, [...program, 'node', '--config', configFile], {
+    const args = ['node', '--config', configFile, ...overrides.map((one) => `--override=${one}`)]
+    this.#child = spawn(process.execPath, [...program, ...args], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       detached: true,
       env: { ...env, [limitVariable]: String(limitBytes ?? 0) },

@@ -26,6 +26,8 @@ const stopMs = 30_000
 export interface ServeClusterOptions {
   readonly addresses: string
   readonly bucket: string | null
+  /** For all nodes, as KEY=VALUE. */
+  readonly overrides: readonly string[]
   /** Printed once all nodes are ready; null for nothing. */
   readonly hint: string | null
   readonly io: Io
@@ -39,7 +41,7 @@ export interface ServeClusterOptions {
  */
 export async function serveCluster(
   nodes: readonly ClusterNode[],
-  { addresses, bucket, hint, io, beside }: ServeClusterOptions,
+  { addresses, bucket, overrides, hint, io, beside }: ServeClusterOptions,
 ): Promise<void> {
   const limitBytes = limitPerNode(memoryLimitBytes(io.env), nodes.length)
   // Each node prints the same report before its ready line.
@@ -50,7 +52,7 @@ export async function serveCluster(
       // Not awaited: writes to a terminal, file or pipe are done when write() returns.
       else void write(io.stderr, `node-${id} | ${line}\n`)
     }
-    return new NodeProcess({ id, configFile, limitBytes, env: io.env ?? {}, onLine })
+    return new NodeProcess({ id, configFile, overrides, limitBytes, env: io.env ?? {}, onLine })
   })
   const stopped = aborted(io.signal)
   let opened: Beside | undefined

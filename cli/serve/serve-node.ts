@@ -23,6 +23,8 @@ import { pidFileName, removePidFile, writePidFile } from './pid-file.ts'
 export interface ServeOptions extends NodeConfigOptions {
   /** Opened once the node is ready. */
   readonly beside?: () => Promise<Beside>
+  /** Takes the node's log in place of the process's stderr. */
+  readonly logOutput?: Io['stderr'] | undefined
 }
 
 /** Resolves when the node has stopped cleanly; throws when it cannot start or fails. */
@@ -45,7 +47,7 @@ async function serveOnce(options: ServeOptions, io: Io): Promise<void> {
   const { configFile } = options
   const isDev = configFile !== undefined && isDevProperties(text ?? '')
   await refuseTakenPorts(portsOf(config), `choose another ${isDev ? '--port' : 'port'}`)
-  const { logger, flush } = openLogger(config.logLevel, { node: config.nodeId })
+  const { logger, flush } = openLogger(config.logLevel, { node: config.nodeId }, options.logOutput)
   const pidFile = isDev ? join(dirname(configFile), pidFileName) : undefined
   for (const warning of warnings) logger.warn({ warning }, 'configuration')
   try {

@@ -183,6 +183,7 @@ const cli: readonly Layer[] = [
       'cli/errors.ts',
       'cli/units.ts',
       'proto/mqtt/acl-filters.ts',
+      'proto/timers.ts',
     ],
     packages: ['node:net', 'node:readline', 'node:util', 'node:stream'],
   },
@@ -270,6 +271,12 @@ const cli: readonly Layer[] = [
       'node:stream/consumers',
     ],
   },
+  // Ordinary clients of the cluster that `samsa dev` runs.
+  {
+    path: 'cli/demo',
+    values: ['kafka-client', 'proto'],
+    packages: ['node:fs', 'node:net', 'node:path'],
+  },
   // Key and certificate files, created by the same code as the operator's.
   {
     path: 'cli/certs',
@@ -344,6 +351,11 @@ const cli: readonly Layer[] = [
       'broker/features/tiering/config.ts',
       'broker/features/tiering/clusters.ts',
     ],
+  },
+  {
+    path: 'cli/serve/dev-terminal.ts',
+    values: ['cli/serve', 'cli/command/io.ts', 'cli/format/colour.ts'],
+    packages: ['node:path', 'node:stream'],
   },
   { path: 'cli/serve/keep-small.ts', packages: ['node:perf_hooks', 'node:v8'] },
   {

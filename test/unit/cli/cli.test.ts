@@ -125,7 +125,7 @@ describe('exit codes', () => {
     [['partition', 'rebalance', 't:x'], "'t:x': 'x' is not a number or a range"],
     [['partition', 'rebalance', '--throttle', 'fast'], "'fast' is not a size"],
     [['dev', '--nodes', '101'], "--nodes '101' is not a whole number from 1 to 100"],
-    [['dev', '--port', '60000'], "--port '60000'"],
+    [['dev', '--port', '70000'], "--port '70000'"],
     [['node', '--config', '/does/not/exist'], 'cannot read the configuration'],
   ])('are 2 for bad usage: %j', async (args, message) => {
     const { code, stdout, stderr } = await runSamsa(args)

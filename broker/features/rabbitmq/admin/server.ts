@@ -9,10 +9,12 @@ import {
   type ServedApi,
 } from '../../../protocols/shared/api-server.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
+import { rabbitConfig } from '../config.ts'
+import { BrowserVisit, isBrowserVisit } from './browser-page.ts'
 import { ApiError } from './errors.ts'
 import { bodyBytesMax, definitionsBytesMax } from './limits.ts'
 
-type Services = ApiServices & Pick<BrokerServices, 'passwordLogIn'>
+type Services = ApiServices & Pick<BrokerServices, 'passwordLogIn' | 'config'>
 
 export function managementServer(services: Services, answer: HttpApi) {
   const api: ServedApi = {
@@ -21,14 +23,23 @@ export function managementServer(services: Services, answer: HttpApi) {
       return mayImport === false ? bodyBytesMax : definitionsBytesMax
     },
     answer,
-    admit({ url, headers }, peer) {
+    admit(request, peer) {
+      const { url, headers } = request
+      const isVisit = isBrowserVisit(request)
+      // `contentType` gets only this header, and must never declare the API's answers as HTML.
+      headers.accept = isVisit ? pageType : ''
+      if (isVisit) throw new BrowserVisit(services.config().of(rabbitConfig).consoleUrl)
       if (url?.startsWith('/api/')) return basicLogIn(services.passwordLogIn, headers, peer)
       throw new HttpError(404, onlyApi)
     },
-    refusal: ({ status, message }) => new ApiError(status, message).response,
-    contentType: () => 'application/json',
+    refusal: (error) =>
+      error instanceof BrowserVisit
+        ? error.response
+        : new ApiError(error.status, error.message).response,
+    contentType: (accept) => (accept === pageType ? pageType : 'application/json'),
   }
   return new ApiServer(api, services)
 }
 
+const pageType = 'text/html; charset=utf-8'
 const onlyApi = "this port serves only /api/: the pages are those of 'samsa console'"

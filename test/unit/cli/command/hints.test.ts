@@ -10,7 +10,9 @@ import { expect, it } from 'vitest'
 
 function refusedAt(address: string): Error {
   const refused = new ConnectionError(`nothing listens at ${address}`)
-  return new UnreachableError(refused.message, { cause: withHintKey(refused, 'connection-refused') })
+  return new UnreachableError(refused.message, {
+    cause: withHintKey(refused, 'connection-refused'),
+  })
 }
 
 it('names the next node of a cluster on this machine, and samsa dev only there', () => {

@@ -1,0 +1,72 @@
+// `samsa dev --demo`: runs a small shop against the cluster until it is stopped. Its parts are
+// ordinary clients. A part that fails is started again, and never stops the cluster.
+
+import { Cluster } from '@samsa/kafka-client/cluster'
+import { pauseQuietly } from '@samsa/kafka-client/retry'
+import { systemTimers } from '@samsa/proto/timers'
+import { withTimeout } from '@samsa/proto/with-timeout'
+import { runDevices } from './devices.ts'
+import { runEmails } from './emails.ts'
+import { runGroup } from './groups.ts'
+import { groups } from './names.ts'
+import { NameInUseError, Resources } from './resources.ts'
+import { runShop } from './shop.ts'
+
+export interface DemoOptions {
+  readonly host: string
+  readonly nodes: number
+  readonly kafkaPort: number
+  /** Without a listener, the part that needs it is left out. */
+  readonly amqpPort: number | undefined
+  readonly mqttPort: number | undefined
+  readonly dataDir: string
+  readonly warn: (text: string) => void
+}
+
+const requestTimeoutMs = 30_000
+const restartAfterMs = 5_000
+/** For the consumers to commit and leave their groups. */
+const stopTimeoutMs = 3_000
+
+export function startDemo(options: DemoOptions): { close(): Promise<void> } {
+  const { host, nodes, kafkaPort, amqpPort, mqttPort, warn } = options
+  const stop = new AbortController()
+  const { signal } = stop
+  const bootstrap = Array.from({ length: nodes }, (_, at) => ({ host, port: kafkaPort + at }))
+  const connect = () => new Cluster({ bootstrap, requestTimeoutMs, signal })
+  const resources = new Resources(options.dataDir)
+
+  async function supervise(name: string, run: (cluster: Cluster) => Promise<void>) {
+    for (let reported = ''; !signal.aborted; ) {
+      const cluster = connect()
+      try {
+        await resources.prepare(cluster)
+        await run(cluster)
+      } catch (error) {
+        if (signal.aborted) return
+        const { message } = error as Error
+        if (error instanceof NameInUseError) stop.abort()
+        if (message !== reported)
+          warn(signal.aborted ? message : `${name} will restart: ${message}`)
+        reported = message
+      } finally {
+        cluster.close()
+      }
+      await pauseQuietly(restartAfterMs, signal)
+    }
+  }
+
+  const parts = Promise.all([
+    supervise('the shop', (cluster) => runShop(cluster, resources)),
+    ...groups.map((group) => supervise(`group ${group.id}`, (cluster) => runGroup(cluster, group))),
+    amqpPort && supervise('the mailer', () => runEmails({ host, port: amqpPort }, signal)),
+    mqttPort &&
+      supervise('the devices', (cluster) => runDevices(cluster, { host, port: mqttPort })),
+  ])
+  return {
+    async close() {
+      stop.abort()
+      await withTimeout(parts, stopTimeoutMs, systemTimers)
+    },
+  }
+}

@@ -1,0 +1,59 @@
+// The ports that `samsa dev` derives from its Kafka port, and the search for free ones.
+
+import { type AddressInfo, createServer } from 'node:net'
+import { CommandError } from '../errors.ts'
+
+export const portOffsets = { console: 5_000, grpc: 10_000, controller: 15_000, http: 20_000 }
+export const nodesMax = 100
+export const portMax = 65_535
+/** Above this Kafka port, the derived ports would not exist, so they are as far below it. */
+export const upwardPortMax = portMax - portOffsets.http - (nodesMax - 1)
+
+const attemptsMax = 50
+
+/** Of the first node; node n uses ports n - 1 higher. */
+export function derivedPorts(kafkaPort: number) {
+  const sign = kafkaPort > upwardPortMax ? -1 : 1
+  return {
+    kafkaPort,
+    consolePort: kafkaPort + sign * portOffsets.console,
+    grpcPort: kafkaPort + sign * portOffsets.grpc,
+    controllerPort: kafkaPort + sign * portOffsets.controller,
+    httpPort: kafkaPort + sign * portOffsets.http,
+  }
+}
+
+export interface FreePortOptions {
+  readonly host: string
+  readonly nodes: number
+  /** The first node's ports that come with a candidate. */
+  readonly portsOf?: (candidate: number) => readonly number[]
+  /** Chosen for something else, and not open yet. */
+  readonly reserved?: readonly number[]
+}
+
+/** A port that the system offers, and with which the ports of all nodes are free. */
+export async function findFreePort(options: FreePortOptions): Promise<number> {
+  const { host, nodes, portsOf = (port) => [port], reserved = [] } = options
+  const { portProblems } = await import('./node-ports.ts')
+  const ofAllNodes = (first: number) => Array.from({ length: nodes }, (_, index) => first + index)
+  const taken = new Set(reserved.flatMap(ofAllNodes))
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const candidate = await offeredPort(host)
+    const ports = portsOf(candidate).flatMap(ofAllNodes)
+    if (ports.some((port) => port > portMax || taken.has(port))) continue
+    const uses = ports.map((port) => ({ host, port, setting: 'samsa dev' }))
+    if ((await portProblems(uses, '')).length === 0) return candidate
+  }
+  throw new CommandError(`no free ports were found for ${nodes} nodes: name a port`)
+}
+
+function offeredPort(host: string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((early) => early.destroy()).once('error', reject)
+    server.listen({ host, port: 0 }, () => {
+      const { port } = server.address() as AddressInfo
+      server.close(() => resolve(port))
+    })
+  })
+}
