@@ -54,6 +54,8 @@ export interface RetryingOptions {
   /** Topics whose metadata is refreshed before each retry. */
   readonly topics?: readonly string[]
   readonly unknownTopicTimeoutMs?: number
+  /** In place of the cluster's request timeout. */
+  readonly timeoutMs?: number
 }
 
 export interface CallOptions extends Partial<RequestOptions> {
@@ -159,11 +161,11 @@ export class Cluster {
   /** Retries within the request timeout, and refreshes the metadata before each retry. */
   async retrying<T>(
     action: () => Promise<T>,
-    { topics = [], unknownTopicTimeoutMs }: RetryingOptions = {},
+    { topics = [], unknownTopicTimeoutMs, timeoutMs = this.requestTimeoutMs }: RetryingOptions = {},
   ): Promise<T> {
     return await withRetries(action, {
       ...(unknownTopicTimeoutMs === undefined ? {} : { unknownTopicTimeoutMs }),
-      timeoutMs: this.requestTimeoutMs,
+      timeoutMs,
       signal: this.signal,
       beforeRetry: async () => {
         await this.refresh(topics)

@@ -1,5 +1,6 @@
 // A record as a line of JSON. UTF-8 bytes are text in `key` and `value`, others base64 in
 // `keyBase64` and `valueBase64`; null is null. `samsa produce --format json` reads it back.
+// A part that a schema has decoded is repeated as JSON in `keyJson` or `valueJson`.
 
 import { isUtf8 } from 'node:buffer'
 import type { ReadRecord } from './records.ts'
@@ -15,7 +16,20 @@ export function writeJsonRecord(record: ReadRecord): string {
     ...writeBytes('key', record.key),
     ...writeBytes('value', record.value),
   })
-  return `{${position},"timestamp":${timestampMs},${rest.slice(1)}\n`
+  const decoded = record.decodedParts?.map((part) => embeddedJson(part, record[part])).join('')
+  return `{${position},"timestamp":${timestampMs},${rest.slice(1, -1)}${decoded ?? ''}}\n`
+}
+
+/** Inserts the text itself, because parsing and printing it would round 64-bit integers. */
+function embeddedJson(part: string, bytes: Buffer | null): string {
+  const text = String(bytes)
+  try {
+    JSON.parse(text)
+  } catch {
+    // A record of a JSON Schema is its producer's text, which may be anything.
+    return ''
+  }
+  return `,"${part}Json":${text.replaceAll(/[\r\n]/g, ' ')}`
 }
 
 function writeBytes(name: string, bytes: Buffer | null): Record<string, string | null> {

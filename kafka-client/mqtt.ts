@@ -8,6 +8,7 @@ import {
   type ImportUsers,
   type MqttItems,
   type MqttPage,
+  type Publish,
 } from '@samsa/proto/kafka/mqtt-admin'
 import {
   type ExchangeRule,
@@ -74,6 +75,21 @@ export async function endSession(cluster: Cluster, clientId: string): Promise<vo
   const ended = await mqttItems(cluster, 'end-session', clientId)
   if (ended.length > 0) return
   throw withHintKey(new ClientError(`client '${clientId}' has no session`), 'unknown-mqtt-client')
+}
+
+/** In base64 and with its name, a payload must fit in a request's `about`. */
+export const publishedBytesMax = 32 * 1024
+
+/** Returns the topic that stores the message. */
+export async function publishMessage(
+  cluster: Cluster,
+  { payload, ...message }: Omit<Publish, 'payload'> & { readonly payload: Buffer },
+): Promise<string> {
+  const request: Publish = { ...message, payload: payload.toString('base64') }
+  const [topic] = await mqttItems(cluster, 'publish', JSON.stringify(request))
+  // That is how 0.4.0 answers everything before MQTT's first client.
+  if (topic === undefined) throw new IncompatibleError('this needs a newer Samsa')
+  return topic
 }
 
 /** Returns the ids of those that it has ended. */

@@ -30,35 +30,40 @@ export interface Quorum {
 
 const topicName = '__cluster_metadata'
 
-export async function describeQuorum(cluster: Cluster): Promise<Quorum> {
-  return await cluster.retrying(async () => {
-    const response = await cluster.toController('describeQuorum', {
-      topics: [{ topicName, partitions: [{ partitionIndex: 0 }] }],
-    })
-    throwIfError(response.errorCode, 'the quorum', response.errorMessage)
-    const partition = response.topics[0]?.partitions[0]
-    throwIfError(partition?.errorCode ?? 0, 'the quorum', partition?.errorMessage)
-    const listeners = new Map(response.nodes.map((node) => [node.nodeId, node.listeners]))
-    const member = (isVoter: boolean) => (replica: Replica) => ({
-      id: replica.replicaId,
-      directoryId: replica.replicaDirectoryId,
-      isVoter,
-      logEndOffset: replica.logEndOffset,
-      lastFetchMs: replica.lastFetchTimestamp,
-      lastCaughtUpMs: replica.lastCaughtUpTimestamp,
-      listeners: listeners.get(replica.replicaId) ?? [],
-    })
-    const byId = (a: QuorumMember, b: QuorumMember) => a.id - b.id
-    return {
-      leaderId: partition?.leaderId ?? -1,
-      epoch: partition?.leaderEpoch ?? -1,
-      highWatermark: partition?.highWatermark ?? -1,
-      members: [
-        ...(partition?.currentVoters ?? []).map(member(true)).sort(byId),
-        ...(partition?.observers ?? []).map(member(false)).sort(byId),
-      ],
-    }
-  })
+export async function describeQuorum(
+  cluster: Cluster,
+  timeoutMs = cluster.requestTimeoutMs,
+): Promise<Quorum> {
+  return await cluster.retrying(
+    async () => {
+      const body = { topics: [{ topicName, partitions: [{ partitionIndex: 0 }] }] }
+      const response = await cluster.toController('describeQuorum', body, { timeoutMs })
+      throwIfError(response.errorCode, 'the quorum', response.errorMessage)
+      const partition = response.topics[0]?.partitions[0]
+      throwIfError(partition?.errorCode ?? 0, 'the quorum', partition?.errorMessage)
+      const listeners = new Map(response.nodes.map((node) => [node.nodeId, node.listeners]))
+      const member = (isVoter: boolean) => (replica: Replica) => ({
+        id: replica.replicaId,
+        directoryId: replica.replicaDirectoryId,
+        isVoter,
+        logEndOffset: replica.logEndOffset,
+        lastFetchMs: replica.lastFetchTimestamp,
+        lastCaughtUpMs: replica.lastCaughtUpTimestamp,
+        listeners: listeners.get(replica.replicaId) ?? [],
+      })
+      const byId = (a: QuorumMember, b: QuorumMember) => a.id - b.id
+      return {
+        leaderId: partition?.leaderId ?? -1,
+        epoch: partition?.leaderEpoch ?? -1,
+        highWatermark: partition?.highWatermark ?? -1,
+        members: [
+          ...(partition?.currentVoters ?? []).map(member(true)).sort(byId),
+          ...(partition?.observers ?? []).map(member(false)).sort(byId),
+        ],
+      }
+    },
+    { timeoutMs },
+  )
 }
 
 type Replica =

@@ -27,4 +27,6 @@ export interface ReadRecord {
   readonly headers: readonly Header[]
   /** How often it was delivered to a share group, this time included. */
   readonly deliveryCount?: number
+  /** The parts that were decoded by a schema, and so are JSON text. */
+  readonly decodedParts?: readonly ('key' | 'value')[]
 }

@@ -93,7 +93,11 @@ export async function withCluster(
     bootstrap: parseAddresses(bootstrapServer),
     requestTimeoutMs: options.requestTimeout,
     signal: io.signal,
-    security: await readClientConfig(commandConfig, { bootstrapServer, env: io.env, warn: warningPrinter(io) }),
+    security: await readClientConfig(commandConfig, {
+      bootstrapServer,
+      env: io.env,
+      warn: warningPrinter(io),
+    }),
   })
   try {
     await use(cluster, context)

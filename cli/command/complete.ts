@@ -3,13 +3,14 @@
 
 import { parseAddresses } from '@samsa/kafka-client/addresses'
 import { Cluster } from '@samsa/kafka-client/cluster'
-import { listGroups } from '@samsa/kafka-client/groups'
+import type { ConfigResource } from '@samsa/kafka-client/configs'
 import { readClientConfig } from './client-config.ts'
-import type { Command, CommandEntry } from './command.ts'
+import type { CommandEntry } from './command.ts'
 import { helpOption } from './command.ts'
-import { chosenCluster, readContexts } from './contexts.ts'
+import { type Context, chosenCluster, readContexts } from './contexts.ts'
 import { familyOf, findCommand } from './find.ts'
 import { type Io, write } from './io.ts'
+import { groupNames, mqttClientNames, queueNames, subjectNames } from './name-sources.ts'
 import { type OptionTable, optionName } from './options.ts'
 
 /** Short, because the user is waiting after pressing Tab. */
@@ -25,7 +26,14 @@ interface Candidate {
   readonly text: string
   readonly help?: string
 }
-type CompletionKind = 'topics' | 'groups' | 'contexts' | 'files'
+type CompletionKind =
+  | 'topics'
+  | 'groups'
+  | 'queues'
+  | 'subjects'
+  | 'mqtt-clients'
+  | 'contexts'
+  | 'files'
 
 export async function complete(
   words: readonly string[],
@@ -55,7 +63,7 @@ async function candidates(
     return family.map(({ name, summary }) => ({ text: name.split(' ')[1] ?? '', help: summary }))
   }
   const found = findCommand(words, entries)
-  return found === undefined ? [] : ofCommand(await found.entry.load(), found.args)
+  return found === undefined ? [] : await ofCommand(found.entry, found.args)
 }
 
 function firstWords(entries: readonly CommandEntry[]): Candidate[] {
@@ -67,18 +75,26 @@ function firstWords(entries: readonly CommandEntry[]): Candidate[] {
   return [...names].map(([text, help]) => ({ text, help }))
 }
 
-function ofCommand(
-  command: Command,
+async function ofCommand(
+  entry: CommandEntry,
   args: readonly string[],
-): readonly Candidate[] | CompletionKind {
+): Promise<readonly Candidate[] | CompletionKind> {
+  const command = await entry.load()
   const options: OptionTable = { ...command.options, ...helpOption }
   const typed = args.at(-1) ?? ''
   const valued = valuedOption(options, args.at(-2) ?? '')
+  const configType = configTypeOf(entry.name, args)
+  if (configType !== undefined && /^(config|delete|deleteConfig)$/.test(valued?.[0] ?? '')) {
+    return await configCandidates(configType, valued?.[0] === 'config')
+  }
   if (valued !== undefined) return valuesOf(valued[0], valued[1].placeholder ?? '')
   if (typed.startsWith('-')) {
     return Object.entries(options)
       .filter(([key, { repeats }]) => repeats === true || !args.includes(optionName(key)))
       .map(([key, { help }]) => ({ text: optionName(key), help }))
+  }
+  if (configType !== undefined && entry.name.startsWith('config ')) {
+    return await configCandidates(configType, entry.name === 'config set')
   }
   // The topic of `produce` is followed by files.
   const [first = '', rest] = command.positionals.split(' ')
@@ -87,6 +103,21 @@ function ofCommand(
     return valuedOption(options, args[at - 1] ?? '') === undefined
   })
   return valuesOf('', rest !== undefined && isFirstProvided ? rest : first)
+}
+
+/** Whose configs a command names; undefined if it names none, or has no resource yet. */
+function configTypeOf(name: string, args: readonly string[]): ConfigResource['type'] | undefined {
+  if (name === 'topic create' || name === 'topic alter') return 'topic'
+  if (name === 'group alter') return 'group'
+  if (name !== 'config get' && name !== 'config set') return undefined
+  const types = ['topic', 'group', 'broker', 'client-metrics'] as const
+  const options = args.map((arg) => arg.replace(/=.*/, '').replace('--all-brokers', '--broker'))
+  return types.find((type) => options.includes(`--${type}`))
+}
+
+async function configCandidates(type: ConfigResource['type'], needsValue: boolean) {
+  const { configNames } = await import('./config-names.ts')
+  return configNames(type).map((name) => ({ text: needsValue ? `${name}=` : name }))
 }
 
 function valuedOption(options: OptionTable, word: string) {
@@ -101,7 +132,10 @@ function valuesOf(key: string, placeholder: string): readonly Candidate[] | Comp
     return placeholder.split('|').map((text) => ({ text }))
   }
   if (key === 'context') return 'contexts'
-  if (key === 'group' || /<group/.test(placeholder)) return 'groups'
+  if (key === 'group' || /^.group/.test(placeholder)) return 'groups'
+  if (/^(.queue|QUEUE)/.test(placeholder)) return 'queues'
+  if (/^(.subject|SUBJECT)/.test(placeholder)) return 'subjects'
+  if (/^.client-id/.test(placeholder)) return 'mqtt-clients'
   if (key === 'topic' || /topic/.test(placeholder)) return 'topics'
   return /file|directory/i.test(placeholder) ? 'files' : []
 }
@@ -115,7 +149,9 @@ async function lookUp(
   const { env = {} } = io
   try {
     if (kind === 'contexts') return [...readContexts(env).contexts.keys()].map((text) => ({ text }))
-    const { bootstrapServer, commandConfig } = chosenCluster(clusterOptionsOf(words), env)
+    const options = optionsIn(words)
+    const context = chosenCluster(options, env)
+    const { bootstrapServer, commandConfig } = context
     const cluster = new Cluster({
       bootstrap: parseAddresses(bootstrapServer),
       requestTimeoutMs: clusterTimeoutMs,
@@ -123,10 +159,7 @@ async function lookUp(
       security: await readClientConfig(commandConfig, { env }),
     })
     try {
-      if (kind === 'groups')
-        return (await listGroups(cluster)).map((one) => ({ text: one.groupId }))
-      const topics = await cluster.refresh(null)
-      return topics.filter((one) => !one.isInternal).map(({ name }) => ({ text: name }))
+      return (await namesOf(kind, { cluster, context, options, io })).map((text) => ({ text }))
     } finally {
       cluster.close()
     }
@@ -135,7 +168,27 @@ async function lookUp(
   }
 }
 
-function clusterOptionsOf(words: readonly string[]) {
+interface LookUp {
+  readonly cluster: Cluster
+  readonly context: Context
+  readonly options: ReturnType<typeof optionsIn>
+  readonly io: Io
+}
+
+async function namesOf(kind: CompletionKind, source: LookUp): Promise<readonly string[]> {
+  const { cluster, options } = source
+  if (kind === 'groups') return await groupNames(cluster).list()
+  if (kind === 'queues') return await queueNames(cluster, options.vhost ?? '/').list()
+  if (kind === 'mqtt-clients') return await mqttClientNames(cluster, options.typed).list()
+  if (kind === 'subjects') {
+    const { neededRegistry } = await import('./schema-registry.ts')
+    return await subjectNames(await neededRegistry(source)).list()
+  }
+  const topics = await cluster.refresh(null)
+  return topics.filter((one) => !one.isInternal).map(({ name }) => name)
+}
+
+function optionsIn(words: readonly string[]) {
   const valueOf = (...names: string[]) => {
     const at = words.findLastIndex((word) => names.includes(word))
     return at < 0 || at >= words.length - 2 ? undefined : words[at + 1]
@@ -144,5 +197,8 @@ function clusterOptionsOf(words: readonly string[]) {
     bootstrapServer: valueOf('-b', '--bootstrap-server'),
     commandConfig: valueOf('--command-config'),
     context: valueOf('--context'),
+    vhost: valueOf('--vhost'),
+    schemaRegistry: valueOf('--schema-registry'),
+    typed: words.at(-1),
   }
 }

@@ -86,6 +86,7 @@ function userAt({ origin }: URL, other = ''): RegistryOptions['user'] {
 }
 
 const decodingNotice = 'records are decoded to JSON; --schema-registry none keeps their bytes'
+const partNames = ['key', 'value'] as const
 const reportedMax = 20
 /** Binary numbers resemble schema ids, and each would cost a request. */
 const missesMax = 100
@@ -103,8 +104,12 @@ export class RecordDecoder {
   /** Whether to say that records are decoded: nobody asked for it, and this may be a copy. */
   #owesNotice: boolean
 
-  constructor(registry: SchemaRegistry, io: Io, report: (line: string) => void) {
-    this.#owesNotice = registry.isOfCluster && io.stdoutIsTerminal !== true
+  constructor(
+    registry: SchemaRegistry,
+    report: (line: string) => void,
+    { isQuiet }: { readonly isQuiet: boolean },
+  ) {
+    this.#owesNotice = registry.isOfCluster && !isQuiet
     this.#schemas = new Schemas(registry)
     this.#report = report
   }
@@ -115,7 +120,11 @@ export class RecordDecoder {
     const value = this.#schemas.read(record, 'value')
     if (key === undefined && value === undefined) return record
     const parts = [this.#part(record, 'key', key), this.#part(record, 'value', value)] as const
-    return Promise.all(parts).then((both) => ({ ...record, key: both[0], value: both[1] }))
+    return Promise.all(parts).then((both) => {
+      const shown = { key: both[0], value: both[1] }
+      const decodedParts = partNames.filter((part) => shown[part] !== record[part])
+      return { ...record, ...shown, decodedParts }
+    })
   }
 
   async #part(record: ReadRecord, part: PartName, first: Decoded | undefined) {

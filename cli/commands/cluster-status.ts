@@ -30,7 +30,7 @@ import {
   withOfflineLeaders,
 } from '@samsa/kafka-client/partitions'
 import { sharedMachines } from '@samsa/kafka-client/plan/shared-machines'
-import { describeQuorum, type Quorum } from '@samsa/kafka-client/quorum'
+import type { Quorum } from '@samsa/kafka-client/quorum'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
@@ -38,26 +38,30 @@ import { CommandError } from '../errors.ts'
 import { paintFor } from '../format/colour.ts'
 import { printJson, printTable } from '../format/print.ts'
 import { formatSize } from '../units.ts'
+import { quorumIfAny, reportNoQuorum } from './cluster-no-quorum.ts'
 
 export const clusterStatus = defineClientCommand({
   positionals: '',
   options: { check: flag('End with exit code 1 unless all is well.') },
   notes: `VERSIONS are the levels of metadata.version that a node's software supports; they differ
-during an upgrade.
+during an upgrade. 'samsa cluster features' shows the levels that are in use.
+If the controllers have no majority, it shows which brokers answer, and fails.
 All is well when every node is up, every partition has a working leader and all its replicas in
 sync, no disk is full or has failed, no log is a stray, and a bucket has no problem. Disks that will
 soon be full, replicas that share a machine (samsa.machine), topics with fewer replicas than
 default.replication.factor, and a backup of unknown age are named too, but --check passes.`,
   async run({ options, cluster, io, json }) {
     const state = await describeCluster(cluster)
-    const quorum = await describeQuorum(cluster)
-    const partitions = await withOfflineLeaders(cluster, await describePartitions(cluster, null))
     const up = state.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
+    const supports = await supportedFeatures(cluster, up)
+    const quorum = await quorumIfAny(cluster, supports.size === state.brokers.length)
+    if (quorum === null) {
+      const answers = await supportedFeatures(cluster, up)
+      return await reportNoQuorum(state, new Set(answers.keys()), { io, json })
+    }
+    const partitions = await withOfflineLeaders(cluster, await describePartitions(cluster, null))
     const sizes = await replicaSizes(cluster, up)
-    const [supports, bucket] = await Promise.all([
-      supportedFeatures(cluster, up),
-      bucketStatus(cluster),
-    ])
+    const bucket = await bucketStatus(cluster)
     const moves = await listReassignments(cluster)
     const reassigning = moves.length
     const nodes = nodesOf({ state, quorum, partitions, sizes, supports })
@@ -163,7 +167,9 @@ interface Shown {
 
 async function print(io: Io, shown: Shown): Promise<void> {
   const { state, quorum, nodes, health, reassigning, told, problems } = shown
-  const levels = state.features.map(({ name, level }) => `, ${name} ${level}`).join('')
+  // Scripts may read the levels here; people have `samsa cluster features`.
+  const features = io.stdoutIsTerminal === true ? [] : state.features
+  const levels = features.map(({ name, level }) => `, ${name} ${level}`).join('')
   const leader = quorum.leaderId < 0 ? 'none' : `${quorum.leaderId} (epoch ${quorum.epoch})`
   const moving = reassigning === 0 ? '' : `, ${reassigning} being reassigned`
   const paint = paintFor(io)

@@ -16,6 +16,7 @@ const bash = `_samsa() {
     fi
     COMPREPLY+=("\${line%%$'\\t'*}")
   done < <(samsa __complete -- "\${words[@]}" 2>/dev/null)
+  if [[ \${COMPREPLY[0]} == *= ]]; then compopt -o nospace 2>/dev/null; fi
 }
 complete -F _samsa samsa
 `
@@ -31,7 +32,7 @@ _samsa() {
     fi
     found+=("\${\${line//:/\\\\:}/$'\\t'/:}")
   done < <(samsa __complete -- "\${(@)words[2,CURRENT]}" 2>/dev/null)
-  _describe samsa found
+  if [[ $found[1] == *= ]]; then _describe samsa found -S ''; else _describe samsa found; fi
 }
 compdef _samsa samsa
 `

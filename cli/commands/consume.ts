@@ -95,8 +95,9 @@ Formats:
   json             a JSON object per line, with all fields of the record
   length-prefixed  int32 size and bytes of the key, then of the value; size -1 is null
 'samsa produce' reads all of them back with the same options. --json and -f json are
---format json. Records with a schema are decoded to JSON; to copy their bytes, give
---schema-registry none, or --format length-prefixed.
+--format json. Records with a schema are decoded to JSON, which the json format has as text
+in value and as JSON in valueJson. To copy their bytes, give --schema-registry none, or --format
+length-prefixed.
 ${templateNotes}
 
 A partition that cannot be read, such as one without a leader, holds up no other. If it is still
@@ -139,7 +140,9 @@ Examples:
     const decoder =
       registry === null || options.format === 'length-prefixed'
         ? undefined
-        : new RecordDecoder(registry, io, report)
+        : new RecordDecoder(registry, report, {
+            isQuiet: options.quiet || io.stdoutIsTerminal === true,
+          })
     const printer = new RecordPrinter(io, format, decoder)
     const shown = options.quiet ? undefined : io
     const progress = new Progress(shown, 'read', () => printer.amount, !io.stdoutIsTerminal)

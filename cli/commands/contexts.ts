@@ -32,7 +32,11 @@ Example:
     const { env = {} } = io
     const { bootstrapServer } = options
     parseAddresses(bootstrapServer)
-    await readClientConfig(options.commandConfig, { bootstrapServer, env, warn: warningPrinter(io) })
+    await readClientConfig(options.commandConfig, {
+      bootstrapServer,
+      env,
+      warn: warningPrinter(io),
+    })
     if (options.schemaRegistry !== undefined) refusePassword(options.schemaRegistry)
     const { current, contexts } = readContexts(env)
     const added = {

@@ -9,6 +9,7 @@ import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { integers, repeated } from '../command/options.ts'
+import { QueueOwners, queueLabel } from '../command/queue-owners.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { printJson } from '../format/print.ts'
 
@@ -29,6 +30,7 @@ Example:
     if (options.partitions !== undefined && options.topic.length === 0) {
       throw new UsageError('--partitions needs the topic that they are of: give --topic')
     }
+    await refuseGroupsOfQueues(cluster, positionals)
     await confirm(invocation, async () => {
       // A mistyped name is reported before the question.
       for (const groupId of positionals) await describeGroup(cluster, groupId)
@@ -60,6 +62,19 @@ Example:
     if (json) await printJson(io, deleted)
   },
 })
+
+/** The brokers refuse them, too, but as groups that have members. */
+async function refuseGroupsOfQueues(cluster: Cluster, groupIds: readonly string[]): Promise<void> {
+  const owners = await QueueOwners.of(cluster)
+  for (const groupId of groupIds) {
+    const queue = owners.ofGroup(groupId)
+    if (queue === undefined) continue
+    throw new CommandError(
+      `group ${groupId} belongs to queue ${queueLabel(queue)}: 'samsa queue delete' deletes both, ` +
+        "and 'samsa queue purge' only the messages",
+    )
+  }
+}
 
 async function committed(
   cluster: Cluster,

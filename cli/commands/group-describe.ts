@@ -12,6 +12,7 @@ import {
   type GroupMember,
 } from '@samsa/kafka-client/groups'
 import type { TopicPartition } from '@samsa/kafka-client/offsets'
+import type { QueueInfo } from '@samsa/kafka-client/queues'
 import { pause } from '@samsa/kafka-client/retry'
 import {
   type Backlog,
@@ -29,7 +30,10 @@ import {
 } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
+import { groupNames } from '../command/name-sources.ts'
+import { selectNames } from '../command/named-things.ts'
 import { flag } from '../command/options.ts'
+import { QueueOwners, queueLabel, queueRef } from '../command/queue-owners.ts'
 import { UsageError } from '../errors.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 
@@ -60,10 +64,12 @@ interface GroupView {
   readonly unread: readonly UnreadablePartition[]
   /** Of a share group. */
   readonly queue: Queue | null
+  /** The queue of RabbitMQ's clients that a share group belongs to. */
+  readonly owner?: QueueInfo | undefined
 }
 
 export const groupDescribe = defineClientCommand({
-  positionals: '<group>...',
+  positionals: '<group|pattern>...',
   positionalsMin: 1,
   options: {
     members: flag('Show the members with their partitions instead of the offsets.'),
@@ -72,8 +78,9 @@ export const groupDescribe = defineClientCommand({
   notes: `A share group's messages are ready (waiting for a member), locked (with a member),
 held (delayed, undecided or in their backoff) or dead (given up, and not redriven).
 A partition that cannot be read is shown without its lag, and the command fails.`,
-  async run({ options, positionals, cluster, io, json }) {
+  async run({ options, positionals: args, cluster, io, json }) {
     if (options.watch && json) throw new UsageError('give one of --watch and --json')
+    const { names: positionals } = await selectNames(groupNames(cluster), args)
     const views: GroupView[] = []
     const isWhole = ({ unread }: GroupView) => unread.length === 0
     for (const groupId of positionals) {
@@ -82,9 +89,10 @@ A partition that cannot be read is shown without its lag, and the command fails.
     if (json) {
       await printJson(
         io,
-        views.map(({ group, partitions, configs, queue }) => ({
+        views.map(({ group, partitions, configs, queue, owner }) => ({
           ...group,
           ...queue,
+          ...(owner && { queue: queueRef(owner) }),
           partitions,
           configs: Object.fromEntries(configs.map(({ name, value }) => [name, value])),
         })),
@@ -134,7 +142,10 @@ async function printViews(io: Io, views: readonly GroupView[], members: boolean)
 async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
   const group = await describeGroup(cluster, groupId)
   const configs = await ownConfigs(cluster, groupId)
-  if (group.type === 'share') return { group, configs, ...(await shareView(cluster, group)) }
+  if (group.type === 'share') {
+    const owner = (await QueueOwners.of(cluster)).ofGroup(groupId)
+    return { group, configs, owner, ...(await shareView(cluster, group)) }
+  }
   const committed = await fetchOffsets(cluster, groupId, null)
   const owners = new Map<string, GroupMember>()
   for (const member of group.members) {
@@ -221,13 +232,17 @@ async function ownConfigs(cluster: Cluster, groupId: string): Promise<readonly C
 
 async function printView(
   io: Io,
-  { group, partitions, configs, queue }: GroupView,
+  { group, partitions, configs, queue, owner }: GroupView,
   members: boolean,
 ): Promise<void> {
   const { groupId, state, protocol, coordinator } = group
   const assignor = protocol === '' ? '' : `, assignor ${protocol}`
   const title = `group ${groupId}: ${state}${assignor}, coordinator ${coordinator}\n`
   await write(io.stdout, title)
+  if (owner !== undefined) {
+    const consumers = "its consumers are not members: 'samsa queue describe' shows them"
+    await note(io, `the group belongs to queue ${queueLabel(owner)}; ${consumers}`)
+  }
   const settings = configs.map(({ name, value }) => `${name}=${value ?? ''}`).join(', ')
   if (settings !== '') await write(io.stdout, `configs: ${settings}\n`)
   const messages = queue === null ? '' : messagesText(queue)

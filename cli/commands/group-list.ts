@@ -7,7 +7,9 @@ import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-cli
 import type { TopicPartition } from '@samsa/kafka-client/offsets'
 import { endsOf, retryUntilComplete } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
+import { matchesAny } from '../command/named-things.ts'
 import { flag, withShortName } from '../command/options.ts'
+import { QueueOwners, queueLabel } from '../command/queue-owners.ts'
 import { CommandError } from '../errors.ts'
 import type { Tone } from '../format/colour.ts'
 import { printJson, printTable } from '../format/print.ts'
@@ -35,14 +37,14 @@ const lagColumn: Column<Row> = {
 }
 
 export const groupList = defineClientCommand({
-  positionals: '',
+  positionals: '[group|pattern]...',
   options: { long: withShortName('l', flag('Show the lag also in a pipe, and in JSON.')) },
   notes: `LAG is the sum over the partitions in which the group has offsets, and - if it has none.
 It is unknown while one of them cannot be read; 'samsa group describe' names that one.`,
-  async run({ options, cluster, io, json }) {
+  async run({ options, positionals, cluster, io, json }) {
     const ask = () => cluster.retrying(() => whyGroupsMayLack(cluster))
     const lack = await retryUntilComplete(cluster, ask, (reason) => reason === null)
-    const groups = await listGroups(cluster)
+    const groups = (await listGroups(cluster)).filter((one) => matchesAny(one.groupId, positionals))
     const hasLag = options.long || (io.stdoutIsTerminal === true && !json)
     const rows: readonly Row[] = hasLag ? await withLags(cluster, groups) : groups
     if (json)
@@ -50,10 +52,29 @@ It is unknown while one of them cannot be read; 'samsa group describe' names tha
         io,
         rows.map((row) => (row.lag === 'unknown' ? { ...row, lag: null } : row)),
       )
-    else await printTable(io, hasLag ? [...columns, lagColumn] : columns, rows)
+    else
+      await printTable(
+        io,
+        hasLag ? [...columns, lagColumn, ...(await queueColumn(cluster, groups))] : columns,
+        rows,
+      )
     if (lack !== null) throw new CommandError(`${lack}; 'samsa cluster status' shows what is down`)
   },
 })
+
+/** None if no group belongs to a queue. Such a group is Empty even while consumers work. */
+async function queueColumn(
+  cluster: Cluster,
+  groups: readonly ListedGroup[],
+): Promise<Column<Row>[]> {
+  if (!groups.some(({ type }) => type.toLowerCase() === 'share')) return []
+  const owners = await QueueOwners.of(cluster)
+  const value = ({ groupId }: ListedGroup) => {
+    const queue = owners.ofGroup(groupId)
+    return queue === undefined ? null : queueLabel(queue)
+  }
+  return groups.some(value) ? [{ title: 'QUEUE', value }] : []
+}
 
 async function withLags(cluster: Cluster, groups: readonly ListedGroup[]): Promise<Row[]> {
   const committed = await offsetsOfGroups(cluster, groups)

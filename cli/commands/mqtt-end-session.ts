@@ -6,12 +6,14 @@ import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { confirm, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
+import { mqttClientNames } from '../command/name-sources.ts'
+import { selectNames, withNameSuggestion } from '../command/named-things.ts'
 import { duration, flag, text } from '../command/options.ts'
 import { UsageError } from '../errors.ts'
 import { note, printJson } from '../format/print.ts'
 
 export const mqttEndSession = defineClientCommand({
-  positionals: '[client-id]',
+  positionals: '[client-id|pattern]',
   positionalsMax: 1,
   options: {
     match: text('PATTERN', 'All whose client id fits; * stands for any text.'),
@@ -26,6 +28,7 @@ Describe.
 
 Examples:
   samsa mqtt end-session lamp-7
+  samsa mqtt end-session 'test-*' --dry-run
   samsa mqtt end-session --match 'app-*' --offline-for 30d`,
   async run(invocation) {
     const { options, positionals, cluster, io, json } = invocation
@@ -37,23 +40,26 @@ Examples:
     ) {
       throw new UsageError('give either a client id, or --match, --user or --offline-for')
     }
-    if (clientId !== undefined) {
+    const source = mqttClientNames(cluster)
+    const selected = clientId === undefined ? undefined : await selectNames(source, [clientId])
+    if (clientId !== undefined && selected?.isSingle) {
       if (dryRun) throw new UsageError('--dry-run does not go with a client id')
       await confirm(invocation, () => [
         `Client ${clientId} will lose its connection, subscriptions and queued messages.`,
       ])
-      await endSession(cluster, clientId)
+      await withNameSuggestion(source, clientId, () => endSession(cluster, clientId))
       if (json) return await printJson(io, { clientId, ended: true })
       return await write(io.stdout, `session of ${clientId} ended\n`)
     }
     const principal = user && `User:${user.replace(/^User:/, '')}`
+    const matching = selected && new Set(selected.names)
     const chosen = (await mqttItems(cluster, 'sessions', '')).filter(
       (one) =>
         // A shared subscription ends with its last member.
         one.principal !== '' &&
         one.principal === (principal ?? one.principal) &&
         (one.offlineMs ?? -1) >= (offlineMsMin ?? -1) &&
-        fits(one.clientId, match ?? '*'),
+        (matching?.has(one.clientId) ?? fits(one.clientId, match ?? '*')),
     )
     const clientIds = chosen.map((one) => one.clientId)
     if (dryRun) {

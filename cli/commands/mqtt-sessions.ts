@@ -1,6 +1,8 @@
 // `samsa mqtt clients` and `subscriptions`: the sessions of MQTT's clients.
 
+import type { Cluster } from '@samsa/kafka-client/cluster'
 import { mqttItems, type SessionInfo } from '@samsa/kafka-client/mqtt'
+import { isPattern, matchesPattern } from '@samsa/kafka-client/topic-names'
 import { neverExpires } from '@samsa/proto/mqtt/message'
 import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
@@ -8,9 +10,19 @@ import { printJson, printTable } from '../format/print.ts'
 import type { Column } from '../format/table.ts'
 import { formatTime } from '../units.ts'
 
-const search = { positionals: '[text]', positionalsMax: 1, options: {} }
-const searchNote =
-  'With a text, only clients whose id or user contains it. Needs Describe on the cluster.'
+const search = { positionals: '[client-id|text|pattern]', positionalsMax: 1, options: {} }
+const searchNote = `With a text, only clients whose id or user contains it. With * or ?, also those
+whose id matches it as a pattern. Needs Describe on the cluster.`
+
+async function findSessions(cluster: Cluster, text: string): Promise<SessionInfo[]> {
+  if (!isPattern(text)) return await mqttItems(cluster, 'sessions', text)
+  // The brokers search for a text, so they get the longest one that every match contains.
+  const [longest = ''] = text.split(/[*?]/).sort((a, b) => b.length - a.length)
+  return (await mqttItems(cluster, 'sessions', longest)).filter(
+    ({ clientId, principal }) =>
+      matchesPattern(clientId, text) || clientId.includes(text) || principal.includes(text),
+  )
+}
 
 function stateOf({ principal, connection }: SessionInfo): string {
   if (principal === '') return 'shared'
@@ -43,7 +55,7 @@ export const mqttClients = defineClientCommand({
 EXPIRY is how long a session outlives its connection. For a client that is far behind, messages
 that it will skip count as queued, too. A shared subscription has a row of its own.`,
   async run({ positionals: [text = ''], cluster, io, json }) {
-    const sessions = await mqttItems(cluster, 'sessions', text)
+    const sessions = await findSessions(cluster, text)
     await (json ? printJson(io, sessions) : printTable(io, clientColumns, sessions))
   },
 })
@@ -52,7 +64,7 @@ export const mqttSubscriptions = defineClientCommand({
   ...search,
   notes: searchNote,
   async run({ positionals: [text = ''], cluster, io, json }) {
-    const sessions = await mqttItems(cluster, 'sessions', text)
+    const sessions = await findSessions(cluster, text)
     const clients = sessions.filter((session) => stateOf(session) !== 'shared')
     const rows = clients.flatMap(({ clientId, subscriptions }) =>
       subscriptions.map(({ filter, qos }) => ({ clientId, filter, qos })),

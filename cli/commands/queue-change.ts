@@ -10,17 +10,17 @@ import {
   type QueueName,
   redriveQueue,
 } from '@samsa/kafka-client/queues'
-import { visible } from '@samsa/proto/text'
+import { printable, visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
-import { confirm, yesOption } from '../command/confirm.ts'
+import { confirm, isAsking, yesOption } from '../command/confirm.ts'
 import { type Io, write } from '../command/io.ts'
-import { integer } from '../command/options.ts'
+import { queueNames } from '../command/name-sources.ts'
+import { forEachName, selectNames, withNameSuggestion } from '../command/named-things.ts'
+import { flag, integer } from '../command/options.ts'
 import { CommandError } from '../errors.ts'
 import { printJson } from '../format/print.ts'
 import { waitWithProgress } from './backup-wait.ts'
 import { vhostOption } from './queue-list.ts'
-
-const oneQueue = { positionals: '<queue>', positionalsMin: 1, positionalsMax: 1 }
 
 /** So that `samsa topic restore` finds the last messages of a tiered queue. */
 async function uploadAndDelete(cluster: Cluster, queue: QueueName, io: Io): Promise<void> {
@@ -35,15 +35,32 @@ async function uploadAndDelete(cluster: Cluster, queue: QueueName, io: Io): Prom
 
 function destroying(change: typeof uploadAndDelete, words: { loss: string; done: string }) {
   return defineClientCommand({
-    ...oneQueue,
-    options: { vhost: vhostOption, yes: yesOption },
+    positionals: '<queue|pattern>...',
+    positionalsMin: 1,
+    options: {
+      vhost: vhostOption,
+      dryRun: flag(`Only show which queues would be ${words.done}.`),
+      yes: yesOption,
+    },
+    notes: 'In a pattern, * is any text and ? one character.',
     async run(invocation) {
       const { options, positionals, cluster, io, json } = invocation
-      const queue = { vhost: options.vhost, name: positionals[0] ?? '' }
-      await confirm(invocation, () => [`Queue ${queue.name} of ${queue.vhost} ${words.loss}.`])
-      await change(cluster, queue, io)
-      if (json) await printJson(io, { ...queue, [words.done]: true })
-      else await write(io.stdout, `queue ${queue.name} ${words.done}\n`)
+      const { vhost, dryRun } = options
+      const source = queueNames(cluster, vhost)
+      const { names, isSingle } = await selectNames(source, positionals)
+      // A mistyped name is reported before the question, and before any other queue is changed.
+      if (dryRun || !isSingle || isAsking(invocation)) {
+        await forEachName(source, names, (name) => findQueue(cluster, { vhost, name }))
+      }
+      const losses = names.map((name) => `Queue ${printable(name)} of ${vhost} ${words.loss}.`)
+      if (!dryRun) await confirm(invocation, () => losses)
+      const rows = await forEachName(source, names, async (name) => {
+        if (!dryRun) await change(cluster, { vhost, name }, io)
+        const done = dryRun ? `would be ${words.done}` : words.done
+        if (!json) await write(io.stdout, `queue ${printable(name)} ${done}\n`)
+        return { vhost, name, [words.done]: !dryRun }
+      })
+      if (json) await printJson(io, isSingle ? rows[0] : rows)
     },
   })
 }
@@ -59,13 +76,17 @@ export const queueDelete = destroying(uploadAndDelete, {
 })
 
 export const queueRedrive = defineClientCommand({
-  ...oneQueue,
+  positionals: '<queue>',
+  positionalsMin: 1,
+  positionalsMax: 1,
   options: { vhost: vhostOption, count: integer('N', 'Send at most this many.', { min: 1 }) },
   notes: `Name the queue that holds the dead letters. Each goes to the queue that gave it up last,
 by the default exchange, and is removed once it is stored there. If that is interrupted, it may be
 in both queues.`,
   async run({ options: { vhost, count }, positionals: [name = ''], cluster, io, json }) {
-    const result = await redriveQueue(cluster, { vhost, name }, count ?? Infinity)
+    const result = await withNameSuggestion(queueNames(cluster, vhost), name, () =>
+      redriveQueue(cluster, { vhost, name }, count ?? Infinity),
+    )
     if (json) await printJson(io, result)
     else await write(io.stdout, `${counted(result.sent, 'message')} sent back\n`)
     if (result.problem !== null) throw new CommandError(`others stay: ${visible(result.problem)}`)

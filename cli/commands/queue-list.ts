@@ -5,11 +5,14 @@ import {
   type ConsumerInfo,
   describeQueue,
   listQueues,
+  type QueueDescription,
   type QueueInfo,
 } from '@samsa/kafka-client/queues'
 import { visible } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
-import { write } from '../command/io.ts'
+import { type Io, write } from '../command/io.ts'
+import { queueNames } from '../command/name-sources.ts'
+import { forEachName, matchesAny, selectNames } from '../command/named-things.ts'
 import { text, withDefault } from '../command/options.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 import type { Column } from '../format/table.ts'
@@ -26,13 +29,20 @@ const queueColumns = (title: string): Column<QueueInfo>[] => [
 ]
 
 export const queueList = defineClientCommand({
-  positionals: '',
+  positionals: '[queue|pattern]...',
   options: { vhost: text('NAME', 'Only the queues of this virtual host.') },
   notes: `A count is - while it is not known. Short-lived queues are in memory, and have no topic.
-'samsa group list' shows the share groups of Kafka's clients.`,
-  async run({ options, cluster, io, json }) {
-    const queues = await listQueues(cluster, options.vhost)
-    await (json ? printJson(io, queues) : printTable(io, queueColumns('QUEUE'), queues))
+'samsa group list' shows the share groups of Kafka's clients. In JSON, each field has its name in
+RabbitMQ's management API, and also one in camelCase.
+
+Example:
+  samsa queue list 'emails*'`,
+  async run({ options, positionals, cluster, io, json }) {
+    const all = await listQueues(cluster, options.vhost)
+    const queues = all.filter(({ name }) => matchesAny(name, positionals))
+    await (json
+      ? printJson(io, withCamelCase(queues))
+      : printTable(io, queueColumns('QUEUE'), queues))
   },
 })
 
@@ -50,33 +60,55 @@ const consumerColumns: readonly Column<ConsumerInfo>[] = [
 ]
 
 export const queueDescribe = defineClientCommand({
-  positionals: '<queue>',
+  positionals: '<queue|pattern>...',
   positionalsMin: 1,
-  positionalsMax: 1,
   options: { vhost: vhostOption },
-  async run({ options: { vhost }, positionals: [name = ''], cluster, io, json }) {
-    const description = await describeQueue(cluster, { vhost, name })
-    if (json) return await printJson(io, description)
-    const { queue, bindings, consumers, deadLetterQueues } = description
-    const settings = (title: string, values: object) =>
-      write(io.stdout, `\n${visible(`${title}: ${JSON.stringify(values)}`)}\n`)
-    const section = async <Row>(columns: readonly Column<Row>[], rows: readonly Row[]) => {
-      if (rows.length === 0) return
-      await write(io.stdout, '\n')
-      await printTable(io, columns, rows)
+  async run({ options: { vhost }, positionals, cluster, io, json }) {
+    const source = queueNames(cluster, vhost)
+    const { names, isSingle } = await selectNames(source, positionals)
+    const all = await forEachName(source, names, (name) => describeQueue(cluster, { vhost, name }))
+    if (json) return await printJson(io, withCamelCase(isSingle ? all[0] : all))
+    for (const [index, description] of all.entries()) {
+      if (index > 0) await write(io.stdout, '\n')
+      await printDescription(io, description)
     }
-    await printTable(io, queueColumns('QUEUE'), [queue])
-    await settings('arguments', queue.arguments)
-    if (queue.policy) await settings(`policy ${queue.policy}`, queue.effective_policy_definition)
-    await section(bindingColumns, bindings)
-    await section(consumerColumns, consumers ?? [])
-    await section(queueColumns('DEAD-LETTER-QUEUE'), deadLetterQueues)
-    if (queue.messages_dlx) {
-      await note(
-        io,
-        `dead letters that wait for a queue that has refused them: ${queue.messages_dlx}`,
-      )
-    }
-    if (consumers === null) await note(io, 'the consumers are not known: a broker does not answer')
   },
 })
+
+async function printDescription(io: Io, description: QueueDescription): Promise<void> {
+  const { queue, bindings, consumers, deadLetterQueues } = description
+  const settings = (title: string, values: object) =>
+    write(io.stdout, `\n${visible(`${title}: ${JSON.stringify(values)}`)}\n`)
+  const section = async <Row>(columns: readonly Column<Row>[], rows: readonly Row[]) => {
+    if (rows.length === 0) return
+    await write(io.stdout, '\n')
+    await printTable(io, columns, rows)
+  }
+  await printTable(io, queueColumns('QUEUE'), [queue])
+  await settings('arguments', queue.arguments)
+  if (queue.policy) await settings(`policy ${queue.policy}`, queue.effective_policy_definition)
+  await section(bindingColumns, bindings)
+  await section(consumerColumns, consumers ?? [])
+  await section(queueColumns('DEAD-LETTER-QUEUE'), deadLetterQueues)
+  if (queue.messages_dlx) {
+    await note(
+      io,
+      `dead letters that wait for a queue that has refused them: ${queue.messages_dlx}`,
+    )
+  }
+  if (consumers === null) await note(io, 'the consumers are not known: a broker does not answer')
+}
+
+/** Their keys are a user's, or those of RabbitMQ's arguments. */
+const verbatimFields = new Set(['arguments', 'effective_policy_definition'])
+
+/** Adds the names that other commands would use; scripts rely on RabbitMQ's, so those stay. */
+function withCamelCase(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withCamelCase)
+  if (typeof value !== 'object' || value === null) return value
+  const added = Object.entries(value).map(([key, field]) => [
+    key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase()),
+    verbatimFields.has(key) ? field : withCamelCase(field),
+  ])
+  return { ...value, ...Object.fromEntries(added) }
+}

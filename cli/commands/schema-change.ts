@@ -12,8 +12,10 @@ import {
 } from '@samsa/kafka-client/schema-registry/version'
 import { fileText, printable } from '@samsa/proto/text'
 import { type ClientInvocation, defineClientCommand } from '../command/client-command.ts'
-import { confirm, yesOption } from '../command/confirm.ts'
+import { confirm, isAsking, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
+import { subjectNames } from '../command/name-sources.ts'
+import { forEachName, selectNames } from '../command/named-things.ts'
 import { choice, flag, integer, repeated } from '../command/options.ts'
 import { neededRegistry, schemaRegistryOption } from '../command/schema-registry.ts'
 import { CommandError, UsageError } from '../errors.ts'
@@ -112,32 +114,51 @@ function referenceOf(text: string): Reference {
 }
 
 export const schemaDelete = defineClientCommand({
-  positionals: '<subject>',
+  positionals: '<subject|pattern>...',
   positionalsMin: 1,
-  positionalsMax: 1,
   options: {
     version: integer('N', 'Only this version.', { min: 1 }),
     permanent: flag('Delete for good, also what is soft-deleted.'),
+    dryRun: flag('Only show which subjects would be deleted.'),
     schemaRegistry: schemaRegistryOption,
     yes: yesOption,
   },
   notes: 'Without --permanent the deletion is soft: consumers still find the schemas by their ids.',
   async run(invocation) {
     const { options, positionals, io, json } = invocation
-    const { version, permanent } = options
-    const [subject = ''] = positionals
+    const { version, permanent, dryRun } = options
     const registry = await neededRegistry(invocation)
-    const what = version === undefined ? `subject ${subject}` : nameOf({ subject, version })
+    const source = subjectNames(registry, permanent)
+    const { names, isSingle } = await selectNames(source, positionals)
+    const whatOf = (subject: string) =>
+      printable(version === undefined ? `subject ${subject}` : nameOf({ subject, version }))
+    // A mistyped name is reported before the question, and before any other subject is deleted.
+    if (dryRun || !isSingle || isAsking(invocation)) {
+      await forEachName(source, names, (subject) =>
+        registry.versions(subject, { deleted: permanent }),
+      )
+    }
+    if (dryRun) {
+      if (json) return await printJson(io, { chosen: names })
+      return await write(
+        io.stdout,
+        names.map((one) => `${whatOf(one)} would be deleted\n`).join(''),
+      )
+    }
     await confirm(invocation, () => [
-      `This deletes ${what} from the schema registry ${registry.where}.`,
+      `This deletes ${names.map(whatOf).join(', ')} from the schema registry ${registry.where}.`,
       ...(permanent ? ['Records that were written with it may become unreadable for good.'] : []),
     ])
-    const url = path`/subjects/${subject}` + (version === undefined ? '' : `/versions/${version}`)
-    const remove = (query: string) => registry.ask('DELETE', url + query, `to delete ${what}`)
-    // Registries demand a soft deletion first.
-    if (permanent) await remove('').catch(ifAbsent(null))
-    const versions = [await remove(`?permanent=${permanent}`)].flat()
-    if (json) await printJson(io, { subject, versions, permanent })
-    else await write(io.stdout, `${permanent ? 'deleted' : 'soft-deleted'} ${what}\n`)
+    const rows = await forEachName(source, names, async (subject) => {
+      const what = whatOf(subject)
+      const url = path`/subjects/${subject}` + (version === undefined ? '' : `/versions/${version}`)
+      const remove = (query: string) => registry.ask('DELETE', url + query, `to delete ${what}`)
+      // Registries demand a soft deletion first.
+      if (permanent) await remove('').catch(ifAbsent(null))
+      const versions = [await remove(`?permanent=${permanent}`)].flat()
+      if (!json) await write(io.stdout, `${permanent ? 'deleted' : 'soft-deleted'} ${what}\n`)
+      return { subject, versions, permanent }
+    })
+    if (json) await printJson(io, isSingle ? rows[0] : rows)
   },
 })

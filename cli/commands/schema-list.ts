@@ -2,11 +2,18 @@
 
 import { concurrentRequestsMax } from '@samsa/kafka-client/schema-registry/limits'
 import { ifAbsent } from '@samsa/kafka-client/schema-registry/registry'
-import { linesOf, typeOf, type Version } from '@samsa/kafka-client/schema-registry/version'
+import {
+  type Definition,
+  linesOf,
+  typeOf,
+  type Version,
+} from '@samsa/kafka-client/schema-registry/version'
 import { forEachLimited } from '@samsa/proto/limited-tasks'
 import { printable } from '@samsa/proto/text'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
+import { subjectNames } from '../command/name-sources.ts'
+import { selectNames, withNameSuggestion } from '../command/named-things.ts'
 import { flag, integer } from '../command/options.ts'
 import { neededRegistry, schemaRegistryOption } from '../command/schema-registry.ts'
 import { UsageError } from '../errors.ts'
@@ -32,22 +39,27 @@ const deletedColumn: Column<Row> = {
 }
 
 export const schemaList = defineClientCommand({
-  positionals: '[subject]...',
+  positionals: '[subject|pattern]...',
   options: shared,
-  notes: 'Shows the latest version of each subject; with subjects or --deleted, all versions.',
+  notes: `Shows the latest version of each subject; with subjects, patterns or --deleted, all
+versions. In a pattern, * is any text and ? one character.`,
   async run(invocation) {
     const { options, positionals, io, json } = invocation
     const registry = await neededRegistry(invocation)
-    const subjects = positionals.length > 0 ? positionals : await registry.subjects(options)
+    const source = subjectNames(registry, options.deleted)
+    const subjects =
+      positionals.length > 0 ? (await selectNames(source, positionals)).names : await source.list()
     const found = subjects.map((subject) => ({ subject, rows: [] as Row[] }))
     await forEachLimited(found, concurrentRequestsMax, async ({ subject, rows }) => {
-      const all = await registry.versions(subject, options)
+      const all = await withNameSuggestion(source, subject, () =>
+        registry.versions(subject, options),
+      )
       const live = new Set(
         options.deleted ? await registry.versions(subject).catch(ifAbsent([])) : all,
       )
       for (const version of positionals.length > 0 || options.deleted ? all : all.slice(-1)) {
         const one = await registry.version(subject, version, options)
-        rows.push({ ...one, deleted: !live.has(version) })
+        rows.push({ ...withType(one), deleted: !live.has(version) })
       }
     })
     const listed = found.flatMap(({ rows }) => rows)
@@ -77,10 +89,17 @@ Example:
     }
     const registry = await neededRegistry(invocation)
     const found = await (id === undefined
-      ? registry.version(subject ?? '', version ?? 'latest', options)
+      ? withNameSuggestion(subjectNames(registry, options.deleted), subject ?? '', () =>
+          registry.version(subject ?? '', version ?? 'latest', options),
+        )
       : registry.byId(id))
-    if (json) return await printJson(io, found)
+    if (json) return await printJson(io, withType(found))
     const lines = linesOf(found).map((line) => (io.stdoutIsTerminal ? printable(line) : line))
     await write(io.stdout, `${lines.join('\n')}\n`)
   },
 })
+
+/** Registries leave out the type of an Avro schema. */
+function withType<D extends Definition>(definition: D): D {
+  return { ...definition, schemaType: definition.schemaType ?? 'AVRO' }
+}

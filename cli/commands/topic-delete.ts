@@ -8,6 +8,7 @@ import { type ClientInvocation, defineClientCommand } from '../command/client-co
 import { confirm, isAsking, named, yesOption } from '../command/confirm.ts'
 import { write } from '../command/io.ts'
 import { flag, type OptionTable } from '../command/options.ts'
+import { QueueOwners, queueLabel, queuesField, topicRelation } from '../command/queue-owners.ts'
 import { note, printJson } from '../format/print.ts'
 import { waitWithProgress } from './backup-wait.ts'
 import { restorableTopics, restoreHint } from './topic-delete-backup.ts'
@@ -22,7 +23,8 @@ export const topicDelete = defineClientCommand({
   },
   notes: `In a pattern, * is any text and ? one character. Topics that begin with __ match only a
 pattern that begins so. With a bucket, 'samsa topic restore' brings back a topic that was backed up,
-and 'samsa backup erase' removes it for good.
+and 'samsa backup erase' removes it for good. The queues of RabbitMQ's clients that a topic
+stores, or that read it, are deleted with it.
 
 Example:
   samsa topic delete 'test-*' --dry-run`,
@@ -33,9 +35,13 @@ Example:
     if (!options.ifExists && (options.dryRun || isAsking(invocation))) {
       await cluster.retrying(() => cluster.refresh(names))
     }
-    if (options.dryRun) return await printExisting(invocation, names)
+    const owners = await QueueOwners.of(cluster)
+    if (options.dryRun) return await printExisting(invocation, names, owners)
     if (names.length > 0) {
-      await confirm(invocation, () => [`This deletes ${named(names, 'topic')} with all records.`])
+      await confirm(invocation, () => [
+        `This deletes ${named(names, 'topic')} with all records.`,
+        ...queueLosses(names, owners),
+      ])
     }
     const before = await uploadBeforeDeletion(cluster, names, (timeoutMs, step) =>
       waitWithProgress(io, timeoutMs, step),
@@ -49,11 +55,15 @@ Example:
         deleted: error === undefined,
         error: error?.kafkaError ?? null,
         restorableUntilMs: restorable?.get(name)?.expiresAtMs,
+        ...queuesField(name, owners),
       }))
       await printJson(io, rows)
     } else {
       for (const { name, error } of outcomes) {
         if (error === undefined) await write(io.stdout, `topic ${name} deleted\n`)
+        for (const queue of error === undefined ? owners.ofTopic(name) : []) {
+          await note(io, `queue ${queueLabel(queue)} was deleted with it`)
+        }
         const kept = restorable?.get(name)
         if (before && kept) await note(io, restoreHint(kept, before))
       }
@@ -67,9 +77,28 @@ Example:
 async function printExisting(
   { cluster, io, json }: ClientInvocation<OptionTable>,
   names: readonly string[],
+  owners: QueueOwners,
 ): Promise<void> {
   const topics = await cluster.retrying(() => cluster.listTopics(names))
-  const rows = topics.map(({ name }) => ({ name, deleted: false, error: null }))
+  const rows = topics.map(({ name }) => ({
+    name,
+    deleted: false,
+    error: null,
+    ...queuesField(name, owners),
+  }))
   if (json) return await printJson(io, rows)
   await write(io.stdout, rows.map(({ name }) => `topic ${name} would be deleted\n`).join(''))
+  for (const line of queueLosses(names, owners)) await note(io, line)
+}
+
+function queueLosses(names: readonly string[], owners: QueueOwners): string[] {
+  if (!owners.isKnown) return ['The queues could not be listed: any that use a topic go with it.']
+  return names.flatMap((name) =>
+    owners
+      .ofTopic(name)
+      .map(
+        (queue) =>
+          `The ${topicRelation(name, queue)}: the queue goes too, with its messages and bindings.`,
+      ),
+  )
 }

@@ -17,8 +17,9 @@ import { expandTopics } from '@samsa/kafka-client/topic-names'
 import { defineClientCommand } from '../command/client-command.ts'
 import { type Io, write } from '../command/io.ts'
 import { flag } from '../command/options.ts'
+import { QueueOwners, queuesField, topicRelation } from '../command/queue-owners.ts'
 import { paintFor } from '../format/colour.ts'
-import { printJson } from '../format/print.ts'
+import { note, printJson } from '../format/print.ts'
 import { type Column, formatTable } from '../format/table.ts'
 import { formatSize } from '../units.ts'
 
@@ -69,8 +70,19 @@ SIZE is on the leader's disk, from LOCAL START on; REMOTE is in the bucket. The 
     for (const topic of topics) views.push(await viewOf(cluster, topic, states, sizes))
     const chosen = options.unavailable ? views.map(onlyUnavailable).filter(isNotEmpty) : views
     const shown = await withTiers(cluster, chosen)
-    if (json) return await printJson(io, shown.map(toJson))
-    for (const [index, view] of shown.entries()) await printView(io, view, index > 0)
+    const owners = await QueueOwners.of(cluster)
+    if (json)
+      return await printJson(
+        io,
+        shown.map((view) => toJson(view, owners)),
+      )
+    for (const [index, view] of shown.entries()) {
+      await printView(io, view, index > 0)
+      const { name } = view.topic
+      for (const queue of owners.ofTopic(name)) {
+        await note(io, `${topicRelation(name, queue)}, which is deleted if the topic is`)
+      }
+    }
   },
 })
 
@@ -167,11 +179,12 @@ function isNotEmpty({ partitions }: TopicView): boolean {
   return partitions.length > 0
 }
 
-function toJson({ topic, partitions, configs }: TopicView): unknown {
+function toJson({ topic, partitions, configs }: TopicView, owners: QueueOwners): unknown {
   return {
     name: topic.name,
     id: topic.id,
     isInternal: topic.isInternal,
+    ...queuesField(topic.name, owners),
     partitions,
     configs: Object.fromEntries(configs.map(({ name, value }) => [name, value])),
   }

@@ -6,10 +6,11 @@ import { matchesPattern } from '@samsa/kafka-client/topic-names'
 import { defineClientCommand } from '../command/client-command.ts'
 import { write } from '../command/io.ts'
 import { flag, withShortName } from '../command/options.ts'
+import { QueueOwners, queueLabel, queuesField } from '../command/queue-owners.ts'
 import { note, printJson, printTable } from '../format/print.ts'
 
 export const topicList = defineClientCommand({
-  positionals: '[pattern]...',
+  positionals: '[topic|pattern]...',
   options: {
     internal: withShortName('i', flag('Include the internal topics, such as __consumer_offsets.')),
     long: withShortName(
@@ -17,7 +18,8 @@ export const topicList = defineClientCommand({
       flag('Show partitions and replicas also in a pipe, and replicas in JSON.'),
     ),
   },
-  notes: `Into a pipe or a file, only the names are printed.
+  notes: `Into a pipe or a file, only the names are printed. QUEUE names the queues of
+RabbitMQ's clients that a topic stores, or that read it.
 
 Example:
   samsa topic list 'orders-*'`,
@@ -31,12 +33,14 @@ Example:
       )
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     if (json) {
+      const owners = options.long ? await QueueOwners.of(cluster) : null
       const rows = shown.map((topic) => ({
         name: topic.name,
         id: topic.id,
         isInternal: topic.isInternal,
         partitions: topic.partitions.length,
         ...(options.long && { replicas: replicasOf(topic).at(0) ?? null }),
+        ...(owners && queuesField(topic.name, owners)),
       }))
       return await printJson(io, rows)
     }
@@ -50,12 +54,15 @@ Example:
         isFiltered ? 'no topic matches' : "no topics; 'samsa topic create' makes one",
       )
     }
+    const owners = await QueueOwners.of(cluster)
+    const queuesOf = ({ name }: Topic) => owners.ofTopic(name).map(queueLabel).join(',')
     await printTable<Topic>(
       io,
       [
         { title: 'TOPIC', value: ({ name }) => name },
         { title: 'PARTITIONS', value: ({ partitions }) => partitions.length },
         { title: 'REPLICAS', value: replicasCell },
+        ...(shown.some(queuesOf) ? [{ title: 'QUEUE', value: queuesOf }] : []),
       ],
       shown,
     )

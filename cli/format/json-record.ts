@@ -18,8 +18,10 @@ const knownFields: ReadonlySet<string> = new Set([
   'headers',
   'key',
   'keyBase64',
+  'keyJson',
   'value',
   'valueBase64',
+  'valueJson',
 ])
 
 const headerFields: ReadonlySet<string> = new Set(['key', 'value', 'valueBase64'])
@@ -67,6 +69,9 @@ function readBytes(fields: Fields, name: string): Buffer | null {
   }
   if (typeof base64 === 'string') return fromBase64(base64, name)
   if (base64 !== undefined) throw new CommandError(`'${name}Base64' is not a string`)
+  if (text === undefined && `${name}Json` in fields) {
+    throw new CommandError(`'${name}Json' is only a copy for readers: give the text in '${name}'`)
+  }
   if (text === undefined || text === null) return null
   if (typeof text === 'string') return Buffer.from(wellFormed(text, name))
   // An object or number was probably meant as its JSON text, but such a guess would not round-trip.

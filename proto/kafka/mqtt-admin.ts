@@ -42,6 +42,14 @@ export interface EndSessions extends SessionCondition {
   readonly clientIds: readonly string[]
 }
 
+export interface Publish {
+  readonly name: string
+  /** In base64. */
+  readonly payload: string
+  readonly qos: 0 | 1 | 2
+  readonly retain: boolean
+}
+
 export interface ImportUsers {
   /** `hash` is as in Mosquitto's password file, or null for a user with a certificate. */
   readonly users: readonly { readonly name: string; readonly hash: string | null }[]
@@ -87,6 +95,8 @@ export interface MqttItems {
   readonly 'end-sessions': string
   /** About ImportUsers as JSON. */
   readonly 'import-users': ImportedUser
+  /** About Publish as JSON; the item is the topic that stores the message. */
+  readonly publish: string
   /** About a filter, as is the next. */
   readonly retained: RetainedInfo
   readonly 'delete-retained': string

@@ -27,7 +27,15 @@ type OfParts = MqttLogOptions &
 export interface MqttOptions
   extends Omit<
     OfParts,
-    'exchanges' | 'sysStats' | 'owners' | 'rights' | 'feed' | 'publisher' | 'sessions' | 'writer'
+    | 'exchanges'
+    | 'sysStats'
+    | 'owners'
+    | 'rights'
+    | 'feed'
+    | 'publisher'
+    | 'sessions'
+    | 'writer'
+    | 'ready'
   > {
   readonly sessionsWriter: PartitionWriter
   readonly retainedWriter: PartitionWriter
@@ -59,7 +67,7 @@ export class Mqtt {
     const shared = { ...options, rights: this.rights, sysStats: this.sysStats, feed, publisher }
     this.publisher = publisher
     this.sessions = new Sessions({ ...shared, owners: this.owners, writer: options.sessionsWriter })
-    this.admin = new Admin({ ...shared, sessions: this.sessions })
+    this.admin = new Admin({ ...shared, sessions: this.sessions, ready: () => this.ready() })
     this.sysStats.add(() => this.sessions.counts())
     this.sysStats.add(() => this.#log.counts())
     this.sessions.onMetadata()

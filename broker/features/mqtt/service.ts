@@ -5,6 +5,7 @@ import { mqttRetainedTopic, mqttSessionsTopic } from '@samsa/controller/topic-na
 import { version } from '@samsa/kafka-client/version'
 import type { ProtocolServer } from '../../network/protocol-server.ts'
 import { InternalTopic } from '../../partition/io/internal-topic.ts'
+import { BrokerError } from '../../runtime/errors.ts'
 import type { FeatureContext, FeatureService } from '../feature.ts'
 import { OnFirstUse } from '../on-first-use.ts'
 import { rabbitmq } from '../rabbitmq/feature.ts'
@@ -63,7 +64,11 @@ export class MqttService implements FeatureService {
 
   readonly admin: MqttAdmin = async (caller, action, query) => {
     const isUnused = action !== 'import-users' && !usesMqtt(this.#node.metadata())
-    if (isUnused) return { items: [], next: null }
+    if (isUnused && action !== 'publish') return { items: [], next: null }
+    // The first message raises a feature level, which nobody expects of a cluster without MQTT.
+    if (isUnused && ![...this.#node.config().listenerProtocols.values()].includes('mqtt')) {
+      throw new BrokerError('INVALID_REQUEST', 'this cluster has no MQTT listener')
+    }
     return (await this.open()).admin.answer(caller, action, query)
   }
 

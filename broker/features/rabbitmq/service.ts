@@ -11,6 +11,8 @@ import type { Admin } from './admin/admin.ts'
 import type { Messaging } from './messaging.ts'
 import type { MqttSide } from './publish/mqtt-target.ts'
 
+const listOfAllQueues = /^\/api\/queues\/?\?(partial|disable_stats)=true$/
+
 export class RabbitService implements FeatureService {
   /** Where exchanges deliver to MQTT. That feature sets it, before this one starts. */
   mqtt: MqttSide = { rules: () => [], store: async () => 'failed' }
@@ -77,9 +79,9 @@ export class RabbitService implements FeatureService {
 
   readonly management: HttpApi = async (caller, request) => {
     const { metadata, services, logger } = this.#node
-    // The console lists queues on any cluster, which should not load their code.
+    // The console and the commands list queues on any cluster, which should not load their code.
     const isUnused = !this.#messaging.isRequested && metadata().definitions.size === 0
-    if (isUnused && request.url === '/api/queues?partial=true') {
+    if (isUnused && request.method === 'GET' && listOfAllQueues.test(request.url)) {
       return { status: 200, body: Buffer.from('[]') }
     }
     try {

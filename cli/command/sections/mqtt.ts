@@ -6,6 +6,11 @@ export const mqtt: CommandGroup = {
   title: 'MQTT',
   commands: [
     {
+      name: 'mqtt publish',
+      summary: 'Publish a message to MQTT subscribers.',
+      load: async () => (await import('../../commands/mqtt-publish.ts')).mqttPublish,
+    },
+    {
       name: 'mqtt clients',
       summary: 'List connected clients and stored sessions.',
       load: async () => (await import('../../commands/mqtt-sessions.ts')).mqttClients,

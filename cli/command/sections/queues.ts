@@ -6,6 +6,12 @@ export const queues: CommandGroup = {
   title: 'Queues and delays',
   commands: [
     {
+      name: 'queue create',
+      summary: "Create queues for RabbitMQ's clients, and bind them.",
+      ignoresClosedStdout: true,
+      load: async () => (await import('../../commands/queue-create.ts')).queueCreate,
+    },
+    {
       name: 'queue list',
       summary: "List the queues of RabbitMQ's clients, with their counts.",
       load: async () => (await import('../../commands/queue-list.ts')).queueList,
@@ -18,11 +24,13 @@ export const queues: CommandGroup = {
     {
       name: 'queue purge',
       summary: 'Delete the ready messages of a queue.',
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/queue-change.ts')).queuePurge,
     },
     {
       name: 'queue delete',
       summary: 'Delete a queue with its messages.',
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/queue-change.ts')).queueDelete,
     },
     {

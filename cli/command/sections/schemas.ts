@@ -27,8 +27,14 @@ export const schemas: CommandGroup = {
       load: async () => (await import('../../commands/schema-change.ts')).schemaRegister,
     },
     {
+      name: 'schema config',
+      summary: 'Show or set the compatibility and mode of the registry or of subjects.',
+      load: async () => (await import('../../commands/schema-config.ts')).schemaConfig,
+    },
+    {
       name: 'schema delete',
       summary: 'Delete a subject, or one of its versions.',
+      ignoresClosedStdout: true,
       load: async () => (await import('../../commands/schema-change.ts')).schemaDelete,
     },
   ],

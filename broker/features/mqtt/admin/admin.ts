@@ -1,12 +1,12 @@
-// What the commands and the console do with sessions, users and retained messages. The first two
-// need rights on the cluster; retained messages need those that an MQTT client would.
+// What the commands and the console do with sessions, users and messages. The first two
+// need rights on the cluster; messages need those that an MQTT client would.
 
 import { isUtf8 } from 'node:buffer'
 import { StringDecoder } from 'node:string_decoder'
 import type { MqttPage, RetainedInfo } from '@samsa/proto/kafka/mqtt-admin'
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import { mqttResourcePrefix } from '@samsa/proto/mqtt/acl-filters'
-import { noProperties } from '@samsa/proto/mqtt/message'
+import { type Message, noProperties } from '@samsa/proto/mqtt/message'
 import { isValidFilter, sharedOf } from '@samsa/proto/mqtt/names'
 import { type MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Gateway } from '../../../peer/gateway/service.ts'
@@ -18,7 +18,7 @@ import type { Sessions } from '../sessions.ts'
 import { type ImportUsersOptions, importUsers } from './import-users.ts'
 import { concurrentRequestsMax, previewBytesMax } from './limits.ts'
 import { firstPage } from './page.ts'
-import { endSessionsOf, importUsersOf } from './requests.ts'
+import { endSessionsOf, importUsersOf, messageOf } from './requests.ts'
 import { SessionList } from './session-list.ts'
 import type { AdminCaller, Query } from './types.ts'
 
@@ -29,6 +29,8 @@ export interface AdminOptions extends ImportUsersOptions {
   readonly publisher: Publishing
   readonly rights: Rights
   readonly clock: Clock
+  /** Creates MQTT's topics if they are missing. */
+  readonly ready: () => Promise<void>
 }
 
 const deletion = {
@@ -75,6 +77,8 @@ export class Admin {
           const resource = `TOPIC:${mqttResourcePrefix}${query.about}`
           return await this.#audited(caller, action, resource, this.#deleteRetained(actor, query))
         }
+        case 'publish':
+          return await this.#publishOne(actor, messageOf(query.about))
         default:
           throw new BrokerError(
             'INVALID_REQUEST',
@@ -130,10 +134,35 @@ export class Admin {
     const names = items.map(({ name }) => name)
     const denied = names.find((name) => !rights.mayPublish(actor, name, publisher.topicOf(name)))
     if (denied !== undefined) throw refusal('Write', denied)
-    const publish = (name: string) =>
-      new Promise<MqttError | null>((done) => publisher.publish({ ...deletion, name }, '', done))
-    const cause = (await Promise.all(names.map(publish))).find((error) => error !== null)
-    if (cause === undefined) return { items: names, next }
+    await this.#publish(names.map((name) => ({ ...deletion, name })))
+    return { items: names, next }
+  }
+
+  /** Not audited as a change, like the messages of clients; `mayPublish` records a denial. */
+  async #publishOne(actor: Actor, message: Message): Promise<MqttPage<string>> {
+    const { publisher, rights, ready } = this.#options
+    const { name } = message
+    const check = () => {
+      const topic = publisher.topicOf(name)
+      if (!rights.mayPublish(actor, name, topic)) throw refusal('Write', name)
+      return topic
+    }
+    check()
+    await ready().catch((cause: Error) => {
+      throw new BrokerError('UNKNOWN_SERVER_ERROR', cause.message, { cause })
+    })
+    // The rules may have changed meanwhile.
+    const topic = check()
+    await this.#publish([message])
+    return { items: [topic], next: null }
+  }
+
+  async #publish(messages: readonly Message[]): Promise<void> {
+    const { publisher } = this.#options
+    const publish = (message: Message) =>
+      new Promise<MqttError | null>((done) => publisher.publish(message, '', done))
+    const cause = (await Promise.all(messages.map(publish))).find((error) => error !== null)
+    if (cause === undefined) return
     const isMissing = cause.reason === reasons.topicNameInvalid
     const error = isMissing ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'UNKNOWN_SERVER_ERROR'
     throw new BrokerError(error, cause.message, { cause })

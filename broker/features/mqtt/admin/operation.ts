@@ -13,7 +13,7 @@ export const mqttOperation = taggedOperation(
 )<{ readonly admin: MqttAdmin }>({
   right({ action }) {
     // These are checked name by name.
-    if (action === 'retained' || action === 'delete-retained') return null
+    if (['retained', 'delete-retained', 'publish'].includes(action)) return null
     return action === 'sessions' ? 'DESCRIBE' : 'ALTER'
   },
   // admin.ts records them, with the name of each session or user.

@@ -1,6 +1,8 @@
 // Reads the requests whose `about` is JSON. Each function throws a BrokerError. Pure.
 
 import { aboutItemsMax, type EndSessions, type ImportUsers } from '@samsa/proto/kafka/mqtt-admin'
+import { type Message, noProperties } from '@samsa/proto/mqtt/message'
+import { isValidName } from '@samsa/proto/mqtt/names'
 import { BrokerError } from '../../../runtime/errors.ts'
 
 export function endSessionsOf(json: string): EndSessions {
@@ -15,6 +17,17 @@ export function importUsersOf(json: string): ImportUsers {
   const { users, unrestrictedUsers, execute } = fieldsOf(json)
   demand(isListOf(users, isUser))
   return { users, unrestrictedUsers: unrestrictedUsers === true, execute: execute === true }
+}
+
+export function messageOf(json: string): Message {
+  const { name, payload, qos, retain } = fieldsOf(json)
+  demand(isText(name) && isText(payload) && (qos === 0 || qos === 1 || qos === 2))
+  if (!isValidName(name) || /^\$(SYS|share)\//.test(name)) {
+    const rule = 'a name has no wildcards or control characters, and is outside of $SYS and $share'
+    throw new BrokerError('INVALID_REQUEST', rule)
+  }
+  const bytes = Buffer.from(payload, 'base64')
+  return { name, payload: bytes, qos, retain: retain === true, properties: noProperties }
 }
 
 function isUser(value: unknown): value is ImportUsers['users'][number] {

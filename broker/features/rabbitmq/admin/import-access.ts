@@ -150,8 +150,10 @@ export const planPermission: Planner = async (item) => {
     throw new ApiError(400, 'it was deleted here: set it again by PUT /api/permissions')
   }
   if (!enforcesAcls(call)) {
-    if (allowsAll(fields)) return { create: null }
-    throw new ApiError(400, notEnforced)
+    if (!allowsAll(fields)) throw new ApiError(400, notEnforced)
+    // Nothing is stored for it: it begins to hold when its user and its vhost exist.
+    const isNew = item.isNew('user', user) || item.isNew('vhost', vhost)
+    return { create: isNew ? async () => undefined : null }
   }
   checkUser(item, user)
   const grantee = granteeOf(call, user)

@@ -13,6 +13,8 @@ export interface Item {
   readonly accepted: (
     kind: 'user' | 'exchange' | 'queue' | 'topic-permission',
   ) => ReadonlyMap<string, Fields>
+  /** Whether this import creates it, or would in a real run. */
+  readonly isNew: (kind: 'user' | 'vhost', name: string) => boolean
 }
 
 export interface Plan {

@@ -86,6 +86,7 @@ export async function importDefinitions(call: Call, file: Fields, execute: boole
   }
   const exists = (vhost: string) =>
     call.messaging.catalog.hasVhost(vhost) || acceptedIn('vhost', null).has(vhost)
+  const created = new Set<string>()
   const slices = new TimeSlices()
   let hasFailed = false
   for (const { plan, items } of stagesOf(call, file)) {
@@ -101,8 +102,10 @@ export async function importDefinitions(call: Call, file: Fields, execute: boole
         const { create, remarks } = await plan({
           ...source,
           accepted: (one) => acceptedIn(one, vhost),
+          isNew: (...item) => created.has(item.join(' ')),
         })
         if (execute) await create?.()
+        if (create && vhost === null) created.add(`${kind} ${name}`)
         acceptedIn(kind, vhost).set(name, fields)
         report[first + index] = {
           ...about,
