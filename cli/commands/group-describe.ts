@@ -4,7 +4,15 @@
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { type Config, describeConfigs } from '@samsa/kafka-client/configs'
+import { counted } from '@samsa/kafka-client/counted'
 import { KafkaError, StoppedError } from '@samsa/kafka-client/errors'
+import {
+  type GroupLag,
+  logRangesOf,
+  partitionLags,
+  sumOfLags,
+  topicsOf,
+} from '@samsa/kafka-client/group-lag'
 import {
   describeGroup,
   fetchOffsets,
@@ -66,6 +74,8 @@ interface GroupView {
   readonly queue: Queue | null
   /** The queue of RabbitMQ's clients that a share group belongs to. */
   readonly owner?: QueueInfo | undefined
+  /** Of a consumer group, with the partitions of its topics that have no row. */
+  readonly lag?: GroupLag
 }
 
 export const groupDescribe = defineClientCommand({
@@ -89,10 +99,11 @@ A partition that cannot be read is shown without its lag, and the command fails.
     if (json) {
       await printJson(
         io,
-        views.map(({ group, partitions, configs, queue, owner }) => ({
+        views.map(({ group, partitions, configs, queue, owner, lag }) => ({
           ...group,
           ...queue,
           ...(owner && { queue: queueRef(owner) }),
+          ...(lag && { lag: lag.lag, isLagPartial: lag.isPartial }),
           partitions,
           configs: Object.fromEntries(configs.map(({ name, value }) => [name, value])),
         })),
@@ -136,6 +147,11 @@ async function printViews(io: Io, views: readonly GroupView[], members: boolean)
   for (const [index, view] of views.entries()) {
     if (index > 0) await write(io.stdout, '\n')
     await printView(io, view, members)
+    const { lag } = view
+    if (members || lag === undefined || lag.uncommitted === 0) continue
+    const records = counted(lag.uncommittedRecords, 'record')
+    const where = `${counted(lag.uncommitted, 'partition')} without a committed offset`
+    await note(io, `the lag is at least ${lag.lag}: it leaves out up to ${records} in ${where}`)
   }
 }
 
@@ -171,7 +187,12 @@ async function viewOf(cluster: Cluster, groupId: string): Promise<GroupView> {
       host: owner?.host ?? null,
     }
   })
-  return { group, partitions: partitions.sort(byTopicPartition), configs, unread, queue: null }
+  const position = {
+    offsets: committed.map((one) => ({ ...one, lag: null })),
+    assigned: assigned.map(({ topic }) => topic),
+  }
+  const lag = sumOfLags(partitionLags(position, await logRangesOf(cluster, topicsOf(position))))
+  return { group, partitions: partitions.sort(byTopicPartition), configs, unread, queue: null, lag }
 }
 
 /** A share partition may have several members: shows the first and the number of others. */

@@ -2,10 +2,9 @@
 // lag. Fails after printing if some have no coordinator, and so are missing.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { type GroupOffset, offsetsOfGroups } from '@samsa/kafka-client/group-offsets'
+import { type GroupLag, lagsOfGroups } from '@samsa/kafka-client/group-lag'
 import { type ListedGroup, listGroups, whyGroupsMayLack } from '@samsa/kafka-client/groups'
-import type { TopicPartition } from '@samsa/kafka-client/offsets'
-import { endsOf, retryUntilComplete } from '@samsa/kafka-client/unread'
+import { retryUntilComplete } from '@samsa/kafka-client/unread'
 import { defineClientCommand } from '../command/client-command.ts'
 import { matchesAny } from '../command/named-things.ts'
 import { flag, withShortName } from '../command/options.ts'
@@ -16,7 +15,7 @@ import { printJson, printTable } from '../format/print.ts'
 import type { Column } from '../format/table.ts'
 
 /** Null for a group without offsets. */
-type Lag = number | 'unknown' | null
+type Lag = GroupLag | 'unknown' | null
 
 interface Row extends ListedGroup {
   readonly lag?: Lag
@@ -32,32 +31,28 @@ const columns: readonly Column<Row>[] = [
 
 const lagColumn: Column<Row> = {
   title: 'LAG',
-  value: ({ lag = null }) => lag,
-  tone: ({ lag }) => (lag === null ? null : lag === 0 ? 'good' : 'warn'),
+  value: lagCell,
+  tone: (row) => (row.lag === null ? null : lagCell(row) === 0 ? 'good' : 'warn'),
 }
 
 export const groupList = defineClientCommand({
   positionals: '[group|pattern]...',
   options: { long: withShortName('l', flag('Show the lag also in a pipe, and in JSON.')) },
-  notes: `LAG is the sum over the partitions in which the group has offsets, and - if it has none.
-It is unknown while one of them cannot be read; 'samsa group describe' names that one.`,
+  notes: `LAG is the sum over the partitions of the group's topics, and - if it has no topics.
+276+ means at least 276: some partitions have records, but no committed offset. LAG is unknown
+while a partition cannot be read; 'samsa group describe' names that partition.
+QUEUE names the queue of RabbitMQ's clients that a share group belongs to.`,
   async run({ options, positionals, cluster, io, json }) {
     const ask = () => cluster.retrying(() => whyGroupsMayLack(cluster))
     const lack = await retryUntilComplete(cluster, ask, (reason) => reason === null)
     const groups = (await listGroups(cluster)).filter((one) => matchesAny(one.groupId, positionals))
     const hasLag = options.long || (io.stdoutIsTerminal === true && !json)
     const rows: readonly Row[] = hasLag ? await withLags(cluster, groups) : groups
-    if (json)
-      await printJson(
-        io,
-        rows.map((row) => (row.lag === 'unknown' ? { ...row, lag: null } : row)),
-      )
-    else
-      await printTable(
-        io,
-        hasLag ? [...columns, lagColumn, ...(await queueColumn(cluster, groups))] : columns,
-        rows,
-      )
+    if (json) await printJson(io, rows.map(toJson))
+    else {
+      const added = hasLag ? [lagColumn, ...(await queueColumn(cluster, groups))] : []
+      await printTable(io, [...columns, ...added], rows)
+    }
     if (lack !== null) throw new CommandError(`${lack}; 'samsa cluster status' shows what is down`)
   },
 })
@@ -77,26 +72,22 @@ async function queueColumn(
 }
 
 async function withLags(cluster: Cluster, groups: readonly ListedGroup[]): Promise<Row[]> {
-  const committed = await offsetsOfGroups(cluster, groups)
-  const read = new Map([...committed.values()].flat().map((one) => [keyOf(one), one]))
-  const ends = await endsOf(cluster, [...read.values()])
-  const unread = new Set(ends.unread.map(keyOf))
-  const lagOf = (offsets: readonly GroupOffset[] | undefined): Lag => {
-    if (offsets === undefined) return 'unknown'
-    let sum: number | null = null
-    for (const one of offsets) {
-      if (one.offset === null || unread.has(keyOf(one))) return 'unknown'
-      // A partition of a deleted topic has no end, and no lag.
-      const end = ends.offsets.get(keyOf(one)) ?? 0
-      sum = (sum ?? 0) + Math.max(0, one.lag ?? end - one.offset)
-    }
-    return sum
-  }
-  return groups.map((group) => ({ ...group, lag: lagOf(committed.get(group.groupId)) }))
+  const lags = await lagsOfGroups(cluster, groups)
+  return groups.map((group) => {
+    const lag = lags.get(group.groupId)
+    return { ...group, lag: lag === undefined || (lag?.unreadable ?? 0) > 0 ? 'unknown' : lag }
+  })
 }
 
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
+function lagCell({ lag = null }: Row): string | number | null {
+  if (lag === null || lag === 'unknown') return lag
+  return lag.isPartial ? `${lag.lag}+` : lag.lag
+}
+
+function toJson({ lag, ...group }: Row): object {
+  if (lag === undefined) return group
+  if (lag === null || lag === 'unknown') return { ...group, lag: null, isLagPartial: lag !== null }
+  return { ...group, lag: lag.lag, isLagPartial: lag.isPartial }
 }
 
 function toneOf({ state }: ListedGroup): Tone | null {

@@ -60,6 +60,20 @@ describe('lists', () => {
   })
 })
 
+it('a lag that leaves out partitions without a commit is shown as a lower bound', async () => {
+  await samsa('topic create halves -p 2')
+  await samsa('produce halves -p 0', { input: 'a\nb\n' })
+  await samsa('produce halves -p 1', { input: 'c\nd\ne\n' })
+  await samsa('group reset half --topic halves --to 1')
+  await samsa('group delete half --topic halves --partitions 1')
+  expect(await samsa('group ls hal* -l')).toMatch(/^half .* 1\+$/m)
+  const partial = [{ lag: 1, isLagPartial: true }]
+  expect(JSON.parse(await samsa('group ls hal* -l --json'))).toMatchObject(partial)
+  expect(JSON.parse(await samsa('group describe half --json'))).toMatchObject(partial)
+  expect((await run('group describe half')).stderr).toMatch(/at least 1: .* 3 records in 1 part/)
+  await samsa('group delete half')
+})
+
 describe('consume', () => {
   beforeAll(async () => {
     await samsa('produce letters -K : -k other -H a:b -z gzip -q', { input: 'k:one\n' })
