@@ -25,12 +25,12 @@ export async function quorumIfAny(cluster: Cluster, areAllUp: boolean): Promise<
   }
 }
 
-/** Prints the nodes, and throws the error that ends the command. */
+/** Prints the nodes, and returns the error that ends the command. */
 export async function reportNoQuorum(
   { clusterId, brokers, features }: ClusterState,
   answering: ReadonlySet<number>,
   { io, json }: { readonly io: Io; readonly json: boolean },
-): Promise<never> {
+): Promise<CommandError> {
   const nodes = brokers.map((broker) => ({
     id: broker.id,
     state: answering.has(broker.id) ? 'up' : 'down',
@@ -62,7 +62,7 @@ export async function reportNoQuorum(
     )
   }
   const fix = "start the missing controllers, or see 'samsa quorum recover --help' if they are lost"
-  throw new CommandError(`${problem}. No partition can get a new leader; ${fix}`)
+  return new CommandError(`${problem}. No partition can get a new leader; ${fix}`)
 }
 
 function listed(ids: readonly number[], singular: string, plural: string): string {

@@ -57,7 +57,7 @@ default.replication.factor, and a backup of unknown age are named too, but --che
     const quorum = await quorumIfAny(cluster, supports.size === state.brokers.length)
     if (quorum === null) {
       const answers = await supportedFeatures(cluster, up)
-      return await reportNoQuorum(state, new Set(answers.keys()), { io, json })
+      throw await reportNoQuorum(state, new Set(answers.keys()), { io, json })
     }
     const partitions = await withOfflineLeaders(cluster, await describePartitions(cluster, null))
     const sizes = await replicaSizes(cluster, up)

@@ -3,5 +3,3 @@
 process.stdout.isTTY = true
 process.stderr.isTTY = true
 await import('../../../cli/main.ts')
-
-export {}
