@@ -134,9 +134,10 @@ it('checks the JSON that it produces, and decodes records with a guid in a heade
   const base64 = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex').toString('base64')
   const headers = [{ key: '__value_schema_id', valueBase64: base64 }]
   await samsa('produce sums --format json', lineOf(Buffer.of(6), headers))
-  expect(await run('consume sums -e -q')).toMatchObject({
+  expect((await run('consume sums -e -q')).stderr).toBe('')
+  expect(await run('consume sums -e')).toMatchObject({
     stdout: '{"sum":1}\n{"cents":3}\n',
-    stderr: expect.stringMatching(/^.*--schema-registry none.*\n$/),
+    stderr: expect.stringMatching(/^.*--schema-registry none.*\nread 2 .*\n$/),
   })
 })
 
