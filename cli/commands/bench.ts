@@ -68,7 +68,7 @@ type Options = Values<typeof benchOptions>
 export const bench = defineCommand({
   positionals: '',
   options: benchOptions,
-  notes: `Works with any Kafka cluster. It creates a topic samsa-bench-ID, and deletes it at the end,
+  notes: `Works with any Kafka cluster. Creates a topic samsa-bench-ID, and deletes it at the end,
 also after Ctrl-C. At a fixed rate, a record's latency counts from the time at which it was due.
 A warning says if the rate was not reached, or if this command was the bottleneck.
 
