@@ -34,7 +34,7 @@ export async function readCluster(
   context: Context,
   reading: ClusterReading,
 ): Promise<ClusterSettings> {
-  const { commandConfig: path } = context
+  const { commandConfig: path, bootstrapServer } = context
   const { logIn, env, warn } = reading
   if (logIn && path === undefined) {
     throw new UsageError(
@@ -42,7 +42,7 @@ export async function readCluster(
     )
   }
   // Read first: a pipe can be read only once, and must not lose its TLS and SASL settings.
-  let security = await readClientConfig(path, { mayLackUser: logIn, env, warn })
+  let security = await readClientConfig(path, { mayLackUser: logIn, env, warn, bootstrapServer })
   const settings = await readSettings(path, env)
   // With a token endpoint the console has a user of its own, even without a name and password.
   if (security.logIn === null && settings.has('sasl.oauthbearer.token.endpoint.url')) {
@@ -56,7 +56,7 @@ export async function readCluster(
   }
   const byPassword = logIn && !hasIssuer && path !== undefined ? readPasswordMechanism(path) : null
   return {
-    bootstrap: parseAddresses(context.bootstrapServer),
+    bootstrap: parseAddresses(bootstrapServer),
     security,
     mechanism: oidc === undefined ? byPassword : 'OAUTHBEARER',
     registry: await chosenRegistry(reading.schemaRegistry, context, env),
