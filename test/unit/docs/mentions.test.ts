@@ -100,6 +100,12 @@ describe.each(pages)('%s', (page) => {
   })
 })
 
+it('the table of contents lists every page once', () => {
+  const listed = [...readFileSync('docs/README.md', 'utf8').matchAll(/^- \[.+?\]\((.+?)\)/gm)]
+  const all = globSync('**/*.md', { cwd: 'docs' }).filter((page) => page !== 'README.md')
+  expect(listed.map(([, page = '']) => page).sort()).toEqual(all.sort())
+})
+
 it('COMMANDS.md matches what npm run gen generates from the table of commands', () => {
   expect(readFileSync('docs/COMMANDS.md', 'utf8')).toBe(commandsPage())
 })
