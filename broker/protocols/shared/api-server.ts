@@ -1,5 +1,5 @@
 // Serves an API of JSON over HTTP on a listener: logs the caller in, and limits memory and time.
-// Such an API has no pages, so every request that a web page makes is refused.
+// Every request to the API that a web page makes is refused.
 
 import type { IncomingHttpHeaders, IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
@@ -44,6 +44,8 @@ export interface ServedApi {
   admit(request: IncomingMessage, peer: Peer): Promise<HttpUser>
   refusal(error: HttpError): ApiResponse
   contentType(accept: string): string
+  /** A fixed HTML page or a redirect for a person's browser. It needs no log-in. */
+  page?(request: IncomingMessage): ApiResponse | null
 }
 
 /** The memory of one request. */
@@ -53,6 +55,7 @@ interface Held {
   bytes: number
 }
 
+const htmlType = 'text/html; charset=utf-8'
 const fixedHeaders = {
   'Cache-Control': 'no-store',
   'Content-Security-Policy': "default-src 'none'; frame-ancestors 'none'",
@@ -109,11 +112,14 @@ export class ApiServer implements ProtocolServer {
       throw error
     }
     try {
-      const { status, body, location } = await this.#answer(request, peer, held).catch(refusalOf)
+      const page = this.#api.page?.(request) ?? null
+      const { status, body, location } =
+        page ?? (await this.#answer(request, peer, held).catch(refusalOf))
       this.#hold(held, body)
       response.writeHead(status, {
         ...fixedHeaders,
-        'Content-Type': this.#api.contentType(request.headers.accept ?? ''),
+        'Content-Type':
+          page === null ? this.#api.contentType(request.headers.accept ?? '') : htmlType,
         ...(status !== 204 && { 'Content-Length': body.length }),
         ...(status === 401 && { 'WWW-Authenticate': 'Basic realm="samsa"' }),
         ...(location && { Location: location }),

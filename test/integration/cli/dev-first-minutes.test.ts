@@ -30,7 +30,10 @@ async function inTerminal(dataDir: string, ...args: string[]): Promise<SamsaProc
 
 function visit(port: number, path: string, accept: string) {
   return new Promise<object>((resolve, reject) => {
-    get({ host: '127.0.0.1', port, path, headers: { accept }, agent: false }, (response) => {
+    // As by a link on another site, which the API itself refuses.
+    const site = path === '/' && accept.startsWith('text/html') ? 'cross-site' : 'none'
+    const sent = { accept, 'sec-fetch-site': site }
+    get({ host: '127.0.0.1', port, path, headers: sent, agent: false }, (response) => {
       const { statusCode: status, headers } = response
       const answer = { status, type: headers['content-type'], location: headers.location }
       response.toArray().then((chunks) => resolve({ ...answer, body: chunks.join('') }), reject)

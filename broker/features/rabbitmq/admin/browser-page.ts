@@ -2,7 +2,7 @@
 // needs no log-in, so it contains nothing of the request or the cluster but the console's URL.
 
 import type { IncomingMessage } from 'node:http'
-import { type ApiResponse, HttpError } from '../../../network/http-api.ts'
+import type { ApiResponse } from '../../../network/http-api.ts'
 
 const page = `<!doctype html>
 <html lang="en">
@@ -19,17 +19,9 @@ redirects to it.
 </html>
 `
 
-/** Ends the request before its log-in, like a refusal. */
-export class BrowserVisit extends HttpError {
-  readonly response: ApiResponse
-
-  constructor(consoleUrl: string | null) {
-    super(404, 'a browser has opened the management port')
-    this.response =
-      consoleUrl === null
-        ? { status: 404, body: Buffer.from(page) }
-        : { status: 302, body: Buffer.alloc(0), location: new URL(consoleUrl).href }
-  }
+export function browserPage(consoleUrl: string | null): ApiResponse {
+  if (consoleUrl === null) return { status: 404, body: Buffer.from(page) }
+  return { status: 302, body: Buffer.alloc(0), location: new URL(consoleUrl).href }
 }
 
 export function isBrowserVisit({ method, url = '', headers }: IncomingMessage): boolean {

@@ -10,7 +10,7 @@ import {
 } from '../../../protocols/shared/api-server.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { rabbitConfig } from '../config.ts'
-import { BrowserVisit, isBrowserVisit } from './browser-page.ts'
+import { browserPage, isBrowserVisit } from './browser-page.ts'
 import { ApiError } from './errors.ts'
 import { bodyBytesMax, definitionsBytesMax } from './limits.ts'
 
@@ -23,23 +23,16 @@ export function managementServer(services: Services, answer: HttpApi) {
       return mayImport === false ? bodyBytesMax : definitionsBytesMax
     },
     answer,
-    admit(request, peer) {
-      const { url, headers } = request
-      const isVisit = isBrowserVisit(request)
-      // `contentType` gets only this header, and must never declare the API's answers as HTML.
-      headers.accept = isVisit ? pageType : ''
-      if (isVisit) throw new BrowserVisit(services.config().of(rabbitConfig).consoleUrl)
+    admit({ url, headers }, peer) {
       if (url?.startsWith('/api/')) return basicLogIn(services.passwordLogIn, headers, peer)
       throw new HttpError(404, onlyApi)
     },
-    refusal: (error) =>
-      error instanceof BrowserVisit
-        ? error.response
-        : new ApiError(error.status, error.message).response,
-    contentType: (accept) => (accept === pageType ? pageType : 'application/json'),
+    refusal: (error) => new ApiError(error.status, error.message).response,
+    contentType: () => 'application/json',
+    page: (request) =>
+      isBrowserVisit(request) ? browserPage(services.config().of(rabbitConfig).consoleUrl) : null,
   }
   return new ApiServer(api, services)
 }
 
-const pageType = 'text/html; charset=utf-8'
 const onlyApi = "this port serves only /api/: the pages are those of 'samsa console'"
