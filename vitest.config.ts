@@ -22,6 +22,8 @@ const pure = globSync(['test/{unit,property,scenario}/**/*.test.ts', 'test/*.tes
 })
 /** A module cannot be replaced once another file has loaded it. */
 const mocking = pure.filter((path) => readFileSync(root + path, 'utf8').includes('vi.mock('))
+/** It generates code with protobufjs, whose global settings other files change. */
+const tidy = 'test/tidy.test.ts'
 const long = globSync(['test/{integration,simulation,fuzz}/**/*.test.ts', crashes], {
   cwd: root,
   exclude: smoke,
@@ -54,11 +56,11 @@ export default defineConfig({
     projects: [
       // Its files share processes: one for each would take as long as all their tests.
       project('unit', {
-        include: pure.filter((path) => !mocking.includes(path)),
+        include: pure.filter((path) => !mocking.includes(path) && path !== tidy),
         isolate: false,
         setupFiles: ['test/support/fresh-seed.ts', 'test/support/shared-process.ts'],
       }),
-      project('isolated', { include: [...mocking, ...smoke] }),
+      project('isolated', { include: [...mocking, tidy, ...smoke] }),
       // Its limits are for hangs: beside the other lanes of CI, a test takes many times as long.
       project('integration', { include: long, testTimeout: 180_000, hookTimeout: 180_000 }),
       // Runs suites again with encrypted segments; they must pass unchanged.

@@ -5,6 +5,7 @@ import type { Property } from '@samsa/broker/config/properties'
 import { visible } from '@samsa/proto/text'
 import { UsageError } from '../errors.ts'
 import { bearerKeys } from './client-bearer.ts'
+import { consoleKeys } from './console-keys.ts'
 import { nearest } from './nearest.ts'
 
 export type Settings = ReadonlyMap<string, string>
@@ -40,6 +41,7 @@ export const known: readonly string[] = [
   'schema.registry.basic.auth.credentials.source',
   'basic.auth.user.info',
   'basic.auth.credentials.source',
+  ...consoleKeys,
 ]
 
 /**

@@ -70,7 +70,7 @@ async function readAsConsole(console: object) {
       schemaRegistry: undefined,
       connectUrl: undefined,
       env: {},
-      warn() {},
+      warn: (warning) => expect.unreachable(warning),
     },
   )
 }
