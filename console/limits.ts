@@ -45,6 +45,8 @@ export const shownBytesMax = 512 * 1024
 /** Characters of a search text, and the largest key or value that is parsed for a search. */
 export const searchTextMax = 1_000
 export const filteredBytesMax = 1024 * 1024
+/** Fields that a list of records shows as columns. */
+export const columnsMax = 8
 /** Partitions whose records are merged into one page. */
 export const mergedPartitionsMax = 200
 
@@ -54,6 +56,9 @@ export const listedBySchemaBytesMax = 64 * 1024
 export const schemasRequestedMax = 10
 /** Versions that differ in more lines are shown whole: comparing takes the square of this. */
 export const diffEditsMax = 500
+/** Subjects whose details a list shows, and the time to get them: each takes two requests. */
+export const summarizedSubjectsMax = 200
+export const summariesTimeMs = 3_000
 
 /** Partitions in the list of a broker or a problem, and in one purge or reassignment. */
 export const listedPartitionsMax = 5_000
@@ -77,6 +82,12 @@ export const quietAfterMs = 5 * 60_000
 /** Periodic surveys after the first three take at most this fraction of the time. */
 export const surveyFraction = 0.05
 
+/** How long the doctor's findings are shown before it runs again, and how long its failure. */
+export const diagnosisKeptMs = 5 * 60_000
+export const failedDiagnosisKeptMs = 30_000
+/** Runs of the doctor, of all users: each holds the state of all partitions. */
+export const concurrentDiagnosesMax = 2
+
 /** Points per chart, and how far back they reach. */
 export const pointsMax = 360
 export const historyMs = 8 * 3_600_000
@@ -90,6 +101,11 @@ export const eventsPerSurveyMax = 20
 
 /** A broker or controller that takes longer for a small request is shown as not answering. */
 export const promptAnswerMs = 5_000
+/** How long a page waits while nodes are down; a survey then takes `promptAnswerMs` itself. */
+export const outageAnswerMs = promptAnswerMs + 3_000
 
 /** Share groups whose messages the list of queues counts: each takes several requests. */
 export const countedShareGroupsMax = 100
+/** Messages shown of a queue, and the bytes of each. */
+export const peekedMessagesMax = 50
+export const peekedBytesMax = 32 * 1024

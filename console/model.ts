@@ -1,12 +1,14 @@
 // The types of the API's responses, shared by the server and the page. Contains no code.
 
 import type { BucketStatus, BucketTopic, DeletedTopic } from '@samsa/kafka-client/bucket/status'
+import type { Diagnosis, Finding } from '@samsa/kafka-client/doctor/types'
 import type { GroupLag } from '@samsa/kafka-client/group-lag'
 import type { Health, NodeView, PartitionProblem, Problem } from '@samsa/kafka-client/health'
 import type { DiskUse as Directory } from '@samsa/kafka-client/log-dirs'
 import type { MirrorStatus, MirrorTopicStatus } from '@samsa/kafka-client/mirror/status'
 import type { Reassignment } from '@samsa/kafka-client/partitions'
 import type { QueueInfo } from '@samsa/kafka-client/queues'
+import type { Verdict } from '@samsa/kafka-client/schema-registry/changes'
 import type { Reference } from '@samsa/kafka-client/schema-registry/version'
 
 export type {
@@ -16,9 +18,25 @@ export type {
   Rule as MqttRule,
   SessionInfo,
 } from '@samsa/kafka-client/mqtt'
-export type { BindingInfo, ConsumerInfo, QueueDescription } from '@samsa/kafka-client/queues'
+export type {
+  BindingInfo,
+  ConnectionInfo,
+  ConsumerInfo,
+  ExchangeInfo,
+  QueueDescription,
+  StoredQueue,
+} from '@samsa/kafka-client/queues'
+export type { CompatibilityLevel } from '@samsa/kafka-client/schema-registry/changes'
 export type { Trace, TracedEvent } from '@samsa/kafka-client/traces'
-export type { BucketStatus, BucketTopic, DeletedTopic, PartitionProblem, Reassignment }
+export type {
+  BucketStatus,
+  BucketTopic,
+  DeletedTopic,
+  Diagnosis,
+  Finding,
+  PartitionProblem,
+  Reassignment,
+}
 
 export interface Session {
   /**
@@ -84,6 +102,8 @@ export interface Overview {
   readonly nodes: readonly NodeView[]
   readonly controller: number | null
   readonly health: Health
+  /** How many of `health.topics` the list of topics leaves out at first. */
+  readonly internalTopics: number
   readonly problems: readonly LastingProblem[]
   readonly hints: readonly string[]
   readonly reassigning: number
@@ -99,6 +119,14 @@ export interface Overview {
   readonly events: readonly Event[]
   readonly watchedSinceMs: number | null
   readonly surveyedMs: number
+}
+
+export interface Findings {
+  /** The doctor's latest result; null if there is none, or the problems have changed since. */
+  readonly diagnosis: Diagnosis | null
+  readonly isRunning: boolean
+  /** Why there is no diagnosis. */
+  readonly failure: string | null
 }
 
 /** Chart data: the time of each point, and each series' value for it; null if unknown. */
@@ -226,9 +254,36 @@ export interface SubjectView {
   readonly id: number
   readonly type: string
   readonly compatibility: string | null
+  /** The subject has no level of its own. */
+  readonly isInherited: boolean
+  /** The schema alone, to edit. */
+  readonly text: string
   readonly references: readonly Reference[]
   /** Its text, with the lines that were added and removed since another version. */
   readonly runs: readonly { readonly sign: '+' | '-' | ' '; readonly lines: readonly string[] }[]
+}
+
+/** A subject's latest version. */
+export interface SubjectSummary
+  extends Pick<SubjectView, 'version' | 'id' | 'type' | 'compatibility'> {
+  readonly subject: string
+}
+
+export interface SubjectSummaries {
+  /** The level of subjects without their own; null if this user may not see it. */
+  readonly compatibility: string | null
+  readonly subjects: readonly SubjectSummary[]
+}
+
+/** What the registry says of a schema before it is registered. */
+export interface SchemaCheck extends Verdict {
+  readonly level: string | null
+  /** Null for a new subject. */
+  readonly latestVersion: number | null
+  /** The version that has this schema already. */
+  readonly existingVersion: number | null
+  /** The differences from the latest version. */
+  readonly runs: SubjectView['runs']
 }
 
 export interface RecordOutcome {
@@ -243,10 +298,14 @@ export interface RecordRow extends RecordOutcome {
   readonly key: Preview | null
   readonly value: Preview | null
   readonly headers: number
+  /** The fields that were requested as columns; null where the record lacks one. */
+  readonly fields?: readonly (string | null)[]
 }
 
 export interface RecordPage {
   readonly records: readonly RecordRow[]
+  /** The titles of the records' `fields`. */
+  readonly columns: readonly string[]
   /** Send this back to get the next page. */
   readonly cursor: string
   /** Cursor at the end of the topic, where newer records will start. */
@@ -279,7 +338,12 @@ export interface WholeRecord extends RecordOutcome {
   readonly timestampMs: number
   readonly key: Part | null
   readonly value: Part | null
-  readonly headers: readonly { readonly key: string; readonly value: Part | null }[]
+  readonly headers: readonly {
+    readonly key: string
+    readonly value: Part | null
+    /** An AMQP table or array, decoded. */
+    readonly json?: string | undefined
+  }[]
   readonly story: RecordNote | null
   /** A dead letter in a dead-letter topic, not a copy of one elsewhere: it can be redriven. */
   readonly isLetter: boolean
@@ -492,4 +556,15 @@ export interface BackupView {
 export interface QueueRow extends Partial<Omit<QueueInfo, 'vhost'>> {
   readonly vhost: string | null
   readonly name: string
+}
+
+/** A ready message of a queue. */
+export interface QueueMessageRow {
+  readonly exchange: string
+  readonly routingKey: string
+  readonly isRedelivered: boolean
+  readonly properties: Readonly<Record<string, unknown>>
+  readonly headers: Readonly<Record<string, unknown>>
+  readonly preview: Preview | null
+  readonly payload: Part
 }

@@ -3,18 +3,22 @@
 import { accessRoutes } from './api/access.ts'
 import { backupRoutes } from './api/backup.ts'
 import { configRoutes } from './api/configs.ts'
+import { findingRoutes } from './api/findings.ts'
 import { groupRoutes } from './api/groups.ts'
 import { heldRoutes } from './api/held.ts'
 import { listedRecordRoutes } from './api/listed-records.ts'
 import { mirrorRoutes } from './api/mirrors.ts'
 import { mqttRoutes } from './api/mqtt.ts'
+import { givingUpInOutage } from './api/outage.ts'
 import { overviewRoutes } from './api/overview.ts'
 import { partitionRoutes } from './api/partitions.ts'
 import { purgeRoutes } from './api/purge.ts'
+import { queueMessageRoutes } from './api/queue-messages.ts'
 import { queueRoutes } from './api/queues.ts'
 import { recordRoutes } from './api/records.ts'
 import { redriveRoutes } from './api/redrive.ts'
 import { replicaRoutes } from './api/replicas.ts'
+import { schemaChangeRoutes } from './api/schema-changes.ts'
 import { schemaRoutes } from './api/schemas.ts'
 import { topicRoutes } from './api/topics.ts'
 import { transactionRoutes } from './api/transactions.ts'
@@ -22,6 +26,7 @@ import type { Route } from './http/routes.ts'
 
 export const routes: readonly Route[] = [
   ...overviewRoutes,
+  ...findingRoutes(),
   ...partitionRoutes,
   ...topicRoutes,
   ...replicaRoutes,
@@ -33,10 +38,12 @@ export const routes: readonly Route[] = [
   ...configRoutes,
   ...groupRoutes,
   ...queueRoutes,
+  ...queueMessageRoutes,
   ...mqttRoutes,
   ...schemaRoutes,
+  ...schemaChangeRoutes,
   ...transactionRoutes,
   ...mirrorRoutes,
   ...backupRoutes,
   ...accessRoutes,
-]
+].map(givingUpInOutage)

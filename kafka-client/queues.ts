@@ -40,17 +40,102 @@ export interface QueueDescription {
 const partial = '?partial=true'
 
 /** Of one vhost or all. None for a cluster that has no such queues. */
-export async function listQueues(cluster: Cluster, vhost = ''): Promise<QueueInfo[]> {
+export function listQueues(cluster: Cluster, vhost = ''): Promise<QueueInfo[]> {
+  return listOrNone(cluster, `/api/queues/${encodeURIComponent(vhost)}${partial}`)
+}
+
+async function listOrNone<T>(cluster: Cluster, url: string): Promise<T[]> {
   try {
-    return await callManagement(
-      cluster,
-      'GET',
-      `/api/queues/${encodeURIComponent(vhost)}${partial}`,
-    )
+    return await callManagement(cluster, 'GET', url)
   } catch (error) {
     if (error instanceof IncompatibleError) return []
     throw error
   }
+}
+
+/** A queue or stream whose messages are in a topic. */
+export interface StoredQueue extends QueueName {
+  readonly topic: string
+  /** Its share group; null for a stream. */
+  readonly group: string | null
+  /** The topic was created with the queue, and has one partition for good. */
+  readonly ownsTopic: boolean
+}
+
+/** Cheaper than `listQueues`, as it asks no leader for counts. */
+export async function listStoredQueues(cluster: Cluster): Promise<StoredQueue[]> {
+  const url = '/api/queues?disable_stats=true&columns=vhost,name,type,samsa_store'
+  const queues = await listOrNone<QueueInfo>(cluster, url)
+  return queues.flatMap(({ vhost, name, type, samsa_store: store }) => {
+    if (store === null) return []
+    const group = type === 'stream' ? null : store.group
+    return { vhost, name, topic: store.topic, group, ownsTopic: store.is_adopted !== true }
+  })
+}
+
+export interface ExchangeInfo extends QueueName {
+  readonly type: string
+  readonly durable: boolean
+  readonly auto_delete: boolean
+  readonly internal: boolean
+  readonly arguments: Readonly<Record<string, unknown>>
+  readonly policy?: string
+}
+
+export function listExchanges(cluster: Cluster): Promise<ExchangeInfo[]> {
+  return listOrNone(cluster, '/api/exchanges')
+}
+
+/** Also those by which the default exchange reaches each queue. */
+export function listBindings(cluster: Cluster): Promise<BindingInfo[]> {
+  return listOrNone(cluster, '/api/bindings')
+}
+
+export interface ConnectionInfo {
+  /** Its two addresses. */
+  readonly name: string
+  readonly vhost: string
+  readonly user: string
+  readonly node: string
+  readonly state: string
+  readonly protocol: string
+  readonly ssl: boolean
+  readonly channels: number
+  readonly connected_at: number
+  readonly peer_host: string
+  readonly peer_port: number
+  /** Whatever the client has sent. */
+  readonly user_provided_name?: unknown
+}
+
+/** Of AMQP and STOMP. Those of other users need Describe on the cluster. */
+export function listConnections(cluster: Cluster): Promise<ConnectionInfo[]> {
+  const columns =
+    'name,vhost,user,node,state,protocol,ssl,channels,connected_at,peer_host,peer_port,' +
+    'user_provided_name'
+  return listOrNone(cluster, `/api/connections?columns=${columns}`)
+}
+
+export interface PeekedMessage {
+  readonly exchange: string
+  readonly routing_key: string
+  readonly redelivered: boolean
+  readonly properties: Readonly<Record<string, unknown>> & {
+    readonly headers?: Readonly<Record<string, unknown>>
+  }
+  /** The beginning of the body, in base64. */
+  readonly payload: string
+  readonly payload_bytes: number
+}
+
+/** The next ready messages. They keep their places, and this does not count as a delivery. */
+export function peekQueue(
+  cluster: Cluster,
+  queue: QueueName,
+  { count, bytesMax }: { readonly count: number; readonly bytesMax: number },
+): Promise<PeekedMessage[]> {
+  const body = { count, ackmode: 'ack_requeue_true', encoding: 'base64', truncate: bytesMax }
+  return callManagement(cluster, 'POST', urlOf(queue, '/get'), body)
 }
 
 export function findQueue(cluster: Cluster, queue: QueueName): Promise<QueueInfo> {

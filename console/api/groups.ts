@@ -27,12 +27,13 @@ import { HttpError } from '../http/errors.ts'
 import { listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { GroupPartition, GroupRow, GroupView, OffsetMove, WaitingLetters } from '../model.ts'
+import { groupsOf } from './outage.ts'
 import { queueRead } from './records.ts'
 import { latestSurvey, maySeeTrend } from './visibility.ts'
 
 export const groupRoutes: readonly Route[] = [
   get('/api/groups', list),
-  get('/api/missing-groups', async ({ cluster }) => ({ reason: await whyGroupsMayLack(cluster) })),
+  get('/api/missing-groups', missing),
   get('/api/groups/:group', view),
   get('/api/groups/:group/dead-letters', deadLetters),
   ask('/api/groups/:group/moves', previewMoves),
@@ -51,8 +52,8 @@ export const groupRoutes: readonly Route[] = [
 
 async function list(call: Call): Promise<GroupRow[]> {
   const { watch, isOther, seen } = call
-  const groups = await seen.groups()
   const lags = (await latestSurvey(call)) === undefined ? undefined : watch?.summary?.lags
+  const groups = await groupsOf(call)
   // Leave out offsets of topics that this user may not see, as the brokers do.
   const topics = isOther && lags !== undefined ? await seen.topics() : null
   const rows = groups.map(async ({ groupId, type, protocolType, state, coordinator }) => {
@@ -73,14 +74,20 @@ async function list(call: Call): Promise<GroupRow[]> {
   return await Promise.all(rows)
 }
 
+async function missing(call: Call): Promise<{ reason: string | null }> {
+  const [silent] = (await latestSurvey(call))?.silent ?? []
+  if (silent === undefined) return { reason: await whyGroupsMayLack(call.cluster) }
+  return { reason: `groups may be missing: broker ${silent} is down` }
+}
+
 async function trendOf(call: Call, groupId: string): Promise<number | null> {
   return (await maySeeTrend(call, groupId)) ? (call.watch?.lagPerSecond(groupId) ?? null) : null
 }
 
 async function view(call: Call): Promise<GroupView> {
-  const { cluster, names, seen } = call
+  const { cluster, names } = call
   const groupId = names.group ?? ''
-  const listed = (await seen.groups()).find((one) => one.groupId === groupId)
+  const listed = (await groupsOf(call)).find((one) => one.groupId === groupId)
   const group = await describeAny(cluster, groupId, listed)
   const committed = await offsetsOf(cluster, group)
   const owners = new Map(

@@ -4,9 +4,9 @@
 
 import { counted } from '@samsa/kafka-client/counted'
 import { findCoordinator } from '@samsa/kafka-client/groups'
-import { diskWarnings, healthOf, nodesOf, topicsBelow } from '@samsa/kafka-client/health'
+import { diskWarnings, healthOf, topicsBelow } from '@samsa/kafka-client/health'
 import { lacksGroups, lagsOf } from '../history/lags.ts'
-import { problemsIn } from '../history/problems.ts'
+import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Call, get, type Route } from '../http/routes.ts'
@@ -31,7 +31,7 @@ async function overview(call: Call): Promise<Overview> {
   const watch = isShared ? call.watch : null
   const visibility = await visibilityOf(call)
   const health = healthOf(survey.partitions, survey.minInsync)
-  const nodes = nodesOf({ ...survey, supports: new Map() })
+  const nodes = nodesIn(survey)
   const internal = new Set(
     survey.partitions.filter(({ isInternal }) => isInternal).map(({ topic }) => topic),
   )
@@ -46,6 +46,7 @@ async function overview(call: Call): Promise<Overview> {
     nodes,
     controller: survey.quorum?.leaderId ?? null,
     health,
+    internalTopics: internal.size,
     problems: watch?.problems ?? found,
     hints: [
       ...diskWarnings(survey.sizes),
@@ -98,7 +99,10 @@ async function history(call: Call): Promise<History> {
   for (const name of names) await refuseUnseen(call, survey, name)
   const { times, series } = watch.timeline.read(names)
   for (const name of names.filter((one) => one.startsWith('lag:'))) {
-    if (!(await maySeeTrend(call, name.slice('lag:'.length)))) series[name] = times.map(() => null)
+    const groupId = name.slice('lag:'.length)
+    // A series that has not begun reads as 0, which is no lag that anybody has measured.
+    const isMeasured = Boolean(watch.summary?.lags.get(groupId)?.length)
+    if (!isMeasured || !(await maySeeTrend(call, groupId))) series[name] = times.map(() => null)
   }
   return { times, series }
 }

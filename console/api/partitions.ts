@@ -1,9 +1,9 @@
 // Routes for one broker, and for the partitions of all topics that have a problem. Both need
 // Describe on the cluster, and name only the topics that the user may see.
 
-import { nodesOf, partitionProblems } from '@samsa/kafka-client/health'
+import { partitionProblems } from '@samsa/kafka-client/health'
 import type { PartitionState } from '@samsa/kafka-client/partitions'
-import { problemsIn } from '../history/problems.ts'
+import { nodesIn, problemsIn } from '../history/problems.ts'
 import type { Survey } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import { wordField } from '../http/fields.ts'
@@ -19,7 +19,7 @@ export const partitionRoutes: readonly Route[] = [
 
 async function broker(call: Call): Promise<BrokerView> {
   const { survey } = await clusterSurvey(call)
-  const node = nodesOf({ ...survey, supports: new Map() }).find(({ id, roles }) => {
+  const node = nodesIn(survey).find(({ id, roles }) => {
     return String(id) === call.names.id && roles.includes('broker')
   })
   if (node === undefined) throw new HttpError(404, `there is no broker ${call.names.id ?? ''}`)

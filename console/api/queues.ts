@@ -4,7 +4,11 @@ import { ClientError } from '@samsa/kafka-client/client-error'
 import { describeGroup } from '@samsa/kafka-client/groups'
 import {
   describeQueue,
+  listBindings,
+  listConnections,
+  listExchanges,
   listQueues,
+  listStoredQueues,
   purgeQueue,
   type QueueName,
   redriveQueue,
@@ -14,19 +18,25 @@ import { HttpError } from '../http/errors.ts'
 import { numberField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
 import { countedShareGroupsMax } from '../limits.ts'
-import type { QueueRow } from '../model.ts'
+import type { QueueRow, StoredQueue } from '../model.ts'
+import { groupsOf } from './outage.ts'
 
 const path = '/api/queues/:vhost/:queue'
 
 export const queueRoutes: readonly Route[] = [
   get('/api/queues', list),
+  get('/api/stored-queues', stored),
+  get('/api/exchanges', ({ cluster }) => listExchanges(cluster)),
+  get('/api/bindings', ({ cluster }) => listBindings(cluster)),
+  get('/api/connections', ({ cluster }) => listConnections(cluster)),
   get(path, (call) => describeQueue(call.cluster, queueOf(call))),
   change(`${path}/purge`, { action: 'purge-queue' }, purge),
   change(`${path}/redrive`, { action: 'redrive-queue', fields: ['count'] }, redrive),
 ]
 
-async function list({ cluster, seen }: Call): Promise<QueueRow[]> {
-  const [queues, groups] = await Promise.all([listQueues(cluster), seen.groups()])
+async function list(call: Call): Promise<QueueRow[]> {
+  const { cluster } = call
+  const [queues, groups] = await Promise.all([listQueues(cluster), groupsOf(call)])
   const ofQueues = new Set(queues.map((queue) => queue.samsa_store?.group))
   const shareGroups = groups
     .filter(({ type, groupId }) => type.toLowerCase() === 'share' && !ofQueues.has(groupId))
@@ -36,6 +46,21 @@ async function list({ cluster, seen }: Call): Promise<QueueRow[]> {
       ...(index < countedShareGroupsMax && (await countsOf(cluster, groupId))),
     }))
   return [...queues, ...(await Promise.all(shareGroups))]
+}
+
+/**
+ * Of one `topic` or `group`, or all. A broker loads its code for queues at the first request about
+ * them, so it is asked only if a group looks like a queue's, or with `ask=1`.
+ */
+async function stored(call: Call): Promise<StoredQueue[]> {
+  const { cluster, query } = call
+  const isLikely =
+    query.get('ask') === '1' ||
+    (await groupsOf(call)).some(({ groupId }) => groupId.endsWith('.queue'))
+  const all = isLikely ? await listStoredQueues(cluster) : []
+  return all.filter(({ topic, group }) => {
+    return topic === (query.get('topic') ?? topic) && group === (query.get('group') ?? group)
+  })
 }
 
 async function countsOf(cluster: Call['cluster'], groupId: string) {
@@ -64,6 +89,6 @@ async function redrive(call: Call): Promise<void> {
   if (problem !== null) throw new HttpError(409, `${sent} sent back, and others stay: ${problem}`)
 }
 
-function queueOf({ names }: Call): QueueName {
+export function queueOf({ names }: Call): QueueName {
   return { vhost: names.vhost ?? '', name: names.queue ?? '' }
 }

@@ -35,10 +35,13 @@ import {
   pageTimeMs,
 } from '../limits.ts'
 import type { RecordPage, RecordRow, UnreadPartition, WholeRecord } from '../model.ts'
+import { amqpHeadersOf } from '../records/amqp-headers.ts'
 import { type CursorOffsets, cursorOf, parseCursor } from '../records/cursor.ts'
-import { filterOf } from '../records/filter.ts'
+import { columnsOf, filterOf } from '../records/filter.ts'
 import { jsonBySchema, partOf, previewOf, type SchemaReader } from '../records/preview.ts'
+import { RecordFields } from '../records/record-fields.ts'
 import { recordNoteOf } from '../records/record-note.ts'
+import { narrowerOf, type TimeRange, timeRangeIn } from './time-range.ts'
 
 export const recordRoutes: readonly Route[] = [
   get('/api/topics/:topic/records', page),
@@ -51,19 +54,25 @@ export const recordRoutes: readonly Route[] = [
 const notFiltered =
   'The field filter skipped messages that are not JSON, have no known schema, or exceed 1 MB.'
 
-/** `key`, `find` and `field` filter the records: see records/filter.ts. */
+/** `key`, `find` and `field` filter the records: see records/filter.ts. `columns`: fields. */
 async function page(call: Call): Promise<RecordPage> {
   const { schemas, query } = call
   const limit = Math.min(pageRecordsMax, Math.max(1, Number(query.get('limit') ?? 50) || 50))
   const reader: SchemaReader | null = schemas && { schemas, missing: new Set() }
   const text = (name: string) => query.get(name) ?? ''
   const filter = filterOf({ key: text('key'), find: text('find'), field: text('field') }, reader)
-  const question = await questionIn(call)
+  const columns = columnsOf(text('columns'))
+  const times = timeRangeIn(query, Date.now())
+  const question = await questionIn(call, times)
   let hasUnreadable = false
   const keep = (record: ReadRecord, transaction: Uncommitted | null): RecordRow | undefined => {
-    const verdict = filter(record)
+    if (record.timestampMs < times.sinceMs || record.timestampMs > times.untilMs) return undefined
+    const fields = new RecordFields(record, reader)
+    const verdict = filter(record, fields)
     if (verdict === 'unreadable') hasUnreadable = true
-    return verdict === 'match' ? { ...rowOf(record, reader), transaction } : undefined
+    if (verdict !== 'match') return undefined
+    const row = { ...rowOf(record, reader), transaction }
+    return columns.length === 0 ? row : { ...row, fields: columns.map((one) => fields.textAt(one)) }
   }
   let found = await readOne(call, question, limit, keep)
   if (reader !== null && reader.missing.size > 0) {
@@ -77,6 +86,7 @@ async function page(call: Call): Promise<RecordPage> {
   const behind = ends.reduce((sum, [index, end]) => sum + end - (found.next.get(index) ?? end), 0)
   return {
     records: found.records.map(({ record }) => record),
+    columns: columns.map(({ title }) => title),
     cursor: cursorOf(new Map([...question.kept, ...found.next])),
     newest: cursorOf(new Map([...question.kept, ...ends])),
     isDone: found.isDone,
@@ -100,11 +110,11 @@ interface Question {
  * Parses the query. `from`: newest, oldest, an offset or a time. `cursor`: from an earlier page,
  * with `back=1` if that page was read backwards.
  */
-async function questionIn(call: Call): Promise<Question> {
+async function questionIn(call: Call, times: TimeRange): Promise<Question> {
   const { cluster, names, query } = call
   const isolation =
     query.get('isolation') === 'read_committed' ? 'read_committed' : 'read_uncommitted'
-  const { ranges, unread } = await rangesOf(call, isolation)
+  const { ranges, unread } = await rangesOf(call, isolation, times)
   const from = query.get('from') ?? 'newest'
   const cursor = query.get('cursor')
   const isBack = cursor === null ? from === 'newest' : query.get('back') === '1'
@@ -146,9 +156,11 @@ async function readOne<T>(
 
 /** The offsets of the partitions that can be read, and the partitions that cannot. */
 async function rangesOf(
-  { cluster, names, query }: Call,
+  call: Call,
   isolation: IsolationLevel,
+  times: TimeRange,
 ): Promise<{ ranges: PartitionRange[]; unread: UnreadPartition[] }> {
+  const { cluster, names, query } = call
   const [topic, name] = [names.topic ?? '', query.get('partition')]
   const [found] = await cluster.retrying(() => cluster.refresh([topic]), {
     unknownTopicTimeoutMs: 0,
@@ -162,12 +174,14 @@ async function rangesOf(
   const led = chosen.map(({ index, leader }) => ({ topic, partition: index, leader }))
   const starts = await logEnds(cluster, led, earliestTimestamp)
   const ends = await logEnds(cluster, led, latestTimestamp, isolation)
+  const narrow = await narrowerOf(call, led, times)
   const ranges: PartitionRange[] = []
   const unread: UnreadPartition[] = []
   for (const { partition, leader } of led) {
-    const start = starts.offsets.get(`${topic}-${partition}`)
-    const end = ends.offsets.get(`${topic}-${partition}`)
-    if (start !== undefined && end !== undefined) ranges.push({ partition, start, end, at: start })
+    const key = `${topic}-${partition}`
+    const [start, end] = [starts.offsets.get(key), ends.offsets.get(key)]
+    const range = start === undefined || end === undefined ? undefined : narrow(key, { start, end })
+    if (range !== undefined) ranges.push({ partition, ...range, at: range.start })
     else unread.push({ partition, reason: leader < 0 ? 'no leader' : 'no answer' })
   }
   return { ranges, unread }
@@ -247,6 +261,7 @@ async function whole(call: Call): Promise<WholeRecord> {
   })
   await schemas?.load(unknown)
   const story = recordNoteOf(record)
+  const decoded = amqpHeadersOf(record)
   const isReported = story?.kind !== 'due' || (await delaysRecords(call.cluster, record.topic))
   return {
     partition,
@@ -254,7 +269,11 @@ async function whole(call: Call): Promise<WholeRecord> {
     timestampMs: Number(timestampMs),
     key: partOf(key, schemas?.read(record, 'key')),
     value: partOf(value, schemas?.read(record, 'value')),
-    headers: headers.map((one) => ({ key: one.key, value: partOf(one.value) })),
+    headers: headers.map((one) => ({
+      key: one.key,
+      value: partOf(one.value),
+      json: decoded.get(one.key),
+    })),
     story: isReported ? story : null,
     isLetter: story?.kind === 'given up' && (await takesLetters(call.cluster, record.topic)),
     transaction: record.transaction,

@@ -22,10 +22,12 @@ import {
 } from '@samsa/kafka-client/topics'
 import { leaderSizes } from '../history/rates.ts'
 import { rowsOf } from '../history/summary.ts'
+import { withoutSilent } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, numberField, textField } from '../http/fields.ts'
 import { ask, type Call, change, get, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
+import { groupsOf } from './outage.ts'
 import { latestSurvey } from './visibility.ts'
 
 export const topicRoutes: readonly Route[] = [
@@ -69,13 +71,14 @@ async function partitionsIn(cluster: Call['cluster']) {
 async function view(call: Call): Promise<TopicView> {
   const { cluster, names } = call
   const name = names.topic ?? ''
-  const partitions = await describePartitions(cluster, [name])
+  const described = await describePartitions(cluster, [name])
+  const survey = await latestSurvey(call)
+  const partitions = survey === undefined ? described : withoutSilent(described, survey)
   const led = partitions.map(({ topic, index, leader }) => ({ topic, partition: index, leader }))
   const [starts, ends] = await Promise.all([
     logEnds(cluster, led, earliestTimestamp),
     logEnds(cluster, led, latestTimestamp),
   ])
-  const survey = await latestSurvey(call)
   const sizes = survey === undefined ? new Map<string, number>() : leaderSizes(survey)
   const configs = await configsOf(cluster, name)
   const bucket = isTiered(configs) ? await bucketStatusIfAny(cluster, [name]) : null
@@ -112,10 +115,10 @@ async function configsOf(cluster: Call['cluster'], name: string): Promise<readon
   }
 }
 
-/** The groups with offsets in the topic, among those that this user may see. */
-async function readersOf({ seen, watch }: Call, topic: string): Promise<Reader[]> {
-  const lags = watch?.summary?.lags
-  return (await seen.groups()).flatMap(({ groupId }) => {
+/** The groups that read the topic, among those that this user may see. */
+async function readersOf(call: Call, topic: string): Promise<Reader[]> {
+  const lags = call.watch?.summary?.lags
+  return (await groupsOf(call)).flatMap(({ groupId }) => {
     const found = lags?.get(groupId)?.find((one) => one.topic === topic)
     if (found === undefined) return []
     return [{ groupId, partitions: found.partitions, lag: found.lag, isPartial: found.isPartial }]

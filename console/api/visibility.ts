@@ -4,9 +4,11 @@
 
 import { AuthenticationError, KafkaError } from '@samsa/kafka-client/errors'
 import { listReassignments } from '@samsa/kafka-client/partitions'
+import { errorCodes } from '@samsa/proto/kafka/errors'
 import { type Survey, takeSurvey } from '../history/survey.ts'
 import type { Call } from '../http/routes.ts'
 import type { Event } from '../model.ts'
+import { groupsOf } from './outage.ts'
 
 export interface Visibility {
   readonly topic: (name: string) => boolean
@@ -15,10 +17,10 @@ export interface Visibility {
 
 const everything: Visibility = { topic: () => true, group: () => true }
 
-export async function visibilityOf({ seen, isOther }: Call): Promise<Visibility> {
-  if (!isOther) return everything
-  const topics = await seen.topics()
-  const groups = new Set((await seen.groups()).map(({ groupId }) => groupId))
+export async function visibilityOf(call: Call): Promise<Visibility> {
+  if (!call.isOther) return everything
+  const topics = await call.seen.topics()
+  const groups = new Set((await groupsOf(call)).map(({ groupId }) => groupId))
   return { topic: (name) => topics.has(name), group: (groupId) => groups.has(groupId) }
 }
 
@@ -55,7 +57,14 @@ export async function clusterSurvey(call: Call): Promise<{ survey: Survey; isSha
  */
 export async function refuseWithoutDescribe(call: Call, survey: Survey | undefined): Promise<void> {
   const isKnown = !call.isOther && survey !== undefined && survey.controller !== 'refuses'
-  if (!isKnown) await listReassignments(call.cluster)
+  if (isKnown) return
+  if (survey?.controller !== 'silent') return void (await listReassignments(call.cluster))
+  // Brokers list a user's operations on the cluster only if Describe is among them.
+  const body = { includeClusterAuthorizedOperations: true }
+  const { response } = await call.cluster.toAny('describeCluster', body)
+  if (response.clusterAuthorizedOperations <= 0) {
+    throw new KafkaError(errorCodes.CLUSTER_AUTHORIZATION_FAILED, 'the cluster')
+  }
 }
 
 /** Whether a group's lag over time may be shown: it is kept only as the sum of all its topics. */

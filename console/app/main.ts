@@ -18,13 +18,14 @@ import { Mqtt } from './views/mqtt.ts'
 import { Node } from './views/node.ts'
 import { Overview } from './views/overview.ts'
 import { ProblemPartitions } from './views/partitions.ts'
-import { Queue } from './views/queue.ts'
-import { Queues } from './views/queues.ts'
-import { Subject, Subjects } from './views/schemas.ts'
 import { Topic } from './views/topic.ts'
 import { Topics } from './views/topics.ts'
 import { Transactions } from './views/transactions.ts'
 
+const Queues = lazyView(async () => (await import('./views/queues.ts')).Queues)
+const Queue = lazyView(async () => (await import('./views/queue.ts')).Queue)
+const Subjects = lazyView(async () => (await import('./views/schemas.ts')).Subjects)
+const Subject = lazyView(async () => (await import('./views/schemas.ts')).Subject)
 const Connect = lazyView(async () => (await import('./views/connectors.ts')).Connect)
 
 function Page(): JSX.Element {
@@ -60,12 +61,12 @@ function viewOf({ path, query }: PageLocation, session: ConsoleSession): JSX.Ele
         : h(Group, { key: name, name, part, mayChange })
     case 'queues':
       return name === undefined || part === undefined
-        ? h(Queues, { query })
+        ? h(Queues, { part: name, query })
         : h(Queue, { key: pathTo(name, part), vhost: name, queue: part, part: path[3], mayChange })
     case 'schemas':
       return name === undefined
-        ? h(Subjects, { query })
-        : h(Subject, { key: name, subject: name, query })
+        ? h(Subjects, { query, mayChange })
+        : h(Subject, { key: name, subject: name, query, mayChange })
     case 'mqtt':
       return h(Mqtt, { part: name, query, mayChange })
     case 'connectors':

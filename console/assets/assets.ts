@@ -8,6 +8,10 @@ import { type Asset, readSource } from './source.ts'
 export const builtFiles: Readonly<Record<string, string>> = {
   '/app/main.js': 'text/javascript; charset=utf-8',
   '/app/connectors.js': 'text/javascript; charset=utf-8',
+  '/app/findings.js': 'text/javascript; charset=utf-8',
+  '/app/queue.js': 'text/javascript; charset=utf-8',
+  '/app/queues.js': 'text/javascript; charset=utf-8',
+  '/app/schemas.js': 'text/javascript; charset=utf-8',
   '/app/style.css': 'text/css; charset=utf-8',
   '/fonts/next.woff2': 'font/woff2',
   '/fonts/mono.woff2': 'font/woff2',

@@ -3,6 +3,7 @@
 
 import {
   healthOf,
+  type NodeView,
   nodesOf,
   type Problem,
   partitionProblems,
@@ -11,21 +12,39 @@ import {
 import type { LinkedProblem } from '../model.ts'
 import type { Survey } from './survey.ts'
 
-const noController: Problem = {
-  key: 'no-controller',
-  text: 'no controller answers',
-  fix:
-    'Start a majority of the controllers. Until then no leader is elected, and what the brokers ' +
-    'say of leaders and replicas may be out of date.',
+/** A fenced broker counts as down: why it sends no heartbeats makes no difference to a reader. */
+export function nodesIn(survey: Survey): NodeView[] {
+  const nodes = nodesOf({ ...survey, supports: new Map() })
+  return nodes.map((node) => (node.state === 'fenced' ? { ...node, state: 'down' } : node))
 }
 
 export function problemsIn(survey: Survey): LinkedProblem[] {
-  const nodes = nodesOf({ ...survey, supports: new Map() })
+  const nodes = nodesIn(survey)
+  const found = problemsOf(nodes, healthOf(survey.partitions, survey.minInsync), survey.quorum)
   return [
-    ...(survey.controller === 'silent' ? [noController] : []),
-    ...problemsOf(nodes, healthOf(survey.partitions, survey.minInsync), survey.quorum),
+    ...(survey.controller === 'silent'
+      ? [noController(nodes), ...found.map(withoutQuorum)]
+      : found),
     ...(survey.bucketProblems ?? []).slice(0, 1).map(ofBucket),
   ].map((problem) => ({ ...problem, link: linkOf(problem) }))
+}
+
+function noController(nodes: readonly NodeView[]): Problem {
+  const down = nodes.filter(({ state }) => state === 'down').length
+  const cause = `${down} of ${nodes.length} brokers ${down === 1 ? 'is' : 'are'} down, and `
+  return {
+    key: 'no-controller',
+    text: `${down === 0 ? '' : cause}no controller answers`,
+    fix:
+      'Start a majority of the controllers. Until then no leader is elected, and writes with ' +
+      'acks=all fail in partitions that have a replica on a broker that is down.',
+  }
+}
+
+/** The usual fix is an unclean election, which needs a controller, and may lose records in vain. */
+function withoutQuorum(problem: Problem): Problem {
+  const fix = 'Start the nodes that are down. Leaders are elected once a controller answers.'
+  return problem.key === 'leaderless' ? { ...problem, fix } : problem
 }
 
 function ofBucket(text: string): Problem {

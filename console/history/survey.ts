@@ -27,6 +27,8 @@ export interface Survey {
   readonly state: ClusterState
   /** `refuses`: this user may not describe the cluster. */
   readonly controller: 'answers' | 'refuses' | 'silent'
+  /** Brokers that the metadata lists although they do not answer. */
+  readonly silent?: ReadonlySet<number>
   readonly quorum: Quorum | null
   readonly partitions: readonly PartitionState[]
   /** By partition, such as 'orders-3'. */
@@ -59,7 +61,8 @@ export async function takeSurvey(
 ): Promise<Survey> {
   const state = await describeCluster(cluster)
   const ofController = await callController(prompt)
-  const described = await describePartitions(cluster, null)
+  const listed = await describePartitions(cluster, null)
+  const described = withoutSilent(listed, { ...ofController, silent })
   const led = described
     .filter(({ leader }) => !silent.has(leader))
     .map(({ topic, index, leader }) => ({ topic, partition: index, leader }))
@@ -85,6 +88,7 @@ export async function takeSurvey(
     timeMs,
     state,
     ...ofController,
+    silent,
     partitions: markOffline(described, unusable),
     ends: offsets,
     starts: starts.offsets,
@@ -95,6 +99,23 @@ export async function takeSurvey(
     committed: new Map(positions.map(([groupId, { offsets: all }]) => [groupId, all])),
     assigned: new Map(positions.map(([groupId, { assigned }]) => [groupId, assigned])),
   }
+}
+
+/**
+ * Without a controller nobody takes dead brokers out of the metadata, which goes on calling them
+ * leaders and in sync.
+ */
+export function withoutSilent(
+  partitions: readonly PartitionState[],
+  { controller, silent }: Pick<Survey, 'controller' | 'silent'>,
+): readonly PartitionState[] {
+  if (controller !== 'silent' || !silent?.size) return partitions
+  return partitions.map((one) => ({
+    ...one,
+    leader: silent.has(one.leader) ? -1 : one.leader,
+    isr: one.isr.filter((id) => !silent.has(id)),
+    offline: one.replicas.filter((id) => silent.has(id) || one.offline.includes(id)),
+  }))
 }
 
 async function callController(

@@ -70,6 +70,15 @@ export class Watch {
     return this.#measured
   }
 
+  /** As of the latest survey. */
+  get silentBrokers(): ReadonlySet<number> {
+    return this.#latest?.silent ?? new Set()
+  }
+
+  get isControllerSilent(): boolean {
+    return this.#latest?.controller === 'silent'
+  }
+
   /** From the latest survey. */
   get summary(): Summary | null {
     if (this.#latest === null) return null

@@ -36,6 +36,8 @@ export function Chart({ title, lines, history, format, heightPx = 112 }: ChartPr
     const value = history?.series[series]?.[shownAt]
     return value === null || value === undefined ? '–' : format(value)
   }
+  const known = lines.filter((line) => valueOf(line) !== '–')
+  const captioned = known.length > 0 ? known : lines.slice(0, 1)
   const times = history?.times ?? []
   const when = at === null ? '' : time(times[shownAt] ?? 0, Date.now())
   const span = duration((times.at(-1) ?? 0) - (times[0] ?? 0))
@@ -46,7 +48,7 @@ export function Chart({ title, lines, history, format, heightPx = 112 }: ChartPr
       'figcaption',
       null,
       h('span', { class: 'chart-title' }, title),
-      lines.map((line) =>
+      captioned.map((line) =>
         h(
           'span',
           { key: line.series, class: `chart-value ${line.color.slice(2)}` },
@@ -61,7 +63,7 @@ export function Chart({ title, lines, history, format, heightPx = 112 }: ChartPr
       : h('div', {
           ref: frame,
           role: 'img',
-          'aria-label': `${title} over the last ${span}: ${lines.map((one) => `${valueOf(one)} ${one.label}`).join(', ')}`,
+          'aria-label': `${title} over the last ${span}: ${captioned.map((one) => `${valueOf(one)} ${one.label}`).join(', ')}`,
           style: { height: `${heightPx}px` },
         }),
   )

@@ -104,6 +104,13 @@ export function isoOf(local: string): string {
   return Number.isNaN(at.getTime()) ? '' : at.toISOString()
 }
 
+/** Converts an ISO time to local time without a zone, for a datetime-local input. */
+export function localTime(iso: string): string {
+  const at = new Date(iso)
+  if (Number.isNaN(at.getTime())) return ''
+  return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
+}
+
 /**
  * Replaces invisible characters, and those that change the text direction, by their codes. With
  * `lines`, line breaks and tabs are kept.

@@ -2,7 +2,15 @@
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { ConfigRow, GroupPartition, GroupView, History, WaitingLetters } from '../../model.ts'
+import type {
+  ConfigRow,
+  GroupPartition,
+  GroupView,
+  History,
+  QueueDescription,
+  StoredQueue,
+  WaitingLetters,
+} from '../../model.ts'
 import { goTo, pathTo } from '../address.ts'
 import { Chart } from '../parts/chart.ts'
 import { Dialog, useDialog } from '../parts/dialog.ts'
@@ -20,6 +28,7 @@ import {
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
+import { queueStats, useStoredQueues } from '../parts/stored-queues.ts'
 import { Table } from '../parts/table.ts'
 import { send, useApi } from '../server.ts'
 import { count, lagText, lagTrend, short, visible } from '../text/format.ts'
@@ -50,6 +59,8 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
   const series = `lag:${name}`
   const history = useApi<History>(`/api/history?series=${encodeURIComponent(series)}`, freshMs)
   const { dialog, open } = useDialog()
+  const stored = useStoredQueues(name.endsWith('.queue') ? { group: name, isLikely: true } : null)
+  const [queue] = stored.queues
   const isIdle = data?.members.length === 0
   // Not opened with `open`, which keeps the initial props: the dialog must see members leave.
   const [isMoving, setMoving] = useState(false)
@@ -62,9 +73,10 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
       'div',
       { class: 'title' },
       h('h1', null, h('a', { href: '/groups', class: 'parent' }, 'Consumer groups'), nameOf(name)),
-      data === undefined ? null : groupState(data.state),
+      data === undefined ? null : groupState(data.state, queue !== undefined),
       h('span', { class: 'space' }),
-      mayChange && data !== undefined
+      // The cluster neither resets nor deletes the group of a queue.
+      mayChange && data !== undefined && stored.isSettled && queue === undefined
         ? [
             h('button', { type: 'button', onClick: move }, 'Reset offsets'),
             isIdle
@@ -82,7 +94,7 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
       ? error === undefined
         ? loading()
         : null
-      : h(Summary, { group: data, history: history.data, series }),
+      : h(Summary, { group: data, queue, history: history.data, series }),
     data === undefined ? null : partOf(data, part, mayChange),
     isMoving
       ? h(MoveOffsets, { group: name, isIdle, onClose: () => setMoving(false), onDone: reload })
@@ -93,16 +105,19 @@ export function Group({ name, part = 'partitions', mayChange }: GroupProps): JSX
 
 interface SummaryProps {
   readonly group: GroupView
+  readonly queue: StoredQueue | undefined
   readonly history: History | undefined
   readonly series: string
 }
 
-function Summary({ group, history, series }: SummaryProps): JSX.Element {
+function Summary({ group, queue, history, series }: SummaryProps): JSX.Element {
   const { groupId, backlog, partitions: all, lagPerSecond: perSecond } = group
   const { lag = 0, isPartial = false } = group.lag ?? {}
   const isKnown = group.lag !== null
   const topics = new Set(all.map(({ topic }) => topic))
-  const hasMembers = group.members.length > 0
+  const queuePath = queue ? `/api${pathTo('queues', queue.vhost, queue.name)}` : null
+  const consumers = useApi<QueueDescription>(queuePath, freshMs).data?.queue.consumers
+  const hasMembers = group.members.length > 0 || (queue !== undefined && consumers !== 0)
   // The number of records is in the path so that the letters are counted again when it changes.
   const records = group.deadLetters?.records ?? null
   const path = `/api${pathTo('groups', groupId)}/dead-letters?records=${records}`
@@ -111,6 +126,7 @@ function Summary({ group, history, series }: SummaryProps): JSX.Element {
     'div',
     null,
     stats([
+      ...queueStats(queue ? [queue] : []),
       {
         label: 'Lag',
         value: isKnown ? lagText({ lag, isPartial }) : '–',
@@ -126,7 +142,15 @@ function Summary({ group, history, series }: SummaryProps): JSX.Element {
         label: 'Lag trend',
         value: isKnown ? whileFresh(lagTrend({ lag, isPartial, perSecond, hasMembers })) : '–',
       },
-      { label: 'Members', value: count(group.members.length) },
+      ...(queue
+        ? [
+            {
+              label: 'Queue consumers',
+              value: consumers === undefined ? notKnown : count(consumers),
+            },
+          ]
+        : []),
+      { label: queue ? 'Kafka members' : 'Members', value: count(group.members.length) },
       { label: 'Topics', value: count(topics.size) },
       { label: 'Type', value: visible(group.type === '' ? 'Consumer' : group.type) },
       ...(group.protocol === '' ? [] : [{ label: 'Assignor', value: visible(group.protocol) }]),

@@ -1,7 +1,7 @@
 // The list of groups of all types, with their lag.
 
 import { h, type JSX } from 'preact'
-import type { GroupRow } from '../../model.ts'
+import type { GroupRow as Listed, StoredQueue } from '../../model.ts'
 import {
   empty,
   failure,
@@ -13,11 +13,16 @@ import {
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
+import { queueLinks, useStoredQueues } from '../parts/stored-queues.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useApi } from '../server.ts'
 import { count, lagText, lagTrend, visible } from '../text/format.ts'
 
 const freshMs = 10_000
+
+interface GroupRow extends Listed {
+  readonly queue: StoredQueue | undefined
+}
 
 const tones: Readonly<Record<string, Tone>> = {
   Stable: 'good',
@@ -25,7 +30,9 @@ const tones: Readonly<Record<string, Tone>> = {
   Dead: 'quiet',
 }
 
-export function groupState(text: string): JSX.Element {
+/** The consumers of a queue are no members of its group, so "Empty" would say nothing. */
+export function groupState(text: string, isOfQueue: boolean): JSX.Element {
+  if (isOfQueue && text === 'Empty') return state('quiet', 'Used by a queue')
   return state(tones[text] ?? 'warn', text === '' ? 'unknown' : text)
 }
 
@@ -36,8 +43,17 @@ const columns: readonly Column<GroupRow>[] = [
     sort: ({ groupId }) => groupId,
     class: 'wide',
   },
-  { title: 'State', cell: ({ state: one }) => groupState(one), sort: ({ state: one }) => one },
-  { title: 'Type', isExtra: true, cell: kindOf, sort: kindOf },
+  {
+    title: 'State',
+    cell: (row) => groupState(row.state, row.queue !== undefined),
+    sort: ({ state: one }) => one,
+  },
+  {
+    title: 'Type',
+    isExtra: true,
+    cell: (row) => (row.queue ? ['queue ', queueLinks([row.queue])] : kindOf(row)),
+    sort: kindOf,
+  },
   { title: 'Topics', isExtra: true, cell: topicsOf },
   {
     title: 'Lag',
@@ -50,14 +66,22 @@ const columns: readonly Column<GroupRow>[] = [
   },
   {
     title: 'Lag trend',
+    class: 'whole',
     isExtra: true,
-    cell: ({ lag, isPartial, lagPerSecond: perSecond, state: one }) =>
+    cell: ({ lag, isPartial, lagPerSecond: perSecond, state: one, queue }) =>
       h(
         'span',
         { class: lag === null || lag === 0 ? 'none' : '' },
         lag === null
           ? '–'
-          : whileFresh(lagTrend({ lag, isPartial, perSecond, hasMembers: one !== 'Empty' })),
+          : whileFresh(
+              lagTrend({
+                lag,
+                isPartial,
+                perSecond,
+                hasMembers: one !== 'Empty' || queue !== undefined,
+              }),
+            ),
       ),
   },
 ]
@@ -79,11 +103,16 @@ function topicsOf({ topics }: GroupRow): JSX.Element | string {
 
 export function Groups({ query }: { readonly query: URLSearchParams }): JSX.Element {
   useTitle('Consumer groups')
-  const { data, error } = useApi<readonly GroupRow[]>('/api/groups', freshMs)
+  const { data, error } = useApi<readonly Listed[]>('/api/groups', freshMs)
   const missing = useApi<{ reason: string | null }>('/api/missing-groups', freshMs).data?.reason
+  const mayHaveQueues = data?.some(({ groupId }) => groupId.endsWith('.queue'))
+  const { queues } = useStoredQueues(mayHaveQueues ? { isLikely: true } : null)
+  const byGroup = new Map(queues.map((one) => [one.group, one]))
   const find = query.get('find') ?? ''
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
-  const rows = data.filter(({ groupId }) => groupId.toLowerCase().includes(find.toLowerCase()))
+  const rows = data
+    .filter(({ groupId }) => groupId.toLowerCase().includes(find.toLowerCase()))
+    .map((row) => ({ ...row, queue: byGroup.get(row.groupId) }))
   return h(
     'div',
     null,

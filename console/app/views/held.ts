@@ -117,7 +117,8 @@ function columnsOf(topic: string, cancel: ((name: string) => void) | null): Colu
         : h(
             'button',
             { type: 'button', class: 'quiet danger-text', onClick: () => cancel?.(name) },
-            'Cancel delivery',
+            'Cancel',
+            h('span', { class: 'unseen-narrow' }, '\u00a0delivery'),
           ),
   }
   return [

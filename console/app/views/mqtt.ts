@@ -110,7 +110,12 @@ const Retained = listView<RetainedInfo, RetainedInfo>({
   columns: [
     { title: 'Name', cell: (row) => name(row.name), class: 'wide' },
     { title: 'Payload', cell: payloadOf, class: 'wide' },
-    { title: 'Topic', isExtra: true, cell: ({ topic }) => link(topic, 'topics', topic) },
+    {
+      title: 'Topic',
+      isExtra: true,
+      class: 'whole',
+      cell: ({ topic }) => link(topic, 'topics', topic),
+    },
     { title: 'QoS', isNumber: true, isExtra: true, cell: ({ qos }) => qos },
     { title: 'Size', isNumber: true, isExtra: true, cell: (row) => size(row.sizeBytes) },
   ],

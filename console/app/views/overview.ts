@@ -1,8 +1,8 @@
 // The Overview page: the cluster's health in one sentence, problems with their fixes, charts of the
-// last hours, the nodes, and recent events.
+// last hours, the nodes, the doctor's findings, and recent events.
 
 import { h, type JSX } from 'preact'
-import type { Event, History, LastingProblem, Overview as View } from '../../model.ts'
+import type { Event, Findings, History, LastingProblem, Overview as View } from '../../model.ts'
 import { ServerError } from '../answer.ts'
 import { Chart } from '../parts/chart.ts'
 import {
@@ -16,9 +16,12 @@ import {
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
+import { lazyView } from '../parts/lazy-view.ts'
 import { Table } from '../parts/table.ts'
-import { useApi } from '../server.ts'
+import { type Loaded, useApi } from '../server.ts'
 import { count, duration, short, size, time, visible } from '../text/format.ts'
+
+const FindingList = lazyView(async () => (await import('./findings.ts')).FindingList)
 
 const freshMs = 5_000
 /** The age from which a survey is dated; those of a large cluster are far apart. */
@@ -31,17 +34,24 @@ export function Overview(): JSX.Element {
     .map((one) => `series=${one}`)
     .join('&')
   const history = useApi<History>(data === undefined ? null : `/api/history?${series}`, freshMs)
+  // Only after the first view, which shows that this user may describe the cluster.
+  const findings = useApi<Findings>(history.data === undefined ? null : '/api/findings', freshMs)
   if (data === undefined) return error === undefined ? loading() : refused(error)
   return h(
     'div',
     { class: 'overview' },
     failure(error ?? (data.watchedSinceMs === null ? undefined : history.error)),
     whileFresh(
-      headline(data),
+      headline(data, findings.data),
       h('section', { class: 'headline' }, h('h1', null, 'Cluster status unknown')),
     ),
     data.watchedSinceMs === null ? unwatched() : charts(history.data),
-    h('div', { class: 'columns' }, h('div', null, nodes(data), first(data)), changes(data)),
+    h(
+      'div',
+      { class: 'columns' },
+      h('div', null, nodes(data), first(data), risks(findings)),
+      changes(data),
+    ),
   )
 }
 
@@ -66,21 +76,27 @@ function refused(error: Error): JSX.Element {
   )
 }
 
-function headline({
-  problems,
-  health,
-  nodes,
-  groups,
-  reassigning,
-  hints,
-  watchedSinceMs,
-  surveyedMs,
-}: View): JSX.Element {
+function headline(
+  {
+    problems,
+    health,
+    internalTopics,
+    nodes,
+    groups,
+    reassigning,
+    hints,
+    watchedSinceMs,
+    surveyedMs,
+  }: View,
+  findings: Findings | undefined,
+): JSX.Element {
+  const critical = findings?.diagnosis?.findings.filter(({ severity }) => severity === 'critical')
   const brokers = nodes.filter(({ roles }) => roles.includes('broker')).length
   const ageMs = Date.now() - surveyedMs
   const facts = [
     plural(brokers, 'broker'),
-    plural(health.topics, 'topic'),
+    plural(health.topics - internalTopics, 'topic') +
+      (internalTopics === 0 ? '' : ` (and ${count(internalTopics)} internal)`),
     plural(health.partitions, 'partition'),
     plural(groups, 'group'),
     ...(reassigning > 0 ? [`${plural(reassigning, 'partition')} being reassigned`] : []),
@@ -100,7 +116,26 @@ function headline({
           { class: 'problems' },
           problems.map((one) => problemOf(one, watchedSinceMs)),
         ),
+    isWell && critical?.length
+      ? h(
+          'p',
+          { class: 'bad' },
+          `But there ${critical.length === 1 ? 'is' : 'are'} `,
+          h('a', { href: '#findings' }, plural(critical.length, 'critical risk')),
+          '.',
+        )
+      : null,
     hints.map((hint) => h('p', { key: hint, class: 'hint' }, visible(hint))),
+  )
+}
+
+function risks({ data, error, reload }: Loaded<Findings>): JSX.Element {
+  return h(
+    'section',
+    { id: 'findings', tabIndex: -1 },
+    h('h2', null, 'Risks'),
+    failure(error),
+    data && h(FindingList, { findings: data, reload }),
   )
 }
 

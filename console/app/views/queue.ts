@@ -1,15 +1,25 @@
-// The page of a queue of RabbitMQ's clients: counts, rates, bindings, consumers and dead letters.
-// Its messages are on the page of its topic, and its partitions on that of its share group.
+// The page of a queue of RabbitMQ's clients: counts, rates and charts, with tabs for its bindings,
+// messages, consumers, dead letters and settings.
 
 import { h, type JSX } from 'preact'
-import { useState } from 'preact/hooks'
-import type { BindingInfo, ConsumerInfo, GroupView, QueueDescription } from '../../model.ts'
+import type {
+  BindingInfo,
+  ConsumerInfo,
+  GroupView,
+  History,
+  QueueDescription,
+  QueueMessageRow,
+} from '../../model.ts'
 import { pathTo } from '../address.ts'
-import { Dialog, field, useDialog } from '../parts/dialog.ts'
+import { Chart } from '../parts/chart.ts'
+import { useDialog } from '../parts/dialog.ts'
 import { empty, failure, link, loading, name, stats, tabs, useTitle } from '../parts/elements.ts'
+import { argumentsText, exchangeLink } from '../parts/exchanges.ts'
 import { Table } from '../parts/table.ts'
-import { send, useApi } from '../server.ts'
-import { count, visible } from '../text/format.ts'
+import { useApi } from '../server.ts'
+import { count, short, visible } from '../text/format.ts'
+import { PurgeQueue, RedriveQueue } from './queue-changes.ts'
+import { QueueMessages } from './queue-messages.ts'
 import { counts, countText, kindOf, queueTable, rates, rateText } from './queues.ts'
 
 const freshMs = 5_000
@@ -23,6 +33,7 @@ export interface QueueProps {
 
 const parts = [
   { id: 'bindings', title: 'Bindings', view: bindingTable },
+  { id: 'messages', title: 'Messages', view: (data: QueueDescription) => h(QueueMessages, data) },
   { id: 'consumers', title: 'Consumers', view: consumerTable },
   { id: 'dead-letters', title: 'Dead letters', view: deadLetterTable },
   { id: 'settings', title: 'Settings', view: settingTable },
@@ -31,34 +42,72 @@ const parts = [
 export function Queue({ vhost, queue, part = 'bindings', mayChange }: QueueProps): JSX.Element {
   useTitle(queue)
   const page = pathTo('queues', vhost, queue)
-  const path = `/api${page}`
-  const { data, error, reload } = useApi<QueueDescription>(path, freshMs)
-  const { dialog, open } = useDialog()
+  const { data, error, reload } = useApi<QueueDescription>(`/api${page}`, freshMs)
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
-  const ready = data.queue.messages_ready
-  const button = (title: string, view: typeof Purge, style: string) => {
-    const onClick = () => open((onClose) => h(view, { queue, path, ready, onClose, reload }))
-    return h('button', { type: 'button', class: style, onClick }, title)
-  }
   return h(
     'div',
     null,
     h(
       'div',
       { class: 'title' },
-      h('h1', null, h('a', { href: '/queues', class: 'parent' }, 'Queues'), name(queue)),
+      h('h1', null, h('a', { href: pathTo('queues'), class: 'parent' }, 'Queues'), name(queue)),
       h('span', { class: 'space' }),
-      mayChange &&
-        data.queue.type !== 'stream' && [
-          button('Redrive', Redrive, ''),
-          button('Purge', Purge, 'quiet danger-text'),
-        ],
+      mayChange && data.queue.type !== 'stream' && h(Actions, { ...data, reload }),
     ),
     failure(error),
     h(Summary, data),
+    h(Charts, data),
     tabs(parts, part, page),
     parts.find(({ id }) => id === part)?.view(data),
+  )
+}
+
+function Actions(props: QueueDescription & { readonly reload: () => void }): JSX.Element {
+  const { queue, deadLetterQueues, reload } = props
+  const { dialog, open } = useDialog()
+  // Nothing marks a queue as one for dead letters, but its next message shows it.
+  const path = `/api${pathTo('queues', queue.vhost, queue.name)}/messages?count=1`
+  const next = useApi<readonly QueueMessageRow[]>(queue.messages_ready ? path : null).data?.[0]
+  const sources = [
+    ...deadLetterQueues.filter((one) => one.messages_ready && one.type !== 'stream'),
+    ...(next?.headers['x-death'] === undefined ? [] : [queue]),
+  ]
+  const redrive = () => open((onClose) => h(RedriveQueue, { queue, sources, onClose, reload }))
+  const purge = () => open((onClose) => h(PurgeQueue, { queue, onClose, reload }))
+  return h(
+    'div',
+    { class: 'actions' },
+    sources.length > 0 && h('button', { type: 'button', onClick: redrive }, 'Redrive'),
+    h('button', { type: 'button', class: 'quiet danger-text', onClick: purge }, 'Purge'),
     dialog,
+  )
+}
+
+/** From the surveys of its topic and group, so there are none for a queue in memory. */
+function Charts({ queue: { samsa_store: store, type } }: QueueDescription): JSX.Element | null {
+  const [incoming, length] = [`topic:${store?.topic}`, `lag:${store?.group}`]
+  const series = type === 'stream' ? [incoming] : [incoming, length]
+  const query = new URLSearchParams(series.map((one) => ['series', one]))
+  const path = store && `/api/history?${query.toString()}`
+  const { data: history, error } = useApi<History>(path, freshMs)
+  // A user may have rights on the queue, and none on its topic and group.
+  if (store === null || (history === undefined && error !== undefined)) return null
+  return h(
+    'section',
+    { class: 'pair', 'aria-label': 'Charts' },
+    type !== 'stream' &&
+      h(Chart, {
+        title: 'Queue length',
+        history,
+        format: short,
+        lines: [{ series: length, label: 'messages', color: '--lag' }],
+      }),
+    h(Chart, {
+      title: 'Message rate',
+      history,
+      format: (value) => `${short(value)}/s`,
+      lines: [{ series: incoming, label: 'in', color: '--in' }],
+    }),
   )
 }
 
@@ -76,7 +125,9 @@ function Summary({ queue, deadLetterQueues }: QueueDescription): JSX.Element {
       : [{ label: 'Dead letters', value: countText(Number.isNaN(dead) ? undefined : dead) }]),
     ...rates.map(({ title, key }) => ({ label: title, value: rateText(messageStats?.[key]) })),
     { label: 'Virtual host', value: name(queue.vhost) },
-    { label: 'Messages', value: store ? link(store.topic, 'topics', store.topic) : kindOf(queue) },
+    store
+      ? { label: 'Topic', value: link(store.topic, 'topics', store.topic) }
+      : { label: 'Type', value: kindOf(queue) },
     ...(store && group.data
       ? [{ label: 'Share group', value: link(store.group, 'groups', store.group) }]
       : []),
@@ -84,7 +135,6 @@ function Summary({ queue, deadLetterQueues }: QueueDescription): JSX.Element {
 }
 
 function bindingTable({ bindings }: QueueDescription): JSX.Element {
-  const argumentsOf = (row: BindingInfo) => JSON.stringify(row.arguments).replace(/^\{\}$/, '–')
   return h(Table<BindingInfo>, {
     label: 'Bindings',
     rows: bindings,
@@ -92,7 +142,7 @@ function bindingTable({ bindings }: QueueDescription): JSX.Element {
     columns: [
       {
         title: 'Exchange',
-        cell: ({ source }) => (source === '' ? h('i', { class: 'none' }, 'default') : name(source)),
+        cell: ({ vhost, source }) => exchangeLink(vhost, source),
         sort: ({ source }) => source,
       },
       {
@@ -100,7 +150,12 @@ function bindingTable({ bindings }: QueueDescription): JSX.Element {
         cell: (row) => name(row.routing_key),
         sort: (row) => row.routing_key,
       },
-      { title: 'Arguments', cell: (row) => name(argumentsOf(row)), class: 'wide', isExtra: true },
+      {
+        title: 'Arguments',
+        cell: (row) => name(argumentsText(row.arguments)),
+        class: 'wide',
+        isExtra: true,
+      },
     ],
   })
 }
@@ -154,50 +209,4 @@ function settingTable({ queue }: QueueDescription): JSX.Element {
       { title: 'Set by', cell: ({ source }) => visible(source), isExtra: true },
     ],
   })
-}
-
-interface ChangeProps {
-  readonly queue: string
-  readonly path: string
-  readonly ready: number | undefined
-  readonly onClose: () => void
-  readonly reload: () => void
-}
-
-function Purge({ queue, path, ready, onClose, reload }: ChangeProps): JSX.Element {
-  const [typed, setTyped] = useState('')
-  return h(
-    Dialog,
-    {
-      title: `Purge queue ${visible(queue)}`,
-      action: 'Purge messages',
-      isDanger: true,
-      isReady: typed === queue,
-      preview:
-        `All messages that are ready by then will be deleted (now: ${countText(ready)}). ` +
-        'Unacknowledged ones stay. This cannot be undone.',
-      onClose,
-      onAction: () => send(`${path}/purge`, { confirm: typed }).finally(reload),
-    },
-    field({ label: 'Type the queue name to confirm', value: typed, onInput: setTyped }),
-  )
-}
-
-function Redrive({ queue, path, ready = 1, onClose, reload }: ChangeProps): JSX.Element {
-  const [most, setMost] = useState(String(Math.min(ready, 1_000)))
-  return h(
-    Dialog,
-    {
-      title: `Redrive the dead letters in ${visible(queue)}`,
-      action: 'Redrive messages',
-      isReady: Number(most) > 0,
-      preview:
-        'This is for a queue that holds the dead letters of others. ' +
-        'Each will move to the queue that gave it up last, oldest first. ' +
-        'The redrive stops at a message that cannot be sent back.',
-      onClose,
-      onAction: () => send(`${path}/redrive`, { count: Number(most) }).finally(reload),
-    },
-    field({ label: 'At most', type: 'number', value: most, onInput: setMost, isRequired: true }),
-  )
 }

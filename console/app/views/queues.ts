@@ -1,7 +1,9 @@
-// The list of queues: those of RabbitMQ's clients, and share groups, which link to their own page.
+// The page Queues. Its first tab lists the queues of RabbitMQ's clients, and share groups, which
+// link to their own page.
 
 import { h, type JSX } from 'preact'
 import type { QueueRow } from '../../model.ts'
+import { pathTo } from '../address.ts'
 import {
   code,
   empty,
@@ -11,11 +13,13 @@ import {
   name,
   nameFilter,
   notKnown,
+  tabs,
   useTitle,
 } from '../parts/elements.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useApi } from '../server.ts'
 import { count, short } from '../text/format.ts'
+import { Bindings, Connections, Exchanges } from './routing.ts'
 
 const freshMs = 5_000
 
@@ -81,8 +85,35 @@ export function queueTable(label: string, rows: readonly QueueRow[]): JSX.Elemen
   return h(Table<QueueRow>, { label, columns, rows, keyOf, sorted: '-Ready' })
 }
 
-export function Queues({ query }: { readonly query: URLSearchParams }): JSX.Element {
-  useTitle('Queues')
+const parts = [
+  { id: 'list', title: 'Queues', view: QueueList },
+  { id: 'exchanges', title: 'Exchanges', view: Exchanges },
+  { id: 'bindings', title: 'Bindings', view: Bindings },
+  { id: 'connections', title: 'Connections', view: Connections },
+]
+
+interface QueuesProps {
+  readonly part: string | undefined
+  readonly query: URLSearchParams
+}
+
+export function Queues({ part, query }: QueuesProps): JSX.Element {
+  const {
+    id = 'list',
+    title = 'Queues',
+    view = QueueList,
+  } = parts.find((one) => one.id === part) ?? {}
+  useTitle(title)
+  return h(
+    'div',
+    null,
+    h('h1', null, 'Queues'),
+    tabs(parts, id, pathTo('queues')),
+    h(view, { query }),
+  )
+}
+
+function QueueList({ query }: { readonly query: URLSearchParams }): JSX.Element {
   const { data, error } = useApi<readonly QueueRow[]>('/api/queues', freshMs)
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const find = query.get('find') ?? ''
@@ -90,14 +121,13 @@ export function Queues({ query }: { readonly query: URLSearchParams }): JSX.Elem
   return h(
     'div',
     null,
+    failure(error),
     h(
       'div',
-      { class: 'title' },
-      h('h1', null, 'Queues'),
+      { class: 'filters' },
+      nameFilter(find),
       h('span', { class: 'muted' }, count(rows.length)),
     ),
-    failure(error),
-    h('div', { class: 'filters' }, nameFilter(find)),
     rows.length > 0
       ? queueTable('Queues', rows)
       : data.length === 0

@@ -9,15 +9,21 @@ import { download } from '../server.ts'
 import { count, size, time, visible } from '../text/format.ts'
 import type { Pages } from './pages.ts'
 
+interface ListContext {
+  readonly topic: string
+  /** The list is limited to a time range. */
+  readonly isRanged: boolean
+}
+
 export function list(
   { rows, isLoading, last, unread }: Pages,
-  chosen: string | null,
-  topic: string,
+  { chosen, topic, isRanged }: ListContext & { readonly chosen: string | null },
 ): JSX.Element | null {
   if (rows.length === 0) {
     if (isLoading) return loading()
     if (last === undefined) return null
     if (last.scanned === 0 && unread.length > 0) return empty('No messages can be read.')
+    if (isRanged && last.isDone) return empty('No message matches in this time range.')
     return last.scanned === 0 && last.isDone
       ? empty(
           'No messages.',
@@ -26,18 +32,19 @@ export function list(
         )
       : empty(last.isDone ? 'No message matches.' : 'No match so far.')
   }
+  const columns = last?.columns ?? []
   return h(
     'table',
-    { 'aria-label': 'Messages', class: 'record-table' },
+    { 'aria-label': 'Messages', class: 'record-table', style: { '--fields': columns.length } },
     h(
       'thead',
       null,
       h(
         'tr',
         null,
-        ['Timestamp', 'Partition', 'Offset', 'Key', 'Value'].map((one) =>
-          h('th', { key: one, scope: 'col' }, one),
-        ),
+        ['Timestamp', 'Partition', 'Offset', 'Key'].map((one) => h('th', { scope: 'col' }, one)),
+        columns.map((one) => h('th', { scope: 'col', class: 'picked', title: one }, visible(one))),
+        h('th', { scope: 'col' }, 'Value'),
       ),
     ),
     h(
@@ -72,6 +79,9 @@ function rowOf(row: RecordRow, chosen: string | null): JSX.Element {
       ),
     ),
     h('td', { class: 'key' }, previewOf(row.key)),
+    row.fields?.map((text) =>
+      h('td', { class: 'picked' }, text === null ? h('i', { class: 'none' }, '–') : visible(text)),
+    ),
     h(
       'td',
       { class: 'value' },
@@ -82,20 +92,23 @@ function rowOf(row: RecordRow, chosen: string | null): JSX.Element {
   )
 }
 
-function previewOf(preview: Preview | null): JSX.Element {
+export function previewOf(preview: Preview | null): JSX.Element {
   if (preview === null) return h('i', { class: 'none' }, 'null')
   if (preview.bytes === 0) return h('i', { class: 'none' }, 'empty')
   return h('span', { class: preview.kind }, visible(preview.text))
 }
 
-export function footer(pages: Pages, isBack: boolean, topic: string): JSX.Element | null {
+export function footer(
+  pages: Pages,
+  { isBack, topic, isRanged }: ListContext & { readonly isBack: boolean },
+): JSX.Element | null {
   const { rows, last, isLoading, isFull, scanned, unread, more } = pages
   if (last === undefined) return null
   const looked = scanned > rows.length ? `, ${count(scanned)} scanned` : ''
   const uncommitted = rows.filter(({ transaction }) => transaction !== null).length
   const among = uncommitted === 0 ? '' : ` (${count(uncommitted)} uncommitted)`
   const full = 'The list is full. To see more, start from a timestamp or an offset.'
-  const whole = isBack ? 'No older messages.' : 'No newer messages.'
+  const whole = `No ${isBack ? 'older' : 'newer'} messages${isRanged ? ' in this time range' : ''}.`
   const end = unread.length === 0 ? whole : 'No more can be read.'
   return h(
     'div',

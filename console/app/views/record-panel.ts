@@ -141,7 +141,7 @@ function whole(
               'div',
               { key: index },
               h('dt', null, visible(one.key)),
-              h('dd', null, headerText(one.value)),
+              h('dd', null, one.json === undefined ? headerText(one.value) : visible(one.json)),
             ),
           ),
         ),
@@ -187,7 +187,8 @@ function headerText(value: Part | null): string {
 interface BytesProps {
   readonly title: string
   readonly part: Part | null
-  readonly download: string
+  /** Null if there is none. */
+  readonly download: string | null
 }
 
 type Form = 'Record' | 'JSON' | 'Text' | 'Hex'
@@ -196,7 +197,7 @@ type Form = 'Record' | 'JSON' | 'Text' | 'Hex'
 const colouredMax = 20_000
 const hexLinesMax = 4_096
 
-function Bytes({ title, part, download }: BytesProps): JSX.Element {
+export function Bytes({ title, part, download }: BytesProps): JSX.Element {
   const [chosen, setChosen] = useState<Form>()
   const bytes = useMemo(() => (part === null ? null : fromBase64(part.base64)), [part])
   const isWhole = bytes !== null && part !== null && bytes.length === part.bytes
@@ -267,13 +268,15 @@ function Bytes({ title, part, download }: BytesProps): JSX.Element {
         ),
       ),
       h(Copy, { text: plain }),
-      h('a', { href: download, download: '', class: 'button quiet' }, 'Download'),
+      download && h('a', { href: download, download: '', class: 'button quiet' }, 'Download'),
     ),
     bySchema !== null && 'reason' in bySchema
       ? h('p', { class: 'hint' }, `Not decoded: ${visible(bySchema.reason)}.`)
       : null,
     h('pre', { tabIndex: 0, class: form.toLowerCase() }, shown),
-    isCut ? h('p', { class: 'muted' }, `${portion}. The download has all of it.`) : null,
+    isCut
+      ? h('p', { class: 'muted' }, `${portion}.`, download && ' The download has all of it.')
+      : null,
   )
 }
 

@@ -1,5 +1,5 @@
-// A topic's records: newest first or from a time or offset, filtered by text, key or field, or
-// live. The selected record opens beside the list. All of this state is in the URL.
+// A topic's records: newest first or from a time or offset, filtered by time, text, key or fields,
+// or live. The selected record opens beside the list. All of this state is in the URL.
 
 import { h, type JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
@@ -8,12 +8,14 @@ import { checkbox, useDialog } from '../parts/dialog.ts'
 import { failure } from '../parts/elements.ts'
 import { useTyped } from '../parts/typed.ts'
 import type { RecordDraft } from '../text/draft.ts'
+import { localTime } from '../text/format.ts'
 import { unreadText } from '../text/words.ts'
 import { usePages } from './pages.ts'
 import { footer, list } from './record-list.ts'
 import { RecordPanel } from './record-panel.ts'
 import { type Letter, Redrive } from './redrive.ts'
 import { SendRecord } from './send-record.ts'
+import { useTimeRange } from './time-range.ts'
 
 export interface RecordsProps {
   readonly topic: string
@@ -23,7 +25,17 @@ export interface RecordsProps {
   readonly hasRegistry: boolean
 }
 
-const parameters = ['from', 'partition', 'find', 'key', 'field', 'isolation'] as const
+const parameters = [
+  'from',
+  'partition',
+  'find',
+  'key',
+  'field',
+  'columns',
+  'since',
+  'until',
+  'isolation',
+] as const
 
 const skipped =
   'Messages arrived faster than they can be shown, so the list skipped to the newest. ' +
@@ -38,7 +50,9 @@ export function Records(props: RecordsProps): JSX.Element {
     if (value !== null) question.set(name, value)
   }
   const isBack = (query.get('from') ?? 'newest') === 'newest'
-  const isLive = isBack && query.get('live') === '1'
+  const isRanged = query.has('since') || query.has('until')
+  const mayBeLive = isBack && !query.has('until')
+  const isLive = mayBeLive && query.get('live') === '1'
   const pages = usePages({ topic, question: question.toString(), isBack, isLive })
   const chosen = query.get('record')
   const send = (draft: RecordDraft | null) =>
@@ -49,7 +63,7 @@ export function Records(props: RecordsProps): JSX.Element {
         hasRegistry,
         draft,
         onClose,
-        onDone: () => setQuery({ from: null, live: '1' }),
+        onDone: () => setQuery({ from: null, until: null, live: '1' }),
       }),
     )
   const again = (what: RecordDraft | Letter) => {
@@ -63,7 +77,7 @@ export function Records(props: RecordsProps): JSX.Element {
     h(Filters, {
       query,
       partitions,
-      isBack,
+      mayBeLive,
       isLive,
       onSend: mayChange ? () => send(null) : null,
     }),
@@ -81,7 +95,12 @@ export function Records(props: RecordsProps): JSX.Element {
     h(
       'div',
       { class: chosen === null ? 'reading' : 'reading open' },
-      h('div', { class: 'list' }, list(pages, chosen, topic), footer(pages, isBack, topic)),
+      h(
+        'div',
+        { class: 'list' },
+        list(pages, { chosen, topic, isRanged }),
+        footer(pages, { isBack, topic, isRanged }),
+      ),
       chosen === null
         ? null
         : h(RecordPanel, {
@@ -98,12 +117,12 @@ export function Records(props: RecordsProps): JSX.Element {
 interface FiltersProps {
   readonly query: URLSearchParams
   readonly partitions: number
-  readonly isBack: boolean
+  readonly mayBeLive: boolean
   readonly isLive: boolean
   readonly onSend: (() => void) | null
 }
 
-function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): JSX.Element {
+function Filters({ query, partitions, mayBeLive, isLive, onSend }: FiltersProps): JSX.Element {
   const from = query.get('from') ?? 'newest'
   const kind =
     from === 'newest' || from === 'oldest' ? from : /^\d+$/.test(from) ? 'offset' : 'time'
@@ -118,6 +137,8 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
   const [find, setFind] = useTyped(query.get('find') ?? '')
   const [key, setKey] = useTyped(query.get('key') ?? '')
   const [field, setField] = useTyped(query.get('field') ?? '')
+  const [columns, setColumns] = useTyped(query.get('columns') ?? '')
+  const range = useTimeRange(query)
   const apply = (event?: Event) => {
     event?.preventDefault()
     const at = shown === 'time' ? new Date(position) : null
@@ -131,7 +152,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
             : Number.isNaN(at.getTime())
               ? null
               : at.toISOString()
-    setQuery({ from: chosen, find, key, field, record: null })
+    setQuery({ from: chosen, find, key, field, columns, ...range.typed, record: null })
   }
   const choose = (event: Event) => {
     const value = (event.target as HTMLSelectElement).value
@@ -172,6 +193,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
           onInput: onPosition,
         })
       : null,
+    range.element,
     partitions > 1
       ? h(
           'select',
@@ -191,7 +213,7 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
       setQuery({ isolation: isCommitted ? null : 'read_committed', record: null }),
     ),
     h('span', { class: 'space' }),
-    isBack
+    mayBeLive
       ? h(
           'button',
           {
@@ -209,7 +231,8 @@ function Filters({ query, partitions, isBack, isLive, onSend }: FiltersProps): J
       { class: 'search' },
       searchBox('Search text', 'Search key, value and headers', find, setFind),
       searchBox('Exact key', 'Exact key', key, setKey),
-      searchBox('Field filter', 'Field filter, such as customer.country = DE', field, setField),
+      searchBox('Field filter', 'Filter: country = DE and total > 100', field, setField),
+      searchBox('Columns', 'Columns: country, total', columns, setColumns),
       h('button', { type: 'submit' }, 'Search'),
     ),
   )
@@ -230,11 +253,4 @@ function searchBox(
     onInput,
     spellcheck: false,
   })
-}
-
-/** Converts an ISO time to local time without a zone, for a datetime-local input. */
-function localTime(iso: string): string {
-  const at = new Date(iso)
-  if (Number.isNaN(at.getTime())) return ''
-  return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
 }

@@ -2,8 +2,9 @@
 
 import { type ComponentChildren, h, type JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import type { SubjectView } from '../../model.ts'
+import type { SubjectSummaries, SubjectSummary, SubjectView } from '../../model.ts'
 import { pathTo, setQuery } from '../address.ts'
+import { useDialog } from '../parts/dialog.ts'
 import {
   code,
   empty,
@@ -16,87 +17,176 @@ import {
   stats,
   useTitle,
 } from '../parts/elements.ts'
+import { schemaText } from '../parts/schema-text.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useApi } from '../server.ts'
 import { count, visible } from '../text/format.ts'
+import { RegisterSchema, SetCompatibility } from './schema-changes.ts'
 
 const freshMs = 15_000
+/** The server summarizes no more subjects; of a longer list, those that match the filter. */
+const summarizedMax = 200
 
-const columns: readonly Column<string>[] = [
-  { title: 'Subject', cell: (subject) => link(subject, 'schemas', subject), class: 'wide' },
+type Row = Pick<SubjectSummary, 'subject'> & Partial<SubjectSummary>
+
+const details = [
+  { title: 'Format', key: 'type' },
+  { title: 'Compatibility', key: 'compatibility', isExtra: true },
+  { title: 'Latest version', key: 'version', isNumber: true },
+  { title: 'Schema ID', key: 'id', isNumber: true, isExtra: true },
+] as const
+
+const columns: readonly Column<Row>[] = [
+  {
+    title: 'Subject',
+    cell: ({ subject }) => link(subject, 'schemas', subject),
+    sort: ({ subject }) => subject,
+    class: 'wide',
+  },
+  ...details.map(({ key, ...column }) => ({
+    ...column,
+    cell: (row: Row) => row[key] ?? '–',
+    sort: (row: Row) => row[key] ?? null,
+  })),
 ]
 
-export function Subjects({ query }: { readonly query: URLSearchParams }): JSX.Element {
+interface SubjectsProps {
+  readonly query: URLSearchParams
+  readonly mayChange: boolean
+}
+
+export function Subjects({ query, mayChange }: SubjectsProps): JSX.Element {
   useTitle('Schemas')
-  const { data, error } = useApi<readonly string[]>('/api/schemas', freshMs)
+  const { data, error, reload } = useApi<readonly string[]>('/api/schemas', freshMs)
+  const find = query.get('find') ?? ''
+  const among = data && data.length > summarizedMax ? find : ''
+  // The count is in the path so that the details are loaded again when it changes.
+  const path = `/api/schema-summaries?find=${encodeURIComponent(among)}&count=${data?.length}`
+  const summaries = useApi<SubjectSummaries>(data === undefined ? null : path)
+  const { dialog, open } = useDialog()
   const heading = h('h1', null, 'Schemas')
   if (data === undefined) return page(heading, failure(error) ?? loading())
-  const find = query.get('find') ?? ''
-  const rows = data.filter((subject) => subject.toLowerCase().includes(find.toLowerCase()))
+  const known = new Map(summaries.data?.subjects.map((one) => [one.subject, one]))
+  const rows = data
+    .filter((subject) => subject.toLowerCase().includes(find.toLowerCase()))
+    .map((subject): Row => known.get(subject) ?? { subject })
   const none =
     data.length === 0
-      ? empty('No schemas yet.', 'Add one by ', code('samsa schema register'))
-      : empty(`No subject matches “${find}”.`, h('a', { href: '/schemas' }, 'Show all'))
+      ? empty('No schemas yet.', 'Register one here, or by ', code('samsa schema register'))
+      : empty(`No subject matches “${find}”.`, h('a', { href: pathTo('schemas') }, 'Show all'))
+  const level = summaries.data?.compatibility ?? null
+  const register = () =>
+    open((onClose) =>
+      h(RegisterSchema, { subject: null, base: null, mayChange, onClose, onDone: reload }),
+    )
+  const setLevel = () =>
+    open((onClose) =>
+      h(SetCompatibility, { subject: null, level, onClose, onDone: summaries.reload }),
+    )
   return page(
-    [heading, h('span', { class: 'muted' }, count(rows.length))],
-    failure(error),
-    h('div', { class: 'filters' }, nameFilter(find)),
-    rows.length > 0 ? h(Table<string>, { label: 'Subjects', columns, rows, keyOf: String }) : none,
+    [
+      heading,
+      h('span', { class: 'muted' }, count(rows.length)),
+      h('span', { class: 'space' }),
+      registerButton(mayChange, 'Register schema', register),
+    ],
+    failure(error ?? summaries.error),
+    h(
+      'div',
+      { class: 'filters' },
+      nameFilter(find),
+      h('span', { class: 'space' }),
+      level && h('span', { class: 'muted' }, `Default compatibility: ${level}`),
+      level && mayChange && h('button', { type: 'button', onClick: setLevel }, 'Change default'),
+    ),
+    rows.length > 0
+      ? h(Table<Row>, { label: 'Subjects', columns, rows, keyOf: ({ subject }) => subject })
+      : none,
+    dialog,
   )
 }
 
-interface SubjectProps {
-  readonly subject: string
-  readonly query: URLSearchParams
+function registerButton(mayChange: boolean, title: string, onClick: () => void): JSX.Element {
+  const style = mayChange ? 'main' : ''
+  return h(
+    'button',
+    { type: 'button', class: style, onClick },
+    mayChange ? title : 'Check a schema',
+  )
 }
 
-const tags = { '+': 'ins', '-': 'del', ' ': 'span' } as const
+interface SubjectProps extends SubjectsProps {
+  readonly subject: string
+}
 
-export function Subject({ subject, query }: SubjectProps): JSX.Element {
+export function Subject({ subject, query, mayChange }: SubjectProps): JSX.Element {
   useTitle(visible(subject))
-  const path = `${pathTo('api', 'schemas', subject)}?${query.toString()}`
-  const { data: answer, error } = useApi<SubjectView>(path, freshMs)
+  const path = `/api${pathTo('schemas', subject)}?${query.toString()}`
+  const { data: answer, error, reload: onDone } = useApi<SubjectView>(path, freshMs)
+  const { dialog, open } = useDialog()
   // The page stays while another version loads, so that the keyboard keeps its place.
   const last = useRef(answer)
   if (answer !== undefined || error !== undefined) last.current = answer
   const data = last.current
-  const parent = h('a', { href: '/schemas', class: 'parent' }, 'Schemas')
+  const parent = h('a', { href: pathTo('schemas'), class: 'parent' }, 'Schemas')
   const heading = h('h1', null, parent, name(subject))
   if (data === undefined) return page(heading, failure(error) ?? loading())
-  const choice = (key: string, label: string, unset: string) => {
-    const onChange = ({ target }: Event) => setQuery({ [key]: (target as HTMLSelectElement).value })
-    return h(
-      'select',
-      { 'aria-label': label, value: query.get(key) ?? '', onChange },
-      h('option', { value: '' }, unset),
-      data.versions.toReversed().map((value) => h('option', { value }, `${label} ${value}`)),
-    )
-  }
-  const runs = data.runs.map(({ sign, lines }) => {
-    const marked = query.has('against') ? lines.map((line) => `${sign} ${line}`) : lines
-    return h(tags[sign], null, visible(`${marked.join('\n')}\n`, true))
-  })
-  const references = data.references.map((one) => {
-    const href = `${pathTo('schemas', one.subject)}?version=${one.version}`
-    return h('a', { href }, name(one.name))
-  })
+  const { compatibility, isInherited } = data
+  const register = () =>
+    open((onClose) => h(RegisterSchema, { subject, base: data, mayChange, onClose, onDone }))
+  const level = isInherited ? null : compatibility
+  const setLevel = () => open((onClose) => h(SetCompatibility, { subject, level, onClose, onDone }))
   return page(
-    heading,
+    [
+      heading,
+      h('span', { class: 'space' }),
+      mayChange && h('button', { type: 'button', onClick: setLevel }, 'Set compatibility'),
+      registerButton(mayChange, 'New version', register),
+    ],
     failure(error),
     stats([
       { label: 'Version', value: data.version },
       { label: 'Schema ID', value: data.id },
       { label: 'Format', value: data.type },
-      { label: 'Compatibility', value: data.compatibility ?? notKnown },
+      {
+        label: 'Compatibility',
+        value: [
+          compatibility ?? notKnown,
+          compatibility && isInherited && h('small', null, ' default'),
+        ],
+      },
     ]),
-    h(
-      'div',
-      { class: 'filters' },
-      choice('version', 'Version', 'Latest version'),
-      choice('against', 'Changes from version', 'No comparison'),
-      references.length > 0 && [h('span', { class: 'muted' }, 'Refers to'), references],
-    ),
-    h('pre', { class: 'schema' }, runs),
+    versionChoices(data, query),
+    schemaText(data.runs, query.has('against')),
+    dialog,
+  )
+}
+
+function versionChoices(data: SubjectView, query: URLSearchParams): JSX.Element {
+  const choice = (key: string, label: string, unset: string, versions: readonly number[]) => {
+    const onChange = ({ target }: Event) => {
+      const { value } = target as HTMLSelectElement
+      const isSame = key === 'version' && (value || `${versions.at(-1)}`) === query.get('against')
+      setQuery({ [key]: value, ...(isSame && { against: null }) })
+    }
+    return h(
+      'select',
+      { 'aria-label': label, value: query.get(key) ?? '', onChange },
+      h('option', { value: '' }, unset),
+      versions.toReversed().map((value) => h('option', { key: value, value }, `${label} ${value}`)),
+    )
+  }
+  const others = data.versions.filter((one) => one !== data.version)
+  const references = data.references.map((one) => {
+    const href = `${pathTo('schemas', one.subject)}?version=${one.version}`
+    return h('a', { href }, name(one.name))
+  })
+  return h(
+    'div',
+    { class: 'filters' },
+    choice('version', 'Version', 'Latest version', data.versions),
+    others.length > 0 && choice('against', 'Changes from version', 'No comparison', others),
+    references.length > 0 && [h('span', { class: 'muted' }, 'Refers to'), references],
   )
 }
 

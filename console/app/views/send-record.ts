@@ -4,7 +4,7 @@ import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { pathTo } from '../address.ts'
 import { checkbox, Dialog, field } from '../parts/dialog.ts'
-import { send } from '../server.ts'
+import { send, useApi } from '../server.ts'
 import { type RecordDraft, recordOf, sentText } from '../text/draft.ts'
 import { visible } from '../text/format.ts'
 
@@ -24,7 +24,12 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
   const { topic, partitions, hasRegistry, draft, onClose, onDone } = props
   const [key, setKey] = useState(draft?.form.key ?? '')
   const [value, setValue] = useState(draft?.form.value ?? '')
-  const [valueSchema, setValueSchema] = useState(draft?.form.valueSchema ?? '')
+  const [typedSchema, setValueSchema] = useState(draft?.form.valueSchema)
+  const isOpen = hasRegistry && typedSchema === undefined
+  const usual = useApi<{ subject: string | null }>(
+    isOpen ? `/api${pathTo('topics', topic)}/subject` : null,
+  )
+  const valueSchema = typedSchema ?? usual.data?.subject ?? ''
   const [headers, setHeaders] = useState(draft?.form.headers ?? '')
   const [partition, setPartition] = useState(anywhere)
   const [isTombstone, setTombstone] = useState(draft !== null && draft.value === null)
@@ -36,6 +41,8 @@ export function SendRecord(props: SendRecordProps): JSX.Element {
     {
       title: `Produce a message to ${visible(topic)}`,
       action: 'Produce',
+      // Plain text in a topic that has a schema would break its consumers.
+      isReady: !isOpen || (usual.data ?? usual.error) !== undefined,
       preview: `${sentText(record)} will be produced to ${where} of ${visible(topic)}.`,
       onClose,
       onAction: async () => {

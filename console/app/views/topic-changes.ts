@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks'
 import type { Reader } from '../../model.ts'
 import { goTo, pathTo } from '../address.ts'
 import { Dialog, field } from '../parts/dialog.ts'
+import { queueLinks, useStoredQueues } from '../parts/stored-queues.ts'
 import { send } from '../server.ts'
 import { counted, visible } from '../text/format.ts'
 
@@ -17,6 +18,7 @@ export interface DeleteTopicProps {
 
 export function DeleteTopic({ name, readers, isTiered, onClose }: DeleteTopicProps): JSX.Element {
   const [typed, setTyped] = useState('')
+  const { queues, isSettled, error } = useStoredQueues({ topic: name, isLikely: true })
   const undoing = isTiered
     ? 'The Backup page tells for how long it can be restored.'
     : 'This cannot be undone.'
@@ -28,9 +30,19 @@ export function DeleteTopic({ name, readers, isTiered, onClose }: DeleteTopicPro
       title: `Delete topic ${visible(name)}`,
       action: 'Delete topic',
       isDanger: true,
-      isReady: typed === name,
+      isReady: typed === name && isSettled,
       preview: [
         h('p', null, `The topic and all its messages will be deleted. ${undoing}`),
+        queues.length > 0 &&
+          h(
+            'p',
+            { class: 'failure' },
+            queues.length === 1 ? 'This also deletes the queue ' : 'This also deletes the queues ',
+            queueLinks(queues),
+            ', with all bindings.',
+          ),
+        error &&
+          h('p', null, 'Any queues on this topic will be deleted, too. They cannot be listed now.'),
         groups.length === 0
           ? null
           : h('p', null, `Consumer groups of this topic: ${groups.join(', ')}.`),

@@ -3,7 +3,7 @@
 
 import { h, type JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { History, PartitionRow, TopicView } from '../../model.ts'
+import type { History, PartitionRow, StoredQueue, TopicView } from '../../model.ts'
 import { goTo, pathTo } from '../address.ts'
 import { Chart } from '../parts/chart.ts'
 import { useDialog } from '../parts/dialog.ts'
@@ -20,6 +20,7 @@ import {
   useTitle,
   whileFresh,
 } from '../parts/elements.ts'
+import { queueStats, useStoredQueues } from '../parts/stored-queues.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useApi } from '../server.ts'
 import { count, lagText, short, size } from '../text/format.ts'
@@ -47,6 +48,7 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
   const path = `/api${pathTo('topics', name)}`
   const { data, error, reload } = useApi<TopicView>(path, freshMs)
   const { dialog, open } = useDialog()
+  const { queues } = useStoredQueues(data ? { topic: name, isLikely: mayBeOfQueue(data) } : null)
   // The key of the tabs that load their own data, so that they load it again after a change.
   const [key, setChanges] = useState(0)
   if (data === undefined && error !== undefined) {
@@ -70,9 +72,9 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
       { class: 'title' },
       title(name),
       h('span', { class: 'space' }),
-      mayChange && data !== undefined ? actions(data, open, changed) : null,
+      mayChange && data !== undefined ? actions(data, queues, open, changed) : null,
     ),
-    data === undefined ? loading() : summary(data),
+    data === undefined ? loading() : summary(data, queues),
     tabs(
       [
         { id: 'records', title: 'Messages' },
@@ -112,7 +114,12 @@ export function Topic({ name, part = 'records', query, mayChange }: TopicProps):
 
 type Open = ReturnType<typeof useDialog>['open']
 
-function actions(topic: TopicView, open: Open, onDone: () => void): JSX.Element[] {
+function actions(
+  topic: TopicView,
+  queues: readonly StoredQueue[],
+  open: Open,
+  onDone: () => void,
+): JSX.Element[] {
   const { name, readers: groups } = topic
   const partitions = topic.partitions.length
   const button = (text: string, dialog: Parameters<Open>[0], tone = '') => {
@@ -130,8 +137,11 @@ function actions(topic: TopicView, open: Open, onDone: () => void): JSX.Element[
     h(ChangeReplicas, { topic, onClose, onDone: reassigned }),
   )
   if (topic.isInternal) return [replicas]
+  const grow = button('Add partitions', (onClose) =>
+    h(AddPartitions, { name, partitions, onClose, onDone }),
+  )
   return [
-    button('Add partitions', (onClose) => h(AddPartitions, { name, partitions, onClose, onDone })),
+    ...(queues.some(({ ownsTopic }) => ownsTopic) ? [] : [grow]),
     replicas,
     button(
       'Purge',
@@ -147,6 +157,13 @@ function actions(topic: TopicView, open: Open, onDone: () => void): JSX.Element[
   ]
 }
 
+/** The topics that queues and streams create have this config of their own, and few others do. */
+function mayBeOfQueue({ configs }: TopicView): boolean {
+  return configs.some(({ name, value, source }) => {
+    return name === 'compression.type' && value === 'producer' && source === 'topic'
+  })
+}
+
 function holdsBack(topic: TopicView | undefined): boolean {
   return (topic?.configs ?? []).some(({ name, value }) =>
     name === 'queue.enable' ? value === 'true' : name === 'delivery.target' && Boolean(value),
@@ -157,7 +174,10 @@ function title(name: string): JSX.Element {
   return h('h1', null, h('a', { href: '/topics', class: 'parent' }, 'Topics'), nameOf(name))
 }
 
-function summary({ partitions, configs, tiers }: TopicView): JSX.Element {
+function summary(
+  { partitions, configs, tiers }: TopicView,
+  queues: readonly StoredQueue[],
+): JSX.Element {
   const sum = (of: (one: PartitionRow) => number | null) => {
     return partitions.reduce((total, one) => total + (of(one) ?? 0), 0)
   }
@@ -175,6 +195,7 @@ function summary({ partitions, configs, tiers }: TopicView): JSX.Element {
     return { label, value: least(tiers?.reportedCount === partitions.length) + size(tierBytes) }
   }
   return stats([
+    ...queueStats(queues),
     {
       label: 'Messages',
       value: counted === 0 ? notKnown : least(counted === partitions.length) + count(records),
@@ -292,7 +313,7 @@ function readers({ name, readers: all }: TopicView): JSX.Element {
   }
   if (all.length === 0) {
     return empty(
-      'No consumer group has committed offsets for this topic.',
+      'No consumer group reads this topic.',
       'Start one: ',
       h('code', null, `samsa consume --topic ${name} --group my-group`),
     )

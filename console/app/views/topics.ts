@@ -1,10 +1,11 @@
 // The list of topics, sortable and filtered by a part of the name.
 
 import { h, type JSX } from 'preact'
-import type { TopicRow } from '../../model.ts'
+import type { StoredQueue, TopicRow } from '../../model.ts'
 import { pathTo, setQuery } from '../address.ts'
 import { checkbox, useDialog } from '../parts/dialog.ts'
 import { empty, failure, link, loading, nameFilter, state, useTitle } from '../parts/elements.ts'
+import { queueLinks, useStoredQueues } from '../parts/stored-queues.ts'
 import { type Column, Table } from '../parts/table.ts'
 import { useApi } from '../server.ts'
 import { count, short, size } from '../text/format.ts'
@@ -12,13 +13,24 @@ import { NewTopic } from './new-topic.ts'
 
 const freshMs = 10_000
 
+const nameColumn: Column<TopicRow> = {
+  title: 'Topic',
+  cell: ({ name }) => link(name, 'topics', name),
+  // Names that begin with an underscore are those that programs have chosen, and come last.
+  sort: ({ name }) => `${Number(name.startsWith('_'))} ${name}`,
+  class: 'wide',
+}
+
+function queueColumn(queues: ReadonlyMap<string, readonly StoredQueue[]>): Column<TopicRow> {
+  return {
+    title: 'Queue',
+    isExtra: true,
+    cell: ({ name }) => queueLinks(queues.get(name) ?? []),
+    sort: ({ name }) => queues.get(name)?.[0]?.name ?? null,
+  }
+}
+
 const columns: readonly Column<TopicRow>[] = [
-  {
-    title: 'Topic',
-    cell: ({ name }) => link(name, 'topics', name),
-    sort: ({ name }) => name,
-    class: 'wide',
-  },
   {
     title: 'Status',
     cell: stateOf,
@@ -73,12 +85,17 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
   useTitle('Topics')
   const { data, error } = useApi<readonly TopicRow[]>('/api/topics', freshMs)
   const { dialog, open } = useDialog()
+  const isLikely = data?.some(({ name }) => /^_(queue|vhost)\./.test(name))
+  const stored = useStoredQueues(isLikely === undefined ? null : { isLikely })
+  const queues = Map.groupBy(stored.queues, ({ topic }) => topic)
   const find = query.get('find') ?? ''
   const isInternal = query.get('internal') === '1'
   if (data === undefined) return error === undefined ? loading() : h('div', null, failure(error))
   const search = find.toLowerCase()
   const rows = data.filter((one) => {
-    return (isInternal || !one.isInternal) && one.name.toLowerCase().includes(search)
+    const named = [one, ...(queues.get(one.name) ?? [])]
+    const isFound = named.some(({ name }) => name.toLowerCase().includes(search))
+    return (isInternal || !one.isInternal) && isFound
   })
   const create = () => open((onClose) => h(NewTopic, { onClose }))
   const button = mayChange
@@ -108,7 +125,7 @@ export function Topics({ query, mayChange }: TopicsProps): JSX.Element {
     rows.length > 0
       ? h(Table<TopicRow>, {
           label: 'Topics',
-          columns,
+          columns: [nameColumn, ...(queues.size > 0 ? [queueColumn(queues)] : []), ...columns],
           rows,
           keyOf: (row) => row.name,
           sorted: 'Topic',

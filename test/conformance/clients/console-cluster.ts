@@ -121,7 +121,7 @@ export function clusterTests(stage: Stage): void {
     await browser.enter({ Name: 'meanwhile', 'Replication factor': '2' })
     await browser.confirm('Create meanwhile')
     await stage.open('/')
-    await page.getByRole('heading', { level: 1, name: /^Broker 3 is (fenced|down)$/ }).waitFor()
+    await page.getByRole('heading', { level: 1, name: 'Broker 3 is down' }).waitFor()
     const problem = page.locator('.problems li').first()
     expect(await problem.locator('.since').textContent()).toMatch(/^for \d+ (s|min)$/)
     expect(await problem.locator('p').textContent()).toMatch(/start/i)

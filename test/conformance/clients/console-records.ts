@@ -93,7 +93,7 @@ export function recordTests(stage: Stage): void {
       await browser.press('Search')
     }
     await filter('id')
-    await browser.shows('A field filter is a field, one of')
+    await browser.shows('The field filter needs one of = !=')
     await filter('id = Order-11')
     await eventually(values).toEqual(orders(11))
     expect(new URL(page.url()).searchParams.get('field')).toBe('id = Order-11')

@@ -44,6 +44,7 @@ export const console: readonly Layer[] = [
     values: [
       'console/http/errors.ts',
       'console/limits.ts',
+      'proto/amqp',
       'proto/schema/exact-json.ts',
       'proto/schema/schema-error.ts',
       'proto/record',
@@ -51,7 +52,18 @@ export const console: readonly Layer[] = [
     types: ['console/model.ts', 'kafka-client/records.ts', 'kafka-client/schema-registry'],
   },
   { path: 'console/access', types: ['console/model.ts', 'kafka-client/acls.ts'] },
-  { path: 'console/api', values: ['console', 'kafka-client'], packages: ['diff'] },
+  {
+    path: 'console/api',
+    values: [
+      'console',
+      'kafka-client',
+      'proto/kafka/errors.ts',
+      'proto/schema/schema.ts',
+      'proto/schema/subjects.ts',
+      'proto/timers.ts',
+    ],
+    packages: ['diff'],
+  },
   { path: 'console/assets', packages: ['node:fs', 'node:module', 'node:url'] },
   // Runs in browsers.
   {

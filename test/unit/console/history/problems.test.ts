@@ -21,6 +21,23 @@ it('has a problem when the brokers answer and no controller does', () => {
   expect(problemsIn({ ...well, controller: 'silent' })).toMatchObject([{ key: 'no-controller' }])
 })
 
+it('counts the brokers that are down with the quorum, and calls a fenced one down', () => {
+  const brokers = [broker, { ...broker, id: 2 }, { ...broker, id: 3, fenced: true }]
+  const problems = problemsIn({ ...well, state: { ...well.state, brokers }, controller: 'silent' })
+  expect(problems.map(({ text }) => text)).toEqual([
+    '2 of 3 brokers are down, and no controller answers',
+    'broker 2 is down',
+    'broker 3 is down',
+  ])
+})
+
+it('does not advise an unclean election while no controller answers', () => {
+  const partitions = well.partitions.map((one) => ({ ...one, leader: -1 }))
+  expect(JSON.stringify(problemsIn({ ...well, partitions }))).toContain('--unclean')
+  const problems = problemsIn({ ...well, partitions, controller: 'silent' })
+  expect(JSON.stringify(problems)).not.toContain('--unclean')
+})
+
 it('names a controller that has stopped fetching', () => {
   const members = [100_000, 99_000, 40_000].map((lastFetchMs, index) => {
     const rest = { directoryId: '', logEndOffset: 0, lastCaughtUpMs: 0, listeners: [] }

@@ -26,6 +26,7 @@ describe('routes', () => {
     expect(routes.filter(({ method, changes }) => method === 'DELETE' && !changes)).toEqual([])
     const harmless = routes.filter(({ method, changes }) => method === 'POST' && !changes)
     expect(harmless.map(({ path }) => path)).toEqual([
+      '/api/findings',
       '/api/new-topic/check',
       '/api/topics/:topic/reassignments/preview',
       '/api/topics/:topic/purge/preview',
@@ -33,6 +34,7 @@ describe('routes', () => {
       '/api/topics/:topic/outcomes',
       '/api/configs/:type/:name/check',
       '/api/groups/:group/moves',
+      '/api/schemas/:subject/check',
     ])
   })
 })

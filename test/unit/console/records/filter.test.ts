@@ -1,7 +1,8 @@
 // Which records a search by key, text or field finds.
 
 import { filteredBytesMax, schemasRequestedMax, searchTextMax } from '@samsa/console/limits'
-import { filterOf, type Search } from '@samsa/console/records/filter'
+import { columnsOf, filterOf, type Search } from '@samsa/console/records/filter'
+import { RecordFields } from '@samsa/console/records/record-fields'
 import type { Schemas } from '@samsa/kafka-client/schema-registry/schemas'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -51,6 +52,12 @@ it.each([
   ['items.sku = b', 'items.sku != b'],
   ['items.0.sku = a', 'items.0.sku = b'],
   ['tags = y', 'tags.length = 2'],
+  ['customer.city = Köln and total > 99', 'customer.city = Köln and total > 100'],
+  ['total > 100 OR status = paid', 'total > 100 or status = open'],
+  ['gift = false or total > 100 and tags = z', '(gift = false or total > 100) and tags = z'],
+  ['((tags = x)and(tags = y))', 'status = "paid or total > 1"'],
+  ['"customer"."city" = \'Köln\'', '"customer.city" = Köln'],
+  ['status != or', 'status = paid in full'],
   ['key.n = 7', 'n = 7'],
   ['headers.x.Source = shop', 'constructor.name = Object'],
 ])('matches the field filter %s, but not %s', (holds, fails) => {
@@ -65,10 +72,70 @@ it('tells of a value whose fields it cannot read', () => {
   expect(verdictOf({ field }, '['.repeat(100_000) + ']'.repeat(100_000))).toBe('no match')
 })
 
-it.each(['status', '= paid', 'status =', 'a..b = 1', 'a ! 1', 'a => 1', 'a === 1'])(
-  "refuses the field filter '%s' with examples",
-  (field) => expect(() => verdictOf({ field })).toThrow('customer.country = DE'),
+it.each([
+  'status',
+  '= paid',
+  'status =',
+  'a..b = 1',
+  'a ! 1',
+  'a => 1',
+  'a === 1',
+  'a = 1 and',
+  'a = 1 or b',
+  'a = 1 b = 2',
+  'a = 1 && b = 2',
+  'a=1,b=2',
+  '(a = 1',
+  'a = 1)',
+  '()',
+  'not a = 1',
+  'a = "x',
+  'a = "x" y',
+  'a <> 1',
+  'a in (1, 2)',
+])("refuses the field filter '%s' with examples", (field) =>
+  expect(() => verdictOf({ field })).toThrow('customer.country = DE'),
 )
+
+it('is unreadable only if the conditions that can be read do not decide', () => {
+  const fields = ['or headers.x.Source = shop', 'and key.n = 8', 'and key.n = 7', 'or key.n = 8']
+  const verdicts = fields.map((rest) => verdictOf({ field: `a = 1 ${rest}` }, 'plain'))
+  expect(verdicts).toEqual(['match', 'no match', 'unreadable', 'unreadable'])
+})
+
+it('says where a filter is wrong', () => {
+  expect(() => verdictOf({ field: 'a = 1 and total 5' })).toThrow('(contains) at “5”')
+})
+
+it('takes any text as a filter, or refuses it as bad input', () => {
+  const piece = fc.constantFrom(...'a . = ! < ~ ( ) " \' \\ , and or 1'.split(' '), ' ')
+  fc.assert(
+    fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
+      try {
+        verdictOf({ field: pieces.join('') })
+      } catch (error) {
+        expect(error).toMatchObject({ status: 400 })
+      }
+    }),
+  )
+  expect(() => verdictOf({ field: '('.repeat(searchTextMax) })).toThrow('needs a field')
+})
+
+it('gives the fields of a record as columns', () => {
+  const fields = new RecordFields(recordOf(order), null)
+  const columns = columnsOf('id, items.sku,customer, note, missing, key.n, headers.x.Source')
+  expect(columns.map((one) => [one.title, fields.textAt(one)])).toEqual([
+    ['id', '9007199254740993'],
+    ['items.sku', 'a, b'],
+    ['customer', '{city: Köln}'],
+    ['note', 'null'],
+    ['missing', null],
+    ['key.n', '7'],
+    ['headers.x.Source', 'Shop'],
+  ])
+  expect(() => columnsOf('id total')).toThrow('needs a comma')
+  expect(() => columnsOf('a,b,c,d,e,f,g,h,i')).toThrow('at most 8')
+})
 
 it('refuses a text that is too long', () => {
   expect(() => verdictOf({ find: 'a'.repeat(searchTextMax + 1) })).toThrow('at most')
@@ -91,7 +158,7 @@ it('finds any string of any JSON value by its own field', () => {
   fc.assert(
     fc.property(fc.jsonValue(), fc.string(), (other, text) => {
       const value = JSON.stringify({ other, a: text })
-      expect(verdictOf({ field: `a = "${text}"` }, value)).toBe('match')
+      expect(verdictOf({ field: `a = ${JSON.stringify(text)}` }, value)).toBe('match')
     }),
   )
 })

@@ -1,0 +1,42 @@
+// Keeps the console usable while brokers are dead but still in the metadata, as after the loss of
+// the quorum. The client would retry for half a minute, and a few such requests of a user would
+// hold up all others, the overview's too.
+
+import { type ListedGroup, listGroups } from '@samsa/kafka-client/groups'
+import { systemTimers } from '@samsa/proto/timers'
+import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
+import { HttpError } from '../http/errors.ts'
+import type { Call, Route } from '../http/routes.ts'
+import { outageAnswerMs } from '../limits.ts'
+
+/** A GET route that gives up early, and names the cause, if nodes are known not to answer. */
+export function givingUpInOutage(route: Route): Route {
+  if (route.method !== 'GET') return route
+  const handle = async (call: Call) => {
+    const pending = route.handle(call)
+    for (;;) {
+      const answer = await withTimeout(pending, outageAnswerMs, systemTimers)
+      if (answer !== timedOut) return answer
+      const error = outageError(call)
+      if (error !== null) throw error
+    }
+  }
+  return { ...route, handle }
+}
+
+function outageError({ watch }: Call): HttpError | null {
+  const silent = [...(watch?.silentBrokers ?? [])]
+  const causes = [
+    ...(silent.length === 1 ? [`broker ${silent.join()} is down`] : []),
+    ...(silent.length > 1 ? [`brokers ${silent.join(', ')} are down`] : []),
+    ...(watch?.isControllerSilent ? ['no controller answers'] : []),
+  ]
+  if (causes.length === 0) return null
+  return new HttpError(503, `this cannot be loaded while ${causes.join(' and ')}: see the overview`)
+}
+
+/** The groups that this user may see, without those of brokers that are known not to answer. */
+export async function groupsOf({ cluster, watch, seen }: Call): Promise<readonly ListedGroup[]> {
+  const silent = watch?.silentBrokers
+  return await (silent?.size ? listGroups(cluster, silent) : seen.groups())
+}

@@ -1,0 +1,70 @@
+// Routes that check and register a schema, and set a level of compatibility.
+
+import {
+  checkSchema,
+  compatibilityLevels,
+  findSchema,
+  registerSchema,
+  setCompatibility,
+} from '@samsa/kafka-client/schema-registry/changes'
+import { ifAbsent } from '@samsa/kafka-client/schema-registry/registry'
+import type { Definition } from '@samsa/kafka-client/schema-registry/version'
+import { schemaTypes } from '@samsa/proto/schema/schema'
+import { referencesMax } from '@samsa/proto/schema/subjects'
+import { type Fields, listField, numberField, textField, wordField } from '../http/fields.ts'
+import { ask, type Call, change, type Route } from '../http/routes.ts'
+import type { SchemaCheck } from '../model.ts'
+import { changesOf, levelIn, registryOf } from './schemas.ts'
+
+const setLevel = { action: 'set-compatibility', fields: ['level'] }
+
+export const schemaChangeRoutes: readonly Route[] = [
+  ask('/api/schemas/:subject/check', check),
+  change(
+    '/api/schemas/:subject/versions',
+    { action: 'register-schema', fields: ['type'] },
+    (call) => registerSchema(registryOf(call), call.names.subject ?? '', definitionIn(call.fields)),
+  ),
+  change('/api/schemas/:subject/compatibility', setLevel, changeLevel),
+  change('/api/schema-compatibility', setLevel, changeLevel),
+]
+
+async function check(call: Call): Promise<SchemaCheck> {
+  const registry = registryOf(call)
+  const subject = call.names.subject ?? ''
+  const definition = definitionIn(call.fields)
+  const verdict = await checkSchema(registry, subject, definition)
+  const [config, latest] = await Promise.all([
+    registry.config(subject, { inherited: true }),
+    registry.version(subject, 'latest').catch(ifAbsent(null)),
+  ])
+  const existing = latest && (await findSchema(registry, subject, definition))
+  return {
+    ...verdict,
+    level: levelIn(config),
+    latestVersion: latest?.version ?? null,
+    existingVersion: existing?.version ?? null,
+    // A new version inherits metadata and rules.
+    runs: latest === null ? [] : changesOf(latest, { ...latest, ...definition }),
+  }
+}
+
+function definitionIn(fields: Fields): Definition {
+  return {
+    schemaType: wordField(fields, 'type', schemaTypes),
+    schema: textField(fields, 'schema'),
+    references: listField(fields, 'references', referencesMax).map((one) => ({
+      name: textField(one, 'name'),
+      subject: textField(one, 'subject'),
+      version: numberField(one, 'version'),
+    })),
+  }
+}
+
+/** `level`: null lets a subject inherit the default. */
+async function changeLevel(call: Call): Promise<void> {
+  const { names, fields } = call
+  const isInherited = names.subject !== undefined && fields.level === null
+  const level = isInherited ? null : wordField(fields, 'level', compatibilityLevels)
+  await setCompatibility(registryOf(call), names.subject ?? '', level)
+}

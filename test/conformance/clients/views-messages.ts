@@ -1,0 +1,109 @@
+// Filters with several conditions, fields as columns, and time ranges, all in the URL.
+
+import { beforeAll, expect, it } from 'vitest'
+import { addTopics, write } from '../../support/console/contents.ts'
+import { markup } from '../../support/console/hostile.ts'
+import type { SmallStage } from '../../support/console/small-stage.ts'
+import { eventually } from '../../support/console/stage.ts'
+import { inspect } from './console-pages.ts'
+
+const hourMs = 3_600_000
+const count = 70
+/** Order n is an hour after the one before it, and the last is about half an hour old. */
+const firstMs = Math.floor(Date.now() / 60_000) * 60_000 - (count - 0.5) * hourMs
+const timeOf = (n: number) => new Date(firstMs + n * hourMs).toISOString()
+
+export function messageTests(stage: () => SmallStage): void {
+  beforeAll(async () => {
+    const { client } = stage()
+    await addTopics(client, ['orders'], { partitions: 2, copies: 1 })
+    const orders = Array.from({ length: count }, (_, n) => ({
+      key: String(n),
+      value: JSON.stringify({
+        customer: { country: n % 2 === 0 ? 'DE' : 'FR' },
+        total: 2 * n,
+        note: n === 3 ? `salt and pepper ${markup}` : undefined,
+      }),
+      timestampMs: firstMs + n * hourMs,
+      partition: n % 2,
+    }))
+    await write(client, 'orders', orders)
+  })
+  const keys = () => {
+    const cells = stage().browser.rows('Messages').locator('.key')
+    return eventually(async () => (await cells.allTextContents()).map(Number))
+  }
+  const search = async (inputs: Record<string, string>) => {
+    const { browser } = stage()
+    for (const [label, text] of Object.entries(inputs)) {
+      await browser.page.getByLabel(label, { exact: true }).fill(text)
+    }
+    await browser.press('Search')
+  }
+
+  it('are filtered by conditions with and, or and parentheses', async () => {
+    const page = await stage().open('/topics/orders')
+    await search({ 'Field filter': 'customer.country = DE and total > 128' })
+    await keys().toEqual([68, 66])
+    await search({ 'Field filter': 'customer.country = FR and (total > 136 or note ~ "t and p")' })
+    await keys().toEqual([69, 3])
+    await page.reload()
+    await keys().toEqual([69, 3])
+  })
+
+  it('are not said not to match a filter that is wrong', async () => {
+    const { browser, open } = stage()
+    const page = await open('/topics/orders')
+    await search({ 'Field filter': 'customer.country = DE total > 100' })
+    await browser.shows('The field filter needs quotes around the value, or "and" or "or"')
+    expect(await page.getByText('No message matches').count()).toBe(0)
+  })
+
+  it('have fields as columns', async () => {
+    const { browser, open } = stage()
+    const page = await open('/topics/orders')
+    await search({ Columns: 'customer.country, total, note', 'Field filter': 'total <= 8' })
+    await keys().toEqual([4, 3, 2, 1, 0])
+    await page.reload()
+    await page.getByRole('columnheader', { name: 'customer.country' }).waitFor()
+    const fields = (row: number) => browser.rows('Messages').nth(row).locator('.picked')
+    expect(await fields(0).allTextContents()).toEqual(['DE', '8', '–'])
+    expect(await fields(1).allTextContents()).toEqual(['FR', '6', `salt and pepper ${markup}`])
+    await inspect(browser, 'columns')
+    await browser.rows('Messages').first().click()
+    await page.getByRole('complementary').getByText('"DE"').waitFor()
+    await inspect(browser, 'columns-with-message')
+  })
+
+  it('are limited to a time range, in both directions and over several pages', async () => {
+    const { browser, open } = stage()
+    const page = await open('/topics/orders')
+    await page.getByLabel('Time range').selectOption('Last hour')
+    await keys().toEqual([69])
+    expect(new URL(page.url()).search).toBe('?since=-1h')
+    await page.getByLabel('Time range').selectOption('Between…')
+    await search({ Since: timeOf(5).slice(0, 16), Until: timeOf(60).slice(0, 16) })
+    const inRange = Array.from({ length: 56 }, (_, n) => 5 + n)
+    await keys().toEqual(inRange.toReversed().slice(0, 50))
+    await browser.press('Load older')
+    await keys().toEqual(inRange.toReversed())
+    await browser.shows('No older messages in this time range.')
+    expect(await page.getByRole('button', { name: 'Live' }).count()).toBe(0)
+    await page.reload()
+    await page.getByLabel('Start offset').selectOption('Oldest first')
+    await keys().toEqual(inRange.slice(0, 50))
+    await inspect(browser, 'time-range')
+    await browser.press('Load newer')
+    await keys().toEqual(inRange)
+  })
+
+  it.each([
+    ['until=2020-01-01T00:00:00Z', 'No message matches in this time range.'],
+    ['since=-1m', 'No message matches in this time range.'],
+    ['since=-1h&until=-2h', 'The time range ends before it begins.'],
+    ['since=yesterday', 'Since must be a time such as'],
+  ])('are not listed with %s', async (query, text) => {
+    await stage().open(`/topics/orders?${query}`)
+    await stage().browser.shows(text)
+  })
+}
