@@ -105,7 +105,10 @@ it("shows a streams group's assignment, and resets its offsets only once it is e
   expect(await read('/groups/counting')).toMatchObject({
     type: 'streams',
     members: [],
-    partitions: [{ topic: 'wide', partition: 0, committed: 1, lag: 0 }],
+    partitions: [
+      { topic: 'wide', partition: 0, committed: 1, lag: 0 },
+      { partition: 1, committed: null, lag: 0 },
+    ],
   })
 })
 
