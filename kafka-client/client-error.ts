@@ -16,6 +16,7 @@ export type HintKey =
   | 'silent-address'
   | 'untrusted-broker'
   | 'untrusted-client'
+  | 'wrong-host-name'
   | 'no-bucket'
   | 'unreadable-partitions'
   | 'purge-unconfirmed'

@@ -421,6 +421,7 @@ function connectionError(
     // A TLS alert about a certificate comes from the broker and concerns the client's certificate.
     const isRefused = /alert .*(certificate|unknown ca)/.test(error.message)
     const failed = new AuthenticationError(`${address}: no TLS: ${error.message}`, cause)
+    if (error.code === 'ERR_TLS_CERT_ALTNAME_INVALID') return withHintKey(failed, 'wrong-host-name')
     return withHintKey(failed, isRefused ? 'untrusted-client' : 'untrusted-broker')
   }
   if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN') {

@@ -11,6 +11,7 @@ const byKey: Readonly<Record<HintKey, string>> = {
   'silent-address': 'name another with --bootstrap-server',
   'untrusted-broker': 'look at security.protocol and ssl.truststore.location of --command-config',
   'untrusted-client': 'look at ssl.keystore.location of --command-config',
+  'wrong-host-name': 'give --bootstrap-server a host name that the certificate has',
   'no-bucket': "for development, run 'samsa dev --bucket DIR'",
   'unreadable-partitions': "'samsa cluster status' shows what is down",
   'purge-unconfirmed': "see 'samsa group describe'",

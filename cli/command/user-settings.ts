@@ -1,6 +1,7 @@
 // Asks for a user's settings on the way to a change of its password, which must not depend on them.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
+import { AuthenticationError } from '@samsa/kafka-client/errors'
 import { userSettings } from '@samsa/kafka-client/user-settings'
 import { type Io, warningPrinter } from './io.ts'
 
@@ -9,6 +10,8 @@ export async function hasKnownSettings(cluster: Cluster, user: string, io: Io): 
   try {
     return (await userSettings(cluster, user)).length > 0
   } catch (error) {
+    // The change would fail for the same reason.
+    if (error instanceof AuthenticationError) throw error
     warningPrinter(io)(`it is unknown whether ${user} has settings: ${(error as Error).message}`)
     return false
   }

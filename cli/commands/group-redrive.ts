@@ -43,7 +43,7 @@ after it was stopped, and it sends the rest. A record that its topic refuses hol
 
 Examples:
   samsa group redrive mailers
-  samsa group redrive mailers --reason rejected --from=-2h --rate 50 --execute`,
+  samsa group redrive mailers --reason delivery_limit --from=-2h --rate 50 --execute`,
   async run({ options, positionals, cluster, io, json }) {
     const [group = ''] = positionals
     const deadLetters = options.deadLetters ?? (await topicOf(cluster, group))
@@ -57,7 +57,14 @@ Examples:
     })
     const { parts, missingTopics } = plan
     if (!json) {
-      if (parts.length === 0) return await write(io.stdout, 'there are no dead letters to send\n')
+      if (parts.length === 0) {
+        await write(io.stdout, 'there are no dead letters to send\n')
+        const { topic, reason, from, to } = options
+        if (topic.length > 0 || (reason ?? from ?? to) !== undefined) {
+          await note(io, 'to see all dead letters, leave out --topic, --reason, --from and --to')
+        }
+        return
+      }
       await printTable(io, columns(missingTopics), parts)
       if (plan.isCut) await note(io, 'there are more: run it again after these')
     }

@@ -24,9 +24,11 @@ export const checkVersions: Check = (snapshot) => {
       id: 'mixed-versions',
       severity: 'warning',
       summary: 'The brokers run different releases. That is meant only for the time of an upgrade.',
-      subjects: answered.map(({ id, release, features }) => {
+      subjects: answered.map(({ id, release, features, isOlder }) => {
         const level = features.find(({ name }) => name === 'metadata.version')?.max ?? 0
-        return subject('node', id, release ?? `supports metadata.version ${level}`)
+        const isBesideSamsa = isOlder && answered.some((other) => other.release !== undefined)
+        const unnamed = isBesideSamsa ? '0.3.0 or earlier' : `supports metadata.version ${level}`
+        return subject('node', id, release ?? unnamed)
       }),
       fix: 'Finish the upgrade: restart the remaining nodes with the new release, one at a time.',
     }

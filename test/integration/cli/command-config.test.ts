@@ -166,6 +166,18 @@ describe('samsa --command-config', () => {
     expect(stdout + stderr).not.toContain('canary')
   })
 
+  it('reports a wrong host name once, with its own hint', async () => {
+    const how = {
+      lines: ['security.protocol=SSL', ...trusted],
+      listener: 'OTHER',
+      host: '127.0.0.2',
+    }
+    const { stderr } = await run(['user', 'add', 'bob'], how, { input: 'canary-b' })
+    expect(stderr.trim().split('\n')).toEqual([
+      expect.stringContaining('a host name that the certificate has'),
+    ])
+  })
+
   it("verifies the broker's host name unless that is turned off", async () => {
     const how = { lines: ['security.protocol=SSL', ...trusted], listener: 'OTHER' }
     const wrong = await run(['topic', 'list'], { ...how, host: '127.0.0.2' })

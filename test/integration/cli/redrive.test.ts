@@ -106,6 +106,16 @@ it('rejected records reach the dead-letter topic, and are redriven once', async 
   expect(JSON.parse(await redrive())).toMatchObject({ parts: [part] })
   expect(JSON.parse(await redrive('--reason', 'expired'))).toMatchObject({ parts: [] })
   expect(JSON.parse(await redrive('--to=-1h'))).toMatchObject({ parts: [] })
+  const filtered = [
+    'group',
+    'redrive',
+    group,
+    '--reason',
+    'expired',
+    '-b',
+    `127.0.0.1:${node.port}`,
+  ]
+  expect((await runSamsa(filtered)).stderr).toContain('leave out --topic, --reason')
   const sinceMs = performance.now()
   const sent = await redrive('--execute', '--rate', '2')
   // The rate limit holds on any machine: the third dead letter is sent in the next second.

@@ -263,6 +263,11 @@ it.each<[string, Changes, string[]]>([
   expect(found(changes)).toEqual(expected)
 })
 
+it('says which brokers are too old to name their release', () => {
+  const diagnosis = diagnose(withBroker({ description: unknown('unsupported', '') }))
+  expect(JSON.stringify(findingOf(diagnosis, 'mixed-versions'))).toContain('0.3.0 or earlier')
+})
+
 describe('a check that cannot see everything', () => {
   it.each<[string, Changes, string[]]>([
     ['the quorum', { quorum: denied }, ['quorum']],
