@@ -83,7 +83,7 @@ describe('exit codes', () => {
     [['group', 'reset', '--', '-h'], '--to is required'],
     [['topic'], 'topic needs one of create, list'],
     [['topic', 'create'], '<topic>... is missing'],
-    [['group', 'list', 'extra'], "unexpected argument 'extra'"],
+    [['cluster', 'status', 'extra'], "unexpected argument 'extra'"],
     [['topic', 'alter', 't'], 'nothing to change'],
     [['topic', 'list', '--bootstrap-server', 'a:b:c'], "'a:b:c' is not an address"],
     [

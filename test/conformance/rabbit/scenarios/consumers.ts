@@ -9,6 +9,8 @@ export function consumers(scenario: Scenario, kind: Options.AssertQueue): void {
   scenario('serves consumers in turn', async (scene) => {
     const queue = await scene.queue(kind)
     const both = [await consume(scene.consumer, queue), await consume(scene.publisher, queue)]
+    // A consumer's credit reaches the queue's leader after consume-ok, and before its next request.
+    await Promise.all([scene.consumer, scene.publisher].map((one) => one.checkQueue(queue)))
     await scene.send(queue, 'abcdef')
     const got = await Promise.all(both.map((inbox) => inbox.has(3)))
     expect(got.map(letters).sort()).toEqual(['ace', 'bdf'])
