@@ -9,7 +9,7 @@ import { GroupMember } from '@samsa/kafka-client/group-member'
 import { resetOffsets } from '@samsa/kafka-client/groups'
 import { makeAuthority, makeLeaf } from '@samsa/operator/pki/issue'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { runSamsaAt, samsaOutput } from '../../support/cli/run-cli.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { checksThat, doctorAt, findingOf, fixOf, namesIn } from '../../support/doctor.ts'
@@ -198,7 +198,12 @@ it('finds the certificates between nodes, a dead voter, and a lost majority', as
     .poll(async () => namesIn(await doctorAt(port), 'voter-down'), eventually)
     .toEqual(['3'])
   await nodes.stop(2)
-  const lost = await doctorAt(port, '--timeout', '3s')
+  // The quorum's leader answers until it notices that it has lost its majority.
+  const lost = await vi.waitFor(async () => {
+    const diagnosis = await doctorAt(port, '--timeout', '3s')
+    expect(findingOf(diagnosis, 'no-quorum')).toBeDefined()
+    return diagnosis
+  }, eventually)
   expect(findingOf(lost, 'no-quorum')?.severity).toBe('critical')
   expect(namesIn(lost, 'broker-down')).toEqual(['2', '3'])
   expect(checksThat(lost, 'passed')).not.toContain('partitions')
