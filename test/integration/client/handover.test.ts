@@ -53,7 +53,7 @@ it('a queue has a group that members can join, and that goes only with it', pati
   for (const body of ['a', 'b', 'c', 'd']) channel.sendToQueue('jobs', Buffer.from(body))
   await channel.waitForConfirms()
   await channel.get('jobs', { noAck: true })
-  await expect(samsa('group delete jobs.queue --yes')).rejects.toThrow(/member|empty/i)
+  await expect(samsa('group delete jobs.queue --yes')).rejects.toThrow(/belongs to queue jobs/)
   const worker = workerOf('jobs.queue', 'jobs')
   const locked = await worker.next('b')
   expect(await samsa('group purge jobs.queue --yes')).toContain('2 messages')

@@ -79,11 +79,11 @@ describe('Connection', () => {
     await expect(request).rejects.toThrow(ConnectionError)
   })
 
-  it('suggests samsa dev when the connection is refused', async () => {
+  it('says that nothing listens when the connection is refused', async () => {
     const { broker } = await connectTo(groups)
     const port = broker.port
     await broker.close()
-    await expect(Connection.open({ host: '127.0.0.1', port })).rejects.toThrow("'samsa dev'")
+    await expect(Connection.open({ host: '127.0.0.1', port })).rejects.toThrow('nothing listens')
   })
 
   it('reports a server that does not speak the Kafka protocol', async () => {
