@@ -3,6 +3,8 @@
 
 import { connect, type SamsaClient } from '@samsa/client/client'
 import type { WorkRecord } from '@samsa/client/worker'
+import { Cluster } from '@samsa/kafka-client/cluster'
+import { deleteGroup } from '@samsa/kafka-client/groups'
 import amqp from 'amqplib'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { samsaOutput } from '../../support/cli/run-cli.ts'
@@ -54,6 +56,15 @@ it('a queue has a group that members can join, and that goes only with it', pati
   await channel.waitForConfirms()
   await channel.get('jobs', { noAck: true })
   await expect(samsa('group delete jobs.queue --yes')).rejects.toThrow(/belongs to queue jobs/)
+  // The brokers refuse other clients, too.
+  const cluster = new Cluster({
+    bootstrap: [{ host: '127.0.0.1', port: nodes.portOf(1, 'PLAINTEXT') }],
+    requestTimeoutMs: 30_000,
+    signal: new AbortController().signal,
+  })
+  await expect(deleteGroup(cluster, 'jobs.queue').finally(() => cluster.close())).rejects.toThrow(
+    /NON_EMPTY_GROUP/,
+  )
   const worker = workerOf('jobs.queue', 'jobs')
   const locked = await worker.next('b')
   expect(await samsa('group purge jobs.queue --yes')).toContain('2 messages')
