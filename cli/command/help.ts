@@ -3,6 +3,7 @@
 import type { Command, CommandEntry, CommandGroup } from './command.ts'
 import { helpOption } from './command.ts'
 import { type OptionTable, optionName } from './options.ts'
+import { wrap } from './wrap.ts'
 
 const columnsMax = 96
 
@@ -71,18 +72,4 @@ function optionList(options: OptionTable): string {
       return [...first, ...lines.map((line) => `  ${' '.repeat(width)}${line}`)].join('\n')
     })
     .join('\n')
-}
-
-function wrap(text: string, width: number): string[] {
-  const lines: string[] = []
-  let line = ''
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + 1 + word.length > width) {
-      lines.push(line)
-      line = word
-    } else {
-      line = line === '' ? word : `${line} ${word}`
-    }
-  }
-  return [...lines, line]
 }

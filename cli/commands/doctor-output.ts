@@ -7,6 +7,8 @@ import {
   type Severity,
   severities,
 } from '@samsa/kafka-client/doctor/types'
+import { printable } from '@samsa/proto/text'
+import { wrap } from '../command/wrap.ts'
 import type { Paint, Tone } from '../format/colour.ts'
 
 const tones: Readonly<Record<Severity, Tone>> = { critical: 'bad', warning: 'warn', info: 'quiet' }
@@ -19,11 +21,11 @@ export function formatDiagnosis({ clusterId, findings, checks }: Diagnosis, pain
   const blocks = findings.map((finding) => findingLines(finding, paint))
   if (incomplete.length > 0) {
     const reasons = incomplete.flatMap(({ name, notChecked }) =>
-      notChecked.flatMap((reason) => wrap(`${name}: ${reason}`, indent)),
+      notChecked.flatMap((reason) => paragraph(`${name}: ${reason}`, indent)),
     )
     blocks.push([paint('warn', 'NOT CHECKED, or only in part'), ...reasons])
   }
-  if (passed.length > 0) blocks.push([paint('good', 'PASSED'), ...wrap(passed.join(', '))])
+  if (passed.length > 0) blocks.push([paint('good', 'PASSED'), ...paragraph(passed.join(', '))])
   const counts = severities.map((severity) => {
     const count = findings.filter((one) => one.severity === severity).length
     return severity === 'warning' ? counted(count, severity) : `${count} ${severity}`
@@ -45,31 +47,14 @@ function findingLines(finding: Finding, paint: Paint): string[] {
   if (moreCount > 0) named.push(`and ${formatCount(moreCount)} more`)
   return [
     `${paint(tones[severity], severity.toUpperCase())} ${id} ${paint('quiet', `(check ${check})`)}`,
-    ...wrap(summary),
-    ...named.flatMap((line) => wrap(`- ${line}`, indent)),
-    ...wrap(`Fix: ${fix}`),
+    ...paragraph(summary),
+    ...named.flatMap((line) => paragraph(`- ${line}`, indent)),
+    ...paragraph(`Fix: ${fix}`),
     ...(command === null ? [] : [`${indent}$ ${printable(command)}`]),
   ]
 }
 
-/** `hanging`: the further indent of all lines but the first. */
-function wrap(text: string, hanging = ''): string[] {
-  const [first, ...words] = printable(text).split(' ')
-  const lines: string[] = []
-  let line = indent + first
-  for (const word of words) {
-    if (line.length + 1 + word.length <= columns) {
-      line += ` ${word}`
-    } else {
-      lines.push(line)
-      line = indent + hanging + word
-    }
-  }
-  return [...lines, line]
-}
-
 /** Any client may name a group, and a terminal would obey the control characters in that name. */
-function printable(text: string): string {
-  const escape = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`
-  return text.replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, escape)
+function paragraph(text: string, hanging = ''): string[] {
+  return wrap(printable(text), columns - indent.length, hanging).map((line) => indent + line)
 }
