@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { KafkaClient } from '../test/support/kafka-client.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { cpuSeconds } from './process-stats.ts'
 import type { Server } from './processes.ts'
 import { systems } from './systems.ts'
@@ -109,7 +109,7 @@ async function startNode(name: string, port: number, lines: readonly string[]): 
   await systems.samsa.prepare(paths)
   appendFileSync(join(paths.dir, 'node-1/server.properties'), `\n${lines.join('\n')}\n`)
   const [server] = systems.samsa.start(paths)
-  await firstAnswer(port, server.assertRuns)
+  await firstResponse(port, server.assertRuns)
   const client = await KafkaClient.connect({ port })
   await until('the topic is not there', () => hasTopic(client))
   if (lines.length > 0) await giveRights(client)

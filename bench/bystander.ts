@@ -32,12 +32,12 @@ export async function bystanderTimes(
   const failed = Promise.withResolvers<never>()
   const drained = Promise.withResolvers<void>()
   let isOver = false
-  const onAnswer = (connection: ReadyConnection, ms: number) => {
+  const onResponse = (connection: ReadyConnection, ms: number) => {
     tookMs.push(ms)
     if (isOver && connection.underWay === 0) drained.resolve()
   }
   const [port = 0] = leaderPorts
-  const connection = await ReadyConnection.open(port, { onAnswer, onError: failed.reject })
+  const connection = await ReadyConnection.open(port, { onResponse, onError: failed.reject })
   const frame = produceFrame(topicId, 0, recordBytes)
   const timer = setInterval(() => connection.send(frame), everyMs)
   try {

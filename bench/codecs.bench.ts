@@ -28,14 +28,14 @@ if (process.argv[2] !== 'messages') measureCompression()
 
 /** The cases take turns, so that shared code sees many kinds of messages, as it does in a node. */
 function measureMessages(): void {
-  const large = fetchAnswer(500)
+  const large = fetchReply(500)
   const heartbeat = { groupId: 'billing', generationId: 7, memberId: `consumer-1-${topicId}` }
   const cases = [
     ...bothWays('Fetch request, 1 partition', fetchRequest, 17, fetchQuestion(1)),
-    ...bothWays('Fetch response, 1 partition', fetchResponse, 17, fetchAnswer(1)),
+    ...bothWays('Fetch response, 1 partition', fetchResponse, 17, fetchReply(1)),
     ...bothWays('Fetch request, 6 partitions', fetchRequest, 17, fetchQuestion(6)),
-    ...bothWays('Fetch response, 6 partitions', fetchResponse, 17, fetchAnswer(6)),
-    ...bothWays('Metadata response, 6 partitions', metadataResponse, 12, metadataAnswer(6)),
+    ...bothWays('Fetch response, 6 partitions', fetchResponse, 17, fetchReply(6)),
+    ...bothWays('Metadata response, 6 partitions', metadataResponse, 12, metadataReply(6)),
     ...bothWays('Heartbeat request', heartbeatRequest, 4, heartbeat),
     caseOf('Fetch response, 500: encode in steps', () => {
       for (const _ of fetchResponse.encodeInSteps(new Writer(), large, 17));
@@ -85,7 +85,7 @@ function fetchQuestion(partitionCount: number) {
   return { maxWaitMs: 500, minBytes: 1, topics: [{ topicId, partitions }] }
 }
 
-function fetchAnswer(partitionCount: number) {
+function fetchReply(partitionCount: number) {
   const records = Buffer.alloc(2048)
   const partitions = Array.from({ length: partitionCount }, (_, partitionIndex) => ({
     partitionIndex,
@@ -99,7 +99,7 @@ function fetchAnswer(partitionCount: number) {
   return { responses: [{ topicId, partitions }] }
 }
 
-function metadataAnswer(partitionCount: number) {
+function metadataReply(partitionCount: number) {
   const nodes = [1, 2, 3]
   const brokers = nodes.map((nodeId) => ({ nodeId, host: `node-${nodeId}`, port: 9092 }))
   const partitions = Array.from({ length: partitionCount }, (_, partitionIndex) => ({

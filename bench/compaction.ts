@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { KafkaClient } from '../test/support/kafka-client.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { memory } from './process-stats.ts'
 import { otherPorts, systems } from './systems.ts'
 
@@ -51,7 +51,7 @@ async function main(): Promise<void> {
   await systems.samsa.prepare(paths)
   const [server] = systems.samsa.start(paths)
   try {
-    await firstAnswer(port, server.assertRuns)
+    await firstResponse(port, server.assertRuns)
     const bench = new CompactionBench(await KafkaClient.connect({ port }), server.pid)
     process.exitCode = (await bench.run()) ? 0 : 1
   } finally {
@@ -198,8 +198,8 @@ class CompactionBench {
   }
 
   async #isCleaned(times: number): Promise<boolean> {
-    const answer = await fetch(`http://127.0.0.1:${otherPorts(port).http}/metrics`)
-    const count = /^samsa_log_cleaner_logs_total (\d+)/m.exec(await answer.text())?.[1]
+    const response = await fetch(`http://127.0.0.1:${otherPorts(port).http}/metrics`)
+    const count = /^samsa_log_cleaner_logs_total (\d+)/m.exec(await response.text())?.[1]
     return Number(count ?? 0) >= times
   }
 

@@ -100,14 +100,14 @@ async function measure(url: string, pid: number): Promise<void> {
   const untilMs = performance.now() + lookMs
   const look = async (cookie: string, first: number) => {
     for (let at = first; performance.now() < untilMs; at++) {
-      await ask(url, views[at % views.length] ?? '', cookie)
+      await call(url, views[at % views.length] ?? '', cookie)
       await delay(pauseMs)
     }
   }
   await Promise.all(cookies.map(look))
   report(`${people} people looked for ${lookMs / 1000} s`, pid)
   const [cookie = ''] = cookies
-  const asked = Array.from({ length: 40 }, (_, at) => ask(url, views[at % 3] ?? '', cookie))
+  const asked = Array.from({ length: 40 }, (_, at) => call(url, views[at % 3] ?? '', cookie))
   const statuses = Map.groupBy(await Promise.all(asked), (status) => status)
   const told = [...statuses].map(([status, all]) => `${all.length} of ${status}`).join(', ')
   report(`one person asked 40 times at once (${told})`, pid)
@@ -123,7 +123,7 @@ async function logIn(url: string): Promise<string> {
   return response.headers.get('set-cookie')?.split(';')[0] ?? ''
 }
 
-async function ask(url: string, path: string, cookie: string): Promise<number> {
+async function call(url: string, path: string, cookie: string): Promise<number> {
   const response = await fetch(url + path, { headers: { cookie } })
   await response.arrayBuffer()
   return response.status

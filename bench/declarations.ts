@@ -54,11 +54,11 @@ async function measure(broker: Broker, exchange: string, count: number) {
   const [declareMs, bindMs]: [number[], number[]] = [[], []]
   const [cpuBefore, startMs] = [cpuSecondsOf(broker), performance.now()]
   for (const queue of queues) {
-    const askedMs = performance.now()
+    const requestedAtMs = performance.now()
     await channel.assertQueue(queue, quorum)
     const declaredMs = performance.now()
     await channel.bindQueue(queue, exchange, '')
-    declareMs.push(declaredMs - askedMs)
+    declareMs.push(declaredMs - requestedAtMs)
     bindMs.push(performance.now() - declaredMs)
   }
   const boundMs = performance.now() - startMs

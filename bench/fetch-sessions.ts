@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { KafkaClient } from '../test/support/kafka-client.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { cpuSince, cpuTime } from './process-stats.ts'
 import { systems } from './systems.ts'
 
@@ -53,7 +53,7 @@ async function main(): Promise<void> {
   await systems.samsa.prepare(paths)
   const [server] = systems.samsa.start(paths)
   try {
-    await firstAnswer(port, server.assertRuns)
+    await firstResponse(port, server.assertRuns)
     const client = await KafkaClient.connect({ port })
     const topicId = await makeTopic(client)
     const producer = await KafkaClient.connect({ port })
@@ -90,7 +90,7 @@ async function makeTopic(client: KafkaClient): Promise<string> {
   }
 }
 
-/** Makes one fetch, and returns how many partitions its answer named. */
+/** Makes one fetch, and returns how many partitions its response named. */
 type Fetch = () => Promise<number>
 
 async function repeat(fetch: Fetch, count: number): Promise<number> {

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util'
 import { delayHeaders } from '@samsa/proto/record/delay'
 import { TestBed } from '../test/support/chaos/test-bed.ts'
 import { bystanderTimes, javaBystander } from './bystander.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { type Arrivals, HeldLoad, laterTopic } from './held-load.ts'
 import { warmPageCache } from './page-cache.ts'
 import { cpuSince, cpuTime, memory } from './process-stats.ts'
@@ -87,7 +87,7 @@ async function onNode(measure: (node: Node) => Promise<void>): Promise<void> {
   await systems.samsa.prepare(paths)
   const node = { server: systems.samsa.start(paths)[0], load: new HeldLoad(`127.0.0.1:${port}`) }
   try {
-    await firstAnswer(port, node.server.assertRuns)
+    await firstResponse(port, node.server.assertRuns)
     await node.load.createTopics()
     await measure(node)
   } finally {
@@ -109,7 +109,7 @@ async function measureMemory(node: Node): Promise<void> {
     await node.server.stop()
     const seconds = await secondsOf(async () => {
       node.server = systems.samsa.start(paths)[0]
-      await firstAnswer(port, node.server.assertRuns)
+      await firstResponse(port, node.server.assertRuns)
       await load.untilHeld(held)
     })
     console.log(`  ${held} held: a start takes ${seconds.toFixed(2)} s, then ${resident()} MB`)

@@ -32,11 +32,11 @@ async function load(index: number): Promise<void> {
     connection.close()
     ended.resolve()
   }
-  const onAnswer = (connection: ReadyConnection, ms: number) => {
+  const onResponse = (connection: ReadyConnection, ms: number) => {
     tookMs[answered++] = ms
     advance(connection)
   }
-  advance(await ReadyConnection.open(port, { onAnswer, onError: ended.reject }))
+  advance(await ReadyConnection.open(port, { onResponse, onError: ended.reject }))
   await ended.promise
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import amqp from 'amqplib'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { cpuTime } from './process-stats.ts'
 import { otherPorts, samsaConfig, systems } from './systems.ts'
 
@@ -85,7 +85,7 @@ async function run(): Promise<void> {
   appendFileSync(samsaConfig(paths, 1), `\n${settings.join('\n')}\n`)
   let [server] = systems.samsa.start(paths)
   try {
-    await firstAnswer(port, server.assertRuns)
+    await firstResponse(port, server.assertRuns)
     const connection = await amqp.connect(`amqp://127.0.0.1:${amqpPort}?heartbeat=0`)
     const channel = await connection.createConfirmChannel()
     await fill(channel, 'first', firstQueues)
@@ -100,7 +100,7 @@ async function run(): Promise<void> {
     await connection.close()
     await server.stop()
     ;[server] = systems.samsa.start(paths)
-    await firstAnswer(port, server.assertRuns)
+    await firstResponse(port, server.assertRuns)
     report('after a restart', before, await usageOf(server.pid))
   } finally {
     await server.stop()

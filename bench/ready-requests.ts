@@ -25,7 +25,7 @@ export function produceFrame(topicId: string, partition: number, recordBytes: nu
 }
 
 export interface ReadyHandlers {
-  onAnswer(connection: ReadyConnection, tookMs: number): void
+  onResponse(connection: ReadyConnection, tookMs: number): void
   /** Called at most once, on a bad response or a lost connection. */
   onError(error: Error): void
 }
@@ -89,7 +89,7 @@ export class ReadyConnection {
         return
       }
       at = end
-      this.#handlers.onAnswer(this, nowMs - (this.#sentAtMs.shift() ?? nowMs))
+      this.#handlers.onResponse(this, nowMs - (this.#sentAtMs.shift() ?? nowMs))
     }
     this.#rest = received.subarray(at)
   }

@@ -2,7 +2,7 @@
 
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { type BenchOptions, isBaseline, type SystemName } from './options.ts'
 import { type CpuTime, cpuSince, cpuTime, sumCpu } from './process-stats.ts'
 import type { Server } from './processes.ts'
@@ -38,7 +38,7 @@ export async function startSystem(
   const paths = { port, dir, nodeFlags: options.nodeFlags, nodes, hasTls, main }
   await systems[name].prepare(paths)
   const servers = systems[name].start(paths)
-  await Promise.all(servers.map(({ assertRuns }, index) => firstAnswer(port + index, assertRuns)))
+  await Promise.all(servers.map(({ assertRuns }, index) => firstResponse(port + index, assertRuns)))
   const startMs = performance.now() - servers[0].startedAtMs
   return { name, port, access: clientAccess(port, hasTls), dir, servers, startMs }
 }

@@ -43,13 +43,16 @@ async function createAll(client: KafkaClient, names: readonly string[]): Promise
 async function changeRetention(client: KafkaClient): Promise<void> {
   const configs = [{ name: 'log.retention.ms', value: '86400000', configOperation: setOperation }]
   const resources = [{ resourceType: brokerResource, resourceName: '', configs }]
-  const answer = await client.send('incrementalAlterConfigs', 1, { resources, validateOnly: false })
-  check('IncrementalAlterConfigs', answer.responses)
+  const response = await client.send('incrementalAlterConfigs', 1, {
+    resources,
+    validateOnly: false,
+  })
+  check('IncrementalAlterConfigs', response.responses)
 }
 
 async function deleteRecords(client: KafkaClient, names: readonly string[]): Promise<void> {
   const partitions = [{ partitionIndex: 0, offset: toHighWatermark }]
   const topics = names.map((name) => ({ name, partitions }))
-  const answer = await client.send('deleteRecords', 2, { topics, timeoutMs })
-  for (const topic of answer.topics) check('DeleteRecords', topic.partitions)
+  const response = await client.send('deleteRecords', 2, { topics, timeoutMs })
+  for (const topic of response.topics) check('DeleteRecords', topic.partitions)
 }

@@ -27,8 +27,8 @@ const coordinatorStarting: readonly number[] = [
   errorCodes.NOT_COORDINATOR,
 ]
 
-export function check(what: string, answers: readonly { errorCode: number }[]): void {
-  for (const { errorCode } of answers) {
+export function check(what: string, responses: readonly { errorCode: number }[]): void {
+  for (const { errorCode } of responses) {
     if (errorCode !== errorCodes.NONE) throw new Error(`${what}: ${errorByCode(errorCode).name}`)
   }
 }
@@ -63,9 +63,9 @@ export async function readFromEach(
   const position = { fetchOffset, partitionMaxBytes: 1 << 20 }
   const partitions = indexes.map((partition) => ({ partition, ...position }))
   const request = { maxWaitMs, minBytes: 1, topics: [{ topicId, partitions }] }
-  const answer = await client.send('fetch', 17, request)
-  const rows = answer.responses.flatMap((topic) => topic.partitions)
-  check('Fetch', [answer, ...rows])
+  const response = await client.send('fetch', 17, request)
+  const rows = response.responses.flatMap((topic) => topic.partitions)
+  check('Fetch', [response, ...rows])
   const filled = rows.filter(({ records }) => (records?.length ?? 0) > 0)
   if (filled.length < indexes.length) throw new Error(`Fetch: no record at offset ${fetchOffset}`)
 }
@@ -120,9 +120,9 @@ export async function catchUp(
   for (let fetchOffset = from; fetchOffset < to; ) {
     const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }]
     const request = { maxWaitMs, minBytes: 1, topics: [{ topicId, partitions }] }
-    const answer = await client.send('fetch', 17, request)
-    const rows = answer.responses.flatMap((topic) => topic.partitions)
-    check('Fetch', [answer, ...rows])
+    const response = await client.send('fetch', 17, request)
+    const rows = response.responses.flatMap((topic) => topic.partitions)
+    check('Fetch', [response, ...rows])
     const records = rows[0]?.records ?? Buffer.alloc(0)
     if (records.length === 0) throw new Error(`Fetch: no records at offset ${fetchOffset}`)
     if (bytes === 0) firstRecordMs = performance.now() - beganMs
@@ -150,10 +150,10 @@ export async function consumer(
   const fetch = async (waitMs: number) => {
     const topics = session.sessionEpoch > 0 ? [] : whole
     const request = { maxWaitMs: waitMs, minBytes: 1, ...session, topics }
-    const answer = await client.send('fetch', 17, request)
-    const { errorCode, sessionId, responses } = answer
+    const response = await client.send('fetch', 17, request)
+    const { errorCode, sessionId, responses } = response
     const isEvicted = errorCode === errorCodes.FETCH_SESSION_ID_NOT_FOUND
-    if (!isEvicted) check('Fetch', [answer, ...responses.flatMap(({ partitions }) => partitions)])
+    if (!isEvicted) check('Fetch', [response, ...responses.flatMap(({ partitions }) => partitions)])
     session = { sessionId, sessionEpoch: sessionId === 0 ? 0 : session.sessionEpoch + 1 }
   }
   await fetch(0)
@@ -194,8 +194,8 @@ export async function fillOffsets(
   const topics = [{ name: topic, partitions: each }]
   const commit = async (groupId: string) => {
     const request = { groupId, memberId: '', generationIdOrMemberEpoch: -1, topics }
-    const answer = await client.send('offsetCommit', 8, request)
-    for (const row of answer.topics) check('OffsetCommit', row.partitions)
+    const response = await client.send('offsetCommit', 8, request)
+    for (const row of response.topics) check('OffsetCommit', row.partitions)
   }
   for (let left = count; left > 0; left -= groupIds.length * partitions) {
     await Promise.all(groupIds.map(commit))
@@ -207,9 +207,9 @@ export async function untilServed(client: KafkaClient, groupIds: readonly string
   const endMs = performance.now() + timeoutMs
   for (let waiting = [...groupIds]; waiting.length > 0; await delay(coordinatorPollMs)) {
     const groups = waiting.map((groupId) => ({ groupId, topics: [] }))
-    const answer = await client.send('offsetFetch', 8, { groups })
+    const response = await client.send('offsetFetch', 8, { groups })
     const isLate = performance.now() > endMs
-    const rows = answer.groups.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+    const rows = response.groups.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
     check(
       'OffsetFetch',
       rows.filter(({ errorCode }) => isLate || !coordinatorStarting.includes(errorCode)),
@@ -226,10 +226,10 @@ async function join(client: KafkaClient, groupId: string) {
   for (;;) {
     // The first such request creates __consumer_offsets.
     await client.send('findCoordinator', 3, { key: groupId })
-    const answer = await client.send('joinGroup', 3, request)
-    if (!coordinatorStarting.includes(answer.errorCode) || performance.now() > endMs) {
-      check('JoinGroup', [answer])
-      return answer
+    const response = await client.send('joinGroup', 3, request)
+    if (!coordinatorStarting.includes(response.errorCode) || performance.now() > endMs) {
+      check('JoinGroup', [response])
+      return response
     }
     await delay(coordinatorPollMs)
   }

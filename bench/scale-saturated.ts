@@ -45,11 +45,11 @@ export async function measureSaturated(port: number, count: number): Promise<voi
 async function besideProducers(port: number, topicId: string, work: () => Promise<void>) {
   const frame = produceFrame(topicId, 0, recordBytes)
   const failed = Promise.withResolvers<never>()
-  const onAnswer = (connection: ReadyConnection) => connection.send(frame)
+  const onResponse = (connection: ReadyConnection) => connection.send(frame)
   const connections: ReadyConnection[] = []
   try {
     while (connections.length < producers) {
-      connections.push(await ReadyConnection.open(port, { onAnswer, onError: failed.reject }))
+      connections.push(await ReadyConnection.open(port, { onResponse, onError: failed.reject }))
     }
     for (const connection of connections) {
       for (let sent = 0; sent < producesInFlight; sent++) connection.send(frame)

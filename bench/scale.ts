@@ -10,7 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { KafkaClient } from '../test/support/kafka-client.ts'
 import { bystanderTimes } from './bystander.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { cpuSince, cpuTime, memory } from './process-stats.ts'
 import type { Server } from './processes.ts'
 import { quantile } from './ready-requests.ts'
@@ -126,7 +126,7 @@ async function prepareEmptyNode(): Promise<void> {
 async function withNode<T>(use: (server: Server) => Promise<T>): Promise<T> {
   const [server] = systems.samsa.start(paths)
   try {
-    await firstAnswer(port, server.assertRuns)
+    await firstResponse(port, server.assertRuns)
     return await use(server)
   } finally {
     await server.stop()

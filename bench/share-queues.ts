@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { connect, type SamsaClient } from '@samsa/client/client'
 import type { WorkRecord } from '@samsa/client/worker'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { memory } from './process-stats.ts'
 import { beginWithFirst, setConfig, topicResource } from './share-consumer.ts'
 import { otherPorts, systems } from './systems.ts'
@@ -56,7 +56,7 @@ async function onNewNode(measure: Measure): Promise<void> {
   const [server] = systems.samsa.start(paths)
   let client: SamsaClient | undefined
   try {
-    await firstAnswer(port, server.assertRuns)
+    await firstResponse(port, server.assertRuns)
     client = await connect({ bootstrap: `127.0.0.1:${otherPorts(port).grpc}` })
     await measure(client, server.pid)
   } finally {

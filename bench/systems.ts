@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { devProperties, logDirOf } from '@samsa/cli/serve/dev-properties'
 import { currentBuild } from '../cli/checkout-build.js'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { brokerHeap, java, javaArguments } from './java.ts'
 import type { SystemName } from './options.ts'
 import { type Server, startServer } from './processes.ts'
@@ -69,7 +69,9 @@ const samsa: System = {
     }
     // The first start founds the cluster.
     const servers = this.start({ ...paths, nodeFlags: [] })
-    await Promise.all(servers.map(({ assertRuns }, index) => firstAnswer(port + index, assertRuns)))
+    await Promise.all(
+      servers.map(({ assertRuns }, index) => firstResponse(port + index, assertRuns)),
+    )
     for (const server of servers) await server.stop()
   },
   /** Starts the nodes as the container image does. */

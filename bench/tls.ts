@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util'
 import { Connection } from '@samsa/kafka-client/connection'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { certificatePath } from '../test/support/tls/certificates.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { builtMain } from './options.ts'
 import { warmPageCache } from './page-cache.ts'
 import { cpuSeconds } from './process-stats.ts'
@@ -126,7 +126,7 @@ function start(title: string, mainFile: string, port: number): RunningNode {
 }
 
 async function connect(node: RunningNode): Promise<Listener[]> {
-  await firstAnswer(node.port, node.server.assertRuns)
+  await firstResponse(node.port, node.server.assertRuns)
   const connections = { plain: await open('plain', node.port), tls: await open('tls', node.port) }
   await createTopics(connections.plain)
   return names.map((name) => ({ node, name, connection: connections[name], offset: 0 }))

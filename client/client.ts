@@ -166,7 +166,7 @@ export class SamsaClient {
     groupId: string,
     partitions: readonly { readonly topic: string; readonly partition: number }[] = [],
   ): Promise<readonly CommittedOffset[]> {
-    const answer = await this.#retried(() =>
+    const response = await this.#retried(() =>
       callUnary(
         this.#connections.to(this.#topics.anyBroker()),
         Storage.fetchCommittedOffsets,
@@ -174,7 +174,7 @@ export class SamsaClient {
         { timeoutMs: this.#requestTimeoutMs, signal: this.#closing.signal },
       ),
     )
-    return answer.offsets
+    return response.offsets
   }
 
   /** Closes readers and workers, flushes and closes producers, then closes the connections. */

@@ -14,7 +14,7 @@ export interface SamsaErrorOptions extends ErrorOptions {
 
 export class SamsaError extends Error {
   override readonly name = 'SamsaError'
-  /** Kafka's name, such as 'NOT_LEADER_OR_FOLLOWER'; NETWORK_EXCEPTION when no answer came. */
+  /** Kafka's name, such as 'NOT_LEADER_OR_FOLLOWER'; NETWORK_EXCEPTION when no response came. */
   readonly code: string
   readonly retriable: boolean
   /** The partition's leader, if the broker that answered is not the leader and knows it. */

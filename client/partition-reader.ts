@@ -50,7 +50,7 @@ export class PartitionReader {
   #nextOffset: number | null = null
   #leaderEpoch = -1
   /** When the current stream first answered. */
-  #answeredMs = Number.POSITIVE_INFINITY
+  #respondedAtMs = Number.POSITIVE_INFINITY
 
   constructor(options: PartitionReaderOptions) {
     this.#options = options
@@ -64,7 +64,7 @@ export class PartitionReader {
     let failingSinceMs: number | null = null
     while (!signal.aborted) {
       const offsetBefore = this.#nextOffset
-      this.#answeredMs = Number.POSITIVE_INFINITY
+      this.#respondedAtMs = Number.POSITIVE_INFINITY
       try {
         await this.#readFromLeader()
         if (endOffset !== null && (this.#nextOffset ?? -1) >= endOffset) return
@@ -73,7 +73,7 @@ export class PartitionReader {
         if (signal.aborted) return
         const error = errorOfCall(cause)
         // An idle partition has no records to show that its stream worked.
-        const wasSteady = performance.now() - this.#answeredMs >= steadyStreamMs
+        const wasSteady = performance.now() - this.#respondedAtMs >= steadyStreamMs
         const hasProgressed = wasSteady || this.#nextOffset !== offsetBefore
         if (hasProgressed) {
           hints = 0
@@ -114,7 +114,7 @@ export class PartitionReader {
       stream.on('data', (response: ReadResponse) => {
         // Ignore what a failed stream still delivers; the next one reads it again.
         if (hasFailed) return
-        this.#answeredMs = Math.min(this.#answeredMs, performance.now())
+        this.#respondedAtMs = Math.min(this.#respondedAtMs, performance.now())
         const fromOffset = this.#nextOffset ?? 0
         this.#nextOffset = response.nextOffset
         this.#leaderEpoch = response.leaderEpoch

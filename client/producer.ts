@@ -80,9 +80,9 @@ interface TopicState {
   readonly topic: string
   readonly pending: Pending[]
   readonly partitioner: Partitioner
-  /** Null until the first answer. */
+  /** Null until the first response. */
   partitionCount: number | null
-  askedMs: number
+  requestedAtMs: number
   /** Whether a delay that the topic ignores has been reported. */
   hasWarned: boolean
 }
@@ -190,7 +190,7 @@ export class Producer {
       pending: [],
       partitioner,
       partitionCount: null,
-      askedMs: 0,
+      requestedAtMs: 0,
       hasWarned: false,
     }
     this.#states.set(topic, created)
@@ -200,7 +200,7 @@ export class Producer {
 
   /** Requests the topic's number of partitions; rejects the waiting records if that fails. */
   async #requestPartitionCount(topic: string, state: TopicState): Promise<void> {
-    state.askedMs = performance.now()
+    state.requestedAtMs = performance.now()
     try {
       // A topic that is deleted while the producer uses it is not created again.
       const mayCreate = this.#options.autoCreateTopics && state.partitionCount === null
@@ -278,7 +278,7 @@ export class Producer {
 
   /** Refreshes the number of partitions, which may have grown. */
   #refreshPartitionCountIfOld(state: TopicState): void {
-    if (performance.now() - state.askedMs > topicsAgeMaxMs)
+    if (performance.now() - state.requestedAtMs > topicsAgeMaxMs)
       void this.#requestPartitionCount(state.topic, state)
   }
 
@@ -328,7 +328,7 @@ export class Producer {
     if (known !== undefined) return known
     const { connections, requestTimeoutMs } = this.#context
     // Wait longer than the broker does, so that its own timeout error arrives first.
-    const created = new AppendLink(connections, address, requestTimeoutMs + answerGraceMs)
+    const created = new AppendLink(connections, address, requestTimeoutMs + responseGraceMs)
     this.#links.set(address, created)
     return created
   }
@@ -350,7 +350,7 @@ export class Producer {
 
 /** How long a topic may be unknown: a new one is not known to every broker at once. */
 const newTopicTimeoutMs = 5_000
-const answerGraceMs = 2_000
+const responseGraceMs = 2_000
 const initTimeoutMs = 5_000
 /** Estimated memory of a record besides its key, value and headers. */
 const recordOverheadBytes = 32

@@ -36,7 +36,7 @@ interface KnownTopic {
   readonly ignoresDelays: boolean
   /** Node id and epoch of each partition's leader. */
   readonly leaders: { nodeId: number; leaderEpoch: number }[]
-  askedMs: number
+  requestedAtMs: number
 }
 
 export class Topics {
@@ -85,10 +85,10 @@ export class Topics {
   }
 
   /**
-   * Waits for an answer of the leader, but only while it still leads: a silent one may have been
+   * Waits for a response of the leader, but only while it still leads: a silent one may have been
    * replaced long before its connection breaks.
    */
-  async whileLeading<T>(topicPartition: PartitionLeader, answer: Promise<T>): Promise<T> {
+  async whileLeading<T>(topicPartition: PartitionLeader, response: Promise<T>): Promise<T> {
     const { topic, partition, address } = topicPartition
     let checking: NodeJS.Timeout | undefined
     const replaced = new Promise<never>((_, reject) => {
@@ -103,7 +103,7 @@ export class Topics {
       checking = setInterval(() => void check(), leaderCheckMs)
     })
     try {
-      return await Promise.race([answer, replaced])
+      return await Promise.race([response, replaced])
     } finally {
       clearInterval(checking)
     }
@@ -127,7 +127,7 @@ export class Topics {
   /** Marks the topic as outdated, so that it is requested again before its next use. */
   forget(topic: string): void {
     const known = this.#topics.get(topic)
-    if (known !== undefined) known.askedMs = Number.NEGATIVE_INFINITY
+    if (known !== undefined) known.requestedAtMs = Number.NEGATIVE_INFINITY
   }
 
   /** Requests all topics, or the named ones, from any broker that answers. */
@@ -137,10 +137,11 @@ export class Topics {
     const topics: Topic[] = []
     let pageToken = ''
     for (;;) {
-      const answer = await this.#askAnyBroker(names, pageToken)
-      topics.push(...answer.topics)
-      pageToken = answer.nextPageToken
-      if (pageToken === '') return { clusterId: answer.clusterId, brokers: answer.brokers, topics }
+      const response = await this.#callAnyBroker(names, pageToken)
+      topics.push(...response.topics)
+      pageToken = response.nextPageToken
+      if (pageToken === '')
+        return { clusterId: response.clusterId, brokers: response.brokers, topics }
     }
   }
 
@@ -152,7 +153,8 @@ export class Topics {
 
   async #known(name: string): Promise<KnownTopic> {
     const known = this.#topics.get(name)
-    if (known !== undefined && performance.now() - known.askedMs < topicsAgeMaxMs) return known
+    if (known !== undefined && performance.now() - known.requestedAtMs < topicsAgeMaxMs)
+      return known
     const asking = this.#asking.get(name) ?? this.#refresh(name)
     this.#asking.set(name, asking)
     await asking
@@ -163,8 +165,8 @@ export class Topics {
 
   async #refresh(name: string): Promise<void> {
     try {
-      const answer = await this.#askAnyBroker([name], '')
-      const [topic] = answer.topics
+      const response = await this.#callAnyBroker([name], '')
+      const [topic] = response.topics
       if (topic?.error !== null && topic?.error !== undefined) {
         this.#topics.delete(name)
         throw errorOfFailure(topic.error)
@@ -179,20 +181,20 @@ export class Topics {
     const before = this.#topics.get(name)
     const leaders = partitions.map(({ partition, leader: nodeId, leaderEpoch }) => {
       const old = before?.topicId === topicId ? before.leaders[partition] : undefined
-      // Keep the known leader if this broker's answer is older.
+      // Keep the known leader if this broker's response is older.
       return old !== undefined && old.leaderEpoch > leaderEpoch ? old : { nodeId, leaderEpoch }
     })
-    this.#topics.set(name, { topicId, ignoresDelays, leaders, askedMs: performance.now() })
+    this.#topics.set(name, { topicId, ignoresDelays, leaders, requestedAtMs: performance.now() })
   }
 
   /** Asks the brokers one after another. */
-  #askAnyBroker(topics: readonly string[], pageToken: string): Promise<DescribeTopicsResponse> {
+  #callAnyBroker(topics: readonly string[], pageToken: string): Promise<DescribeTopicsResponse> {
     const { connections, requestTimeoutMs, signal } = this.#options
     return withRetries({ timeoutMs: requestTimeoutMs, signal }, async (attempt) => {
       const address = this.anyBroker()
-      const timeoutMs = Math.min(requestTimeoutMs, askTimeoutMs * 2 ** Math.min(attempt, 10))
+      const timeoutMs = Math.min(requestTimeoutMs, firstTimeoutMs * 2 ** Math.min(attempt, 10))
       try {
-        const answer = await callUnary(
+        const response = await callUnary(
           connections.to(address),
           Storage.describeTopics,
           { topics, pageToken },
@@ -200,10 +202,10 @@ export class Topics {
         )
         this.#next--
         this.#check = null
-        for (const broker of answer.brokers) {
+        for (const broker of response.brokers) {
           if (broker.port > 0) this.#addresses.set(broker.nodeId, addressText(broker))
         }
-        return answer
+        return response
       } catch (cause) {
         const error = errorOfCall(cause)
         throw (await this.#check?.explain(address, error)) ?? error
@@ -213,6 +215,6 @@ export class Topics {
 }
 
 /** How long to wait for one broker before asking the next one, which gets twice the time. */
-const askTimeoutMs = 1_000
+const firstTimeoutMs = 1_000
 /** How often to ask other brokers whether a silent leader still leads. */
 const leaderCheckMs = 1_000

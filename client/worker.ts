@@ -183,7 +183,7 @@ export class Worker implements AsyncIterable<WorkRecord> {
   }
 
   /** Rejects when the stream ends. */
-  async #join(address: string, onAnswer: () => void): Promise<void> {
+  async #join(address: string, onResponse: () => void): Promise<void> {
     const { signal } = this.#closing
     const { group: groupId, topics } = this.#options
     const request = { groupId, memberId: this.#memberId, topics }
@@ -194,9 +194,9 @@ export class Worker implements AsyncIterable<WorkRecord> {
     // An error may be emitted after the loop below has ended, and must not go unhandled.
     stream.on('error', () => undefined)
     try {
-      for await (const answer of stream) {
-        onAnswer()
-        const { partitions, topicsFromEnd } = answer as ShareAssignment
+      for await (const response of stream) {
+        onResponse()
+        const { partitions, topicsFromEnd } = response as ShareAssignment
         for (const topic of topicsFromEnd) this.#context.onStartAtEnd(topic)
         this.#assigned = partitions
         for (const { topic, topicId } of this.#assigned) this.#names.set(topicId, topic)

@@ -2,8 +2,8 @@
 // The Consoles share nothing, so each cluster has its own sessions, limits and history.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { sendFailure, sendRedirect } from './http/answers.ts'
 import { HttpError } from './http/errors.ts'
+import { sendFailure, sendRedirect } from './http/responses.ts'
 import { guard, targetOf } from './http/target.ts'
 import { clusterPath } from './path-prefix.ts'
 import { type ClusterOptions, Console, type SiteOptions } from './server.ts'

@@ -8,7 +8,7 @@ export const headerBytesMax = 16 * 1024
 export const connectionsMax = 200
 export const requestTimeoutMs = 60_000
 /** How long a browser may stop reading a response before its connection is closed. */
-export const stalledAnswerMs = 60_000
+export const stalledResponseMs = 60_000
 
 /** Sessions; each has its own connections. */
 export const peopleMax = 100
@@ -100,9 +100,9 @@ export const eventsMax = 200
 export const eventsPerSurveyMax = 20
 
 /** A broker or controller that takes longer for a small request is shown as not answering. */
-export const promptAnswerMs = 5_000
-/** How long a page waits while nodes are down; a survey then takes `promptAnswerMs` itself. */
-export const outageAnswerMs = promptAnswerMs + 3_000
+export const promptResponseMs = 5_000
+/** How long a page waits while nodes are down; a survey then takes `promptResponseMs` itself. */
+export const outageResponseMs = promptResponseMs + 3_000
 
 /** Share groups whose messages the list of queues counts: each takes several requests. */
 export const countedShareGroupsMax = 100

@@ -510,7 +510,7 @@ export interface Access {
   readonly reasons: readonly string[]
 }
 
-export interface RightsAnswer {
+export interface RightsResponse {
   readonly isAllowed: boolean
   /** The short answer: 'Yes.'. Only the brokers know their super users, so it is rarely 'No.'. */
   readonly verdict: string

@@ -15,18 +15,18 @@ import type { ConnectOptions } from './connect/worker.ts'
 import { Pulse } from './history/pulse.ts'
 import { takeSurvey } from './history/survey.ts'
 import { Watch } from './history/watch.ts'
-import { sendBytes, sendFailure, sendJson, sendText, untilTaken } from './http/answers.ts'
 import { readFields } from './http/body.ts'
 import { HttpError, statusOf } from './http/errors.ts'
 import { type Fields, fieldsOf, textField } from './http/fields.ts'
+import { sendBytes, sendFailure, sendJson, sendText, untilTaken } from './http/responses.ts'
 import { Download, findRoute, type Route } from './http/routes.ts'
 import { guard, isFilePath, oneOf, type Target, targetOf } from './http/target.ts'
 import {
   bodyBytesMax,
   headerBytesMax,
   logInBytesMax,
-  promptAnswerMs,
-  stalledAnswerMs,
+  promptResponseMs,
+  stalledResponseMs,
 } from './limits.ts'
 import { clusterPath } from './path-prefix.ts'
 import { Cookie, type CookieScope } from './people/cookie.ts'
@@ -99,7 +99,7 @@ export class Console {
 
   #watchOf(options: ConsoleOptions): Watch {
     const cluster = new Cluster(options)
-    const requestTimeoutMs = Math.min(options.requestTimeoutMs, promptAnswerMs)
+    const requestTimeoutMs = Math.min(options.requestTimeoutMs, promptResponseMs)
     const prompt = new Cluster({ ...options, requestTimeoutMs })
     this.#watching.push(cluster, prompt)
     const pulse = new Pulse(cluster, () => watch.changed())
@@ -128,13 +128,13 @@ export class Console {
 
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     try {
-      await this.#answer(request, response)
+      await this.#respond(request, response)
     } catch (error) {
       await sendFailure(request, response, error, this.#options.onError)
     }
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = 'GET' } = request
     const target = targetOf(request, this.#prefixes)
     const { path, query } = target
@@ -252,7 +252,7 @@ export class Console {
       // The slot covers sending the response, too: a large one takes memory until it is written.
       await person.requests.run(async () => {
         if (request.method !== 'GET') fields = fieldsOf(await readFields(request, bodyBytesMax))
-        const answer = await route.handle({
+        const reply = await route.handle({
           request,
           cluster: person.cluster,
           user: person.name ?? (logIn === null && tls === null ? 'ANONYMOUS' : null),
@@ -268,9 +268,9 @@ export class Console {
         isDone = true
         audit(null)
         if (route.changes) person.seen.forget()
-        if (answer instanceof Download) sendFile(response, answer)
-        else await sendJson(request, response, answer ?? {})
-        await untilTaken(response, stalledAnswerMs)
+        if (reply instanceof Download) sendFile(response, reply)
+        else await sendJson(request, response, reply ?? {})
+        await untilTaken(response, stalledResponseMs)
       })
     } catch (error) {
       if (!isDone) audit({ error })

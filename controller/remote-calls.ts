@@ -26,16 +26,16 @@ export async function serveRemote(
   return codec.result.encode(await call.apply(controller, codec.arguments.decode(args)))
 }
 
-type Ask = <M extends RemoteMethod>(name: M, args: ArgumentsOf<M>) => Promise<ResultOf<M>>
+type Call = <M extends RemoteMethod>(name: M, args: ArgumentsOf<M>) => Promise<ResultOf<M>>
 
-/** A base class with all methods of the table, each of which calls `ask`. */
+/** A base class with all methods of the table, each of which calls `call`. */
 // oxlint-disable-next-line no-extraneous-class -- the constructor adds the members
 export const RemoteController = class {
-  constructor(ask: Ask) {
+  constructor(call: Call) {
     for (const name of Object.keys(methods) as RemoteMethod[]) {
-      Object.assign(this, { [name]: (...args: ArgumentsOf<RemoteMethod>) => ask(name, args) })
+      Object.assign(this, { [name]: (...args: ArgumentsOf<RemoteMethod>) => call(name, args) })
     }
   }
 } as unknown as new (
-  ask: Ask,
+  call: Call,
 ) => ControllerMethods

@@ -10,7 +10,7 @@ import { readAll } from '@samsa/proto/read-all'
 import { fileText } from '@samsa/proto/text'
 import { InputError } from './client-error.ts'
 import { AuthenticationError, ConnectionError } from './errors.ts'
-import { newTokenAfter, tokenAnswerBytesMax, tokenTimeoutMs } from './limits.ts'
+import { newTokenAfter, tokenResponseBytesMax, tokenTimeoutMs } from './limits.ts'
 import type { BearerLogIn, Extension, TokenEndpoint } from './security.ts'
 
 interface Issued {
@@ -25,7 +25,7 @@ const tokenForm = /^[A-Za-z0-9\-._~+/]+=*$/
 export async function tokenInFile(url: URL): Promise<string> {
   const path = fileURLToPath(url)
   try {
-    if ((await stat(path)).size > tokenAnswerBytesMax) throw new Error('it is too large')
+    if ((await stat(path)).size > tokenResponseBytesMax) throw new Error('it is too large')
     return checked(fileText(await readFile(path)).trim(), path)
   } catch (error) {
     if (error instanceof AuthenticationError) throw error
@@ -67,7 +67,7 @@ export class IssuedTokens {
 
   async next(): Promise<string> {
     if (this.#last === null || performance.now() >= this.#last.keepUntilMs) {
-      this.#asking ??= askFor(this.#endpoint).finally(() => {
+      this.#asking ??= requestToken(this.#endpoint).finally(() => {
         this.#asking = null
       })
       this.#last = await this.#asking
@@ -76,20 +76,20 @@ export class IssuedTokens {
   }
 }
 
-async function askFor(endpoint: TokenEndpoint): Promise<Issued> {
-  const askedAtMs = performance.now()
+async function requestToken(endpoint: TokenEndpoint): Promise<Issued> {
+  const requestedAtMs = performance.now()
   const { status, text } = await post(endpoint)
   const from = endpoint.url.origin
-  const answer = fieldsOf(text)
+  const response = fieldsOf(text)
   if (status !== 200) {
-    const { error } = answer
+    const { error } = response
     const reason = typeof error === 'string' && /^[a-z_]{1,40}$/.test(error) ? `: ${error}` : ''
     const message = `${from} gives no token: status ${status}${reason}`
     throw status >= 500 ? new ConnectionError(message) : new AuthenticationError(message)
   }
-  const { access_token: token, expires_in: seconds } = answer
+  const { access_token: token, expires_in: seconds } = response
   const lifetimeMs = typeof seconds === 'number' && seconds > 0 ? seconds * 1000 : 0
-  return { token: checked(token, from), keepUntilMs: askedAtMs + lifetimeMs * newTokenAfter }
+  return { token: checked(token, from), keepUntilMs: requestedAtMs + lifetimeMs * newTokenAfter }
 }
 
 async function post(endpoint: TokenEndpoint): Promise<{ status: number; text: string }> {
@@ -116,8 +116,8 @@ async function post(endpoint: TokenEndpoint): Promise<{ status: number; text: st
       request.on('error', reject)
       request.end(body)
     })
-    const answer = await readAll(response, tokenAnswerBytesMax)
-    return { status: response.statusCode ?? 0, text: answer.toString() }
+    const reply = await readAll(response, tokenResponseBytesMax)
+    return { status: response.statusCode ?? 0, text: reply.toString() }
   } catch (error) {
     const { message } = error as Error
     throw new ConnectionError(`${url.origin} gives no token: ${message}`, { cause: error })
@@ -126,10 +126,10 @@ async function post(endpoint: TokenEndpoint): Promise<{ status: number; text: st
 
 function fieldsOf(text: string): Readonly<Record<string, unknown>> {
   try {
-    const answer: unknown = JSON.parse(text)
-    return typeof answer === 'object' && answer !== null ? { ...answer } : {}
+    const response: unknown = JSON.parse(text)
+    return typeof response === 'object' && response !== null ? { ...response } : {}
   } catch {
-    // An answer that is not JSON contains no token; the caller reports that.
+    // A response that is not JSON contains no token; the caller reports that.
     return {}
   }
 }

@@ -113,14 +113,14 @@ export async function updateFeatures(
     return { feature: name, maxVersionLevel: level, upgradeType: upgradeTypes[type] }
   })
   await cluster.retrying(async () => {
-    const answer = await cluster.toController('updateFeatures', { featureUpdates })
-    throwIfError(answer.errorCode, 'the features', answer.errorMessage)
+    const response = await cluster.toController('updateFeatures', { featureUpdates })
+    throwIfError(response.errorCode, 'the features', response.errorMessage)
   })
 }
 
 export async function unregisterBroker(cluster: Cluster, brokerId: number): Promise<void> {
   await cluster.retrying(async () => {
-    const answer = await cluster.toController('unregisterBroker', { brokerId })
-    throwIfError(answer.errorCode, `broker ${brokerId}`, answer.errorMessage)
+    const response = await cluster.toController('unregisterBroker', { brokerId })
+    throwIfError(response.errorCode, `broker ${brokerId}`, response.errorMessage)
   })
 }

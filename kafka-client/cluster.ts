@@ -6,7 +6,7 @@ import { type Address, addressText } from '@samsa/proto/address'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { setInterval } from '@samsa/proto/timers'
-import type { Answer, Body, Connection, RequestOptions, ResponseOf } from './connection.ts'
+import type { Body, Connection, RequestOptions, Response, ResponseOf } from './connection.ts'
 import { Connections } from './connections.ts'
 import {
   ConnectionError,
@@ -15,7 +15,7 @@ import {
   throwIfError,
   UnreachableError,
 } from './errors.ts'
-import { firstAnswer } from './first-answer.ts'
+import { firstResponse } from './first-response.ts'
 import { connectTimeoutMs, goneCheckMs, requestTimeoutMsMax, silenceMs } from './limits.ts'
 import { pauseQuietly, withRetries } from './retry.ts'
 import { type ClientSecurity, noSecurity } from './security.ts'
@@ -113,7 +113,7 @@ export class Cluster {
     api: N,
     body: Body<N>,
     options: CallOptions = {},
-  ): Promise<Answer<N>> {
+  ): Promise<Response<N>> {
     const broker = this.#brokers.get(id)
     if (broker === undefined) throw new ConnectionError(`broker ${id} is not known to the cluster`)
     const checking = setInterval(() => void this.#dropIfGone(broker), goneCheckMs)
@@ -129,8 +129,8 @@ export class Cluster {
     api: N,
     body: Body<N>,
     options: CallOptions = {},
-  ): Promise<Answer<N>> {
-    return await this.#askAny(async (address) => await this.#call(address, api, body, options))
+  ): Promise<Response<N>> {
+    return await this.#callAny(async (address) => await this.#call(address, api, body, options))
   }
 
   /** Sends a request to the controller, or to a broker that forwards it. */
@@ -143,7 +143,7 @@ export class Cluster {
     const controller = this.#brokers.get(this.#controllerId)
     // Other brokers forward the request to the controller. It is sent once, to the first broker
     // that accepts a connection.
-    const address = await this.#askAny(async (one) => {
+    const address = await this.#callAny(async (one) => {
       await this.#connections.to(one)
       return one
     }, controller)
@@ -154,7 +154,7 @@ export class Cluster {
 
   /** Whether a broker supports an API in a version that this client speaks. */
   async serves(api: ApiName): Promise<boolean> {
-    const connection = await this.#askAny(async (address) => await this.#connections.to(address))
+    const connection = await this.#callAny(async (address) => await this.#connections.to(address))
     return connection.versionOf(api) !== undefined
   }
 
@@ -178,10 +178,10 @@ export class Cluster {
    * response has an error for any of them.
    */
   async refresh(names: readonly string[] | null, allowAutoTopicCreation = false): Promise<Topic[]> {
-    const answer = await this.#metadata(names, allowAutoTopicCreation)
-    if (names === null) this.#forgetAllBut(new Set(answer.map(({ name }) => name ?? '')))
+    const response = await this.#metadata(names, allowAutoTopicCreation)
+    if (names === null) this.#forgetAllBut(new Set(response.map(({ name }) => name ?? '')))
     const topics: Topic[] = []
-    for (const answered of answer) {
+    for (const answered of response) {
       const name = answered.name ?? ''
       if (answered.errorCode !== 0) this.#topics.delete(name)
       throwIfError(answered.errorCode, `topic ${name}`)
@@ -197,8 +197,8 @@ export class Cluster {
    * cached: there may be thousands, of which few are used.
    */
   async listTopics(names: readonly string[] | null = null): Promise<Topic[]> {
-    const answer = await this.#metadata(names, false)
-    return answer.filter(({ errorCode }) => errorCode === 0).map(topicOf)
+    const response = await this.#metadata(names, false)
+    return response.filter(({ errorCode }) => errorCode === 0).map(topicOf)
   }
 
   async #metadata(
@@ -211,9 +211,9 @@ export class Cluster {
       includeClusterAuthorizedOperations: false,
       includeTopicAuthorizedOperations: false,
     }
-    const { response } = await this.#askAny(async (address) => {
-      const answer = await this.#call(address, 'metadata', body, {})
-      if (answer.response.brokers.length > 0) return answer
+    const { response } = await this.#callAny(async (address) => {
+      const reply = await this.#call(address, 'metadata', body, {})
+      if (reply.response.brokers.length > 0) return reply
       throw new ConnectionError(`${addressText(address)} is not in its cluster yet`)
     })
     this.#brokers = new Map(
@@ -263,23 +263,23 @@ export class Cluster {
   }
 
   /** Asks all known addresses in turn, beginning with `begin` or the last that answered. */
-  async #askAny<R>(ask: (address: Address) => Promise<R>, begin?: Address): Promise<R> {
+  async #callAny<R>(call: (address: Address) => Promise<R>, begin?: Address): Promise<R> {
     const all = new Map<string, Address>()
     for (const one of [...this.#brokers.values(), ...this.#bootstrap])
       all.set(addressText(one), one)
     const first = begin ?? all.get(this.#answering ?? '')
     if (first !== undefined) all.delete(addressText(first))
     const candidates = [...(first === undefined ? [] : [first]), ...all.values()]
-    const mayAskNext = (error: unknown) => {
+    const mayCallNext = (error: unknown) => {
       return error instanceof ConnectionError || error instanceof TimeoutError
     }
-    const answered = async (address: Address) => {
-      const answer = await ask(address)
+    const onResponse = async (address: Address) => {
+      const response = await call(address)
       this.#answering = addressText(address)
-      return answer
+      return response
     }
     try {
-      return await firstAnswer(candidates, answered, { silenceMs, mayAskNext })
+      return await firstResponse(candidates, onResponse, { silenceMs, mayCallNext })
     } catch (error) {
       if (this.#wasServed || !(error instanceof ConnectionError)) throw error
       throw new UnreachableError(error.message, { cause: error })
@@ -291,13 +291,13 @@ export class Cluster {
     api: N,
     body: Body<N>,
     { lane, ...options }: CallOptions,
-  ): Promise<Answer<N>> {
+  ): Promise<Response<N>> {
     const connection = await this.#connections.to(address, lane)
     await this.#whileThrottled(connection)
     const timeoutMs = this.requestTimeoutMs
-    const answer = await connection.request(api, body, { timeoutMs, ...options })
+    const response = await connection.request(api, body, { timeoutMs, ...options })
     this.#wasServed = true
-    return answer
+    return response
   }
 
   /**

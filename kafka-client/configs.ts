@@ -167,9 +167,9 @@ async function brokerOf(
   throw new ClientError(`broker ${name} does not run; those that do are ${ids.join(', ')}`)
 }
 
-type AnsweredConfig = ResponseOf<'describeConfigs'>['results'][number]['configs'][number]
+type ConfigInResponse = ResponseOf<'describeConfigs'>['results'][number]['configs'][number]
 
-function configOf(answered: AnsweredConfig): Config {
+function configOf(answered: ConfigInResponse): Config {
   return {
     name: answered.name,
     value: answered.value,

@@ -38,7 +38,7 @@ export type ResponseOf<N extends ApiName> = Decoded<(typeof apis)[N]['response']
 export type Body<N extends ApiName> = RequestOf<N> | ((version: number) => RequestOf<N>)
 
 /** The response of an API and its version. */
-export interface Answer<N extends ApiName> {
+export interface Response<N extends ApiName> {
   readonly response: ResponseOf<N>
   readonly version: number
 }
@@ -93,7 +93,7 @@ export class Connection {
     this.address = address
     this.#socket = socket
     this.#user = user
-    const frames = new FrameReader((frame) => this.#answered(frame))
+    const frames = new FrameReader((frame) => this.#onResponse(frame))
     socket.on('data', (chunk: Buffer) => {
       try {
         frames.push(chunk)
@@ -167,7 +167,7 @@ export class Connection {
     api: N,
     body: Body<N>,
     options: RequestOptions,
-  ): Promise<Answer<N>> {
+  ): Promise<Response<N>> {
     if (this.#user !== null && performance.now() >= this.#reauthenticateAtMs) {
       this.#loggingIn ??= this.#reauthenticate(this.#user, options.timeoutMs)
       await this.#loggingIn
@@ -191,7 +191,7 @@ export class Connection {
     api: N,
     body: Body<N>,
     options: RequestOptions,
-  ): Promise<Answer<N>> {
+  ): Promise<Response<N>> {
     const agreed = this.versionOf(api, options.versionMax)
     if (agreed === undefined) {
       throw new IncompatibleError(
@@ -230,11 +230,11 @@ export class Connection {
     Writer.patchInt32(chunks, 0, sizeBytes)
 
     if (noResponse) return await this.#write(chunks)
-    const answer = this.#expect(correlationId, name, timeoutMs)
-    // A failed write closes the connection, which also rejects `answer`.
+    const reply = this.#expect(correlationId, name, timeoutMs)
+    // A failed write closes the connection, which also rejects `response`.
     this.#write(chunks).catch(() => undefined)
 
-    const reader = new Reader(await answer)
+    const reader = new Reader(await reply)
     try {
       responseHeader.decode(reader, responseHeaderVersion(key, response, apiVersion))
       // A broker that does not support this version of ApiVersions answers in version 0 (KIP-511).
@@ -286,7 +286,7 @@ export class Connection {
     })
   }
 
-  #answered(frame: Buffer): void {
+  #onResponse(frame: Buffer): void {
     const next = this.#pending.shift()
     const correlationId = frame.length >= 4 ? frame.readInt32BE(0) : -1
     if (next === undefined || next.correlationId !== correlationId) {
@@ -339,8 +339,8 @@ export class Connection {
     const software = { clientSoftwareName: 'samsa', clientSoftwareVersion: version() }
     let requestedVersion = apis.apiVersions.request.versions.max
     for (;;) {
-      const answer = await this.#send('apiVersions', requestedVersion, software, options)
-      const response = answer as ResponseOf<'apiVersions'>
+      const reply = await this.#send('apiVersions', requestedVersion, software, options)
+      const response = reply as ResponseOf<'apiVersions'>
       const offered = new Map(
         response.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [
           apiKey,

@@ -20,14 +20,14 @@ export async function deleteRecords(
         list.push(position)
         byLeader.set(leader, list)
       }
-      const responses = [...byLeader].map(([leader, list]) => ask(cluster, leader, list))
+      const responses = [...byLeader].map(([leader, list]) => call(cluster, leader, list))
       return (await Promise.all(responses)).flat()
     },
     { topics },
   )
 }
 
-async function ask(
+async function call(
   cluster: Cluster,
   leader: number,
   positions: readonly Position[],

@@ -110,8 +110,8 @@ export class Fetcher {
       if (this.#isRemote.get(position)) {
         return [{ topic, partition, error: downloadingError(leader) }]
       }
-      const askedMs = this.#busyLeaders.get(leader) ?? Number.POSITIVE_INFINITY
-      if (performance.now() - askedMs < fetchOverdueMs) return []
+      const requestedAtMs = this.#busyLeaders.get(leader) ?? Number.POSITIVE_INFINITY
+      if (performance.now() - requestedAtMs < fetchOverdueMs) return []
       return [{ topic, partition, error: new TimeoutError(`broker ${leader} does not answer`) }]
     })
   }

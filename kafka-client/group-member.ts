@@ -122,8 +122,8 @@ export class GroupMember {
     const options = { lane, versionMax: offsetVersionMax }
     try {
       await this.#atCoordinator(timeoutMs, async (coordinator) => {
-        const answer = await this.#cluster.toBroker(coordinator, 'offsetCommit', body, options)
-        for (const { name, partitions } of answer.response.topics) {
+        const response = await this.#cluster.toBroker(coordinator, 'offsetCommit', body, options)
+        for (const { name, partitions } of response.response.topics) {
           for (const { partitionIndex, errorCode } of partitions) {
             throwIfError(errorCode, `commit of ${name}-${partitionIndex}`)
           }
@@ -153,7 +153,10 @@ export class GroupMember {
   }
 
   /** Finds the new coordinator when it has moved; that does not affect the membership. */
-  async #atCoordinator<T>(timeoutMs: number, ask: (coordinator: number) => Promise<T>): Promise<T> {
+  async #atCoordinator<T>(
+    timeoutMs: number,
+    call: (coordinator: number) => Promise<T>,
+  ): Promise<T> {
     const find = async () => {
       if (this.#coordinator >= 0) return this.#coordinator
       this.#coordinator = await findCoordinator(this.#cluster, this.#options.groupId)
@@ -166,7 +169,7 @@ export class GroupMember {
     // command.
     const signal = AbortSignal.timeout(timeoutMs)
     try {
-      const action = async () => await ask(await find())
+      const action = async () => await call(await find())
       return await withRetries(action, { timeoutMs, signal, beforeRetry })
     } catch (error) {
       if (!(error instanceof StoppedError)) throw error
@@ -220,7 +223,7 @@ export class GroupMember {
       if (response.errorCode === 0 || response.errorCode === errorCodes.MEMBER_ID_REQUIRED) {
         this.#memberId = response.memberId
       }
-      // The first answer only assigns the member id (KIP-394).
+      // The first response only assigns the member id (KIP-394).
       if (response.errorCode === errorCodes.MEMBER_ID_REQUIRED && isFirst) continue
       throwIfError(response.errorCode, `group ${groupId}`)
       return response
@@ -254,8 +257,8 @@ export class GroupMember {
     const body = { groupId, generationId, memberId, groupInstanceId }
     try {
       await this.#atCoordinator(sessionTimeoutMs, async (coordinator) => {
-        const answer = await this.#cluster.toBroker(coordinator, 'heartbeat', body, { lane })
-        throwIfError(answer.response.errorCode, `group ${groupId}`)
+        const response = await this.#cluster.toBroker(coordinator, 'heartbeat', body, { lane })
+        throwIfError(response.response.errorCode, `group ${groupId}`)
       })
     } catch (error) {
       // Ignore errors of an earlier generation.

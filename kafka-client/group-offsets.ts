@@ -90,7 +90,7 @@ async function readPart(
   }
 }
 
-interface AnsweredTopic {
+interface TopicInResponse {
   readonly name: string
   readonly partitions: readonly {
     readonly partitionIndex: number
@@ -100,7 +100,7 @@ interface AnsweredTopic {
   }[]
 }
 
-function committedIn(topics: readonly AnsweredTopic[]): GroupOffset[] {
+function committedIn(topics: readonly TopicInResponse[]): GroupOffset[] {
   return topics.flatMap(({ name, partitions }) =>
     partitions.flatMap(
       ({ partitionIndex, committedOffset, metadata, errorCode }): GroupOffset[] => {

@@ -30,8 +30,8 @@ export async function assignedTopics(
       const part = all.slice(from, from + groupsPerRequestMax)
       for (const { groupId, errorCode, topics } of await describe(cluster, part)) {
         // The second error hides a group's members from a user who may not see all of its topics.
-        const isAnswered = [errorCodes.NONE, errorCodes.TOPIC_AUTHORIZATION_FAILED]
-        if (isAnswered.some((code) => code === errorCode)) found.set(groupId, [...new Set(topics)])
+        const hasResponse = [errorCodes.NONE, errorCodes.TOPIC_AUTHORIZATION_FAILED]
+        if (hasResponse.some((code) => code === errorCode)) found.set(groupId, [...new Set(topics)])
       }
     }
   })

@@ -211,7 +211,7 @@ export function problemsOf(
 /** A voter that has not fetched from the quorum's leader for this long is shown as down. */
 const voterSilenceMs = 10_000
 
-/** By the clock of the quorum's leader, which reports the time of its answer as its own fetch. */
+/** By the clock of the quorum's leader, which reports the time of its response as its own fetch. */
 function silentVoters(quorum: Quorum | null): number[] {
   const voters = quorum?.members.filter(({ isVoter }) => isVoter) ?? []
   const nowMs = Math.max(...voters.map(({ lastFetchMs }) => lastFetchMs))

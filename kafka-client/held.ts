@@ -59,13 +59,13 @@ export async function heldRecords(
   topic: string,
   question: HeldQuestion,
 ): Promise<Held | null> {
-  const ask = async () => {
+  const call = async () => {
     const held = await readableHeld(cluster, topic, question)
     const [missing] = held?.unread ?? []
     if (missing !== undefined) throw missing.error
     return held
   }
-  return await cluster.retrying(ask, { topics: [topic], unknownTopicTimeoutMs: 0 })
+  return await cluster.retrying(call, { topics: [topic], unknownTopicTimeoutMs: 0 })
 }
 
 /** Like `readableHeld`, but waits a few seconds for missing leaders. */
@@ -75,11 +75,15 @@ export async function preferAllHeld(
   question: HeldQuestion,
 ): Promise<ReadableHeld | null> {
   let attempts = 0
-  const ask = async () => {
+  const call = async () => {
     if (attempts++ > 0) await cluster.retrying(() => cluster.refresh([topic]))
     return await readableHeld(cluster, topic, question)
   }
-  return await retryUntilComplete(cluster, ask, (held) => held === null || held.unread.length === 0)
+  return await retryUntilComplete(
+    cluster,
+    call,
+    (held) => held === null || held.unread.length === 0,
+  )
 }
 
 /** The held records of the partitions that can be read. Does not wait for missing leaders. */
@@ -90,9 +94,9 @@ export async function readableHeld(
 ): Promise<ReadableHeld | null> {
   const { partitions } = await cluster.topic(topic)
   const responses = partitions.map(({ index }) => heldOrUnread(cluster, topic, index, question))
-  const answers = (await Promise.all(responses)).filter((one) => one !== null)
-  if (answers.length === 0) return null
-  const found = answers.filter((one) => 'count' in one)
+  const replies = (await Promise.all(responses)).filter((one) => one !== null)
+  if (replies.length === 0) return null
+  const found = replies.filter((one) => 'count' in one)
   const records = found.flatMap((one) => one.records)
   records.sort(
     (a, b) =>
@@ -102,7 +106,7 @@ export async function readableHeld(
     count: found.reduce((sum, { count }) => sum + count, 0),
     nowMs: Math.min(...found.map(({ nowMs }) => nowMs)),
     records: records.slice(0, question.limit),
-    unread: answers.filter((one) => 'error' in one),
+    unread: replies.filter((one) => 'error' in one),
   }
 }
 
@@ -116,8 +120,8 @@ async function heldOrUnread(
     if (isUnread(error)) return { topic, partition, error }
     throw error
   }
-  const ask = () => heldIn(cluster, topic, partition, question).catch(unreadIf(isLeaderless))
-  return await cluster.retrying(ask, { topics: [topic] }).catch(unreadIf(isRetriable))
+  const call = () => heldIn(cluster, topic, partition, question).catch(unreadIf(isLeaderless))
+  return await cluster.retrying(call, { topics: [topic] }).catch(unreadIf(isRetriable))
 }
 
 export function isLeaderless(error: unknown): boolean {

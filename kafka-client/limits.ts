@@ -17,9 +17,9 @@ export const goneCheckMs = 1_000
 /** Fractions of its lifetime after which a token is renewed, and a session logs in again. */
 export const newTokenAfter = 0.8
 export const reauthenticateAfter = 0.85
-/** Timeout of a token request, and size limit of the answer. */
+/** Timeout of a token request, and size limit of the response. */
 export const tokenTimeoutMs = 10_000
-export const tokenAnswerBytesMax = 131_072
+export const tokenResponseBytesMax = 131_072
 
 /** Upper bounds of the first pause between retries, and of any pause; the actual one is random. */
 export const backoffFirstMs = 50

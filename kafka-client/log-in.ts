@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { AuthenticationError } from './errors.ts'
 import type { BearerLogIn, ClientLogIn, PasswordLogIn } from './security.ts'
 
-/** Sends a SASL message to the broker and resolves with its answer. */
+/** Sends a SASL message to the broker and resolves with its response. */
 export type SendMessage = (token: Buffer) => Promise<Buffer>
 
 const derive = promisify(pbkdf2)

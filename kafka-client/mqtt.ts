@@ -46,11 +46,11 @@ export async function mqttPage<Action extends keyof MqttItems>(
   const request = { includeClusterAuthorizedOperations: false, samsaMqtt }
   const send = async () => {
     const response = await cluster.toController('describeCluster', request, { lane: 'mqtt' })
-    const answer = response.samsaMqtt
-    if (answer === null)
+    const reply = response.samsaMqtt
+    if (reply === null)
       throw new IncompatibleError('this cluster has no MQTT: it needs a newer Samsa')
-    throwIfError(answer.errorCode, 'MQTT', answer.errorMessage)
-    return JSON.parse(String(answer.page))
+    throwIfError(reply.errorCode, 'MQTT', reply.errorMessage)
+    return JSON.parse(String(reply.page))
   }
   // A repeated change would remove what clients have made since the first.
   return await (action === 'sessions' || action === 'retained' ? cluster.retrying(send) : send())

@@ -46,7 +46,9 @@ export async function listOffsets(
         list.push(query)
         byLeader.set(leader, list)
       }
-      const responses = [...byLeader].map(([leader, list]) => ask(cluster, leader, list, isolation))
+      const responses = [...byLeader].map(([leader, list]) =>
+        call(cluster, leader, list, isolation),
+      )
       const found = new Map((await Promise.all(responses)).flat())
       return queries.map((query) => {
         const name = `${query.topic}-${query.partition}`
@@ -61,7 +63,7 @@ export async function listOffsets(
 }
 
 /** Offsets by partition, such as 'orders-3'. */
-async function ask(
+async function call(
   cluster: Cluster,
   leader: number,
   queries: readonly OffsetQuery[],

@@ -3,7 +3,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { Cluster } from './cluster.ts'
-import type { Answer } from './connection.ts'
+import type { Response } from './connection.ts'
 import { KafkaError, throwIfError } from './errors.ts'
 import { adminPartitionsMax } from './limits.ts'
 import { logEnds } from './log-ends.ts'
@@ -55,7 +55,7 @@ async function pages(
   if (topics !== null && topics.length === 0) return found
   let cursor: { topicName: string; partitionIndex: number } | null = null
   do {
-    const { response }: Answer<'describeTopicPartitions'> = await cluster.toAny(
+    const { response }: Response<'describeTopicPartitions'> = await cluster.toAny(
       'describeTopicPartitions',
       {
         topics: (topics ?? []).map((name) => ({ name })),

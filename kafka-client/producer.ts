@@ -219,8 +219,9 @@ export class Producer {
     for (const { queue } of parts) queue.isIdle = false
     this.#inFlight.set(leader, (this.#inFlight.get(leader) ?? 0) + 1)
     try {
-      const answers = await this.#request(leader, parts)
-      for (const { queue, batch } of parts) this.#answered(queue, batch, answers.get(queue.index))
+      const responses = await this.#request(leader, parts)
+      for (const { queue, batch } of parts)
+        this.#onResponse(queue, batch, responses.get(queue.index))
     } catch (error) {
       const queues = parts.map(({ queue }) => queue)
       if (isRetriable(error)) this.#recover(error, queues)
@@ -259,18 +260,18 @@ export class Producer {
       topicData: [{ name: topic, topicId, partitionData }],
     }
     const noResponse = acks === 'none'
-    const answer = await this.#cluster.toBroker(leader, 'produce', body, { noResponse })
+    const response = await this.#cluster.toBroker(leader, 'produce', body, { noResponse })
     if (noResponse) return new Map(parts.map(({ queue }) => [queue.index, undefined]))
-    const responses = answer.response.responses.flatMap((one) => one.partitionResponses)
-    const answers = new Map(responses.map((one) => [one.index, one]))
-    const missing = parts.find(({ queue }) => !answers.has(queue.index))
-    if (missing === undefined) return answers
+    const responses = response.response.responses.flatMap((one) => one.partitionResponses)
+    const replies = new Map(responses.map((one) => [one.index, one]))
+    const missing = parts.find(({ queue }) => !replies.has(queue.index))
+    if (missing === undefined) return replies
     const about = this.#about(missing.queue)
     throw new KafkaError(errorCodes.UNKNOWN_SERVER_ERROR, about, 'the broker left it out')
   }
 
-  #answered(queue: PartitionQueue, batch: PendingBatch, answer?: PartitionResponse): void {
-    const errorCode = answer?.errorCode ?? 0
+  #onResponse(queue: PartitionQueue, batch: PendingBatch, response?: PartitionResponse): void {
+    const errorCode = response?.errorCode ?? 0
     // DUPLICATE_SEQUENCE_NUMBER: an earlier attempt wrote the batch, and the broker no longer knows
     // its offset.
     if (errorCode === 0 || errorCode === errorCodes.DUPLICATE_SEQUENCE_NUMBER) {
@@ -281,7 +282,7 @@ export class Producer {
       return
     }
     if (errorCode === errorCodes.MESSAGE_TOO_LARGE && queue.split(batch)) return
-    const error = new KafkaError(errorCode, this.#about(queue), answer?.errorMessage)
+    const error = new KafkaError(errorCode, this.#about(queue), response?.errorMessage)
     if (error.retriable) this.#recover(error, [queue])
     else this.#fail(error)
   }

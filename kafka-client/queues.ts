@@ -226,11 +226,11 @@ export async function callManagement<T>(
   }
   const send = () => cluster.toController('describeCluster', request, { lane: 'queues' })
   // A repeated purge would take messages that have arrived since the first.
-  const { samsaManagement: answer } = await (method === 'GET' ? cluster.retrying(send) : send())
-  if (answer === null) {
+  const { samsaManagement: response } = await (method === 'GET' ? cluster.retrying(send) : send())
+  if (response === null) {
     throw new IncompatibleError("this cluster has no queues for RabbitMQ's clients: upgrade Samsa")
   }
-  const body = JSON.parse(answer.body.toString() || 'null')
-  if (answer.status >= 400) throw new ManagementError(answer.status, body.reason)
+  const body = JSON.parse(response.body.toString() || 'null')
+  if (response.status >= 400) throw new ManagementError(response.status, body.reason)
   return body
 }

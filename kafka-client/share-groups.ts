@@ -89,7 +89,7 @@ export async function purgeSharePartition(
       throw withHintKey(error, 'purge-unconfirmed')
     })
     const purged = response.responses[0]?.partitions[0]?.samsaPurged
-    // The answers of a broker that takes the request for a reset of no offsets.
+    // The responses of a broker that takes the request for a reset of no offsets.
     const ofReset: number[] = [
       errorCodes.NONE,
       errorCodes.NOT_COORDINATOR,

@@ -59,7 +59,7 @@ export class ShareMember {
     await this.#beating
     if (this.#epoch === joinEpoch) return
     const leave = async () => {
-      await this.#ask(leaveEpoch)
+      await this.#call(leaveEpoch)
     }
     const beforeRetry = async () => {
       this.#coordinator = -1
@@ -98,7 +98,7 @@ export class ShareMember {
   /** Sends a heartbeat, and returns the milliseconds until the next one. */
   async #heartbeat(): Promise<number> {
     const isJoining = this.#epoch === joinEpoch
-    const { memberEpoch, assignment, heartbeatIntervalMs } = await this.#ask(this.#epoch)
+    const { memberEpoch, assignment, heartbeatIntervalMs } = await this.#call(this.#epoch)
     this.#epoch = memberEpoch
     if (isJoining) this.#beats = 0
     if (assignment !== null) {
@@ -113,7 +113,7 @@ export class ShareMember {
     return Math.min(heartbeatIntervalMs, firstHeartbeatMs * 2 ** Math.min(this.#beats++, 20))
   }
 
-  async #ask(memberEpoch: number) {
+  async #call(memberEpoch: number) {
     const { groupId, topics } = this.#options
     if (this.#coordinator < 0) this.#coordinator = await findCoordinator(this.#cluster, groupId)
     const body = {
@@ -123,15 +123,15 @@ export class ShareMember {
       subscribedTopicNames: memberEpoch === joinEpoch ? topics : null,
     }
     const options = { lane }
-    const answer = await this.#cluster.toBroker(
+    const response = await this.#cluster.toBroker(
       this.#coordinator,
       'shareGroupHeartbeat',
       body,
       options,
     )
-    const { errorCode, errorMessage } = answer.response
+    const { errorCode, errorMessage } = response.response
     throwIfError(errorCode, `group ${groupId}`, errorMessage)
-    return answer.response
+    return response.response
   }
 }
 

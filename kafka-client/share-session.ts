@@ -95,12 +95,12 @@ export class ShareSession {
     if (this.#epoch === 0 && partitions.length === 0) return undefined
     this.#throwIfEnded()
     const timeoutMs = closeTimeoutMs
-    const answer = await this.#acknowledge(closingEpoch, partitions, {
+    const response = await this.#acknowledge(closingEpoch, partitions, {
       isRenewal: false,
       timeoutMs,
     })
     this.#end()
-    return answer
+    return response
   }
 
   async #acknowledge(

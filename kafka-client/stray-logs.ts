@@ -97,9 +97,9 @@ interface Change {
 async function alter(cluster: Cluster, broker: number, about: string, change: Change) {
   const samsaStrays = { remove: [], offer: [], topicId: zeroUuid, adopt: null, ...change }
   const request = { dirs: [], samsaStrays }
-  const answer = (await cluster.toBroker(broker, 'alterReplicaLogDirs', request)).response
+  const response = (await cluster.toBroker(broker, 'alterReplicaLogDirs', request)).response
     .samsaStrays
-  if (answer === null) throw new IncompatibleError(`broker ${broker} does not know stray logs`)
-  throwIfError(answer.errorCode, about, answer.errorMessage)
-  return answer
+  if (response === null) throw new IncompatibleError(`broker ${broker} does not know stray logs`)
+  throwIfError(response.errorCode, about, response.errorMessage)
+  return response
 }

@@ -26,7 +26,7 @@ export async function createTopics(
   validateOnly: boolean,
 ): Promise<TopicOutcome[]> {
   return await retryThrottled(cluster, topics, async (left) => {
-    const answer = await cluster.toController('createTopics', {
+    const response = await cluster.toController('createTopics', {
       topics: left.map((topic) => ({
         name: topic.name,
         numPartitions: topic.assignments.length > 0 ? -1 : topic.partitions,
@@ -40,7 +40,7 @@ export async function createTopics(
       timeoutMs: cluster.requestTimeoutMs,
       validateOnly,
     })
-    return answer.topics
+    return response.topics
   })
 }
 
@@ -50,13 +50,13 @@ export async function deleteTopics(
 ): Promise<TopicOutcome[]> {
   const topics = names.map((name) => ({ name }))
   return await retryThrottled(cluster, topics, async (left) => {
-    const answer = await cluster.toController('deleteTopics', (version) => ({
+    const response = await cluster.toController('deleteTopics', (version) => ({
       ...(version >= 6
         ? { topics: left.map(({ name }) => ({ name, topicId: zeroTopicId })) }
         : { topicNames: left.map(({ name }) => name) }),
       timeoutMs: cluster.requestTimeoutMs,
     }))
-    return answer.responses
+    return response.responses
   })
 }
 
@@ -67,7 +67,7 @@ export async function deleteTopics(
 async function retryThrottled<T extends { readonly name: string }>(
   cluster: Cluster,
   topics: readonly T[],
-  ask: (left: readonly T[]) => Promise<readonly ItemOutcome[]>,
+  call: (left: readonly T[]) => Promise<readonly ItemOutcome[]>,
 ): Promise<TopicOutcome[]> {
   const found = new Map<string, TopicOutcome>()
   const isThrottled = ({ error }: TopicOutcome) => error?.kafkaError === 'THROTTLING_QUOTA_EXCEEDED'
@@ -77,7 +77,7 @@ async function retryThrottled<T extends { readonly name: string }>(
         const known = found.get(name)
         return known === undefined || isThrottled(known)
       })
-      const answered = await ask(left)
+      const answered = await call(left)
       throwIfNotController(answered)
       for (const outcome of outcomes(answered)) found.set(outcome.name, outcome)
       const throttled = [...found.values()].find(isThrottled)

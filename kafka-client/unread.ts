@@ -21,16 +21,16 @@ export interface Ends {
 /** Enough for a leader that is just moving or starting. */
 const retryTimeoutMs = 5_000
 
-/** Asks again for a while until the answer is whole; then returns it as it is. */
+/** Asks again for a while until the response is whole; then returns it as it is. */
 export async function retryUntilComplete<T>(
   cluster: Cluster,
-  ask: () => Promise<T>,
-  isWhole: (answer: T) => boolean,
+  call: () => Promise<T>,
+  isWhole: (response: T) => boolean,
 ): Promise<T> {
   const untilMs = performance.now() + Math.min(retryTimeoutMs, cluster.requestTimeoutMs)
   for (let attempt = 0; ; attempt++) {
-    const answer = await ask()
-    if (isWhole(answer) || performance.now() > untilMs) return answer
+    const response = await call()
+    if (isWhole(response) || performance.now() > untilMs) return response
     await pause(backoffMs(attempt), cluster.signal)
   }
 }

@@ -40,13 +40,13 @@ export class WaitingPartitions {
   async attempt(): Promise<void> {
     this.#nextAttemptMs = Number.POSITIVE_INFINITY
     try {
-      await this.#beginAnswering()
+      await this.#beginResponding()
     } finally {
       this.#nextAttemptMs = performance.now() + backoffMs(this.#attempts++)
     }
   }
 
-  async #beginAnswering(): Promise<void> {
+  async #beginResponding(): Promise<void> {
     const cluster = this.#cluster
     const topics = [...new Set(this.#waiting.map(({ topic }) => topic))]
     if (this.#attempts > 0) await cluster.retrying(() => cluster.refresh(topics))

@@ -1,5 +1,5 @@
 // `node scripts/gen-kafka-data.ts JARS ARCHIVE`: fills a node of the Apache Kafka whose jars are in
-// that folder, kills it, and packs its directories with its answers, for the tests of the import.
+// that folder, kills it, and packs its directories with its responses, for the tests of the import.
 
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -81,8 +81,8 @@ const format = ['format', '--cluster-id', 'a2Fma2EtdG8taW1wb3J0IQ', '--config', 
 execFileSync('java', [...java, 'kafka.tools.StorageTool', ...format])
 const node = new ServerProcess('java', [...java, 'kafka.Kafka', file], join(dir, 'kafka.log'), {})
 try {
-  const answers = async () => (await runSamsaAt(port, ['topic', 'list'])).code === 0
-  await node.ready(answers, { what: 'Apache Kafka', timeoutMs: 600_000 })
+  const responses = async () => (await runSamsaAt(port, ['topic', 'list'])).code === 0
+  await node.ready(responses, { what: 'Apache Kafka', timeoutMs: 600_000 })
   await fill()
   const expected: Record<string, string> = {}
   for (const question of questions) expected[question] = await samsa(question)

@@ -23,13 +23,13 @@ const configs = {
 const kafka = await startCluster({ kind: 'kafka', nodes: 1, configs })
 try {
   const random = new SeededRandom(1)
-  const answers = await Positions.at(kafka.port, async (positions) => {
+  const responses = await Positions.at(kafka.port, async (positions) => {
     await positions.populate(random, generatedNames(random, 300), 120)
     return positions.read()
   })
   await kafka.kill9()
   const { dir, dataDir } = kafka.first
-  writeFileSync(join(dir, 'answers.json'), JSON.stringify(answers))
+  writeFileSync(join(dir, 'answers.json'), JSON.stringify(responses))
   const contents = ['--exclude=*index', basename(dataDir), 'answers.json']
   execFileSync('tar', ['czf', archive, '-C', dir, ...contents])
 } finally {

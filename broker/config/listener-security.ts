@@ -26,7 +26,7 @@ export function readListenerSecurity(
   return {
     sessionMs: { byPassword: sessionMsOf('PLAIN'), byToken: sessionMsOf('OAUTHBEARER') },
     tls: isEncrypted(securityProtocol) ? readTlsConfig(ofListener, securityProtocol) : null,
-    sasl: asksForLogIn(securityProtocol) ? readSaslConfig(ofListener) : null,
+    sasl: requiresLogIn(securityProtocol) ? readSaslConfig(ofListener) : null,
   }
 }
 
@@ -34,6 +34,6 @@ export function isEncrypted(protocol: Endpoint['securityProtocol']): boolean {
   return protocol === 'SSL' || protocol === 'SASL_SSL'
 }
 
-export function asksForLogIn(protocol: Endpoint['securityProtocol']): boolean {
+export function requiresLogIn(protocol: Endpoint['securityProtocol']): boolean {
   return protocol === 'SASL_PLAINTEXT' || protocol === 'SASL_SSL'
 }

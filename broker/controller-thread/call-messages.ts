@@ -4,7 +4,7 @@
 
 import { status } from '@samsa/proto/grpc/status-codes'
 
-export type CalledMethod = 'ask' | 'session' | 'follow'
+export type CalledMethod = 'call' | 'session' | 'follow'
 
 export type ToController =
   | {

@@ -49,7 +49,7 @@ import type { ControllerStatus } from './messages.ts'
 import { OwnBroker } from './own-broker.ts'
 import { makeQuorumLog } from './quorum-log.ts'
 import { Registrar } from './registrar.ts'
-import { askQuorums, watchQuorums } from './rivals.ts'
+import { queryQuorums, watchQuorums } from './rivals.ts'
 import { Succession } from './succession.ts'
 import { checkVoterMark } from './voter-mark.ts'
 
@@ -69,7 +69,7 @@ export interface ControllerNodeOptions {
 
 /** If only this node's broker uses the controller, it listens on loopback. */
 const ownListener = { host: '127.0.0.1', port: 0 }
-/** A probe without an answer by then is inconclusive. */
+/** A probe without a response by then is inconclusive. */
 const probeTimeoutMs = 250
 /** How long to wait for another voter to take over at shutdown. */
 const handOverMs = 1_000
@@ -189,7 +189,7 @@ export class ControllerNode {
     this.#lock = lock
     this.#lease = lease
     void lock.lost.then(onFault)
-    await this.#succession.yieldProcessor(this.#options.directoryId, () => this.#askQuorums())
+    await this.#succession.yieldProcessor(this.#options.directoryId, () => this.#queryQuorums())
     await this.#succession.open()
     await checkVoterMark(nodeDisk, { folder: path, directoryId: this.#options.directoryId })
     const [listener = ownListener] = this.#options.config.controllerListeners
@@ -253,13 +253,13 @@ export class ControllerNode {
     return this.#succession.quorum ?? this.#controller.image()
   }
 
-  #askQuorums(): Promise<QuorumIdentity[]> {
+  #queryQuorums(): Promise<QuorumIdentity[]> {
     const { config, keys } = this.#options
-    return askQuorums({ config, credentials: keys.toControllers, signal: this.#closing.signal })
+    return queryQuorums({ config, credentials: keys.toControllers, signal: this.#closing.signal })
   }
 
   async #leaveIfReplaced(): Promise<void> {
-    const later = (await this.#askQuorums()).find((other) => replaces(other, this.#quorum))
+    const later = (await this.#queryQuorums()).find((other) => replaces(other, this.#quorum))
     if (later !== undefined) await this.#leaveFor(later)
   }
 

@@ -88,7 +88,7 @@ export class ControllerThread {
       this.#worker.on('exit', (code) => {
         if (!this.#closing) this.#failed(new Error(`the controller's thread ended with ${code}`))
         this.#hasExited = true
-        for (const answer of this.#statusRequests.values()) answer(null)
+        for (const respond of this.#statusRequests.values()) respond(null)
         resolve()
       })
     })

@@ -24,7 +24,7 @@ const inFlightBytesMax = 1024 * 1024
 
 /** The methods of the controller's service that the broker calls. */
 export type CalledService = Pick<ControllerService, CalledMethods>
-type CalledMethods = 'ask' | 'openSession' | 'follow'
+type CalledMethods = 'call' | 'openSession' | 'follow'
 
 interface OpenCall {
   take?(bytes: Buffer): void
@@ -76,8 +76,8 @@ export class OwnBroker {
 
   #open(id: number, { method, bytes }: ToController & { type: 'call' }): void {
     switch (method) {
-      case 'ask':
-        return void this.#ask(id, asBuffer(bytes))
+      case 'call':
+        return void this.#call(id, asBuffer(bytes))
       case 'session':
         return this.#session(id)
       case 'follow':
@@ -87,15 +87,15 @@ export class OwnBroker {
     }
   }
 
-  async #ask(id: number, bytes: Buffer): Promise<void> {
-    const answer = await this.#service.ask(ask.requestDeserialize(bytes))
-    this.#send(id, ask.responseSerialize(answer))
+  async #call(id: number, bytes: Buffer): Promise<void> {
+    const response = await this.#service.call(ask.requestDeserialize(bytes))
+    this.#send(id, ask.responseSerialize(response))
   }
 
   #session(id: number): void {
     const stream = {
-      send: (answer: Parameters<typeof session.responseSerialize>[0]) =>
-        this.#send(id, session.responseSerialize(answer)),
+      send: (response: Parameters<typeof session.responseSerialize>[0]) =>
+        this.#send(id, session.responseSerialize(response)),
       end: () => this.#end(id, null),
     }
     const opened = this.#service.openSession(stream, (error) => this.#end(id, failureOf(error)))

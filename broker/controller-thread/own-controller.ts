@@ -86,7 +86,7 @@ export class OwnController implements ControllerCaller {
     return this.#hasEnded ? Promise.reject(new CallError(threadEnded)) : Promise.resolve()
   }
 
-  ask(request: AskRequestInit, { timeoutMs, signal }: UnaryOptions): Promise<AskAnswer> {
+  call(request: AskRequestInit, { timeoutMs, signal }: UnaryOptions): Promise<AskAnswer> {
     const { requestSerialize, responseDeserialize } = Controller.ask
     return new Promise((resolve, reject) => {
       const fail = (code: number, details: string) => {
@@ -96,7 +96,7 @@ export class OwnController implements ControllerCaller {
       const cancel = () => fail(status.CANCELLED, 'the call was cancelled')
       const late = () => fail(status.DEADLINE_EXCEEDED, `no answer within ${timeoutMs} ms`)
       const timer = setTimeout(late, timeoutMs)
-      const id = this.#open('ask', requestSerialize(request), {
+      const id = this.#open('call', requestSerialize(request), {
         take: (bytes) => {
           end()
           resolve(responseDeserialize(bytes))

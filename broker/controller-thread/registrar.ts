@@ -41,7 +41,7 @@ export class Registrar {
     const isTrue = isRegistered(image, registration)
     if (this.#closed || this.#isRegistering || isTrue || image.clusterId === '') return
     this.#isRegistering = true
-    this.#ask().catch((error: unknown) => {
+    this.#call().catch((error: unknown) => {
       this.#options.logger.debug({ error }, 'this controller is not registered yet')
       this.#retry = this.#options.timers.schedule(retryMs, () => this.#again())
     })
@@ -58,7 +58,7 @@ export class Registrar {
     this.check()
   }
 
-  async #ask(): Promise<void> {
+  async #call(): Promise<void> {
     const { controller, registration, leader } = this.#options
     if (controller.image().controllerId === registration.nodeId) {
       await controller.registerController(registration)
@@ -78,8 +78,8 @@ async function register(
 ): Promise<void> {
   const method = 'registerController'
   const request = { method, arguments: methods[method].arguments.encode([registration]) }
-  const answer = await caller.ask(request, { timeoutMs: callTimeoutMs })
-  if (answer.refusal !== null) throw errorOf(answer.refusal)
+  const response = await caller.call(request, { timeoutMs: callTimeoutMs })
+  if (response.refusal !== null) throw errorOf(response.refusal)
 }
 
 function isRegistered(image: MetadataImage, registration: ControllerRegistration): boolean {

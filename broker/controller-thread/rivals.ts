@@ -17,14 +17,14 @@ export interface RivalsOptions {
 }
 
 /** The quorums of the configured controllers that answer; the latest comes first. */
-export async function askQuorums(options: RivalsOptions): Promise<QuorumIdentity[]> {
+export async function queryQuorums(options: RivalsOptions): Promise<QuorumIdentity[]> {
   const { config, credentials, signal } = options
   const others = [...config.staticVoters].filter(([id]) => id !== config.nodeId)
   const addresses = [...others.map(([, address]) => address), ...config.bootstrapServers]
   const peers = new Peers(credentials)
-  const answers = await Promise.all(addresses.map((address) => peers.describe(address, signal)))
-  return answers
-    .flatMap((answer) => (answer === null ? [] : parseQuorumId(answer.clusterId)))
+  const responses = await Promise.all(addresses.map((address) => peers.describe(address, signal)))
+  return responses
+    .flatMap((response) => (response === null ? [] : parseQuorumId(response.clusterId)))
     .sort((a, b) => b.recoveredAtMs - a.recoveredAtMs)
 }
 

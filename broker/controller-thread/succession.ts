@@ -60,13 +60,13 @@ export class Succession {
    */
   async yieldProcessor(
     directoryId: string,
-    askQuorums: () => Promise<readonly QuorumIdentity[]>,
+    queryQuorums: () => Promise<readonly QuorumIdentity[]>,
   ): Promise<void> {
     const replaced = await readFileIfExists(disk, this.#path(replacedQuorumFile))
     const next = replaced && (await readCopyFile(disk, this.#path(nextQuorumFile)))
     if (next === null || next.header.offset < 0) return
     const { clusterId, recoveredAtMs: own } = next.header
-    const rival = (await askQuorums()).find(
+    const rival = (await queryQuorums()).find(
       (one) =>
         replaces(one, { clusterId, recoveredAtMs: Number(String(replaced)) }) &&
         one.recoveredAtMs !== own,

@@ -15,7 +15,7 @@ export interface PartitionRequest<Response> {
 export interface CoordinatorPartition<Request> {
   readonly isServed: boolean
   load(): Promise<void>
-  ask<Response>(
+  call<Response>(
     requestFor: (token: number) => Request,
     request: PartitionRequest<Response>,
   ): Promise<Response>
@@ -98,14 +98,14 @@ export class LedPartitions<Request, P extends CoordinatorPartition<Request>> {
   }
 
   /** Sends a request to the partition of its key. */
-  ask<Response>(
+  call<Response>(
     key: string,
     requestFor: (token: number) => Request,
     request: PartitionRequest<Response>,
   ): Promise<Response> {
     const partition = this.at(this.partitionFor(key))
     if (partition === undefined) return Promise.resolve(request.refused('NOT_COORDINATOR'))
-    return partition.ask(requestFor, request)
+    return partition.call(requestFor, request)
   }
 
   close(): void {

@@ -213,7 +213,7 @@ export abstract class LedShard<
    * Passes a request to the core. Resolves with its response, or with `refused(error)` if it is not
    * admitted, or if the connection closes or the core is dropped first.
    */
-  ask<Response>(
+  call<Response>(
     requestFor: (token: number) => Request,
     { refused, signal }: PartitionRequest<Response>,
   ): Promise<Response> {
@@ -233,11 +233,11 @@ export abstract class LedShard<
       const event = this.abandoned(request, token)
       if (event !== null) this.feed(event)
     }
-    const answer = (response: Response) => {
+    const respond = (response: Response) => {
       signal?.removeEventListener('abort', onAbort)
       resolve(response)
     }
-    this.#waiting.set(token, { resolve: answer, refuse: (why) => answer(refused(why)) })
+    this.#waiting.set(token, { resolve: respond, refuse: (why) => respond(refused(why)) })
     const { core } = this
     this.feed(request)
     if (this.core !== core && subject !== null) this.#isolation.onFault(subject, nowMs)

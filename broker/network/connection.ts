@@ -12,13 +12,13 @@ import type { Chunk, ChunkPool } from './chunk-pool.ts'
 import type { FrameBudgets, FrameSender } from './frame-budget.ts'
 import { FrameError, FrameReader } from './frame-reader.ts'
 import {
-  answerTakenMaxMs,
   bytesPerIterationMax,
   iterationMaxMs,
   muteMaxMs,
   pipelinedRequestsMax,
   receivedHeldMaxMs,
   requestsPerIterationMax,
+  responseTakenMaxMs,
   unsentBytesMax,
 } from './limits.ts'
 import { sendBuffers, sendInPieces, sendParts } from './send-parts.ts'
@@ -203,10 +203,10 @@ export class Connection {
     return this.#isSendingAlone || this.#socket.writableLength > unsentBytesMax
   }
 
-  /** Whether the socket has had unsent responses for longer than `answerTakenMaxMs`. */
+  /** Whether the socket has had unsent responses for longer than `responseTakenMaxMs`. */
   isStuck(nowMs: number): boolean {
     const hasUnsent = this.#isSendingAlone || this.#socket.writableLength > 0
-    return hasUnsent && nowMs - this.#sendingSinceMs > answerTakenMaxMs
+    return hasUnsent && nowMs - this.#sendingSinceMs > responseTakenMaxMs
   }
 
   #filled(count: number): boolean {
@@ -482,7 +482,7 @@ export class Connection {
     if (!hasNext && !this.#queued.some(({ overlaps }) => overlaps)) return this.close(cause)
     clearTimeout(this.#mute?.timer)
     this.#mute = null
-    this.#leavingTimer = setTimeout(() => this.close(cause), answerTakenMaxMs).unref()
+    this.#leavingTimer = setTimeout(() => this.close(cause), responseTakenMaxMs).unref()
     this.#advance()
   }
 

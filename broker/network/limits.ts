@@ -38,7 +38,7 @@ export const evictionsPerIterationMax = 1
  * request.timeout.ms, after which the client has given up anyway. Also limits how long the Produce
  * requests of a disconnected client may wait to start.
  */
-export const answerTakenMaxMs = 30_000
+export const responseTakenMaxMs = 30_000
 
 /** Larger chunks are not pooled. */
 export const pooledChunkBytesMax = 16 * MiB
@@ -104,7 +104,7 @@ export const pushedBytesMax = 256 * KiB
 /** After this much of its input, 250 messages of 1 KiB, the other connections have their turn. */
 export const pushReadBytesMax = 256 * KiB
 /** What an unsent answer takes besides its bytes. */
-export const answerOverheadBytes = 256
+export const responseOverheadBytes = 256
 /** Buffers of a write are joined if they are smaller on average: each costs more than its copy. */
 export const joinedAverageBytesMax = 512
 /** The time to complete its messages, for a connection on whose memory others wait. */

@@ -6,12 +6,12 @@ import type { Duplex } from 'node:stream'
 import type { Timers } from '../runtime/clock.ts'
 import { atIterationEnd } from '../runtime/iteration-end.ts'
 import {
-  answerOverheadBytes,
   closeTimeoutMs,
   handshakeTimeoutMs,
   joinedAverageBytesMax,
   pushedBytesMax,
   pushReadBytesMax,
+  responseOverheadBytes,
   unsentBytesMax,
 } from './limits.ts'
 import { sendBuffers } from './send-parts.ts'
@@ -51,7 +51,7 @@ export class PushConnection {
   /** Gathered, or written and not yet taken by the operating system. */
   #unsentBytes = 0
   /** Of answers since the congestion began. */
-  #answerBytes = 0
+  #responseBytes = 0
   #readBytes = 0
   #isPaused = false
   #isEnding = false
@@ -95,10 +95,10 @@ export class PushConnection {
     return this.#isEnding ? 0 : Math.max(0, pushedBytesMax - this.#unsentBytes)
   }
 
-  /** Sends an answer. A client that leaves many of them unread is not read either. */
+  /** Sends a response. A client that leaves many of them unread is not read either. */
   send(bytes: Buffer): void {
     if (this.isCongested) {
-      this.#answerBytes += bytes.length + answerOverheadBytes
+      this.#responseBytes += bytes.length + responseOverheadBytes
       this.#adjustReading()
     }
     this.push(bytes)
@@ -171,7 +171,7 @@ export class PushConnection {
 
   #adjustReading(): void {
     if (this.#isEnding) return
-    const hasEnough = this.#readBytes >= pushReadBytesMax || this.#answerBytes > unsentBytesMax
+    const hasEnough = this.#readBytes >= pushReadBytesMax || this.#responseBytes > unsentBytesMax
     if (this.#isPaused || hasEnough) this.#stream.pause()
     else this.#stream.resume()
   }
@@ -198,7 +198,7 @@ export class PushConnection {
     const wasCongested = this.isCongested
     this.#unsentBytes -= bytes
     if (!wasCongested || this.isCongested) return
-    this.#answerBytes = 0
+    this.#responseBytes = 0
     this.#adjustReading()
     this.#guarded(() => this.#handler.onRoom())
   }

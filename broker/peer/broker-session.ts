@@ -59,12 +59,12 @@ export class BrokerSession {
   #lastHeartbeatId = 0
   #lastContactMs = Number.NEGATIVE_INFINITY
   /**
-   * Heartbeat intervals without an answer on this stream. They are counted, not measured, because
-   * after a stall of this broker its timers run before it reads the answers that have arrived.
+   * Heartbeat intervals without a response on this stream. They are counted, not measured, because
+   * after a stall of this broker its timers run before it reads the responses that have arrived.
    */
   #silentIntervals = 0
   /** Whether the controller has answered on this stream. */
-  #isAnswered = false
+  #hasResponse = false
   #failures = 0
   #heartbeat: { cancel(): void } | null = null
   #retry: { cancel(): void } | null = null
@@ -208,7 +208,7 @@ export class BrokerSession {
     const { addresses } = this.#options
     this.#target = address
     this.#silentIntervals = 0
-    this.#isAnswered = false
+    this.#hasResponse = false
     this.#unanswered.clear()
     const stream = addresses.caller(address).session()
     this.#stream = stream
@@ -218,8 +218,8 @@ export class BrokerSession {
       this.#warnings.failed('controller', { address: addressText(address), reason })
       this.#again(Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(this.#failures, 10)))
     }
-    stream.on('data', (answer: BrokerAnswer) => {
-      if (stream === this.#stream) this.#take(answer)
+    stream.on('data', (response: BrokerAnswer) => {
+      if (stream === this.#stream) this.#take(response)
     })
     stream.on('error', (error) => ended(error.message))
     stream.on('end', () => ended('the stream ended'))
@@ -271,20 +271,20 @@ export class BrokerSession {
     this.#stream.write({ heartbeat: { id, appliedOffset, wantsShutdown, nowMs } })
   }
 
-  #take(answer: BrokerAnswer): void {
+  #take(response: BrokerAnswer): void {
     this.#warnings.worked('controller')
-    if (answer.answer === 'refusal') {
-      const error = errorOf(answer.refusal)
-      const { leader } = answer.refusal
+    if (response.answer === 'refusal') {
+      const error = errorOf(response.refusal)
+      const { leader } = response.refusal
       this.#stream = null
       this.#refused(error)
       this.#again(error.kafkaError === 'NOT_CONTROLLER' ? backoffMinMs : refusedBackoffMs)
       if (leader !== null) this.#options.follower.hint(leader)
-    } else if (answer.answer === 'state') {
+    } else if (response.answer === 'state') {
       this.#failures = 0
       this.#silentIntervals = 0
       this.#refusal = null
-      this.#learn(answer.state)
+      this.#learn(response.state)
     }
   }
 
@@ -311,11 +311,11 @@ export class BrokerSession {
       }
     }
     this.#options.follower.committed(state.committedOffset)
-    if (!this.#isAnswered) {
+    if (!this.#hasResponse) {
       this.#options.time.forget()
       this.#beat()
     }
-    this.#isAnswered = true
+    this.#hasResponse = true
     if (before?.fenced !== state.fenced) {
       const { epoch, fenced } = state
       if (fenced && before !== null) {
@@ -328,9 +328,9 @@ export class BrokerSession {
   }
 
   /** Ignores 0, sent by older controllers and by one that knows no other node's clock yet. */
-  #learnTime(wallMs: number, askedAtMs: number): void {
+  #learnTime(wallMs: number, requestedAtMs: number): void {
     const { time, clock } = this.#options
-    if (wallMs !== 0) time.learn({ wallMs, askedAtMs, answeredAtMs: clock.monotonicMs() })
+    if (wallMs !== 0) time.learn({ wallMs, requestedAtMs, respondedAtMs: clock.monotonicMs() })
   }
 
   #changed(): void {

@@ -40,7 +40,7 @@ import {
   string,
   tuple,
 } from './gateway/shapes.ts'
-import { stateAnswers, stateQuestions } from './share-state-messages.ts'
+import { stateQuestions, stateResponses } from './share-state-messages.ts'
 import { asIs, empty, field, type UnaryCall, unary } from './unary-call.ts'
 
 const topicIdPartition = { topicId: string, partition: number }
@@ -49,7 +49,7 @@ const topicIdPartition = { topicId: string, partition: number }
 export const calls = {
   appends: service('appends', {
     request: object({ ...topicIdPartition, afterSerial: number, bytes: tuple(buffer) }),
-    answer: object({
+    response: object({
       /** Absent if the batch is committed; see QueueFullError. */
       alikeCount: optional(number),
     }),
@@ -66,7 +66,7 @@ export const calls = {
       /** The batches may be left out if none of them has this text. */
       containing: optional(string),
     }),
-    answer: object({
+    response: object({
       /** That of the request, or the start or end of the log if it lies outside. */
       offset: number,
       nextOffset: number,
@@ -86,10 +86,10 @@ export const calls = {
           either(object({ offset: number }), object({ timeMs: number })),
         ),
       ),
-      /** The answer waits for a while, until the log goes beyond this offset. */
+      /** The response waits for a while, until the log goes beyond this offset. */
       knownEnd: optional(number),
     }),
-    answer: object({
+    response: object({
       /** That of `start`, or else the first. */
       offset: number,
       endOffset: number,
@@ -99,7 +99,7 @@ export const calls = {
   }),
   streamUses: service('stream-uses', {
     request: object({ queueId: string }),
-    answer: object({ consumers: number, delivered: number, acked: number }),
+    response: object({ consumers: number, delivered: number, acked: number }),
   }),
 }
 
@@ -207,7 +207,7 @@ const declared = {
     // After a timeout the caller retries; the first request may still be carried out.
     timeoutMs: 10_000,
     request: stateQuestions,
-    response: stateAnswers,
+    response: stateResponses,
     onError: status.INTERNAL,
   }),
 

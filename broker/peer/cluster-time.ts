@@ -5,12 +5,12 @@
 
 import type { Clock } from '../runtime/clock.ts'
 
-/** `askedAtMs` and `answeredAtMs` are on this node's monotonic clock. */
+/** `requestedAtMs` and `respondedAtMs` are on this node's monotonic clock. */
 export interface TimeSample {
   /** The controller's time when it answered. */
   readonly wallMs: number
-  readonly askedAtMs: number
-  readonly answeredAtMs: number
+  readonly requestedAtMs: number
+  readonly respondedAtMs: number
 }
 
 /**
@@ -44,7 +44,7 @@ export class ClusterTime {
   /** A lower bound of both this node's clock and the controller's. */
   reachedMs(): number {
     const nowMs = this.#clock.nowMs()
-    const least = this.#samples.map(({ wallMs, answeredAtMs }) => wallMs - answeredAtMs)
+    const least = this.#samples.map(({ wallMs, respondedAtMs }) => wallMs - respondedAtMs)
     const controllerMs = Math.max(...least) + this.#clock.monotonicMs()
     return least.length === 0 ? nowMs : Math.floor(Math.min(nowMs, controllerMs))
   }
@@ -52,7 +52,7 @@ export class ClusterTime {
   /** An upper bound of both this node's clock and the controller's. */
   latestMs(): number {
     const nowMs = this.#clock.nowMs()
-    const most = this.#samples.map(({ wallMs, askedAtMs }) => wallMs - askedAtMs)
+    const most = this.#samples.map(({ wallMs, requestedAtMs }) => wallMs - requestedAtMs)
     const controllerMs = Math.min(...most) + this.#clock.monotonicMs()
     return most.length === 0 ? nowMs : Math.ceil(Math.max(nowMs, controllerMs))
   }

@@ -42,12 +42,12 @@ export type MetadataStream = Incoming<MetadataUpdate>
 
 export interface ControllerCaller {
   /**
-   * Waits for a connection; rejects after the timeout. Called before `ask`, so that a failure to
+   * Waits for a connection; rejects after the timeout. Called before `call`, so that a failure to
    * connect is known to have sent no request.
    */
   ready(timeoutMs: number): Promise<void>
   /** Rejects with an error whose `code` is a gRPC status. */
-  ask(request: AskRequestInit, options: UnaryOptions): Promise<AskAnswer>
+  call(request: AskRequestInit, options: UnaryOptions): Promise<AskAnswer>
   session(): SessionStream
   follow(request: FollowRequestInit): MetadataStream
   close(): void
@@ -70,7 +70,7 @@ export class GrpcControllerCaller implements ControllerCaller {
     })
   }
 
-  ask(request: AskRequestInit, options: UnaryOptions): Promise<AskAnswer> {
+  call(request: AskRequestInit, options: UnaryOptions): Promise<AskAnswer> {
     return callUnary(this.#client, Controller.ask, request, options)
   }
 

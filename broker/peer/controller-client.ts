@@ -36,7 +36,7 @@ const tryTimeoutMs = 5_000
 const connectTimeoutMs = 1_000
 
 type Try<T> =
-  | { readonly type: 'answered'; readonly result: T }
+  | { readonly type: 'response'; readonly result: T }
   /** The request was certainly not carried out, or is safe to repeat. */
   | { readonly type: 'again'; readonly reason: string }
 
@@ -48,7 +48,7 @@ export class ControllerClient extends RemoteController implements Controller {
   readonly #closing = new AbortController()
 
   constructor(options: ControllerClientOptions) {
-    super((name, args) => this.#ask(name, args))
+    super((name, args) => this.#call(name, args))
     this.#options = options
     this.#addresses = options.addresses
     this.follower = new MetadataFollower(options)
@@ -77,7 +77,7 @@ export class ControllerClient extends RemoteController implements Controller {
     return this.follower.subscribe(listener)
   }
 
-  async #ask<M extends RemoteMethod>(name: M, args: ArgumentsOf<M>): Promise<ResultOf<M>> {
+  async #call<M extends RemoteMethod>(name: M, args: ArgumentsOf<M>): Promise<ResultOf<M>> {
     const { clock, requestTimeoutMs } = this.#options
     const deadlineMs = clock.monotonicMs() + requestTimeoutMs()
     const codec = methods[name]
@@ -88,7 +88,7 @@ export class ControllerClient extends RemoteController implements Controller {
       const leader = this.follower.leader()
       if (leader.address !== null) {
         const tried = await this.#try(name, argumentBytes, leader, deadlineMs)
-        if (tried.type === 'answered') return codec.result.decode(tried.result)
+        if (tried.type === 'response') return codec.result.decode(tried.result)
         reason = tried.reason
       }
       await this.#anotherLeader(leader, Math.min(deadlineMs, clock.monotonicMs() + retryMs))
@@ -115,20 +115,20 @@ export class ControllerClient extends RemoteController implements Controller {
       const timeoutMs = Math.max(1, Math.min(leftMs, tryTimeoutMs))
       const request = { method: name, arguments: args }
       const { signal } = this.#closing
-      const answer = await caller.ask(request, { timeoutMs, signal })
-      return await this.#taken(name, answer, deadlineMs)
+      const response = await caller.call(request, { timeoutMs, signal })
+      return await this.#taken(name, response, deadlineMs)
     } catch (error) {
       if (error instanceof ControllerError) throw error
       return this.#failed(name, error)
     }
   }
 
-  async #taken(name: RemoteMethod, answer: AskAnswer, deadlineMs: number): Promise<Try<Buffer>> {
-    if (answer.answer === 'result') {
-      await this.#until(() => this.image().offset >= answer.committedOffset, deadlineMs)
-      return { type: 'answered', result: answer.result }
+  async #taken(name: RemoteMethod, response: AskAnswer, deadlineMs: number): Promise<Try<Buffer>> {
+    if (response.answer === 'result') {
+      await this.#until(() => this.image().offset >= response.committedOffset, deadlineMs)
+      return { type: 'response', result: response.result }
     }
-    const { refusal } = answer
+    const { refusal } = response
     if (refusal === null) throw new ControllerError('UNKNOWN_SERVER_ERROR', 'An empty answer.')
     const error = errorOf(refusal)
     if (error.kafkaError !== 'NOT_CONTROLLER') throw error

@@ -131,8 +131,8 @@ export class FollowerStream implements FeedStream {
     const replaced = channel.feedOf(this.brokerId)
     if (replaced !== undefined && replaced.brokerEpoch < this.brokerEpoch) replaced.drop()
     else replaced?.end('NOT_LEADER_OR_FOLLOWER')
-    const answer = channel.leading.follow(feed, member, { leaderEpoch, logEndOffset, lastEpoch })
-    switch (answer.kind) {
+    const response = channel.leading.follow(feed, member, { leaderEpoch, logEndOffset, lastEpoch })
+    switch (response.kind) {
       case 'accepted':
         this.#pushMessage({ events: [{ accepted: { slot, channel: channel.id } }] })
         this.#bySlot.set(slot, feed)
@@ -140,12 +140,12 @@ export class FollowerStream implements FeedStream {
         channel.leading.startsAt(feed, start.reportsLogStart ? start.logStartOffset : neverReported)
         break
       case 'diverging': {
-        const { epoch, endOffset } = answer
+        const { epoch, endOffset } = response
         this.#pushMessage({ events: [{ diverging: { slot, epoch, endOffset } }] })
         break
       }
       default:
-        this.#refuse(slot, answer.error, channel)
+        this.#refuse(slot, response.error, channel)
     }
     this.#host.dropIfUnused(channel)
   }

@@ -45,7 +45,7 @@ const handshakesMax = 256
 const backlog = 511
 
 type Handler = UntypedServiceImplementation[string]
-type UntypedHandler = (call: UntypedCall, answer?: (error: object) => void) => void
+type UntypedHandler = (call: UntypedCall, respond?: (error: object) => void) => void
 interface UntypedCall extends PeerCall {
   emit(event: 'error', error: object): unknown
 }
@@ -142,12 +142,12 @@ export class GrpcServer {
   }
 
   #guard(handler: Handler | undefined): Handler {
-    const guarded: UntypedHandler = (call, answer) => {
-      if (this.#isOfNode(call.getPeer())) return (handler as UntypedHandler)(call, answer)
+    const guarded: UntypedHandler = (call, respond) => {
+      if (this.#isOfNode(call.getPeer())) return (handler as UntypedHandler)(call, respond)
       this.#refuseCall(call, 'its certificate is for no node')
       const refusal = { code: status.PERMISSION_DENIED, details: 'only nodes may ask for this' }
-      if (answer === undefined) call.emit('error', refusal)
-      else answer(refusal)
+      if (respond === undefined) call.emit('error', refusal)
+      else respond(refusal)
     }
     return guarded as Handler
   }

@@ -80,9 +80,9 @@ export class LeaderLink implements PeerLink {
   /** As sent to the leader; 0 for none. */
   #throttledRate = 0
   #reconnect: { cancel(): void } | null = null
-  /** From the first request on a stream until the first answer. */
-  #answerDue: { cancel(): void } | null = null
-  #isAnswered = false
+  /** From the first request on a stream until the first response. */
+  #responseDue: { cancel(): void } | null = null
+  #hasResponse = false
   #reconnectMs = reconnectMsMin
   #events: FollowerEventInit[] = []
   #progressed: Subscription[] = []
@@ -126,7 +126,7 @@ export class LeaderLink implements PeerLink {
     subscription.isThrottled = throttled
     const position = { leaderEpoch, logEndOffset, lastEpoch, logStartOffset, throttled }
     this.#sendEvent({ follow: { slot, topicId, partition, ...position, reportsLogStart: true } })
-    this.#expectAnswer(this.#stream)
+    this.#expectResponse(this.#stream)
   }
 
   #isThrottled({ topic, index }: LinkSubscriber): boolean {
@@ -140,9 +140,9 @@ export class LeaderLink implements PeerLink {
     return rate === Number.MAX_SAFE_INTEGER ? 0 : rate
   }
 
-  #expectAnswer(stream: LeaderStream): void {
-    if (this.#isAnswered || this.#answerDue !== null) return
-    this.#answerDue = this.#options.timers.schedule(connectionSetupMs, () => {
+  #expectResponse(stream: LeaderStream): void {
+    if (this.#hasResponse || this.#responseDue !== null) return
+    this.#responseDue = this.#options.timers.schedule(connectionSetupMs, () => {
       this.#onBreak(stream, new Error(`no answer in ${connectionSetupMs} ms`))
     })
   }
@@ -227,7 +227,7 @@ export class LeaderLink implements PeerLink {
     this.#address = addressText(endpoint)
     const stream = this.#open(endpoint)
     this.#stream = stream
-    this.#isAnswered = false
+    this.#hasResponse = false
     this.#brokerEpoch = brokerEpoch
     stream.on('data', (message: LeaderMessage) => this.#onMessage(stream, message))
     stream.on('error', (error: Error) => this.#onBreak(stream, error))
@@ -257,8 +257,8 @@ export class LeaderLink implements PeerLink {
   #onBreak(stream: LeaderStream, error: Error | null): void {
     if (this.#stream !== stream) return
     this.#stream = null
-    this.#answerDue?.cancel()
-    this.#answerDue = null
+    this.#responseDue?.cancel()
+    this.#responseDue = null
     this.#events = []
     this.#progressed = []
     stream.cancel()
@@ -312,10 +312,10 @@ export class LeaderLink implements PeerLink {
   #onMessage(stream: LeaderStream, message: LeaderMessage): void {
     if (this.#stream !== stream) return
     this.#reconnectMs = reconnectMsMin
-    if (!this.#isAnswered) this.#warnings.worked(this.#options.leaderId)
-    this.#isAnswered = true
-    this.#answerDue?.cancel()
-    this.#answerDue = null
+    if (!this.#hasResponse) this.#warnings.worked(this.#options.leaderId)
+    this.#hasResponse = true
+    this.#responseDue?.cancel()
+    this.#responseDue = null
     for (const event of message.events) this.#onEvent(event)
   }
 

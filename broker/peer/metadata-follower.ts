@@ -125,8 +125,8 @@ export class MetadataFollower {
 
   /** Why this broker may lack committed metadata; null if it is up to date. */
   notCaughtUp(): string | null {
-    const hasAnswer = Number.isFinite(this.#committedOffset)
-    if (this.#stream === null || !hasAnswer) return 'no controller can be reached'
+    const hasResponse = Number.isFinite(this.#committedOffset)
+    if (this.#stream === null || !hasResponse) return 'no controller can be reached'
     if (this.#image.clusterId === '') return 'the controller quorum has not formed'
     if (this.#leader.nodeId === -1) return 'the controller quorum has no leader'
     const { offset, recoveredAtMs } = this.#image

@@ -1,5 +1,5 @@
 // The messages of the call `askShareCoordinator`: converts them to the coordinator's types and
-// back, and leaves out of the answers what the caller does not need.
+// back, and leaves out of the responses what the caller does not need.
 
 import type {
   Answer,
@@ -28,23 +28,23 @@ export const stateQuestions: Conversion<AnyQuestions, QuestionsInit, Questions> 
   read: ({ questions }) => questions.map(questionOf),
 }
 
-export const stateAnswers: Conversion<StateResult[], AnswersInit, Answers> = {
-  write: (answers) => ({ answers: answers.map(answerInit) }),
-  read: ({ answers }) => answers.map(answerOf),
+export const stateResponses: Conversion<StateResult[], AnswersInit, Answers> = {
+  write: (responses) => ({ answers: responses.map(responseInit) }),
+  read: ({ answers: responses }) => responses.map(responseOf),
 }
 
 /** The state can be large, so only a read returns it; a summary omits its batches. */
-export function answerAll(
+export function respondToAll(
   questions: AnyQuestions,
-  ask: (question: StateQuestion) => Promise<StateResult>,
+  call: (question: StateQuestion) => Promise<StateResult>,
 ): Promise<StateResult[]> {
-  const answers = questions.map(async (question): Promise<StateResult> => {
+  const responses = questions.map(async (question): Promise<StateResult> => {
     if (question === null) return { error: 'INVALID_REQUEST', state: null }
-    const { error, state } = await ask(question)
+    const { error, state } = await call(question)
     if (question.type === 'readSummary') return { error, state: state && { ...state, batches: [] } }
     return { error, state: question.type === 'read' ? state : null }
   })
-  return Promise.all(answers)
+  return Promise.all(responses)
 }
 
 function questionInit(question: StateQuestion): QuestionInit {
@@ -88,11 +88,11 @@ function questionOf(question: Question): StateQuestion | null {
   }
 }
 
-function answerInit({ error, state }: StateResult): AnswerInit {
+function responseInit({ error, state }: StateResult): AnswerInit {
   return { errorCode: errorCodes[error ?? 'NONE'], state }
 }
 
-function answerOf({ errorCode, state }: Answer): StateResult {
+function responseOf({ errorCode, state }: Answer): StateResult {
   const { name } = errorByCode(errorCode)
   return {
     error: name === 'NONE' ? null : name,

@@ -19,7 +19,7 @@ import { metadataLogPath } from '../node/metadata-log-path.ts'
 import { openKeys } from '../node/node-keys.ts'
 import { systemClock } from '../runtime/system-time.ts'
 import { nextQuorumFile, replacedQuorumFile, writeCopyFile } from './copy-file.ts'
-import { askBucket, type ClaimResult } from './referee.ts'
+import { type ClaimResult, queryBucket } from './referee.ts'
 import { copyAtPath, type Survey, type SurveyOptions, type SurveyResult, survey } from './survey.ts'
 import { decideRecovery, directoriesOf, unanswered, type Verdict } from './verdict.ts'
 
@@ -112,12 +112,12 @@ async function foundingOf(
     Math.max(...headers.map((header) => header[field]))
   const base = imageOfCopy(copy)
   const seenAtMs = highest('recoveredAtMs')
-  const ask = async (recoveredAtMs: number, insists: boolean): Promise<ClaimResult> => {
+  const call = async (recoveredAtMs: number, insists: boolean): Promise<ClaimResult> => {
     if (!isNamed(base)) return { kind: 'free' }
     const claim = { name: nameInBucket(base), seenAtMs, recoveredAtMs, insists }
-    return askBucket({ config, brokers, credentials: keys.toBrokers }, claim)
+    return queryBucket({ config, brokers, credentials: keys.toBrokers }, claim)
   }
-  const claimResult = await ask(0, false)
+  const claimResult = await call(0, false)
   const nowMs = Math.floor(systemClock.nowMs())
   const rivalAtMs = claimResult.kind === 'taken' ? claimResult.atMs : 0
   const { nodeId } = config
@@ -140,6 +140,6 @@ async function foundingOf(
     await writeCopyFile(nodeDisk, join(folder, nextQuorumFile), next)
   }
   const claim = async (insists: boolean) =>
-    claimResult.kind === 'unknown' ? claimResult : ask(recoveredAtMs, insists)
+    claimResult.kind === 'unknown' ? claimResult : call(recoveredAtMs, insists)
   return { source, header: copy.header, risks, claimResult, claim, execute }
 }

@@ -25,12 +25,12 @@ async function claimHere(config: BrokerConfig, claim: RecoveryClaim): Promise<nu
 export function serveClaims(server: GrpcServer, config: BrokerConfig): void {
   // Each has a thread.
   const tasks = new SerialTasks()
-  const claim = (call: { request: RecoveryClaim }, answer: sendUnaryData<ClaimAnswerInit>) => {
+  const claim = (call: { request: RecoveryClaim }, respond: sendUnaryData<ClaimAnswerInit>) => {
     tasks
       .run(() => claimHere(config, call.request))
       .then(
-        (rivalAtMs) => answer(null, { rivalAtMs }),
-        ({ message }: Error) => answer({ code: status.UNAVAILABLE, details: message }),
+        (rivalAtMs) => respond(null, { rivalAtMs }),
+        ({ message }: Error) => respond({ code: status.UNAVAILABLE, details: message }),
       )
   }
   server.add(Recoveries, { claim })
@@ -49,7 +49,10 @@ export type ClaimResult =
   | { readonly kind: 'unknown'; readonly reason: string }
 
 /** Asks one after the other, until one has reached the bucket. */
-export async function askBucket(access: BucketAccess, claim: RecoveryClaim): Promise<ClaimResult> {
+export async function queryBucket(
+  access: BucketAccess,
+  claim: RecoveryClaim,
+): Promise<ClaimResult> {
   const { config, brokers, credentials } = access
   const ways = [
     ...(config.isBroker ? [() => claimHere(config, claim)] : []),

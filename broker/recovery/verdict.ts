@@ -35,15 +35,15 @@ export function decideRecovery(results: readonly SurveyResult[]): Verdict {
   return 2 * nodeIds.length > voters.length ? { kind: 'whole', nodeIds } : { kind: 'lost' }
 }
 
-/** The silent sources that no answer stands for: they may have a newer copy, or a quorum. */
+/** The silent sources that no response stands for: they may have a newer copy, or a quorum. */
 export function unanswered(results: readonly SurveyResult[], ownId: number): SurveyResult[] {
   const headers = results.flatMap(({ header }) => header ?? [])
   return results.filter(({ nodeId, isSilentBroker = false }) => {
     // A controller that has restarted does not know that its last entries were committed, however
     // old they are. So its log does not stand for the copy of its node's broker.
-    const answers = (header: CopyHeader) =>
+    const responses = (header: CopyHeader) =>
       header.nodeId === nodeId && !(isSilentBroker && header.voters.length > 0)
-    return nodeId !== ownId && !headers.some(answers)
+    return nodeId !== ownId && !headers.some(responses)
   })
 }
 

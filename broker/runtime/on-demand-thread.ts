@@ -21,10 +21,10 @@ export class ThreadEndedError extends Error {
   }
 }
 
-interface Job<Request, Answer> {
+interface Job<Request, Response> {
   readonly makeRequest: () => Request | Promise<Request>
   readonly isShort: boolean
-  readonly resolve: (answer: Answer) => void
+  readonly resolve: (response: Response) => void
   readonly reject: (error: unknown) => void
 }
 
@@ -44,10 +44,10 @@ export interface ThreadOptions<Request> {
   readonly moved?: (request: Request) => ArrayBuffer[]
 }
 
-export class OnDemandThread<Request, Answer> {
+export class OnDemandThread<Request, Response> {
   readonly #options: ThreadOptions<Request>
   /** The first one is being processed. */
-  readonly #jobs: Job<Request, Answer>[] = []
+  readonly #jobs: Job<Request, Response>[] = []
   #worker: Worker | null = null
   /** Ends an idle thread, or watches a busy one. */
   #timer: { cancel(): void } | null = null
@@ -61,7 +61,7 @@ export class OnDemandThread<Request, Answer> {
    * `makeRequest` is called when the request is next; short requests come first. Rejects with a
    * ThreadEndedError, or with the error of `makeRequest` or of the thread's creation.
    */
-  ask(makeRequest: () => Request | Promise<Request>, isShort = false): Promise<Answer> {
+  call(makeRequest: () => Request | Promise<Request>, isShort = false): Promise<Response> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return reject(new ThreadEndedError(true))
       const job = { makeRequest, isShort, resolve, reject }
@@ -94,7 +94,7 @@ export class OnDemandThread<Request, Answer> {
   }
 
   /** Elapsed time would also end cheap requests, on a machine that is busy or was paused. */
-  #limitCpu(worker: Worker, job: Job<Request, Answer>, startMs?: number): void {
+  #limitCpu(worker: Worker, job: Job<Request, Response>, startMs?: number): void {
     const { timers, cpuMsMax } = this.#options
     if (cpuMsMax === undefined) return
     const check = async () => {
@@ -116,9 +116,9 @@ export class OnDemandThread<Request, Answer> {
     const { entry, name, execArgv, workerData } = this.#options
     const options = { name, resourceLimits, workerData, ...(execArgv && { execArgv }) }
     const worker = new Worker(entry, options)
-    worker.on('message', (answer: Answer) => {
+    worker.on('message', (response: Response) => {
       if (this.#worker !== worker) return
-      this.#jobs.shift()?.resolve(answer)
+      this.#jobs.shift()?.resolve(response)
       void this.#next()
     })
     // An `exit` event follows.
@@ -132,7 +132,7 @@ export class OnDemandThread<Request, Answer> {
   }
 
   /** Fails only the current request; the others continue with a new thread. */
-  #abort(job: Job<Request, Answer> | undefined, error: unknown): void {
+  #abort(job: Job<Request, Response> | undefined, error: unknown): void {
     if (job === undefined || this.#jobs[0] !== job) return
     this.#jobs.shift()
     job.reject(error)

@@ -1,4 +1,4 @@
-// Collects the answer to the admin operation `node.describe`. Loads no TLS code without TLS.
+// Collects the response to the admin operation `node.describe`. Loads no TLS code without TLS.
 
 import { version } from '@samsa/kafka-client/version'
 import { type NodeDescription, nodeCertificatesMax } from '@samsa/proto/kafka/describe-node'

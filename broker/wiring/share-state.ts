@@ -10,7 +10,7 @@ import { StatePersister } from '../coordinator/share/state-persister.ts'
 import { InternalTopic } from '../partition/io/internal-topic.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerCalls } from '../peer/broker-calls.ts'
-import { answerAll } from '../peer/share-state-messages.ts'
+import { respondToAll } from '../peer/share-state-messages.ts'
 import type { Services } from '../protocols/kafka/services.ts'
 import { autoCreateTopics } from '../protocols/shared/auto-create.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
@@ -63,8 +63,8 @@ export class NodeShareState {
       leaderOf: (partition) => topic() && calls.liveLeaderOf(shareStateTopic, partition),
       makeTopic: () => this.#makeTopic(),
       hasPartition,
-      askHere: (question) => coordinator.ask(question),
-      askBroker: (broker, questions) => calls.call(broker, 'askShareCoordinator', questions),
+      callLocally: (question) => coordinator.call(question),
+      callBroker: (broker, questions) => calls.call(broker, 'askShareCoordinator', questions),
     })
   }
 
@@ -72,7 +72,7 @@ export class NodeShareState {
   serve(services: Services): void {
     this.#services = services
     this.#options.calls.serve('askShareCoordinator', (questions) =>
-      answerAll(questions, (question) => this.coordinator.ask(question)),
+      respondToAll(questions, (question) => this.coordinator.call(question)),
     )
   }
 
@@ -92,7 +92,7 @@ export class NodeShareState {
   async #createTopic(): Promise<void> {
     if (this.#services === null) return
     const result = await autoCreateTopics(this.#services, [shareStateTopic])
-    const outcome = result.type === 'refused' ? result.outcome : result.answer[0]
+    const outcome = result.type === 'refused' ? result.outcome : result.response[0]
     if (outcome === undefined || outcome.error === 'NONE') return
     if (outcome.error === 'TOPIC_ALREADY_EXISTS') return
     const { logger } = this.#options

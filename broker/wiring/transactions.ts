@@ -71,7 +71,7 @@ export class NodeTransactions {
       ...time,
       coordinatorOf: (id) =>
         calls.liveLeaderOf(transactionTopic, this.coordinator.led.partitionFor(id)),
-      ask: (brokerId, request) => addPartitionsCall.call(calls, brokerId, request),
+      call: (brokerId, request) => addPartitionsCall.call(calls, brokerId, request),
       retry: () => ({
         backoffMs: config.broker.addPartitionsToTxnRetryBackoffMs,
         totalMs: config.broker.addPartitionsToTxnRetryBackoffMaxMs,

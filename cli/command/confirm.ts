@@ -35,18 +35,18 @@ export async function confirm(
   const lines = await losses()
   if (lines.length === 0) return
   await write(prompt.io.stderr, lines.map((line) => `${line}\n`).join(''))
-  await ask(prompt)
+  await promptUser(prompt)
 }
 
 /** The question names the cluster, as a context or a variable may have chosen another one. */
-async function ask({ io, context }: Prompt): Promise<void> {
+async function promptUser({ io, context }: Prompt): Promise<void> {
   await write(io.stderr, `Go on, at ${context.bootstrapServer}? [y/N] `)
   const lines = createInterface({ input: io.stdin, signal: io.signal })
-  const { value: answer = '', done } = await lines[Symbol.asyncIterator]().next()
+  const { value: response = '', done } = await lines[Symbol.asyncIterator]().next()
   lines.close()
   // Ctrl-C and Ctrl-D leave the line open.
   if (done === true) await write(io.stderr, '\n')
-  if (!/^y(es)?$/i.test(answer.trim())) throw new CommandError('nothing was changed')
+  if (!/^y(es)?$/i.test(response.trim())) throw new CommandError('nothing was changed')
 }
 
 /** 'topic orders', or '2 topics (a, b)'. All are named: they are what the user agrees to. */

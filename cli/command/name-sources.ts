@@ -8,7 +8,7 @@ import { callManagement, type QueueInfo } from '@samsa/kafka-client/queues'
 import type { SchemaRegistry } from '@samsa/kafka-client/schema-registry/registry'
 import type { NameSource } from './named-things.ts'
 
-/** Of all virtual hosts, without counts: those need an answer of each queue's leader. */
+/** Of all virtual hosts, without counts: those need a response of each queue's leader. */
 export async function declaredQueues(cluster: Cluster): Promise<QueueInfo[]> {
   try {
     return await callManagement(cluster, 'GET', '/api/queues?disable_stats=true')

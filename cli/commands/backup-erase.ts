@@ -32,13 +32,13 @@ Example:
     }
     const what = `${counted(erased.length, 'version')} of topic ${name}`
     await confirm(invocation, () => [`This erases ${what}; no restore can bring them back.`])
-    const ask = (change: Parameters<typeof changeBucket>[2]) =>
+    const call = (change: Parameters<typeof changeBucket>[2]) =>
       cluster.retrying(() =>
         changeBucket(cluster, Math.min(...cluster.brokers.map(({ id }) => id)), change),
       )
-    for (const { topicId } of erased) await ask({ action: 'erase', topicId })
+    for (const { topicId } of erased) await call({ action: 'erase', topicId })
     // Objects go only once the backup of the metadata no longer needs them.
-    await ask({ action: 'metadata' })
+    await call({ action: 'metadata' })
     await (json ? printJson(io, erased) : printTable(io, deletedColumns, erased))
     await note(io, `${what} erased; the brokers now delete the objects`)
   },

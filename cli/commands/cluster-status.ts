@@ -56,8 +56,8 @@ default.replication.factor, and a backup of unknown age are named too, but --che
     const supports = await supportedFeatures(cluster, up)
     const quorum = await quorumIfAny(cluster, supports.size === state.brokers.length)
     if (quorum === null) {
-      const answers = await supportedFeatures(cluster, up)
-      throw await reportNoQuorum(state, new Set(answers.keys()), { io, json })
+      const responses = await supportedFeatures(cluster, up)
+      throw await reportNoQuorum(state, new Set(responses.keys()), { io, json })
     }
     const partitions = await withOfflineLeaders(cluster, await describePartitions(cluster, null))
     const sizes = await replicaSizes(cluster, up)

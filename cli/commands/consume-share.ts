@@ -25,7 +25,7 @@ export interface ShareSourceOptions {
 
 const recordsAtOnceMax = 500
 const question = 'accept (a), release (r) or reject (x)? '
-const answers: Readonly<Record<string, Exclude<Ack, 'ask'>>> = {
+const responses: Readonly<Record<string, Exclude<Ack, 'ask'>>> = {
   a: 'accept',
   accept: 'accept',
   r: 'release',
@@ -46,7 +46,7 @@ export class ShareSource implements Source {
   /** Records whose locks are renewed periodically. */
   #held: SharedRecord[] = []
   #renewing: NodeJS.Timeout
-  #answers: Answers | undefined
+  #responses: Responses | undefined
 
   constructor(cluster: Cluster, options: ShareSourceOptions) {
     const { groupId, topics, print, io } = options
@@ -78,7 +78,7 @@ export class ShareSource implements Source {
 
   /** True once the user's input has ended. */
   get isAtEnd(): boolean {
-    return this.#answers?.isOver === true
+    return this.#responses?.isOver === true
   }
 
   async unread(): Promise<readonly UnreadablePartition[]> {
@@ -86,8 +86,8 @@ export class ShareSource implements Source {
     const all = topics.flatMap(({ name, partitions }) => {
       return partitions.map(({ index }) => ({ topic: name, partition: index }))
     })
-    const ask = async () => (await endsOf(this.#cluster, all)).unread
-    return await retryUntilComplete(this.#cluster, ask, ({ length }) => length === 0)
+    const call = async () => (await endsOf(this.#cluster, all)).unread
+    return await retryUntilComplete(this.#cluster, call, ({ length }) => length === 0)
   }
 
   wake(): void {
@@ -113,10 +113,10 @@ export class ShareSource implements Source {
       this.#held.push(record)
     } else if (ack === 'ask') {
       this.#held = [record]
-      this.#answers ??= new Answers(io, () => this.wake())
-      const answer = await this.#answers.next()
+      this.#responses ??= new Responses(io, () => this.wake())
+      const response = await this.#responses.next()
       this.#held = []
-      if (answer !== undefined) this.#consumer.acknowledge(record, answer)
+      if (response !== undefined) this.#consumer.acknowledge(record, response)
     } else {
       this.#consumer.acknowledge(record, ack)
     }
@@ -124,13 +124,13 @@ export class ShareSource implements Source {
 
   async close(): Promise<void> {
     clearTimeout(this.#renewing)
-    this.#answers?.close()
+    this.#responses?.close()
     await this.#consumer.close()
   }
 }
 
 /** Prompts the user for the acknowledgement of each record. */
-class Answers {
+class Responses {
   readonly #io: Io
   readonly #input: Interface
   #lines: string[] = []
@@ -162,8 +162,8 @@ class Answers {
       await write(this.#io.stderr, question)
       const line = await this.#nextLine()
       if (line === undefined) return undefined
-      const answer = answers[line.trim().toLowerCase()]
-      if (answer !== undefined) return answer
+      const response = responses[line.trim().toLowerCase()]
+      if (response !== undefined) return response
     }
   }
 

@@ -43,8 +43,8 @@ export const groupList = defineClientCommand({
 while a partition cannot be read; 'samsa group describe' names that partition.
 QUEUE names the queue of RabbitMQ's clients that a share group belongs to.`,
   async run({ options, positionals, cluster, io, json }) {
-    const ask = () => cluster.retrying(() => whyGroupsMayLack(cluster))
-    const lack = await retryUntilComplete(cluster, ask, (reason) => reason === null)
+    const call = () => cluster.retrying(() => whyGroupsMayLack(cluster))
+    const lack = await retryUntilComplete(cluster, call, (reason) => reason === null)
     const groups = (await listGroups(cluster)).filter((one) => matchesAny(one.groupId, positionals))
     const hasLag = options.long || (io.stdoutIsTerminal === true && !json)
     const rows: readonly Row[] = hasLag ? await withLags(cluster, groups) : groups

@@ -86,13 +86,13 @@ async function findStrays(
   const registered = (await describeCluster(cluster)).brokers
   const requested = brokers ?? registered.map(({ id }) => id)
   const up = requested.filter((id) => registered.some((one) => one.id === id && !one.fenced))
-  const answers = await replicaSizes(cluster, up, [])
-  const logs = [...answers.values()]
+  const responses = await replicaSizes(cluster, up, [])
+  const logs = [...responses.values()]
     .flatMap(({ strays }) => strays)
     .filter((log) => names.length === 0 || names.some((name) => isNamed(log, name)))
     .filter((log) => topicId === undefined || log.topicId === topicId)
     .sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
-  const missing = requested.filter((id) => !answers.has(id)).join(', ')
+  const missing = requested.filter((id) => !responses.has(id)).join(', ')
   const silent = `broker ${missing} does not answer: start it, or name the others by --brokers`
   return { logs, silent: missing === '' ? null : silent }
 }

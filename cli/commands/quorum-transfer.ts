@@ -2,7 +2,7 @@
 // Kafka's protocol has no such request, so this works with Samsa only.
 
 import { readFileSync } from 'node:fs'
-import { callController, type NodeKeyTexts } from '@samsa/kafka-client/controller-ask'
+import { callController, type NodeKeyTexts } from '@samsa/kafka-client/call-controller'
 import { describeQuorum } from '@samsa/kafka-client/quorum'
 import { pemText } from '@samsa/proto/text'
 import { parseNodeId } from '../command/arguments.ts'

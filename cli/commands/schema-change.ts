@@ -103,7 +103,7 @@ async function offerOf(invocation: ClientInvocation<typeof withFile.options>) {
   const registry = await neededRegistry(invocation)
   const query = `?verbose=true${options.normalize ? '&normalize=true' : ''}`
   const what = `${file} (--type ${type})`
-  const post = <T>(url: string) => registry.ask<T>('POST', url + query, what, definition)
+  const post = <T>(url: string) => registry.call<T>('POST', url + query, what, definition)
   return { subject, registry, post }
 }
 
@@ -152,7 +152,7 @@ export const schemaDelete = defineClientCommand({
     const rows = await forEachName(source, names, async (subject) => {
       const what = whatOf(subject)
       const url = path`/subjects/${subject}` + (version === undefined ? '' : `/versions/${version}`)
-      const remove = (query: string) => registry.ask('DELETE', url + query, `to delete ${what}`)
+      const remove = (query: string) => registry.call('DELETE', url + query, `to delete ${what}`)
       // Registries demand a soft deletion first.
       if (permanent) await remove('').catch(ifAbsent(null))
       const versions = [await remove(`?permanent=${permanent}`)].flat()

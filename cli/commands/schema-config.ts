@@ -64,7 +64,7 @@ Examples:
     const rows: Row[] = []
     for (const scope of scopes) {
       const change = (method: string, setting: 'config' | 'mode', body?: object) =>
-        registry.ask(method, scoped(setting, scope), `to change the ${setting}`, body)
+        registry.call(method, scoped(setting, scope), `to change the ${setting}`, body)
       // A read-only subject refuses changes of its config, so the order depends on the new mode.
       if (reset) await change('DELETE', 'mode').catch(ifAbsent(null))
       if (reset) await change('DELETE', 'config').catch(ifAbsent(null))
@@ -92,7 +92,7 @@ async function settingsOf(registry: SchemaRegistry, scope: string): Promise<Row>
   const own = await levelOf(scope, false)
   const url = `${scoped('mode', scope)}?defaultToGlobal=true`
   const { mode } = await registry
-    .ask<{ mode?: unknown }>('GET', url, 'mode')
+    .call<{ mode?: unknown }>('GET', url, 'mode')
     .catch(ifAbsent({ mode: null }))
   return {
     subject: scope === '' ? null : scope,

@@ -17,7 +17,7 @@ export async function restorableTopics(
 ): Promise<Map<string, DeletedTopic>> {
   const earlier = new Set(before.status.deletedTopics.map(({ topicId }) => topicId))
   const found = new Map<string, DeletedTopic>()
-  // Brokers learn of a deletion a moment after its answer.
+  // Brokers learn of a deletion a moment after its response.
   await waitWithProgress(io, deletionTimeoutMs, async () => {
     const { topics = [], deletedTopics = [] } = (await bucketStatusIfAny(cluster)) ?? {}
     found.clear()

@@ -55,7 +55,7 @@ async function encoderOf(cluster: Cluster, subject: string, schemas: readonly st
   const registry = new SchemaRegistry(cluster)
   let latest: { readonly id: number } | undefined
   for (const schema of schemas) {
-    latest = await registry.ask('POST', path`/subjects/${subject}/versions`, subject, { schema })
+    latest = await registry.call('POST', path`/subjects/${subject}/versions`, subject, { schema })
   }
   if (latest === undefined) return (json: Buffer) => json
   return await new Schemas(registry).writer(String(latest.id), subject)

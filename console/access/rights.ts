@@ -2,7 +2,7 @@
 // denial takes precedence, and some rights imply others. Pure.
 
 import type { Acl, AclOperation, AclResourceType } from '@samsa/kafka-client/acls'
-import type { RightsAnswer, TopicRights } from '../model.ts'
+import type { RightsResponse, TopicRights } from '../model.ts'
 
 export interface Question {
   /** 'User:billing'. */
@@ -18,7 +18,7 @@ const implied: Readonly<Partial<Record<AclOperation, readonly AclOperation[]>>> 
   DescribeConfigs: ['DescribeConfigs', 'AlterConfigs'],
 }
 
-export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer {
+export function responseOf(acls: readonly Acl[], question: Question): RightsResponse {
   const { principal, operation } = question
   const about = acls.filter((acl) => isAbout(acl, question))
   const own = about.filter((acl) => acl.principal === principal || acl.principal === 'User:*')
@@ -57,10 +57,10 @@ export function answerOf(acls: readonly Acl[], question: Question): RightsAnswer
 const onlySuper = 'Only as a super user.'
 
 /** Corrects a refusal by the ACLs with what the brokers themselves say of this user. */
-export function withBrokersDecision(answer: RightsAnswer, isAllowed: boolean): RightsAnswer {
-  if (!isAllowed) return { ...answer, verdict: 'No.' }
+export function withBrokersDecision(response: RightsResponse, isAllowed: boolean): RightsResponse {
+  if (!isAllowed) return { ...response, verdict: 'No.' }
   const reason =
-    answer.verdict === onlySuper
+    response.verdict === onlySuper
       ? 'It is a super user: the brokers allow it regardless of ACLs.'
       : 'The brokers allow it without an ACL: for a super user, or for all users.'
   return { isAllowed, verdict: 'Yes.', reason, because: null }
@@ -77,7 +77,7 @@ export function rightsOn(acls: readonly Acl[], topic: string): TopicRights[] {
   const principals = about.map(({ principal }) => principal)
   return [...new Set(principals)].slice(0, principalsMax).flatMap((principal) => {
     const operations = reported.filter((operation) => {
-      return answerOf(about, { ...resource, principal, operation }).isAllowed
+      return responseOf(about, { ...resource, principal, operation }).isAllowed
     })
     return operations.length === 0 ? [] : [{ principal, operations }]
   })

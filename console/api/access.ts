@@ -21,11 +21,11 @@ import {
   type ScramName,
   scramNumbers,
 } from '@samsa/kafka-client/users'
-import { answerOf, type Question, rightsOn, withBrokersDecision } from '../access/rights.ts'
+import { type Question, responseOf, rightsOn, withBrokersDecision } from '../access/rights.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, textField, textOrNull, wordField } from '../http/fields.ts'
 import { type Call, change, get, type Route } from '../http/routes.ts'
-import type { Access, RightsAnswer, TopicAccess } from '../model.ts'
+import type { Access, RightsResponse, TopicAccess } from '../model.ts'
 
 const aclFields = [
   'principal',
@@ -85,7 +85,7 @@ const resourceTypes = Object.keys(aclResourceTypes) as AclResourceType[]
 
 const everybody = 'Authorization is disabled: all users have full access.'
 
-async function rights({ cluster, query, user }: Call): Promise<RightsAnswer> {
+async function rights({ cluster, query, user }: Call): Promise<RightsResponse> {
   const fields = Object.fromEntries(query)
   const question = {
     principal: principalOf(textField(fields, 'user')),
@@ -97,10 +97,10 @@ async function rights({ cluster, query, user }: Call): Promise<RightsAnswer> {
     throw new HttpError(400, 'this check does not know the filters of MQTT: see the list of ACLs')
   }
   try {
-    const answer = answerOf(await listAcls(cluster, {}), question)
+    const response = responseOf(await listAcls(cluster, {}), question)
     const isOwn = user !== null && question.principal === `User:${user}`
-    const isAllowed = isOwn && !answer.isAllowed ? await mayItself(cluster, question) : null
-    return isAllowed === null ? answer : withBrokersDecision(answer, isAllowed)
+    const isAllowed = isOwn && !response.isAllowed ? await mayItself(cluster, question) : null
+    return isAllowed === null ? response : withBrokersDecision(response, isAllowed)
   } catch (error) {
     if (!isUnchecked(error)) throw error
     return { isAllowed: true, verdict: 'Yes.', reason: everybody, because: null }

@@ -11,7 +11,7 @@ import {
 import { retentionWarnings } from '@samsa/kafka-client/retention-warnings'
 import { HttpError } from '../http/errors.ts'
 import { listField, textField, textOrNull } from '../http/fields.ts'
-import { ask, type Call, change, get, type Route } from '../http/routes.ts'
+import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow } from '../model.ts'
 
 /** Without the values: those of brokers may be passwords. */
@@ -21,7 +21,7 @@ export const configRoutes: readonly Route[] = [
   get('/api/configs/:type/:name', async (call): Promise<readonly ConfigRow[]> => {
     return await describeConfigs(call.cluster, resourceOf(call), null, true)
   }),
-  ask('/api/configs/:type/:name/check', async (call): Promise<CheckedConfigs> => {
+  query('/api/configs/:type/:name/check', async (call): Promise<CheckedConfigs> => {
     const [resource, configChanges] = [resourceOf(call), changesIn(call)]
     const changes = plainChanges(configChanges)
     await changeConfigs(call.cluster, resource, changes, true)

@@ -4,7 +4,7 @@
 
 import { ClientError } from '@samsa/kafka-client/client-error'
 import { LimitedTasks } from '@samsa/proto/limited-tasks'
-import { ask, type Call, get, type Route } from '../http/routes.ts'
+import { type Call, get, query, type Route } from '../http/routes.ts'
 import { concurrentDiagnosesMax, diagnosisKeptMs, failedDiagnosisKeptMs } from '../limits.ts'
 import type { Findings } from '../model.ts'
 import { latestSurvey, refuseWithoutDescribe } from './visibility.ts'
@@ -46,7 +46,7 @@ export function findingRoutes(): Route[] {
 
   return [
     get('/api/findings', (call) => findingsOf(call, false)),
-    ask('/api/findings', (call) => findingsOf(call, true)),
+    query('/api/findings', (call) => findingsOf(call, true)),
   ]
 }
 

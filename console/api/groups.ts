@@ -25,7 +25,7 @@ import { isShareGroup, resetShareOffsets } from '@samsa/kafka-client/share-group
 import { parseTarget } from '@samsa/kafka-client/target'
 import { HttpError } from '../http/errors.ts'
 import { listField, numberField, textField } from '../http/fields.ts'
-import { ask, type Call, change, get, type Route } from '../http/routes.ts'
+import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { GroupPartition, GroupRow, GroupView, OffsetMove, WaitingLetters } from '../model.ts'
 import { groupsOf } from './outage.ts'
 import { queueRead } from './records.ts'
@@ -36,7 +36,7 @@ export const groupRoutes: readonly Route[] = [
   get('/api/missing-groups', missing),
   get('/api/groups/:group', view),
   get('/api/groups/:group/dead-letters', deadLetters),
-  ask('/api/groups/:group/moves', previewMoves),
+  query('/api/groups/:group/moves', previewMoves),
   change(
     '/api/groups/:group/offsets',
     { action: 'move-offsets', fields: ['moves.topic', 'moves.partition', 'moves.to'] },

@@ -8,7 +8,7 @@ import type { ReadRecord } from '@samsa/kafka-client/records'
 import type { Uncommitted } from '@samsa/kafka-client/transaction-outcomes'
 import { HttpError } from '../http/errors.ts'
 import { listField, numberField } from '../http/fields.ts'
-import { ask, type Call, Download, type Route } from '../http/routes.ts'
+import { type Call, Download, query, type Route } from '../http/routes.ts'
 import {
   fileBytesMax,
   fileTimeMs,
@@ -21,8 +21,8 @@ import type { RecordOutcome } from '../model.ts'
 import { queueRead } from './records.ts'
 
 export const listedRecordRoutes: readonly Route[] = [
-  ask('/api/topics/:topic/lines', lines),
-  ask('/api/topics/:topic/outcomes', outcomes),
+  query('/api/topics/:topic/lines', lines),
+  query('/api/topics/:topic/outcomes', outcomes),
 ]
 
 const instead = 'use samsa consume instead'

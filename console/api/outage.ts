@@ -7,7 +7,7 @@ import { systemTimers } from '@samsa/proto/timers'
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { HttpError } from '../http/errors.ts'
 import type { Call, Route } from '../http/routes.ts'
-import { outageAnswerMs } from '../limits.ts'
+import { outageResponseMs } from '../limits.ts'
 
 /** A GET route that gives up early, and names the cause, if nodes are known not to answer. */
 export function givingUpInOutage(route: Route): Route {
@@ -15,8 +15,8 @@ export function givingUpInOutage(route: Route): Route {
   const handle = async (call: Call) => {
     const pending = route.handle(call)
     for (;;) {
-      const answer = await withTimeout(pending, outageAnswerMs, systemTimers)
-      if (answer !== timedOut) return answer
+      const response = await withTimeout(pending, outageResponseMs, systemTimers)
+      if (response !== timedOut) return response
       const error = outageError(call)
       if (error !== null) throw error
     }

@@ -86,13 +86,13 @@ function hintsOf({ partitions }: Survey, visibility: Visibility, brokers: number
   return [`${counted(single.length, 'topic')} with only one replica, so without failover: ${named}`]
 }
 
-const seriesInAnswerMax = 20
+const seriesInResponseMax = 20
 
 async function history(call: Call): Promise<History> {
   const { watch, query } = call
   const names = query.getAll('series')
-  if (names.length > seriesInAnswerMax) {
-    throw new HttpError(400, `at most ${seriesInAnswerMax} series at once`)
+  if (names.length > seriesInResponseMax) {
+    throw new HttpError(400, `at most ${seriesInResponseMax} series at once`)
   }
   if (watch === null) return { times: [], series: {} }
   const survey = await latestSurvey(call)

@@ -9,14 +9,14 @@ import { positionsAt } from '@samsa/kafka-client/positions-at'
 import { parseTarget } from '@samsa/kafka-client/target'
 import { HttpError } from '../http/errors.ts'
 import { listField, numberField, textField } from '../http/fields.ts'
-import { ask, type Call, change, type Route } from '../http/routes.ts'
+import { type Call, change, query, type Route } from '../http/routes.ts'
 import { changedPartitionsMax } from '../limits.ts'
 import type { PurgePreview } from '../model.ts'
 
 const audited = { action: 'purge-topic', fields: ['moves.partition', 'moves.to'] }
 
 export const purgeRoutes: readonly Route[] = [
-  ask('/api/topics/:topic/purge/preview', preview),
+  query('/api/topics/:topic/purge/preview', preview),
   change('/api/topics/:topic/purge', audited, purge),
 ]
 

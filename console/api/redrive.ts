@@ -28,7 +28,7 @@ async function send(call: Call): Promise<void> {
   const plan = await planOf(call, fields)
   const refusal = refusalOf(plan)
   if (refusal !== null) throw new HttpError(409, refusal)
-  // The rate is of no concern for one letter, and a low one would delay the answer.
+  // The rate is of no concern for one letter, and a low one would delay the response.
   const options = { perSecondMax: 1_000, signal: cluster.signal, onSent: () => undefined }
   const { sent, refusals } = await redrive(cluster, plan, options)
   if (sent > 0) return

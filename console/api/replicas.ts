@@ -16,7 +16,7 @@ import {
 import { makePlan } from '@samsa/kafka-client/plan/plan'
 import { HttpError, statusOf } from '../http/errors.ts'
 import { listField, numberField, numbersField } from '../http/fields.ts'
-import { ask, type Call, change, get, type Route } from '../http/routes.ts'
+import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import { changedPartitionsMax } from '../limits.ts'
 import type { ReplicaPlan } from '../model.ts'
 import { latestSurvey } from './visibility.ts'
@@ -25,7 +25,7 @@ const path = '/api/topics/:topic/reassignments'
 
 export const replicaRoutes: readonly Route[] = [
   get(path, list),
-  ask(`${path}/preview`, preview),
+  query(`${path}/preview`, preview),
   change(path, { action: 'change-replicas', fields: ['moves.partition', 'moves.to'] }, start),
   change(`${path}/cancel`, { action: 'cancel-reassignment', fields: ['moves.partition'] }, cancel),
 ]

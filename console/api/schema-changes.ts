@@ -12,14 +12,14 @@ import type { Definition } from '@samsa/kafka-client/schema-registry/version'
 import { schemaTypes } from '@samsa/proto/schema/schema'
 import { referencesMax } from '@samsa/proto/schema/subjects'
 import { type Fields, listField, numberField, textField, wordField } from '../http/fields.ts'
-import { ask, type Call, change, type Route } from '../http/routes.ts'
+import { type Call, change, query, type Route } from '../http/routes.ts'
 import type { SchemaCheck } from '../model.ts'
 import { changesOf, levelIn, registryOf } from './schemas.ts'
 
 const setLevel = { action: 'set-compatibility', fields: ['level'] }
 
 export const schemaChangeRoutes: readonly Route[] = [
-  ask('/api/schemas/:subject/check', check),
+  query('/api/schemas/:subject/check', check),
   change(
     '/api/schemas/:subject/versions',
     { action: 'register-schema', fields: ['type'] },

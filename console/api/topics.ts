@@ -25,7 +25,7 @@ import { rowsOf } from '../history/summary.ts'
 import { withoutSilent } from '../history/survey.ts'
 import { HttpError } from '../http/errors.ts'
 import { type Fields, listField, numberField, textField } from '../http/fields.ts'
-import { ask, type Call, change, get, type Route } from '../http/routes.ts'
+import { type Call, change, get, query, type Route } from '../http/routes.ts'
 import type { CheckedConfigs, ConfigRow, Reader, TopicRow, TopicView } from '../model.ts'
 import { groupsOf } from './outage.ts'
 import { latestSurvey } from './visibility.ts'
@@ -33,7 +33,7 @@ import { latestSurvey } from './visibility.ts'
 export const topicRoutes: readonly Route[] = [
   get('/api/topics', list),
   get('/api/topics/:topic', view),
-  ask('/api/new-topic/check', check),
+  query('/api/new-topic/check', check),
   change(
     '/api/topics',
     { action: 'create-topic', fields: ['name', 'partitions', 'replicationFactor', 'configs.name'] },

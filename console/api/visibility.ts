@@ -53,7 +53,7 @@ export async function clusterSurvey(call: Call): Promise<{ survey: Survey; isSha
 
 /**
  * Throws if the user may not describe the cluster. The request goes to the controller, so it is not
- * sent if a survey by the same user has the answer.
+ * sent if a survey by the same user has the response.
  */
 export async function refuseWithoutDescribe(call: Call, survey: Survey | undefined): Promise<void> {
   const isKnown = !call.isOther && survey !== undefined && survey.controller !== 'refuses'

@@ -3,7 +3,7 @@
 import { useCallback, useLayoutEffect, useState } from 'preact/hooks'
 import type { ConsoleSession } from '../session.ts'
 import { withBase } from './address.ts'
-import { answerIn, ServerError } from './answer.ts'
+import { responseIn, ServerError } from './response.ts'
 import { useStaleSince } from './staleness.ts'
 
 let token = ''
@@ -37,10 +37,10 @@ export async function send<T>(
   return await request<T>(path, withBody(method, body))
 }
 
-/** Saves the answer as a file. Unlike a link, it can show why there is none. */
+/** Saves the response as a file. Unlike a link, it can show why there is none. */
 export async function download(path: string, body: object, fileName: string): Promise<void> {
   const response = await responseTo(path, withBody('POST', body))
-  if (!response.ok) await answerIn(response)
+  if (!response.ok) await responseIn(response)
   const link = document.createElement('a')
   link.href = URL.createObjectURL(await response.blob())
   link.download = fileName
@@ -54,7 +54,7 @@ function withBody(method: string, body: object): RequestInit {
 }
 
 async function request<T>(path: string, init: RequestInit): Promise<T> {
-  return await answerIn<T>(await responseTo(path, init))
+  return await responseIn<T>(await responseTo(path, init))
 }
 
 async function responseTo(path: string, init: RequestInit): Promise<Response> {
@@ -81,13 +81,13 @@ export interface Loaded<T> {
 /** A reload after a change is repeated once: the broker that answers may not have it yet. */
 const settleMs = 1_500
 
-/** A view that refreshes itself is out of date when an answer takes longer. */
+/** A view that refreshes itself is out of date when a response takes longer. */
 export const overdueMs = 4_000
 
-interface Answered<T> {
+interface Fetched<T> {
   readonly path: string | null
   readonly data?: T
-  readonly answeredMs?: number
+  readonly respondedAtMs?: number
   readonly error?: Error
   readonly isOverdue?: boolean
 }
@@ -97,7 +97,7 @@ interface Answered<T> {
  * previous data stays during a reload, and if the reload fails; the frame then shows its age.
  */
 export function useApi<T>(path: string | null, everyMs?: number): Loaded<T> {
-  const [state, setState] = useState<Answered<T>>({ path })
+  const [state, setState] = useState<Fetched<T>>({ path })
   const [round, setRound] = useState(0)
   // Not useEffect, which would send the request only after the next paint.
   useLayoutEffect(() => {
@@ -105,7 +105,7 @@ export function useApi<T>(path: string | null, everyMs?: number): Loaded<T> {
     const stop = new AbortController()
     let timer = 0
     let isEarly = round > 0
-    const add = (more: Partial<Answered<T>>) => {
+    const add = (more: Partial<Fetched<T>>) => {
       if (!stop.signal.aborted)
         setState((old) => ({ ...(old.path === path && old), path, ...more }))
     }
@@ -113,7 +113,7 @@ export function useApi<T>(path: string | null, everyMs?: number): Loaded<T> {
       timer = window.setTimeout(() => add({ isOverdue: true }), overdueMs)
       try {
         const data = await read<T>(path, stop.signal)
-        if (!stop.signal.aborted) setState({ path, data, answeredMs: Date.now() })
+        if (!stop.signal.aborted) setState({ path, data, respondedAtMs: Date.now() })
       } catch (error) {
         add({ error: error as Error })
       }
@@ -135,7 +135,7 @@ export function useApi<T>(path: string | null, everyMs?: number): Loaded<T> {
     }
   }, [path, everyMs, round])
   const isOld = state.path === path && (state.isOverdue === true || state.error !== undefined)
-  useStaleSince(isOld && everyMs !== undefined ? state.answeredMs : undefined)
+  useStaleSince(isOld && everyMs !== undefined ? state.respondedAtMs : undefined)
   const reload = useCallback(() => setRound((old) => old + 1), [])
   const isOwn = state.path === path
   return { data: isOwn ? state.data : undefined, error: isOwn ? state.error : undefined, reload }

@@ -4,33 +4,33 @@
 import { createContext } from 'preact'
 import { useCallback, useContext, useLayoutEffect, useState } from 'preact/hooks'
 
-/** `answeredMs`: the time of the source's last answer if that is out of date, otherwise null. */
-type Report = (source: object, answeredMs: number | null) => void
+/** `respondedAtMs`: the time of the source's last answer if that is out of date, otherwise null. */
+type Report = (source: object, respondedAtMs: number | null) => void
 
 export const reportStale = createContext<Report>(() => undefined)
 export const isStale = createContext(false)
 
-/** `answeredMs`: the time of the oldest answer that is out of date; null if there is none. */
-export function useStaleness(): { readonly answeredMs: number | null; readonly report: Report } {
+/** `respondedAtMs`: the time of the oldest answer that is out of date; null if there is none. */
+export function useStaleness(): { readonly respondedAtMs: number | null; readonly report: Report } {
   const [stale, setStale] = useState<ReadonlyMap<object, number>>(new Map())
-  const report = useCallback<Report>((source, answeredMs) => {
+  const report = useCallback<Report>((source, respondedAtMs) => {
     setStale((old) => {
       const all = new Map(old)
-      if (answeredMs === null) all.delete(source)
-      else all.set(source, answeredMs)
+      if (respondedAtMs === null) all.delete(source)
+      else all.set(source, respondedAtMs)
       return all
     })
   }, [])
-  return { answeredMs: stale.size === 0 ? null : Math.min(...stale.values()), report }
+  return { respondedAtMs: stale.size === 0 ? null : Math.min(...stale.values()), report }
 }
 
-/** Reports the time of an answer that is out of date, for as long as it is given. */
-export function useStaleSince(answeredMs: number | undefined): void {
+/** Reports the time of a response that is out of date, for as long as it is given. */
+export function useStaleSince(respondedAtMs: number | undefined): void {
   const report = useContext(reportStale)
   useLayoutEffect(() => {
-    if (answeredMs === undefined) return undefined
+    if (respondedAtMs === undefined) return undefined
     const source = {}
-    report(source, answeredMs)
+    report(source, respondedAtMs)
     return () => report(source, null)
-  }, [answeredMs, report])
+  }, [respondedAtMs, report])
 }

@@ -4,7 +4,7 @@
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { ConnectionError, TimeoutError } from '@samsa/kafka-client/errors'
 import { version } from '@samsa/kafka-client/version'
-import { promptAnswerMs } from '../limits.ts'
+import { promptResponseMs } from '../limits.ts'
 
 const software = { clientSoftwareName: 'samsa', clientSoftwareVersion: version() }
 
@@ -36,8 +36,10 @@ export class Pulse {
     const ids = this.#cluster.brokers.map(({ id }) => id)
     for (const id of this.#silent) if (!ids.includes(id)) this.#silent.delete(id)
     // A broker that is known to be silent is asked again, but nobody waits for it.
-    const pending = ids.map((id) => ({ id, answer: this.#ask(id) }))
-    await Promise.all(pending.filter(({ id }) => !this.#silent.has(id)).map(({ answer }) => answer))
+    const pending = ids.map((id) => ({ id, response: this.#call(id) }))
+    await Promise.all(
+      pending.filter(({ id }) => !this.#silent.has(id)).map(({ response }) => response),
+    )
     const state = ids.map((id) => `${id} ${this.#silent.has(id)}`).join()
     if (this.#known !== undefined && state !== this.#known) this.#onChange()
     this.#known = state
@@ -45,15 +47,15 @@ export class Pulse {
   }
 
   /** Never rejects. */
-  #ask(id: number): Promise<void> {
-    const options = { lane: 'pulse', timeoutMs: promptAnswerMs }
-    const answer =
+  #call(id: number): Promise<void> {
+    const options = { lane: 'pulse', timeoutMs: promptResponseMs }
+    const response =
       this.#pending.get(id) ??
       this.#cluster
         .toBroker(id, 'apiVersions', software, options)
         .then(
           () => false,
-          // Any other error is an answer, and the survey reports it.
+          // Any other error is a response, and the survey reports it.
           (error: unknown) => error instanceof ConnectionError || error instanceof TimeoutError,
         )
         .then((isSilent) => {
@@ -61,7 +63,7 @@ export class Pulse {
           if (isSilent) this.#silent.add(id)
           else this.#silent.delete(id)
         })
-    this.#pending.set(id, answer)
-    return answer
+    this.#pending.set(id, response)
+    return response
   }
 }

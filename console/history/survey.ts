@@ -81,7 +81,7 @@ export async function takeSurvey(
   const read = new Set(positions.flatMap(([, position]) => topicsOf(position)))
   const ofRead = led.filter(({ topic }) => read.has(topic))
   const starts = await logEnds(cluster, ofRead, earliestTimestamp)
-  // A silent broker would hold up the answer, and is a problem already.
+  // A silent broker would hold up the response, and is a problem already.
   const mayAsk = silent.size === 0 && ofController.controller !== 'refuses'
   const bucket = mayAsk ? await bucketStatusIfAny(cluster) : null
   return {

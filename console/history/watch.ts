@@ -57,7 +57,7 @@ export class Watch {
   #wanted = 1
   #timer: NodeJS.Timeout | undefined
   #running: Promise<void> | undefined
-  #lastAskedMs = Date.now()
+  #lastRequestedAtMs = Date.now()
   #isClosed = false
   #failure: unknown = null
   #tookMs: readonly number[] = []
@@ -106,7 +106,7 @@ export class Watch {
    */
   async latest(): Promise<Survey> {
     const wasQuiet = this.#isQuiet()
-    this.#lastAskedMs = Date.now()
+    this.#lastRequestedAtMs = Date.now()
     await this.#options.checkPulse?.()
     if (wasQuiet || this.#failure !== null || this.#taken < this.#wanted) await this.#pollNow()
     // That survey may have started before a change.
@@ -127,7 +127,7 @@ export class Watch {
   }
 
   #isQuiet(): boolean {
-    return Date.now() - this.#lastAskedMs > quietAfterMs
+    return Date.now() - this.#lastRequestedAtMs > quietAfterMs
   }
 
   /** Surveys repeatedly until closed. */

@@ -65,7 +65,7 @@ export function get(path: string, handle: Route['handle']): Route {
 }
 
 /** A POST route that takes a body and changes nothing. */
-export function ask(path: string, handle: Route['handle']): Route {
+export function query(path: string, handle: Route['handle']): Route {
   return { method: 'POST', path, changes: false, audited: null, handle }
 }
 

@@ -40,16 +40,16 @@ export class Seen {
 
 /** A cached value that is dropped when it expires, so that idle sessions hold no lists. */
 class Kept<T> {
-  readonly #ask: () => Promise<T>
+  readonly #call: () => Promise<T>
   #value: Promise<T> | undefined
 
-  constructor(ask: () => Promise<T>) {
-    this.#ask = ask
+  constructor(call: () => Promise<T>) {
+    this.#call = call
   }
 
   async get(): Promise<T> {
     if (this.#value !== undefined) return await this.#value
-    const value = this.#ask()
+    const value = this.#call()
     this.#value = value
     const forget = () => {
       if (this.#value === value) this.#value = undefined

@@ -4,8 +4,8 @@
 
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { sendRedirect } from '../http/answers.ts'
 import { statusOf } from '../http/errors.ts'
+import { sendRedirect } from '../http/responses.ts'
 import { Cookie, type CookieScope } from '../people/cookie.ts'
 import type { Credentials, People } from '../people/people.ts'
 import type { SignOnFailure } from '../session.ts'

@@ -86,7 +86,7 @@ export class Formation {
   }
 
   /**
-   * Collects the answers of all other voters; returns early with a single answer that `settles`.
+   * Collects the responses of all other voters; returns early with a single answer that `settles`.
    * Null when aborted.
    */
   async #describeOtherVoters(
@@ -107,7 +107,7 @@ export class Formation {
     return null
   }
 
-  /** Ignores the answer of a different node at that address. */
+  /** Ignores the response of a different node at that address. */
   async #responseOf(
     { nodeId }: StaticVoter,
     pending: Promise<DescribeResponse | null>,

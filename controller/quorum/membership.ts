@@ -109,7 +109,7 @@ export class Membership {
 
   remove(voter: VoterId): Promise<void> {
     return this.#runInOrder(async (deadlineMs) => {
-      while (this.#awaitsFirstAnswers(voter)) await this.#pause()
+      while (this.#awaitsFirstResponses(voter)) await this.#pause()
       if (this.#node.status.role !== 'leader') throw notActive()
       const { voters, learners } = this.#configuration
       if (!voters.includes(voter)) {
@@ -130,11 +130,11 @@ export class Membership {
    * Whether the majority without `voter` depends on voters that have not answered this leader yet.
    * Right after an election all voters briefly count as connected, even dead ones.
    */
-  #awaitsFirstAnswers(voter: VoterId): boolean {
+  #awaitsFirstResponses(voter: VoterId): boolean {
     const { followers, leader } = this.#node.status
     const remaining = excluding(this.#configuration.voters, [voter])
     const heard = remaining.filter((id) => id === leader || this.#isHeard(id, connectedWithinMs))
-    const unproven = heard.filter((id) => followers.get(id)?.hasAnswered === false)
+    const unproven = heard.filter((id) => followers.get(id)?.hasResponded === false)
     return unproven.length > 0 && 2 * (heard.length - unproven.length) <= remaining.length
   }
 

@@ -29,9 +29,9 @@ export class Peers {
   async describe(address: Address, signal: AbortSignal): Promise<DescribeResponse | null> {
     try {
       const options = { timeoutMs: describeWithinMs, signal }
-      const answer = await this.#call(address, Raft.describe, {}, options)
-      this.#onMet(answer.clusterId)
-      return answer
+      const response = await this.#call(address, Raft.describe, {}, options)
+      this.#onMet(response.clusterId)
+      return response
     } catch {
       // The caller asks again later.
       return null

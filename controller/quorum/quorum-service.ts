@@ -33,26 +33,26 @@ export function quorumService(
 ): QuorumService {
   return {
     exchange,
-    describe: (_, answer) => {
+    describe: (_, respond) => {
       const description = member.describe()
-      if (description !== null) return answer(null, description)
-      answer({ code: statusCode.UNAVAILABLE, details: 'the node is starting' })
+      if (description !== null) return respond(null, description)
+      respond({ code: statusCode.UNAVAILABLE, details: 'the node is starting' })
     },
-    join: (call, answer) => {
+    join: (call, respond) => {
       const { voter, host, port, clusterId, observer: isObserver } = call.request
       if (!voterPattern.test(voter) || host === '' || port === 0) {
-        answer({ code: statusCode.INVALID_ARGUMENT, details: `${voter} is not a valid voter id` })
+        respond({ code: statusCode.INVALID_ARGUMENT, details: `${voter} is not a valid voter id` })
         return
       }
       if (!isNode(call, nodeIdOf(voter as VoterId))) {
         const details = `your certificate is not ${voter}'s`
-        answer({ code: statusCode.PERMISSION_DENIED, details })
+        respond({ code: statusCode.PERMISSION_DENIED, details })
         return
       }
       const address = { host, port }
       member.addMember({ voter: voter as VoterId, address, clusterId, isObserver }).then(
-        () => answer(null, {}),
-        (error: Error) => answer({ code: statusCode.FAILED_PRECONDITION, details: error.message }),
+        () => respond(null, {}),
+        (error: Error) => respond({ code: statusCode.FAILED_PRECONDITION, details: error.message }),
       )
     },
   }

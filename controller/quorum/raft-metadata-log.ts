@@ -271,7 +271,7 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
   #onRefused(peer: VoterId, reason: string): void {
     this.#options.events.refused(peer, reason)
     for (const address of this.addresses.addressesOf(peer)) {
-      // Never rejects; the answer goes to `events.met`.
+      // Never rejects; the response goes to `events.met`.
       void this.#peers.describe(address, this.#stop.signal)
     }
   }
@@ -391,8 +391,8 @@ export class RaftMetadataLog implements MetadataLog, RaftListener, QuorumMember 
     const leader = this.#leader === null ? undefined : this.#addressOf(this.#leader)
     if (leader === undefined || ![...membersOf(configuration)].some(isUnknown)) return
     this.#background(async () => {
-      const answer = await this.#peers.describe(leader, this.#stop.signal)
-      for (const { voter, host, port } of answer?.members ?? []) {
+      const response = await this.#peers.describe(leader, this.#stop.signal)
+      for (const { voter, host, port } of response?.members ?? []) {
         if (port > 0) addresses.heard(voter as VoterId, { host, port })
       }
       if (this.#closed === null) this.#transport.expect(membersOf(configuration))

@@ -29,7 +29,7 @@ import { type SessionCounts, SessionTracker } from '../sessions/session-tracker.
 import { refusalOf } from './refusal.ts'
 
 export interface BrokerStream {
-  send(answer: BrokerAnswerInit): void
+  send(response: BrokerAnswerInit): void
   /** Ends the stream after pending messages. */
   end(): void
 }
@@ -55,7 +55,7 @@ export interface BrokerSessionsOptions {
 
 interface OpenSession extends BrokerProcess {
   readonly stream: BrokerStream
-  lastAnswer: { readonly fenced: boolean; readonly mayStop: boolean } | null
+  lastResponse: { readonly fenced: boolean; readonly mayStop: boolean } | null
 }
 
 /** Limit of remembered refusals, as brokers of other clusters may register with any id. */
@@ -165,7 +165,7 @@ export class BrokerSessions {
       // Another controller may have become active during the registration.
       if (this.#activeEpoch === null || this.#activeEpoch !== epochOfActivity) throw notController()
       const { brokerId, allowedSilenceMs } = register
-      return this.#opened({ brokerId, epoch, stream, lastAnswer: null }, allowedSilenceMs)
+      return this.#opened({ brokerId, epoch, stream, lastResponse: null }, allowedSilenceMs)
     } catch (error) {
       if (!(error instanceof ControllerError)) throw error
       const { brokerId } = register
@@ -202,7 +202,7 @@ export class BrokerSessions {
     this.#refused.delete(brokerId)
     this.#awaitedAtStart.delete(brokerId)
     this.#step({ type: 'opened', brokerId, epoch, allowedSilenceMs })
-    this.#answer(session, 0)
+    this.#respond(session, 0)
     return session
   }
 
@@ -214,7 +214,7 @@ export class BrokerSessions {
     this.#fencing.delete(brokerId)
     this.#clocks?.report(brokerId, heartbeat.nowMs, this.#options.clock.nowMs())
     this.#step({ type: 'heartbeat', brokerId, epoch, appliedOffset, wantsShutdown })
-    this.#answer(open, heartbeat.id)
+    this.#respond(open, heartbeat.id)
   }
 
   /** The stream has ended, for whatever reason. */
@@ -229,27 +229,27 @@ export class BrokerSessions {
     const effects = this.#tracker.step(this.#options.clock.nowMs(), input)
     this.#endRest()
     for (const effect of effects) this.#execute(effect)
-    for (const session of this.#open.values()) this.#answerIfChanged(session)
+    for (const session of this.#open.values()) this.#respondIfChanged(session)
   }
 
-  #answerIfChanged(session: OpenSession): void {
+  #respondIfChanged(session: OpenSession): void {
     const state = this.#tracker.state(session)
-    const { lastAnswer } = session
-    if (state?.fenced === lastAnswer?.fenced && state?.mayStop === lastAnswer?.mayStop) return
-    if (lastAnswer !== null) this.#answer(session, 0)
+    const { lastResponse } = session
+    if (state?.fenced === lastResponse?.fenced && state?.mayStop === lastResponse?.mayStop) return
+    if (lastResponse !== null) this.#respond(session, 0)
   }
 
-  #answer(session: OpenSession, heartbeatId: number): void {
+  #respond(session: OpenSession, heartbeatId: number): void {
     const state = this.#tracker.state(session)
     if (state !== null) {
-      session.lastAnswer = state
+      session.lastResponse = state
       const { controller, clock } = this.#options
       const committedOffset = controller.image().offset
       const now = { monotonicMs: clock.nowMs(), wallMs: clock.wallMs() }
       const nowMs = this.#clocks?.referenceMs(session.brokerId, now) ?? 0
       const allowedSilenceMs = this.#tracker.grownTimeoutMs(now.monotonicMs)
-      const answer = { ...state, heartbeatId, committedOffset, nowMs, allowedSilenceMs }
-      return session.stream.send({ state: answer })
+      const response = { ...state, heartbeatId, committedOffset, nowMs, allowedSilenceMs }
+      return session.stream.send({ state: response })
     }
     this.#open.delete(session.brokerId)
     this.#refuse(
@@ -271,7 +271,7 @@ export class BrokerSessions {
         return void this.#probe(effect)
       case 'fence': {
         this.#logFencing(effect, effect.reason)
-        return void this.#ask(effect, 'fence', () => controller.fenceBroker(brokerId, epoch))
+        return void this.#call(effect, 'fence', () => controller.fenceBroker(brokerId, epoch))
       }
       case 'misjudged': {
         this.#slowFencingCount++
@@ -283,9 +283,9 @@ export class BrokerSessions {
       }
       case 'unfence':
         this.#options.logger.info({ broker: brokerId, brokerEpoch: epoch }, 'taking a broker in')
-        return void this.#ask(effect, 'unfence', () => controller.unfenceBroker(brokerId, epoch))
+        return void this.#call(effect, 'unfence', () => controller.unfenceBroker(brokerId, epoch))
       case 'shutDown':
-        return void this.#ask(effect, 'shutDown', async () => {
+        return void this.#call(effect, 'shutDown', async () => {
           const { remainingLeaders } = await controller.beginControlledShutdown(brokerId, epoch)
           const { offset } = controller.image()
           this.#step({ type: 'shutDown', brokerId, epoch, remainingLeaders, offset })
@@ -302,13 +302,13 @@ export class BrokerSessions {
     this.#options.logger[severity](fields, 'fencing a broker')
   }
 
-  async #ask(
+  async #call(
     { brokerId, epoch }: BrokerProcess,
     request: SessionRequest,
-    ask: () => Promise<void>,
+    call: () => Promise<void>,
   ): Promise<void> {
     try {
-      await ask()
+      await call()
     } catch (error) {
       this.#step({ type: 'failed', request, brokerId, epoch })
       const isRefusal = error instanceof ControllerError

@@ -96,7 +96,7 @@ export class ControllerService {
     /** Null before the registration is complete, and for a refused broker. */
     let session: BrokerProcess | null = null
     const guarded: BrokerStream = {
-      send: (answer) => void (isOpen && stream.send(answer)),
+      send: (response) => void (isOpen && stream.send(response)),
       end: () => void (isOpen && stream.end()),
     }
     const ended = () => {
@@ -122,8 +122,8 @@ export class ControllerService {
     return { take, ended }
   }
 
-  /** Never rejects; the answer contains the error. */
-  async ask({ method, arguments: args }: AskRequest): Promise<AskAnswerInit> {
+  /** Never rejects; the response contains the error. */
+  async call({ method, arguments: args }: AskRequest): Promise<AskAnswerInit> {
     const { controller, leader, logger } = this.#options
     try {
       const result = await serveRemote(controller, method, args)
@@ -142,11 +142,11 @@ export class ControllerService {
     return {
       follow: (call: ServerWritableStream<FollowRequest, Buffer>) => this.#followCall(call),
       session: (call: SessionCall) => this.#sessionCall(call),
-      ask: (
+      call: (
         { request }: ServerUnaryCall<AskRequest, AskAnswerInit>,
         done: sendUnaryData<AskAnswerInit>,
       ) => {
-        void this.ask(request).then((answer) => done(null, answer))
+        void this.call(request).then((response) => done(null, response))
       },
     }
   }
@@ -166,7 +166,7 @@ export class ControllerService {
 
   #sessionCall(call: SessionCall): void {
     const stream: BrokerStream = {
-      send: (answer) => void call.write(answer),
+      send: (response) => void call.write(response),
       end: () => void call.end(),
     }
     const session = this.openSession(stream, (error) => void call.emit('error', error))

@@ -286,13 +286,13 @@ export class SessionTracker {
     if (session.pending !== null || !session.connected) return
     if (session.wantsShutdown) {
       if (session.fenced || session.shutdown?.remainingLeaders === 0) return
-      this.#ask(session, 'shutDown')
+      this.#call(session, 'shutDown')
     } else if (session.fenced && session.appliedOffset >= session.requiredOffset) {
-      this.#ask(session, 'unfence')
+      this.#call(session, 'unfence')
     }
   }
 
-  #ask(session: Session, type: 'unfence' | 'shutDown'): void {
+  #call(session: Session, type: 'unfence' | 'shutDown'): void {
     session.pending = type
     this.#effects.push({ type, brokerId: session.brokerId, epoch: session.epoch })
   }

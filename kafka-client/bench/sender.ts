@@ -130,7 +130,7 @@ export class Sender {
     try {
       const responses = await this.#request(leader, parts)
       const nowMs = this.#options.nowMs()
-      for (const part of parts) this.#answered(part, responses, nowMs)
+      for (const part of parts) this.#onResponse(part, responses, nowMs)
     } catch (error) {
       if (isRetriable(error)) for (const part of parts) this.#retry(part, error)
       else this.#fail(error)
@@ -158,7 +158,7 @@ export class Sender {
     return new Map<number, PartitionResponse>(all.map((one) => [one.index, one]))
   }
 
-  #answered(part: Part, responses: ReadonlyMap<number, PartitionResponse> | null, nowMs: number) {
+  #onResponse(part: Part, responses: ReadonlyMap<number, PartitionResponse> | null, nowMs: number) {
     if (this.#isClosed) return
     const [partition, batch] = part
     const response = responses?.get(partition.index)

@@ -2,7 +2,7 @@
 // the records, then the metadata, which makes both count. Owns the goals. Each step starts from the
 // brokers' reports, as leaders change meanwhile.
 
-import type { BucketAnswer } from '@samsa/proto/kafka/bucket'
+import type { BucketResponse } from '@samsa/proto/kafka/bucket'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { backupAgainMs } from '../limits.ts'
@@ -11,7 +11,7 @@ import { type BucketStatus, otherBucket, statusOf } from './status.ts'
 import type { Wait } from './wait.ts'
 
 type Part = 'positions' | 'records'
-type Answers = ReadonlyMap<number, BucketAnswer>
+type Responses = ReadonlyMap<number, BucketResponse>
 
 const positionTopics = new Set(['__consumer_offsets', '__share_group_state'])
 const partOf = (topic: string): Part => (positionTopics.has(topic) ? 'positions' : 'records')
@@ -28,7 +28,7 @@ export class Backup {
   readonly #only: ReadonlySet<string> | null
   /** By action and broker: its own time at the first request. A later one might never be met. */
   readonly #goals = new Map<string, number>()
-  readonly #askedMs = new Map<string, number>()
+  readonly #requestedAtMs = new Map<string, number>()
 
   /** With `only`, it is done once the records of those topics are uploaded. */
   constructor(cluster: Cluster, only: ReadonlySet<string> | null = null) {
@@ -41,26 +41,26 @@ export class Backup {
     const reports = await bucketReports(this.#cluster)
     const status = statusOf(reports)
     if (status === null) throw noBucketError()
-    const answers = new Map<number, BucketAnswer>()
-    for (const [id, answer] of reports.answers) {
-      if (answer?.bucket === status.bucket) answers.set(id, answer)
-      else throw new ClientError(otherBucket(id, answer, status.bucket))
+    const responses = new Map<number, BucketResponse>()
+    for (const [id, response] of reports.responses) {
+      if (response?.bucket === status.bucket) responses.set(id, response)
+      else throw new ClientError(otherBucket(id, response, status.bucket))
     }
     if (reports.silent.length > 0) return reports.silent.map((text) => ({ text }))
-    if (this.#only !== null) return await this.#upload('records', answers, status)
+    if (this.#only !== null) return await this.#upload('records', responses, status)
     for (const part of ['positions', 'records'] as const) {
-      const waits = await this.#upload(part, answers, status)
+      const waits = await this.#upload(part, responses, status)
       if (waits.length > 0) return waits
     }
-    return await this.#uploadMetadata(answers)
+    return await this.#uploadMetadata(responses)
   }
 
-  async #upload(part: Part, answers: Answers, status: BucketStatus): Promise<Wait[]> {
+  async #upload(part: Part, replies: Responses, status: BucketStatus): Promise<Wait[]> {
     const isRequested = ({ name }: { readonly name: string }) =>
       partOf(name) === part && (this.#only?.has(name) ?? true)
-    const responses = [...answers].map(async ([id, answer]) => {
-      const own = this.#behind(id, answer, 'completeAtMs').filter(isRequested)
-      if (own.length > 0) await this.#ask(id, part)
+    const responses = [...replies].map(async ([id, response]) => {
+      const own = this.#behind(id, response, 'completeAtMs').filter(isRequested)
+      if (own.length > 0) await this.#call(id, part)
       return own.map(({ name }) => name)
     })
     const behind = new Set((await Promise.all(responses)).flat())
@@ -74,25 +74,27 @@ export class Backup {
       }))
   }
 
-  async #uploadMetadata(answers: Answers): Promise<Wait[]> {
+  async #uploadMetadata(responses: Responses): Promise<Wait[]> {
     // This broker also makes the regular copies, so the two do not compete.
-    const keeper = Math.min(...answers.keys())
-    // Its answer names the millisecond after the one in which the copy may have begun.
+    const keeper = Math.min(...responses.keys())
+    // Its response names the millisecond after the one in which the copy may have begun.
     const goalMs = this.#goalOf(keeper, 'metadata') - 1
     const isDone =
-      (answers.get(keeper)?.metadataAtMs ?? 0) >= goalMs &&
-      [...answers].every(([id, answer]) => this.#behind(id, answer, 'backedUpAtMs').length === 0)
+      (responses.get(keeper)?.metadataAtMs ?? 0) >= goalMs &&
+      [...responses].every(
+        ([id, response]) => this.#behind(id, response, 'backedUpAtMs').length === 0,
+      )
     if (isDone) return []
-    await this.#ask(keeper, 'metadata')
-    const stuck = [...answers]
-      .flatMap(([id, answer]) => this.#behind(id, answer, 'backedUpAtMs'))
+    await this.#call(keeper, 'metadata')
+    const stuck = [...responses]
+      .flatMap(([id, response]) => this.#behind(id, response, 'backedUpAtMs'))
       .find(({ problem }) => problem !== null)
     return [
       { text: stuck ? `topic ${stuck.name}: ${stuck.problem}` : 'the backup of the metadata' },
     ]
   }
 
-  #behind(broker: number, { topics }: BucketAnswer, time: 'completeAtMs' | 'backedUpAtMs') {
+  #behind(broker: number, { topics }: BucketResponse, time: 'completeAtMs' | 'backedUpAtMs') {
     const led = topics.filter(({ ledCount, isPaused }) => ledCount > 0 && !isPaused)
     return led.filter((topic) => topic[time] < this.#goalOf(broker, partOf(topic.name)))
   }
@@ -101,11 +103,11 @@ export class Backup {
     return this.#goals.get(`${action} ${broker}`) ?? Number.POSITIVE_INFINITY
   }
 
-  async #ask(broker: number, action: Part | 'metadata'): Promise<void> {
+  async #call(broker: number, action: Part | 'metadata'): Promise<void> {
     const key = `${action} ${broker}`
-    if (performance.now() - (this.#askedMs.get(key) ?? -Infinity) < backupAgainMs) return
+    if (performance.now() - (this.#requestedAtMs.get(key) ?? -Infinity) < backupAgainMs) return
     const { nowMs } = await changeBucket(this.#cluster, broker, { action })
-    this.#askedMs.set(key, performance.now())
+    this.#requestedAtMs.set(key, performance.now())
     if (!this.#goals.has(key)) this.#goals.set(key, nowMs)
   }
 }

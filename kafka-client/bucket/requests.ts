@@ -1,7 +1,7 @@
 // Asks the brokers about the bucket (docs/operating/backups.md). Apache Kafka and older releases
 // ignore the question, and so look like brokers without one.
 
-import type { BucketAnswer, BucketChange } from '@samsa/proto/kafka/bucket'
+import type { BucketChange, BucketResponse } from '@samsa/proto/kafka/bucket'
 import { systemTimers } from '@samsa/proto/timers'
 import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import { ClientError, withHintKey } from '../client-error.ts'
@@ -47,14 +47,14 @@ export async function bucketStatusIfAny(
   cluster: Cluster,
   topics: readonly string[] = [],
 ): Promise<BucketStatus | null> {
-  const ask = async () => {
+  const call = async () => {
     // Without a bucket, a silent broker must not cost any time.
     const { response } = await cluster.toAny('describeCluster', questionOf([]))
     return checked(response.samsaBucket) && statusOf(await bucketReports(cluster, topics))
   }
-  const asking = ask().catch(ignoreFailure)
-  const answer = await withTimeout(asking, bucketTimeoutMs, systemTimers)
-  return answer === timedOut ? null : answer
+  const asking = call().catch(ignoreFailure)
+  const reply = await withTimeout(asking, bucketTimeoutMs, systemTimers)
+  return reply === timedOut ? null : reply
 }
 
 /** Passes on bugs, and that the user has stopped the command. */
@@ -72,17 +72,17 @@ export async function bucketReports(
   const responses = cluster.brokers.map(async ({ id }) => {
     try {
       const { response } = await cluster.toBroker(id, 'describeCluster', questionOf(topics))
-      return { id, answer: checked(response.samsaBucket), error: null }
+      return { id, response: checked(response.samsaBucket), error: null }
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
-      return { id, answer: null, error }
+      return { id, response: null, error }
     }
   })
   const results = await Promise.all(responses)
   const answered = results.filter(({ error }) => error === null)
   if (answered.length === 0 && results[0]?.error) throw results[0].error
   return {
-    answers: new Map(answered.map(({ id, answer }) => [id, answer])),
+    responses: new Map(answered.map(({ id, response }) => [id, response])),
     silent: results.flatMap(({ id, error }) => (error === null ? [] : failureOf(id, error))),
   }
 }
@@ -91,17 +91,17 @@ export async function changeBucket(
   cluster: Cluster,
   broker: number,
   samsaBucket: Partial<BucketChange> & { readonly action: Action },
-): Promise<BucketAnswer> {
+): Promise<BucketResponse> {
   const body = { dirs: [], samsaBucket }
-  // The answer waits for the store.
+  // The response waits for the store.
   const call = { lane: 'bucket' }
   const { response } = await cluster.toBroker(broker, 'alterReplicaLogDirs', body, call)
-  const answer = checked(response.samsaBucket, `broker ${broker}`)
-  if (answer === null) throw noBucketError()
-  return answer
+  const reply = checked(response.samsaBucket, `broker ${broker}`)
+  if (reply === null) throw noBucketError()
+  return reply
 }
 
-/** Sent once: after a lost answer, a second request would be told that there is no such topic. */
+/** Sent once: after a lost response, a second request would be told that there is no such topic. */
 export async function restoreTopic(
   cluster: Cluster,
   topic: { readonly topicId: string; readonly name: string; readonly keepsAll: boolean },
@@ -119,7 +119,7 @@ function questionOf(topics: readonly string[]) {
   return { includeClusterAuthorizedOperations: false, samsaBucket: { topics } }
 }
 
-function checked(answer: BucketAnswer | null, about = 'the bucket'): BucketAnswer | null {
-  if (answer !== null) throwIfError(answer.errorCode, about, answer.errorMessage)
-  return answer?.bucket ? answer : null
+function checked(response: BucketResponse | null, about = 'the bucket'): BucketResponse | null {
+  if (response !== null) throwIfError(response.errorCode, about, response.errorMessage)
+  return response?.bucket ? response : null
 }

@@ -2,13 +2,13 @@
 // (docs/operating/backups.md). What no broker has reported is not known, and is never taken for
 // well. Pure.
 
-import type { BucketAnswer, BucketPartition } from '@samsa/proto/kafka/bucket'
+import type { BucketPartition, BucketResponse } from '@samsa/proto/kafka/bucket'
 import { counted } from '../counted.ts'
 
 /** By broker id. */
 export interface BucketReports {
   /** Null from a broker without a bucket. */
-  readonly answers: ReadonlyMap<number, BucketAnswer | null>
+  readonly responses: ReadonlyMap<number, BucketResponse | null>
   /** Why the others have not answered, as sentences. */
   readonly silent: readonly string[]
 }
@@ -33,11 +33,11 @@ export interface BucketTopic {
   readonly partitions: readonly BucketPartition[]
 }
 
-export type DeletedTopic = BucketAnswer['deletedTopics'][number]
+export type DeletedTopic = BucketResponse['deletedTopics'][number]
 
 export interface BucketStatus
   extends Pick<
-    BucketAnswer,
+    BucketResponse,
     'bucket' | 'maxLagMs' | 'localTopics' | 'deletedTopics' | 'restoreReport' | 'keptClusters'
   > {
   /**
@@ -62,8 +62,8 @@ export const delayedLacked = `delayed messages are not backed up until ${raiseLe
 const isLate = 'is further behind than samsa.backup.max.lag.ms'
 
 /** Null if no broker that has answered has a bucket. */
-export function statusOf({ answers, silent }: BucketReports): BucketStatus | null {
-  const all = [...answers.values()].filter((answer) => answer !== null)
+export function statusOf({ responses, silent }: BucketReports): BucketStatus | null {
+  const all = [...responses.values()].filter((response) => response !== null)
   const byBucket = [...Map.groupBy(all, ({ bucket }) => bucket).values()]
   const [reports = []] = byBucket.toSorted((a, b) => b.length - a.length)
   const [newest] = reports.toSorted((a, b) => b.metadataAtMs - a.metadataAtMs)
@@ -84,7 +84,7 @@ export function statusOf({ answers, silent }: BucketReports): BucketStatus | nul
     maxLagMs,
     problems: [
       ...silent,
-      ...[...answers].flatMap(([id, answer]) => brokerProblem(id, answer, bucket) ?? []),
+      ...[...responses].flatMap(([id, response]) => brokerProblem(id, response, bucket) ?? []),
       ...((metadataLagMs ?? 0) > maxLagMs ? [`the backup of the metadata ${isLate}`] : []),
       ...topicProblems(topics),
     ],
@@ -100,17 +100,17 @@ export function statusOf({ answers, silent }: BucketReports): BucketStatus | nul
   }
 }
 
-function brokerProblem(id: number, answer: BucketAnswer | null, bucket: string): string | null {
-  if (answer?.bucket === bucket) return answer.problem && `broker ${id}: ${answer.problem}`
-  return otherBucket(id, answer, bucket)
+function brokerProblem(id: number, response: BucketResponse | null, bucket: string): string | null {
+  if (response?.bucket === bucket) return response.problem && `broker ${id}: ${response.problem}`
+  return otherBucket(id, response, bucket)
 }
 
-export function otherBucket(id: number, answer: BucketAnswer | null, bucket: string): string {
-  const has = answer === null ? 'no bucket' : `another bucket, ${answer.bucket}`
+export function otherBucket(id: number, response: BucketResponse | null, bucket: string): string {
+  const has = response === null ? 'no bucket' : `another bucket, ${response.bucket}`
   return `broker ${id} has ${has}: set samsa.bucket=${bucket} on all nodes`
 }
 
-type Row = BucketAnswer['topics'][number] & { readonly nowMs: number }
+type Row = BucketResponse['topics'][number] & { readonly nowMs: number }
 
 function topicStatus(name: string, rows: readonly Row[], maxLagMs: number): BucketTopic {
   const sum = (field: 'ledCount' | 'localBytes' | 'remoteBytes' | 'pendingBytes') =>

@@ -22,7 +22,7 @@ export class Verification {
   readonly #bytesPerSecond: number
   /** By broker: its own time at the first request. */
   readonly #goals = new Map<number, number>()
-  #askedMs = Number.NEGATIVE_INFINITY
+  #requestedAtMs = Number.NEGATIVE_INFINITY
 
   /** The rate is that of each broker; 0 leaves it to them. */
   constructor(cluster: Cluster, bytesPerSecond: number) {
@@ -35,8 +35,8 @@ export class Verification {
     const reports = await bucketReports(this.#cluster)
     const status = statusOf(reports)
     if (status === null) throw noBucketError()
-    const rows = [...reports.answers].flatMap(([id, answer]) =>
-      (answer?.topics ?? []).map((topic) => {
+    const rows = [...reports.responses].flatMap(([id, response]) =>
+      (response?.topics ?? []).map((topic) => {
         const isDone = topic.verified.atMs >= (this.#goals.get(id) ?? Number.POSITIVE_INFINITY)
         return { ...topic, id, isDone }
       }),
@@ -54,7 +54,7 @@ export class Verification {
       keys: Object.fromEntries(keys),
     }
     const open = rows.filter(({ isDone }) => !isDone)
-    await this.#ask(new Set(open.map(({ id }) => id)))
+    await this.#call(new Set(open.map(({ id }) => id)))
     const names = new Set(open.map(({ name }) => name))
     const waiting = status.topics
       .filter((topic) => names.has(topic.name) || topic.reportedCount !== topic.partitionCount)
@@ -62,15 +62,15 @@ export class Verification {
     return [...reports.silent, ...waiting].map((text) => ({ text }))
   }
 
-  async #ask(brokers: ReadonlySet<number>): Promise<void> {
-    if (performance.now() - this.#askedMs < backupAgainMs) return
+  async #call(brokers: ReadonlySet<number>): Promise<void> {
+    if (performance.now() - this.#requestedAtMs < backupAgainMs) return
     for (const id of brokers) {
       const sinceMs = this.#goals.get(id) ?? 0
       const request = { action: 'verify', sinceMs, bytesPerSecond: this.#bytesPerSecond } as const
       const { nowMs } = await changeBucket(this.#cluster, id, request)
       this.#goals.set(id, sinceMs || nowMs)
     }
-    this.#askedMs = performance.now()
+    this.#requestedAtMs = performance.now()
   }
 }
 

@@ -28,14 +28,14 @@ export async function collectBroker(
 ): Promise<CollectedBroker> {
   if (fenced) return silent(id, unknown('no-answer', 'it is down'))
   const features = await attempt(timeoutMs, async () =>
-    answerOf(id, await supportedFeatures(cluster, [id])),
+    responseOf(id, await supportedFeatures(cluster, [id])),
   )
   if (features.kind === 'unknown') return silent(id, features)
   const topics = new Set<string>()
   const [description, disks, settings] = await Promise.all([
     attempt(timeoutMs, () => describeNode(cluster, id)),
     attempt(timeoutMs, async () => {
-      const { sizes, ...rest } = answerOf(id, await replicaSizes(cluster, [id]))
+      const { sizes, ...rest } = responseOf(id, await replicaSizes(cluster, [id]))
       for (const name of sizes.keys()) topics.add(name.slice(0, name.lastIndexOf('-')))
       return rest
     }),
@@ -49,10 +49,10 @@ function silent(id: number, why: Unknown): CollectedBroker {
   return { broker, topics: new Set() }
 }
 
-function answerOf<T>(id: number, answers: ReadonlyMap<number, T>): T {
-  const answer = answers.get(id)
-  if (answer === undefined) throw new ConnectionError('it does not answer')
-  return answer
+function responseOf<T>(id: number, responses: ReadonlyMap<number, T>): T {
+  const response = responses.get(id)
+  if (response === undefined) throw new ConnectionError('it does not answer')
+  return response
 }
 
 async function settingsOf(cluster: Cluster, id: number) {
@@ -67,12 +67,12 @@ async function describeNode(cluster: Cluster, id: number): Promise<NodeDescripti
     includeClusterAuthorizedOperations: false,
     samsaOperation: { name: describeNodeName, body: Buffer.from('null') },
   })
-  const answer = response.samsaOperation
-  if (answer === null || answer.errorCode === errorCodes.UNSUPPORTED_VERSION) {
+  const reply = response.samsaOperation
+  if (reply === null || reply.errorCode === errorCodes.UNSUPPORTED_VERSION) {
     throw new IncompatibleError('it does not report its release and its certificates')
   }
-  throwIfError(answer.errorCode, `broker ${id}`, answer.errorMessage)
-  return readDescription(String(answer.body))
+  throwIfError(reply.errorCode, `broker ${id}`, reply.errorMessage)
+  return readDescription(String(reply.body))
 }
 
 type Unchecked<T> = { readonly [K in keyof T]?: unknown } | null

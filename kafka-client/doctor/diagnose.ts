@@ -9,7 +9,7 @@ import type { Diagnosis } from './types.ts'
 
 /**
  * Rejects only if no broker answers. Takes up to `observeMs` longer if a group has records waiting,
- * and `timeoutMs` longer for each step that gets no answer.
+ * and `timeoutMs` longer for each step that gets no response.
  */
 export async function diagnose(cluster: Cluster, options: CollectOptions = {}): Promise<Diagnosis> {
   return runChecks(await collectSnapshot(cluster, options))

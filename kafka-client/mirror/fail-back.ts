@@ -96,8 +96,8 @@ async function compare(
       count += topic?.partitions.length ?? 0
     }
     const found = await cluster.retrying(async () => {
-      const answers = await changeOnAll(cluster, { ...change, topics })
-      const all = answers.flatMap(({ mirrors }) => mirrors.flatMap((one) => one.tails))
+      const responses = await changeOnAll(cluster, { ...change, topics })
+      const all = responses.flatMap(({ mirrors }) => mirrors.flatMap((one) => one.tails))
       const partitions = new Set(all.map(({ topic, partition }) => `${topic}:${partition}`))
       const isWhole = all.length === count && partitions.size === count
       if (isWhole && (!isHeld || all.every((one) => one.isHeld))) return all
@@ -113,10 +113,10 @@ async function rewind(cluster: Cluster, name: string, all: readonly Tail[]): Pro
   const tails = all.filter(({ cutOffset, endOffset }) => cutOffset < endOffset)
   if (tails.length === 0) return
   await cluster.retrying(async () => {
-    const answers = await changeOnAll(cluster, { action: 'rewind', name, tails })
-    const reports = answers.flatMap(({ mirrors }) => mirrors)
+    const responses = await changeOnAll(cluster, { action: 'rewind', name, tails })
+    const reports = responses.flatMap(({ mirrors }) => mirrors)
     const done = new Set(reports.flatMap(({ groupPartitions }) => groupPartitions))
-    if (answers.every(({ groupPartitionCount }) => groupPartitionCount === done.size)) return
+    if (responses.every(({ groupPartitionCount }) => groupPartitionCount === done.size)) return
     const [why = 'some groups have no coordinator'] = reports.flatMap(({ problems }) => problems)
     throw new TimeoutError(unfinished(why).message)
   })

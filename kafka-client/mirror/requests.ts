@@ -1,6 +1,6 @@
 // Creates, describes and changes mirrors (docs/guides/mirrors.md). Only Samsa has them.
 
-import type { MirrorChangeInit, MirrorsAnswer } from '@samsa/proto/kafka/mirrors'
+import type { MirrorChangeInit, MirrorsResponse } from '@samsa/proto/kafka/mirrors'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { IncompatibleError, KafkaError, throwIfError } from '../errors.ts'
@@ -26,17 +26,17 @@ export async function putMirror(
   }: { readonly validateOnly: boolean; readonly failsBack?: boolean },
 ) {
   const action = validateOnly ? (failsBack ? 'plan-back' : 'plan') : 'put'
-  const answer = await changeMirror(cluster, {
+  const response = await changeMirror(cluster, {
     ...settings,
     action,
     access: encodeAccess(security),
   })
-  const [plan] = answer.mirrors
+  const [plan] = response.mirrors
   if (plan === undefined) throw new IncompatibleError('the broker has not described the mirror')
   return plan
 }
 
-export function changeMirror(cluster: Cluster, change: MirrorChangeInit): Promise<MirrorsAnswer> {
+export function changeMirror(cluster: Cluster, change: MirrorChangeInit): Promise<MirrorsResponse> {
   return cluster.retrying(async () => {
     const body = { dirs: [], samsaMirror: change }
     const { samsaMirrors } = await cluster.toController('alterReplicaLogDirs', body)
@@ -47,7 +47,7 @@ export function changeMirror(cluster: Cluster, change: MirrorChangeInit): Promis
 const describing = { includeClusterAuthorizedOperations: false, samsaMirrors: true }
 
 /** Of the broker with the lowest id, which follows rights. None if it does not know mirrors. */
-export async function reportsOfFirst(cluster: Cluster): Promise<MirrorsAnswer['mirrors']> {
+export async function reportsOfFirst(cluster: Cluster): Promise<MirrorsResponse['mirrors']> {
   if (!(await cluster.serves('describeCluster'))) return []
   const { response } = await cluster.retrying(async () => {
     await cluster.refresh([])
@@ -64,7 +64,7 @@ export async function describeMirrors(cluster: Cluster): Promise<MirrorStatus[]>
     await cluster.retrying(() => cluster.toAny('describeCluster', describing))
   ).response
   if (any === null || checked(any, 'mirrors').mirrors.length === 0) return []
-  return askAll(cluster, async (broker) => {
+  return callAll(cluster, async (broker) => {
     const { response } = await cluster.toBroker(broker, 'describeCluster', describing)
     return checked(response.samsaMirrors, 'mirrors')
   })
@@ -77,7 +77,7 @@ export async function runOnMirror(
   action: 'sync' | 'abort',
 ): Promise<MirrorStatus> {
   const body = { dirs: [], samsaMirror: { action, name } }
-  const [status] = await askAll(cluster, async (broker) => {
+  const [status] = await callAll(cluster, async (broker) => {
     const { response } = await cluster.toBroker(broker, 'alterReplicaLogDirs', body, {
       lane: 'mirror',
     })
@@ -88,7 +88,10 @@ export async function runOnMirror(
 }
 
 /** Has every broker do its part of the change; rejects if one does not. */
-export function changeOnAll(cluster: Cluster, change: MirrorChangeInit): Promise<MirrorsAnswer[]> {
+export function changeOnAll(
+  cluster: Cluster,
+  change: MirrorChangeInit,
+): Promise<MirrorsResponse[]> {
   const body = { dirs: [], samsaMirror: change }
   return cluster.retrying(async () => {
     await cluster.refresh([])
@@ -102,24 +105,24 @@ export function changeOnAll(cluster: Cluster, change: MirrorChangeInit): Promise
   })
 }
 
-function checked(answer: MirrorsAnswer | null, about: string): MirrorsAnswer {
-  if (answer === null)
+function checked(response: MirrorsResponse | null, about: string): MirrorsResponse {
+  if (response === null)
     throw new IncompatibleError('this cluster has no mirrors: it needs Samsa 0.3.0')
-  throwIfError(answer.errorCode, about, answer.errorMessage)
-  return answer
+  throwIfError(response.errorCode, about, response.errorMessage)
+  return response
 }
 
 /** Rejects only if no broker answers. */
-async function askAll(
+async function callAll(
   cluster: Cluster,
-  ask: (broker: number) => Promise<MirrorsAnswer>,
+  call: (broker: number) => Promise<MirrorsResponse>,
 ): Promise<MirrorStatus[]> {
   await cluster.retrying(() => cluster.refresh([]))
-  const answers: MirrorsAnswer[] = []
+  const replies: MirrorsResponse[] = []
   const failures = new Map<number, ClientError>()
   const responses = cluster.brokers.map(async ({ id }) => {
     try {
-      answers.push(await ask(id))
+      replies.push(await call(id))
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       failures.set(id, error)
@@ -127,13 +130,13 @@ async function askAll(
   })
   await Promise.all(responses)
   const [failure] = failures.values()
-  if (answers.length === 0 && failure !== undefined) throw failure
+  if (replies.length === 0 && failure !== undefined) throw failure
   const silent = [...failures].map(([id, error]) =>
     error instanceof KafkaError ? `broker ${id}: ${error.reason}` : `broker ${id} does not answer`,
   )
-  const groupPartitionCount = Math.max(...answers.map((one) => one.groupPartitionCount))
+  const groupPartitionCount = Math.max(...replies.map((one) => one.groupPartitionCount))
   const byName = Map.groupBy(
-    answers.flatMap(({ mirrors }) => mirrors),
+    replies.flatMap(({ mirrors }) => mirrors),
     ({ name }) => name,
   )
   return [...byName.values()]

@@ -29,10 +29,10 @@ export async function checkSchema(
   definition: Definition,
 ): Promise<Verdict> {
   const url = path`/compatibility/subjects/${subject}/versions?verbose=true`
-  type Answer = { readonly is_compatible?: unknown; readonly messages?: unknown }
-  const answer = await registry.ask<Answer>('POST', url, 'the schema', definition)
-  const messages = Array.isArray(answer.messages) ? answer.messages.map(String) : []
-  return { isCompatible: answer.is_compatible === true, messages }
+  type Response = { readonly is_compatible?: unknown; readonly messages?: unknown }
+  const response = await registry.call<Response>('POST', url, 'the schema', definition)
+  const messages = Array.isArray(response.messages) ? response.messages.map(String) : []
+  return { isCompatible: response.is_compatible === true, messages }
 }
 
 /** The subject's version with this schema; null if it has none. */
@@ -42,7 +42,7 @@ export function findSchema(
   definition: Definition,
 ): Promise<Version | null> {
   const url = path`/subjects/${subject}`
-  return registry.ask<Version>('POST', url, 'the schema', definition).catch(ifAbsent(null))
+  return registry.call<Version>('POST', url, 'the schema', definition).catch(ifAbsent(null))
 }
 
 /** A schema that the subject has already keeps its version. */
@@ -51,7 +51,7 @@ export async function registerSchema(
   subject: string,
   definition: Definition,
 ): Promise<void> {
-  await registry.ask('POST', path`/subjects/${subject}/versions`, 'the schema', definition)
+  await registry.call('POST', path`/subjects/${subject}/versions`, 'the schema', definition)
 }
 
 /** `scope`: a subject, or '' for the default. `level`: null to inherit it again. */
@@ -61,12 +61,12 @@ export async function setCompatibility(
   level: CompatibilityLevel | null,
 ): Promise<void> {
   const [url, what] = [scoped('config', scope), `the config of ${scopeName(scope)}`]
-  if (level !== null) return void (await registry.ask('PUT', url, what, { compatibility: level }))
+  if (level !== null) return void (await registry.call('PUT', url, what, { compatibility: level }))
   // The API can only delete a config as a whole.
   const { compatibilityLevel, ...rest } = await registry.config(scope, { inherited: false })
   const others = Object.keys(rest)
   if (others.length > 0) {
     throw new ClientError(`${what} would lose ${others.join(', ')}, too: choose a level instead`)
   }
-  if (compatibilityLevel !== undefined) await registry.ask('DELETE', url, what)
+  if (compatibilityLevel !== undefined) await registry.call('DELETE', url, what)
 }

@@ -54,7 +54,7 @@ export async function writePlan(
   onProgress: OnProgress,
 ): Promise<string[]> {
   const setMode = (context: string, mode: string) =>
-    registry.ask('PUT', `${scoped('mode', context)}?force=true`, `mode ${mode}`, { mode })
+    registry.call('PUT', `${scoped('mode', context)}?force=true`, `mode ${mode}`, { mode })
   const modes = new Map<string, string>()
   const leftOut: string[] = []
   const leaveOut = (error: unknown) => {
@@ -64,22 +64,22 @@ export async function writePlan(
   try {
     for (const context of contexts) {
       const url = `${scoped('mode', context)}?defaultToGlobal=true`
-      const { mode } = await registry.ask<{ mode: string }>('GET', url, 'mode')
+      const { mode } = await registry.call<{ mode: string }>('GET', url, 'mode')
       await setMode(context, 'IMPORT')
       modes.set(context, mode === 'IMPORT' ? 'READWRITE' : mode)
     }
     for (const [done, one] of added.entries()) {
       onProgress(done, added.length)
-      await registry.ask('POST', path`/subjects/${one.subject}/versions`, nameOf(one), one)
+      await registry.call('POST', path`/subjects/${one.subject}/versions`, nameOf(one), one)
     }
     for (const one of deleted) {
       const url = path`/subjects/${one.subject}/versions/${one.version}`
-      await registry.ask('DELETE', url, `to delete ${nameOf(one)}`).catch(leaveOut)
+      await registry.call('DELETE', url, `to delete ${nameOf(one)}`).catch(leaveOut)
     }
     for (const { scope, name, value } of configs) {
       const config = { [name === 'compatibilityLevel' ? 'compatibility' : name]: value }
       const what = `${name} of ${scopeName(scope)}`
-      await registry.ask('PUT', scoped('config', scope), what, config).catch(leaveOut)
+      await registry.call('PUT', scoped('config', scope), what, config).catch(leaveOut)
     }
     for (const [context, mode] of modes) await setMode(context, mode)
     return leftOut

@@ -2,7 +2,7 @@
 
 export const registryTimeoutMs = 5_000
 /** Size of one response: a schema with its metadata, or a list of subjects. */
-export const answerBytesMax = 16 * 1024 * 1024
+export const responseBytesMax = 16 * 1024 * 1024
 export const subjectsMax = 1_000_000
 export const concurrentRequestsMax = 4
 /** Characters that indenting a schema may add. */

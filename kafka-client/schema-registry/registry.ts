@@ -5,7 +5,7 @@ import { printable } from '@samsa/proto/text'
 import { ClientError } from '../client-error.ts'
 import type { Cluster } from '../cluster.ts'
 import { subjectsMax } from './limits.ts'
-import { askCluster, callHttp, type RegistryOptions } from './transport.ts'
+import { callCluster, callHttp, type RegistryOptions } from './transport.ts'
 import { type Definition, type Referrer, scopeName, type Version } from './version.ts'
 
 export class RegistryError extends ClientError {
@@ -59,10 +59,10 @@ export class SchemaRegistry {
     if (hint === '' || !found.references?.length) return found
     // Its references are in its own context, which that answer does not name.
     if (typeof id === 'string') {
-      const [first] = await this.ask<{ context: string }[]>('GET', `${url}/ids`, what)
+      const [first] = await this.call<{ context: string }[]>('GET', `${url}/ids`, what)
       return { ...found, subject: `:${first?.context}:` }
     }
-    const [subject = ''] = await this.ask<string[]>(
+    const [subject = ''] = await this.call<string[]>(
       'GET',
       `${url}/subjects${query}&deleted=true`,
       what,
@@ -98,29 +98,29 @@ export class SchemaRegistry {
   /** Of a subject or a context. Empty if it has none. */
   config(scope: string, { inherited }: { readonly inherited: boolean }): Promise<Config> {
     const url = `${scoped('config', scope)}?defaultToGlobal=${inherited}`
-    return this.ask<Config>('GET', url, `config of ${scopeName(scope)}`).catch(ifAbsent({}))
+    return this.call<Config>('GET', url, `config of ${scopeName(scope)}`).catch(ifAbsent({}))
   }
 
   /** `what` names the thing at the URL, for errors. */
-  async ask<T>(method: string, url: string, what: string, json?: object): Promise<T> {
+  async call<T>(method: string, url: string, what: string, json?: object): Promise<T> {
     const source = this.#source
     const request = { method, url, body: Buffer.from(JSON.stringify(json) ?? '') }
-    const response = 'url' in source ? callHttp(source, request) : askCluster(source, request)
+    const response = 'url' in source ? callHttp(source, request) : callCluster(source, request)
     const { status, body } = await response
-    const answer = jsonIn(body)
+    const reply = jsonIn(body)
     if (status === 200) {
-      if (answer === null) throw unexpectedResponse()
-      return answer as T
+      if (reply === null) throw unexpectedResponse()
+      return reply as T
     }
     if (status === 404 && method === 'GET') {
       throw new RegistryError(status, `the schema registry has no ${what}`)
     }
-    const reason = typeof answer?.message === 'string' ? answer.message : `status ${status}`
+    const reason = typeof reply?.message === 'string' ? reply.message : `status ${status}`
     throw new RegistryError(status, `the schema registry ${this.where} refuses ${what}: ${reason}`)
   }
 
   async #definition<T extends Definition>(url: string, what: string): Promise<T> {
-    const found = await this.ask<T>('GET', url, what)
+    const found = await this.call<T>('GET', url, what)
     const references = found.references ?? []
     if (!Array.isArray(references)) throw unexpectedResponse()
     const texts = [found.schema, ...references.flatMap((one) => [one?.name, one?.subject])]
@@ -129,7 +129,7 @@ export class SchemaRegistry {
   }
 
   async #list<T>(url: string, what: string, type: 'string' | 'number'): Promise<T[]> {
-    const found = await this.ask('GET', url, what)
+    const found = await this.call('GET', url, what)
     if (Array.isArray(found) && found.every((one) => typeof one === type)) return found
     throw unexpectedResponse()
   }

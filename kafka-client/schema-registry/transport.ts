@@ -6,7 +6,7 @@ import type { ConnectionOptions } from 'node:tls'
 import { readAll } from '@samsa/proto/read-all'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError, IncompatibleError } from '../errors.ts'
-import { answerBytesMax, registryTimeoutMs } from './limits.ts'
+import { registryTimeoutMs, responseBytesMax } from './limits.ts'
 
 export interface RegistryOptions {
   /** Without a user or password in it. */
@@ -25,7 +25,7 @@ interface Request {
   readonly body: Buffer
 }
 
-interface Answer {
+interface Response {
   readonly status: number
   readonly body: Buffer
 }
@@ -36,20 +36,20 @@ const retriableCodes = [50002, 50003, 50004]
 const offCode = 50301
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
-export async function askCluster(cluster: Cluster, samsaRegistry: Request): Promise<Answer> {
+export async function callCluster(cluster: Cluster, samsaRegistry: Request): Promise<Response> {
   const request = { includeClusterAuthorizedOperations: false, samsaRegistry }
   const send = async () => {
     const response = await cluster.toController('describeCluster', request, { lane: 'schemas' })
-    const answer = response.samsaRegistry
-    if (answer === null) {
+    const reply = response.samsaRegistry
+    if (reply === null) {
       throw new IncompatibleError(
         'these brokers have no schema registry: name one by --schema-registry, or use a newer Samsa',
       )
     }
-    const error = answer.status >= 500 ? JSON.parse(answer.body.toString()) : {}
+    const error = reply.status >= 500 ? JSON.parse(reply.body.toString()) : {}
     if (error.error_code === offCode) throw new IncompatibleError(error.message)
     if (retriableCodes.includes(error.error_code)) throw new ConnectionError(error.message)
-    return answer
+    return reply
   }
   // A repeated deletion would take what was registered since the first.
   return await (samsaRegistry.method === 'DELETE' ? send() : cluster.retrying(send))
@@ -58,7 +58,7 @@ export async function askCluster(cluster: Cluster, samsaRegistry: Request): Prom
 export async function callHttp(
   { url, user, tls }: RegistryOptions,
   { method, url: path, body }: Request,
-): Promise<Answer> {
+): Promise<Response> {
   const login = user && Buffer.from(`${user.name}:${user.password}`).toString('base64')
   const options = {
     method,
@@ -82,7 +82,7 @@ export async function callHttp(
       request.on('error', reject)
       request.end(body)
     })
-    return { status: response.statusCode ?? 0, body: await readAll(response, answerBytesMax) }
+    return { status: response.statusCode ?? 0, body: await readAll(response, responseBytesMax) }
   } catch (error) {
     const isLate = options.signal.aborted
     const reason = isLate ? `no answer in ${registryTimeoutMs / 1000} s` : (error as Error).message

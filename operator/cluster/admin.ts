@@ -76,7 +76,7 @@ export interface ClusterAdmin {
   describe(signal: AbortSignal): Promise<ClusterFacts>
   /** What the node with this HTTP port says in /readyz; null if it does not answer. */
   nodeReport(address: Address, signal: AbortSignal): Promise<string | null>
-  /** Fingerprints by listener; empty from a release that cannot tell, null without an answer. */
+  /** Fingerprints by listener; empty from a release that cannot tell, null without a response. */
   servedCertificates(
     address: Address,
     signal: AbortSignal,
@@ -163,6 +163,6 @@ export interface ClusterAdmin {
   promoteMirror(promotion: Promotion, signal: AbortSignal): Promise<string[]>
   deleteMirror(name: string, signal: AbortSignal): Promise<void>
 
-  /** Resolves with the JSON of the answer. */
+  /** Resolves with the JSON of the response. */
   request<T>(request: ApiRequest, signal: AbortSignal): Promise<T>
 }

@@ -17,7 +17,7 @@ export async function callApi<T>(cluster: Cluster, request: ApiRequest): Promise
   try {
     return await (api === 'management'
       ? callManagement<T>(cluster, method, url, json)
-      : new SchemaRegistry(cluster).ask<T>(method, url, 'this', json))
+      : new SchemaRegistry(cluster).call<T>(method, url, 'this', json))
   } catch (cause) {
     if (cause instanceof IncompatibleError) {
       // The client's advice is for users of the command.

@@ -74,12 +74,12 @@ export class KafkaAdmin implements ClusterAdmin {
   readonly #looks = new Batch({
     ...batching,
     run: (names: readonly string[]) =>
-      this.#ask(this.#closing.signal, (cluster) => topicFacts(cluster, names)),
+      this.#call(this.#closing.signal, (cluster) => topicFacts(cluster, names)),
   })
   readonly #creations = new Batch({
     ...batching,
     run: (topics: readonly NewTopic[]) =>
-      this.#ask(this.#closing.signal, (cluster) => makeTopics(cluster, topics)),
+      this.#call(this.#closing.signal, (cluster) => makeTopics(cluster, topics)),
   })
   #cluster: Promise<Cluster> | null = null
   #openedMs = 0
@@ -96,7 +96,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   describe(signal: AbortSignal): Promise<ClusterFacts> {
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       const { clusterId, brokers } = await describeCluster(cluster)
       const quorum = quorumFacts(await describeQuorum(cluster))
       const found = await describePartitions(cluster, null)
@@ -121,11 +121,11 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   disks(brokers: readonly number[], signal: AbortSignal): Promise<Map<number, BrokerDisks>> {
-    return this.#ask(signal, (cluster) => replicaSizes(cluster, brokers, []))
+    return this.#call(signal, (cluster) => replicaSizes(cluster, brokers, []))
   }
 
   bucket(signal: AbortSignal): Promise<BucketStatus | null> {
-    return this.#ask(signal, bucketStatus)
+    return this.#call(signal, bucketStatus)
   }
 
   async topic(name: string, signal: AbortSignal): Promise<TopicFacts | null> {
@@ -145,7 +145,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   createPartitions(topic: string, count: number, signal: AbortSignal): Promise<void> {
-    return this.#ask(signal, (cluster) => addPartitions(cluster, topic, count))
+    return this.#call(signal, (cluster) => addPartitions(cluster, topic, count))
   }
 
   setTopicConfig(
@@ -154,14 +154,14 @@ export class KafkaAdmin implements ClusterAdmin {
     signal: AbortSignal,
   ): Promise<void> {
     const list = Object.entries(changes).map(([name, value]) => ({ name, value }))
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       this.#minInsync.forget(topic)
       await changeConfigs(cluster, { type: 'topic', name: topic }, list)
     })
   }
 
   deleteTopic(topic: string, signal: AbortSignal): Promise<void> {
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       const [outcome] = await deleteTopics(cluster, [topic])
       if (outcome?.error !== undefined && !isUnknownTopic(outcome.error)) throw outcome.error
     })
@@ -173,7 +173,7 @@ export class KafkaAdmin implements ClusterAdmin {
     signal: AbortSignal,
   ): Promise<Readonly<Record<string, string>>> {
     const resource = { type: 'group', name: group } as const
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       const present = await describeConfigs(cluster, resource, Object.keys(config))
       const own = present.filter(({ source }) => source === 'group')
       const values = new Map(own.map(({ name, value }) => [name, value ?? '']))
@@ -186,7 +186,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   brokerDefaults(signal: AbortSignal): Promise<Readonly<Record<string, string>>> {
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       const configs = await describeConfigs(cluster, allBrokers, null)
       const set = configs.filter(({ source }) => source === 'all brokers')
       return Object.fromEntries(set.map(({ name, value }) => [name, value ?? '']))
@@ -198,7 +198,7 @@ export class KafkaAdmin implements ClusterAdmin {
     signal: AbortSignal,
   ): Promise<void> {
     const list = Object.entries(changes).map(([name, value]) => ({ name, value }))
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       // Topics may inherit the changed defaults.
       this.#minInsync.clear()
       await changeConfigs(cluster, allBrokers, list)
@@ -210,7 +210,7 @@ export class KafkaAdmin implements ClusterAdmin {
     throttle: number | null,
     signal: AbortSignal,
   ): Promise<void> {
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       const topics = [...new Set(moves.map(({ topic }) => topic))]
       const present = await describePartitions(cluster, topics)
       const replicas = new Map(present.map((one) => [`${one.topic}-${one.index}`, one.replicas]))
@@ -225,7 +225,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   removeThrottles(signal: AbortSignal): Promise<void> {
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       const topics = await cluster.refresh(null)
       const names = topics.map(({ name }) => name)
       await removeThrottles(cluster, names)
@@ -234,7 +234,7 @@ export class KafkaAdmin implements ClusterAdmin {
 
   unregisterBroker(id: number, signal: AbortSignal): Promise<void> {
     // The broker that has listed it may have been behind.
-    return this.#ask(signal, (cluster) =>
+    return this.#call(signal, (cluster) =>
       unregisterBroker(cluster, id).catch(unless('BROKER_ID_NOT_REGISTERED')),
     )
   }
@@ -247,29 +247,29 @@ export class KafkaAdmin implements ClusterAdmin {
     signal: AbortSignal,
   ): Promise<void> {
     const listeners = [{ name: 'CONTROLLER', host, port }]
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       await cluster.refresh([])
       await addVoter(cluster, { id, directoryId, listeners }).catch(unless('DUPLICATE_VOTER'))
     })
   }
 
   removeVoter(id: number, directoryId: string, signal: AbortSignal): Promise<void> {
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       await cluster.refresh([])
       await removeVoter(cluster, { id, directoryId }).catch(unless('VOTER_NOT_FOUND'))
     })
   }
 
   scramOf(user: string, signal: AbortSignal): Promise<readonly ScramName[]> {
-    return this.#ask(signal, (cluster) => describeScram(cluster, user))
+    return this.#call(signal, (cluster) => describeScram(cluster, user))
   }
 
   alterScram(user: string, change: ScramChange, signal: AbortSignal): Promise<void> {
-    return this.#ask(signal, (cluster) => alterScram(cluster, user, change))
+    return this.#call(signal, (cluster) => alterScram(cluster, user, change))
   }
 
   aclsOf(principal: string, signal: AbortSignal): Promise<readonly Acl[]> {
-    return this.#ask(signal, (cluster) => listAcls(cluster, { principal }))
+    return this.#call(signal, (cluster) => listAcls(cluster, { principal }))
   }
 
   alterAcls(change: Parameters<ClusterAdmin['alterAcls']>[0], signal: AbortSignal): Promise<void> {
@@ -277,7 +277,7 @@ export class KafkaAdmin implements ClusterAdmin {
     // between.
     const denials = ({ permission }: Acl) => permission === 'deny'
     const rights = ({ permission }: Acl) => permission === 'allow'
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       await addAcls(cluster, change.add.filter(denials))
       await removeAcls(cluster, change.remove.filter(rights))
       await removeAcls(cluster, change.remove.filter(denials))
@@ -286,7 +286,7 @@ export class KafkaAdmin implements ClusterAdmin {
   }
 
   quotasOf(user: string, signal: AbortSignal): Promise<Readonly<Record<string, number>>> {
-    return this.#ask(signal, async (cluster) => {
+    return this.#call(signal, async (cluster) => {
       const [found] = await describeQuotas(cluster, userEntity(user), { strict: true })
       return found?.values ?? {}
     })
@@ -297,32 +297,32 @@ export class KafkaAdmin implements ClusterAdmin {
     changes: Readonly<Record<string, number | null>>,
     signal: AbortSignal,
   ): Promise<void> {
-    return this.#ask(signal, (cluster) => alterQuota(cluster, userEntity(user), changes))
+    return this.#call(signal, (cluster) => alterQuota(cluster, userEntity(user), changes))
   }
 
   async mirror(name: string, signal: AbortSignal): Promise<MirrorStatus | null> {
-    return (await this.#ask(signal, describeMirrors)).find((one) => one.name === name) ?? null
+    return (await this.#call(signal, describeMirrors)).find((one) => one.name === name) ?? null
   }
 
   async putMirror(settings: MirrorSettings, signal: AbortSignal): Promise<void> {
-    await this.#ask(signal, (cluster) => putMirror(cluster, settings, { validateOnly: false }))
+    await this.#call(signal, (cluster) => putMirror(cluster, settings, { validateOnly: false }))
   }
 
   promoteMirror(promotion: Promotion, signal: AbortSignal): Promise<string[]> {
-    return this.#ask(signal, (cluster) => tryToPromote(cluster, promotion))
+    return this.#call(signal, (cluster) => tryToPromote(cluster, promotion))
   }
 
   async deleteMirror(name: string, signal: AbortSignal): Promise<void> {
-    await this.#ask(signal, (cluster) =>
+    await this.#call(signal, (cluster) =>
       changeMirror(cluster, { action: 'delete', name }).catch(unless('RESOURCE_NOT_FOUND')),
     )
   }
 
   request<T>(request: ApiRequest, signal: AbortSignal): Promise<T> {
-    return this.#ask(signal, (cluster) => callApi<T>(cluster, request))
+    return this.#call(signal, (cluster) => callApi<T>(cluster, request))
   }
 
-  async #ask<T>(signal: AbortSignal, action: (cluster: Cluster) => Promise<T>): Promise<T> {
+  async #call<T>(signal: AbortSignal, action: (cluster: Cluster) => Promise<T>): Promise<T> {
     signal.throwIfAborted()
     const isOld = performance.now() - this.#openedMs > keptMaxMs
     if (isOld && this.#underWay === 0) this.#drop()
@@ -331,8 +331,8 @@ export class KafkaAdmin implements ClusterAdmin {
     try {
       return await unlessAborted(opening.then(action), signal)
     } catch (error) {
-      const isAnswer = error instanceof KafkaError || error instanceof AdminError
-      if (!isAnswer && this.#cluster === opening) this.#drop()
+      const isResponse = error instanceof KafkaError || error instanceof AdminError
+      if (!isResponse && this.#cluster === opening) this.#drop()
       if (signal.aborted) throw signal.reason
       throw adminError(error)
     } finally {

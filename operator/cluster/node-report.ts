@@ -5,25 +5,25 @@ import { get, type IncomingMessage } from 'node:http'
 import type { Address } from '@samsa/proto/address'
 
 /** A sentence, or a line for each listener. */
-const answerCharsMax = 16_000
+const responseCharsMax = 16_000
 
 /** Null if the node does not answer. */
 export async function nodeReport(address: Address, signal: AbortSignal): Promise<string | null> {
-  return (await ask(address, '/readyz', signal))?.text ?? null
+  return (await call(address, '/readyz', signal))?.text ?? null
 }
 
 export async function servedCertificates(
   address: Address,
   signal: AbortSignal,
 ): Promise<Map<string, string> | null> {
-  const answer = await ask(address, '/certificates', signal)
-  if (answer === null || answer.status >= 500) return null
+  const response = await call(address, '/certificates', signal)
+  if (response === null || response.status >= 500) return null
   // Releases before 0.4.0 refuse the path.
-  const lines = answer.status === 200 ? [...answer.text.matchAll(/^(\S+) (\S+)$/gm)] : []
+  const lines = response.status === 200 ? [...response.text.matchAll(/^(\S+) (\S+)$/gm)] : []
   return new Map(lines.map(([, listener = '', fingerprint = '']) => [listener, fingerprint]))
 }
 
-async function ask(address: Address, path: string, signal: AbortSignal) {
+async function call(address: Address, path: string, signal: AbortSignal) {
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       get({ ...address, path, agent: false, signal }, resolve).on('error', reject)
@@ -31,7 +31,7 @@ async function ask(address: Address, path: string, signal: AbortSignal) {
     let text = ''
     for await (const chunk of response.setEncoding('utf8')) {
       text += chunk
-      if (text.length > answerCharsMax) return null
+      if (text.length > responseCharsMax) return null
     }
     return { status: response.statusCode ?? 0, text: text.trim() }
   } catch {

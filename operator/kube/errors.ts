@@ -50,10 +50,10 @@ export function isUndeclared(error: unknown): boolean {
  * was the cause of another error.
  */
 export function isUnavailable(error: unknown): boolean {
-  return isNoAnswer(error) || (error instanceof Error && isNoAnswer(error.cause))
+  return isNoResponse(error) || (error instanceof Error && isNoResponse(error.cause))
 }
 
-function isNoAnswer(error: unknown): boolean {
+function isNoResponse(error: unknown): boolean {
   if (error instanceof KubeUnreachableError) return true
   return error instanceof KubeError && (error.status === 429 || error.status === 503)
 }

@@ -118,7 +118,7 @@ export class Informer<T extends KubeObject> {
   }
 
   async #list(): Promise<void> {
-    const { items, resourceVersion } = await this.#ask(this.#closing.signal)
+    const { items, resourceVersion } = await this.#call(this.#closing.signal)
     const gone = new Set(this.#objects.keys())
     for (const item of items) {
       gone.delete(keyOf(item))
@@ -129,7 +129,7 @@ export class Informer<T extends KubeObject> {
     this.#listed()
   }
 
-  #ask(signal: AbortSignal): Promise<Listed<T>> {
+  #call(signal: AbortSignal): Promise<Listed<T>> {
     const { client, kind, namespace, labelSelector } = this.#options
     const where = {
       ...(namespace !== undefined && { namespace }),
@@ -152,7 +152,7 @@ export class Informer<T extends KubeObject> {
       isOverdue = true
       ending.abort(new Error('the watch is overdue'))
     })
-    const hasMissedChanges = async () => this.#isBehind(await this.#ask(signal))
+    const hasMissedChanges = async () => this.#isBehind(await this.#call(signal))
     const onDead = (error: Error) => {
       // List again: a watch from the same version may stay silent too, as after an etcd restore.
       if (!(error instanceof KubeUnreachableError)) this.#resourceVersion = ''

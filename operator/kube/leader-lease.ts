@@ -33,7 +33,7 @@ export interface LeaseOptions {
 /** Fraction of the lease duration in which the leader may act; the rest lets its requests end. */
 const renewFraction = 2 / 3
 /** Request timeout as a fraction of the lease duration; leaves time for a second request. */
-const answerFraction = 1 / 3
+const responseFraction = 1 / 3
 
 interface Lease extends KubeObject {
   readonly spec?: {
@@ -84,7 +84,7 @@ export class LeaderLease {
     const { client, onError } = this.#options
     const spec = { ...held.spec, holderIdentity: '', leaseDurationSeconds: 1 }
     const released: Lease = { ...held, spec }
-    await this.#ask((signal) => client.replace(kinds.lease, released, signal)).catch(onError)
+    await this.#call((signal) => client.replace(kinds.lease, released, signal)).catch(onError)
   }
 
   /** Never rejects. */
@@ -129,25 +129,25 @@ export class LeaderLease {
 
   #poll(): Promise<Lease | null> {
     const { client, namespace, name } = this.#options
-    return this.#ask((signal) => client.get<Lease>(kinds.lease, namespace, name, signal))
+    return this.#call((signal) => client.get<Lease>(kinds.lease, namespace, name, signal))
   }
 
   async #write(before: Lease | null): Promise<void> {
     const { client, timers } = this.#options
-    const askedAtMs = timers.nowMs()
+    const requestedAtMs = timers.nowMs()
     const ownLease = this.#ownLease(before)
-    const written = await this.#ask((signal) =>
+    const written = await this.#call((signal) =>
       before === null
         ? client.create<Lease>(kinds.lease, ownLease, signal)
         : client.replace<Lease>(kinds.lease, ownLease, signal),
     )
-    this.#hold(written, askedAtMs)
+    this.#hold(written, requestedAtMs)
   }
 
   /** Rejects after a timeout; the request may still be carried out. */
-  #ask<T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  #call<T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { timers, durationMs } = this.#options
-    const requestTimeoutMs = Math.round(durationMs * answerFraction)
+    const requestTimeoutMs = Math.round(durationMs * responseFraction)
     const giveUp = new AbortController()
     return new Promise((resolve, reject) => {
       const timer = timers.schedule(requestTimeoutMs, () => {
@@ -201,9 +201,9 @@ export class LeaderLease {
     }
   }
 
-  #hold(lease: Lease, askedAtMs: number): void {
+  #hold(lease: Lease, requestedAtMs: number): void {
     const { durationMs, timers, onElected } = this.#options
-    const heldUntilMs = askedAtMs + durationMs * renewFraction
+    const heldUntilMs = requestedAtMs + durationMs * renewFraction
     const leftMs = heldUntilMs - timers.nowMs()
     // This process was suspended before it saw the response: another may have the lease.
     if (leftMs <= 0) return this.#lose('the answer was seen too late')

@@ -20,7 +20,7 @@ export interface KubeEndpoint {
 const bodyBytesMax = 64 * 1024 * 1024
 /**
  * A watch may be silent for minutes. After this time TCP keep-alive probes the connection, ten
- * times in ten seconds, and closes it if there is no answer.
+ * times in ten seconds, and closes it if there is no response.
  */
 const keepAliveAfterMs = 30_000
 /** For each agent. */

@@ -177,7 +177,7 @@ async function observe(
   const released = nodesReportedBy(releasedList.items)
   const { desired, surplus } = planNodes(cluster.spec.nodePools, known, released)
   const admin = options.adminOf(cluster)
-  const { live, adminProblem } = await ask(admin, options.stepTimeoutMs, signal)
+  const { live, adminProblem } = await call(admin, options.stepTimeoutMs, signal)
   const serviceOf = new Map(serviceList.items.map((one) => [one.metadata.name, one]))
   // Clients still reach nodes that are being removed, until these have no replicas left.
   const reached = [...desired, ...(await withPools({ cluster, client, signal }, surplus))]
@@ -239,7 +239,7 @@ function nodesReportedBy(objects: readonly KubeObject[]): KnownNode[] {
 }
 
 /** With a timeout, so that pods are also repaired if the cluster does not answer. */
-async function ask(
+async function call(
   admin: ClusterAdmin,
   timeoutMs: number,
   signal: AbortSignal,
@@ -289,7 +289,7 @@ async function runSteps(options: ClusterReconcilerOptions, pass: Pass): Promise<
     pass.cluster.spec.topics?.some((topic) => topic.name === name),
   )
   const fields = {
-    // Keep the previous values of steps that got no answer.
+    // Keep the previous values of steps that got no response.
     ...(busyMs !== null && pass.cluster.status),
     // The next four are also kept when their step fails. The listeners contain the node ports to
     // request again.

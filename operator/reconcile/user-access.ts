@@ -30,8 +30,8 @@ import {
 } from './user-handover.ts'
 import {
   applyRights,
-  asksForAny,
   dropRights,
+  requestsAny,
   unnamedRights,
   usernameOf,
   withoutAuthorization,
@@ -108,7 +108,7 @@ async function reconcileAllowed(options: UserReconcilerOptions, facts: Facts): P
   })
   const problem = withoutAuthorization(user, cluster) ?? withoutListener(user, cluster)
   // With the finalizer, there may be rights that the spec no longer contains.
-  if (mechanism === null && !asksForAny(user) && !hasFinalizer(user)) {
+  if (mechanism === null && !requestsAny(user) && !hasFinalizer(user)) {
     return { problem, known: knownWith([]) }
   }
   // Without a name in the status, the next pass adopts again.

@@ -45,12 +45,12 @@ export function usernameOf(user: KafkaUser): string {
   return user.spec.authentication?.type === 'tls' ? `CN=${user.metadata.name}` : claimedName(user)
 }
 
-export function asksForRights({ spec }: KafkaUser): boolean {
+export function requestsRights({ spec }: KafkaUser): boolean {
   return spec.superUser || (spec.acls ?? []).length > 0
 }
 
-export function asksForAny(user: KafkaUser): boolean {
-  return asksForRights(user) || user.spec.quotas !== undefined
+export function requestsAny(user: KafkaUser): boolean {
+  return requestsRights(user) || user.spec.quotas !== undefined
 }
 
 function resourceNameOf({ type, name = '' }: NonNullable<Spec['acls']>[number]['resource']) {
@@ -138,7 +138,7 @@ function rightsIn(
 
 /** Why the requested rights have no effect; null if they have. */
 export function withoutAuthorization(user: KafkaUser, cluster: KafkaCluster): Finding | null {
-  if (!asksForRights(user) || cluster.spec.authorization !== undefined) return null
+  if (!requestsRights(user) || cluster.spec.authorization !== undefined) return null
   const { name } = cluster.metadata
   const message = `KafkaCluster ${name} has no spec.authorization: everybody may do everything`
   return bad('NoAuthorization', message)

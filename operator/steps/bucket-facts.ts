@@ -37,7 +37,7 @@ export async function bucketFacts(source: Source): Promise<BucketFacts> {
   const serves = (pod: Pod) =>
     pod.metadata.labels?.[labelKeys.isBroker] === 'true' && viewOf(pod).state === 'ready'
   const isFounding = clusterId === null && ![...pods.values()].some(serves)
-  const [{ problems, ...secrets }, report] = await Promise.all([readSecrets(source), ask(source)])
+  const [{ problems, ...secrets }, report] = await Promise.all([readSecrets(source), call(source)])
   const problem =
     configConflict(cluster, isFounding) ??
     (isFounding ? null : whyBucketStays(cluster, report)) ??
@@ -45,7 +45,7 @@ export async function bucketFacts(source: Source): Promise<BucketFacts> {
   return { ...secrets, isFounding, report, problem }
 }
 
-async function ask({ cluster, clusterId, live, admin, signal }: Source): Promise<BucketReport> {
+async function call({ cluster, clusterId, live, admin, signal }: Source): Promise<BucketReport> {
   if ((cluster.spec.bucket ?? cluster.status?.bucket) === undefined) return 'none'
   if (live?.clusterId !== clusterId) return 'unknown'
   const timeout = AbortSignal.timeout(requestTimeoutMs)

@@ -14,7 +14,7 @@ export async function emptyControllers(pass: Pass): Promise<ReadonlySet<number>>
   const empty = new Set<number>()
   if (live !== null || clusterId === null) return empty
   const signal = AbortSignal.any([pass.signal, AbortSignal.timeout(requestTimeoutMs)])
-  const ask = async (id: number) => {
+  const call = async (id: number) => {
     const pod = pods.get(id)
     const host = pod?.status?.podIP
     if (host === undefined || viewOf(pod).state !== 'starting') return
@@ -22,6 +22,6 @@ export async function emptyControllers(pass: Pass): Promise<ReadonlySet<number>>
     if (report === emptyMetadataLog) empty.add(id)
   }
   const controllers = reached.filter(({ pool }) => hasRole(pool, 'controller'))
-  await Promise.all(controllers.map(({ id }) => ask(id)))
+  await Promise.all(controllers.map(({ id }) => call(id)))
   return empty
 }

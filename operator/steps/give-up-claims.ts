@@ -14,8 +14,8 @@ import type { Pass } from './step.ts'
 const { giveUp } = annotationKeys
 const acceptsLoss = 'accept-data-loss'
 
-const answerOf = ({ metadata }: VolumeClaim) => metadata.annotations?.[giveUp]
-const isAnnotated = (claim: VolumeClaim) => answerOf(claim) !== undefined
+const responseOf = ({ metadata }: VolumeClaim) => metadata.annotations?.[giveUp]
+const isAnnotated = (claim: VolumeClaim) => responseOf(claim) !== undefined
 const namesOf = (claims: readonly VolumeClaim[]) => claims.map(({ metadata }) => metadata.name)
 const claimsOf = ({ claims }: Pass, id: number) => claims.filter((one) => nodeIdOf(one) === id)
 const annotatedNodes = ({ claims }: Pass) =>
@@ -56,8 +56,8 @@ function unreliable(pass: Pass): Set<number> {
 function whyKept(pass: Pass, id: number): string | null {
   const claims = claimsOf(pass, id).filter(isAnnotated)
   const kept = `${namesOf(claims).join(', ')} is not given up`
-  const answers = claims.map(answerOf)
-  if (answers.some((answer) => answer !== 'true' && answer !== acceptsLoss)) {
+  const responses = claims.map(responseOf)
+  if (responses.some((response) => response !== 'true' && response !== acceptsLoss)) {
     return `${kept}: ${giveUp} must be true or ${acceptsLoss}`
   }
   const live = ownFacts(pass)
@@ -65,7 +65,7 @@ function whyKept(pass: Pass, id: number): string | null {
   const needed = whyNeeded(id, away, live === null ? null : { ...live, partitions: [] })
   if (needed !== null) return `${kept}: ${needed}`
   const loss = lastRecords(id, away, live?.partitions ?? [])
-  if (loss === null || answers.every((answer) => answer === acceptsLoss)) return null
+  if (loss === null || responses.every((response) => response === acceptsLoss)) return null
   return `${kept}: ${loss}. To lose them, set ${giveUp}=${acceptsLoss}`
 }
 

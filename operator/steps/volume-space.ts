@@ -38,10 +38,10 @@ export async function volumeSpace(pass: Pass): Promise<VolumeSpace[]> {
   const brokers = reached.filter(({ id }) => running.includes(id))
   return brokers.flatMap(({ id, pool }) =>
     pool.volumes.flatMap(({ id: volume, autoGrow }): VolumeSpace[] => {
-      const [answer, path] = [found?.get(id), `${dataRoot}/${volume}`]
+      const [response, path] = [found?.get(id), `${dataRoot}/${volume}`]
       const working =
-        answer === undefined ? 'unknown' : answer.disks.find((one) => one.path === path)
-      const disk = answer?.failedDirs.includes(path) === true ? 'failed' : working
+        response === undefined ? 'unknown' : response.disks.find((one) => one.path === path)
+      const disk = response?.failedDirs.includes(path) === true ? 'failed' : working
       const claim = claimName(cluster.metadata.name, id, volume)
       return disk === undefined ? [] : [{ claim, disk, maxSize: autoGrow?.maxSize }]
     }),

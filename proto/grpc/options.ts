@@ -25,7 +25,7 @@ const sizes = {
   'grpc.max_send_message_length': messageBytesMax,
 }
 
-/** Time between two pings, and without an answer to one until the peer is considered dead. */
+/** Time between two pings, and without a response to one until the peer is considered dead. */
 export const keepaliveMs = 5_000
 export const keepaliveTimeoutMs = 2_000
 
@@ -35,7 +35,7 @@ const keepalive = {
 }
 
 /**
- * Time for a broker's new connection to bring its first answer, before another is opened. That
+ * Time for a broker's new connection to bring its first response, before another is opened. That
  * takes several iterations of both event loops, and each attempt starts from the beginning: with
  * too little time, a busy node is never reached. Not longer, because TCP waits ever longer to
  * retransmit, so that an old connection is late to notice that the network is back.

@@ -7,7 +7,7 @@ export const adminOperationTag = 10_105
 
 /** Both bodies are JSON. */
 export const adminOperationRequest = { name: string, body: bytes }
-export const adminOperationAnswer = {
+export const adminOperationResponse = {
   errorCode: int16,
   errorMessage: nullable(errorText),
   body: nullable(bytes),

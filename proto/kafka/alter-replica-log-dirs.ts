@@ -15,9 +15,9 @@ import {
   taggedStruct,
   uuid,
 } from '../wire/types.ts'
-import { bucketAnswer, bucketChange, bucketTag } from './bucket.ts'
+import { bucketChange, bucketResponse, bucketTag } from './bucket.ts'
 import { straysTag } from './describe-log-dirs.ts'
-import { mirrorChange, mirrorsAnswer, mirrorsTag } from './mirrors.ts'
+import { mirrorChange, mirrorsResponse, mirrorsTag } from './mirrors.ts'
 
 export const alterReplicaLogDirsRequest = message(
   { name: 'AlterReplicaLogDirsRequest', versions: '1-2', flexible: '2+' },
@@ -88,11 +88,11 @@ export const alterReplicaLogDirsResponse = message(
       ),
       { since: 2, default: null },
     ),
-    samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), {
+    samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsResponse)), {
       since: 2,
       default: null,
     }),
-    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketAnswer)), {
+    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketResponse)), {
       since: 2,
       default: null,
     }),

@@ -1,5 +1,5 @@
 // ApiVersions (key 18): what the broker speaks; the first request of every client. KIP-511 client
-// software (v3) and the answer in v0 to an unknown version, KIP-584 features (v3). Samsa adds the
+// software (v3) and the response in v0 to an unknown version, KIP-584 features (v3). Samsa adds the
 // broker's time, for a client that asks for it.
 
 import { message } from '../wire/message.ts'

@@ -28,7 +28,7 @@ export const bucketQuery = {
 export const bucketChange = {
   /**
    * `positions` and `records` begin to upload what this broker leads: groups' positions, and
-   * all else. They are done when `completeAtMs` has reached the `nowMs` of their answer.
+   * all else. They are done when `completeAtMs` has reached the `nowMs` of their response.
    * `metadata` uploads that before it answers. `claim`, sent to all, accepts a bucket that lacks
    * this cluster's objects. `restore-topic` brings back the deleted topic `topicId` as `name`.
    * `verify` begins to read all objects of the led partitions that were not read since `sinceMs`
@@ -70,7 +70,7 @@ const partitionReport = {
 
 export type BucketPartition = Infer<typeof partitionReport>
 
-export const bucketAnswer = {
+export const bucketResponse = {
   errorCode: int16,
   errorMessage: nullable(errorText),
   /** Empty for a broker without one. */
@@ -140,5 +140,5 @@ export const bucketAnswer = {
   lacksDelayed: tagged(2, boolean),
 }
 
-export type BucketAnswer = Infer<typeof bucketAnswer>
-export type BucketReport = Omit<InferInput<typeof bucketAnswer>, 'errorCode' | 'errorMessage'>
+export type BucketResponse = Infer<typeof bucketResponse>
+export type BucketReport = Omit<InferInput<typeof bucketResponse>, 'errorCode' | 'errorMessage'>

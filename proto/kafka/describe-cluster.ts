@@ -16,21 +16,21 @@ import {
   taggedStruct,
 } from '../wire/types.ts'
 import {
-  adminOperationAnswer,
   adminOperationRequest,
+  adminOperationResponse,
   adminOperationTag,
 } from './admin-operation.ts'
-import { bucketAnswer, bucketQuery, bucketTag } from './bucket.ts'
-import { managementAnswer, managementRequest, managementTag } from './management.ts'
+import { bucketQuery, bucketResponse, bucketTag } from './bucket.ts'
+import { managementRequest, managementResponse, managementTag } from './management.ts'
 import {
-  mirrorSourceAnswer,
   mirrorSourceQuery,
+  mirrorSourceResponse,
   mirrorSourceTag,
-  mirrorsAnswer,
+  mirrorsResponse,
   mirrorsTag,
 } from './mirrors.ts'
-import { mqttAdminAnswer, mqttAdminRequest, mqttAdminTag } from './mqtt-admin.ts'
-import { registryAnswer, registryRequest, registryTag } from './schema-registry.ts'
+import { mqttAdminRequest, mqttAdminResponse, mqttAdminTag } from './mqtt-admin.ts'
+import { registryRequest, registryResponse, registryTag } from './schema-registry.ts'
 
 export const describeClusterRequest = message(
   { name: 'DescribeClusterRequest', versions: '0-2', flexible: '0+' },
@@ -72,17 +72,17 @@ export const describeClusterResponse = message(
       isFenced: field(boolean, { since: 2, ignorable: true }),
     }),
     clusterAuthorizedOperations: field(int32, { default: -2_147_483_648 }),
-    samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsAnswer)), { default: null }),
-    samsaSource: tagged(mirrorSourceTag, nullable(taggedStruct(mirrorSourceAnswer)), {
+    samsaMirrors: tagged(mirrorsTag, nullable(taggedStruct(mirrorsResponse)), { default: null }),
+    samsaSource: tagged(mirrorSourceTag, nullable(taggedStruct(mirrorSourceResponse)), {
       default: null,
     }),
-    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketAnswer)), { default: null }),
-    samsaManagement: tagged(managementTag, nullable(taggedStruct(managementAnswer)), {
+    samsaBucket: tagged(bucketTag, nullable(taggedStruct(bucketResponse)), { default: null }),
+    samsaManagement: tagged(managementTag, nullable(taggedStruct(managementResponse)), {
       default: null,
     }),
-    samsaMqtt: tagged(mqttAdminTag, nullable(taggedStruct(mqttAdminAnswer)), { default: null }),
-    samsaRegistry: tagged(registryTag, nullable(taggedStruct(registryAnswer)), { default: null }),
-    samsaOperation: tagged(adminOperationTag, nullable(taggedStruct(adminOperationAnswer)), {
+    samsaMqtt: tagged(mqttAdminTag, nullable(taggedStruct(mqttAdminResponse)), { default: null }),
+    samsaRegistry: tagged(registryTag, nullable(taggedStruct(registryResponse)), { default: null }),
+    samsaOperation: tagged(adminOperationTag, nullable(taggedStruct(adminOperationResponse)), {
       default: null,
     }),
   },

@@ -8,7 +8,7 @@ export const managementTag = 10_102
 
 /** `url` begins with /api/. `body` is JSON, or empty. */
 export const managementRequest = { method: string, url: string, body: bytes }
-export const managementAnswer = { status: int16, body: bytes }
+export const managementResponse = { status: int16, body: bytes }
 
 export type RateName = 'publish' | 'deliver_get' | 'redeliver' | 'ack' | 'dead_letter'
 

@@ -164,18 +164,18 @@ const mirrorReport = {
 }
 export type MirrorReport = Infer<typeof mirrorReport>
 
-export const mirrorsAnswer = {
+export const mirrorsResponse = {
   errorCode: int16,
   errorMessage: nullable(errorText),
   groupPartitionCount: field(int32),
   mirrors: field(array(mirrorReport)),
 }
-export type MirrorsAnswer = Infer<typeof mirrorsAnswer>
+export type MirrorsResponse = Infer<typeof mirrorsResponse>
 
 /** What a mirror asks a Samsa that it follows, and that Kafka's requests do not tell. */
 export const mirrorSourceQuery = { knownEdition: string }
 
-export const mirrorSourceAnswer = {
+export const mirrorSourceResponse = {
   /** UNSUPPORTED_VERSION until all brokers can answer Fetch with `samsaStored`. */
   errorCode: int16,
   /** Names the state of the metadata that the definitions are from. */
@@ -195,4 +195,4 @@ export const mirrorSourceAnswer = {
    */
   passwordMarks: field(array(string)),
 }
-export type MirrorSourceAnswer = Infer<typeof mirrorSourceAnswer>
+export type MirrorSourceResponse = Infer<typeof mirrorSourceResponse>

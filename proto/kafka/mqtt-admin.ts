@@ -8,7 +8,7 @@ export const mqttAdminTag = 10_103
 /** `about` and `after` are UTF-8, and can be too long for a string. */
 export const mqttAdminRequest = { action: string, about: bytes, after: bytes }
 /** `page` is an MqttPage as JSON. */
-export const mqttAdminAnswer = {
+export const mqttAdminResponse = {
   errorCode: int16,
   errorMessage: nullable(errorText),
   page: nullable(bytes),

@@ -7,4 +7,4 @@ export const registryTag = 10_104
 
 /** `url` is the path with its query. `body` is JSON, or empty. */
 export const registryRequest = { method: string, url: string, body: bytes }
-export const registryAnswer = { status: int16, body: bytes }
+export const registryResponse = { status: int16, body: bytes }

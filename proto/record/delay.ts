@@ -20,7 +20,7 @@ export const delayHeaders = {
   half: 'x-half-id',
   commit: 'x-half-commit',
   rollback: 'x-half-rollback',
-  /** On a copy that asks the producer to decide: the id, and the partition for the answer. */
+  /** On a copy that asks the producer to decide: the id, and the partition for the response. */
   question: 'x-half-question',
   questionPartition: 'x-half-partition',
   /** Set on delivery: the timestamp that the producer gave. */

@@ -311,7 +311,7 @@ export class Leadership {
     const progress = this.#heard(from, nowMs)
     if (progress === undefined) return
     if (progress.match === this.#parts.log.lastIndex) progress.caughtUp(nowMs)
-    if (progress.heartbeatAnswered(round)) this.#send(from, progress, nowMs, true)
+    if (progress.heartbeatAcknowledged(round)) this.#send(from, progress, nowMs, true)
   }
 
   snapshotProgress(from: VoterId, index: LogIndex, receivedBytes: number, nowMs: number): void {
@@ -422,7 +422,7 @@ export class Leadership {
     for (const id of this.#progress.keys()) if (!members.has(id)) this.#progress.delete(id)
   }
 
-  answerReads(): void {
+  respondToReads(): void {
     const { log, rules, id } = this.#parts
     const confirmed = rules.reached(log.configuration, (voter) =>
       voter === id ? this.#round : (this.#progress.get(voter)?.ackedRound ?? 0),

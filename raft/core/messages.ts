@@ -55,7 +55,7 @@ export interface Heartbeat {
   readonly term: Term
   /** Never past the index that the receiver has acknowledged. */
   readonly commit: LogIndex
-  /** Ascending; an answer proves that the sender still led when this round began. */
+  /** Ascending; a response proves that the sender still led when this round began. */
   readonly round: number
   /** The silence that the leader allows, if it has grown (allowed-silence.ts). */
   readonly allowedSilenceMs?: number

@@ -24,7 +24,7 @@ class Inflight {
     this.#bytes += bytes
   }
 
-  answeredThrough(index: LogIndex): void {
+  acknowledgedThrough(index: LogIndex): void {
     let count = 0
     for (const append of this.#appends) {
       if (append.lastIndex > index) break
@@ -63,7 +63,7 @@ export class Progress {
   ackedRound = 0
   transfer: SnapshotTransfer | null = null
   readonly inflight = new Inflight()
-  #hasAnswered = false
+  #hasResponded = false
   #lastContactMs: number
   #silentFromMs: number
   #caughtUpMs: number | null = null
@@ -75,17 +75,17 @@ export class Progress {
     this.#silentFromMs = nowMs
   }
 
-  get hasAnswered(): boolean {
-    return this.#hasAnswered
+  get hasResponded(): boolean {
+    return this.#hasResponded
   }
 
-  /** Until its first answer: when this leader began to replicate to it. */
+  /** Until its first response: when this leader began to replicate to it. */
   get lastContactMs(): number {
     return this.#lastContactMs
   }
 
   heard(nowMs: number): void {
-    this.#hasAnswered = true
+    this.#hasResponded = true
     this.#lastContactMs = nowMs
     this.#silentFromMs = nowMs
   }
@@ -148,7 +148,7 @@ export class Progress {
   matched(index: LogIndex): void {
     if (index > this.match) this.match = index
     this.next = Math.max(this.next, this.match + 1)
-    this.inflight.answeredThrough(index)
+    this.inflight.acknowledgedThrough(index)
     const isOverSnapshot = this.transfer !== null && this.match >= this.transfer.snapshot.index
     if (this.state === 'probe' || isOverSnapshot) {
       this.probe()
@@ -177,7 +177,7 @@ export class Progress {
    * probe sent before that heartbeat must be lost, or no append was answered since the last
    * heartbeat.
    */
-  heartbeatAnswered(round: number): boolean {
+  heartbeatAcknowledged(round: number): boolean {
     this.ackedRound = Math.max(this.ackedRound, round)
     const isStalled = this.#matchAtLastHeartbeat === this.match && !this.inflight.isEmpty
     this.#matchAtLastHeartbeat = this.match

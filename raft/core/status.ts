@@ -16,8 +16,8 @@ import type {
 export interface FollowerStatus {
   readonly match: LogIndex
   readonly state: 'probe' | 'replicate' | 'snapshot'
-  readonly hasAnswered: boolean
-  /** Until its first answer: when this leader began to replicate to it. */
+  readonly hasResponded: boolean
+  /** Until its first response: when this leader began to replicate to it. */
   readonly lastContactMs: number
   /** When it last had the leader's whole log; null if never. */
   readonly caughtUpMs: number | null
@@ -63,8 +63,8 @@ export function voterStatus(of: {
   const { ballot, role, leader, followed, log, durability, leadership } = of
   const followers = new Map<VoterId, FollowerStatus>()
   for (const [id, progress] of leadership?.progress ?? []) {
-    const { match, state, hasAnswered, lastContactMs, caughtUpMs } = progress
-    followers.set(id, { match, state, hasAnswered, lastContactMs, caughtUpMs })
+    const { match, state, hasResponded, lastContactMs, caughtUpMs } = progress
+    followers.set(id, { match, state, hasResponded, lastContactMs, caughtUpMs })
   }
   return {
     role,

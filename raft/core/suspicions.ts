@@ -32,7 +32,7 @@ export class Suspicions {
       this.#leader = null
       if (leader.isGivenUp) return nowMs - leader.heardMs
     }
-    // Only a late answer shows a slow follower: one that was cut off or restarted sends none.
+    // Only a late response shows a slow follower: one that was cut off or restarted sends none.
     if (message.type !== 'heartbeatAck' || message.term !== this.#followers?.term) return null
     const sinceMs = this.#followers.sinceMs.get(from)
     if (sinceMs === undefined) return null

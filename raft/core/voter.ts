@@ -320,13 +320,13 @@ export class Voter {
       case 'appendRejected':
       case 'heartbeatAck':
       case 'snapshotProgress':
-        return this.#answered(from, message)
+        return this.#onResponse(from, message)
       default:
         return assertNever(message)
     }
   }
 
-  #answered(
+  #onResponse(
     from: VoterId,
     message: Extract<
       Message,
@@ -414,8 +414,8 @@ export class Voter {
       this.#ballot.vote(from)
       this.#electionTimer.restartForElection(this.#nowMs)
     }
-    const answerTerm = granted ? term : own
-    outbox.send(from, { type: 'vote', term: answerTerm, preVote, granted })
+    const responseTerm = granted ? term : own
+    outbox.send(from, { type: 'vote', term: responseTerm, preVote, granted })
   }
 
   /**
@@ -494,7 +494,7 @@ export class Voter {
       this.#parts.outbox.emit({ type: 'leaderReady', term, index })
     }
     leadership.replicate(this.#nowMs)
-    leadership.answerReads()
+    leadership.respondToReads()
     if (!leadership.isRemoved) return
     leadership.transferBeforeLeaving(this.#nowMs)
     this.#follow(null, 'removed from the quorum')

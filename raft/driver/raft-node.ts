@@ -114,7 +114,7 @@ export class RaftNode {
     transport.start({
       receive: (from, message) => this.#receive(from, message),
       peerDown: (peer) => {
-        if (this.#state === 'running') this.#ask({ type: 'peerDown', peer })
+        if (this.#state === 'running') this.#call({ type: 'peerDown', peer })
       },
     })
     this.#isTickDue = true
@@ -147,19 +147,19 @@ export class RaftNode {
   /** Commits all of `data` or nothing, if this voter leads (and in `term`, if given). */
   propose(data: readonly Buffer[], term?: Term): Promise<Committed> {
     return this.#requests.proposal((requestId) =>
-      this.#ask({ type: 'propose', requestId, data, ...(term !== undefined && { term }) }),
+      this.#call({ type: 'propose', requestId, data, ...(term !== undefined && { term }) }),
     )
   }
 
   /** Resolves with a read index once it is applied: state read from then on is linearizable. */
   read(): Promise<LogIndex> {
-    return this.#requests.read((requestId) => this.#ask({ type: 'read', requestId }))
+    return this.#requests.read((requestId) => this.#call({ type: 'read', requestId }))
   }
 
   /** Resolves when the new quorum is committed and the change has ended. */
   changeMembership(voters: readonly VoterId[], learners: readonly VoterId[]): Promise<void> {
     return this.#requests.change((requestId) =>
-      this.#ask({ type: 'changeMembership', requestId, voters, learners }),
+      this.#call({ type: 'changeMembership', requestId, voters, learners }),
     )
   }
 
@@ -169,7 +169,7 @@ export class RaftNode {
    */
   transferLeadership(to?: VoterId): Promise<void> {
     return this.#requests.transfer(() =>
-      this.#ask({ type: 'transferLeadership', ...(to !== undefined && { to }) }),
+      this.#call({ type: 'transferLeadership', ...(to !== undefined && { to }) }),
     )
   }
 
@@ -186,12 +186,12 @@ export class RaftNode {
     const point = this.#voter?.describeSnapshot(index) ?? null
     if (point === null || this.#state !== 'running') return false
     const snapshot = await storage.writeSnapshot(point, chunks)
-    this.#ask({ type: 'snapshotTaken', snapshot })
+    this.#call({ type: 'snapshotTaken', snapshot })
     await storage.pruneSnapshots(this.#voter?.snapshotsInUse ?? [])
     return true
   }
 
-  #ask(input: Input): void {
+  #call(input: Input): void {
     if (this.#state !== 'running') {
       this.#requests.close()
       return
@@ -202,7 +202,7 @@ export class RaftNode {
 
   #receive(from: VoterId, message: Message): void {
     if (this.#inbox.length >= this.#setup.inboxMessagesMax) return
-    if (this.#state === 'running') this.#ask({ type: 'message', from, message })
+    if (this.#state === 'running') this.#call({ type: 'message', from, message })
   }
 
   #planStep(): void {
@@ -277,7 +277,7 @@ export class RaftNode {
     const { to, term, snapshot, position, maxBytes } = effect
     const bytes = await storage.readSnapshot(snapshot, position, maxBytes)
     if (this.#state !== 'running') return
-    if (bytes === null) return this.#ask({ type: 'snapshotUnreadable', to, index: snapshot.index })
+    if (bytes === null) return this.#call({ type: 'snapshotUnreadable', to, index: snapshot.index })
     const message = { type: 'snapshotChunk', term, snapshot, position, bytes } as const
     transport.send(to, { ...message, checksum: checksum(bytes) })
   }
@@ -286,12 +286,12 @@ export class RaftNode {
     const { snapshot, position, bytes, last } = effect
     try {
       const written = await this.#setup.storage.receiveSnapshot(snapshot, position, bytes, last)
-      this.#ask({ type: 'snapshotChunkWritten', snapshot, ...written })
+      this.#call({ type: 'snapshotChunkWritten', snapshot, ...written })
     } catch (error) {
       if (!isDiskFull(error)) throw error
       await this.#pause(roomCheckMs)
       const receivedBytes = position + bytes.length
-      this.#ask({ type: 'snapshotChunkWritten', snapshot, receivedBytes, intact: false })
+      this.#call({ type: 'snapshotChunkWritten', snapshot, receivedBytes, intact: false })
     }
   }
 
@@ -339,7 +339,7 @@ export class RaftNode {
     if (!this.#isDiskFull) {
       this.#isDiskFull = true
       this.#setup.listener.onDiskFull(true)
-      if (this.status.role === 'leader') this.#ask({ type: 'transferLeadership' })
+      if (this.status.role === 'leader') this.#call({ type: 'transferLeadership' })
     }
     await this.#pause(roomCheckMs)
   }
@@ -364,7 +364,7 @@ export class RaftNode {
     for (const { to, message } of this.#waiting.take(token)) {
       this.#setup.transport.send(to, message)
     }
-    this.#ask({ type: 'durable', token })
+    this.#call({ type: 'durable', token })
   }
 
   #deliver(job: () => void | Promise<void>): void {

@@ -37,30 +37,30 @@ export class Requests {
   #accepted: (Request<void> & { readonly index: LogIndex })[] = []
   #transfers: Request<void>[] = []
 
-  #add<T>(to: Map<number, Request<T>>, ask: (requestId: number) => void): Promise<T> {
+  #add<T>(to: Map<number, Request<T>>, call: (requestId: number) => void): Promise<T> {
     const requestId = ++this.#lastId
     return new Promise((resolve, reject) => {
       to.set(requestId, { resolve, reject })
-      ask(requestId)
+      call(requestId)
     })
   }
 
-  proposal(ask: (requestId: number) => void): Promise<Committed> {
-    return this.#add(this.#proposals, ask)
+  proposal(call: (requestId: number) => void): Promise<Committed> {
+    return this.#add(this.#proposals, call)
   }
 
-  read(ask: (requestId: number) => void): Promise<LogIndex> {
-    return this.#add(this.#reads, ask)
+  read(call: (requestId: number) => void): Promise<LogIndex> {
+    return this.#add(this.#reads, call)
   }
 
-  change(ask: (requestId: number) => void): Promise<void> {
-    return this.#add(this.#changes, ask)
+  change(call: (requestId: number) => void): Promise<void> {
+    return this.#add(this.#changes, call)
   }
 
-  transfer(ask: () => void): Promise<void> {
+  transfer(call: () => void): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#transfers.push({ resolve, reject })
-      ask()
+      call()
     })
   }
 

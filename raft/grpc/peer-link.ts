@@ -22,7 +22,7 @@ import { probe } from './probe.ts'
 const waitingMessagesMax = 512
 const waitingBytesMax = 16 * 1024 * 1024
 
-const noAnswer = 'it does not answer'
+const noResponse = 'it does not answer'
 
 const probeTimeoutMs = 500
 const openTimeoutMs = 1_000
@@ -111,7 +111,7 @@ export class PeerLink {
     if (this.#state !== 'dialing') return
     if (result === 'listens') return this.#open(address)
     this.#failed()
-    this.#setup.onAttempt(address, result === 'refused' ? 'nothing listens there' : noAnswer)
+    this.#setup.onAttempt(address, result === 'refused' ? 'nothing listens there' : noResponse)
     // A refusal at an address where the peer never was says nothing about the peer.
     const isItsOwn = addresses.length === 1 || isSame(address, this.#reached)
     if (result === 'refused' && isItsOwn) this.#setup.onDown()
@@ -180,7 +180,7 @@ export class PeerLink {
       this.#retryMs = retryMaxMs
       this.#setup.onRefused(error.details)
     } else {
-      this.#setup.onAttempt(address, error?.message ?? noAnswer)
+      this.#setup.onAttempt(address, error?.message ?? noResponse)
     }
     this.#failed()
     if (!wasThere || isRefused) return

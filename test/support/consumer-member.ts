@@ -4,7 +4,7 @@
 import type { ConsumerHeartbeatRequest } from '../../broker/coordinator/group/messages.ts'
 import type { GroupDriver } from './group-driver.ts'
 
-interface HeartbeatAnswer {
+interface HeartbeatResponse {
   readonly errorCode: number
   readonly memberEpoch: number
   readonly assignment?: {
@@ -90,7 +90,7 @@ export class TestMember {
   #send(request: Partial<ConsumerHeartbeatRequest>): void {
     const token = this.#driver.newToken()
     this.#pending.push(token)
-    this.#driver.ask(this.memberId, {
+    this.#driver.call(this.memberId, {
       type: 'consumerHeartbeat',
       groupId: this.groupId,
       token,
@@ -127,13 +127,13 @@ export class TestMember {
 
   receive(): void {
     for (const token of this.#pending) {
-      const answer = this.#driver.responses.get(token) as HeartbeatAnswer | undefined
-      if (answer !== undefined) this.#take(answer)
+      const response = this.#driver.responses.get(token) as HeartbeatResponse | undefined
+      if (response !== undefined) this.#take(response)
     }
     this.#pending = this.#pending.filter((token) => !this.#driver.responses.has(token))
   }
 
-  #take({ errorCode, memberEpoch, assignment }: HeartbeatAnswer): void {
+  #take({ errorCode, memberEpoch, assignment }: HeartbeatResponse): void {
     this.lastError = errorCode
     if (errorCode === fencedMemberEpoch || errorCode === unknownMemberId) this.die()
     if (errorCode !== 0 || memberEpoch < 0) return

@@ -6,23 +6,23 @@ import { KafkaError } from '@samsa/kafka-client/errors'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 
-export interface FakeAnswers {
+export interface FakeResponses {
   /** Topics visible to this user. */
   readonly topics?: readonly Topic[]
-  readonly answers?: { readonly [N in ApiName]?: (body: never) => object }
+  readonly responses?: { readonly [N in ApiName]?: (body: never) => object }
 }
 
 const brokers: readonly Broker[] = [{ id: 1, host: 'fake', port: 1, rack: null }]
 
-export function fakeCluster({ topics = [], answers = {} }: FakeAnswers): Cluster {
+export function fakeCluster({ topics = [], responses = {} }: FakeResponses): Cluster {
   const { signal } = new AbortController()
   const cluster = new Cluster({ bootstrap: [], requestTimeoutMs: 50, signal })
-  const ask = async (api: ApiName, given: unknown) => {
-    const answer = answers[api]
-    if (answer === undefined) throw new KafkaError(errorCodes.UNSUPPORTED_VERSION, api)
+  const call = async (api: ApiName, given: unknown) => {
+    const respond = responses[api]
+    if (respond === undefined) throw new KafkaError(errorCodes.UNSUPPORTED_VERSION, api)
     const version = 9
     const body: unknown = typeof given === 'function' ? given(version) : given
-    return { response: answer(body as never), version }
+    return { response: respond(body as never), version }
   }
   const refresh = async (names: readonly string[] | null) => {
     const missing = names?.find((name) => topics.every((one) => one.name !== name))
@@ -40,10 +40,10 @@ export function fakeCluster({ topics = [], answers = {} }: FakeAnswers): Cluster
     listTopics,
     leaderOf,
     topic: async (name: string) => (await refresh([name]))[0],
-    serves: async (api: ApiName) => answers[api] !== undefined,
-    toAny: ask,
-    toBroker: async (_: number, api: ApiName, body: unknown) => await ask(api, body),
-    toController: async (api: ApiName, body: unknown) => (await ask(api, body)).response,
+    serves: async (api: ApiName) => responses[api] !== undefined,
+    toAny: call,
+    toBroker: async (_: number, api: ApiName, body: unknown) => await call(api, body),
+    toController: async (api: ApiName, body: unknown) => (await call(api, body)).response,
   }
   Object.defineProperty(cluster, 'brokers', { value: brokers })
   return Object.assign(cluster, fake)

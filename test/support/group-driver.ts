@@ -107,7 +107,7 @@ export class GroupDriver {
   }
 
   /** Sends a request; returns the token of its response. */
-  ask(who: string, event: RequestEvent): number {
+  call(who: string, event: RequestEvent): number {
     this.#asked.set(event.token, `${who} ${event.type}`)
     this.feed(event)
     return event.token
@@ -148,7 +148,7 @@ export class GroupDriver {
       reason: null,
       ...rest,
     }
-    return this.ask(who, {
+    return this.call(who, {
       type: 'joinGroup',
       groupId: request.groupId,
       token: this.newToken(),
@@ -173,7 +173,7 @@ export class GroupDriver {
       memberId: this.memberId(member),
       assignment: Buffer.from(assignment),
     }))
-    return this.ask(who, {
+    return this.call(who, {
       type: 'syncGroup',
       groupId: 'g',
       token: this.newToken(),
@@ -192,7 +192,7 @@ export class GroupDriver {
 
   heartbeat(who: string, generationId: number, groupInstanceId: string | null = null): number {
     const memberId = this.memberId(who)
-    return this.ask(who, {
+    return this.call(who, {
       type: 'heartbeat',
       groupId: 'g',
       token: this.newToken(),
@@ -204,7 +204,7 @@ export class GroupDriver {
     const leaving = members ?? [
       { memberId: this.memberId(who), groupInstanceId: null, reason: null },
     ]
-    return this.ask(who, {
+    return this.call(who, {
       type: 'leaveGroup',
       groupId: 'g',
       token: this.newToken(),
@@ -219,7 +219,7 @@ export class GroupDriver {
     rest: Partial<OffsetCommitRequest> & { version?: number; metadata?: string } = {},
   ): number {
     const { version = 9, metadata = '', ...request } = rest
-    return this.ask(who, {
+    return this.call(who, {
       type: 'commitOffsets',
       groupId: request.groupId ?? 'g',
       token: this.newToken(),
@@ -244,7 +244,7 @@ export class GroupDriver {
     offsets: Readonly<Record<string, number>>,
     { groupId = 'g', metadata = '' } = {},
   ): number {
-    return this.ask('producer', {
+    return this.call('producer', {
       type: 'commitTransactional',
       groupId,
       token: this.newToken(),
@@ -267,7 +267,7 @@ export class GroupDriver {
 
   endTransaction(producerId: number, isCommit: boolean): number {
     const epochs = { producerEpoch: 0, coordinatorEpoch: 0 }
-    return this.ask('coordinator', {
+    return this.call('coordinator', {
       type: 'endTransaction',
       groupId: '',
       token: this.newToken(),
@@ -296,7 +296,7 @@ export class GroupDriver {
         ...nameAndIndex(name),
         topicId,
       })) ?? null
-    return this.ask('admin', {
+    return this.call('admin', {
       type: 'fetchOffsets',
       groupId,
       token: this.newToken(),
@@ -310,7 +310,7 @@ export class GroupDriver {
       const { name, partitionIndexes } = nameAndIndex(partition)
       return { name, partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })) }
     })
-    return this.ask('admin', {
+    return this.call('admin', {
       type: 'deleteOffsets',
       groupId,
       token: this.newToken(),
@@ -319,11 +319,11 @@ export class GroupDriver {
   }
 
   deleteGroup(groupId = 'g'): number {
-    return this.ask('admin', { type: 'deleteGroup', groupId, token: this.newToken() })
+    return this.call('admin', { type: 'deleteGroup', groupId, token: this.newToken() })
   }
 
   describe(groupId = 'g', apiVersion = 6): number {
-    return this.ask('admin', {
+    return this.call('admin', {
       type: 'describeGroup',
       kind: 'classic',
       groupId,

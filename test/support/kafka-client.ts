@@ -118,10 +118,10 @@ export class KafkaClient {
   }
 
   /** Calls back with the response to a raw request with this correlation id, without the id. */
-  rawAnswer(correlationId: number, onAnswer: (body: Buffer) => void): void {
+  rawResponse(correlationId: number, onResponse: (body: Buffer) => void): void {
     this.#waiting.set(correlationId, {
       decode: (reader) => reader.bytes(reader.remaining).subarray(4),
-      resolve: (body) => onAnswer(body as Buffer),
+      resolve: (body) => onResponse(body as Buffer),
       reject: () => {},
     })
   }
@@ -147,11 +147,11 @@ export class KafkaClient {
       // Copy the frame, because decoded values are views of it.
       const frame = Buffer.from(this.#received.subarray(4, 4 + size))
       this.#received = this.#received.subarray(4 + size)
-      this.#answer(frame)
+      this.#respond(frame)
     }
   }
 
-  #answer(frame: Buffer): void {
+  #respond(frame: Buffer): void {
     const correlationId = frame.readInt32BE(0)
     const waiting = this.#waiting.get(correlationId)
     if (waiting === undefined) {

@@ -7,17 +7,17 @@ import { refuse } from '@samsa/broker/features/schemas/errors'
 import { SchemaThreads } from '@samsa/broker/features/schemas/thread/schema-threads'
 import { Tasks } from '@samsa/broker/features/schemas/thread/tasks'
 import type {
-  AnswerOf,
   NewSchema,
   OperationName,
   RequestOf,
+  ResponseOf,
 } from '@samsa/broker/features/schemas/types'
 import { FakeTime } from './fake-time.ts'
 
 export function inlineThreads(): SchemaThreads {
   const tasks = new Tasks()
   return new SchemaThreads(new FakeTime(), () => ({
-    ask: async (make) => tasks.answer(await make()),
+    call: async (make) => tasks.respond(await make()),
     close: async () => {},
   }))
 }
@@ -52,16 +52,16 @@ export class RegistryDriver implements Basis {
     this.#append(records)
   }
 
-  async ask<Name extends OperationName>(name: Name, request: RequestOf<Name>) {
+  async call<Name extends OperationName>(name: Name, request: RequestOf<Name>) {
     const { reply, changes } = await decide(this, name, request)
     this.#append(changes)
     return 'answer' in reply
-      ? (reply.answer as AnswerOf<Name>)
+      ? (reply.answer as ResponseOf<Name>)
       : refuse(reply.refusal, reply.message)
   }
 
   register(subject: string, schema: NewSchema) {
-    return this.ask('register', { subject, schema })
+    return this.call('register', { subject, schema })
   }
 
   /** Loads the state again, after compacting the first records and dropping their tombstones. */

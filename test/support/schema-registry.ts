@@ -22,7 +22,7 @@ export class MockRegistry {
   readonly asked: string[] = []
   readonly headers: IncomingMessage['headers'][] = []
   /** If set, overrides the normal response. */
-  answer: ((response: ServerResponse) => void) | null = null
+  respond: ((response: ServerResponse) => void) | null = null
   readonly #server: Server
 
   private constructor() {
@@ -49,7 +49,7 @@ export class MockRegistry {
     const [path = ''] = (request.url ?? '').split('?')
     this.asked.push(path)
     this.headers.push(request.headers)
-    if (this.answer !== null) return this.answer(response)
+    if (this.respond !== null) return this.respond(response)
     const byId = /^\/schemas\/ids\/(\d+)$/.exec(path)
     const bySubject = /^\/subjects\/([^/]+)\/versions\/(\d+|latest)$/.exec(path)
     const found = this.schemas.findLast((one) =>

@@ -28,7 +28,7 @@ export class ShareStateDriver {
   nowMs = 1_000_000
   #shard = new ShareStateShard()
   #writes: Write[] = []
-  #answers = new Map<number, StateResult>()
+  #responses = new Map<number, StateResult>()
   #nextToken = 1
   #nextOffset = 0
 
@@ -46,7 +46,7 @@ export class ShareStateDriver {
     for (const effect of effects) {
       if (effect.type === 'write') this.#writes.push({ ...effect, records: [...effect.records] })
       else if (effect.type === 'report') this.problems.push(effect.problem)
-      else this.#answers.set(effect.token, effect.response as StateResult)
+      else this.#responses.set(effect.token, effect.response as StateResult)
     }
   }
 
@@ -54,7 +54,7 @@ export class ShareStateDriver {
   begin(question: StateQuestion): () => StateResult | undefined {
     const token = this.#nextToken++
     this.feed({ ...question, token })
-    return () => this.#answers.get(token)
+    return () => this.#responses.get(token)
   }
 
   /** Completes all pending writes, including those that they trigger. */
@@ -66,10 +66,10 @@ export class ShareStateDriver {
     }
   }
 
-  ask(question: StateQuestion): StateResult {
-    const answer = this.begin(question)
+  call(question: StateQuestion): StateResult {
+    const respond = this.begin(question)
     this.settle()
-    return answer() ?? refusedState('UNKNOWN_SERVER_ERROR')
+    return respond() ?? refusedState('UNKNOWN_SERVER_ERROR')
   }
 
   append(record: KeyValueRecord): void {

@@ -26,7 +26,7 @@ export interface Acquired {
 const recordsIn = (batches: Buffer | null) => [...decodeRecords(batches ?? Buffer.alloc(0))]
 
 const ackCodes = { accept: 1, release: 2, reject: 3 } as const
-export type Answer = keyof typeof ackCodes
+export type Response = keyof typeof ackCodes
 
 export class ShareWorker {
   #client: KafkaClient
@@ -100,14 +100,14 @@ export class ShareWorker {
     })
   }
 
-  async answer(answers: readonly (readonly [Acquired, Answer])[]): Promise<void> {
-    if (answers.length === 0) return
-    const sorted = answers.toSorted(([a], [b]) => a.offset - b.offset)
+  async respond(replies: readonly (readonly [Acquired, Response])[]): Promise<void> {
+    if (replies.length === 0) return
+    const sorted = replies.toSorted(([a], [b]) => a.offset - b.offset)
     const byPartition = Map.groupBy(sorted, ([{ partition }]) => partition)
     const partitions = Array.from(byPartition, ([partitionIndex, some]) => ({
       partitionIndex,
-      acknowledgementBatches: some.map(([{ offset }, answer]) => {
-        return { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [ackCodes[answer]] }
+      acknowledgementBatches: some.map(([{ offset }, response]) => {
+        return { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [ackCodes[response]] }
       }),
     }))
     const { errorCode, responses } = await this.#client.send('shareAcknowledge', 2, {
@@ -120,12 +120,12 @@ export class ShareWorker {
   }
 
   /** Fetches until it has given this answer to `count` records, and returns them. */
-  async work(count: number, answer: Answer): Promise<Acquired[]> {
+  async work(count: number, response: Response): Promise<Acquired[]> {
     const all: Acquired[] = []
     await waitFor(
       async () => {
         const acquired = await this.fetch()
-        await this.answer(acquired.map((one) => [one, answer]))
+        await this.respond(acquired.map((one) => [one, response]))
         return all.push(...acquired) >= count
       },
       { what: `${count} records`, timeoutMs: 60_000 },

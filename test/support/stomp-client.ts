@@ -51,15 +51,15 @@ export class StompClient {
   }
 
   /** Waits for the answer, and throws if it is an ERROR. */
-  async ask(command: string, headers: Headers = {}, body = ''): Promise<Received> {
+  async call(command: string, headers: Headers = {}, body = ''): Promise<Received> {
     this.send(command, { receipt: 'r', ...headers }, body)
-    const answer = await this.next((frame) => frame.command !== 'MESSAGE')
-    if (answer.command === 'RECEIPT' || answer.command === 'CONNECTED') return answer
-    throw new Error(`${answer['message'] ?? answer.command}: ${answer.body}`)
+    const response = await this.next((frame) => frame.command !== 'MESSAGE')
+    if (response.command === 'RECEIPT' || response.command === 'CONNECTED') return response
+    throw new Error(`${response['message'] ?? response.command}: ${response.body}`)
   }
 
   logIn(headers: Headers = {}): Promise<Received> {
-    return this.ask('CONNECT', { 'accept-version': '1.2', ...headers })
+    return this.call('CONNECT', { 'accept-version': '1.2', ...headers })
   }
 
   close(): void {

@@ -118,7 +118,7 @@ export class StreamsTestMember {
   #send(request: Partial<StreamsHeartbeatRequest>): void {
     const token = this.#driver.newToken()
     this.#pending.push(token)
-    this.#driver.ask(this.memberId, {
+    this.#driver.call(this.memberId, {
       type: 'streamsHeartbeat',
       groupId: 'g',
       token,
@@ -149,8 +149,8 @@ export class StreamsTestMember {
 
   receive(): void {
     for (const token of this.#pending) {
-      const answer = this.#driver.responses.get(token) as StreamsHeartbeatResult | undefined
-      if (answer !== undefined) this.#take(answer)
+      const response = this.#driver.responses.get(token) as StreamsHeartbeatResult | undefined
+      if (response !== undefined) this.#take(response)
     }
     this.#pending = this.#pending.filter((token) => !this.#driver.responses.has(token))
   }

@@ -28,9 +28,9 @@ export async function askForTopic(client: KafkaClient, name: string, shape: Topi
     topics: [{ name, ...placement, configs }],
     timeoutMs,
   })
-  const [answer] = topics
-  if (answer === undefined) throw new Error(`${name}: no answer`)
-  return answer
+  const [response] = topics
+  if (response === undefined) throw new Error(`${name}: no answer`)
+  return response
 }
 
 /** Throws if the broker refuses the topic. */

@@ -4,9 +4,9 @@
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { KeyValueRecord } from '../../broker/coordinator/partition-writer.ts'
 import type {
-  ProducerAnswer,
+  ProducerResponse,
   TransactionEvent,
-  VerifyAnswer,
+  VerifyResponse,
 } from '../../broker/coordinator/transaction/events.ts'
 import type { Effect, SendMarkersEffect } from '../../broker/coordinator/transaction/step.ts'
 import type {
@@ -50,7 +50,7 @@ export class TransactionDriver {
   /** The clients' transaction.version, unless a call overrides it. */
   clientVersion = 2
   knowsAbortableError = false
-  readonly answers = new Map<number, unknown>()
+  readonly responses = new Map<number, unknown>()
   #nextToken = 1
   #memory = new MemoryBudget({ count: () => 0, bytesMax: Number.POSITIVE_INFINITY })
 
@@ -67,8 +67,8 @@ export class TransactionDriver {
   #carryOut(effect: Effect): void {
     switch (effect.type) {
       case 'respond':
-        if (this.answers.has(effect.token)) throw new Error('answered twice')
-        this.answers.set(effect.token, effect.response)
+        if (this.responses.has(effect.token)) throw new Error('answered twice')
+        this.responses.set(effect.token, effect.response)
         return
       case 'write':
         this.held.push({ ...effect, records: [...effect.records] })
@@ -115,23 +115,23 @@ export class TransactionDriver {
     this.feed({ type: 'loaded' })
   }
 
-  #ask<T extends TransactionEvent['type']>(event: Omit<EventOf<T>, 'token'>): unknown {
+  #call<T extends TransactionEvent['type']>(event: Omit<EventOf<T>, 'token'>): unknown {
     const token = this.#nextToken++
     this.feed({ ...event, token } as unknown as TransactionEvent)
-    return this.answers.get(token)
+    return this.responses.get(token)
   }
 
   init(
     transactionalId: string,
     options: { timeoutMs?: number; expected?: Producer } = {},
-  ): ProducerAnswer | undefined {
+  ): ProducerResponse | undefined {
     const { timeoutMs = 60_000, expected = null } = options
-    return this.#ask<'initProducer'>({
+    return this.#call<'initProducer'>({
       type: 'initProducer',
       transactionalId,
       timeoutMs,
       expected,
-    }) as ProducerAnswer | undefined
+    }) as ProducerResponse | undefined
   }
 
   /** Returns a new producer id and epoch, for tests of later steps. */
@@ -143,7 +143,7 @@ export class TransactionDriver {
 
   add(transactionalId: string, producer: Producer, ...partitions: number[]) {
     const { producerId, producerEpoch } = producer
-    return this.#ask<'addPartitions'>({
+    return this.#call<'addPartitions'>({
       type: 'addPartitions',
       transactionalId,
       producerId,
@@ -156,13 +156,13 @@ export class TransactionDriver {
 
   verify(transactionalId: string, producer: Producer, ...partitions: number[]) {
     const { producerId, producerEpoch } = producer
-    return this.#ask<'verifyPartitions'>({
+    return this.#call<'verifyPartitions'>({
       type: 'verifyPartitions',
       transactionalId,
       producerId,
       producerEpoch,
       partitions: topicT(partitions),
-    }) as VerifyAnswer | undefined
+    }) as VerifyResponse | undefined
   }
 
   end(
@@ -170,20 +170,20 @@ export class TransactionDriver {
     producer: Producer,
     result: 'commit' | 'abort',
     clientVersion = this.clientVersion,
-  ): ProducerAnswer | undefined {
+  ): ProducerResponse | undefined {
     const { producerId, producerEpoch } = producer
-    return this.#ask<'endTransaction'>({
+    return this.#call<'endTransaction'>({
       type: 'endTransaction',
       transactionalId,
       producerId,
       producerEpoch,
       isCommit: result === 'commit',
       clientVersion,
-    }) as ProducerAnswer | undefined
+    }) as ProducerResponse | undefined
   }
 
   known(transactionalId: string): Transaction | null {
-    const found = this.#ask<'describe'>({ type: 'describe', transactionalId })
+    const found = this.#call<'describe'>({ type: 'describe', transactionalId })
     return (found ?? null) as Transaction | null
   }
 }

@@ -17,14 +17,14 @@ const deadlineMs = 30_000
 
 /** Repeats the request as long as the error is retriable. */
 export async function whileRetriable<T>(
-  ask: () => Promise<T>,
-  errorOf: (answer: T) => KafkaErrorName,
+  call: () => Promise<T>,
+  errorOf: (response: T) => KafkaErrorName,
 ): Promise<T> {
   const endMs = Date.now() + deadlineMs
   for (;;) {
-    const answer = await ask()
-    const error = errorOf(answer)
-    if (!retriable.has(error) || Date.now() > endMs) return answer
+    const response = await call()
+    const error = errorOf(response)
+    if (!retriable.has(error) || Date.now() > endMs) return response
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
 }
@@ -71,7 +71,7 @@ export class TransactionalClient {
   async coordinatorId(key = this.transactionalId, keyType = transactionKeyType): Promise<number> {
     const { coordinators } = await whileRetriable(
       () => this.#any.send('findCoordinator', 4, { keyType, coordinatorKeys: [key] }),
-      (answer) => nameOf(answer.coordinators[0]?.errorCode ?? 0),
+      (response) => nameOf(response.coordinators[0]?.errorCode ?? 0),
     )
     return coordinators[0]?.nodeId ?? -1
   }
@@ -79,7 +79,7 @@ export class TransactionalClient {
   async init(options: { timeoutMs?: number } = {}): Promise<KafkaErrorName> {
     const { timeoutMs: transactionTimeoutMs = 60_000 } = options
     const { transactionalId } = this
-    const answer = await whileRetriable(
+    const response = await whileRetriable(
       async () =>
         (await this.coordinator()).send('initProducerId', 4, {
           transactionalId,
@@ -87,8 +87,8 @@ export class TransactionalClient {
         }),
       ({ errorCode }) => nameOf(errorCode),
     )
-    if (answer.errorCode === errorCodes.NONE) this.#took(answer)
-    return nameOf(answer.errorCode)
+    if (response.errorCode === errorCodes.NONE) this.#took(response)
+    return nameOf(response.errorCode)
   }
 
   #took({ producerId, producerEpoch }: { producerId: number; producerEpoch: number }): void {
@@ -115,7 +115,7 @@ export class TransactionalClient {
     const key = `${topic}-${index}`
     const baseSequence = this.#sequences.get(key) ?? 0
     const { transactionalId, producerId, producerEpoch } = this
-    const answer = await whileRetriable(
+    const response = await whileRetriable(
       async () => {
         const records = encodeBatch(
           pairs.map(([name, value]) => ({
@@ -136,8 +136,8 @@ export class TransactionalClient {
       },
       (error) => error,
     )
-    if (answer === 'NONE') this.#sequences.set(key, baseSequence + pairs.length)
-    return answer
+    if (response === 'NONE') this.#sequences.set(key, baseSequence + pairs.length)
+    return response
   }
 
   async leaderOf(topic: string, index: number): Promise<KafkaClient> {
@@ -151,9 +151,9 @@ export class TransactionalClient {
     const { transactionalId, producerId, producerEpoch } = this
     const coordinator = via ?? (await this.coordinator())
     const request = { transactionalId, producerId, producerEpoch, committed }
-    const answer = await coordinator.send('endTxn', 5, request)
-    if (answer.errorCode === errorCodes.NONE) this.#took(answer)
-    return nameOf(answer.errorCode)
+    const response = await coordinator.send('endTxn', 5, request)
+    if (response.errorCode === errorCodes.NONE) this.#took(response)
+    return nameOf(response.errorCode)
   }
 
   async commit(): Promise<KafkaErrorName> {

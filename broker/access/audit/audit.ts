@@ -35,11 +35,11 @@ export class Audit {
 
   /** Which decisions of the authorizer are recorded. */
   get watched(): Watched {
-    if (this.asksFor('allowed')) return 'all'
-    return this.asksFor('denied') ? 'denied' : 'none'
+    if (this.isEnabledFor('allowed')) return 'all'
+    return this.isEnabledFor('denied') ? 'denied' : 'none'
   }
 
-  asksFor(kind: AuditKind): boolean {
+  isEnabledFor(kind: AuditKind): boolean {
     return this.#byKind.has(kind)
   }
 

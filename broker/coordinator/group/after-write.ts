@@ -105,7 +105,7 @@ export type AfterWrite =
       readonly type: 'groupChanged'
       readonly groupId: string
       readonly undo: () => void
-      readonly answers: PendingResponse[]
+      readonly responses: PendingResponse[]
       readonly followUps: FollowUp[]
       readonly convertsGroup: boolean
     }

@@ -5,7 +5,7 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { assert } from '../../runtime/assert.ts'
 import type { AfterWrite, PendingResponse } from './after-write.ts'
 import type { Changes } from './changes.ts'
-import { answerWaiting } from './classic/answers.ts'
+import { respondToWaiting } from './classic/responses.ts'
 import type { PendingWrite } from './shard-state.ts'
 import type { Step } from './step.ts'
 import { responseErrorOf } from './write-errors.ts'
@@ -13,15 +13,15 @@ import { responseErrorOf } from './write-errors.ts'
 type GroupChanged = AfterWrite & { type: 'groupChanged' }
 
 /** Writes the changes; the response, if any, is sent when they are durable. */
-export function commitChanges(step: Step, changes: Changes, answer: PendingResponse | null): void {
+export function commitChanges(step: Step, changes: Changes, reply: PendingResponse | null): void {
   const { groupId, records, undo, convertsGroup, followUps } = changes
-  const answers = answer === null ? [] : [answer]
+  const responses = reply === null ? [] : [reply]
   if (records.length > 0) {
     const after = {
       type: 'groupChanged',
       groupId,
       undo,
-      answers,
+      responses,
       followUps,
       convertsGroup,
     } as const
@@ -35,11 +35,11 @@ export function commitChanges(step: Step, changes: Changes, answer: PendingRespo
   changes.settle()
   const earlier = lastChange(step, groupId)
   if (earlier !== undefined) {
-    earlier.after.answers.push(...answers)
+    earlier.after.responses.push(...responses)
     earlier.after.followUps.push(...followUps)
     return
   }
-  for (const { token, response } of answers) step.respond(token, response)
+  for (const { token, response } of responses) step.respond(token, response)
   for (const { effect } of followUps) step.effects.push(effect)
 }
 
@@ -76,7 +76,7 @@ export function onGroupChanged(
   error: KafkaErrorName | null,
 ): boolean {
   const refusal = dependencyError ?? error
-  for (const { token, response, refused } of after.answers) {
+  for (const { token, response, refused } of after.responses) {
     step.respond(token, refusal === null ? response : refused(responseErrorOf(refusal)))
   }
   for (const { effect, refusal: reported } of after.followUps) {
@@ -92,7 +92,7 @@ export function onGroupChanged(
   if (refusal === null) return false
   const group = step.state.classicGroup(after.groupId)
   // The rollback discards this classic group, so answer the requests that wait in it.
-  if (group !== undefined) answerWaiting(step, group, 'NOT_COORDINATOR')
+  if (group !== undefined) respondToWaiting(step, group, 'NOT_COORDINATOR')
   for (const writeId of later.toReversed()) {
     const write = changeBy(step, writeId)
     write.after.undo()

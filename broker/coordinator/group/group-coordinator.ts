@@ -9,7 +9,7 @@ import { type KeyPlacement, placedPartition } from '../key-partition.ts'
 import { LedPartitions } from '../led-partitions.ts'
 import type { MarkerBatch, PartitionWriter } from '../partition-writer.ts'
 import type { Persister } from '../share/persister.ts'
-import { joinError, syncError } from './classic/answers.ts'
+import { joinError, syncError } from './classic/responses.ts'
 import { heartbeatError as consumerHeartbeatError } from './consumer/heartbeat.ts'
 import { heartbeatProblem } from './consumer/request-check.ts'
 import {
@@ -55,8 +55,8 @@ import type {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from './messages.ts'
-import { answerAll } from './offsets/commit.ts'
-import { answerAllTransactional } from './offsets/transactional.ts'
+import { respondToAll } from './offsets/commit.ts'
+import { respondToAllTransactional } from './offsets/transactional.ts'
 import { notAShareGroup } from './share/leave.ts'
 import { shareHeartbeatError, shareHeartbeatProblem } from './share/request-check.ts'
 import {
@@ -177,7 +177,7 @@ export class GroupCoordinator {
     // The form in which Kafka shows and stores it.
     const clientHost = `/${caller.clientHost}`
     const uuid = this.#options.newUuid()
-    return this.#ask(groupId, caller, refused, (token) => ({
+    return this.#call(groupId, caller, refused, (token) => ({
       type: 'joinGroup',
       groupId,
       token,
@@ -192,7 +192,7 @@ export class GroupCoordinator {
 
   syncGroup(request: SyncGroupRequest, caller: GroupCaller): Promise<SyncGroupResponse> {
     const { groupId } = request
-    return this.#ask(groupId, caller, syncError, (token) => ({
+    return this.#call(groupId, caller, syncError, (token) => ({
       type: 'syncGroup',
       groupId,
       token,
@@ -202,7 +202,7 @@ export class GroupCoordinator {
 
   heartbeat(request: HeartbeatRequest, caller: GroupCaller): Promise<HeartbeatResponse> {
     const { groupId } = request
-    return this.#ask(groupId, caller, heartbeatError, (token) => ({
+    return this.#call(groupId, caller, heartbeatError, (token) => ({
       type: 'heartbeat',
       groupId,
       token,
@@ -212,7 +212,7 @@ export class GroupCoordinator {
 
   leaveGroup(request: LeaveGroupRequest, caller: GroupCaller): Promise<LeaveGroupResponse> {
     const { groupId } = request
-    return this.#ask(groupId, caller, leaveError, (token) => ({
+    return this.#call(groupId, caller, leaveError, (token) => ({
       type: 'leaveGroup',
       groupId,
       token,
@@ -310,7 +310,7 @@ export class GroupCoordinator {
   /** The share partitions of a group with stored state, by topic id. */
   shareState(groupId: string, caller: GroupCaller): Promise<StateTopics | KafkaErrorName> {
     const refused = (error: KafkaErrorName): StateTopics | KafkaErrorName => error
-    return this.#ask(groupId, caller, refused, (token) => ({
+    return this.#call(groupId, caller, refused, (token) => ({
       type: 'describeShareState',
       groupId,
       token,
@@ -324,7 +324,7 @@ export class GroupCoordinator {
   ): Promise<AlterShareOffsetsResponse> {
     const { groupId } = request
     if (!isFirstState && this.#options.isOfQueue?.(groupId)) return Promise.resolve(ofQueue)
-    return this.#ask(groupId, caller, alterOffsetsError, (token) => ({
+    return this.#call(groupId, caller, alterOffsetsError, (token) => ({
       type: 'alterShareOffsets',
       isFirstState,
       groupId,
@@ -339,7 +339,7 @@ export class GroupCoordinator {
   ): Promise<DeleteShareOffsetsResponse> {
     const { groupId } = request
     if (this.#options.isOfQueue?.(groupId)) return Promise.resolve(ofQueue)
-    return this.#ask(groupId, caller, deleteShareOffsetsError, (token) => ({
+    return this.#call(groupId, caller, deleteShareOffsetsError, (token) => ({
       type: 'deleteShareOffsets',
       groupId,
       token,
@@ -351,7 +351,7 @@ export class GroupCoordinator {
   commitOffsets(request: OffsetCommitRequest, caller: GroupCaller): Promise<OffsetCommitResponse> {
     const { groupId } = request
     const { apiVersion } = caller
-    const refused = (error: KafkaErrorName) => answerAll(request, errorCodes[error])
+    const refused = (error: KafkaErrorName) => respondToAll(request, errorCodes[error])
     return this.#route(groupId, caller, refused, (token) => ({
       type: 'commitOffsets',
       groupId,
@@ -368,8 +368,8 @@ export class GroupCoordinator {
     caller: GroupCaller,
   ): Promise<TxnOffsetCommitResponse> {
     const { groupId } = request
-    const refused = (error: KafkaErrorName) => answerAllTransactional(request, errorCodes[error])
-    return this.#ask(groupId, caller, refused, (token) => ({
+    const refused = (error: KafkaErrorName) => respondToAllTransactional(request, errorCodes[error])
+    return this.#call(groupId, caller, refused, (token) => ({
       ...context,
       type: 'commitTransactional',
       groupId,
@@ -385,7 +385,7 @@ export class GroupCoordinator {
   endTransaction(partition: number, marker: MarkerBatch): Promise<KafkaErrorName> {
     const led = this.led.at(partition)
     if (led === undefined) return Promise.resolve('NOT_LEADER_OR_FOLLOWER')
-    return led.ask<KafkaErrorName>(
+    return led.call<KafkaErrorName>(
       (token) => ({ type: 'endTransaction', groupId: '', token, marker }),
       { refused: (error) => error, signal: forGood },
     )
@@ -414,7 +414,7 @@ export class GroupCoordinator {
 
   deleteOffsets(request: OffsetDeleteRequest, caller: GroupCaller): Promise<OffsetDeleteResponse> {
     const { groupId } = request
-    return this.#ask(groupId, caller, deleteOffsetsError, (token) => ({
+    return this.#call(groupId, caller, deleteOffsetsError, (token) => ({
       type: 'deleteOffsets',
       groupId,
       token,
@@ -515,7 +515,7 @@ export class GroupCoordinator {
     )
   }
 
-  #ask<Response>(
+  #call<Response>(
     groupId: string,
     caller: GroupCaller,
     refused: (error: KafkaErrorName) => Response,
@@ -537,7 +537,7 @@ export class GroupCoordinator {
     if (Buffer.byteLength(groupId) > identifierBytesMax) {
       return Promise.resolve(refused('INVALID_GROUP_ID'))
     }
-    return this.led.ask(groupId, eventFor, { refused, signal })
+    return this.led.call(groupId, eventFor, { refused, signal })
   }
 }
 

@@ -6,10 +6,10 @@ import { assert, assertNever } from '../../runtime/assert.ts'
 import { noRoomError } from '../../runtime/memory-budget.ts'
 import type { Core } from '../led-shard.ts'
 import type { KeyValueRecord } from '../partition-writer.ts'
-import { joinError } from './classic/answers.ts'
 import { heartbeat } from './classic/heartbeat.ts'
 import { joinGroup } from './classic/join.ts'
 import { leaveGroup } from './classic/leave.ts'
+import { joinError } from './classic/responses.ts'
 import { onStaticMemberStored } from './classic/static-member.ts'
 import { onAssignmentStored, syncGroup } from './classic/sync.ts'
 import { conversionOf, lastChange, onGroupChanged } from './commit-changes.ts'
@@ -230,7 +230,7 @@ function onRequest(step: Step, event: RequestEvent): void {
       deleteOffsets(step, event)
       return
     case 'describeGroup':
-      step.respond(event.token, kinds[event.kind].describe.answer(step, event))
+      step.respond(event.token, kinds[event.kind].describe.respond(step, event))
       return
     case 'deleteGroup':
       deleteGroup(step, event)

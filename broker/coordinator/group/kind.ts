@@ -61,7 +61,7 @@ export interface GroupKind<G extends Group, Described = unknown> {
 
 /** Each kind has its own request to describe groups, which does not find those of other kinds. */
 export interface DescribeRules<Described> {
-  answer(step: Step, event: DescribeGroupEvent): Described
+  respond(step: Step, event: DescribeGroupEvent): Described
   /** The response if the group's shard cannot be asked. */
   refuse(groupId: string, error: KafkaErrorName): Described
   /** Whether the request waits while the group is being deleted or converted. */

@@ -36,10 +36,10 @@ export class OrderedPersister implements Persister {
     return this.#store.readSummary(...args)
   }
 
-  #inOrder(key: SharePartitionKey, ask: () => Outcome): Outcome {
+  #inOrder(key: SharePartitionKey, call: () => Outcome): Outcome {
     const text = textOfKey(key)
     const before = this.#last.get(text)
-    const outcome = before === undefined ? ask() : before.then(ask, ask)
+    const outcome = before === undefined ? call() : before.then(call, call)
     this.#last.set(text, outcome)
     const end = () => {
       if (this.#last.get(text) === outcome) this.#last.delete(text)

@@ -47,11 +47,15 @@ export class ShareCoordinator {
     })
   }
 
-  ask(question: StateQuestion): Promise<StateResult> {
-    return this.led.ask<StateResult>(textOfKey(question.key), (token) => ({ ...question, token }), {
-      refused: refusedState,
-      signal: null,
-    })
+  call(question: StateQuestion): Promise<StateResult> {
+    return this.led.call<StateResult>(
+      textOfKey(question.key),
+      (token) => ({ ...question, token }),
+      {
+        refused: refusedState,
+        signal: null,
+      },
+    )
   }
 
   /** Deletes the state of share partitions whose topics were deleted. */

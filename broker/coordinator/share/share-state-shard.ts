@@ -69,7 +69,7 @@ interface Entry {
 
 interface PendingWrite {
   readonly known: Known | null
-  readonly answers: { readonly token: number; readonly answer: StateResult } | null
+  readonly responses: { readonly token: number; readonly response: StateResult } | null
   readonly next: StateRequest[]
 }
 
@@ -142,11 +142,11 @@ export class ShareStateShard implements Core {
   #onRequest(step: Step, request: StateRequest): void {
     const entry = this.#entryOf(request.key)
     if (entry.write !== null) entry.write.next.push(request)
-    else this.#answer(step, entry, request)
+    else this.#respond(step, entry, request)
     this.#dropEmpty(entry)
   }
 
-  #answer(step: Step, entry: Entry, request: StateRequest): void {
+  #respond(step: Step, entry: Entry, request: StateRequest): void {
     const { token, key } = request
     const now = step.now.wallMs
     const error = refusalOf(step, entry, request)
@@ -170,7 +170,7 @@ export class ShareStateShard implements Core {
         assert(known !== null, 'the share state exists before a read')
         const { leaderEpoch } = request
         if (leaderEpoch === -1 || leaderEpoch === known.leaderEpoch) {
-          return respond(step, token, answerTo(request, known).answer)
+          return respond(step, token, responseTo(request, known).response)
         }
         // The previous leader is fenced once the new epoch is stored.
         const change = {
@@ -190,7 +190,7 @@ export class ShareStateShard implements Core {
         return this.#push(step, entry, {
           record: stateTombstone(key),
           known: null,
-          answers: { token, answer: { error: null, state: null } },
+          responses: { token, response: { error: null, state: null } },
         })
       default:
         return assertNever(request)
@@ -218,7 +218,7 @@ export class ShareStateShard implements Core {
         batches: mergeBatches([], change.batches, startOffset),
       }),
       known: { ...known, ...after, updates: known.updates + 1 },
-      answers: answerTo(request, after),
+      responses: responseTo(request, after),
     })
   }
 
@@ -227,7 +227,7 @@ export class ShareStateShard implements Core {
     this.#push(step, entry, {
       record: snapshotRecord(entry.key, { ...known, batches: known.pages.flat() }),
       known,
-      answers: request === null ? null : answerTo(request, known),
+      responses: request === null ? null : responseTo(request, known),
     })
   }
 
@@ -245,11 +245,11 @@ export class ShareStateShard implements Core {
   #push(
     step: Step,
     entry: Entry,
-    { record, known, answers }: Omit<PendingWrite, 'next'> & { readonly record: KeyValueRecord },
+    { record, known, responses }: Omit<PendingWrite, 'next'> & { readonly record: KeyValueRecord },
   ): void {
     assert(entry.write === null, 'one write at a time for a share partition')
     const writeId = this.#nextWriteId++
-    entry.write = { known, answers, next: [] }
+    entry.write = { known, responses, next: [] }
     this.#writes.set(writeId, entry)
     step.effects.push({ type: 'write', writeId, records: [record], divisible: false })
   }
@@ -259,16 +259,16 @@ export class ShareStateShard implements Core {
     const entry = this.#writes.get(writeId)
     assert(entry !== undefined && entry.write !== null, 'a write ends once')
     this.#writes.delete(writeId)
-    const { known, answers, next } = entry.write
+    const { known, responses, next } = entry.write
     entry.write = null
     if (error === null) {
       this.#lastOffset = Math.max(this.#lastOffset, lastOffset ?? -1)
       entry.known = known
       entry.isUnreadable = false
     }
-    if (answers !== null) {
-      const { token, answer } = answers
-      respond(step, token, error === null ? answer : refusedState(responseErrorOf(error)))
+    if (responses !== null) {
+      const { token, response } = responses
+      respond(step, token, error === null ? response : refusedState(responseErrorOf(error)))
     }
     for (const request of next) this.#onRequest(step, request)
     this.#dropEmpty(entry)
@@ -281,7 +281,7 @@ export class ShareStateShard implements Core {
       const { key, known, write } = entry
       if (write !== null || (known === null && !entry.isUnreadable)) continue
       if (!hasPartition(key.topicId, key.partition)) {
-        this.#push(step, entry, { record: stateTombstone(key), known: null, answers: null })
+        this.#push(step, entry, { record: stateTombstone(key), known: null, responses: null })
         continue
       }
       if (known === null || entry.isUnreadable || snapshots === coldSnapshotsMax) continue
@@ -341,8 +341,11 @@ function respond({ effects }: Step, token: number, response: StateResult): void 
   effects.push({ type: 'respond', token, response })
 }
 
-function answerTo({ type, token }: StateRequest, known: PagedState) {
-  return { token, answer: { error: null, state: stateOf(known, { withBatches: type === 'read' }) } }
+function responseTo({ type, token }: StateRequest, known: PagedState) {
+  return {
+    token,
+    response: { error: null, state: stateOf(known, { withBatches: type === 'read' }) },
+  }
 }
 
 /** Replaces any earlier state, but keeps the leader epoch, so that old leaders stay fenced. */

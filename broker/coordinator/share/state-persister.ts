@@ -24,9 +24,9 @@ export interface StatePersisterOptions {
   /** Resolves once the topic exists or its creation has failed. */
   readonly makeTopic: () => Promise<void>
   readonly hasPartition: (topicId: string, partition: number) => boolean
-  readonly askHere: (question: StateQuestion) => Promise<StateResult>
-  /** Resolves with the answers in request order. Rejects if the outcome is unknown. */
-  readonly askBroker: (
+  readonly callLocally: (question: StateQuestion) => Promise<StateResult>
+  /** Resolves with the responses in request order. Rejects if the outcome is unknown. */
+  readonly callBroker: (
     brokerId: number,
     questions: readonly StateQuestion[],
   ) => Promise<readonly StateResult[]>
@@ -49,7 +49,7 @@ const retried: ReadonlySet<KafkaErrorName | null> = new Set<KafkaErrorName>([
 
 interface Waiting {
   readonly question: StateQuestion
-  readonly resolve: (answer: StateResult) => void
+  readonly resolve: (response: StateResult) => void
 }
 
 interface Lane {
@@ -73,26 +73,26 @@ export class StatePersister implements Persister {
     state: { readonly stateEpoch: number; readonly startOffset: number },
   ): Promise<KafkaErrorName | null> {
     const { stateEpoch, startOffset } = state
-    return (await this.#ask({ type: 'initialize', key, stateEpoch, startOffset })).error
+    return (await this.#send({ type: 'initialize', key, stateEpoch, startOffset })).error
   }
 
   async read(
     key: SharePartitionKey,
     leaderEpoch: number,
   ): Promise<SharePartitionState | KafkaErrorName> {
-    return stateOrError(await this.#ask({ type: 'read', key, leaderEpoch }))
+    return stateOrError(await this.#send({ type: 'read', key, leaderEpoch }))
   }
 
   async write(key: SharePartitionKey, write: StateWrite): Promise<KafkaErrorName | null> {
-    return (await this.#ask({ type: 'write', key, write })).error
+    return (await this.#send({ type: 'write', key, write })).error
   }
 
   async delete(key: SharePartitionKey): Promise<KafkaErrorName | null> {
-    return (await this.#ask({ type: 'delete', key })).error
+    return (await this.#send({ type: 'delete', key })).error
   }
 
   async readSummary(key: SharePartitionKey): Promise<StateSummary | KafkaErrorName> {
-    return stateOrError(await this.#ask({ type: 'readSummary', key }))
+    return stateOrError(await this.#send({ type: 'readSummary', key }))
   }
 
   close(): void {
@@ -100,30 +100,30 @@ export class StatePersister implements Persister {
     for (const end of this.#pauses) end()
   }
 
-  async #ask(question: StateQuestion): Promise<StateResult> {
+  async #send(question: StateQuestion): Promise<StateResult> {
     const { clock, hasPartition } = this.#options
     const { topicId, partition } = question.key
     const endMs = clock.monotonicMs() + givenUpAfterMs
     for (let retryMs = retryMsMin; ; retryMs = Math.min(retryMs * 2, retryMsMax)) {
-      const answer = await this.#askOnce(question)
-      const { error } = answer
+      const response = await this.#callOnce(question)
+      const { error } = response
       // The coordinator's node may have older metadata.
       const isBehind = error === 'UNKNOWN_TOPIC_OR_PARTITION' && hasPartition(topicId, partition)
-      if (!retried.has(error) && !isBehind) return answer
-      if (this.#isClosed || clock.monotonicMs() + retryMs > endMs) return answer
+      if (!retried.has(error) && !isBehind) return response
+      if (this.#isClosed || clock.monotonicMs() + retryMs > endMs) return response
       await this.#pause(retryMs)
     }
   }
 
-  async #askOnce(question: StateQuestion): Promise<StateResult> {
+  async #callOnce(question: StateQuestion): Promise<StateResult> {
     if (this.#isClosed) return refusedState('COORDINATOR_NOT_AVAILABLE')
-    const { nodeId, partitionFor, leaderOf, makeTopic, askHere } = this.#options
+    const { nodeId, partitionFor, leaderOf, makeTopic, callLocally } = this.#options
     if (leaderOf(0) === undefined) await makeTopic()
     // The partition count is only certain once the topic exists.
     const partition = partitionFor(textOfKey(question.key))
     const leader = leaderOf(partition) ?? null
     if (leader === null) return refusedState('COORDINATOR_NOT_AVAILABLE')
-    return leader === nodeId ? askHere(question) : this.#gather(question, partition)
+    return leader === nodeId ? callLocally(question) : this.#gather(question, partition)
   }
 
   #gather(question: StateQuestion, partition: number): Promise<StateResult> {
@@ -145,9 +145,9 @@ export class StatePersister implements Persister {
   async #drain(partition: number, lane: Lane): Promise<void> {
     while (lane.waiting.length > 0) {
       const batch = lane.waiting.splice(0, questionsPerCallMax)
-      const answers = await this.#call(partition, batch)
+      const responses = await this.#call(partition, batch)
       for (const [index, { resolve }] of batch.entries()) {
-        resolve(answers[index] ?? refusedState('NETWORK_EXCEPTION'))
+        resolve(responses[index] ?? refusedState('NETWORK_EXCEPTION'))
       }
     }
     lane.isBusy = false
@@ -156,12 +156,12 @@ export class StatePersister implements Persister {
   async #call(partition: number, batch: readonly Waiting[]): Promise<readonly StateResult[]> {
     // After close, a call would open a connection that is never closed.
     if (this.#isClosed) return []
-    const { nodeId, leaderOf, askBroker } = this.#options
-    // The leader may have changed meanwhile. If it is this node, the retry uses `askHere`.
+    const { nodeId, leaderOf, callBroker } = this.#options
+    // The leader may have changed meanwhile. If it is this node, the retry uses `callLocally`.
     const leader = leaderOf(partition) ?? null
     if (leader === null || leader === nodeId) return []
     try {
-      return await askBroker(
+      return await callBroker(
         leader,
         batch.map(({ question }) => question),
       )

@@ -33,7 +33,7 @@ export function endTransaction(step: Step, event: EndTransactionEvent): void {
   if (verdict.type === 'done') {
     return step.respond(event.token, { error: 'NONE', ...producerAfter(known) })
   }
-  const answer =
+  const respond =
     (ended: Transaction): AfterWrite =>
     (later, error) => {
       later.respond(
@@ -43,9 +43,9 @@ export function endTransaction(step: Step, event: EndTransactionEvent): void {
           : refusedProducer(responseErrorOf(error)),
       )
     }
-  if (verdict.type === 'resume') return step.write(entry, verdict.as, answer(verdict.as))
+  if (verdict.type === 'resume') return step.write(entry, verdict.as, respond(verdict.as))
   const ended = prepared(step, event, known)
-  if (ended !== null) prepare(step, entry, ended, answer(ended))
+  if (ended !== null) prepare(step, entry, ended, respond(ended))
 }
 
 /** The producer id and epoch for the next transaction. */
@@ -69,7 +69,7 @@ function refused(error: KafkaErrorName): Verdict {
 function verdictOn(known: Transaction, event: EndTransactionEvent, nowMs: number): Verdict {
   const isV2 = event.clientVersion >= epochPerTransactionSince
   if (!mayRecover(known, event)) return isV2 ? decideV2(known, event) : decide(known, event)
-  // Kafka's answer to such a commit in version 2, INVALID_TXN_STATE, is fatal for every client.
+  // Kafka's response to such a commit in version 2, INVALID_TXN_STATE, is fatal for every client.
   const error = isV2 ? 'TRANSACTION_ABORTABLE' : recoveryError(known, 'UNKNOWN_PRODUCER_ID')
   if (event.isCommit) return refused(error)
   if (isPrepared(known)) return refused('CONCURRENT_TRANSACTIONS')

@@ -5,17 +5,17 @@ import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { CommonEvent } from '../led-shard.ts'
 import type { TopicPartitions, Transaction } from './transaction.ts'
 
-declare const answeredWith: unique symbol
+declare const respondedWith: unique symbol
 
 /** Identifies a waiting request; LedShard maps it to the caller. */
-export type Token<Response> = number & { readonly [answeredWith]?: (response: Response) => void }
+export type Token<Response> = number & { readonly [respondedWith]?: (response: Response) => void }
 
 export interface ProducerIdAndEpoch {
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-export interface ProducerAnswer extends ProducerIdAndEpoch {
+export interface ProducerResponse extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName
 }
 
@@ -27,7 +27,7 @@ export type Allocated =
 export interface InitProducerEvent {
   readonly type: 'initProducer'
   readonly transactionalId: string
-  readonly token: Token<ProducerAnswer>
+  readonly token: Token<ProducerResponse>
   readonly timeoutMs: number
   /** The id and epoch with which the producer wants to continue (KIP-360). */
   readonly expected: ProducerIdAndEpoch | null
@@ -49,19 +49,19 @@ export interface AddPartitionsEvent extends ProducerIdAndEpoch {
 export interface VerifyPartitionsEvent extends ProducerIdAndEpoch {
   readonly type: 'verifyPartitions'
   readonly transactionalId: string
-  readonly token: Token<VerifyAnswer>
+  readonly token: Token<VerifyResponse>
   readonly partitions: TopicPartitions
 }
 
 /** One error for all partitions, or the partitions that are in the transaction. */
-export type VerifyAnswer =
+export type VerifyResponse =
   | { readonly type: 'refused'; readonly error: KafkaErrorName }
   | { readonly type: 'known'; readonly partitions: TopicPartitions }
 
 export interface EndTransactionEvent extends ProducerIdAndEpoch {
   readonly type: 'endTransaction'
   readonly transactionalId: string
-  readonly token: Token<ProducerAnswer>
+  readonly token: Token<ProducerResponse>
   readonly isCommit: boolean
   readonly clientVersion: number
   readonly allocated?: Allocated

@@ -38,8 +38,8 @@ export function initProducer(step: Step, event: InitProducerEvent): void {
       }
       // The client retries, and gets another epoch when the transaction has ended.
       return prepareFence(step, entry, known, event.expected, (later, error) => {
-        const answer = error === null ? 'CONCURRENT_TRANSACTIONS' : responseErrorOf(error)
-        later.respond(token, refusedProducer(answer))
+        const response = error === null ? 'CONCURRENT_TRANSACTIONS' : responseErrorOf(error)
+        later.respond(token, refusedProducer(response))
       })
     default:
       return bumpEpoch(step, event, entry, known)

@@ -151,9 +151,9 @@ export class MarkerSender {
   }
 
   async #send(brokerId: number, batch: readonly Due[]): Promise<void> {
-    let answers: ReadonlyMap<string, KafkaErrorName>
+    let responses: ReadonlyMap<string, KafkaErrorName>
     try {
-      answers = answersOf(await this.#options.send(brokerId, requestOf(batch)))
+      responses = responsesOf(await this.#options.send(brokerId, requestOf(batch)))
     } catch (error) {
       if (!this.#isClosed) this.#options.onFault(error)
       for (const due of batch) this.#later(due)
@@ -162,7 +162,7 @@ export class MarkerSender {
     for (const due of batch) {
       if (this.#isOver(due)) continue
       const { topic, partition, job } = due
-      const error = answers.get(answerKey(job.producerId, topic, partition))
+      const error = responses.get(responseKey(job.producerId, topic, partition))
       if (done.has(error)) due.onWritten(topic, partition)
       else if (error === fenced) this.#dropped.add(job)
       else this.#later(due)
@@ -170,21 +170,21 @@ export class MarkerSender {
   }
 }
 
-function answerKey(producerId: number, topic: string, partition: number): string {
+function responseKey(producerId: number, topic: string, partition: number): string {
   return `${producerId}/${partition}/${topic}`
 }
 
-function answersOf({ markers }: WriteMarkersResponse): ReadonlyMap<string, KafkaErrorName> {
-  const answers = new Map<string, KafkaErrorName>()
+function responsesOf({ markers }: WriteMarkersResponse): ReadonlyMap<string, KafkaErrorName> {
+  const responses = new Map<string, KafkaErrorName>()
   for (const { producerId, topics } of markers) {
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, errorCode } of partitions) {
         const { name: error } = errorByCode(errorCode)
-        answers.set(answerKey(producerId, name, partitionIndex), error)
+        responses.set(responseKey(producerId, name, partitionIndex), error)
       }
     }
   }
-  return answers
+  return responses
 }
 
 function requestOf(batch: readonly Due[]): WriteMarkersRequest {

@@ -12,10 +12,10 @@ import type {
   AddPartitionsEvent,
   EndTransactionEvent,
   InitProducerEvent,
-  ProducerAnswer,
+  ProducerResponse,
   TransactionRequest,
-  VerifyAnswer,
   VerifyPartitionsEvent,
+  VerifyResponse,
 } from './events.ts'
 import { LedTransactions } from './led-transactions.ts'
 import { transactionalIdsHeapFraction } from './limits.ts'
@@ -95,8 +95,8 @@ export class TransactionCoordinator {
     this.#options.markers.close()
   }
 
-  initProducer(request: RequestFor<InitProducerEvent>): Promise<ProducerAnswer> {
-    return this.#ask(request.transactionalId, refusedProducer, (token) => ({
+  initProducer(request: RequestFor<InitProducerEvent>): Promise<ProducerResponse> {
+    return this.#call(request.transactionalId, refusedProducer, (token) => ({
       ...request,
       type: 'initProducer',
       token,
@@ -104,23 +104,23 @@ export class TransactionCoordinator {
   }
 
   addPartitions(request: RequestFor<AddPartitionsEvent>): Promise<KafkaErrorName> {
-    return this.#ask<KafkaErrorName>(
+    return this.#call<KafkaErrorName>(
       request.transactionalId,
       (error) => error,
       (token) => ({ ...request, type: 'addPartitions', token }),
     )
   }
 
-  verifyPartitions(request: RequestFor<VerifyPartitionsEvent>): Promise<VerifyAnswer> {
-    return this.#ask<VerifyAnswer>(
+  verifyPartitions(request: RequestFor<VerifyPartitionsEvent>): Promise<VerifyResponse> {
+    return this.#call<VerifyResponse>(
       request.transactionalId,
       (error) => ({ type: 'refused', error }),
       (token) => ({ ...request, type: 'verifyPartitions', token }),
     )
   }
 
-  endTransaction(request: RequestFor<EndTransactionEvent>): Promise<ProducerAnswer> {
-    return this.#ask(request.transactionalId, refusedProducer, (token) => ({
+  endTransaction(request: RequestFor<EndTransactionEvent>): Promise<ProducerResponse> {
+    return this.#call(request.transactionalId, refusedProducer, (token) => ({
       ...request,
       type: 'endTransaction',
       token,
@@ -128,7 +128,7 @@ export class TransactionCoordinator {
   }
 
   describe(transactionalId: string): Promise<Transaction | KafkaErrorName> {
-    return this.#ask<Transaction | KafkaErrorName | null>(
+    return this.#call<Transaction | KafkaErrorName | null>(
       transactionalId,
       (error) => error,
       (token) => ({ type: 'describe', transactionalId, token }),
@@ -149,13 +149,13 @@ export class TransactionCoordinator {
     return all
   }
 
-  #ask<Response>(
+  #call<Response>(
     transactionalId: string,
     refused: (error: KafkaErrorName) => Response,
     requestFor: (token: number) => TransactionRequest,
   ): Promise<Response> {
     const isTooLong = Buffer.byteLength(transactionalId) > identifierBytesMax
     if (transactionalId === '' || isTooLong) return Promise.resolve(refused('INVALID_REQUEST'))
-    return this.led.ask(transactionalId, requestFor, { refused, signal: forGood })
+    return this.led.call(transactionalId, requestFor, { refused, signal: forGood })
   }
 }

@@ -25,13 +25,13 @@ export interface Join {
 }
 
 /** The result for one partition; NONE if it is in the transaction. */
-export type JoinAnswer = (topic: string, partition: number) => KafkaErrorName
+export type JoinResponse = (topic: string, partition: number) => KafkaErrorName
 
 export interface TransactionJoinsOptions {
   /** The broker that coordinates the transactional id; null while there is none. */
   readonly coordinatorOf: (transactionalId: string) => number | null
   /** Rejects if the result is unknown. */
-  readonly ask: (brokerId: number, request: AddPartitionsRequest) => Promise<AddPartitionsResponse>
+  readonly call: (brokerId: number, request: AddPartitionsRequest) => Promise<AddPartitionsResponse>
   /** add.partitions.to.txn.retry.backoff.ms and add.partitions.to.txn.retry.backoff.max.ms */
   readonly retry: () => { readonly backoffMs: number; readonly totalMs: number }
   readonly clock: Clock
@@ -40,7 +40,7 @@ export interface TransactionJoinsOptions {
 
 interface Waiting {
   readonly join: Join
-  readonly resolve: (answer: JoinAnswer) => void
+  readonly resolve: (respond: JoinResponse) => void
 }
 
 interface Line {
@@ -75,22 +75,22 @@ export class TransactionJoins {
   }
 
   /** Never rejects. */
-  async join(join: Join): Promise<JoinAnswer> {
+  async join(join: Join): Promise<JoinResponse> {
     const { retry, clock } = this.#options
     const { backoffMs, totalMs } = retry()
     const endMs = clock.monotonicMs() + totalMs
     for (;;) {
-      const answer = await this.#once(join)
-      if (join.verifyOnly || !isBusy(join, answer)) return answer
+      const respond = await this.#once(join)
+      if (join.verifyOnly || !isBusy(join, respond)) return respond
       // The previous transaction is about to end, and the client's own retry would take longer.
-      if (clock.monotonicMs() + backoffMs > endMs) return answer
+      if (clock.monotonicMs() + backoffMs > endMs) return respond
       await new Promise<void>((resolve) => {
         this.#options.timers.schedule(backoffMs, resolve)
       })
     }
   }
 
-  #once(join: Join): Promise<JoinAnswer> {
+  #once(join: Join): Promise<JoinResponse> {
     const brokerId = this.#options.coordinatorOf(join.transactionalId)
     if (brokerId === null) return Promise.resolve(() => 'COORDINATOR_NOT_AVAILABLE')
     const line = this.#lines.get(brokerId) ?? { waiting: [], isBusy: false }
@@ -107,27 +107,28 @@ export class TransactionJoins {
   async #drain(brokerId: number, line: Line): Promise<void> {
     while (line.waiting.length > 0) {
       const batch = takeBatch(line)
-      await this.#ask(brokerId, batch)
+      await this.#call(brokerId, batch)
     }
     line.isBusy = false
   }
 
-  async #ask(brokerId: number, batch: readonly Waiting[]): Promise<void> {
+  async #call(brokerId: number, batch: readonly Waiting[]): Promise<void> {
     let response: AddPartitionsResponse
     try {
       const request = requestOf(batch.map(({ join }) => join))
-      response = await this.#options.ask(brokerId, request)
+      response = await this.#options.call(brokerId, request)
     } catch {
       for (const { resolve } of batch) resolve(() => 'NETWORK_EXCEPTION')
       return
     }
-    for (const { join, resolve } of batch) resolve(answerOf(join, response))
+    for (const { join, resolve } of batch) resolve(responseOf(join, response))
   }
 }
 
-function isBusy(join: Join, answer: JoinAnswer): boolean {
+function isBusy(join: Join, respond: JoinResponse): boolean {
   for (const [topic, indexes] of join.partitions) {
-    for (const index of indexes) if (answer(topic, index) === 'CONCURRENT_TRANSACTIONS') return true
+    for (const index of indexes)
+      if (respond(topic, index) === 'CONCURRENT_TRANSACTIONS') return true
   }
   return false
 }
@@ -156,7 +157,7 @@ function requestOf(joins: readonly Join[]): AddPartitionsRequest {
   }
 }
 
-function answerOf(join: Join, response: AddPartitionsResponse): JoinAnswer {
+function responseOf(join: Join, response: AddPartitionsResponse): JoinResponse {
   if (response.errorCode !== 0) {
     const { name } = errorByCode(response.errorCode)
     return () => name

@@ -1,5 +1,5 @@
 // Tells whether the holder of a lease has certainly ended, so that a node that was killed on this
-// machine starts again without waiting for its own lease. When in doubt, the answer is no.
+// machine starts again without waiting for its own lease. When in doubt, the response is no.
 
 import { readFile, readlink, stat } from 'node:fs/promises'
 import { hostname } from 'node:os'

@@ -7,12 +7,12 @@ import { canFollowEverything } from '@samsa/controller/mirrors/state'
 import { encodeRecord } from '@samsa/controller/records/record'
 import { schemasTopic, transactionTopic } from '@samsa/controller/topic-names'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import type { MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
+import type { MirrorSourceResponse } from '@samsa/proto/kafka/mirrors'
 import type { InternalTopics } from '../../config/internal-topics.ts'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { PasswordMarks } from './source-users.ts'
 
-type Encoded = Pick<MirrorSourceAnswer, 'edition' | 'definitions'>
+type Encoded = Pick<MirrorSourceResponse, 'edition' | 'definitions'>
 
 export class AsSource {
   readonly #encoded = new WeakMap<MetadataImage['definitions'], Promise<Encoded>>()
@@ -23,7 +23,7 @@ export class AsSource {
     this.#mirroredTopics = internalTopics.all().flatMap((row) => (row.isMirrored ? row.name : []))
   }
 
-  async answer(image: MetadataImage, knownEdition: string): Promise<MirrorSourceAnswer> {
+  async respond(image: MetadataImage, knownEdition: string): Promise<MirrorSourceResponse> {
     const encoding = this.#encoded.get(image.definitions) ?? encoded(image)
     this.#encoded.set(image.definitions, encoding)
     const { edition, definitions } = await encoding

@@ -46,7 +46,7 @@ interface RequestedPartition extends SourceLeader {
   readonly offset: number
 }
 
-type Answer = ResponseOf<'fetch'>['responses'][number]['partitions'][number]
+type Response = ResponseOf<'fetch'>['responses'][number]['partitions'][number]
 
 const leaderChanges: readonly number[] = [
   errorCodes.NOT_LEADER_OR_FOLLOWER,
@@ -174,32 +174,32 @@ export class Fetcher {
     if (isStored && !response.samsaStored) {
       throw new ClientError(`broker ${leader} of the source hides held records: upgrade it`)
     }
-    const answers = new Map<string, Answer>()
+    const responses = new Map<string, Response>()
     for (const { topic, topicId, partitions } of response.responses) {
-      for (const one of partitions) answers.set(`${topic || topicId} ${one.partitionIndex}`, one)
+      for (const one of partitions) responses.set(`${topic || topicId} ${one.partitionIndex}`, one)
     }
     const taken = requested.map((one) => {
       const { topic, leading } = one.partition
-      const answer = answers.get(`${version > namesUntil ? one.topicId : topic} ${leading.index}`)
+      const reply = responses.get(`${version > namesUntil ? one.topicId : topic} ${leading.index}`)
       // A source that throttles its client answers with nothing.
-      return answer === undefined ? Promise.resolve(0) : this.#take(one, answer)
+      return reply === undefined ? Promise.resolve(0) : this.#take(one, reply)
     })
     return (await Promise.all(taken)).reduce((sum, bytes) => sum + bytes, 0)
   }
 
   async #take(
     { partition, offset, ...assign }: RequestedPartition,
-    answer: Answer,
+    response: Response,
   ): Promise<number> {
-    const { errorCode } = answer
-    const bytes = answer.records?.length ?? 0
+    const { errorCode } = response
+    const bytes = response.records?.length ?? 0
     try {
       if (leaderChanges.includes(errorCode)) this.#sourceLeaders.delete(partition)
       else if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {
         await partition.outOfRange(await this.#rangeOf(partition))
       } else {
         throwIfError(errorCode, 'the source')
-        await partition.take(offset, answer)
+        await partition.take(offset, response)
         // Partitions take turns at being first.
         if (bytes > 0 && this.#sourceLeaders.delete(partition))
           this.#sourceLeaders.set(partition, assign)

@@ -53,13 +53,13 @@ export class LocalGroup {
 
   async #committed(): Promise<Position[]> {
     const all = { groupId: this.#groupId, memberId: null, memberEpoch: noEpoch, topics: null }
-    const answer = await this.#context.groups.fetchOffsets(
+    const response = await this.#context.groups.fetchOffsets(
       all,
       { requireStable: false },
       this.#caller,
     )
-    throwIfError(answer.errorCode ?? 0, 'its offsets here')
-    return answer.topics.flatMap(({ name: topic = '', partitions }) =>
+    throwIfError(response.errorCode ?? 0, 'its offsets here')
+    return response.topics.flatMap(({ name: topic = '', partitions }) =>
       partitions.map((one) => ({
         topic,
         partition: one.partitionIndex,

@@ -102,7 +102,7 @@ export class MirroredPartition {
     this.#sourceEnd = offset
   }
 
-  /** Takes the answer to a fetch from `offset`. Resolves before its batches are written. */
+  /** Takes the response to a fetch from `offset`. Resolves before its batches are written. */
   async take(offset: number, fetched: Fetched): Promise<void> {
     await this.#appending
     if (offset !== this.fetchOffset) return

@@ -5,8 +5,8 @@ import { errorCodes } from '@samsa/proto/kafka/errors'
 import type {
   MirrorChange,
   MirrorReport,
-  MirrorSourceAnswer,
-  MirrorsAnswer,
+  MirrorSourceResponse,
+  MirrorsResponse,
 } from '@samsa/proto/kafka/mirrors'
 import { autoCreateTopics } from '../../protocols/shared/auto-create.ts'
 import type { FeatureContext, FeatureService } from '../feature.ts'
@@ -40,20 +40,20 @@ export class MirrorService implements FeatureService {
     update()
   }
 
-  async describe(): Promise<MirrorsAnswer> {
-    return this.#answerWith(this.#isUsed ? (await this.#mirrors.open()).reports() : [])
+  async describe(): Promise<MirrorsResponse> {
+    return this.#respondWith(this.#isUsed ? (await this.#mirrors.open()).reports() : [])
   }
 
-  async change(change: MirrorChange): Promise<MirrorsAnswer> {
+  async change(change: MirrorChange): Promise<MirrorsResponse> {
     const mirrors = await this.#mirrors.open()
     const { changeMirror } = await import('./changes.ts')
-    return this.#answerWith(await changeMirror(change, mirrors, this.#context()))
+    return this.#respondWith(await changeMirror(change, mirrors, this.#context()))
   }
 
-  async asSource(knownEdition: string): Promise<MirrorSourceAnswer> {
+  async asSource(knownEdition: string): Promise<MirrorSourceResponse> {
     const loaded = await import('./as-source.ts')
     this.#asSource ??= new loaded.AsSource(this.#node.config().internalTopics)
-    return this.#asSource.answer(this.#node.metadata(), knownEdition)
+    return this.#asSource.respond(this.#node.metadata(), knownEdition)
   }
 
   close(): Promise<void> {
@@ -65,7 +65,7 @@ export class MirrorService implements FeatureService {
     return this.#node.metadata().mirrors.size > 0
   }
 
-  #answerWith(mirrors: MirrorReport[]): MirrorsAnswer {
+  #respondWith(mirrors: MirrorReport[]): MirrorsResponse {
     const offsets = this.#node.metadata().topicsByName.get(offsetsTopic)
     const groupPartitionCount = offsets?.partitions.length ?? 0
     return { errorCode: errorCodes.NONE, errorMessage: null, groupPartitionCount, mirrors }

@@ -6,12 +6,12 @@ import { type Definition, decodeDefinition } from '@samsa/controller/topology/de
 import { finalizedFeatures } from '@samsa/kafka-client/cluster-state'
 import { throwIfError } from '@samsa/kafka-client/errors'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import type { MirrorSourceAnswer } from '@samsa/proto/kafka/mirrors'
+import type { MirrorSourceResponse } from '@samsa/proto/kafka/mirrors'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import type { MirrorContext } from './context.ts'
 import type { Source } from './source.ts'
 
-export interface Extras extends Omit<MirrorSourceAnswer, 'errorCode' | 'definitions'> {
+export interface Extras extends Omit<MirrorSourceResponse, 'errorCode' | 'definitions'> {
   readonly definitions: readonly Definition[]
 }
 
@@ -42,7 +42,7 @@ export class SourceExtras {
     const features = await finalizedFeatures(this.#source.cluster)
     const has = (name: string) => features.some((one) => one.name === name && one.level > 0)
     const isSamsa = features.some(({ name }) => name.startsWith('samsa.'))
-    const found = isUpgraded && isSamsa ? await this.#ask() : notUpgraded
+    const found = isUpgraded && isSamsa ? await this.#call() : notUpgraded
     const sessions = has(mqttVersion.name) ? ['the sessions of MQTT: clients subscribe again'] : []
     if (typeof found !== 'string') {
       return { isUpgraded, extras: found, leftOut: [...sessions, ...found.staying] }
@@ -57,21 +57,21 @@ export class SourceExtras {
   }
 
   /** A text says what to do if the source does not tell. */
-  async #ask(): Promise<Extras | string> {
+  async #call(): Promise<Extras | string> {
     const last = this.#last
     const { response } = await this.#source.cluster.toAny('describeCluster', {
       includeClusterAuthorizedOperations: false,
       samsaSource: { knownEdition: last?.edition ?? '' },
     })
-    const { samsaSource: answer } = response
-    if (answer?.errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED) return refused
-    if (answer === null || answer.errorCode === errorCodes.UNSUPPORTED_VERSION) {
+    const { samsaSource: reply } = response
+    if (reply?.errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED) return refused
+    if (reply === null || reply.errorCode === errorCodes.UNSUPPORTED_VERSION) {
       return 'upgrade all nodes of the source'
     }
-    throwIfError(answer.errorCode, 'its definitions')
+    throwIfError(reply.errorCode, 'its definitions')
     const definitions =
-      answer.edition === last?.edition ? last.definitions : await this.#decoded(answer.definitions)
-    this.#last = { ...answer, definitions }
+      reply.edition === last?.edition ? last.definitions : await this.#decoded(reply.definitions)
+    this.#last = { ...reply, definitions }
     return this.#last
   }
 

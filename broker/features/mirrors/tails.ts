@@ -92,9 +92,9 @@ async function sourceLog(
     // It may first have to download the batch, or may be throttling its client.
     return cluster.retrying(async () => {
       const { response } = await cluster.toBroker(leader, 'fetch', body, call)
-      const answer = response.responses[0]?.partitions[0]
-      throwIfError(response.errorCode || (answer?.errorCode ?? 0), 'the source')
-      if (answer?.records?.length) return answer.records
+      const reply = response.responses[0]?.partitions[0]
+      throwIfError(response.errorCode || (reply?.errorCode ?? 0), 'the source')
+      if (reply?.records?.length) return reply.records
       throw new TimeoutError(`the source sends no batch for offset ${fetchOffset}`)
     })
   }

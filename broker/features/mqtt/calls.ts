@@ -134,11 +134,11 @@ export const calls = {
         objectOf({ principal: optional(string), offlineMsMin: optional(number) }),
       ),
     }),
-    answer: object({ wasFound: boolean }),
+    response: object({ wasFound: boolean }),
   }),
   sessionList: service('mqtt-admin', {
     request: objectOf<Query>({ about: string, after: string }),
-    answer: objectOf<MqttPage<SessionInfo>>({ items: array(session), next: nullable(string) }),
+    response: objectOf<MqttPage<SessionInfo>>({ items: array(session), next: nullable(string) }),
   }),
   retained: service('mqtt-retained', {
     request: objectOf<RetainedQuery>({
@@ -147,7 +147,7 @@ export const calls = {
       positions: record(number),
       withLater: optional(boolean),
     }),
-    answer: objectOf<EncodedPage>({ bytes: optional(array(buffer)), next: nullable(string) }),
+    response: objectOf<EncodedPage>({ bytes: optional(array(buffer)), next: nullable(string) }),
   }),
   namings: service('mqtt-origins', {
     request: object({
@@ -155,7 +155,7 @@ export const calls = {
       /** Of the metadata that the answer must know. Older nodes send none, and answer no spans. */
       metadataOffset: optional(number),
     }),
-    answer: object({ origin: number, spans: optional(array(span)) }),
+    response: object({ origin: number, spans: optional(array(span)) }),
   }),
-  sysStats: service('mqtt-figures', { request: object({}), answer: record(number) }),
+  sysStats: service('mqtt-figures', { request: object({}), response: record(number) }),
 }

@@ -45,7 +45,7 @@ export class MqttLog {
     this.#leaders = new Leaders(options)
     const budgetBytes = options.config().of(mqttConfig).readBytesMax
     const [routes, leaders] = [this.#routes, this.#leaders]
-    const namings = new Namings({ ...options, routes, ask: (id) => this.#retained.namingOf(id) })
+    const namings = new Namings({ ...options, routes, call: (id) => this.#retained.namingOf(id) })
     const shared = { ...options, budgetBytes, routes, leaders, namings }
     const reader = new Reader(shared)
     const retained = new Retained({ ...shared, reader })

@@ -34,7 +34,7 @@ export interface RightsServices {
   authorizer(): Authorizer | null
   config(): Pick<BrokerConfig, 'superUsers' | 'allowEveryoneIfNoAclFound'>
   metadata(): Pick<MetadataImage, 'accessControlEntries'>
-  readonly audit: Pick<Audit, 'record' | 'asksFor'>
+  readonly audit: Pick<Audit, 'record' | 'isEnabledFor'>
 }
 
 type Access = 'READ' | 'WRITE'
@@ -118,7 +118,7 @@ export class Rights {
   #audited(actor: Actor, operation: Access, requested: string, isAllowed: boolean): boolean {
     const { audit } = this.#services
     const event = isAllowed ? 'allowed' : 'denied'
-    if (audit.asksFor(event)) {
+    if (audit.isEnabledFor(event)) {
       const { principal, host, listener } = actor
       const api = operation === 'WRITE' ? 'PUBLISH' : 'SUBSCRIBE'
       const resource = `TOPIC:${mqttResourcePrefix}${requested}`

@@ -69,7 +69,7 @@ export class MqttService implements FeatureService {
     if (isUnused && ![...this.#node.config().listenerProtocols.values()].includes('mqtt')) {
       throw new BrokerError('INVALID_REQUEST', 'this cluster has no MQTT listener')
     }
-    return (await this.open()).admin.answer(caller, action, query)
+    return (await this.open()).admin.respond(caller, action, query)
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,5 @@
 // The figures under $SYS/broker, by Mosquitto's names. They are asked of all brokers while somebody
-// subscribes, and never stored. Owns the last answer, which subscribers share.
+// subscribes, and never stored. Owns the last response, which subscribers share.
 
 import { mqttVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
@@ -25,7 +25,7 @@ export interface SysStatsOptions {
 }
 
 /** A container's health check waits for the figures, often for only a few seconds. */
-const answerTimeoutMs = 1_000
+const responseTimeoutMs = 1_000
 const cachedMs = 1_000
 
 export class SysStats {
@@ -83,7 +83,7 @@ export class SysStats {
     )
     if (!isLed || !isServed) return {}
     try {
-      const responses = live.map(({ id }) => this.#links.linkTo(id).call({}, answerTimeoutMs))
+      const responses = live.map(({ id }) => this.#links.linkTo(id).call({}, responseTimeoutMs))
       const sums = sumOf(await Promise.all(responses))
       const { 'clients/connected': connected = 0, 'clients/disconnected': offline = 0 } = sums
       const others = { 'clients/active': connected, 'clients/inactive': offline }

@@ -113,7 +113,7 @@ export const calls = {
       timeoutMs: optional(number),
       wantsFigures: optional(boolean),
     }),
-    answer: object({
+    response: object({
       views: array(connection),
       alarm: nullable(string),
       figures: optional(figures),
@@ -122,7 +122,7 @@ export const calls = {
   directReplies: service('replies', {
     message: object({ vhost: string, bytes: tuple(buffer) }),
     request: object({ vhost: string, address: string }),
-    answer: object({ exists: boolean }),
+    response: object({ exists: boolean }),
   }),
   topology: service('topology', {
     request: variants({
@@ -136,7 +136,7 @@ export const calls = {
       /** Asks the owner of a queue, and is answered when all brokers have its state. */
       change: betweenIncarnations,
     }),
-    answer: object({
+    response: object({
       offset: number,
       /** The claims of the update that have lost against the receiver's own. */
       lost: array(object({ key: string, id: string })),

@@ -65,7 +65,7 @@ function meets(authorizer: Authorizer, caller: Caller, need: RequiredRight): boo
 
 export interface RightsOptions {
   authorizer(): Authorizer | null
-  readonly audit: Pick<Audit, 'record' | 'asksFor'>
+  readonly audit: Pick<Audit, 'record' | 'isEnabledFor'>
 }
 
 export class Rights {
@@ -153,7 +153,7 @@ export class Rights {
     if (authorizer === null) return true
     const isAllowed = meets(authorizer, actor, need)
     const event = isAllowed ? 'allowed' : 'denied'
-    if (audit.asksFor(event)) {
+    if (audit.isEnabledFor(event)) {
       const { principal, host, listener } = actor
       const resource = `${type}:${name}`
       audit.record({ event, principal, host, listener, api, operation, resource })

@@ -88,7 +88,7 @@ export class RabbitService implements FeatureService {
       const messaging = await this.ready()
       const loaded = await import('./admin/admin.ts')
       this.#admin ??= new loaded.Admin(services(), messaging)
-      return await this.#admin.answer(caller, request)
+      return await this.#admin.respond(caller, request)
     } catch (error) {
       const { ApiError, apiErrorOf } = await import('./admin/errors.ts')
       const refusal = apiErrorOf(error)

@@ -120,7 +120,7 @@ export const calls = {
       name: operation,
       request: parameters,
     }),
-    answer: either(
+    response: either(
       object({ answer: opaque<unknown>(), isChange: boolean }),
       object({ refusal, message: string }),
     ),
@@ -128,7 +128,7 @@ export const calls = {
   /** What a broker knows of `_schemas`. */
   survey: service('schemas-survey', {
     request: object({ withGroups: boolean }),
-    answer: object({
+    response: object({
       topicId: text,
       leaderEpoch: number,
       /** A group in which other registries elect their writer. */

@@ -19,7 +19,7 @@ import type { OperationName, RegistryCaller, RequestOf } from './types.ts'
 export interface LeaderOptions extends StoreOptions, Pick<OwnershipOptions, 'image'> {
   readonly replicas: Pick<ReplicaManager, 'leader' | 'mayWrite'>
   readonly authorizer: () => Authorizer | null
-  readonly audit: Pick<Audit, 'record' | 'asksFor'>
+  readonly audit: Pick<Audit, 'record' | 'isEnabledFor'>
   readonly threads: Basis['threads']
 }
 
@@ -45,12 +45,12 @@ export class Leader {
   }
 
   /** The refusal 'noLeader' means that nothing was changed, and that it is worth asking again. */
-  async answer(question: Question): Promise<Reply> {
+  async respond(question: Question): Promise<Reply> {
     const { threads, bytesMax, audit } = this.#options
     const { caller, name, request } = question
     const principal = caller?.principal ?? ''
     const authorizer = this.#options.authorizer()
-    const watched = audit.asksFor('allowed') ? 'all' : 'denied'
+    const watched = audit.isEnabledFor('allowed') ? 'all' : 'denied'
     const rights = authorizer && caller && new CallerRights(authorizer, caller, watched)
     const isDenied: Basis['isDenied'] = (operation, resource) =>
       caller !== null && authorizer?.denies(caller, operation, 'TOPIC', resource) === true

@@ -31,7 +31,7 @@ export interface OwnershipOptions {
   readonly gateway: Gateway
 }
 
-type View = TypeOf<typeof calls.survey.answer>
+type View = TypeOf<typeof calls.survey.response>
 
 export class Ownership {
   readonly #options: OwnershipOptions

@@ -14,7 +14,7 @@ import { Leader, type LeaderOptions, type Question } from './leader.ts'
 import { heapFraction, retryTimeoutMs } from './limits.ts'
 import { Ownership, type OwnershipOptions } from './ownership.ts'
 import { SchemaThreads } from './thread/schema-threads.ts'
-import type { AnswerOf, CallRegistry } from './types.ts'
+import type { CallRegistry, ResponseOf } from './types.ts'
 
 export interface RegistryOptions
   extends Omit<LeaderOptions & LeadersOptions & OwnershipOptions, 'threads' | 'bytesMax'> {
@@ -41,7 +41,7 @@ export class Registry {
     this.#here = new Leader({ ...options, threads, bytesMax }, this.#ownership)
     this.#leaders = new Leaders(options)
     this.#links = options.gateway.serve(calls.registry, {
-      onCall: (_, question) => this.#here.answer(question),
+      onCall: (_, question) => this.#here.respond(question),
     })
     const gauge = gaugesIn(options.metrics)
     const store = () => this.#here.store
@@ -59,7 +59,7 @@ export class Registry {
     )
   }
 
-  readonly ask: CallRegistry = async (who, name, request, onChanged) => {
+  readonly call: CallRegistry = async (who, name, request, onChanged) => {
     const { clock } = this.#options
     const caller = who && { principal: who.principal, host: who.host, listener: who.listener }
     const deadlineMs = clock.monotonicMs() + retryTimeoutMs
@@ -68,7 +68,7 @@ export class Registry {
       const reply = await this.#attempt({ caller, name, request })
       if ('answer' in reply) {
         if (reply.isChange) onChanged?.()
-        return reply.answer as AnswerOf<typeof name>
+        return reply.answer as ResponseOf<typeof name>
       }
       const { refusal, message } = reply
       // A second deletion of the latest version would take the one before it.
@@ -81,13 +81,13 @@ export class Registry {
 
   async #attempt(question: Question): Promise<Reply> {
     const topic = this.#options.image().topicsByName.get(schemasTopic)
-    if (topic === undefined) return this.#here.answer(question)
+    if (topic === undefined) return this.#here.respond(question)
     const leader = topic.partitions[0]?.leader ?? -1
     const leaderless = { refusal: 'noLeader', message: `${schemasTopic} has no leader.` } as const
     if (leader < 0) return leaderless
     try {
       const call = () => this.#links.linkTo(leader).call(question)
-      return (await this.#leaders.ask({ topicId: topic.id, partition: 0 }, call, 0)) ?? leaderless
+      return (await this.#leaders.call({ topicId: topic.id, partition: 0 }, call, 0)) ?? leaderless
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error
       const what = `Node ${leader} did not answer, and may have carried out the request`

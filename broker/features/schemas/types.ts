@@ -112,7 +112,7 @@ interface Operations {
 
 export type OperationName = keyof Operations
 export type RequestOf<Name extends OperationName> = Parameters<Operations[Name]>[0]
-export type AnswerOf<Name extends OperationName> = ReturnType<Operations[Name]>
+export type ResponseOf<Name extends OperationName> = ReturnType<Operations[Name]>
 
 /**
  * Acts with the caller's rights; null is the broker itself. Rejects with a RegistryError.
@@ -123,4 +123,4 @@ export type CallRegistry = <Name extends OperationName>(
   name: Name,
   request: RequestOf<Name>,
   onChanged?: () => void,
-) => Promise<AnswerOf<Name>>
+) => Promise<ResponseOf<Name>>

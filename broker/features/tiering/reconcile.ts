@@ -36,7 +36,7 @@ export async function reconcile(
   if (!isAhead && !needsRepair) return false
   // A stale leader sees the same, and is refused here.
   await led.commit(changeOf(state, null))
-  // DeleteRecords, or a commit without an answer, has made it look so.
+  // DeleteRecords, or a commit without a response, has made it look so.
   if (stateOf(led) !== state) return true
   const sequence = (isAhead ? newest : state).sequence + 1
   const unknown = isAhead ? [{ from: state.sequence + 1, to: newest.sequence }] : []

@@ -4,7 +4,7 @@ import type { DeletedTopic, RemoteLog } from '@samsa/controller/bucket/fields'
 import { lostTarget, returningQueue } from '@samsa/controller/bucket/restore'
 import { hasLatestBucketLevel, remoteLogsOf } from '@samsa/controller/bucket/state'
 import { delayedTopic } from '@samsa/controller/topic-names'
-import type { BucketAnswer, BucketPartition, BucketReport } from '@samsa/proto/kafka/bucket'
+import type { BucketPartition, BucketReport, BucketResponse } from '@samsa/proto/kafka/bucket'
 import { mapInTimeSlices } from '../../runtime/time-slices.ts'
 import { modeOf, type TieringContext } from './context.ts'
 import type { LedPartition } from './led-partition.ts'
@@ -22,7 +22,7 @@ export async function reportOf(
   const { backupLagMs, deletedTopicMs, retiredClusters } = source.store.config()
   const byTopic = Map.groupBy(source.partitions, ({ led }) => led.log.topic)
   const detailed = new Set(requested)
-  const topics: BucketAnswer['topics'] = []
+  const topics: BucketResponse['topics'] = []
   const localTopics: string[] = []
   await mapInTimeSlices([...image.topicsById.values()], async ({ name, partitions }) => {
     const config = source.topicConfig(name)

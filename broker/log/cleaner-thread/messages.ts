@@ -11,7 +11,7 @@ export type ToCleanerThread =
       readonly seed: number
       readonly encryption: SharedEncryption
     }
-  /** The answer to `swap`: whether to continue. */
+  /** The response to `swap`: whether to continue. */
   | { readonly type: 'swapped'; readonly shouldContinue: boolean }
   /** Cancels the current job. */
   | { readonly type: 'abort' }

@@ -38,13 +38,13 @@ class JobHost implements CleanHost {
     })
   }
 
-  answer(shouldContinue: boolean): void {
+  respond(shouldContinue: boolean): void {
     this.#swapped?.(shouldContinue)
     this.#swapped = null
   }
 
   /**
-   * Leaves a pending swap waiting for its answer. If this job ended first, the next job would get
+   * Leaves a pending swap waiting for its response. If this job ended first, the next job would get
    * that answer, and overwrite the files being swapped.
    */
   abort(): void {
@@ -96,7 +96,7 @@ parentPort?.on('message', (message: ToCleanerThread) => {
       void clean(diskWith(message.encryption), message.job, host)
       return
     case 'swapped':
-      return host?.answer(message.shouldContinue)
+      return host?.respond(message.shouldContinue)
     case 'abort':
       return host?.abort()
   }

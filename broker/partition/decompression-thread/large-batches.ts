@@ -28,21 +28,21 @@ export class LargeBatches {
 
   /** Returns the batch to append. Rejects with a BrokerError if it is refused. */
   async check(batch: Buffer, check: BatchCheck): Promise<Buffer> {
-    let answer: FromDecompressionThread
+    let response: FromDecompressionThread
     try {
       // Copied, one batch at a time, because it is in memory shared with other requests.
       const task = { client: producerId(batch, 0), cost: batch.length }
-      answer = await this.#queue.run(task, () =>
-        this.#thread.ask(async () => ({ batch: await copyOf(batch), check })),
+      response = await this.#queue.run(task, () =>
+        this.#thread.call(async () => ({ batch: await copyOf(batch), check })),
       )
     } catch (error) {
       throw error instanceof ThreadEndedError ? refusal(error) : error
     }
-    if (answer.type === 'sound') return Buffer.from(answer.batch.buffer)
-    const { error, message } = answer
-    if (answer.type === 'refused') throw new BrokerError(error, message)
+    if (response.type === 'sound') return Buffer.from(response.batch.buffer)
+    const { error, message } = response
+    if (response.type === 'refused') throw new BrokerError(error, message)
     throw new BrokerError(error, message, {
-      cause: new BadRecordsError(answer.error, message, answer.records),
+      cause: new BadRecordsError(response.error, message, response.records),
     })
   }
 

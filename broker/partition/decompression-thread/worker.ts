@@ -26,6 +26,6 @@ function checked({ batch, check }: ToDecompressionThread): FromDecompressionThre
 
 lowerThreadPriority()
 parentPort?.on('message', (message: ToDecompressionThread) => {
-  const answer = checked(message)
-  parentPort?.postMessage(answer, answer.type === 'sound' ? [answer.batch.buffer] : [])
+  const response = checked(message)
+  parentPort?.postMessage(response, response.type === 'sound' ? [response.batch.buffer] : [])
 })

@@ -1,5 +1,5 @@
-// Decides the leader's answer to a replica that starts to follow. If the replica's log is not a
-// prefix of the leader's, the answer says where they diverge (KIP-101, KIP-279). Pure.
+// Decides the leader's response to a replica that starts to follow. If the replica's log is not a
+// prefix of the leader's, the response says where they diverge (KIP-101, KIP-279). Pure.
 
 import type { KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { EpochEndOffset } from '../../log/partition-log.ts'
@@ -13,7 +13,7 @@ export interface FollowPosition {
   readonly lastEpoch: number
 }
 
-/** The leader's state that the answer depends on. A PartitionLog has all of it but the epoch. */
+/** The leader's state that the response depends on. A PartitionLog has all of it but the epoch. */
 export interface LeaderView {
   readonly leaderEpoch: number
   readonly logStartOffset: number
@@ -21,7 +21,7 @@ export interface LeaderView {
   endOffsetForEpoch(epoch: number): EpochEndOffset
 }
 
-export type FollowAnswer =
+export type FollowResponse =
   | { readonly kind: 'accepted' }
   /**
    * The follower must truncate its log: the leader's last epoch up to the requested one ends there.
@@ -29,7 +29,7 @@ export type FollowAnswer =
   | { readonly kind: 'diverging'; readonly epoch: number; readonly endOffset: number }
   | { readonly kind: 'refused'; readonly error: KafkaErrorName }
 
-export function checkFollow(leader: LeaderView, follower: FollowPosition): FollowAnswer {
+export function checkFollow(leader: LeaderView, follower: FollowPosition): FollowResponse {
   if (follower.leaderEpoch !== leader.leaderEpoch) {
     const isOld = follower.leaderEpoch < leader.leaderEpoch
     return { kind: 'refused', error: isOld ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH' }

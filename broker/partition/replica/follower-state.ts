@@ -66,7 +66,7 @@ export type FollowerEffect =
   | { readonly type: 'append'; readonly follow: number; readonly records: Buffer }
   | { readonly type: 'progress'; readonly follow: number; readonly logEndOffset: number }
   | { readonly type: 'advanceHighWatermark'; readonly offset: number }
-  /** Delete the records below: the leader's log starts there. Needs no answer. */
+  /** Delete the records below: the leader's log starts there. Needs no response. */
   | { readonly type: 'advanceLogStart'; readonly offset: number }
   /** Answered by `truncated` or `notTruncated`, after the appends in progress. */
   | { readonly type: 'truncate'; readonly follow: number; readonly offset: number }

@@ -24,7 +24,7 @@ export interface IsrChange {
   readonly topicId: TopicId
   readonly partitionIndex: number
   readonly proposal: IsrProposal
-  readonly onAnswer: (error: KafkaErrorName) => void
+  readonly onResponse: (error: KafkaErrorName) => void
 }
 
 export class IsrChanges {
@@ -36,7 +36,7 @@ export class IsrChanges {
     this.#options = options
   }
 
-  ask(change: IsrChange): void {
+  request(change: IsrChange): void {
     this.#queue.push(change)
     if (this.#isInProgress) return
     this.#isInProgress = true
@@ -52,7 +52,7 @@ export class IsrChanges {
 
   async #send(changes: readonly IsrChange[]): Promise<void> {
     const { nodeId, brokerEpoch, alterPartition, logger } = this.#options
-    const answers = new Map<string, KafkaErrorName>()
+    const responses = new Map<string, KafkaErrorName>()
     try {
       const results = await alterPartition({
         brokerId: nodeId,
@@ -65,15 +65,15 @@ export class IsrChanges {
         })),
       })
       for (const { topicId, partitionIndex, error } of results) {
-        answers.set(`${topicId}-${partitionIndex}`, error)
+        responses.set(`${topicId}-${partitionIndex}`, error)
       }
     } catch (error) {
       const severity = isInterrupted(error) ? 'info' : 'warn'
       logger[severity]({ partitions: changes.length, error }, 'ISR changes could not be asked for')
     }
-    for (const { topicId, partitionIndex, onAnswer } of changes) {
-      // Without an answer it is unknown whether the change was made.
-      onAnswer(answers.get(`${topicId}-${partitionIndex}`) ?? 'UNKNOWN_SERVER_ERROR')
+    for (const { topicId, partitionIndex, onResponse } of changes) {
+      // Without a response it is unknown whether the change was made.
+      onResponse(responses.get(`${topicId}-${partitionIndex}`) ?? 'UNKNOWN_SERVER_ERROR')
     }
   }
 }

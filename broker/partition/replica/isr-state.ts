@@ -100,8 +100,8 @@ export class IsrState {
     return pending.proposal
   }
 
-  answered(nowMs: number, proposal: IsrProposal, error: KafkaErrorName): void {
-    // Also if the change is settled: the metadata of a refusal may arrive before its answer.
+  onResponse(nowMs: number, proposal: IsrProposal, error: KafkaErrorName): void {
+    // Also if the change is settled: the metadata of a refusal may arrive before its response.
     if (error === 'INELIGIBLE_REPLICA') this.#backoffUntilMs = nowMs + refusedBackoffMs
     const pending = this.#pending
     if (pending?.proposal !== proposal) return

@@ -331,9 +331,9 @@ export class LeaderState {
     return { brokerId, brokerEpoch: known >= 0 ? known : this.#options.brokers.epochOf(brokerId) }
   }
 
-  /** The controller's answer to a proposal. True when the high watermark moved. */
-  answered(nowMs: number, proposal: IsrProposal, error: KafkaErrorName): boolean {
-    this.#isr.answered(nowMs, proposal, error)
+  /** The controller's response to a proposal. True when the high watermark moved. */
+  onResponse(nowMs: number, proposal: IsrProposal, error: KafkaErrorName): boolean {
+    this.#isr.onResponse(nowMs, proposal, error)
     return this.#advance(nowMs)
   }
 }

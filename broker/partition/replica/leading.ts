@@ -13,7 +13,7 @@ import type {
 } from '../../log/partition-log.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { type CommitWaiter, CommitWaits } from './commit-waits.ts'
-import { checkFollow, type FollowAnswer, type FollowPosition } from './follow-check.ts'
+import { checkFollow, type FollowPosition, type FollowResponse } from './follow-check.ts'
 import type { IsrMember, IsrProposal } from './isr-state.ts'
 import { type FollowerProgress, LeaderState } from './leader-state.ts'
 import type { PartitionContext } from './partition-context.ts'
@@ -44,7 +44,7 @@ export interface LeadingOptions {
   readonly onAdvance: () => void
 }
 
-const none: FollowAnswer = { kind: 'refused', error: 'NOT_LEADER_OR_FOLLOWER' }
+const none: FollowResponse = { kind: 'refused', error: 'NOT_LEADER_OR_FOLLOWER' }
 
 /** Size of one read while the log is checked for damage. */
 const checkBytesMax = 1024 * 1024
@@ -198,7 +198,7 @@ export class Leading implements WriteWaiter {
   }
 
   /** Starts sending to a follower, from its log end. Replaces the follower's earlier stream. */
-  follow(feed: FollowerFeed, member: IsrMember, position: FollowPosition): FollowAnswer {
+  follow(feed: FollowerFeed, member: IsrMember, position: FollowPosition): FollowResponse {
     if (this.#ended !== null) return none
     if (!this.#image.replicas.includes(member.brokerId)) return none
     if (!this.log.online) return { kind: 'refused', error: 'KAFKA_STORAGE_ERROR' }
@@ -207,7 +207,7 @@ export class Leading implements WriteWaiter {
     // it has abandoned could still claim those records, and commit them.
     const end = position.logEndOffset
     if (end > log.logEndOffset && end <= this.#writtenEnd) return none
-    const answer = checkFollow(
+    const response = checkFollow(
       {
         leaderEpoch,
         logStartOffset: log.logStartOffset,
@@ -216,12 +216,12 @@ export class Leading implements WriteWaiter {
       },
       position,
     )
-    if (answer.kind !== 'accepted') return answer
+    if (response.kind !== 'accepted') return response
     this.#feeds.set(member.brokerId, feed)
     log.onWritten = this.#onWritten
     const nowMs = this.#context.clock.monotonicMs()
     this.#after(this.#state.followed(nowMs, member, position.logEndOffset))
-    return answer
+    return response
   }
 
   /** What a follower has beyond this log's end counts only when the sync here has ended. */
@@ -293,10 +293,10 @@ export class Leading implements WriteWaiter {
     this.#proposeIsr()
   }
 
-  answered(proposal: IsrProposal, error: KafkaErrorName): void {
+  onResponse(proposal: IsrProposal, error: KafkaErrorName): void {
     if (this.#ended !== null) return
     if (error !== 'NONE') this.#context.metrics.failedIsrUpdates++
-    const moved = this.#state.answered(this.#context.clock.monotonicMs(), proposal, error)
+    const moved = this.#state.onResponse(this.#context.clock.monotonicMs(), proposal, error)
     if (moved) this.#advanced()
     this.#endDeletionWaits()
   }

@@ -39,16 +39,16 @@ export function epochRaiser(
     if (image().recoveredAtMs === 0 || leaderEpoch > epochBefore(logEpoch)) return false
     const fields = { topic, partition, leaderEpoch, logEpoch }
     logger.warn(fields, 'the leader has records of another recovery, and waits for a later epoch')
-    const ask = async () => {
+    const call = async () => {
       if (isOver()) return
       const request = { topicId, partitionIndex: partition, leaderEpoch, logEpoch }
       await raiseLeaderEpoch(request).catch((error: unknown) => {
         logger.debug({ ...fields, error }, 'the leader epoch was not raised')
       })
-      if (!isOver()) timers.schedule(retryMs, () => void ask())
+      if (!isOver()) timers.schedule(retryMs, () => void call())
     }
     // It reports its own errors.
-    void ask()
+    void call()
     return true
   }
 }

@@ -12,11 +12,11 @@ import type { BrokersView } from './leader-state.ts'
 import type { PeerLinks } from './peer-link.ts'
 import type { ReplicaMetrics } from './replica-metrics.ts'
 
-/** The leader of a partition, which gets the controller's answer. */
+/** The leader of a partition, which gets the controller's response. */
 interface IsrRequester {
   readonly topicId: TopicId
   readonly index: number
-  answered(proposal: IsrProposal, error: KafkaErrorName): void
+  onResponse(proposal: IsrProposal, error: KafkaErrorName): void
 }
 
 /** An election of this node, before its leadership starts. */
@@ -77,6 +77,6 @@ export interface PartitionContext {
     | undefined
   /** Keeps the replica's log as a stray, and gives it a new one; ends its present role. */
   setAside(topicId: TopicId, index: number): void
-  /** Sends an ISR change to the controller; the answer goes to the leader. */
+  /** Sends an ISR change to the controller; the response goes to the leader. */
   requestIsrChange(leader: IsrRequester, proposal: IsrProposal): void
 }

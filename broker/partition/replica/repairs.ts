@@ -127,8 +127,8 @@ export class Repairs {
   forgetKnownReplacements(): boolean {
     const count = this.#replaced.size
     for (const [partition, leaderEpoch] of this.#replaced) {
-      const isAnswered = (partition.following?.lagRecords ?? null) !== null
-      if (!isAnswered && partition.leaderEpoch === leaderEpoch) continue
+      const hasResponse = (partition.following?.lagRecords ?? null) !== null
+      if (!hasResponse && partition.leaderEpoch === leaderEpoch) continue
       this.#replaced.delete(partition)
     }
     return this.#replaced.size < count

@@ -151,8 +151,8 @@ export class ReplicaManager {
       },
       requestIsrChange: (leading, proposal) => {
         const { topicId, index: partitionIndex } = leading
-        const onAnswer = (error: KafkaErrorName) => leading.answered(proposal, error)
-        isr.ask({ topicId, partitionIndex, proposal, onAnswer })
+        const onResponse = (error: KafkaErrorName) => leading.onResponse(proposal, error)
+        isr.request({ topicId, partitionIndex, proposal, onResponse })
       },
     }
   }

@@ -25,8 +25,8 @@ import { MessageSender, type Send } from './sending.ts'
  * Received data is passed on at once, so the window holds no memory.
  */
 const windowBytes = 16 * 1024 * 1024
-/** A peer that sends pings or settings without reading the answers is dropped. */
-const unsentAnswersMax = 1024
+/** A peer that sends pings or settings without reading the responses is dropped. */
+const unsentResponsesMax = 1024
 const droppedBytesPerRead = 16 * 1024
 
 const pingFrame = encodeFrame({ type: frameTypes.ping, flags: 0, streamId: 0 }, Buffer.alloc(8))
@@ -47,7 +47,7 @@ export function openingFrames(
 
 export interface CallHost {
   readonly send: Send
-  /** A server's answer to the headers of the request. */
+  /** A server's response to the headers of the request. */
   readonly responseHeaders?: Buffer | undefined
   onMessage(message: Buffer): void
   /** Called once: the peer has ended the call, or with an error broken it. */
@@ -61,7 +61,7 @@ export class CallProtocol {
   readonly #messages: MessageSplitter
   /** Data received since the window was last widened. */
   #receivedBytes = 0
-  #unsentAnswers = 0
+  #unsentResponses = 0
   #responseHeaders: Buffer | undefined
   #hasEnded = false
 
@@ -155,7 +155,7 @@ export class CallProtocol {
     if (this.#receivedBytes >= windowBytes / 4) {
       const bytes = this.#receivedBytes
       this.#receivedBytes = 0
-      this.#answer([windowUpdateFrame(0, bytes), windowUpdateFrame(callStreamId, bytes)])
+      this.#respond([windowUpdateFrame(0, bytes), windowUpdateFrame(callStreamId, bytes)])
     }
     if ((flags & frameFlags.padded) === 0) return this.#messages.push(payload)
     const end = payload.length - (payload[0] ?? 0)
@@ -177,12 +177,13 @@ export class CallProtocol {
   }
 
   #acknowledge(type: number, payload: Buffer): void {
-    this.#answer([encodeFrame({ type, flags: frameFlags.ack, streamId: 0 }, payload)])
+    this.#respond([encodeFrame({ type, flags: frameFlags.ack, streamId: 0 }, payload)])
   }
 
-  #answer(frames: readonly Buffer[]): void {
-    if (++this.#unsentAnswers > unsentAnswersMax) throw new ProtocolError('the peer does not read')
-    this.#host.send(frames, () => this.#unsentAnswers--)
+  #respond(frames: readonly Buffer[]): void {
+    if (++this.#unsentResponses > unsentResponsesMax)
+      throw new ProtocolError('the peer does not read')
+    this.#host.send(frames, () => this.#unsentResponses--)
   }
 }
 

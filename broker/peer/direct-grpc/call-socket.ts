@@ -105,7 +105,7 @@ export class CallSocket<Received> {
     this.#keepalive = timers.schedule(keepaliveMs, () => {
       this.#isHeard = false
       this.#protocol.ping()
-      // If this process was the one that stood still, the answer is read before the immediate.
+      // If this process was the one that stood still, the response is read before the immediate.
       this.#keepalive = timers.schedule(keepaliveTimeoutMs, () => setImmediate(check))
     })
   }

@@ -6,13 +6,13 @@ export function refusedWith(status: number): string {
   return `the peer answers with HTTP status ${status}: is a proxy between the nodes?`
 }
 
-/** Null unless the bytes begin an answer of HTTP/1. */
+/** Null unless the bytes begin a response of HTTP/1. */
 export function statusOfHttp1(bytes: Buffer): number | null {
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(bytes.toString('latin1', 0, 12))?.[1]
   return status === undefined ? null : Number(status)
 }
 
-/** Of the headers or trailers of an answer; null if they are no refusal. */
+/** Of the headers or trailers of a response; null if they are no refusal. */
 export function refusalIn(block: Buffer): string | null {
   const fields = fieldsOf(block)
   const status = Number(fields.get(':status'))

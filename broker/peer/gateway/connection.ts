@@ -1,5 +1,5 @@
 // One end of a connection between two nodes, or of a node with itself: a link for each service, and
-// the calls that wait for answers. A carrier takes the envelopes to the other end.
+// the calls that wait for responses. A carrier takes the envelopes to the other end.
 
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
@@ -12,7 +12,7 @@ import type { Shape } from './shapes.ts'
 export type AnyLink = Link<Payload, Payload, Payload>
 export type AnyService = Service<Payload, Payload, Payload>
 
-type Part = 'message' | 'request' | 'answer'
+type Part = 'message' | 'request' | 'response'
 
 export interface Served {
   readonly declaration: Readonly<Record<Part, Pick<Shape<unknown>, 'mismatch'>>>
@@ -49,7 +49,7 @@ export class Connection {
   readonly #options: ConnectionOptions
   readonly #carrier: Carrier
   readonly #links = new Map<string, AnyLink>()
-  readonly #calls = new Map<number, (answer: Payload | BrokerError) => void>()
+  readonly #calls = new Map<number, (response: Payload | BrokerError) => void>()
   #lastCallId = 0
   /** What has arrived while a service is being loaded. */
   #waiting: { readonly envelopes: Envelope[]; bytes: number } | null = null
@@ -98,11 +98,11 @@ export class Connection {
     const callId = ++this.#lastCallId
     return new Promise((resolve, reject) => {
       this.#post({ service, callId, errorCode: 0, payload })
-      const end = (answer: Payload | BrokerError) => {
+      const end = (response: Payload | BrokerError) => {
         timer.cancel()
         this.#calls.delete(callId)
-        if (answer instanceof BrokerError) reject(answer)
-        else resolve(answer)
+        if (response instanceof BrokerError) reject(response)
+        else resolve(response)
       }
       const timer = timers.schedule(timeoutMs, () =>
         end(new BrokerError('REQUEST_TIMED_OUT', `node ${nodeId} does not answer`)),
@@ -125,9 +125,9 @@ export class Connection {
       if (callId === 0) {
         this.#check(served, 'message', payload)
         served.service.onMessage?.(link, payload)
-      } else if (callId < 0) this.#calls.get(-callId)?.(this.#answerIn(served, envelope))
+      } else if (callId < 0) this.#calls.get(-callId)?.(this.#responseIn(served, envelope))
       // Never rejects.
-      else void this.#answer(served, link, envelope)
+      else void this.#respond(served, link, envelope)
     } catch (error) {
       this.#fail(envelope.service, error)
     }
@@ -139,12 +139,12 @@ export class Connection {
     if (path !== null) throw new Error(`${part}${path} is missing, or is not of its declared type`)
   }
 
-  #answerIn(served: Served, { service, errorCode, payload }: Envelope): Payload | BrokerError {
+  #responseIn(served: Served, { service, errorCode, payload }: Envelope): Payload | BrokerError {
     if (errorCode !== 0) {
       return new BrokerError(errorByCode(errorCode).name, (payload as { message: string }).message)
     }
     try {
-      this.#check(served, 'answer', payload)
+      this.#check(served, 'response', payload)
       return payload
     } catch (error) {
       this.#report(service, error)
@@ -152,7 +152,7 @@ export class Connection {
     }
   }
 
-  async #answer(served: Served, link: AnyLink, call: Envelope): Promise<void> {
+  async #respond(served: Served, link: AnyLink, call: Envelope): Promise<void> {
     const [service, callId] = [call.service, -call.callId]
     try {
       if (served.service.onCall === undefined) throw new Error('the service takes no calls')

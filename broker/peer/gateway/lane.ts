@@ -9,13 +9,13 @@ import { isNoRoom } from '../../log/log-errors.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
-import type { AppendAnswer, AppendCall, TopicIdPartition } from './leader.ts'
+import type { AppendCall, AppendResponse, TopicIdPartition } from './leader.ts'
 import { attemptMs, batchBytes, deliveryTimeoutMs, retryMsMax, retryMsMin } from './limits.ts'
 import { type AppendResult, type OnAppended, PendingBatch } from './pending-batch.ts'
 import type { Links } from './service.ts'
 
 export interface LaneHost {
-  readonly links: Links<never, AppendCall, AppendAnswer>
+  readonly links: Links<never, AppendCall, AppendResponse>
   readonly clock: Clock
   readonly timers: Timers
   /** The lanes that have records. */
@@ -36,7 +36,7 @@ const recordErrors: ReadonlySet<KafkaErrorName> = new Set([
 ])
 
 interface Attempt {
-  answer: AppendAnswer | BrokerError | null
+  response: AppendResponse | BrokerError | null
 }
 
 export class Lane {
@@ -98,10 +98,10 @@ export class Lane {
     for (const batch of this.#batches.slice(this.#attempts.length, this.#attemptsMax)) {
       if (!link.hasRoom) break
       const afterSerial = this.#attempts.length === 0 ? -1 : batch.terms.firstSerial - 1
-      const attempt: Attempt = { answer: null }
-      const onAnswer = (answer: AppendAnswer | BrokerError) => {
-        attempt.answer = answer
-        if (attempt === this.#attempts[0]) this.#takeAnswers()
+      const attempt: Attempt = { response: null }
+      const onResponse = (response: AppendResponse | BrokerError) => {
+        attempt.response = response
+        if (attempt === this.#attempts[0]) this.#takeResponses()
       }
       this.#attempts.push(attempt)
       this.#lastBatchBytes = Math.min(batch.sizeBytes, batchBytes)
@@ -110,14 +110,18 @@ export class Lane {
         afterSerial,
         bytes: [batch.encode(producerId)] as const,
       }
-      link.call(call, attemptMs).then(onAnswer, onAnswer)
+      link.call(call, attemptMs).then(onResponse, onResponse)
     }
     if (this.#attempts.length === 0) this.#retryLater(`node ${leader} takes no more`)
   }
 
-  #takeAnswers(): void {
-    for (let answer = this.#attempts[0]?.answer; answer; answer = this.#attempts[0]?.answer) {
-      const refusal = answer instanceof BrokerError ? answer : answer.alikeCount
+  #takeResponses(): void {
+    for (
+      let response = this.#attempts[0]?.response;
+      response;
+      response = this.#attempts[0]?.response
+    ) {
+      const refusal = response instanceof BrokerError ? response : response.alikeCount
       if (refusal === undefined) {
         this.#attempts.shift()
         this.#attemptsMax = producerBatchesMax

@@ -24,10 +24,10 @@ export interface TopicIdPartition {
 }
 
 export type AppendCall = TypeOf<typeof calls.appends.request>
-export type AppendAnswer = TypeOf<typeof calls.appends.answer>
+export type AppendResponse = TypeOf<typeof calls.appends.response>
 export type LeaderRead = TypeOf<typeof calls.reads.request>
 export type ReadCall = Omit<LeaderRead, 'leaderEpoch'>
-export type ReadResponse = TypeOf<typeof calls.reads.answer>
+export type ReadResponse = TypeOf<typeof calls.reads.response>
 
 export interface LeaderOptions {
   readonly image: () => MetadataImage
@@ -36,7 +36,10 @@ export interface LeaderOptions {
   readonly timers: Timers
 }
 
-export async function appendHere(call: AppendCall, options: LeaderOptions): Promise<AppendAnswer> {
+export async function appendHere(
+  call: AppendCall,
+  options: LeaderOptions,
+): Promise<AppendResponse> {
   const { afterSerial, bytes } = call
   const leading = await ledPartition(call, options).lead()
   try {

@@ -32,15 +32,15 @@ export class Leaders {
   }
 
   /** Null if the partition does not exist. */
-  async ask<Answer>(
+  async call<Response>(
     topicPartition: TopicIdPartition,
-    request: (partition: PartitionImage) => Promise<Answer>,
+    request: (partition: PartitionImage) => Promise<Response>,
     deadlineMs = this.deadlineMs(),
-  ): Promise<Answer | null> {
+  ): Promise<Response | null> {
     for (let pauseMs = retryMsMin; ; pauseMs = Math.min(2 * pauseMs, retryMsMax)) {
       const partition = this.#find(topicPartition)
       if (partition === undefined) return null
-      const { promise, resolve, reject } = Promise.withResolvers<Answer>()
+      const { promise, resolve, reject } = Promise.withResolvers<Response>()
       const giveUp = () => reject(new BrokerError('LEADER_NOT_AVAILABLE', 'no leader answers'))
       const check = () => {
         if (this.#isClosed || this.#find(topicPartition)?.leaderEpoch !== partition.leaderEpoch)

@@ -38,14 +38,14 @@ export class NodeGateway implements Gateway {
     })
   }
 
-  serve<Message extends Payload, Request extends Payload, Answer extends Payload>(
-    declaration: Declaration<Message, Request, Answer>,
-    service: Service<Message, Request, Answer>,
-  ): Links<Message, Request, Answer> {
+  serve<Message extends Payload, Request extends Payload, Response extends Payload>(
+    declaration: Declaration<Message, Request, Response>,
+    service: Service<Message, Request, Response>,
+  ): Links<Message, Request, Response> {
     const { name } = declaration
     assert(!this.#services.has(name), `${name} is served once`)
     if (!this.#isClosed) this.#services.set(name, { declaration, service })
-    return { linkTo: (nodeId) => this.#to(nodeId).link(name) as Link<Message, Request, Answer> }
+    return { linkTo: (nodeId) => this.#to(nodeId).link(name) as Link<Message, Request, Response> }
   }
 
   #to(nodeId: number): Connection {

@@ -123,7 +123,7 @@ export const push = service('push', {
     },
     leaderEpoch: address,
   }),
-  answer: object({
+  response: object({
     /** Missing if there is no such queue. */
     results: optional(array(oneOf('stored', 'deleted', 'full', 'crowded', 'failed'))),
     leaderEpoch: optional(number),

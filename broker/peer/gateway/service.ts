@@ -13,7 +13,7 @@ export type Payload = object & { readonly bytes?: readonly Buffer[] | undefined 
  * in order and once, until the link is lost; a lost link never returns. Neither method throws, or
  * runs a handler before it returns.
  */
-export interface Link<Message, Request = never, Answer = never> {
+export interface Link<Message, Request = never, Response = never> {
   /** The node at the other end; may be this one. */
   readonly nodeId: number
   /** This end comes from `linkTo`. */
@@ -27,42 +27,42 @@ export interface Link<Message, Request = never, Answer = never> {
    * Rejects with a BrokerError: that of the handler (others become UNKNOWN_SERVER_ERROR),
    * NETWORK_EXCEPTION if the link is lost, or REQUEST_TIMED_OUT (by default after 30 s).
    */
-  call(request: Request, timeoutMs?: number): Promise<Answer>
+  call(request: Request, timeoutMs?: number): Promise<Response>
 }
 
 /** Handles both ends of links. If `onMessage` throws, that is logged and the link is lost. */
-export interface Service<Message, Request = never, Answer = never> {
+export interface Service<Message, Request = never, Response = never> {
   /**
    * Before the link's first message: within `linkTo`, and at the other end when that message
    * arrives. The previous link in the same direction has been reported lost by then.
    */
-  onOpened?(link: Link<Message, Request, Answer>): void
-  onMessage?(link: Link<Message, Request, Answer>, message: Message): void
-  /** Later messages do not wait for the answer, and may overtake it. */
-  onCall?(link: Link<Message, Request, Answer>, request: Request): Answer | Promise<Answer>
-  onRoom?(link: Link<Message, Request, Answer>): void
+  onOpened?(link: Link<Message, Request, Response>): void
+  onMessage?(link: Link<Message, Request, Response>, message: Message): void
+  /** Later messages do not wait for the response, and may overtake it. */
+  onCall?(link: Link<Message, Request, Response>, request: Request): Response | Promise<Response>
+  onRoom?(link: Link<Message, Request, Response>): void
   /** Also if the node was never reached. Not called when this node stops. */
-  onLost?(link: Link<Message, Request, Answer>): void
+  onLost?(link: Link<Message, Request, Response>): void
 }
 
-export interface Links<Message, Request = never, Answer = never> {
+export interface Links<Message, Request = never, Response = never> {
   /**
    * The same link until it is lost, then a new one. It can be used at once. Attempts to connect are
    * spaced, so `onLost` may call this for as long as the node is needed.
    */
-  linkTo(nodeId: number): Link<Message, Request, Answer>
+  linkTo(nodeId: number): Link<Message, Request, Response>
 }
 
-type Row = Readonly<Record<'message' | 'request' | 'answer', unknown>>
+type Row = Readonly<Record<'message' | 'request' | 'response', unknown>>
 export type LinkOf<R extends Row> = Link<
   TypeOf<R['message']>,
   TypeOf<R['request']>,
-  TypeOf<R['answer']>
+  TypeOf<R['response']>
 >
 export type LinksOf<R extends Row> = Links<
   TypeOf<R['message']>,
   TypeOf<R['request']>,
-  TypeOf<R['answer']>
+  TypeOf<R['response']>
 >
 
 export interface Gateway {
@@ -70,8 +70,8 @@ export interface Gateway {
    * Once for each row. What comes from another node is checked against it: a message that does not
    * fit loses the link, and such a request or answer fails its call.
    */
-  serve<Message extends Payload, Request extends Payload, Answer extends Payload>(
-    declaration: Declaration<Message, Request, Answer>,
-    service: NoInfer<Service<Message, Request, Answer>>,
-  ): Links<Message, Request, Answer>
+  serve<Message extends Payload, Request extends Payload, Response extends Payload>(
+    declaration: Declaration<Message, Request, Response>,
+    service: NoInfer<Service<Message, Request, Response>>,
+  ): Links<Message, Request, Response>
 }

@@ -182,18 +182,18 @@ export function both<A, B>(first: Shape<A>, second: Shape<B>): Shape<A & B> {
 }
 
 /** A row of a table of calls: a service of the gateway, and what its links carry. */
-export interface Declaration<Message, Request, Answer> {
+export interface Declaration<Message, Request, Response> {
   /** Sent with each message, so it never changes. */
   readonly name: string
   readonly message: Shape<Message>
   readonly request: Shape<Request>
-  readonly answer: Shape<Answer>
+  readonly response: Shape<Response>
 }
 
-export function service<Message = never, Request = never, Answer = never>(
+export function service<Message = never, Request = never, Response = never>(
   name: string,
-  shapes: Partial<Omit<Declaration<Message, Request, Answer>, 'name'>>,
-): Declaration<Message, Request, Answer> {
+  shapes: Partial<Omit<Declaration<Message, Request, Response>, 'name'>>,
+): Declaration<Message, Request, Response> {
   const none = { mismatch: () => '' }
-  return { name, message: none, request: none, answer: none, ...shapes }
+  return { name, message: none, request: none, response: none, ...shapes }
 }

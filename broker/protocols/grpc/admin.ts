@@ -93,7 +93,7 @@ async function outcomeOf(
 ): Promise<Outcome> {
   const result = await callController(services, controllerTimeoutMs, call)
   if (result.type === 'refused') return result.outcome
-  return result.answer[0] ?? { error: 'UNKNOWN_SERVER_ERROR', message: null }
+  return result.response[0] ?? { error: 'UNKNOWN_SERVER_ERROR', message: null }
 }
 
 /** Records the change in the audit log, and throws if it has failed. */

@@ -42,7 +42,7 @@ export class Appender {
     const begun = this.#services.appends.append(leading, { batch, acks })
     const append = begun instanceof Promise ? await begun : begun
     if (message.acks === Acks.ACKS_NONE) {
-      // The answer lets the caller send more, so it waits while the disks are far behind. With
+      // The response lets the caller send more, so it waits while the disks are far behind. With
       // acks 0 the result is not reported.
       const { grpcAppendBytes } = this.#services.config().memory
       const isBehind = this.#services.replicas.logs.pendingBytes > grpcAppendBytes

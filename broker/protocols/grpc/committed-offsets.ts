@@ -17,7 +17,7 @@ import { grpcAddress, leaderOf } from './partitions.ts'
 import type { Services } from './services.ts'
 
 /** Forwards the request to another broker; rejects with a StorageError. */
-export type AskPeer = (
+export type CallPeer = (
   address: Address,
   request: FetchCommittedOffsetsRequest,
   signal: AbortSignal,
@@ -25,14 +25,14 @@ export type AskPeer = (
 
 export interface CommittedOffsetsOptions {
   readonly services: Services
-  readonly askPeer: AskPeer
+  readonly callPeer: CallPeer
 }
 
 /** The newest version of OffsetFetch that uses topic names. */
 const apiVersion = 9
 
 export async function fetchCommittedOffsets(
-  { services, askPeer }: CommittedOffsetsOptions,
+  { services, callPeer }: CommittedOffsetsOptions,
   request: FetchCommittedOffsetsRequest,
   caller: { readonly clientHost: string; readonly signal: AbortSignal; readonly isPeer: boolean },
 ): Promise<readonly CommittedOffsetInit[]> {
@@ -47,7 +47,7 @@ export async function fetchCommittedOffsets(
   if (keeper !== undefined && keeper.leader !== services.nodeId) {
     const { host, port } = grpcAddress(image, keeper.leader)
     // For a moment, two brokers may each take the other for the coordinator: forward only once.
-    if (port > 0 && !caller.isPeer) return askPeer({ host, port }, request, caller.signal)
+    if (port > 0 && !caller.isPeer) return callPeer({ host, port }, request, caller.signal)
     throw new StorageError('NOT_COORDINATOR', `this broker does not keep the group ${groupId}`, {
       context: { leader: leaderOf(image, keeper) },
     })
@@ -72,7 +72,7 @@ async function fetchHere(
     topicId: zeroUuid,
     partitionIndexes: of.map(({ partition }) => partition),
   }))
-  const answer = await services.groups.fetchOffsets(
+  const response = await services.groups.fetchOffsets(
     {
       groupId,
       memberId: null,
@@ -82,12 +82,12 @@ async function fetchHere(
     { requireStable: true },
     { apiVersion, clientId: null, clientHost, principal: 'User:ANONYMOUS', signal },
   )
-  const errorCode = answer.errorCode ?? errorCodes.NONE
+  const errorCode = response.errorCode ?? errorCodes.NONE
   if (errorCode !== errorCodes.NONE) {
     const { name, text } = errorByCode(errorCode)
     throw new StorageError(name, text)
   }
-  return answer.topics.flatMap(({ name, partitions: found }) =>
+  return response.topics.flatMap(({ name, partitions: found }) =>
     found.map((one) => ({
       topic: name ?? '',
       partition: one.partitionIndex,

@@ -6,7 +6,7 @@ import type { NodeCredentials } from '@samsa/proto/grpc/credentials'
 import { Storage } from '@samsa/proto/grpc/gen/storage'
 import { grpcJs } from '@samsa/proto/grpc/grpc-js'
 import { channelOptions } from '@samsa/proto/grpc/options'
-import type { AskPeer } from './committed-offsets.ts'
+import type { CallPeer } from './committed-offsets.ts'
 import { StorageError } from './failure.ts'
 import { peerTimeoutMs } from './limits.ts'
 
@@ -22,7 +22,7 @@ export class PeerStorage {
     this.#credentials = credentials
   }
 
-  readonly fetchCommittedOffsets: AskPeer = ({ host, port }, request, signal) => {
+  readonly fetchCommittedOffsets: CallPeer = ({ host, port }, request, signal) => {
     const { path, requestSerialize, responseDeserialize } = Storage.fetchCommittedOffsets
     const metadata = new (grpcJs().Metadata)()
     metadata.set(passedOnKey, '1')

@@ -14,7 +14,7 @@ import { statusOf } from './failure.ts'
 import { type Malformed, plainDecoder, wellFormed } from './request-decoding.ts'
 
 type Call = ServerDuplexStream<ServerReflectionRequest | Malformed, ServerReflectionResponseInit>
-type Answer = Omit<ServerReflectionResponseInit, 'validHost' | 'originalRequest'>
+type Response = Omit<ServerReflectionResponseInit, 'validHost' | 'originalRequest'>
 
 const { serverReflectionInfo } = ServerReflection
 const requestDeserialize = plainDecoder(ServerReflectionRequest)
@@ -49,7 +49,7 @@ export function reflectionHandlers(services: readonly string[]): UntypedServiceI
           const continues = call.write({
             validHost,
             originalRequest,
-            ...answer(originalRequest, services),
+            ...respond(originalRequest, services),
           })
           if (continues) return
           call.pause()
@@ -63,14 +63,14 @@ export function reflectionHandlers(services: readonly string[]): UntypedServiceI
   }
 }
 
-function answer(request: ServerReflectionRequest, services: readonly string[]): Answer {
+function respond(request: ServerReflectionRequest, services: readonly string[]): Response {
   switch (request.messageRequest) {
     case 'listServices':
       return { listServicesResponse: { service: services.map((name) => ({ name })) } }
     case 'fileByFilename':
-      return fileAnswer(byName.get(request.fileByFilename), request.fileByFilename)
+      return fileResponse(byName.get(request.fileByFilename), request.fileByFilename)
     case 'fileContainingSymbol':
-      return fileAnswer(bySymbol.get(request.fileContainingSymbol), request.fileContainingSymbol)
+      return fileResponse(bySymbol.get(request.fileContainingSymbol), request.fileContainingSymbol)
     case 'allExtensionNumbersOfType':
       return bySymbol.has(request.allExtensionNumbersOfType)
         ? {
@@ -87,16 +87,16 @@ function answer(request: ServerReflectionRequest, services: readonly string[]): 
   }
 }
 
-function fileAnswer(file: FileDescriptor | undefined, name: string): Answer {
+function fileResponse(file: FileDescriptor | undefined, name: string): Response {
   if (file === undefined) return notFound(name)
   const fileDescriptorProto = [Buffer.from(file.base64, 'base64')]
   return { fileDescriptorResponse: { fileDescriptorProto } }
 }
 
-function notFound(what: string): Answer {
+function notFound(what: string): Response {
   return error(status.NOT_FOUND, `not found: ${what}`)
 }
 
-function error(errorCode: number, errorMessage: string): Answer {
+function error(errorCode: number, errorMessage: string): Response {
   return { errorResponse: { errorCode, errorMessage } }
 }

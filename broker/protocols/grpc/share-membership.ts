@@ -60,7 +60,7 @@ export class ShareMembership {
     try {
       while (!signal.aborted) await this.#pause(await this.#heartbeat())
     } finally {
-      if (this.#epoch !== joinEpoch) await this.#ask(leaveEpoch)
+      if (this.#epoch !== joinEpoch) await this.#call(leaveEpoch)
     }
   }
 
@@ -82,19 +82,19 @@ export class ShareMembership {
 
   /** Returns the delay until the next heartbeat, in milliseconds. */
   async #heartbeat(): Promise<number> {
-    const answer = await this.#ask(this.#epoch)
-    const { errorCode, errorMessage, assignment } = answer
+    const response = await this.#call(this.#epoch)
+    const { errorCode, errorMessage, assignment } = response
     if (this.#epoch !== joinEpoch && rejoin.has(errorCode)) {
       this.#epoch = joinEpoch
       return rejoinAfterMs
     }
     if (errorCode !== errorCodes.NONE) throw this.#refused(errorCode, errorMessage ?? null)
-    this.#epoch = answer.memberEpoch
+    this.#epoch = response.memberEpoch
     if (assignment !== null && assignment !== undefined) await this.#report(assignment)
-    return answer.heartbeatIntervalMs
+    return response.heartbeatIntervalMs
   }
 
-  #ask(memberEpoch: number): Promise<ShareHeartbeatResponse> {
+  #call(memberEpoch: number): Promise<ShareHeartbeatResponse> {
     const { services, request } = this.#options
     const { groupId, memberId, topics } = request
     const subscribedTopicNames = memberEpoch === joinEpoch ? topics : null

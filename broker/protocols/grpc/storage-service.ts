@@ -138,30 +138,30 @@ export class StorageService {
   /** For Server.addService, with `storageDefinition`. */
   handlers(): UntypedServiceImplementation {
     const append: Unary<AppendMessage, AppendResponseInit> = (call, callback) =>
-      this.#answer(callback, () => this.#append(wellFormed(call.request)))
+      this.#respond(callback, () => this.#append(wellFormed(call.request)))
     const cancel: Unary<CancelRequest, CancelResponseInit> = (call, callback) =>
-      this.#answer(callback, async () => {
+      this.#respond(callback, async () => {
         await this.#appender.cancel(wellFormed(call.request))
         return {}
       })
     const initProducer: Unary<unknown, InitProducerResponseInit> = (_, callback) =>
-      this.#answer(callback, () => this.#initProducer())
+      this.#respond(callback, () => this.#initProducer())
     const list: Unary<ListOffsetsRequest, ListOffsetsResponseInit> = (call, callback) =>
-      this.#answer(callback, () => listOffsets(this.#services, wellFormed(call.request)))
+      this.#respond(callback, () => listOffsets(this.#services, wellFormed(call.request)))
     const describe: Unary<DescribeTopicsRequest, DescribeTopicsResponseInit> = (call, callback) =>
-      this.#answer(callback, async () => describeTopics(this.#services, wellFormed(call.request)))
+      this.#respond(callback, async () => describeTopics(this.#services, wellFormed(call.request)))
     const create: Unary<CreateTopicRequest, CreateTopicResponseInit> = (call, callback) =>
-      this.#answer(callback, () =>
+      this.#respond(callback, () =>
         createTopic(this.#services, wellFormed(call.request), callerOf(call).clientHost),
       )
     const configure: Unary<ConfigureGroupRequest, ConfigureGroupResponseInit> = (call, callback) =>
-      this.#answer(callback, () =>
+      this.#respond(callback, () =>
         configureGroup(this.#services, wellFormed(call.request), callerOf(call).clientHost),
       )
     const committed: Unary<FetchCommittedOffsetsRequest, FetchCommittedOffsetsResponseInit> = (
       call,
       callback,
-    ) => this.#answer(callback, () => this.#committed(call))
+    ) => this.#respond(callback, () => this.#committed(call))
     return {
       append,
       cancel,
@@ -192,7 +192,7 @@ export class StorageService {
   }
 
   /** Sends the result of `work`, or its error. */
-  #answer<Response>(callback: sendUnaryData<Response>, work: () => Promise<Response>): void {
+  #respond<Response>(callback: sendUnaryData<Response>, work: () => Promise<Response>): void {
     const run = async () => {
       if (this.#isClosed) throw stopping()
       return work()
@@ -235,8 +235,8 @@ export class StorageService {
     request: FetchCommittedOffsetsRequest,
     caller: Parameters<typeof fetchCommittedOffsets>[2],
   ) {
-    const askPeer = this.#peers.fetchCommittedOffsets
-    return fetchCommittedOffsets({ services: this.#services, askPeer }, request, caller)
+    const callPeer = this.#peers.fetchCommittedOffsets
+    return fetchCommittedOffsets({ services: this.#services, callPeer }, request, caller)
   }
 
   #appendStream(call: AppendCall): void {

@@ -169,9 +169,9 @@ export class WorkStream {
       { firstOffset, lastOffset, acknowledgeTypes, delayMs, deliveryCount: request.deliveryCount },
     ]
     const topics = [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches }] }]
-    const [answer] = await acknowledge(topics, session, { services, mayRenew: true })
+    const [response] = await acknowledge(topics, session, { services, mayRenew: true })
     this.#watch(services.sharePartitions.existing(session.groupId, topicId, partitionIndex))
-    const error = answer?.error ?? null
+    const error = response?.error ?? null
     return error === null ? null : this.#refusal(request, error)
   }
 

@@ -76,7 +76,7 @@ export async function startHttpServer(options: HttpOptions): Promise<HttpServer>
     }
     answering.add(socket)
     response.once('close', () => answering.delete(socket))
-    answer(request, response, options).catch(() => response.destroy())
+    respond(request, response, options).catch(() => response.destroy())
   }
   const server = makeServer(options.tls)
   server.on('request', serve)
@@ -137,7 +137,7 @@ function boundConnections(server: Server): void {
   })
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, options: HttpOptions) {
+async function respond(request: IncomingMessage, response: ServerResponse, options: HttpOptions) {
   for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value)
   const { headers, method, url = '/' } = request
   if (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0) {

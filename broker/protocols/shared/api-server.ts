@@ -39,7 +39,7 @@ export interface HttpUser {
 
 export interface ServedApi {
   bodyBytesMax(caller: ApiCaller): number
-  readonly answer: HttpApi
+  readonly respond: HttpApi
   /** Throws an HttpError, before the body is read. */
   admit(request: IncomingMessage, peer: Peer): Promise<HttpUser>
   refusal(error: HttpError): ApiResponse
@@ -114,7 +114,7 @@ export class ApiServer implements ProtocolServer {
     try {
       const page = this.#api.page?.(request) ?? null
       const { status, body, location } =
-        page ?? (await this.#answer(request, peer, held).catch(refusalOf))
+        page ?? (await this.#respond(request, peer, held).catch(refusalOf))
       this.#hold(held, body)
       response.writeHead(status, {
         ...fixedHeaders,
@@ -133,7 +133,7 @@ export class ApiServer implements ProtocolServer {
     }
   }
 
-  async #answer(request: IncomingMessage, peer: Peer, held: Held) {
+  async #respond(request: IncomingMessage, peer: Peer, held: Held) {
     const { method = '', url = '', headers } = request
     // Browsers add a password that they remember to the requests of any page.
     if (headers.origin !== undefined || (headers['sec-fetch-site'] ?? 'none') !== 'none') {
@@ -146,14 +146,14 @@ export class ApiServer implements ProtocolServer {
     // An upload can take a minute.
     if (admission && !this.#services.admissions.holds(admission)) throw loginFailed()
     const isRead = method === 'GET' || method === 'HEAD'
-    const answer = await this.#api.answer(caller, {
+    const response = await this.#api.respond(caller, {
       method: isRead ? 'GET' : method,
       url,
       body,
       userAgent: headers['user-agent'],
     })
     if (isRead) this.#checkRoom(held)
-    return answer
+    return response
   }
 
   async #read(request: IncomingMessage, caller: ApiCaller, held: Held): Promise<Buffer> {

@@ -8,7 +8,7 @@ import { timedOut, withTimeout } from '@samsa/proto/with-timeout'
 import type { BrokerServices } from './services.ts'
 
 export type ControllerResult<T> =
-  | { readonly type: 'answered'; readonly answer: T }
+  | { readonly type: 'response'; readonly response: T }
   | { readonly type: 'refused'; readonly outcome: Outcome }
 
 const timeoutOutcome: Outcome = {
@@ -20,16 +20,16 @@ const timeoutOutcome: Outcome = {
 export async function callController<T>(
   services: Pick<BrokerServices, 'timers'>,
   timeoutMs: number,
-  ask: () => Promise<T>,
+  call: () => Promise<T>,
 ): Promise<ControllerResult<T>> {
-  const result = await withTimeout(refusable(ask()), Math.max(0, timeoutMs), services.timers)
+  const result = await withTimeout(refusable(call()), Math.max(0, timeoutMs), services.timers)
   return result === timedOut ? { type: 'refused', outcome: timeoutOutcome } : result
 }
 
 /** Like `callController`, without a timeout. */
 export async function refusable<T>(pending: Promise<T>): Promise<ControllerResult<T>> {
   try {
-    return { type: 'answered', answer: await pending }
+    return { type: 'response', response: await pending }
   } catch (error) {
     if (!(error instanceof ControllerError)) throw error
     return { type: 'refused', outcome: { error: error.kafkaError, message: error.message } }

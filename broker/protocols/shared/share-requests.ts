@@ -57,17 +57,17 @@ export async function acknowledge(
   session: ShareSession,
   options: AcknowledgeOptions,
 ): Promise<AcknowledgedPartition[]> {
-  const answers: Promise<AcknowledgedPartition>[] = []
+  const responses: Promise<AcknowledgedPartition>[] = []
   const slices = new TimeSlices()
   for (const { topicId, partitions } of topics) {
     for (const partition of partitions) {
       const { partitionIndex } = partition
       const stored = slices.run(() => acknowledgeOne(topicId, partition, session, options))
-      answers.push(stored.then((error) => ({ topicId, partitionIndex, error })))
-      if (answers.length % partitionsPerStep === 0 && slices.isOver) await slices.next()
+      responses.push(stored.then((error) => ({ topicId, partitionIndex, error })))
+      if (responses.length % partitionsPerStep === 0 && slices.isOver) await slices.next()
     }
   }
-  return await Promise.all(answers)
+  return await Promise.all(responses)
 }
 
 async function acknowledgeOne(

@@ -7,12 +7,12 @@ import { assertNever } from '../../runtime/assert.ts'
 import { orderAgainst } from './numbers.ts'
 import { fits, likeWildcards, topicWildcards, wordsOf } from './wildcards.ts'
 
-type Answer = boolean | null
+type Response = boolean | null
 
 /** Returns the value of the header with this index; null if it is missing. */
 export type HeaderText = (header: number) => string | null
 
-type Test = (text: HeaderText) => Answer
+type Test = (text: HeaderText) => Response
 
 export interface Filter {
   /** Names of the headers that the filter uses; `accepts` requests them by index in this list. */
@@ -91,8 +91,8 @@ function matchesTopic(header: number, pattern: string): Test {
 
 function not(test: Test): Test {
   return (text) => {
-    const answer = test(text)
-    return answer === null ? null : !answer
+    const response = test(text)
+    return response === null ? null : !response
   }
 }
 
@@ -101,12 +101,12 @@ function untilOne(tests: readonly Test[], decisive: boolean): Test {
   const [first] = tests
   if (first !== undefined && tests.length === 1) return first
   return (text) => {
-    let answer: Answer = !decisive
+    let response: Response = !decisive
     for (const test of tests) {
       const next = test(text)
       if (next === decisive) return decisive
-      if (next === null) answer = null
+      if (next === null) response = null
     }
-    return answer
+    return response
   }
 }

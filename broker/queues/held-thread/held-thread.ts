@@ -23,12 +23,12 @@ export class HeldThread {
   }
 
   /** Rejects if the request fails or the thread has ended; the index must then be reopened. */
-  async ask<Type extends IndexRequest['type']>(
+  async call<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
   ): Promise<IndexResponse<Type>> {
-    const answer = await this.#thread.ask(() => packed(request))
-    if (answer.type === 'failed') throw new Error(answer.message)
-    return answer.answer as IndexResponse<Type>
+    const response = await this.#thread.call(() => packed(request))
+    if (response.type === 'failed') throw new Error(response.message)
+    return response.response as IndexResponse<Type>
   }
 
   close(): Promise<void> {

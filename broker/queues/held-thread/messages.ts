@@ -4,7 +4,7 @@ import { isMarkedAsUntransferable } from 'node:worker_threads'
 import type { IndexRequest, IndexResponse } from '../held/hold-indexes.ts'
 
 export type FromHeldThread =
-  | { readonly type: 'answer'; readonly answer: IndexResponse<IndexRequest['type']> }
+  | { readonly type: 'response'; readonly response: IndexResponse<IndexRequest['type']> }
   | { readonly type: 'failed'; readonly message: string }
 
 /** The batches that a request carries; its sender does not use them afterwards. */

@@ -7,19 +7,19 @@ import { bytesOf, type FromHeldThread, movable, outOfPool } from './messages.ts'
 
 const indexes = new HoldIndexes(workerData as number)
 
-function answered(request: IndexRequest): FromHeldThread {
+function onResponse(request: IndexRequest): FromHeldThread {
   try {
-    return { type: 'answer', answer: indexes.answer(request) }
+    return { type: 'response', response: indexes.respond(request) }
   } catch (error) {
     return { type: 'failed', message: error instanceof Error ? error.message : String(error) }
   }
 }
 
 parentPort?.on('message', (request: IndexRequest) => {
-  const reply = answered(request)
-  if (reply.type === 'answer' && reply.answer instanceof Uint8Array) {
-    const built = outOfPool([reply.answer])
-    parentPort?.postMessage({ ...reply, answer: built[0] }, movable(built))
+  const reply = onResponse(request)
+  if (reply.type === 'response' && reply.response instanceof Uint8Array) {
+    const built = outOfPool([reply.response])
+    parentPort?.postMessage({ ...reply, response: built[0] }, movable(built))
   } else {
     parentPort?.postMessage(reply)
   }

@@ -79,7 +79,7 @@ export class Carrier {
     await feed.catchUp()
     const pending = feed.status?.pending ?? 0
     if (offset === this.#declined.offset && pending > this.#declined.pending * 0.9) return
-    const copiedBytes = await feed.ask({ type: 'weigh', path: feed.path, beforeOffset: offset })
+    const copiedBytes = await feed.call({ type: 'weigh', path: feed.path, beforeOffset: offset })
     if (copiedBytes > bytes * copiedFractionMax) {
       this.#declined = { offset, pending }
       return
@@ -100,7 +100,7 @@ export class Carrier {
     const { feed } = this.#options
     await feed.catchUp()
     this.#signal.throwIfAborted()
-    return feed.ask({ type: 'toCarry', path: feed.path, beforeOffset, ...step })
+    return feed.call({ type: 'toCarry', path: feed.path, beforeOffset, ...step })
   }
 
   /** Returns whether the copies of these records are committed. */

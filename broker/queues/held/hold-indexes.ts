@@ -39,7 +39,7 @@ export interface ListQuery {
 
 type IndexLocation = { readonly path: string } & Pick<SentPart, 'topicId' | 'partition'>
 
-interface Answers {
+interface Responses {
   open: IndexStatus
   /** `hasSettled`: the batches tell an outcome for which the log has kept earlier ones. */
   fold: IndexStatus & { readonly events: readonly TraceEvent[]; readonly hasSettled: boolean }
@@ -102,7 +102,7 @@ export type IndexRequest =
   | ({ readonly type: 'toCarry'; readonly path: string } & CarryQuery)
   | { readonly type: 'close'; readonly path: string }
 
-export type IndexResponse<Type extends IndexRequest['type']> = Answers[Type]
+export type IndexResponse<Type extends IndexRequest['type']> = Responses[Type]
 
 /** Records in one plan: a few milliseconds of work. */
 const plannedMax = 2_000
@@ -120,20 +120,20 @@ export class HoldIndexes {
     this.#open = new OpenIndexes(connectedMax)
   }
 
-  answer(request: IndexRequest): IndexResponse<IndexRequest['type']> {
+  respond(request: IndexRequest): IndexResponse<IndexRequest['type']> {
     const isBulk = request.type === 'fold' && (request.batches?.length ?? 0) > shortFoldBytesMax
     setYielding(isBulk || this.#bursting.has(request.path))
     // Waking this thread may have preempted the thread that sent the request.
     yieldProcessor()
     try {
-      return this.#answer(request)
+      return this.#respond(request)
     } catch (error) {
       if (isDamage(error)) this.#discard(request.path)
       throw error
     }
   }
 
-  #answer(request: IndexRequest): IndexResponse<IndexRequest['type']> {
+  #respond(request: IndexRequest): IndexResponse<IndexRequest['type']> {
     switch (request.type) {
       case 'open':
         return this.#reopen(request)
@@ -187,7 +187,7 @@ export class HoldIndexes {
     }
   }
 
-  #plan(request: IndexRequest & { type: 'plan' }): Answers['plan'] {
+  #plan(request: IndexRequest & { type: 'plan' }): Responses['plan'] {
     const { path, nowMs, isQuestion, partitionCount, only } = request
     const index = this.#of(path)
     const busy = only === null ? request.busy : []
@@ -201,7 +201,7 @@ export class HoldIndexes {
     return { parts, nextDueMs: index.nextDueMs(nowMs, isQuestion) }
   }
 
-  #begin(request: IndexRequest & { type: 'begin' }): Answers['begin'] {
+  #begin(request: IndexRequest & { type: 'begin' }): Responses['begin'] {
     const { path, part, mayBeCarried = false } = request
     const index = mayBeCarried || this.#open.has(path) ? this.#of(path) : undefined
     const located = index?.locate(part.offsets) ?? new Map<number, Location>()

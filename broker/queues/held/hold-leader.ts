@@ -112,7 +112,7 @@ export class HoldLeader {
     const open = await this.#untilDone(async () => {
       const producerId = await nextProducerId()
       await feed.catchUp()
-      return { producerId, parts: await feed.ask({ type: 'parts', path: feed.path }) }
+      return { producerId, parts: await feed.call({ type: 'parts', path: feed.path }) }
     })
     if (open === null || this.#isOver) return
     this.#carrier = new Carrier(this.#options, this.#end.signal)
@@ -229,7 +229,7 @@ export class HoldLeader {
     }
     // No due time is worth a wake-up then: the end of a part in flight causes the next plan.
     if (isFull(room)) return { parts: [], nextDueMs: null }
-    return feed.ask({ type: 'plan', path: feed.path, nowMs, isQuestion, ...room })
+    return feed.call({ type: 'plan', path: feed.path, nowMs, isQuestion, ...room })
   }
 
   async #journal(parts: readonly Part[]): Promise<void> {

@@ -113,7 +113,7 @@ export class HoldReplica implements AdvanceListener {
   async describe(query: ListQuery): Promise<HeldState> {
     const { feed } = this
     await feed.catchUp()
-    const listed = await feed.ask({ type: 'list', path: feed.path, ...query })
+    const listed = await feed.call({ type: 'list', path: feed.path, ...query })
     const { log } = this.partition
     const records =
       log === null
@@ -130,7 +130,7 @@ export class HoldReplica implements AdvanceListener {
       throw new Error(`partition ${partition.index} has another leader`)
     }
     await feed.catchUp()
-    return feed.ask({ type: 'named', path: feed.path })
+    return feed.call({ type: 'named', path: feed.path })
   }
 
   #endLeadership(): void {

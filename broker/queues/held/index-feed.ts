@@ -22,7 +22,7 @@ import type { HoldPosition, QuestionTimes } from './index-entries.ts'
 
 export interface Indexes {
   /** Rejects if the index is not open or the request fails. */
-  ask<Type extends IndexRequest['type']>(
+  call<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
   ): Promise<IndexResponse<Type>>
 }
@@ -94,11 +94,11 @@ export class IndexFeed implements Indexes {
   }
 
   /** Sends a request. After a failure, such as the thread ending, catchUp reopens the index. */
-  async ask<Type extends IndexRequest['type']>(
+  async call<Type extends IndexRequest['type']>(
     request: IndexRequest & { readonly type: Type },
   ): Promise<IndexResponse<Type>> {
     try {
-      return await this.#indexes.ask<Type>(request)
+      return await this.#indexes.call<Type>(request)
     } catch (error) {
       this.#status = null
       throw error
@@ -108,7 +108,7 @@ export class IndexFeed implements Indexes {
   /** Frees the batches that a HoldLeader left unfinished; runs before any later `catchUp`. */
   dropBatches(): Promise<void> {
     return this.#inOrder(async () => {
-      if (this.#path !== null) await this.ask({ type: 'drop', path: this.#path })
+      if (this.#path !== null) await this.call({ type: 'drop', path: this.#path })
     })
   }
 
@@ -119,7 +119,7 @@ export class IndexFeed implements Indexes {
       const path = this.#path
       this.#path = null
       this.#status = null
-      await this.#indexes.ask({ type: 'close', path })
+      await this.#indexes.call({ type: 'close', path })
     })
   }
 
@@ -169,7 +169,7 @@ export class IndexFeed implements Indexes {
     const facts = { path: this.path, isOwn: this.#isOwn, questions, logStartOffset }
     const traced = this.#tracing?.traced() ?? null
     const request = { type: 'fold', ...facts, batches, passed, traced } as const
-    const { events, hasSettled, ...status } = await this.#indexes.ask(request)
+    const { events, hasSettled, ...status } = await this.#indexes.call(request)
     // As with copies: retention may go on only once no power failure can take these batches.
     if (hasSettled) await log.flush()
     for (const event of events) this.#tracing?.emit(event)
@@ -184,14 +184,15 @@ export class IndexFeed implements Indexes {
     const path = `${log.directory}/${this.#isOwn ? fileNames.own : fileNames.other}`
     const before = this.#path
     // The log has moved to another disk, and the file has not.
-    if (before !== null && before !== path) await this.#indexes.ask({ type: 'close', path: before })
+    if (before !== null && before !== path)
+      await this.#indexes.call({ type: 'close', path: before })
     this.#path = path
     let status = this.#status
     if (status === null || before !== path) {
-      status = await this.#indexes.ask({ type: 'open', path, isNew: false })
+      status = await this.#indexes.call({ type: 'open', path, isNew: false })
     }
     if (!continues(log, status))
-      status = await this.#indexes.ask({ type: 'open', path, isNew: true })
+      status = await this.#indexes.call({ type: 'open', path, isNew: true })
     this.#status = status
     return status
   }

@@ -10,7 +10,7 @@ import type { StoredRecord } from './stored-offsets.ts'
 
 export interface PartSource {
   readonly log: PartitionLog
-  readonly feed: Pick<IndexFeed, 'path' | 'ask'>
+  readonly feed: Pick<IndexFeed, 'path' | 'call'>
   /** The partition of the log. */
   readonly index: number
   readonly nowMs: number
@@ -30,10 +30,10 @@ const concurrentReads = 4
 /** Null if all records have been deleted from the log. Rejects if one of them is damaged. */
 export async function readPart(part: SentPart, source: PartSource): Promise<Buffer | null> {
   const { log, feed, index, nowMs, signal, mayBeCarried, toCarry } = source
-  const ask: IndexFeed['ask'] = (request) => {
+  const call: IndexFeed['call'] = (request) => {
     // A later leadership on this node may already be building a batch under the same key.
     signal.throwIfAborted()
-    return feed.ask(request)
+    return feed.call(request)
   }
   const target = { path: feed.path, topicId: part.topicId, partition: part.partition }
   let missing = part.offsets.length
@@ -41,14 +41,14 @@ export async function readPart(part: SentPart, source: PartSource): Promise<Buff
     const reader = readInPieces(log, reads)
     for (let read = await reader.next(); read.done !== true; ) {
       // The next pieces are read while the thread copies the records out of these.
-      const taking = ask({ type: 'take', ...target, pieces: read.value })
+      const taking = call({ type: 'take', ...target, pieces: read.value })
       ;[missing, read] = await Promise.all([taking, reader.next()])
     }
   }
-  const begun = await ask({ type: 'begin', ...target, part, index, nowMs, mayBeCarried, toCarry })
+  const begun = await call({ type: 'begin', ...target, part, index, nowMs, mayBeCarried, toCarry })
   await readAll(begun.reads)
   if (missing > 0) await readAll([{ offsets: begun.offsets.toSorted((a, b) => a - b) }])
-  const built = await ask({ type: 'build', ...target })
+  const built = await call({ type: 'build', ...target })
   return built === null ? null : Buffer.from(built.buffer, built.byteOffset, built.byteLength)
 }
 

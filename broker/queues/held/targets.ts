@@ -56,9 +56,9 @@ export class Targets {
     let mayArrive = false
     for (let delayMs = retryMsMin; ; delayMs = Math.min(delayMs * 2, retryMsMax)) {
       signal.throwIfAborted()
-      const answer = await this.#try({ ...request, afterOffset })
-      if (typeof answer !== 'string') {
-        const { lastOffset, other } = answer
+      const response = await this.#try({ ...request, afterOffset })
+      if (typeof response !== 'string') {
+        const { lastOffset, other } = response
         // The producer id is not shared, so a newer batch can only be this one.
         const isOlder = lastOffset < Math.max(afterOffset, 0) || lastOffset === request.afterOffset
         if (other === null || !isOlder) return { lastOffset }
@@ -67,9 +67,9 @@ export class Targets {
         afterOffset = lastOffset
         continue
       }
-      const isGone = absences.includes(answer) && !this.#options.exists(request)
-      if (isGone || refusals.includes(answer)) {
-        onRefused(answer)
+      const isGone = absences.includes(response) && !this.#options.exists(request)
+      if (isGone || refusals.includes(response)) {
+        onRefused(response)
         return mayArrive && !isGone ? 'abandoned' : 'refused'
       }
       mayArrive = true
@@ -81,9 +81,9 @@ export class Targets {
     try {
       // Copied: the log modifies the buffer, and may still do so when the next attempt begins.
       const records = Buffer.from(request.records)
-      const answer = await this.#options.append({ ...request, records })
+      const response = await this.#options.append({ ...request, records })
       freeBuffer(records)
-      return answer
+      return response
     } catch (error) {
       return error instanceof BrokerError ? error.kafkaError : 'UNKNOWN_SERVER_ERROR'
     }

@@ -8,7 +8,7 @@ import type { Outcome } from './types.ts'
 
 export type Message = TypeOf<typeof wire.push.message>
 export type Call = TypeOf<typeof wire.push.request>
-export type Answer = TypeOf<typeof wire.push.answer>
+export type Response = TypeOf<typeof wire.push.response>
 export type PushLink = LinkOf<typeof wire.push>
 export type PushLinks = LinksOf<typeof wire.push>
 

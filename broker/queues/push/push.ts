@@ -20,7 +20,7 @@ import { MemorySource } from './leader/memory-source.ts'
 import type { Source, SourceHost } from './leader/source.ts'
 import { queueUserOf, TopicSource } from './leader/topic-source.ts'
 import { absenceMsMax, tickMs } from './limits.ts'
-import type { Address, Answer, Call, Message, PushLink, PushLinks } from './messages.ts'
+import type { Address, Call, Message, PushLink, PushLinks, Response } from './messages.ts'
 import { Puts } from './puts.ts'
 import type { PutResult, QueueMessage, QueueSpec, QueueStats, Queues, Receiver } from './types.ts'
 
@@ -238,7 +238,7 @@ export class Push implements Queues {
     }
     const attachment = this.#clients.get(queueId)?.attachments.get(partition)
     if (type !== 'ask') return attachment?.onEvent(link, message)
-    // The answer is also a promise to take nothing more from an earlier leader.
+    // The response is also a promise to take nothing more from an earlier leader.
     const isCurrent = this.#leadershipOf(message).leaderEpoch === message.leaderEpoch
     if (!isCurrent && !this.#isClosed) return
     const toLeader = this.#links.linkTo(link.nodeId)
@@ -246,7 +246,7 @@ export class Push implements Queues {
     else toLeader.send({ type: 'leave', queueId, partition, session: message.session })
   }
 
-  #onCall({ nodeId }: PushLink, call: Call): Answer {
+  #onCall({ nodeId }: PushLink, call: Call): Response {
     if (call.type === 'leaderEpoch') return { leaderEpoch: this.#leadershipOf(call).leaderEpoch }
     const dispatcher = this.leaders.find({ queueId: call.queueId, partition: 0 })
     if (!(dispatcher?.source instanceof MemorySource)) return {}

@@ -79,12 +79,12 @@ export class Puts {
   #send(link: PushLink, lane: Lane, batch: Batch): void {
     const isFirst = lane.inFlight++ === 0
     link.call({ type: 'put', queueId: lane.queueId, isFirst, bytes: [bytesOf(batch)] }).then(
-      ({ results = [] }) => this.#onAnswer(lane, batch, (index) => results[index] ?? 'deleted'),
-      () => this.#onAnswer(lane, batch, () => 'failed'),
+      ({ results = [] }) => this.#onResponse(lane, batch, (index) => results[index] ?? 'deleted'),
+      () => this.#onResponse(lane, batch, () => 'failed'),
     )
   }
 
-  #onAnswer(lane: Lane, batch: Batch, resultOf: (index: number) => PutResult): void {
+  #onResponse(lane: Lane, batch: Batch, resultOf: (index: number) => PutResult): void {
     const { waiters } = batch
     const refusedAt = waiters.findIndex((_, index) => resultOf(index) === 'crowded')
     const answered = refusedAt < 0 ? waiters : waiters.slice(0, refusedAt)

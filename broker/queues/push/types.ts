@@ -160,7 +160,7 @@ export interface Queues {
   ): void
 }
 
-/** `full`: by its own limits. `crowded`: its node has no memory left. `failed`: no answer. */
+/** `full`: by its own limits. `crowded`: its node has no memory left. `failed`: no response. */
 export type PutResult = 'stored' | 'deleted' | 'full' | 'crowded' | 'failed'
 
 /** Called on the node that leads the queue. */

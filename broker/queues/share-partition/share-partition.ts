@@ -177,7 +177,7 @@ export class SharePartition implements AdvanceListener, ReadsHost {
    */
   checkStore(): void {
     this.#checks ??= new StoreChecks(this.#options, () => this.#endIfReplaced())
-    this.#checks.ask()
+    this.#checks.request()
   }
 
   /** Returns false if the check must be repeated. */

@@ -1,5 +1,5 @@
 // Rate-limits the checks whether the stored state of a share partition was replaced. One runs at a
-// time, with a pause between them. Every `ask` is followed by a check that starts after it and is
+// time, with a pause between them. Every `request` is followed by a later check, which is
 // repeated until it has a result.
 
 import type { Clock, Timers } from '../../runtime/clock.ts'
@@ -23,7 +23,7 @@ export class StoreChecks {
     this.#check = check
   }
 
-  ask(): void {
+  request(): void {
     this.#isRequested = true
     if (this.#isClosed || this.#isRunning || this.#timer !== null) return
     const { clock, timers } = this.#time
@@ -37,9 +37,9 @@ export class StoreChecks {
     this.#isRequested = false
     this.#isRunning = true
     this.#begunMs = this.#time.clock.monotonicMs()
-    const isAnswered = await this.#check()
+    const hasResponse = await this.#check()
     this.#isRunning = false
-    if (this.#isRequested || !isAnswered) this.ask()
+    if (this.#isRequested || !hasResponse) this.request()
   }
 
   close(): void {

@@ -2,7 +2,7 @@
 // share, and the one request with which all of them wait at its end.
 
 import type { ReadResponse } from '../../peer/gateway/leader.ts'
-import type { LogAnswer } from './leader.ts'
+import type { LogResponse } from './leader.ts'
 import type { Page, PageCache } from './pages.ts'
 
 export interface FeedOptions {
@@ -10,8 +10,8 @@ export interface FeedOptions {
   readonly cache: PageCache
   /** Like `wait`, it gives null after a pause if no leader has answered. */
   readonly read: (offset: number) => Promise<ReadResponse | null>
-  readonly wait: (knownEnd: number) => Promise<LogAnswer | null>
-  readonly parse: (from: number, answer: ReadResponse) => Promise<Page>
+  readonly wait: (knownEnd: number) => Promise<LogResponse | null>
+  readonly parse: (from: number, response: ReadResponse) => Promise<Page>
   readonly onError: (error: unknown) => void
 }
 
@@ -62,18 +62,18 @@ export class Feed {
   }
 
   async #waitForMore(): Promise<null> {
-    const answer = await this.#options.wait(this.#knownEnd)
-    if (answer !== null) this.#knownEnd = answer.endOffset
+    const response = await this.#options.wait(this.#knownEnd)
+    if (response !== null) this.#knownEnd = response.endOffset
     return null
   }
 
   async #read(offset: number): Promise<Page | null> {
     const { read, parse, cache } = this.#options
-    const answer = await read(offset)
-    if (answer === null) return null
-    // Only a log that has lost its end answers so; a late answer must not hide later records.
-    if (answer.endOffset <= offset) this.#knownEnd = answer.endOffset
-    const page = await parse(offset, answer)
+    const response = await read(offset)
+    if (response === null) return null
+    // Only a log that has lost its end answers so; a late response must not hide later records.
+    if (response.endOffset <= offset) this.#knownEnd = response.endOffset
+    const page = await parse(offset, response)
     if (this.#consumers.size > 0 && page.to > offset) cache.add(this.topicId, page)
     return page
   }

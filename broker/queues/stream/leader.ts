@@ -18,7 +18,7 @@ import { lastBatchesMax, waitMs } from './limits.ts'
 import type { Start } from './types.ts'
 
 export type LogCall = TypeOf<typeof calls.streamLogs.request>
-export type LogAnswer = TypeOf<typeof calls.streamLogs.answer>
+export type LogResponse = TypeOf<typeof calls.streamLogs.response>
 
 export interface StreamLeaderOptions {
   readonly image: () => MetadataImage
@@ -27,7 +27,10 @@ export interface StreamLeaderOptions {
   readonly timers: Timers
 }
 
-export async function answerHere(call: LogCall, options: StreamLeaderOptions): Promise<LogAnswer> {
+export async function respondLocally(
+  call: LogCall,
+  options: StreamLeaderOptions,
+): Promise<LogResponse> {
   const { topicId, leaderEpoch, start = 'first', knownEnd } = call
   const { image, replicas, timers } = options
   const partition = replicas.writable(image().topicsById.get(topicId), 0)
@@ -43,7 +46,7 @@ export async function answerHere(call: LogCall, options: StreamLeaderOptions): P
     const wait = new RecordsWait()
     wait.watch(partition)
     await new Promise<void>((end) => wait.begin({ bytesMin: 1, waitMaxMs: waitMs, timers }, end))
-    return answerHere({ topicId, leaderEpoch, start }, options)
+    return respondLocally({ topicId, leaderEpoch, start }, options)
   }
   const found = await offsetOf(start, { partition, log, endOffset }, options)
   const offset = Math.min(Math.max(found, wholeLog(log).logStartOffset), endOffset)

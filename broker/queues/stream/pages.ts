@@ -23,12 +23,12 @@ export interface Page {
 /** `from` is the offset that was asked for, which retention may have deleted. */
 export async function parsePage(
   from: number,
-  answer: ReadResponse,
+  response: ReadResponse,
   decompressBatch: DecompressBatch,
 ): Promise<Page> {
-  const [batches] = answer.bytes
+  const [batches] = response.bytes
   const records: QueueMessage[] = []
-  let [to, isCutOff] = [answer.nextOffset, false]
+  let [to, isCutOff] = [response.nextOffset, false]
   let [bufferBytes, parsedBytes] = [batches.buffer.byteLength, recordBytes]
   const reader: BatchReader = {
     isKnown: ({ first }) => first >= to || isCutOff,
@@ -42,7 +42,7 @@ export async function parsePage(
         bufferBytes += payload.length
         if (records.length > 0 && bufferBytes > pageBytesMax) parsedBytes = pageBytesMax
       }
-      let next = Math.max(first, answer.offset)
+      let next = Math.max(first, response.offset)
       for (const cursor = new RecordCursor(payload); cursor.next(); ) {
         const offset = first + cursor.offsetDelta
         if (cursor.count % 256 === 0) yield
@@ -66,7 +66,7 @@ export async function parsePage(
       }
     },
   }
-  const found = foundRecords(answer.offset, { ...answer, records: batches })
+  const found = foundRecords(response.offset, { ...response, records: batches })
   await readBatches(found.batches, batches, reader, decompressBatch)
   return { from, to, records, isCutOff, sizeBytes: bufferBytes + parsedBytes }
 }

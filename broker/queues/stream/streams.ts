@@ -17,7 +17,12 @@ import type { LockBudget } from '../push/budgets.ts'
 import type { QueueStats } from '../push/types.ts'
 import type { StreamConsumer } from './consumer.ts'
 import { Feed } from './feed.ts'
-import { answerHere, type LogAnswer, type LogCall, type StreamLeaderOptions } from './leader.ts'
+import {
+  type LogCall,
+  type LogResponse,
+  respondLocally,
+  type StreamLeaderOptions,
+} from './leader.ts'
 import { cachedBytesMax, cachedFraction, concurrentReadsMax, readBytes } from './limits.ts'
 import { PageCache, parsePage } from './pages.ts'
 import { StreamReceiver } from './receiver.ts'
@@ -54,7 +59,9 @@ export class Streams {
     const { gateway, config } = options
     this.#options = options
     this.#leaders = new Leaders(options)
-    this.#logs = gateway.serve(calls.streamLogs, { onCall: (_, call) => answerHere(call, options) })
+    this.#logs = gateway.serve(calls.streamLogs, {
+      onCall: (_, call) => respondLocally(call, options),
+    })
     this.#uses = gateway.serve(calls.streamUses, {
       onCall: (_, { queueId }) => {
         const feed = this.#feeds.get(queueId)
@@ -124,13 +131,13 @@ export class Streams {
 
   async #find(queueId: string, start: Start, timeoutMs?: number) {
     const feed = this.#feeds.get(queueId)
-    const answer = feed && (await this.#ask({ topicId: feed.topicId, start }, timeoutMs))
-    if (!feed || !answer || !this.has(queueId)) throw noStream()
-    return { ...answer, feed }
+    const response = feed && (await this.#call({ topicId: feed.topicId, start }, timeoutMs))
+    if (!feed || !response || !this.has(queueId)) throw noStream()
+    return { ...response, feed }
   }
 
-  #ask(call: Omit<LogCall, 'leaderEpoch'>, timeoutMs?: number): Promise<LogAnswer | null> {
-    return this.#leaders.ask(
+  #call(call: Omit<LogCall, 'leaderEpoch'>, timeoutMs?: number): Promise<LogResponse | null> {
+    return this.#leaders.call(
       { topicId: call.topicId, partition: 0 },
       ({ leader, leaderEpoch }) =>
         this.#logs.linkTo(leader).call({ ...call, leaderEpoch }, timeoutMs),
@@ -148,23 +155,23 @@ export class Streams {
       const call = { ...topicPartition, offset, maxBytes: readBytes, committed: true, waitMs: 0 }
       return reads.run(() => read(call))
     }
-    const retrying = async <Answer>(request: Promise<Answer | null>) => {
-      const answer = await request.catch((error: unknown) => {
+    const retrying = async <Response>(request: Promise<Response | null>) => {
+      const response = await request.catch((error: unknown) => {
         if (!(error instanceof BrokerError)) throw error
         if (!this.#leaders.isClosed) logger.warn({ vhost, queue, error }, 'a stream is unavailable')
         return null
       })
-      if (answer === null) await this.#leaders.pause()
-      return answer
+      if (response === null) await this.#leaders.pause()
+      return response
     }
     return new Feed({
       topicId,
       cache: this.#cache,
       read: (offset) =>
-        retrying(this.#leaders.ask(topicPartition, ({ leader }) => readFrom(offset, leader))),
-      wait: (knownEnd) => retrying(this.#ask({ topicId, knownEnd })),
-      parse: (from, answer) =>
-        parsePage(from, answer, (batch) =>
+        retrying(this.#leaders.call(topicPartition, ({ leader }) => readFrom(offset, leader))),
+      wait: (knownEnd) => retrying(this.#call({ topicId, knownEnd })),
+      parse: (from, response) =>
+        parsePage(from, response, (batch) =>
           lookUps.decompressorOf({ config: topicConfig(topic) })(batch),
         ),
       onError: (error) => logger.error({ vhost, queue, error }, "a stream's consumer is cancelled"),

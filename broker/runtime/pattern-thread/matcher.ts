@@ -15,7 +15,7 @@ export interface MatchRequest {
   readonly texts: readonly string[]
 }
 
-export interface MatchAnswer {
+export interface MatchResponse {
   /** The error in the pattern; null if it is valid. */
   readonly problem: string | null
   /** Indexes of the texts that match completely. */
@@ -31,7 +31,7 @@ export class PatternMatcher {
     this.#monotonicMs = monotonicMs
   }
 
-  match({ pattern, texts }: MatchRequest): MatchAnswer {
+  match({ pattern, texts }: MatchRequest): MatchResponse {
     if (pattern.length > patternCharsMax) {
       return refused(`it has more than ${patternCharsMax} characters`)
     }
@@ -51,6 +51,6 @@ export class PatternMatcher {
   }
 }
 
-function refused(problem: string): MatchAnswer {
+function refused(problem: string): MatchResponse {
   return { problem, matching: [] }
 }

@@ -4,7 +4,7 @@ import type { Timers } from '../clock.ts'
 import { BrokerError } from '../errors.ts'
 import { OnDemandThread, ThreadEndedError } from '../on-demand-thread.ts'
 import { threadEntry } from '../thread-entry.ts'
-import type { MatchAnswer, MatchRequest } from './matcher.ts'
+import type { MatchRequest, MatchResponse } from './matcher.ts'
 
 const entry = threadEntry(import.meta.url, 'pattern-thread')
 
@@ -21,7 +21,7 @@ export interface Matches {
 export type MatchPattern = (pattern: string, texts: readonly string[]) => Promise<Matches>
 
 export class Patterns {
-  readonly #thread: OnDemandThread<MatchRequest, MatchAnswer>
+  readonly #thread: OnDemandThread<MatchRequest, MatchResponse>
 
   constructor(timers: Timers) {
     this.#thread = new OnDemandThread({ entry, name: 'patterns', timers })
@@ -33,17 +33,17 @@ export class Patterns {
     // At least once: without texts, this validates the pattern.
     for (let from = 0; from === 0 || from < texts.length; from += textsPerMessageMax) {
       const some = texts.slice(from, from + textsPerMessageMax)
-      const { problem, matching } = await this.#ask({ pattern, texts: some })
+      const { problem, matching } = await this.#call({ pattern, texts: some })
       if (problem !== null) return { problem, texts: [] }
       for (const index of matching) found.push(some[index] as string)
     }
     return { problem: null, texts: found }
   }
 
-  async #ask(request: MatchRequest): Promise<MatchAnswer> {
+  async #call(request: MatchRequest): Promise<MatchResponse> {
     try {
       // Validations come first, because heartbeats wait for them.
-      return await this.#thread.ask(() => request, request.texts.length === 0)
+      return await this.#thread.call(() => request, request.texts.length === 0)
     } catch (error) {
       if (!(error instanceof ThreadEndedError)) throw error
       if (error.wasClosed) throw new BrokerError('NOT_COORDINATOR', 'this broker is stopping')

@@ -40,7 +40,7 @@ export function Frame({ session, page, onSession, children }: FrameProps): JSX.E
       setError(new Error(`You are still logged in. ${cause.message}`, { cause }))
     })
   }
-  const { answeredMs, report } = useStaleness()
+  const { respondedAtMs, report } = useStaleness()
   const [view] = page.path
   const current = view === 'nodes' || view === 'partitions' ? '/' : `/${view ?? ''}`
   const { hasConnect, clusters, needsLogIn, isReadOnly } = session
@@ -71,19 +71,19 @@ export function Frame({ session, page, onSession, children }: FrameProps): JSX.E
     ),
     h(
       'main',
-      { id: 'content', tabIndex: -1, class: answeredMs === null ? undefined : 'stale' },
+      { id: 'content', tabIndex: -1, class: respondedAtMs === null ? undefined : 'stale' },
       failure(error),
-      answeredMs === null ? null : h(Age, { answeredMs }),
+      respondedAtMs === null ? null : h(Age, { respondedAtMs }),
       h(
         reportStale.Provider,
         { value: report },
-        h(isStale.Provider, { value: answeredMs !== null }, children),
+        h(isStale.Provider, { value: respondedAtMs !== null }, children),
       ),
     ),
   )
 }
 
-function Age({ answeredMs }: { readonly answeredMs: number }): JSX.Element {
+function Age({ respondedAtMs }: { readonly respondedAtMs: number }): JSX.Element {
   const [nowMs, setNow] = useState(Date.now())
   useEffect(() => {
     const timer = window.setInterval(() => setNow(Date.now()), 1_000)
@@ -93,7 +93,7 @@ function Age({ answeredMs }: { readonly answeredMs: number }): JSX.Element {
     'p',
     { class: 'age' },
     h('b', { role: 'status' }, 'The current state is unknown.'),
-    ` Last updated at ${time(answeredMs, nowMs)}, ${duration(nowMs - answeredMs)} ago.`,
+    ` Last updated at ${time(respondedAtMs, nowMs)}, ${duration(nowMs - respondedAtMs)} ago.`,
   )
 }
 

@@ -7,7 +7,7 @@ import { link, type Stat } from './elements.ts'
 
 export interface StoredQueues {
   readonly queues: readonly StoredQueue[]
-  /** The request has ended, with an answer or not. */
+  /** The request has ended, with a response or not. */
   readonly isSettled: boolean
   readonly error: Error | undefined
 }

@@ -3,7 +3,7 @@
 
 import { h, type JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { AclRow, QuotaRow, RightsAnswer, Access as View } from '../../model.ts'
+import type { AclRow, QuotaRow, RightsResponse, Access as View } from '../../model.ts'
 import { setQuery } from '../address.ts'
 import { useDialog } from '../parts/dialog.ts'
 import { empty, failure, loading, name, state, tabs, useTitle } from '../parts/elements.ts'
@@ -86,7 +86,7 @@ function Question({ query, access }: QuestionProps): JSX.Element {
     thing: query.get('name') ?? '',
   }
   const [provided, setGiven] = useState(request)
-  // The form follows the URL, and an answer is shown only below the question that it belongs to.
+  // The form follows the URL, and a response is shown only below the question that it belongs to.
   useLayoutEffect(() => setGiven(request), [JSON.stringify(request)])
   const isSame = JSON.stringify(provided) === JSON.stringify(request)
   const isRequested = request.user !== '' && (request.thing !== '' || request.type === 'cluster')
@@ -96,11 +96,13 @@ function Question({ query, access }: QuestionProps): JSX.Element {
     type: request.type,
     name: request.type === 'cluster' ? 'kafka-cluster' : request.thing,
   })
-  const answer = useApi<RightsAnswer>(isRequested ? `/api/rights?${parameters.toString()}` : null)
-  // Check again when the ACLs are reloaded, as a change may affect the answer.
+  const response = useApi<RightsResponse>(
+    isRequested ? `/api/rights?${parameters.toString()}` : null,
+  )
+  // Check again when the ACLs are reloaded, as a change may affect the response.
   const answered = useRef(access)
   useLayoutEffect(() => {
-    if (answered.current !== access) answer.reload()
+    if (answered.current !== access) response.reload()
     answered.current = access
   }, [access])
   const set = (part: keyof typeof provided) => (event: Event) => {
@@ -108,7 +110,7 @@ function Question({ query, access }: QuestionProps): JSX.Element {
   }
   const submit = (event: Event) => {
     event.preventDefault()
-    if (isSame) answer.reload()
+    if (isSame) response.reload()
     else
       setQuery({
         user: provided.user,
@@ -170,13 +172,13 @@ function Question({ query, access }: QuestionProps): JSX.Element {
     h(
       'div',
       { 'aria-live': 'polite' },
-      isSame ? failure(answer.error) : null,
-      !isSame || answer.data === undefined ? null : answerOf(answer.data),
+      isSame ? failure(response.error) : null,
+      !isSame || response.data === undefined ? null : responseOf(response.data),
     ),
   )
 }
 
-function answerOf({ isAllowed, verdict, reason, because }: RightsAnswer): JSX.Element {
+function responseOf({ isAllowed, verdict, reason, because }: RightsResponse): JSX.Element {
   return h(
     'div',
     { class: `answer ${isAllowed ? 'good' : 'bad'}` },

@@ -27,7 +27,7 @@ export interface Following {
   readonly signal: AbortSignal
 }
 
-/** Polls until `signal` aborts; an answer that arrives later is dropped. Never rejects. */
+/** Polls until `signal` aborts; a response that arrives later is dropped. Never rejects. */
 export async function follow(tail: Tail, following: Following): Promise<void> {
   const { read, startOver, pause, onRecords, onDamaged, onUnread, onError, signal } = following
   while (!signal.aborted) {

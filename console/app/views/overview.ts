@@ -3,7 +3,6 @@
 
 import { h, type JSX } from 'preact'
 import type { Event, Findings, History, LastingProblem, Overview as View } from '../../model.ts'
-import { ServerError } from '../answer.ts'
 import { Chart } from '../parts/chart.ts'
 import {
   failure,
@@ -18,6 +17,7 @@ import {
 } from '../parts/elements.ts'
 import { lazyView } from '../parts/lazy-view.ts'
 import { Table } from '../parts/table.ts'
+import { ServerError } from '../response.ts'
 import { type Loaded, useApi } from '../server.ts'
 import { count, duration, short, size, time, visible } from '../text/format.ts'
 

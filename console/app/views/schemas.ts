@@ -122,11 +122,11 @@ interface SubjectProps extends SubjectsProps {
 export function Subject({ subject, query, mayChange }: SubjectProps): JSX.Element {
   useTitle(visible(subject))
   const path = `/api${pathTo('schemas', subject)}?${query.toString()}`
-  const { data: answer, error, reload: onDone } = useApi<SubjectView>(path, freshMs)
+  const { data: response, error, reload: onDone } = useApi<SubjectView>(path, freshMs)
   const { dialog, open } = useDialog()
   // The page stays while another version loads, so that the keyboard keeps its place.
-  const last = useRef(answer)
-  if (answer !== undefined || error !== undefined) last.current = answer
+  const last = useRef(response)
+  if (response !== undefined || error !== undefined) last.current = response
   const data = last.current
   const parent = h('a', { href: pathTo('schemas'), class: 'parent' }, 'Schemas')
   const heading = h('h1', null, parent, name(subject))

@@ -93,7 +93,7 @@ function withoutLeader({ isSamsa, state }: Snapshot, reason: string): Outcome {
   return { risks: [risk], gaps: [] }
 }
 
-/** By the clock of the quorum's leader, which reports the time of its answer as its own fetch. */
+/** By the clock of the quorum's leader, which reports the time of its response as its own fetch. */
 function votersDown({ members, leaderId }: Quorum): number[] {
   const voters = members.filter(({ isVoter }) => isVoter)
   const nowMs = Math.max(...voters.map(({ lastFetchMs }) => lastFetchMs))

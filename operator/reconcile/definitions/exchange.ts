@@ -118,7 +118,7 @@ async function declare(pass: Pass, exchange: KafkaExchange): Promise<ExchangeInf
   const builtIn =
     isBuiltIn(exchange) && (await management.find<ExchangeInfo>(pass, urlOf(exchange)))
   if (builtIn) return builtIn
-  await management.ask(pass, 'PUT', urlOf(exchange), {
+  await management.call(pass, 'PUT', urlOf(exchange), {
     type: spec.type ?? status?.type ?? 'direct',
     durable: spec.durable ?? true,
     auto_delete: spec.autoDelete ?? false,
@@ -126,7 +126,7 @@ async function declare(pass: Pass, exchange: KafkaExchange): Promise<ExchangeInf
     arguments: { ...status?.adoptedArguments, ...spec.arguments },
   })
   await pass.record(created('Exchange', pass.what))
-  return await management.ask(pass, 'GET', urlOf(exchange))
+  return await management.call(pass, 'GET', urlOf(exchange))
 }
 
 /** Updates `own` as it goes. */
@@ -164,7 +164,7 @@ function keyOf(binding: Binding): string {
 /** The API's key of each binding, by `keyOf`. */
 async function presentBindings(pass: Pass, exchange: KafkaExchange): Promise<Map<string, string>> {
   type Listed = BindingInfo & { readonly properties_key: string }
-  const all = await management.ask<Listed[]>(pass, 'GET', `${urlOf(exchange)}/bindings/source`)
+  const all = await management.call<Listed[]>(pass, 'GET', `${urlOf(exchange)}/bindings/source`)
   return new Map(
     all.map(({ destination_type: destinationType, routing_key: routingKey, ...rest }) => [
       keyOf({ ...rest, destinationType, routingKey }),
@@ -181,7 +181,7 @@ function endsOf(exchange: KafkaExchange, binding: Binding): string {
 /** False if the destination does not exist. */
 async function bind(pass: Pass, exchange: KafkaExchange, binding: Binding): Promise<boolean> {
   const json = { routing_key: binding.routingKey, arguments: binding.arguments }
-  const response = management.ask(pass, 'POST', endsOf(exchange, binding), json)
+  const response = management.call(pass, 'POST', endsOf(exchange, binding), json)
   return (await response.then(() => true, unlessAbsent)) ?? false
 }
 

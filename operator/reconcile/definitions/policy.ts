@@ -63,7 +63,7 @@ async function keep(
     await reconcileVhost(pass, vhost)
     const isSameScope = isSame(present, { ...present, ...desired, definition: has })
     await warnOfLimits(pass, vhost, isSameScope ? has : {}, definition)
-    await management.ask(pass, 'PUT', urlOf(policy), desired)
+    await management.call(pass, 'PUT', urlOf(policy), desired)
     const note = `changed ${pass.what} to ${JSON.stringify(desired)}`
     const changed = { type: 'Normal', reason: 'PolicyChanged', action: 'Configure', note } as const
     await pass.record(present === null ? created('Policy', pass.what) : changed)
@@ -83,7 +83,7 @@ async function warnOfLimits(pass: Pass, vhost: string, before: Table, after: Tab
   )
   if (stricter.length === 0) return
   const url = path`/api/queues/${vhost}?partial=true&columns=messages`
-  const queues = await management.ask<Pick<QueueInfo, 'messages'>[]>(pass, 'GET', url)
+  const queues = await management.call<Pick<QueueInfo, 'messages'>[]>(pass, 'GET', url)
   if (queues.every(({ messages }) => messages === 0)) return
   const set = stricter.map((key) => `${key}=${JSON.stringify(after[key])}`).join(', ')
   await pass.record(deletingRecords(`${pass.what} sets ${set}: its queues may drop messages`))

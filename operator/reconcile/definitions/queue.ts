@@ -111,7 +111,7 @@ async function keep(
   const table = { ...before.adoptedArguments, ...named }
   const waitsFor = found === null ? await declare(pass, queue, type, table) : null
   if (waitsFor !== null) return { finding: waitsFor }
-  const present = found ?? (await management.ask<QueueInfo>(pass, 'GET', url))
+  const present = found ?? (await management.call<QueueInfo>(pass, 'GET', url))
   const { 'x-queue-type': _type, ...has } = present.arguments
   const known = { isKnown: before.name !== undefined, adopted: before.adoptedArguments }
   const adopted = adoptedOf(has, named, known)
@@ -185,7 +185,7 @@ async function declare(pass: Pass, queue: KafkaQueue, type: unknown, table: Tabl
   }
   const queueType = type ?? status.type
   await reconcileVhost(pass, spec.vhost)
-  await management.ask(pass, 'PUT', urlOf(queue), {
+  await management.call(pass, 'PUT', urlOf(queue), {
     durable: spec.durable ?? true,
     auto_delete: spec.autoDelete ?? false,
     arguments: { ...table, ...(queueType !== undefined && { 'x-queue-type': queueType }) },

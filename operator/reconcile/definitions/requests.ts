@@ -7,13 +7,13 @@ import { bad, type Finding, unknown } from '../../status/conditions.ts'
 import type { Pass } from './row.ts'
 
 function requestsTo(api: ApiRequest['api']) {
-  const ask = <T>(pass: Pass, method: ApiRequest['method'], url: string, json?: object) =>
+  const call = <T>(pass: Pass, method: ApiRequest['method'], url: string, json?: object) =>
     pass.admin.request<T>({ api, method, url, json }, pass.signal)
   return {
-    ask,
+    call,
     /** Null if it does not exist. */
-    find: <T>(pass: Pass, url: string) => ask<T>(pass, 'GET', url).catch(unlessAbsent),
-    remove: (pass: Pass, url: string) => ask(pass, 'DELETE', url).catch(unlessAbsent),
+    find: <T>(pass: Pass, url: string) => call<T>(pass, 'GET', url).catch(unlessAbsent),
+    remove: (pass: Pass, url: string) => call(pass, 'DELETE', url).catch(unlessAbsent),
   }
 }
 
@@ -22,7 +22,7 @@ export const registry = requestsTo('registry')
 
 /** A vhost that exists keeps its settings. */
 export async function reconcileVhost(pass: Pass, vhost: string): Promise<void> {
-  if (vhost !== '/') await management.ask(pass, 'PUT', path`/api/vhosts/${vhost}`, {})
+  if (vhost !== '/') await management.call(pass, 'PUT', path`/api/vhosts/${vhost}`, {})
 }
 
 const reasons = new Map([

@@ -95,7 +95,7 @@ async function reconcileSettings(
     ),
     ...named.map((name) => [name, spec[name]] as const),
   ])
-  if (!isEmpty(desired)) await registry.ask(pass, 'PUT', url, desired)
+  if (!isEmpty(desired)) await registry.call(pass, 'PUT', url, desired)
   return named
 }
 
@@ -122,7 +122,7 @@ async function register(pass: Pass, schema: KafkaSchema): Promise<Outcome<KafkaS
     ruleSet,
   }
   const url = path`/subjects/${subject}/versions?normalize=${normalize}`
-  const { id, version } = await registry.ask<{ id: number; version: number }>(
+  const { id, version } = await registry.call<{ id: number; version: number }>(
     pass,
     'POST',
     url,

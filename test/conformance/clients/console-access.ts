@@ -18,21 +18,21 @@ export function accessTests(stage: Stage): void {
   it('shows whether a user may perform an operation, and which ACL decides', async () => {
     const { browser } = stage
     const page = await stage.open('/access')
-    const ask = async (user: string, operation: string) => {
+    const call = async (user: string, operation: string) => {
       await page.getByLabel('User', { exact: true }).fill(user)
       await page.getByLabel('Operation').selectOption(operation)
       await page.getByLabel('Name', { exact: true }).fill('orders')
       await browser.press('Check')
     }
-    await ask('billing', 'write')
+    await call('billing', 'write')
     await browser.shows('Only as a super user. An ACL denies it.')
     await browser.shows('Deny Write on topic orders for User:billing')
-    await ask(hostile('user').text, 'read')
+    await call(hostile('user').text, 'read')
     await browser.shows('Yes. An ACL allows it.')
     await browser.shows(`Allow Read on topic orders for User:${hostile('user').shown}`)
-    await ask('stranger', 'read')
+    await call('stranger', 'read')
     await browser.shows('Only as a super user. The ACLs of this resource do not allow it.')
-    await ask('ANONYMOUS', 'write')
+    await call('ANONYMOUS', 'write')
     await browser.shows('Yes. It is a super user')
   })
 

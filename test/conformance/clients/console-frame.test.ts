@@ -71,8 +71,8 @@ async function startProxy(port: number, target: string, strips: boolean): Promis
       return
     }
     const path = strips ? url.replace(/^\/samsa\/?/, '/') : url
-    const passed = request(target, { path, method, headers }, (answer) => {
-      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers))
+    const passed = request(target, { path, method, headers }, (reply) => {
+      reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers))
     })
     incoming.pipe(passed.on('error', () => response.destroy()))
   })

@@ -84,8 +84,8 @@ export function safetyTests(stage: Stage): void {
     for (const { method, path } of changing) {
       const target = new URL(path.replaceAll(/:\w+/g, 'orders'), url)
       const response = await fetch(target, { method, headers, body: '{}' })
-      const answer = [path, response.status, await response.text()]
-      expect(answer).toEqual([path, 403, expect.stringContaining('read-only')])
+      const reply = [path, response.status, await response.text()]
+      expect(reply).toEqual([path, 403, expect.stringContaining('read-only')])
     }
   })
 

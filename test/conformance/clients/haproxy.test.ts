@@ -40,7 +40,7 @@ listen stats
     haproxy.stderr?.pipe(process.stderr)
     const exited = exitOf(haproxy)
     const healthyCount = async () => {
-      const table = await fetch(`http://${stats}/;csv`).then((answer) => answer.text(), String)
+      const table = await fetch(`http://${stats}/;csv`).then((response) => response.text(), String)
       return table.match(/,L[46]OK,/g)?.length
     }
     await waitFor(async () => (await healthyCount()) === routes.length, {

@@ -108,17 +108,17 @@ conformanceSuite('@platformatic/kafka', [], () => {
     it('lists offsets and deletes records', async () => {
       await create('trimmed', 1)
       await produceTo('trimmed', 0, ['a', 'b', 'c', 'd'])
-      const ask = async (timestamp: bigint) => {
+      const call = async (timestamp: bigint) => {
         const partitions = [{ partitionIndex: 0, timestamp }]
         const [listed] = await admin.listOffsets({ topics: [{ name: 'trimmed', partitions }] })
         return listed?.partitions[0]?.offset
       }
-      expect([await ask(-2n), await ask(-1n), await ask(0n)]).toEqual([0n, 4n, 0n])
+      expect([await call(-2n), await call(-1n), await call(0n)]).toEqual([0n, 4n, 0n])
       const [deleted] = await admin.deleteRecords({
         topics: [{ name: 'trimmed', partitions: [{ partition: 0, offset: 3n }] }],
       })
       expect(deleted?.partitions).toEqual([{ partition: 0, lowWatermark: 3n }])
-      expect(await ask(-2n)).toBe(3n)
+      expect(await call(-2n)).toBe(3n)
     })
 
     it('describes the log directories', async () => {

@@ -102,13 +102,13 @@ export function schemaTests(stage: () => SmallStage): void {
     await level().toBe('FULL')
     await set('Set compatibility', 'Use the default', 'Use the default')
     await level().toBe('FORWARD default')
-    await registry().ask('DELETE', '/config', 'the default')
+    await registry().call('DELETE', '/config', 'the default')
   })
 
   it('lose no other setting when they return to the default level', async () => {
     const { browser, open } = stage()
     await register('normal')
-    await registry().ask('PUT', '/config/normal', 'it', { compatibility: 'NONE', normalize: true })
+    await registry().call('PUT', '/config/normal', 'it', { compatibility: 'NONE', normalize: true })
     await open('/schemas/normal')
     await browser.press('Set compatibility')
     await browser.enter({ Level: 'Use the default' })

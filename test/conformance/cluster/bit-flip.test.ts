@@ -36,8 +36,8 @@ conformanceSuite('a flipped bit in one replica', [], () => {
       timeoutMs: 60_000,
     })
   const metric = async ({ host, port }: ClusterNode, name: RegExp) => {
-    const answer = await fetch(`http://${host}:${samsaHttpPort(port)}/metrics`)
-    const lines = (await answer.text()).split('\n').filter((line) => name.test(line))
+    const response = await fetch(`http://${host}:${samsaHttpPort(port)}/metrics`)
+    const lines = (await response.text()).split('\n').filter((line) => name.test(line))
     return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0)
   }
   /** Kills the node, damages the largest .log file in a directory, and starts it again. */

@@ -54,9 +54,9 @@ conformanceSuite('1. frames', [], () => {
   })
 
   it('of an unknown ApiVersions version get the supported range, in version 0', async () => {
-    const answer = await exchangeRaw(node.port, frame('0012 007f 0000002a ffff 00 00'), 20)
+    const response = await exchangeRaw(node.port, frame('0012 007f 0000002a ffff 00 00'), 20)
     // Size, correlation id, error 35, an array of one: key 18 and its versions (KIP-511).
-    expect(answer.subarray(4, 20)).toEqual(
+    expect(response.subarray(4, 20)).toEqual(
       Buffer.from('0000002a 0023 00000001 0012 0000 0004'.replaceAll(' ', ''), 'hex'),
     )
   })

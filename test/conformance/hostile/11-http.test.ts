@@ -53,8 +53,8 @@ conformanceSuite('11. the HTTP port', [], () => {
     ['an invalid URL', 'GET http://[ HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'],
     ['a Kafka request', '\0\0\0\x0a\0\x12\0\0\0\0\0\x01\xff\xff'],
   ])('rejects %s and stays healthy', async (_name, text) => {
-    const answer = await exchangeRaw(port, Buffer.from(text, 'latin1'), MiB)
-    expect(answer.toString('latin1')).toMatch(/^(HTTP\/1\.1 4\d\d |$)/)
+    const response = await exchangeRaw(port, Buffer.from(text, 'latin1'), MiB)
+    expect(response.toString('latin1')).toMatch(/^(HTTP\/1\.1 4\d\d |$)/)
     expect(await isHealthy()).toBe(true)
   })
 

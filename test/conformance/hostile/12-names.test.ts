@@ -10,7 +10,7 @@ import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { decodeRecords } from '@samsa/proto/record/records'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { AttackedNode } from '../../support/conformance/attacked-node.ts'
-import { answerBytes } from '../../support/conformance/raw-connections.ts'
+import { responseBytes } from '../../support/conformance/raw-connections.ts'
 import { produceRaw } from '../../support/conformance/raw-produce.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { KafkaClient, requestFrame } from '../../support/kafka-client.ts'
@@ -101,7 +101,7 @@ conformanceSuite('12. names', [], () => {
           for (const [api, version, request] of asked) {
             const header = { correlationId: 1, clientId: name }
             const frame = requestFrame(api, version, request as never, header)
-            expect(await answerBytes(port, frame), `${api} of ${name}`).toBeGreaterThan(0)
+            expect(await responseBytes(port, frame), `${api} of ${name}`).toBeGreaterThan(0)
           }
         }
       },

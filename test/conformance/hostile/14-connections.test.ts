@@ -15,14 +15,14 @@ const MiB = 1024 * 1024
 /** Upper bound on the freed buffers that the C allocator keeps for reuse. */
 const keptMiBMax = 250
 const apiVersions = requestFrame('apiVersions', 0, {})
-let apiVersionsAnswerBytes: number
+let apiVersionsResponseBytes: number
 
 conformanceSuite('14. connections', [], () => {
   let node: AttackedNode
 
   beforeAll(async () => {
     node = await AttackedNode.start()
-    apiVersionsAnswerBytes = (await exchangeRaw(node.port, apiVersions, 100)).length
+    apiVersionsResponseBytes = (await exchangeRaw(node.port, apiVersions, 100)).length
   })
   afterAll(() => node?.close())
 
@@ -66,7 +66,7 @@ conformanceSuite('14. connections', [], () => {
         answered = 0
         const socket = await openRaw(port, Buffer.alloc(0))
         socket.on('data', (bytes: Buffer) => {
-          answered += bytes.length / apiVersionsAnswerBytes
+          answered += bytes.length / apiVersionsResponseBytes
         })
         const endMs = performance.now() + 10_000
         for (let sent = 0; sent < 100 && performance.now() < endMs; sent++) {

@@ -37,7 +37,7 @@ conformanceSuite('14. ten thousand connections', [], () => {
         // Close the sockets to the other node: one process has too few descriptors for both.
         for (const socket of sockets) socket.destroy()
         const question = requestFrame('apiVersions', 0, {})
-        sockets = await openMany(port, idle, question, { isAnswered: true })
+        sockets = await openMany(port, idle, question, { hasResponse: true })
       },
     })
   })

@@ -5,7 +5,7 @@ import type { ApiName } from '@samsa/proto/kafka/apis'
 import { afterAll, beforeAll, it } from 'vitest'
 import { AttackedNode } from '../../support/conformance/attacked-node.ts'
 import { createTopic } from '../../support/conformance/kafkajs-client.ts'
-import { answerBytes } from '../../support/conformance/raw-connections.ts'
+import { responseBytes } from '../../support/conformance/raw-connections.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { requestFrame } from '../../support/kafka-client.ts'
 
@@ -101,7 +101,7 @@ conformanceSuite('15. protocol confusion', [], () => {
         name: `${count} ${items} in ${api}`,
         peakMiBMax: 400,
         run: async ({ port }) => {
-          answered = await answerBytes(port, frame)
+          answered = await responseBytes(port, frame)
         },
       })
       console.log(`asked with ${frame.length} bytes, answered with ${answered}`)

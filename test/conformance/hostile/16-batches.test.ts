@@ -116,10 +116,10 @@ conformanceSuite('16. record batches', [], () => {
       bytes.writeInt32BE(size, field.batchLength)
       batch.updateCrc(bytes, 0)
       bytes.writeInt32BE(claimed, field.batchLength)
-      const answer = await produceRaw(client, { topic, records: bytes })
+      const response = await produceRaw(client, { topic, records: bytes })
       // The errors are Samsa's; Apache Kafka only has to refuse.
-      if (targetKind() === 'samsa') expect(answer.error).toBe(error)
-      else expect(answer.error).not.toBe('NONE')
+      if (targetKind() === 'samsa') expect(response.error).toBe(error)
+      else expect(response.error).not.toBe('NONE')
       expect(await end()).toBe(before)
     })
   }

@@ -10,7 +10,7 @@ import { java } from '../../support/conformance/java.ts'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { cacheDir, repositoryDir } from '../../support/conformance/target.ts'
 import { freshSeed } from '../../support/fresh-seed.ts'
-import { avroAnswer, avroVectorsFile, randomAvro } from '../../support/schemas/avro.ts'
+import { avroResponse, avroVectorsFile, randomAvro } from '../../support/schemas/avro.ts'
 import { similar } from '../../support/schemas/similar.ts'
 
 const program = join(repositoryDir, 'test/java/avro/AvroVerdicts.java')
@@ -21,15 +21,15 @@ conformanceSuite("Avro schemas in Apache Avro's Java library", ['java'], () => {
     const pairs = Array.from({ length: 5_000 }, () => similar(random, randomAvro).join('\t'))
     const jarDirs = [join(cacheDir, 'kafka/avro')]
     const { stdout } = await java(program, [], { input: pairs.join('\n'), jarDirs })
-    const answers = stdout.toString().split('\n')
+    const responses = stdout.toString().split('\n')
     for (const [at, pair] of pairs.entries()) {
-      expect(avroAnswer(pair.split('\t')), `seed ${freshSeed}: ${pair}`).toBe(answers[at])
+      expect(avroResponse(pair.split('\t')), `seed ${freshSeed}: ${pair}`).toBe(responses[at])
     }
     for (const verdict of ['\tCOMPATIBLE', '\tINCOMPATIBLE', '\tINVALID']) {
-      expect(answers.filter((one) => one.endsWith(verdict)).length).toBeGreaterThan(500)
+      expect(responses.filter((one) => one.endsWith(verdict)).length).toBeGreaterThan(500)
     }
     if (process.env['SAMSA_AVRO_VECTORS'] === 'write') {
-      const lines = pairs.slice(0, 300).map((pair, at) => `${pair}\t${answers[at]}`)
+      const lines = pairs.slice(0, 300).map((pair, at) => `${pair}\t${responses[at]}`)
       writeFileSync(avroVectorsFile, brotliCompressSync(lines.join('\n')))
     }
   })

@@ -28,8 +28,8 @@ conformanceSuite('telemetry of Java clients', ['java'], () => {
 
   const subscriptions = (...args: string[]) => tools('clientMetrics', args)
   const metrics = async (port: number) => {
-    const answer = await fetch(`http://127.0.0.1:${samsaHttpPort(port)}/metrics`)
-    return (await answer.text()).split('\n')
+    const response = await fetch(`http://127.0.0.1:${samsaHttpPort(port)}/metrics`)
+    return (await response.text()).split('\n')
   }
   /** The highest value across the nodes: a client may push to any of them. */
   const value = async (start: string, label = '') => {

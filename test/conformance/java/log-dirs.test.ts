@@ -96,7 +96,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
   const verify = async (plan: string[]) =>
     (await tools('reassignPartitions', ['--verify', ...plan])).text
 
-  async function ask(topic: string, partition: number, path: string): Promise<number | undefined> {
+  async function call(topic: string, partition: number, path: string): Promise<number | undefined> {
     const topics = [{ name: topic, partitions: [partition] }]
     const { results } = await client.send('alterReplicaLogDirs', 2, { dirs: [{ path, topics }] })
     return results[0]?.partitions[0]?.errorCode
@@ -132,19 +132,19 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     expect(future).toMatchObject({ logDir: target })
     expect(future?.offsetLag).toBeGreaterThan(recordCount / 2)
     expect(future?.offsetLag).toBeLessThanOrEqual(recordCount)
-    expect(await ask('throttled', 0, before)).toBe(errorCodes.NONE)
+    expect(await call('throttled', 0, before)).toBe(errorCodes.NONE)
     expect(await startOffsetsOf('throttled')).toMatchObject([{ logDir: before, isFuture: false }])
     expect(await verify(plan)).toContain('Clearing broker-level throttles on broker 1')
   })
 
   it('answers AlterReplicaLogDirs with the right error for each partition', async () => {
     const here = await makeTopic('asked')
-    expect(await ask('asked', 0, here)).toBe(errorCodes.NONE)
-    expect(await ask('asked', 0, '/nowhere')).toBe(errorCodes.LOG_DIR_NOT_FOUND)
-    expect(await ask('asked', 7, here)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-    expect(await ask('nobody', 0, here)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-    expect(await ask('nobody', 0, '/nowhere')).toBe(errorCodes.LOG_DIR_NOT_FOUND)
-    expect(await ask('x'.repeat(230), 0, here)).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
+    expect(await call('asked', 0, here)).toBe(errorCodes.NONE)
+    expect(await call('asked', 0, '/nowhere')).toBe(errorCodes.LOG_DIR_NOT_FOUND)
+    expect(await call('asked', 7, here)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    expect(await call('nobody', 0, here)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    expect(await call('nobody', 0, '/nowhere')).toBe(errorCodes.LOG_DIR_NOT_FOUND)
+    expect(await call('x'.repeat(230), 0, here)).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
   })
 
   it('gives no replica to a cordoned directory', async () => {
@@ -152,7 +152,7 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     const cordoned = directories.find((path) => path !== here) ?? ''
     await tools('configs', [...alterBroker, '--add-config', `cordoned.log.dirs=[${cordoned}]`])
     const refused = errorCodes.INVALID_REPLICA_ASSIGNMENT
-    await waitFor(async () => (await ask('fenced-off', 0, cordoned)) === refused, {
+    await waitFor(async () => (await call('fenced-off', 0, cordoned)) === refused, {
       what: 'the refusal',
       timeoutMs,
     })
@@ -161,14 +161,14 @@ conformanceSuite('replicas and log directories', ['java'], () => {
     expect(used).toHaveLength(6)
     expect(used).not.toContain(cordoned)
     await tools('configs', [...alterBroker, '--delete-config', 'cordoned.log.dirs'])
-    const isOpen = async () => (await ask('fenced-off', 0, cordoned)) === errorCodes.NONE
+    const isOpen = async () => (await call('fenced-off', 0, cordoned)) === errorCodes.NONE
     await waitFor(isOpen, { what: 'the directory to be open again', timeoutMs })
   })
 
   it('creates a replica in the directory requested before its topic existed', async () => {
     for (const [index, path] of directories.entries()) {
       const topic = `later-${index}`
-      expect(await ask(topic, 0, path)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+      expect(await call(topic, 0, path)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       await tools('topics', ['--create', '--topic', topic, '--partitions', '1'])
       expect(await startOffsetsOf(topic)).toMatchObject([{ logDir: path, isFuture: false }])
     }

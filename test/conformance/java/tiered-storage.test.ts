@@ -84,8 +84,8 @@ conformanceSuite('tiered storage', ['java', 'minio'], () => {
       { 'retention.bytes': '1000', 'local.retention.bytes': '-1' },
       { 'remote.log.copy.disable': 'true', 'local.retention.ms': '2000' },
     ])('refuses %j', async (configs) => {
-      const answer = await askForTopic(ask.client, 'bad', { configs: { ...tiered, ...configs } })
-      expect(errorByCode(answer.errorCode).name).toBe('INVALID_CONFIG')
+      const response = await askForTopic(ask.client, 'bad', { configs: { ...tiered, ...configs } })
+      expect(errorByCode(response.errorCode).name).toBe('INVALID_CONFIG')
     })
 
     it('uploads closed segments, and keeps local.retention.bytes on the disk', async () => {

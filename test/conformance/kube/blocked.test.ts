@@ -143,7 +143,7 @@ async function fill(
     const value = Buffer.alloc(512 * 1024, 'x')
     for (let count = 0; count < 64; count++) {
       const records = encodeBatch([{ key: null, value, timestampMs: Date.now() }])
-      const answer = await client.send('produce', 12, {
+      const response = await client.send('produce', 12, {
         transactionalId: null,
         acks: 1,
         timeoutMs: 5_000,
@@ -151,7 +151,7 @@ async function fill(
           { name: 'held', topicId: zeroUuid, partitionData: [{ index: partition, records }] },
         ],
       })
-      expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
+      expect(response.responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
     }
   } finally {
     await client.close()

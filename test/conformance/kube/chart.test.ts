@@ -147,8 +147,8 @@ it('the operator makes the token of its PodMonitor, and an upgrade keeps it', as
 
 it('the API server accepts the plain manifests', async () => {
   const manifests = new URL('../../../manifests/samsa.yaml', import.meta.url).pathname
-  const answer = await kubectl('apply', '--server-side', '--dry-run=server', '-f', manifests)
-  expect(answer).toContain('deployment.apps/samsa-operator serverside-applied (server dry run)')
+  const response = await kubectl('apply', '--server-side', '--dry-run=server', '-f', manifests)
+  expect(response).toContain('deployment.apps/samsa-operator serverside-applied (server dry run)')
 })
 
 const oneNode = [

@@ -58,7 +58,9 @@ async function startIssuer(): Promise<string> {
   const root = { ...(await makeAuthority('issuer', validity)), ...validity }
   const leaf = await makeLeaf(root, { commonName: 'issuer', hosts: [host], ...validity })
   const keys = await jwksOf([key])
-  issuer = createServer({ key: leaf.key, cert: leaf.certificate }, (_, answer) => answer.end(keys))
+  issuer = createServer({ key: leaf.key, cert: leaf.certificate }, (_, response) =>
+    response.end(keys),
+  )
   await new Promise<void>((resolve) => issuer.listen(0, host, resolve))
   const stringData = { 'ca.crt': root.certificate }
   await apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'issuer' }, stringData })
@@ -132,7 +134,7 @@ async function serveIngresses(): Promise<void> {
   }
 }
 
-async function answerTlsRoutes(status: 'True' | 'False', reason: string): Promise<void> {
+async function responseTlsRoutes(status: 'True' | 'False', reason: string): Promise<void> {
   type Rule = { backendRefs: [{ name: string; port: number }] }
   type Spec = { hostnames: [string]; parentRefs: [object]; rules: [Rule] }
   const { items } = await cluster.list<KubeObject & { spec: Spec }>(routeKinds.tlsroute)
@@ -200,9 +202,9 @@ it('the cluster is Ready once its routes exist and are accepted', async () => {
   await listenersSay('GatewayApiMissing', 'install the definitions')
   await kubectl('apply', '--server-side', '-f', definition)
   await listenersSay('RouteNotAccepted', 'has no answer from Gateway shared')
-  await answerTlsRoutes('False', 'NotAllowedByListeners')
+  await responseTlsRoutes('False', 'NotAllowedByListeners')
   await listenersSay('RouteNotAccepted', 'NotAllowedByListeners')
-  await answerTlsRoutes('True', 'Accepted')
+  await responseTlsRoutes('True', 'Accepted')
   const { status } = await cluster.ready()
   expect(status?.listeners?.map(({ bootstrap }) => bootstrap)).toEqual([
     'gate.kafka.test:9443',

@@ -189,8 +189,8 @@ async function makeFixedClass(): Promise<void> {
   const usual = items.find(({ metadata }) => metadata.annotations?.[mark] === 'true')
   if (usual === undefined) throw new Error('no StorageClass is the default')
   const fixed = { ...usual, metadata: { name: 'fixed' }, allowVolumeExpansion: false }
-  const { code, text: answer } = await kubectlApply('default', [fixed])
-  if (code !== 0) throw new Error(answer)
+  const { code, text: response } = await kubectlApply('default', [fixed])
+  if (code !== 0) throw new Error(response)
 }
 
 it('storage and resources in one patch converge (scenario 14)', async () => {

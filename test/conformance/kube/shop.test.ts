@@ -87,8 +87,8 @@ async function everything() {
   const objects = await listed('samsa,pods,pvc')
   return {
     objects: objects.map(({ kind, metadata }) => [kind, metadata.uid, metadata.generation]),
-    definitions: await shop.ask('admin', '/api/definitions'),
-    versions: await shop.ask('schemas', '/subjects/orders-value/versions'),
+    definitions: await shop.call('admin', '/api/definitions'),
+    versions: await shop.call('schemas', '/subjects/orders-value/versions'),
     rights: await shop.samsa('owner', 'acl list'),
   }
 }
@@ -113,7 +113,7 @@ async function sync(resources: readonly Resource[]): Promise<void> {
 }
 
 async function routingKeys(): Promise<string[]> {
-  const { bindings } = await shop.ask('admin', '/api/definitions')
+  const { bindings } = await shop.call('admin', '/api/definitions')
   return (bindings as { routing_key: string }[]).map((one) => one.routing_key).sort()
 }
 
@@ -161,7 +161,7 @@ conformanceSuite('a shop in a folder', ['minio'], () => {
     await sync(folder.map(renamed))
     await shop.check()
     expect(await routingKeys()).toEqual(['order.paid', 'order.refunded'])
-    expect(await shop.ask('schemas', '/subjects/orders-value/versions')).toEqual([1, 2])
+    expect(await shop.call('schemas', '/subjects/orders-value/versions')).toEqual([1, 2])
     await shop.trade()
   })
 

@@ -130,7 +130,7 @@ describe.runIf(!targetIsMosquitto())('three nodes', () => {
       })
       await writer.publish('~', 'a', { qos: 2 })
       const released = await reader.hold()
-      reader.answer('pubrec', released)
+      reader.respond('pubrec', released)
       await reader.accepted('pubrel', released)
       const packet = writer.message('~', 'b', { qos: 2, retain: true })
       writer.send(packet)
@@ -146,7 +146,7 @@ describe.runIf(!targetIsMosquitto())('three nodes', () => {
       })
       const back = await scene.resume()
       await back.accepted('pubrel', released)
-      back.answer('pubcomp', released)
+      back.respond('pubcomp', released)
       await scene.receives(back, [{ ...held, dup: true }, 'gone'])
       await scene.receives(await scene.subscriber('~'), ['b'])
     },

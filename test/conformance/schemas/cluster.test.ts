@@ -27,9 +27,9 @@ const newSchema = () => record('Order', optional(`field${++schemaCount}`))
 
 async function register(node: ClusterNode): Promise<Version> {
   const body = newSchema()
-  const answer = { ...(await call(node, `POST ${versions}`, body)), ...body }
-  acknowledged.push(answer)
-  return answer
+  const response = { ...(await call(node, `POST ${versions}`, body)), ...body }
+  acknowledged.push(response)
+  return response
 }
 
 async function expectKnown(node: ClusterNode, { id, version, schema }: Version): Promise<void> {

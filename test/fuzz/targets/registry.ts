@@ -49,9 +49,9 @@ export const registry: Target = {
         const [method = '', url = ''] = input.toString('latin1', 0, 10_000).split(' ', 2)
         const samsaRegistry = { method, url, body: input.subarray(method.length + url.length + 2) }
         const request = { includeClusterAuthorizedOperations: false, samsaRegistry }
-        const answer = (await client.send('describeCluster', 2, request)).samsaRegistry
-        if (answer === null || answer.status >= 500)
-          throw new BrokenPromiseError(String(answer?.body))
+        const response = (await client.send('describeCluster', 2, request)).samsaRegistry
+        if (response === null || response.status >= 500)
+          throw new BrokenPromiseError(String(response?.body))
       },
       close: () => node.close(),
     }

@@ -89,12 +89,12 @@ class Requests implements OpenTarget {
 
   async run(frame: Buffer): Promise<void> {
     if (++this.#inputs > inputsPerNode) await this.renew()
-    const answer = await this.#exchange(frame)
+    const response = await this.#exchange(frame)
     const error = this.#errors.splice(0)[0]
     if (error !== undefined) {
       throw new BrokenPromiseError(`${nameOf(frame)} failed unexpectedly`, { cause: error })
     }
-    if (answer !== null) checkAnswer(frame, answer)
+    if (response !== null) checkResponse(frame, response)
   }
 
   /** The response without its size prefix; null if there is none or the connection closed. */
@@ -102,14 +102,14 @@ class Requests implements OpenTarget {
     const socket = this.#connection()
     return new Promise((resolve) => {
       let received: Buffer = Buffer.alloc(0)
-      const end = (answer: Buffer | null) => {
+      const end = (response: Buffer | null) => {
         clearTimeout(timer)
         socket.removeAllListeners('data').removeAllListeners('close')
-        if (answer === null) {
+        if (response === null) {
           this.#socket = null
           socket.destroy()
         }
-        resolve(answer)
+        resolve(response)
       }
       const timer = setTimeout(() => end(null), patienceMs)
       socket.once('close', () => end(null))
@@ -160,11 +160,11 @@ function nameOf(frame: Buffer): string {
   return `${byKey.get(frame.readInt16BE(0))?.name} version ${frame.readInt16BE(2)}`
 }
 
-function checkAnswer(frame: Buffer, answer: Buffer): void {
+function checkResponse(frame: Buffer, response: Buffer): void {
   const api = byKey.get(frame.length < 8 ? -1 : frame.readInt16BE(0))
   const version = frame.length < 8 ? -1 : frame.readInt16BE(2)
   if (api === undefined) throw new BrokenPromiseError('a frame without an API was answered')
-  const reader = new Reader(answer)
+  const reader = new Reader(response)
   const { min, max } = api.request.versions
   // An ApiVersions request of an unknown version is answered in version 0 (KIP-511).
   const spoken = version < min || version > max ? 0 : version

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { setBaseOffset } from '@samsa/proto/record/batch'
 import { encodeBatch } from '@samsa/proto/record/batch-builder'
 import { expect, it, onTestFinished } from 'vitest'
-import { firstAnswer } from '../../../bench/first-answer.ts'
+import { firstResponse } from '../../../bench/first-response.ts'
 import { createTopic } from '../../../bench/topics.ts'
 import { freePort } from '../../support/conformance/ports.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
@@ -26,7 +26,7 @@ it(
       const child = spawn(process.execPath, args, { stdio: 'inherit' })
       onTestFinished(() => void child.kill('SIGKILL'))
     }
-    for (const port of ports) await firstAnswer(port, () => {})
+    for (const port of ports) await firstResponse(port, () => {})
     const shape = { partitions: 2, replicas: 3 }
     const { topicId, leaderPorts } = await createTopic(ports[0] ?? 0, 'orders', shape)
     const leader = { port: leaderPorts[1] ?? 0 }

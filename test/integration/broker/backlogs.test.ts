@@ -50,8 +50,8 @@ async function produce(topic: string, values: string[], options?: BatchOptions):
 
 async function startOf(name: string): Promise<number | undefined> {
   const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp: -2 }] }]
-  const answer = await client.send('listOffsets', 7, { replicaId: -1, topics })
-  return answer.topics[0]?.partitions[0]?.offset
+  const response = await client.send('listOffsets', 7, { replicaId: -1, topics })
+  return response.topics[0]?.partitions[0]?.offset
 }
 
 it('refuses the excess until the group has taken some, but no repetition', async () => {
@@ -82,9 +82,9 @@ it.each(['false', 'true'])('deletes only finished records, tiered: %s', async (i
   const worker = await new ShareWorker(client, name, name).join()
   const got: Acquired[] = []
   await expect.poll(async () => got.push(...(await worker.fetch())), patience).toBe(3)
-  await worker.answer(got.filter(({ offset }) => offset !== 1).map((one) => [one, 'accept']))
+  await worker.respond(got.filter(({ offset }) => offset !== 1).map((one) => [one, 'accept']))
   await expect.poll(() => startOf(name), patience).toBe(1)
-  await worker.answer(got.filter(({ offset }) => offset === 1).map((one) => [one, 'accept']))
+  await worker.respond(got.filter(({ offset }) => offset === 1).map((one) => [one, 'accept']))
   await expect.poll(() => startOf(name), patience).toBe(3)
 })
 

@@ -53,8 +53,8 @@ async function fetch(topic: string, fetchOffset: number) {
 
 async function startOf(topic: string): Promise<number> {
   const topics = [{ name: topic, partitions: [{ partitionIndex: 0, timestamp: -2 }] }]
-  const answer = await client.send('listOffsets', 1, { replicaId: -1, topics })
-  return answer.topics[0]?.partitions[0]?.offset ?? -1
+  const response = await client.send('listOffsets', 1, { replicaId: -1, topics })
+  return response.topics[0]?.partitions[0]?.offset ?? -1
 }
 
 /** The headers of the small records that a consumer gets. */
@@ -155,9 +155,9 @@ async function begin(topic: string, record: QueueRecord) {
   const { producerId, producerEpoch } = await vi.waitFor(async () => {
     await client.send('findCoordinator', 4, { keyType: 1, coordinatorKeys: [transactionalId] })
     const asked = { transactionalId, transactionTimeoutMs: 120_000 }
-    const answer = await client.send('initProducerId', 4, asked)
-    expect(answer.errorCode).toBe(0)
-    return answer
+    const response = await client.send('initProducerId', 4, asked)
+    expect(response.errorCode).toBe(0)
+    return response
   }, until)
   const producer = { producerId, producerEpoch }
   const records = queueBatch([record], { ...producer, baseSequence: 0, isTransactional: true })

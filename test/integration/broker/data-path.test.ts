@@ -223,11 +223,11 @@ describe('list offsets and delete records', () => {
 describe('the protocol', () => {
   it('answers ApiVersions of an unknown version in version 0 with error 35 (KIP-511)', async () => {
     const raw = await node.connect()
-    const answer = raw.send('apiVersions', 0, {})
-    expect((await answer).apiKeys.length).toBeGreaterThan(20)
+    const response = raw.send('apiVersions', 0, {})
+    expect((await response).apiKeys.length).toBeGreaterThan(20)
     const future = Buffer.from([0, 0, 0, 10, 0, apis.apiVersions.key, 0, 99, 0, 0, 0, 2, 0, 0])
     const next = new Promise<Buffer>((resolve) => {
-      raw.rawAnswer(2, resolve)
+      raw.rawResponse(2, resolve)
     })
     raw.sendRaw(future)
     const body = await next

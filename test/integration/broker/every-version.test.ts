@@ -33,9 +33,9 @@ describe('every version of', () => {
     it.each(versions)(`${apis[api].name} %i is answered`, async (version) => {
       const make = requests[api]
       expect(make, `this test needs a request for ${api}`).toBeDefined()
-      const answer = await client.send(api, version, make?.(version) as never)
-      expect(answer).toBeTypeOf('object')
-      expect(JSON.stringify(answer, jsonable)).not.toMatch(/"errorCode":-1[,}]/)
+      const response = await client.send(api, version, make?.(version) as never)
+      expect(response).toBeTypeOf('object')
+      expect(JSON.stringify(response, jsonable)).not.toMatch(/"errorCode":-1[,}]/)
     })
   }
 })

@@ -55,8 +55,8 @@ interface Setting {
 async function create(client: KafkaClient, topic: string, configs: readonly Setting[]) {
   const common = { numPartitions: 1, replicationFactor: 1, assignments: [] }
   const topics = [{ name: topic, ...common, configs: [...configs] }]
-  const answer = await client.send('createTopics', 7, { topics, timeoutMs: 5_000 })
-  return answer.topics[0]?.errorCode === 0
+  const response = await client.send('createTopics', 7, { topics, timeoutMs: 5_000 })
+  return response.topics[0]?.errorCode === 0
 }
 
 /** Writes one keyed record and one tombstone. */

@@ -171,7 +171,7 @@ async function send({ api, version, what, bytes }: Request): Promise<string> {
   const timer = isGivenUp
     ? setTimeout(() => resolve('given up'), waitMs)
     : setTimeout(() => resolve('there was no answer'), patienceMs)
-  client?.rawAnswer(correlationId, () => resolve('answered'))
+  client?.rawResponse(correlationId, () => resolve('answered'))
   onClosed = () => resolve('the connection was closed')
   client?.sendRaw(frame)
   const outcome = await promise

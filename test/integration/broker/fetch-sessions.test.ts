@@ -51,7 +51,7 @@ async function fetch(asked: Asked) {
   const partitions = [0, 1].map((partition) => {
     return { partition, fetchOffset, partitionMaxBytes: 1 << 20 }
   })
-  const answer = await client.send('fetch', version, {
+  const response = await client.send('fetch', version, {
     maxWaitMs: 0,
     minBytes: 1,
     sessionId: id,
@@ -61,7 +61,7 @@ async function fetch(asked: Asked) {
       return { ...nameOf(topic), partitions: [0, 1] }
     }),
   })
-  const rows = answer.responses.flatMap(({ topic, topicId, partitions }) =>
+  const rows = response.responses.flatMap(({ topic, topicId, partitions }) =>
     partitions.map(({ partitionIndex, errorCode, records }) => {
       const name = topic || names.find((name) => ids.get(name) === topicId)
       const said = errorCode === 0 ? '' : ` ${errorByCode(errorCode).name}`
@@ -69,7 +69,7 @@ async function fetch(asked: Asked) {
       return `${name}-${partitionIndex}${said}${sizeText}`
     }),
   )
-  return { error: errorByCode(answer.errorCode).name, id: answer.sessionId, rows }
+  return { error: errorByCode(response.errorCode).name, id: response.sessionId, rows }
 }
 
 async function produce(topic: string, partition: number): Promise<void> {

@@ -52,10 +52,10 @@ it.each([
 ])('large and small batches of a producer stay in order with %j', async (configs) => {
   const name = `of-${Object.values(configs).join('-')}`
   await create(name, configs)
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     sizes.map((size, at) => produceRaw(client, { topic: name, records: batchOf(size, at) })),
   )
-  expect(answers).toEqual(sizes.map((_, baseOffset) => ({ error: 'NONE', baseOffset })))
+  expect(responses).toEqual(sizes.map((_, baseOffset) => ({ error: 'NONE', baseOffset })))
   expect(await sizesOf(name)).toEqual(sizes)
 })
 
@@ -65,8 +65,12 @@ it('invalid large batches get the usual errors, and a valid one is accepted', as
   const keyless = encodeBatch([{ key: null, value }], { compression: 'gzip' })
   const huge = encodeBatch([{ key: value, value: Buffer.alloc(40 * MiB) }], { compression: 'gzip' })
   const sound = encodeBatch([{ key: value, value }], { compression: 'gzip' })
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     [keyless, huge, sound].map((records) => produceRaw(client, { topic: 'strict', records })),
   )
-  expect(answers.map(({ error }) => error)).toEqual(['INVALID_RECORD', 'MESSAGE_TOO_LARGE', 'NONE'])
+  expect(responses.map(({ error }) => error)).toEqual([
+    'INVALID_RECORD',
+    'MESSAGE_TOO_LARGE',
+    'NONE',
+  ])
 })

@@ -34,7 +34,7 @@ beforeAll(async () => {
   const worker = await new ShareWorker(await node.connect(), 'workers', 'jobs').join()
   const taken: Awaited<ReturnType<ShareWorker['fetch']>> = []
   await vi.waitUntil(async () => taken.push(...(await worker.fetch())) === 4, patience)
-  await worker.answer(taken.slice(0, 1).map((one) => [one, 'reject']))
+  await worker.respond(taken.slice(0, 1).map((one) => [one, 'reject']))
   await samsa('produce -t jobs --delay 2h', 'later\n'.repeat(3))
   await samsa('produce -t jobs', 'now\n'.repeat(41))
 }, 120_000)

@@ -116,14 +116,14 @@ describe('a producer', () => {
     await dying.produce(topic, 2, 'b')
     const connection = await nodes.connect(await dying.coordinatorId())
     const { transactionalId, producerId, producerEpoch } = dying
-    const answer = connection.send('endTxn', 5, {
+    const response = connection.send('endTxn', 5, {
       transactionalId,
       producerId,
       producerEpoch,
       committed: true,
     })
     await connection.close()
-    await answer.catch(() => undefined)
+    await response.catch(() => undefined)
     const next = new TransactionalClient(transactionalId, cluster, client)
     expect(await next.init()).toBe('NONE')
     const seen = [...(await next.read(topic, 0)), ...(await next.read(topic, 2))]
@@ -283,7 +283,7 @@ describe('a coordinator that moves in mid-commit', () => {
       const isCommit = round % 2 === 0
       const error = await whileRetriable(
         () => one.end(isCommit).catch(() => 'NOT_COORDINATOR' as const),
-        (answer) => answer,
+        (response) => response,
       )
       expect(error).toBe('NONE')
       if (isCommit) committed.push(value)

@@ -24,8 +24,8 @@ it('logs an unsupported API or version once per client', async () => {
   const node = await startTestNode([], { logger: { info } })
   try {
     for (let count = 0; count < 2; count++) {
-      const answer = await exchangeRaw(node.port, frameOf(apis.fetch.key, 2, 'old'), 1)
-      expect(answer).toHaveLength(0)
+      const response = await exchangeRaw(node.port, frameOf(apis.fetch.key, 2, 'old'), 1)
+      expect(response).toHaveLength(0)
     }
     await exchangeRaw(node.port, frameOf(apis.produce.key, 99, 'new'), 1)
     await exchangeRaw(node.port, frameOf(83, 0, 'brokers'), 1)

@@ -31,10 +31,12 @@ it.each([7, 9])(
     await createTopic(client, name)
     await expect.poll(async () => (await produce(client, name, 1))[0]?.errorCode).toBe(0)
     const widths = [1, 15_000, 1, 2, 10_000, 1]
-    const answers = await Promise.all(widths.map((width) => produce(client, name, width, version)))
-    expect(answers.map(({ length }) => length)).toEqual(widths)
-    expect(answers.map((all) => all.at(-1)?.baseOffset)).toEqual([1, 2, 3, 4, 5, 6])
-    const others = answers.flatMap((all) => all.slice(0, -1).map(({ errorCode }) => errorCode))
+    const responses = await Promise.all(
+      widths.map((width) => produce(client, name, width, version)),
+    )
+    expect(responses.map(({ length }) => length)).toEqual(widths)
+    expect(responses.map((all) => all.at(-1)?.baseOffset)).toEqual([1, 2, 3, 4, 5, 6])
+    const others = responses.flatMap((all) => all.slice(0, -1).map(({ errorCode }) => errorCode))
     expect(new Set(others)).toEqual(new Set([errorCodes.UNKNOWN_TOPIC_OR_PARTITION]))
   },
   60_000,

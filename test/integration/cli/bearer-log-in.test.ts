@@ -130,8 +130,8 @@ describe('samsa with OAUTHBEARER', () => {
   }, 120_000)
 
   it('takes a token from a file', async () => {
-    const answer = await run(['topic', 'list'], byFile(`${await token()}\n`))
-    expect(answer).toMatchObject({ code: 0, stderr: '' })
+    const response = await run(['topic', 'list'], byFile(`${await token()}\n`))
+    expect(response).toMatchObject({ code: 0, stderr: '' })
   })
 
   it('re-authenticates on the same connection before the token expires', async () => {
@@ -150,12 +150,12 @@ describe('samsa with OAUTHBEARER', () => {
         },
       },
     )
-    const ask = () => connection.request('listGroups', {}, { timeoutMs: 10_000 })
+    const call = () => connection.request('listGroups', {}, { timeoutMs: 10_000 })
     await vi.waitFor(
       async () => {
         // Requests made during re-authentication wait for it to finish.
-        const answers = await Promise.all([ask(), ask(), ask()])
-        expect(answers.map(({ response }) => response.errorCode)).toEqual([0, 0, 0])
+        const responses = await Promise.all([call(), call(), call()])
+        expect(responses.map(({ response }) => response.errorCode)).toEqual([0, 0, 0])
         expect(tokens).toBe(4)
       },
       { timeout: 25_000 },

@@ -76,8 +76,8 @@ function settings(): Record<string, string> {
 }
 
 /** Records a client's response or error. */
-async function hear(answer: Promise<unknown>): Promise<void> {
-  heard.push(await answer.then((told) => JSON.stringify(told), String))
+async function hear(response: Promise<unknown>): Promise<void> {
+  heard.push(await response.then((told) => JSON.stringify(told), String))
 }
 
 async function withClient(port: number, use: (client: KafkaClient) => Promise<void>) {
@@ -195,8 +195,8 @@ async function scrapes(): Promise<void> {
     'Bearer canary-of-the-scraper',
   ]) {
     const headers = { Authorization: shown }
-    const answer = await fetch(`http://127.0.0.1:${ports.http}/metrics`, { headers })
-    heard.push(await answer.text())
+    const response = await fetch(`http://127.0.0.1:${ports.http}/metrics`, { headers })
+    heard.push(await response.text())
   }
 }
 

@@ -35,8 +35,8 @@ function visit(port: number, path: string, accept: string) {
     const sent = { accept, 'sec-fetch-site': site }
     get({ host: '127.0.0.1', port, path, headers: sent, agent: false }, (response) => {
       const { statusCode: status, headers } = response
-      const answer = { status, type: headers['content-type'], location: headers.location }
-      response.toArray().then((chunks) => resolve({ ...answer, body: chunks.join('') }), reject)
+      const reply = { status, type: headers['content-type'], location: headers.location }
+      response.toArray().then((chunks) => resolve({ ...reply, body: chunks.join('') }), reject)
     }).on('error', reject)
   })
 }

@@ -45,7 +45,7 @@ function unpackKafka() {
     from,
     text,
     settings,
-    answers: JSON.parse(readFileSync(join(dir, 'answers.json'), 'utf8')) as PositionsDump,
+    responses: JSON.parse(readFileSync(join(dir, 'answers.json'), 'utf8')) as PositionsDump,
     runImport: () => runSamsa(['import', '--from', from, '--config', file, '--execute']),
   }
 }
@@ -65,7 +65,7 @@ const openIn = ({ transactions }: PositionsDump) =>
   )
 
 it('has every group and transaction as Kafka had it, and ends the open ones', async () => {
-  const { settings, answers, runImport } = unpackKafka()
+  const { settings, responses, runImport } = unpackKafka()
   const { stdout, stderr } = succeeded(await runImport())
   expect(stdout).toContain('compared with Kafka: the metadata and 21 replicas are the same')
   expect(stdout).toContain(
@@ -73,11 +73,11 @@ it('has every group and transaction as Kafka had it, and ends the open ones', as
   )
   expect(stderr).not.toContain('warning')
   const node = await startNode(settings)
-  expect(await readPositions(node.port)).toEqual(answers)
+  expect(await readPositions(node.port)).toEqual(responses)
 
-  const open = openIn(answers)
+  const open = openIn(responses)
   expect(open.filter(({ id }) => isPlacedApart(id, 5)).length).toBeGreaterThan(10)
-  const expected = offsetsIn(answers)
+  const expected = offsetsIn(responses)
   await Positions.at(node.port, async (positions) => {
     for (const [index, { id, producerId, producerEpoch }] of open.entries()) {
       const survivor = Object.assign(positions.producer(id), { producerId, producerEpoch })
@@ -96,7 +96,7 @@ it('has every group and transaction as Kafka had it, and ends the open ones', as
 })
 
 it('keeps the places through a restore, and finds them for a mirror', async () => {
-  const { settings, answers, runImport } = unpackKafka()
+  const { settings, responses, runImport } = unpackKafka()
   succeeded(await runImport())
   const bucket = makeBucket()
   const imported = await startTieredNode(bucket, settings)
@@ -105,7 +105,7 @@ it('keeps the places through a restore, and finds them for a mirror', async () =
 
   // A backup waits for open transactions.
   await Positions.at(port, async (positions) => {
-    for (const { id } of openIn(answers)) expect(await positions.producer(id).init()).toBe('NONE')
+    for (const { id } of openIn(responses)) expect(await positions.producer(id).init()).toBe('NONE')
   })
 
   const source = await startNode(['offsets.topic.num.partitions=3'])
@@ -137,7 +137,7 @@ it('keeps the places through a restore, and finds them for a mirror', async () =
 })
 
 it('returns the offsets that an import without the feature has misplaced', async () => {
-  const { from, text, settings, answers } = unpackKafka()
+  const { from, text, settings, responses } = unpackKafka()
   // Release 0.3.0 writes the same files, but for the feature.
   const plan = await planImport([from], loadBrokerConfig({ text, overrides: [] }).config)
   const image = imageAfter(plan.image, [featureRecord(placementVersion.name, 0)])
@@ -145,20 +145,20 @@ it('returns the offsets that an import without the feature has misplaced', async
   const quiet = { onCopied() {}, onChecking() {}, onComparing() {} }
   const options = { ...quiet, logger, signal: new AbortController().signal }
   const { groupCount, notFound } = await executeImport({ ...plan, image }, options)
-  const apart = Object.keys(answers.groups).filter((id) => isPlacedApart(id, 10))
+  const apart = Object.keys(responses.groups).filter((id) => isPlacedApart(id, 10))
   expect(apart.length).toBeGreaterThan(50)
   expect(groupCount).toBe(300 - apart.length)
   expect(notFound).toContainEqual(expect.stringContaining(`group ${JSON.stringify(apart[0])}`))
 
   const node = await startNode(settings)
   const settled = ({ groups }: PositionsDump) =>
-    Object.entries(groups).filter(([id]) => answers.groups[id]?.isPending !== true)
+    Object.entries(groups).filter(([id]) => responses.groups[id]?.isPending !== true)
   await eventually(async () => {
     const dump = await readPositions(node.port)
-    expect(offsetsIn(dump)).toEqual(offsetsIn(answers))
-    expect(new Map(settled(dump))).toEqual(new Map(settled(answers)))
+    expect(offsetsIn(dump)).toEqual(offsetsIn(responses))
+    expect(new Map(settled(dump))).toEqual(new Map(settled(responses)))
     // Until they time out, open transactions stay listed where they are.
     const lost = Object.keys(dump.transactions).filter((id) => isPlacedApart(id, 5))
-    for (const id of lost) expect(answers.transactions[id]).toMatchObject({ state: 'Ongoing' })
+    for (const id of lost) expect(responses.transactions[id]).toMatchObject({ state: 'Ongoing' })
   })
 })

@@ -95,11 +95,11 @@ it(
     node = await startTestNode(settings())
     const samsa = (line: string, input = '') =>
       samsaOutput(node?.port ?? 0, line.split(' '), { input })
-    const answers = JSON.parse(readFileSync(join(kafka, 'answers.json'), 'utf8')) as object
+    const responses = JSON.parse(readFileSync(join(kafka, 'answers.json'), 'utf8')) as object
     await samsa('produce -t later', 'new\n')
     await node.restart()
-    for (const [question, answer] of Object.entries(answers))
-      expect(await samsa(question)).toBe(answer)
+    for (const [question, response] of Object.entries(responses))
+      expect(await samsa(question)).toBe(response)
     expect(await samsa('group describe billing')).toMatch(/orders +1 +2 +3 /)
     expect(await samsa('consume -t later -e')).toBe('new\n')
     expect(await samsa('cluster status --check')).toContain('a2Fma2EtdG8taW1wb3J0IQ')

@@ -16,27 +16,27 @@ async function consume(isLed: (fetches: number) => boolean, ...args: string[]) {
   const broker: FakeBroker = await FakeBroker.start({
     ...topic.handlers(),
     metadata: async (request, version) => {
-      const answer = await metadata?.(request, version)
-      if (typeof answer !== 'object') return 'close'
+      const response = await metadata?.(request, version)
+      if (typeof response !== 'object') return 'close'
       const leaderId = isLed(broker.count('fetch')) ? 1 : -1
-      const topics = answer.topics.map((one) => ({
+      const topics = response.topics.map((one) => ({
         ...one,
         partitions: one.partitions.map((row, index) => (index === 1 ? { ...row, leaderId } : row)),
       }))
-      return { ...answer, topics }
+      return { ...response, topics }
     },
     fetch: async (request, version) => {
-      const answer = await fetch?.(request, version)
-      if (typeof answer !== 'object') return 'close'
+      const response = await fetch?.(request, version)
+      if (typeof response !== 'object') return 'close'
       const refused = isLed(broker.count('fetch')) ? {} : { errorCode: 6, records: null }
-      const responses = answer.responses.map((one) => ({
+      const responses = response.responses.map((one) => ({
         ...one,
         partitions: one.partitions.map((row) => ({
           ...row,
           ...(row.partitionIndex === 1 && refused),
         })),
       }))
-      return { ...answer, responses }
+      return { ...response, responses }
     },
   })
   topic.port = broker.port

@@ -53,11 +53,11 @@ async function finish(client: KafkaClient, count: number, type: 'accept' | 'reje
   let finished = 0
   let acquired: { firstOffset: number; lastOffset: number }[] = []
   await waitFor(async () => {
-    const answer = await fetch(acquired)
-    if (answer?.acknowledgeErrorCode === 0) {
+    const response = await fetch(acquired)
+    if (response?.acknowledgeErrorCode === 0) {
       for (const { firstOffset, lastOffset } of acquired) finished += lastOffset - firstOffset + 1
     }
-    acquired = (answer?.acquiredRecords ?? []).map(({ firstOffset, lastOffset }) => {
+    acquired = (response?.acquiredRecords ?? []).map(({ firstOffset, lastOffset }) => {
       return { firstOffset, lastOffset }
     })
     return finished === count && acquired.length === 0

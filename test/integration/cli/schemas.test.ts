@@ -61,10 +61,10 @@ describe('import --registry', () => {
   it('keeps clients from taking ids until an interrupted import is repeated', async () => {
     await add('money', '"string"')
     const stop = new AbortController()
-    const ask = vi.spyOn(SchemaRegistry.prototype, 'ask')
-    onTestFinished(() => ask.mockRestore())
+    const call = vi.spyOn(SchemaRegistry.prototype, 'call')
+    onTestFinished(() => call.mockRestore())
     vi.spyOn(stop.signal, 'aborted', 'get').mockImplementation(
-      () => ask.mock.lastCall?.[0] === 'POST',
+      () => call.mock.lastCall?.[0] === 'POST',
     )
     const { stderr } = await runSamsaAt(node.port, importing(' --execute').split(' '), {
       signal: stop.signal,

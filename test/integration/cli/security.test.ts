@@ -116,7 +116,7 @@ describe('samsa user', () => {
   })
 
   it('prompts twice for the password on a terminal, without echo', async () => {
-    const ask = async (...typed: string[]) => {
+    const call = async (...typed: string[]) => {
       const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode: () => {} })
       const stderr = new PassThrough()
       const signal = new AbortController().signal
@@ -131,12 +131,12 @@ describe('samsa user', () => {
       const secret = await asked
       return { secret, shown: String(stderr.read()) }
     }
-    expect(await ask('hux\u007Fnter\r', 'hunter\r')).toEqual({
+    expect(await call('hux\u007Fnter\r', 'hunter\r')).toEqual({
       secret: 'hunter',
       shown: 'Password: \nPassword again: \n',
     })
-    expect((await ask('one\r', 'two\r')).secret).toBe('the two passwords are not the same')
-    expect((await ask('one\u0003')).secret).toBe('no password was given')
+    expect((await call('one\r', 'two\r')).secret).toBe('the two passwords are not the same')
+    expect((await call('one\u0003')).secret).toBe('no password was given')
   })
 })
 

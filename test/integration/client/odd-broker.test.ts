@@ -63,14 +63,14 @@ beforeAll(async () => {
     isr: [1],
   }))
   server.addService(Storage, {
-    describeTopics: (_: unknown, answer: (error: null, response: object) => void) =>
-      answer(null, {
+    describeTopics: (_: unknown, respond: (error: null, response: object) => void) =>
+      respond(null, {
         clusterId: 'c',
         brokers: [{ nodeId: 1, host: '127.0.0.1', port }],
         topics: [{ name: 't', topicId: 'x', partitions }],
       }),
-    initProducer: (_: unknown, answer: (error: null, response: object) => void) =>
-      answer(null, { producerId: ++producerIds, producerEpoch: 0 }),
+    initProducer: (_: unknown, respond: (error: null, response: object) => void) =>
+      respond(null, { producerId: ++producerIds, producerEpoch: 0 }),
     read,
     appendStream,
   })

@@ -31,14 +31,14 @@ async function startBroker(
     return { name: 't', topicId: 'x', partitions: [{ ...partition, replicas: [1, 2], isr: [2] }] }
   }
   server.addService(Storage, {
-    describeTopics: (_: unknown, answer: (error: null, response: object) => void) =>
-      answer(null, {
+    describeTopics: (_: unknown, respond: (error: null, response: object) => void) =>
+      respond(null, {
         clusterId: 'c',
         brokers: nodes.map((node) => ({ ...node, host: '127.0.0.1' })),
         topics: [topic()],
       }),
-    initProducer: (_: unknown, answer: (error: null, response: object) => void) =>
-      answer(null, { producerId: 5, producerEpoch: 0 }),
+    initProducer: (_: unknown, respond: (error: null, response: object) => void) =>
+      respond(null, { producerId: 5, producerEpoch: 0 }),
     appendStream,
   })
   return await new Promise<number>((resolve, reject) => {

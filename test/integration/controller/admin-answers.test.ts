@@ -4,12 +4,12 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { expectedOf } from '../../support/admin/known-differences.ts'
-import { type Answer, type Ask, play } from '../../support/admin/player.ts'
+import { type Call, play, type Response } from '../../support/admin/player.ts'
 import { Cluster } from '../../support/conformance/cluster.ts'
 import { KafkaClient } from '../../support/kafka-client.ts'
 
 const vectors = new URL('../../support/admin/vectors/kafka-4.3.1.json', import.meta.url)
-const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as Answer[]
+const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as Response[]
 
 let cluster: Cluster
 let client: KafkaClient
@@ -24,11 +24,11 @@ afterAll(async () => {
 
 describe('a node', () => {
   it('answers admin requests as Apache Kafka does', async () => {
-    const ask: Ask = (api, version, request) => client.send(api, version, request as never)
-    const answers = await play(ask, { brokerPort: cluster.port })
-    for (const [index, { title, api, version, answer }] of recorded.entries()) {
-      const expected = expectedOf(title, answer)
-      expect(withoutControllers(answers[index]?.answer), `${api} ${version}: ${title}`).toEqual(
+    const call: Call = (api, version, request) => client.send(api, version, request as never)
+    const responses = await play(call, { brokerPort: cluster.port })
+    for (const [index, { title, api, version, response }] of recorded.entries()) {
+      const expected = expectedOf(title, response)
+      expect(withoutControllers(responses[index]?.response), `${api} ${version}: ${title}`).toEqual(
         withoutControllers(expected),
       )
     }
@@ -36,8 +36,8 @@ describe('a node', () => {
 })
 
 /** `dev` gives the controller no Kafka protocol listener. */
-function withoutControllers(answer: unknown): unknown {
-  return JSON.parse(JSON.stringify(answer), (key, value: unknown) =>
+function withoutControllers(response: unknown): unknown {
+  return JSON.parse(JSON.stringify(response), (key, value: unknown) =>
     key === 'nodes' ? undefined : value,
   )
 }

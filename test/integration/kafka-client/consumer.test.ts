@@ -158,9 +158,9 @@ describe('Consumer', () => {
     const { consumer, gaps } = await setUp(topic, {
       // Simulates retention: the log start offset moves right after it was asked for.
       listOffsets: async (request, version) => {
-        const answer = (await listOffsets?.(request, version)) ?? 'close'
+        const response = (await listOffsets?.(request, version)) ?? 'close'
         if (request.topics[0]?.partitions[0]?.timestamp === -2) topic.logStartOffset = 4
-        return answer
+        return response
       },
     })
     expect(await readToEnd(consumer)).toEqual(['0/4', '0/5'])
@@ -181,9 +181,9 @@ describe('Consumer', () => {
       {
         metadata: async (request, version) => {
           made.port = old.port
-          const answer = await handlers().metadata?.(request, version)
-          if (typeof answer !== 'object' || isOld) return answer ?? 'close'
-          return { ...answer, topics: answer.topics.map((topic) => ({ ...topic, ...another })) }
+          const response = await handlers().metadata?.(request, version)
+          if (typeof response !== 'object' || isOld) return response ?? 'close'
+          return { ...response, topics: response.topics.map((topic) => ({ ...topic, ...another })) }
         },
         fetch: async (request, version) => {
           const isStale = !isOld && request.topics[0]?.topicId !== another.topicId
@@ -222,9 +222,9 @@ describe('Consumer', () => {
     let topicId = fakeTopicId
     const { consumer } = await setUp(topic, {
       metadata: async (request, version) => {
-        const answer = await metadata?.(request, version)
-        if (typeof answer !== 'object') return 'close'
-        return { ...answer, topics: answer.topics.map((one) => ({ ...one, topicId })) }
+        const response = await metadata?.(request, version)
+        if (typeof response !== 'object') return 'close'
+        return { ...response, topics: response.topics.map((one) => ({ ...one, topicId })) }
       },
       fetch: () => {
         topicId = 'AAAAAAAAAAAAAAAAAAAAAg'

@@ -93,8 +93,8 @@ describe('a consumer of a group', () => {
       heartbeat: () => ({ errorCode: refused.heartbeats++ === 0 ? notCoordinator : 0 }),
       offsetCommit: async (request, version) => {
         const isFirst = refused.commits++ === 0
-        const answer = (await handlers.offsetCommit?.(request, version)) ?? 'close'
-        return isFirst ? 'close' : answer
+        const response = (await handlers.offsetCommit?.(request, version)) ?? 'close'
+        return isFirst ? 'close' : response
       },
     }))
     const chunk = await consumer.next(20_000)

@@ -29,10 +29,10 @@ it('holds other requests until SCRAM re-authentication has finished', async () =
   const now = performance.now.bind(performance)
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs)
   onTestFinished(() => clock.mockRestore())
-  const answers: Promise<unknown>[] = []
+  const responses: Promise<unknown>[] = []
   // A request arrives during every step of at least two log-ins.
   const asking = setInterval(() => {
-    answers.push(connection.request('metadata', { topics: [] }, { timeoutMs: 5000 }))
+    responses.push(connection.request('metadata', { topics: [] }, { timeoutMs: 5000 }))
   }, 1)
   try {
     for (const count of [2, 3, 4]) {
@@ -43,7 +43,7 @@ it('holds other requests until SCRAM re-authentication has finished', async () =
       await connection.request('metadata', { topics: [] }, { timeoutMs: 5000 })
     }
     clearInterval(asking)
-    await Promise.all(answers)
+    await Promise.all(responses)
     expect(logIn).toHaveBeenCalledTimes(4)
   } finally {
     clearInterval(asking)

@@ -89,8 +89,8 @@ describe('Producer', () => {
         requests++
         // A third of the requests are refused; another third lose their response after the append.
         if (requests % 3 === 1) return await refusal(6)(request, version)
-        const answer = (await produce?.(request, version)) ?? 'close'
-        return requests % 3 === 2 ? 'close' : answer
+        const response = (await produce?.(request, version)) ?? 'close'
+        return requests % 3 === 2 ? 'close' : response
       },
     })
     const keys = ['a', 'b', 'c', 'd', 'e', 'f']
@@ -140,11 +140,11 @@ describe('Producer', () => {
     let requests = 0
     const { producer } = await setUp(topic, {
       metadata: async (request, version) => {
-        const answer = (await metadata?.(request, version)) ?? 'close'
-        if (typeof answer === 'string') return answer
-        const [known] = answer.topics
+        const response = (await metadata?.(request, version)) ?? 'close'
+        if (typeof response === 'string') return response
+        const [known] = response.topics
         Object.assign([...(known?.partitions ?? [])][1] ?? {}, { leaderId: -1 })
-        return answer
+        return response
       },
       produce: async (request, version) =>
         (await (requests++ === 0 ? refusal(6) : produce)?.(request, version)) ?? 'close',
@@ -160,13 +160,13 @@ describe('Producer', () => {
     let hasLeader = (index: number): boolean => index === 7
     const handlers: FakeHandlers = {
       metadata: async (request, version) => {
-        const answer = (await metadata?.(request, version)) ?? 'close'
-        if (typeof answer === 'string') return answer
-        const [known] = answer.topics
+        const response = (await metadata?.(request, version)) ?? 'close'
+        if (typeof response === 'string') return response
+        const [known] = response.topics
         for (const partition of known?.partitions ?? []) {
           if (!hasLeader(partition.partitionIndex)) Object.assign(partition, { leaderId: -1 })
         }
-        return answer
+        return response
       },
     }
     const { producer } = await setUp(topic, handlers, { deliveryTimeoutMs: 1_000 })
@@ -238,9 +238,9 @@ describe('Producer', () => {
   })
 
   it('buffers no more than its limit while the broker does not answer', async () => {
-    let answer: () => void = () => undefined
+    let respond: () => void = () => undefined
     const asked = new Promise<void>((resolve) => {
-      answer = resolve
+      respond = resolve
     })
     const topic = new FakeTopic(1)
     const produce = topic.handlers().produce
@@ -259,7 +259,7 @@ describe('Producer', () => {
       hasRoom = true
     })
     expect(hasRoom).toBe(false)
-    answer()
+    respond()
     await room
     await producer.flush()
     expect(topic.end(0)).toBe(added)
@@ -274,8 +274,8 @@ describe('Producer', () => {
       {
         produce: async (request, version) => {
           seen.push(request.acks)
-          const answer = (await produce?.(request, version)) ?? 'close'
-          return request.acks === 0 ? 'silent' : answer
+          const response = (await produce?.(request, version)) ?? 'close'
+          return request.acks === 0 ? 'silent' : response
         },
       },
       { acks },

@@ -66,15 +66,15 @@ describe('a silent broker', () => {
     const row = (nodeId: number, { port }: FakeBroker) => ({ nodeId, host: '127.0.0.1', port })
     const frozen: FakeBroker = await startBroker({
       ...topic.handlers(),
-      metadata: () => (frozen.count('fetch') === 0 ? answer(1) : 'silent'),
+      metadata: () => (frozen.count('fetch') === 0 ? respond(1) : 'silent'),
       fetch: () => 'silent',
     })
     // The metadata names the frozen broker as leader until the second request.
     const other: FakeBroker = await startBroker({
       ...topic.handlers(),
-      metadata: () => answer(other.count('metadata') > 1 ? 2 : 1),
+      metadata: () => respond(other.count('metadata') > 1 ? 2 : 1),
     })
-    const answer = (leader: number) => ({
+    const respond = (leader: number) => ({
       brokers: [...(leader === 1 ? [row(1, frozen)] : []), row(2, other)],
       clusterId: 'fake',
       controllerId: 2,

@@ -43,7 +43,7 @@ const onceBroken: [Step[]][] = [
 function live(life: readonly Step[]): { life: ClusterLife; invariants: ClusterInvariants } {
   const cluster = new ClusterLife()
   const invariants = new ClusterInvariants(cluster.image)
-  for (const step of life) cluster.image = invariants.advance(cluster.image, cluster.ask(step))
+  for (const step of life) cluster.image = invariants.advance(cluster.image, cluster.call(step))
   return { life: cluster, invariants }
 }
 

@@ -531,8 +531,8 @@ describe('requests to the controller over the network', () => {
     await serveRemote(controller, 'fenceBroker', methods.fenceBroker.arguments.encode([4, 9]))
     expect(asked).toEqual([[4, 9]])
     const args = methods.allocateProducerIds.arguments.encode([1, 2])
-    const answer = await serveRemote(controller, 'allocateProducerIds', args)
-    expect(methods.allocateProducerIds.result.decode(answer)).toEqual({ first: 7, count: 3 })
+    const response = await serveRemote(controller, 'allocateProducerIds', args)
+    expect(methods.allocateProducerIds.result.decode(response)).toEqual({ first: 7, count: 3 })
   })
 
   it('rejects a name that is not a remote method', async () => {

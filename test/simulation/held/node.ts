@@ -38,12 +38,12 @@ export const targetTopic = {
 /** Small, so that data is often split across several batches. */
 const batchBytesMax = 300
 
-/** Settles with the result of `answer` after a random delay of up to `maxMs`. */
-export function later<T>({ queue, random }: World, maxMs: number, answer: () => T): Promise<T> {
+/** Settles with the result of `respond` after a random delay of up to `maxMs`. */
+export function later<T>({ queue, random }: World, maxMs: number, respond: () => T): Promise<T> {
   return new Promise((resolve, reject) => {
     queue.after(random.integer(0, maxMs), () => {
       try {
-        resolve(answer())
+        resolve(respond())
       } catch (error) {
         reject(error)
       }
@@ -152,20 +152,20 @@ export class HoldNode {
   #slow(indexes: HoldIndexes): Indexes {
     const { mistake, isDiskFull } = this.#world
     return {
-      ask: (request) =>
+      call: (request) =>
         later(this.#world, 2, () => {
           const forgets = mistake === 'forgets what was under way'
           if (request.type === 'parts' && forgets) return [] as never
           if (request.type === 'toCarry' && mistake === 'carries what was cancelled meanwhile') {
             // Every second answer repeats the one before.
             const earlier = this.#toCarry
-            this.#toCarry = earlier === null ? indexes.answer(request) : null
+            this.#toCarry = earlier === null ? indexes.respond(request) : null
             return (earlier ?? this.#toCarry) as never
           }
           if (request.type === 'fold' && isDiskFull()) {
             throw new BrokerError('KAFKA_STORAGE_ERROR', 'the disk is full')
           }
-          return indexes.answer(request) as never
+          return indexes.respond(request) as never
         }),
     }
   }

@@ -102,7 +102,7 @@ export class HeldSimulation {
 
   /** Requests and responses may be lost; a request may arrive long after its sender died. */
   #deliver(request: AppendOnceRequest): Promise<AppendedOnce> {
-    const [isLost, isAnswerLost] = [0, 0].map(() => !this.#isCalm && this.#random.chance(0.2))
+    const [isLost, isResponseLost] = [0, 0].map(() => !this.#isCalm && this.#random.chance(0.2))
     const given = { ...request, records: Buffer.from(request.records) }
     if (this.#mistake === 'is a new producer at each attempt') {
       given.records.writeBigInt64BE(BigInt(this.#nextProducerId++), batchField.producerId)
@@ -110,13 +110,13 @@ export class HeldSimulation {
     }
     const maxMs = this.#isCalm ? 3 : this.#random.pick([3, 3, 3, 2_000])
     return later(this.#world, maxMs, () => {
-      if (isLost && isAnswerLost) {
+      if (isLost && isResponseLost) {
         throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', 'the node has stale metadata')
       }
       if (isLost) throw new BrokerError('NETWORK_EXCEPTION', 'the request is lost')
-      const answer = this.#arrive(given)
-      if (isAnswerLost) throw new BrokerError('NETWORK_EXCEPTION', 'the answer is lost')
-      return answer
+      const response = this.#arrive(given)
+      if (isResponseLost) throw new BrokerError('NETWORK_EXCEPTION', 'the answer is lost')
+      return response
     })
   }
 

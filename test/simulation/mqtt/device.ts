@@ -139,7 +139,7 @@ export class Socket implements ClientSocket {
   transmit(packetId: number): void {
     const { publishing, refused } = this.#device
     const published = publishing.get(packetId)
-    const onAnswer = ([reason]: readonly number[]) =>
+    const onResponse = ([reason]: readonly number[]) =>
       this.#toClient((): void => {
         if (published && reason !== 0) refused.push(String(published.payload))
         if (!published || reason !== 0) return void publishing.delete(packetId)
@@ -147,8 +147,8 @@ export class Socket implements ClientSocket {
         this.transmit(packetId)
       })
     this.#toServer(() => {
-      if (published) this.#session.publishOnce(packetId, published, onAnswer)
-      else this.#session.release(packetId, onAnswer)
+      if (published) this.#session.publishOnce(packetId, published, onResponse)
+      else this.#session.release(packetId, onResponse)
     })
   }
 

@@ -21,19 +21,19 @@ export interface PartitionAddress {
   readonly index: number
 }
 
-export interface ProduceAnswer {
+export interface ProduceResponse {
   readonly error: KafkaErrorName
   readonly baseOffset: number
 }
 
-export interface FetchAnswer {
+export interface FetchResponse {
   readonly error: KafkaErrorName
   readonly records: Buffer
   readonly logStartOffset: number
   readonly brokerId: number
 }
 
-export interface OffsetAnswer {
+export interface OffsetResponse {
   readonly error: KafkaErrorName
   readonly offset: number
 }
@@ -85,7 +85,7 @@ export async function produce(
   { topic: name, topicId, index }: PartitionAddress,
   records: Buffer,
   acks: number,
-): Promise<ProduceAnswer> {
+): Promise<ProduceResponse> {
   const topicData = [{ name, topicId, partitionData: [{ index, records }] }]
   const request = { transactionalId: null, acks, timeoutMs: produceTimeoutMs, topicData }
   const response = await produceHandler(request, servicesOf(run), contextOf(13))
@@ -99,7 +99,7 @@ export async function fetch(
   { topic, topicId, index: partition }: PartitionAddress,
   fetchOffset: number,
   currentLeaderEpoch: number,
-): Promise<FetchAnswer> {
+): Promise<FetchResponse> {
   const asked = {
     partition,
     currentLeaderEpoch,
@@ -140,7 +140,7 @@ export async function latestOffset(
   run: BrokerRun,
   { topic: name, index: partitionIndex }: PartitionAddress,
   currentLeaderEpoch: number,
-): Promise<OffsetAnswer> {
+): Promise<OffsetResponse> {
   const partitions = [{ partitionIndex, currentLeaderEpoch, timestamp: -1 }]
   const topics = [{ name, partitions }]
   const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: 0 }

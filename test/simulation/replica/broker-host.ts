@@ -140,7 +140,7 @@ export class BrokerRun {
     this.effect()
     const { flaws } = this.#world
     const alterPartition = (asked: AlterPartition) =>
-      this.#client.ask(this.image.controllerId, (controller) => controller.alterPartition(asked))
+      this.#client.call(this.image.controllerId, (controller) => controller.alterPartition(asked))
     return flawedAlterPartition(request, { flaws, image: this.image, alterPartition })
   }
 
@@ -193,8 +193,11 @@ export class BrokerRun {
     }
     const stream = network.connect<BrokerAnswerInit, SessionMessage>(
       { host: this.host.name, process: this.process },
-      { host: target.host, accept: (answers) => target.accept(answers) },
-      { onMessage: (answer) => id === this.#sessionId && this.#answered(answer), onClosed: lost },
+      { host: target.host, accept: (responses) => target.accept(responses) },
+      {
+        onMessage: (response) => id === this.#sessionId && this.#onResponse(response),
+        onClosed: lost,
+      },
     )
     this.#session = stream
     this.#lastBeatMs = this.process.nowMs
@@ -223,7 +226,7 @@ export class BrokerRun {
     }
   }
 
-  #answered({ state, refusal }: BrokerAnswerInit): void {
+  #onResponse({ state, refusal }: BrokerAnswerInit): void {
     this.#lastBeatMs = this.process.nowMs
     if (refusal !== null && refusal !== undefined) return
     if (state?.epoch === null || state?.epoch === undefined) return

@@ -6,7 +6,12 @@ import type { EventQueue } from '../shared/event-queue.ts'
 import type { Random } from '../shared/random.ts'
 import { violated } from '../shared/violation.ts'
 import { batchesOf, newBatch } from './batches.ts'
-import type { FetchAnswer, OffsetAnswer, PartitionAddress, ProduceAnswer } from './broker-api.ts'
+import type {
+  FetchResponse,
+  OffsetResponse,
+  PartitionAddress,
+  ProduceResponse,
+} from './broker-api.ts'
 import type { Checker, Truth } from './checker.ts'
 
 export interface ClientWorld {
@@ -19,19 +24,19 @@ export interface ClientWorld {
     client: string,
     brokerId: number,
     request: { address: PartitionAddress; batch: Buffer; acks: number },
-    answered: (answer: ProduceAnswer) => void,
+    onResponse: (response: ProduceResponse) => void,
   ) => void
   readonly fetch: (
     client: string,
     brokerId: number,
     request: { address: PartitionAddress; offset: number; leaderEpoch: number },
-    answered: (answer: FetchAnswer) => void,
+    onResponse: (response: FetchResponse) => void,
   ) => void
   readonly latestOffset: (
     client: string,
     brokerId: number,
     request: { address: PartitionAddress; leaderEpoch: number },
-    answered: (answer: OffsetAnswer) => void,
+    onResponse: (response: OffsetResponse) => void,
   ) => void
   readonly truth: (address: PartitionAddress) => Truth
   readonly nextNumber: () => number
@@ -112,10 +117,10 @@ export class Producer {
     const { events, produce, lookUp } = this.#world
     this.#leader ??= lookUp(this.address)
     let isOpen = true
-    const end = (answer: ProduceAnswer) => {
+    const end = (response: ProduceResponse) => {
       if (!isOpen) return
       isOpen = false
-      this.#answered(outgoing, answer)
+      this.#onResponse(outgoing, response)
     }
     events.after(requestTimeoutMs, () => end({ error: 'REQUEST_TIMED_OUT', baseOffset: -1 }))
     if (this.#leader === null) {
@@ -127,7 +132,7 @@ export class Producer {
     produce(this.name, this.#leader.leader, request, end)
   }
 
-  #answered(outgoing: Outgoing, { error, baseOffset }: ProduceAnswer): void {
+  #onResponse(outgoing: Outgoing, { error, baseOffset }: ProduceResponse): void {
     this.#inFlight--
     if (error === 'NONE') {
       if (this.#queue[0] === outgoing) this.#queue.shift()
@@ -205,8 +210,8 @@ export class Consumer {
     if (!atFollower && this.#random.chance(0.3)) return this.#askLatest(target, end)
     const leaderEpoch = atFollower ? -1 : this.#leaderEpochMax
     const request = { address: this.address, offset: this.offset, leaderEpoch }
-    this.#world.fetch(this.name, target, request, (answer) => {
-      end(() => this.#fetched(answer, !atFollower))
+    this.#world.fetch(this.name, target, request, (response) => {
+      end(() => this.#fetched(response, !atFollower))
     })
   }
 
@@ -214,8 +219,8 @@ export class Consumer {
     if (isLeader) this.#leader = null
   }
 
-  #fetched(answer: FetchAnswer, isLeader: boolean): void {
-    const { error, records, logStartOffset, brokerId } = answer
+  #fetched(response: FetchResponse, isLeader: boolean): void {
+    const { error, records, logStartOffset, brokerId } = response
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#reset()
     if (error !== 'NONE') return this.#failed(isLeader)
     const { checker, truth } = this.#world

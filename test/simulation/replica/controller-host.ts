@@ -92,15 +92,15 @@ export class ControllerHost {
   }
 
   /** Accepts a broker's session stream. */
-  accept(answers: Stream<BrokerAnswerInit>): {
+  accept(responses: Stream<BrokerAnswerInit>): {
     process: SimulatedProcess
     end: StreamEnd<SessionMessage>
   } {
     let session: BrokerProcess | null = null
     let isOpen = true
     const stream: BrokerStream = {
-      send: (answer) => answers.send(answer),
-      end: () => answers.close(),
+      send: (response) => responses.send(response),
+      end: () => responses.close(),
     }
     const closed = () => {
       isOpen = false
@@ -157,14 +157,14 @@ export class ControllerClient {
   }
 
   /** Sends a request to the controller that this broker believes is active. */
-  ask<T>(activeId: number, ask: (controller: Controller) => Promise<T>): Promise<T> {
+  call<T>(activeId: number, call: (controller: Controller) => Promise<T>): Promise<T> {
     const { random, network } = this.#world
     if (!this.#process.isAlive) return new Promise(() => {})
     const { askLossChance, askTwiceChance, askDelayMaxMs } = this.#faults()
-    const answer = Promise.withResolvers<T>()
+    const response = Promise.withResolvers<T>()
     const give = (settle: () => void) => this.#process.take(settle)
-    const timer = this.#process.after(askTimeoutMs, () => {
-      answer.reject(new ControllerError('REQUEST_TIMED_OUT', 'No answer came in time.'))
+    const timer = this.#process.after(requestTimeoutMs, () => {
+      response.reject(new ControllerError('REQUEST_TIMED_OUT', 'No answer came in time.'))
     })
     const target = this.#hosts.get(activeId)
     const done = (settle: () => void, isLast: boolean) => {
@@ -178,20 +178,20 @@ export class ControllerClient {
     }
     const arrive = () =>
       target?.process.take(() => {
-        ask(target.controller).then(
-          (value) => done(() => answer.resolve(value), true),
-          (error: unknown) => done(() => answer.reject(error), true),
+        call(target.controller).then(
+          (value) => done(() => response.resolve(value), true),
+          (error: unknown) => done(() => response.reject(error), true),
         )
       })
-    if (target === undefined || random.chance(askLossChance)) return answer.promise
+    if (target === undefined || random.chance(askLossChance)) return response.promise
     const send = () =>
       this.#world.events.after(random.between(0, askDelayMaxMs), () => {
         network.send(this.#host, target.host, arrive)
       })
     send()
     if (random.chance(askTwiceChance)) send()
-    return answer.promise
+    return response.promise
   }
 }
 
-const askTimeoutMs = 1_000
+const requestTimeoutMs = 1_000

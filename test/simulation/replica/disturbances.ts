@@ -121,15 +121,15 @@ export class Disturbances {
       const { brokerId } = this.#victim(random)
       const epoch = this.#world.quorum.image.brokers.get(brokerId)?.epoch ?? -1
       this.#world.log(() => `b${brokerId} is fenced for no reason`)
-      this.#ask((controller) => controller.fenceBroker(brokerId, epoch))
+      this.#call((controller) => controller.fenceBroker(brokerId, epoch))
     })
   }
 
   /** Calls the active controller directly, like a local admin tool; ignores refusals. */
-  #ask(ask: (controller: Controller) => Promise<unknown>): void {
+  #call(call: (controller: Controller) => Promise<unknown>): void {
     const host = this.#world.controllers.get(this.#world.quorum.leader.leaderId)
     host?.process.take(() => {
-      ask(host.controller).catch(() => undefined)
+      call(host.controller).catch(() => undefined)
     })
   }
 
@@ -146,10 +146,10 @@ export class Disturbances {
       )
       const reassignments = [{ topic, partitionIndex, replicas }]
       const allowReplicationFactorChange = true
-      this.#ask((one) => one.alterReassignments({ reassignments, allowReplicationFactorChange }))
+      this.#call((one) => one.alterReassignments({ reassignments, allowReplicationFactorChange }))
     })
     this.every(faults.electEveryMs, () => {
-      this.#ask((one) => one.electLeaders({ electionType: 'preferred', partitions: null }))
+      this.#call((one) => one.electLeaders({ electionType: 'preferred', partitions: null }))
     })
     this.every(faults.deleteRecordsEveryMs, () => {
       const address = random.pick(this.#world.addresses)

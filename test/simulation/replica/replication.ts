@@ -250,11 +250,11 @@ export class FeedServer implements StreamEnd<FollowerMessage> {
     const feed = new Feed(this, slot, leading, this.#member.brokerId, start.logEndOffset)
     this.#feeds.set(slot, feed)
     const { leaderEpoch } = this.flaws.has('follows any epoch') ? leading : start
-    const answer = leading.follow(feed, this.#member, { ...start, leaderEpoch })
-    if (answer.kind === 'accepted') return feed.onUpdate()
+    const response = leading.follow(feed, this.#member, { ...start, leaderEpoch })
+    if (response.kind === 'accepted') return feed.onUpdate()
     this.#feeds.delete(slot)
-    if (answer.kind === 'refused') return this.refuse(slot, answer.error, leading)
-    const { epoch, endOffset } = answer
+    if (response.kind === 'refused') return this.refuse(slot, response.error, leading)
+    const { epoch, endOffset } = response
     this.send({ type: 'diverging', slot, epoch, endOffset })
   }
 

@@ -197,22 +197,27 @@ export class Simulation {
         const partition = this.#quorum.image.topicsById.get(topicId)?.partitions[index]
         return partition === undefined ? -1 : random.pick(partition.replicas)
       },
-      produce: (client, brokerId, { address, batch, acks }, answered) =>
+      produce: (client, brokerId, { address, batch, acks }, onResponse) =>
         this.#request(
           client,
           brokerId,
           (run) => produce(run, address, batch, this.#flaws.has('acks early') ? 1 : acks),
-          answered,
+          onResponse,
         ),
-      fetch: (client, brokerId, { address, offset, leaderEpoch }, answered) =>
+      fetch: (client, brokerId, { address, offset, leaderEpoch }, onResponse) =>
         this.#request(
           client,
           brokerId,
           (run) => fetch(run, address, offset, leaderEpoch),
-          answered,
+          onResponse,
         ),
-      latestOffset: (client, brokerId, { address, leaderEpoch }, answered) =>
-        this.#request(client, brokerId, (run) => latestOffset(run, address, leaderEpoch), answered),
+      latestOffset: (client, brokerId, { address, leaderEpoch }, onResponse) =>
+        this.#request(
+          client,
+          brokerId,
+          (run) => latestOffset(run, address, leaderEpoch),
+          onResponse,
+        ),
       truth: (address) => this.#truth(address),
       nextNumber: () => ++this.#numbers,
       log: (line) => this.#log(line),
@@ -234,7 +239,7 @@ export class Simulation {
     client: string,
     brokerId: number,
     serve: (run: BrokerRun) => Promise<T>,
-    answered: (answer: T) => void,
+    onResponse: (response: T) => void,
   ): void {
     const broker = this.#brokers.get(brokerId)
     if (broker === undefined) return
@@ -247,10 +252,10 @@ export class Simulation {
       if (run === null || this.#network.isCut(client, broker.name)) return
       run.process.take(() => {
         serve(run).then(
-          (answer) => {
+          (response) => {
             if (!run.process.isAlive) return
             // A response that was sent arrives even if the broker dies afterwards.
-            this.#network.send(broker.name, client, () => this.#guard(() => answered(answer)))
+            this.#network.send(broker.name, client, () => this.#guard(() => onResponse(response)))
           },
           (error: Error) => {
             this.#failure ??= error

@@ -33,7 +33,7 @@ interface Message {
   readonly offset: number
   readonly key: string
   deliveries: number
-  isAnswered: boolean
+  hasResponse: boolean
   dueMs: number
   lock: { readonly owner: number; readonly untilMs: number; readonly deliveryCount: number } | null
 }
@@ -59,7 +59,7 @@ class OrderedGroup {
       case 'produce':
         for (const key of [`k${owner}`, `k${size}`, `k${size % 4}`]) {
           const offset = this.#log.length
-          this.#log.push({ offset, key, deliveries: 0, isAnswered: false, dueMs: 0, lock: null })
+          this.#log.push({ offset, key, deliveries: 0, hasResponse: false, dueMs: 0, lock: null })
         }
         return
       case 'fetch':
@@ -67,7 +67,7 @@ class OrderedGroup {
       case 'accept':
       case 'release':
       case 'reject':
-        return this.#answer(owner, size, kind)
+        return this.#respond(owner, size, kind)
       case 'time':
         this.#nowMs += size * 10
         // As the timer does.
@@ -149,7 +149,7 @@ class OrderedGroup {
     return lock !== null && lock.untilMs > this.#nowMs
   }
 
-  #answer(owner: number, size: number, kind: keyof typeof types): void {
+  #respond(owner: number, size: number, kind: keyof typeof types): void {
     const own = this.#log.filter((one) => one.lock?.owner === owner && this.#isHeld(one))
     for (const message of own.slice(0, size)) {
       const { offset, lock } = message
@@ -160,7 +160,7 @@ class OrderedGroup {
         throw new Violation(`${offset} has lost its lock`)
       }
       message.lock = null
-      message.isAnswered ||= kind !== 'release'
+      message.hasResponse ||= kind !== 'release'
       const dueMs = kind === 'release' ? this.#nowMs + 150 : Infinity
       this.#afterNext.push(() => (message.dueMs = dueMs))
     }
@@ -180,8 +180,8 @@ class OrderedGroup {
   }
 }
 
-function isOpen({ isAnswered, deliveries }: Message): boolean {
-  return !isAnswered && deliveries < settings.deliveryCountLimit
+function isOpen({ hasResponse, deliveries }: Message): boolean {
+  return !hasResponse && deliveries < settings.deliveryCountLimit
 }
 
 /** Throws a Violation if a guarantee is broken. */

@@ -14,7 +14,7 @@ export interface Event {
 
 const steps: (Step | Event)[] = []
 
-function ask<N extends ApiName>(
+function call<N extends ApiName>(
   title: string,
   api: N,
   version: number,
@@ -34,12 +34,12 @@ function create(name: string, replicas: readonly (readonly number[])[]) {
   const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
   const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }
   // The newest version whose response does not list all configs.
-  ask(`topic ${name}`, 'createTopics', 4, { topics: [topic], timeoutMs, validateOnly: false })
+  call(`topic ${name}`, 'createTopics', 4, { topics: [topic], timeoutMs, validateOnly: false })
 }
 
 function describe(title: string, name: string) {
   const topics = [{ name }]
-  ask(title, 'describeTopicPartitions', 0, { topics, responsePartitionLimit: 100, cursor: null })
+  call(title, 'describeTopicPartitions', 0, { topics, responsePartitionLimit: 100, cursor: null })
 }
 
 create('moved', [
@@ -62,7 +62,7 @@ function elect(
   electionType: number,
   topicPartitions: { topic: string; partitions: number[] }[] | null,
 ) {
-  ask(title, 'electLeaders', version, { electionType, topicPartitions, timeoutMs })
+  call(title, 'electLeaders', version, { electionType, topicPartitions, timeoutMs })
 }
 
 const of = (topic: string, ...partitions: number[]) => ({ topic, partitions })
@@ -87,13 +87,13 @@ function reassign(title: string, moves: Moves, { version = 1, allow = true } = {
     })),
   }))
   const factor = version >= 1 ? { allowReplicationFactorChange: allow } : {}
-  ask(title, 'alterPartitionReassignments', version, { timeoutMs, topics, ...factor })
+  call(title, 'alterPartitionReassignments', version, { timeoutMs, topics, ...factor })
 }
 
 function list(title: string, wanted: Record<string, number[]> | null) {
   const topics =
     wanted && Object.entries(wanted).map(([name, partitionIndexes]) => ({ name, partitionIndexes }))
-  ask(title, 'listPartitionReassignments', 0, { timeoutMs, topics })
+  call(title, 'listPartitionReassignments', 0, { timeoutMs, topics })
 }
 
 list('no reassignments', null)
@@ -145,7 +145,7 @@ function update(
       : { feature, maxVersionLevel, upgradeType },
   )
   const more = version === 0 ? {} : { validateOnly }
-  ask(title, 'updateFeatures', version, { timeoutMs, featureUpdates, ...more })
+  call(title, 'updateFeatures', version, { timeoutMs, featureUpdates, ...more })
 }
 
 update('a feature that is not known', 2, [['no.such.feature', 1, 1]])
@@ -168,12 +168,12 @@ const listeners = [{ name: 'CONTROLLER', host: '127.0.0.1', port: 1 }]
 function addVoter(title: string, voterId: number, more: { clusterId?: string; dir?: string } = {}) {
   const { clusterId = null, dir = unknownDirectory } = more
   const request = { clusterId, timeoutMs, voterId, voterDirectoryId: dir, listeners }
-  ask(title, 'addRaftVoter', 0, request)
+  call(title, 'addRaftVoter', 0, request)
 }
 
 function removeVoter(title: string, voterId: number, clusterId: string | null = null) {
   const request = { clusterId, voterId, voterDirectoryId: unknownDirectory }
-  ask(title, 'removeRaftVoter', 0, request)
+  call(title, 'removeRaftVoter', 0, request)
 }
 
 const unknownDirectory = 'unknown-directory-0001'
@@ -182,12 +182,12 @@ removeVoter('a voter of another cluster is not removed', 1, 'another-cluster-000
 
 // --- A failed broker
 happens('broker 3 dies')
-ask('the brokers that are alive', 'describeCluster', 2, {
+call('the brokers that are alive', 'describeCluster', 2, {
   includeClusterAuthorizedOperations: false,
   endpointType: 1,
   includeFencedBrokers: false,
 })
-ask('all brokers', 'describeCluster', 2, {
+call('all brokers', 'describeCluster', 2, {
   includeClusterAuthorizedOperations: false,
   endpointType: 1,
   includeFencedBrokers: true,
@@ -214,13 +214,13 @@ describe('a partition that left it', 'led')
 
 // --- UnregisterBroker
 function unregister(title: string, brokerId: number) {
-  ask(title, 'unregisterBroker', 0, { brokerId })
+  call(title, 'unregisterBroker', 0, { brokerId })
 }
 
 unregister('a broker that never was', 99)
 unregister('a broker that is gone', 3)
 unregister('it a second time', 3)
-ask('all brokers but it', 'describeCluster', 2, {
+call('all brokers but it', 'describeCluster', 2, {
   includeClusterAuthorizedOperations: false,
   endpointType: 1,
   includeFencedBrokers: true,

@@ -47,20 +47,20 @@ export const clusterDifferences: Differences = {
 }
 
 /** Kafka's response with our values for the known differences. */
-export function expectedOf(title: string, answer: unknown): unknown {
-  return expectedIn(knownDifferences, title, answer)
+export function expectedOf(title: string, response: unknown): unknown {
+  return expectedIn(knownDifferences, title, response)
 }
 
-export function expectedIn(differences: Differences, title: string, answer: unknown): unknown {
-  const ours = structuredClone(answer)
+export function expectedIn(differences: Differences, title: string, response: unknown): unknown {
+  const ours = structuredClone(response)
   for (const [path, value] of Object.entries(differences[title] ?? {})) put(ours, path, value)
   return ours
 }
 
-function put(answer: unknown, path: string, value: unknown): void {
+function put(response: unknown, path: string, value: unknown): void {
   const names = path.split('/').slice(1)
   const last = names.pop() ?? ''
-  let at = answer as Record<string, unknown>
+  let at = response as Record<string, unknown>
   for (const name of names) at = at[name] as Record<string, unknown>
   if (Array.isArray(at) && last === '-1') at.pop()
   else at[last] = value

@@ -48,7 +48,7 @@ export function countedUuid(): string {
 export interface LocalNode {
   readonly services: Services
   readonly controller: QuorumController
-  ask(
+  call(
     api: ApiName,
     version: number,
     request: unknown,
@@ -119,12 +119,12 @@ export async function startLocalNode(
   return {
     services,
     controller,
-    ask: (api, version, request, context = {}) => ask(services, api, version, request, context),
+    call: (api, version, request, context = {}) => call(services, api, version, request, context),
     close: () => controller.close(),
   }
 }
 
-async function ask(
+async function call(
   services: Services,
   api: ApiName,
   version: number,

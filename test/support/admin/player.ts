@@ -6,19 +6,19 @@ import type { ApiName } from '@samsa/proto/kafka/apis'
 import type { Event } from './cluster-scenario.ts'
 import { adminScenario, type Step } from './scenario.ts'
 
-export type Ask = (api: ApiName, version: number, request: unknown) => Promise<unknown>
+export type Call = (api: ApiName, version: number, request: unknown) => Promise<unknown>
 
-export interface Answer extends Step {
-  readonly answer: unknown
+export interface Response extends Step {
+  readonly response: unknown
 }
 
-export async function play(ask: Ask, options: { brokerPort: number }): Promise<Answer[]> {
+export async function play(call: Call, options: { brokerPort: number }): Promise<Response[]> {
   const noEvents = () => Promise.reject(new Error('nothing happens in this scenario'))
-  return await playScenario(adminScenario, { ask, happen: noEvents, ...options })
+  return await playScenario(adminScenario, { call, happen: noEvents, ...options })
 }
 
 export interface Player {
-  readonly ask: Ask
+  readonly call: Call
   /** Carries out an event of the scenario. */
   readonly happen: (event: Event['event']) => Promise<void>
   readonly brokerPort: number
@@ -26,20 +26,20 @@ export interface Player {
 
 export async function playScenario(
   scenario: readonly (Step | Event)[],
-  { ask, happen, brokerPort }: Player,
-): Promise<Answer[]> {
+  { call, happen, brokerPort }: Player,
+): Promise<Response[]> {
   const normalizer = new Normalizer(brokerPort)
-  const answers: Answer[] = []
+  const responses: Response[] = []
   for (const step of scenario) {
     if ('event' in step) {
       await happen(step.event)
       continue
     }
     const request = normalizer.withIds(step.request)
-    const answer = normalizer.normalize(await ask(step.api, step.version, request))
-    answers.push({ ...step, answer })
+    const response = normalizer.normalize(await call(step.api, step.version, request))
+    responses.push({ ...step, response })
   }
-  return answers
+  return responses
 }
 
 const uuid = /^[A-Za-z0-9_-]{22}$/

@@ -28,8 +28,8 @@ try {
     await cluster.node(3).kill9()
     await setTimeout(fencedMs)
   }
-  const answers = await playScenario(clusterScenario, {
-    async ask(api, version, request) {
+  const responses = await playScenario(clusterScenario, {
+    async call(api, version, request) {
       await setTimeout(settleMs)
       return await client.send(api, version, request as never)
     },
@@ -37,7 +37,7 @@ try {
     brokerPort: cluster.port,
   })
   await client.close()
-  const lines = answers.map((answer) => JSON.stringify(answer))
+  const lines = responses.map((response) => JSON.stringify(response))
   const vectors = new URL('vectors/kafka-4.3.1-cluster.json', import.meta.url)
   writeFileSync(vectors, `[\n${lines.join(',\n')}\n]\n`)
 } finally {

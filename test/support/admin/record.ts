@@ -13,18 +13,18 @@ const coordinatorLoadInProgress = 14
 
 const port = Number(process.argv[2])
 const client = await KafkaClient.connect({ port })
-const answers = await play(
+const responses = await play(
   async (api, version, request) => {
     for (;;) {
       await setTimeout(settleMs)
-      const answer = await client.send(api, version, request as never)
-      const { errorCode } = answer as { errorCode?: number }
-      if (errorCode !== coordinatorLoadInProgress) return answer
+      const response = await client.send(api, version, request as never)
+      const { errorCode } = response as { errorCode?: number }
+      if (errorCode !== coordinatorLoadInProgress) return response
     }
   },
   { brokerPort: port },
 )
 await client.close()
-const lines = answers.map((answer) => JSON.stringify(answer))
+const lines = responses.map((response) => JSON.stringify(response))
 const vectors = new URL('vectors/kafka-4.3.1.json', import.meta.url)
 writeFileSync(vectors, `[\n${lines.join(',\n')}\n]\n`)

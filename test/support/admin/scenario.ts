@@ -16,7 +16,7 @@ export interface Step {
 
 const steps: Step[] = []
 
-function ask<N extends ApiName>(
+function call<N extends ApiName>(
   title: string,
   api: N,
   version: number,
@@ -49,7 +49,7 @@ function manual(name: string, assignments: TopicOptions['assignments'] = []) {
 }
 
 function create(title: string, version: number, topics: ReturnType<typeof topic>[], dry = false) {
-  ask(title, 'createTopics', version, { topics, timeoutMs: 10_000, validateOnly: dry })
+  call(title, 'createTopics', version, { topics, timeoutMs: 10_000, validateOnly: dry })
 }
 
 // --- CreateTopics
@@ -132,7 +132,7 @@ interface Growth {
 }
 
 function grow(title: string, version: number, topics: Growth[], dry = false) {
-  ask(title, 'createPartitions', version, { topics, timeoutMs: 10_000, validateOnly: dry })
+  call(title, 'createPartitions', version, { topics, timeoutMs: 10_000, validateOnly: dry })
 }
 
 const grown = (name: string, count: number, assignments: Growth['assignments'] = null) => ({
@@ -161,7 +161,7 @@ interface Wanted {
 }
 
 function metadata(title: string, version: number, topics: Wanted[] | null, autoCreate = false) {
-  ask(title, 'metadata', version, {
+  call(title, 'metadata', version, {
     topics,
     allowAutoTopicCreation: version >= 4 ? autoCreate : true,
     includeClusterAuthorizedOperations: false,
@@ -183,43 +183,43 @@ metadata('in the newest version', 13, [{ name: 'oldest' }, { name: 'a b' }])
 metadata('a topic that is not there is made', 12, [{ name: 'made-by-asking' }], true)
 metadata('and is there the next time', 12, [{ name: 'made-by-asking' }], true)
 metadata('a bad name is not made', 12, [{ name: 'bad name' }], true)
-ask('with authorized operations', 'metadata', 8, {
+call('with authorized operations', 'metadata', 8, {
   topics: [{ name: 'plain' }],
   allowAutoTopicCreation: false,
   includeClusterAuthorizedOperations: true,
   includeTopicAuthorizedOperations: true,
 })
-ask('with authorized operations of topics', 'metadata', 12, {
+call('with authorized operations of topics', 'metadata', 12, {
   topics: [{ name: 'plain' }, { name: 'nobody' }],
   allowAutoTopicCreation: false,
   includeTopicAuthorizedOperations: true,
 })
 
 // --- DescribeCluster, DescribeQuorum, DescribeTopicPartitions
-ask('the cluster', 'describeCluster', 0, { includeClusterAuthorizedOperations: false })
-ask('the cluster with operations', 'describeCluster', 2, {
+call('the cluster', 'describeCluster', 0, { includeClusterAuthorizedOperations: false })
+call('the cluster with operations', 'describeCluster', 2, {
   includeClusterAuthorizedOperations: true,
   endpointType: 1,
   includeFencedBrokers: true,
 })
-ask('the controllers, of a broker', 'describeCluster', 1, {
+call('the controllers, of a broker', 'describeCluster', 1, {
   includeClusterAuthorizedOperations: false,
   endpointType: 2,
 })
-ask('endpoints of a third kind', 'describeCluster', 1, {
+call('endpoints of a third kind', 'describeCluster', 1, {
   includeClusterAuthorizedOperations: false,
   endpointType: 9,
 })
-ask('the quorum', 'describeQuorum', 2, {
+call('the quorum', 'describeQuorum', 2, {
   topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
 })
-ask('the quorum of another topic', 'describeQuorum', 2, {
+call('the quorum of another topic', 'describeQuorum', 2, {
   topics: [{ topicName: 'plain', partitions: [{ partitionIndex: 0 }] }],
 })
-ask('the quorum of another partition', 'describeQuorum', 1, {
+call('the quorum of another partition', 'describeQuorum', 1, {
   topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 1 }] }],
 })
-ask('the quorum of nothing', 'describeQuorum', 0, { topics: [] })
+call('the quorum of nothing', 'describeQuorum', 0, { topics: [] })
 
 function pages(
   title: string,
@@ -228,7 +228,7 @@ function pages(
   cursor: { topicName: string; partitionIndex: number } | null = null,
 ) {
   const topics = names.map((name) => ({ name }))
-  ask(title, 'describeTopicPartitions', 0, { topics, responsePartitionLimit, cursor })
+  call(title, 'describeTopicPartitions', 0, { topics, responsePartitionLimit, cursor })
 }
 
 pages('partitions of topics', ['plain', 'oldest'], 100)
@@ -264,7 +264,7 @@ function alter(
   resources: ReturnType<typeof alteration>[],
   dry = false,
 ) {
-  ask(title, 'incrementalAlterConfigs', version, { resources, validateOnly: dry })
+  call(title, 'incrementalAlterConfigs', version, { resources, validateOnly: dry })
 }
 
 alter('set', 1, [alteration(2, 'plain', [['retention.ms', 0, '1000']])])
@@ -330,7 +330,7 @@ function replace(
   configs: { name: string; value: string | null }[],
 ) {
   const resources = [{ resourceType, resourceName, configs }]
-  ask(title, 'alterConfigs', version, { resources, validateOnly: false })
+  call(title, 'alterConfigs', version, { resources, validateOnly: false })
 }
 
 replace('of a topic', 2, 2, 'five', [{ name: 'retention.ms', value: '5000' }])
@@ -348,7 +348,7 @@ function describe(
   resourceName: string,
   configurationKeys: string[] | null,
 ) {
-  ask(title, 'describeConfigs', version, {
+  call(title, 'describeConfigs', version, {
     resources: [{ resourceType, resourceName, configurationKeys }],
     includeSynonyms: true,
     includeDocumentation: false,
@@ -372,35 +372,35 @@ describe('of an unknown kind', 4, 77, 'x', null)
 describe('of unknown keys', 4, 2, 'plain', ['no.such.config'])
 
 // --- ListConfigResources
-ask('all kinds', 'listConfigResources', 1, { resourceTypes: [] })
-ask('topics', 'listConfigResources', 1, { resourceTypes: [2] })
-ask('brokers and groups', 'listConfigResources', 1, { resourceTypes: [4, 32] })
-ask('client metrics, as version 0 means', 'listConfigResources', 0, {})
-ask('an unknown kind', 'listConfigResources', 1, { resourceTypes: [77] })
+call('all kinds', 'listConfigResources', 1, { resourceTypes: [] })
+call('topics', 'listConfigResources', 1, { resourceTypes: [2] })
+call('brokers and groups', 'listConfigResources', 1, { resourceTypes: [4, 32] })
+call('client metrics, as version 0 means', 'listConfigResources', 0, {})
+call('an unknown kind', 'listConfigResources', 1, { resourceTypes: [77] })
 
 // --- InitProducerId
 const noProducer = { transactionTimeoutMs: 60_000, producerId: -1, producerEpoch: -1 }
-ask('a producer id', 'initProducerId', 4, { transactionalId: null, ...noProducer })
-ask('the next one', 'initProducerId', 0, { transactionalId: null, transactionTimeoutMs: 60_000 })
-ask('an id that is known', 'initProducerId', 4, {
+call('a producer id', 'initProducerId', 4, { transactionalId: null, ...noProducer })
+call('the next one', 'initProducerId', 0, { transactionalId: null, transactionTimeoutMs: 60_000 })
+call('an id that is known', 'initProducerId', 4, {
   transactionalId: null,
   transactionTimeoutMs: 60_000,
   producerId: 5,
   producerEpoch: 3,
 })
-ask('an epoch without an id', 'initProducerId', 4, {
+call('an epoch without an id', 'initProducerId', 4, {
   transactionalId: null,
   transactionTimeoutMs: 60_000,
   producerId: -1,
   producerEpoch: 3,
 })
-ask('an empty transactional id', 'initProducerId', 4, { transactionalId: '', ...noProducer })
+call('an empty transactional id', 'initProducerId', 4, { transactionalId: '', ...noProducer })
 
 // --- DeleteTopics
 type Doomed = { name?: string | null; topicId: string }
 
 function remove(title: string, topics: Doomed[]) {
-  ask(title, 'deleteTopics', 6, { topics, timeoutMs: 10_000 })
+  call(title, 'deleteTopics', 6, { topics, timeoutMs: 10_000 })
 }
 
 const named = (name: string): Doomed => ({ name, topicId: zeroUuid })
@@ -415,11 +415,11 @@ remove('an id twice', [
 remove('a name and its id', [named('plain'), { name: null, topicId: idOf('plain') }])
 remove('with a name and an id in one', [{ name: 'plain', topicId: idOf('plain') }])
 remove('with neither', [{ name: null, topicId: zeroUuid }])
-ask('in an older version', 'deleteTopics', 5, {
+call('in an older version', 'deleteTopics', 5, {
   topicNames: ['configured', 'nobody'],
   timeoutMs: 10_000,
 })
-ask('in the oldest version', 'deleteTopics', 1, { topicNames: ['assigned'], timeoutMs: 10_000 })
+call('in the oldest version', 'deleteTopics', 1, { topicNames: ['assigned'], timeoutMs: 10_000 })
 create('a name that has become free', 7, [topic('oldest')])
 metadata('what is left', 12, [{ name: 'plain' }, { name: 'five' }, { name: 'oldest' }])
 

@@ -105,7 +105,7 @@ export function testBehindBalancer(start: StartBalancer): void {
     ['with TLS', '_TLS', 's'],
   ])('behind a load balancer, %s', (_, suffix, s) => {
     const isTls = suffix !== ''
-    async function ask({ port }: Route, route: string, body = '') {
+    async function call({ port }: Route, route: string, body = '') {
       const [method, path] = route.split(' ')
       const at = { host, port, ca, agent: false, auth: 'root:pw', method, path }
       const headers = { 'Content-Type': 'application/json' }
@@ -139,7 +139,7 @@ export function testBehindBalancer(start: StartBalancer): void {
       const [route, api] = [routeOf(`AMQP${suffix}`), routeOf(`MANAGEMENT${suffix}`)]
       const connection = await amqp.connect(`amqp${s}://root:pw@${host}:${route.port}`, { ca })
       onTestFinished(() => connection.close())
-      expect(await ask(api, 'GET /api/connections')).toContainEqual(
+      expect(await call(api, 'GET /api/connections')).toContainEqual(
         expect.objectContaining({ peer_host: route.client, ssl: isTls }),
       )
       expectLogIn(route)
@@ -149,8 +149,8 @@ export function testBehindBalancer(start: StartBalancer): void {
     it('the registry takes a large request, and sees its client', async () => {
       const route = routeOf(`REGISTRY${suffix}`)
       const schema = JSON.stringify({ type: 'record', name: 'A', doc: large, fields: [] })
-      const answer = await ask(route, 'POST /subjects/a/versions', JSON.stringify({ schema }))
-      expect(answer).toMatchObject({ id: 1, schema })
+      const response = await call(route, 'POST /subjects/a/versions', JSON.stringify({ schema }))
+      expect(response).toMatchObject({ id: 1, schema })
       expectLogIn(route)
     })
 

@@ -14,10 +14,10 @@ export interface Seen extends Pick<IncomingMessage, 'method' | 'headers' | 'sock
   readonly body: string
 }
 
-export type Answer = (response: ServerResponse, request: Seen) => unknown
+export type Response = (response: ServerResponse, request: Seen) => unknown
 
 /** Gives the answers in turn, and repeats the last. */
-export async function mockS3(answers: readonly Answer[], { tls = false } = {}) {
+export async function mockS3(responses: readonly Response[], { tls = false } = {}) {
   const port = await freePort()
   const endpoint = `${tls ? 'https' : 'http'}://127.0.0.1:${port}`
   const seen: Seen[] = []
@@ -27,7 +27,7 @@ export async function mockS3(answers: readonly Answer[], { tls = false } = {}) {
     request.setEncoding('latin1').on('data', (chunk: string) => chunks.push(chunk))
     request.on('end', () => {
       const one = { method, headers, socket, url: new URL(url, endpoint), body: chunks.join('') }
-      answers[Math.min(seen.push(one), answers.length) - 1]?.(response, one)
+      responses[Math.min(seen.push(one), responses.length) - 1]?.(response, one)
     })
   }
   const pem = readFileSync(certificatePath('server'))
@@ -44,12 +44,12 @@ export async function mockS3(answers: readonly Answer[], { tls = false } = {}) {
   return { endpoint, configs, seen }
 }
 
-export function answer(status: number, body = '', headers: Record<string, string> = {}): Answer {
+export function respond(status: number, body = '', headers: Record<string, string> = {}): Response {
   return (response) => response.writeHead(status, headers).end(body)
 }
 
 export function failure(status: number, code: string, headers: Record<string, string> = {}) {
-  return answer(status, tag('Error', tag('Code', code), tag('Message', 'no')), headers)
+  return respond(status, tag('Error', tag('Code', code), tag('Message', 'no')), headers)
 }
 
 export function tag(name: string, ...contents: string[]): string {
@@ -57,14 +57,14 @@ export function tag(name: string, ...contents: string[]): string {
 }
 
 /** With a token, more pages follow. */
-export function page(keys: readonly string[], token?: string): Answer {
+export function page(keys: readonly string[], token?: string): Response {
   const contents = keys.map((key) => tag('Contents', tag('Key', key)))
   const more = tag('IsTruncated', String(token !== undefined))
   const next = token === undefined ? '' : tag('NextContinuationToken', token)
-  return answer(200, tag('ListBucketResult', more, next, ...contents))
+  return respond(200, tag('ListBucketResult', more, next, ...contents))
 }
 
-export const stored: Answer = (response, { headers }) => {
+export const stored: Response = (response, { headers }) => {
   const name = 'x-amz-checksum-crc32c'
   response.writeHead(200, { etag: '"1"', [name]: headers[name] ?? '' }).end()
 }

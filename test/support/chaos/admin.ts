@@ -9,7 +9,7 @@ import { connectWithin, within } from './deadline.ts'
 
 const requestMs = 5_000
 // Long enough for a new voter to catch up.
-const answerMs = 20_000
+const responseMs = 20_000
 
 export interface AdminTarget {
   readonly host: string
@@ -50,8 +50,8 @@ export class Admin {
 
   /** Creates a topic without waiting for its replicas. */
   async decideTopic(topic: string, partitions: number, configs: Record<string, string> = {}) {
-    await this.#ask(60_000, `topic ${topic}`, async (client) => {
-      const answer = await client.send('createTopics', 7, {
+    await this.#call(60_000, `topic ${topic}`, async (client) => {
+      const response = await client.send('createTopics', 7, {
         topics: [
           {
             name: topic,
@@ -66,7 +66,7 @@ export class Admin {
         ],
         timeoutMs: requestMs,
       })
-      const code = answer.topics[0]?.errorCode ?? -1
+      const code = response.topics[0]?.errorCode ?? -1
       // An earlier attempt may have succeeded without a response.
       if (code !== errorCodes.TOPIC_ALREADY_EXISTS) throwIfFailed(code)
     })
@@ -74,7 +74,7 @@ export class Admin {
 
   /** Sets a config of a topic; null removes it. */
   async configure(topic: string, name: string, value: string | null): Promise<void> {
-    await this.#ask(60_000, `${name} of ${topic}`, async (client) => {
+    await this.#call(60_000, `${name} of ${topic}`, async (client) => {
       const configs = [{ name, configOperation: value === null ? 1 : 0, value }]
       const { responses } = await client.send('incrementalAlterConfigs', 1, {
         resources: [{ resourceType: 2, resourceName: topic, configs }],
@@ -115,14 +115,14 @@ export class Admin {
   }
 
   partitions(topic: string, patienceMs = 10_000): Promise<PartitionStatus[]> {
-    return this.#ask(patienceMs, 'metadata', async (client) => {
-      const answer = await client.send('metadata', 9, {
+    return this.#call(patienceMs, 'metadata', async (client) => {
+      const response = await client.send('metadata', 9, {
         topics: [{ name: topic }],
         allowAutoTopicCreation: false,
         includeClusterAuthorizedOperations: false,
         includeTopicAuthorizedOperations: false,
       })
-      const found = answer.topics[0]
+      const found = response.topics[0]
       throwIfFailed(found?.errorCode ?? -1)
       return (found?.partitions ?? []).map((partition) => ({
         partition: partition.partitionIndex,
@@ -134,12 +134,12 @@ export class Admin {
   }
 
   quorum(patienceMs = 10_000): Promise<QuorumStatus> {
-    return this.#ask(patienceMs, 'the quorum', async (client) => {
-      const answer = await client.send('describeQuorum', 2, {
+    return this.#call(patienceMs, 'the quorum', async (client) => {
+      const response = await client.send('describeQuorum', 2, {
         topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
       })
-      throwIfFailed(answer.errorCode)
-      const status = answer.topics[0]?.partitions[0]
+      throwIfFailed(response.errorCode)
+      const status = response.topics[0]?.partitions[0]
       throwIfFailed(status?.errorCode ?? -1)
       if (status === undefined || status.leaderId < 0) throw new Error('the quorum has no leader')
       return {
@@ -152,7 +152,7 @@ export class Admin {
 
   /** Elects the preferred replicas that are in sync. */
   electPreferred(patienceMs = 10_000): Promise<void> {
-    return this.#ask(patienceMs, 'an election', async (client) => {
+    return this.#call(patienceMs, 'an election', async (client) => {
       const request = { electionType: 0, topicPartitions: null, timeoutMs: requestMs }
       throwIfFailed((await client.send('electLeaders', 2, request)).errorCode)
     })
@@ -163,8 +163,8 @@ export class Admin {
     replicas: ReadonlyMap<number, readonly number[]>,
     patienceMs = 10_000,
   ): Promise<void> {
-    return this.#ask(patienceMs, 'a reassignment', async (client) => {
-      const answer = await client.send('alterPartitionReassignments', 1, {
+    return this.#call(patienceMs, 'a reassignment', async (client) => {
+      const response = await client.send('alterPartitionReassignments', 1, {
         timeoutMs: requestMs,
         allowReplicationFactorChange: true,
         topics: [
@@ -177,8 +177,8 @@ export class Admin {
           },
         ],
       })
-      throwIfFailed(answer.errorCode)
-      for (const { partitions } of answer.responses) {
+      throwIfFailed(response.errorCode)
+      for (const { partitions } of response.responses) {
         for (const { errorCode } of partitions) throwIfFailed(errorCode)
       }
     })
@@ -186,11 +186,11 @@ export class Admin {
 
   /** Ids of registered brokers that are not fenced. */
   brokers(patienceMs = 10_000): Promise<number[]> {
-    return this.#ask(patienceMs, 'the brokers', async (client) => {
+    return this.#call(patienceMs, 'the brokers', async (client) => {
       const request = { includeClusterAuthorizedOperations: false, endpointType: 1 }
-      const answer = await client.send('describeCluster', 1, request)
-      throwIfFailed(answer.errorCode)
-      return answer.brokers.map(({ brokerId }) => brokerId)
+      const response = await client.send('describeCluster', 1, request)
+      throwIfFailed(response.errorCode)
+      return response.brokers.map(({ brokerId }) => brokerId)
     })
   }
 
@@ -198,8 +198,8 @@ export class Admin {
   addVoter(node: ClusterNode, patienceMs = 60_000): Promise<void> {
     const { id, host, directoryId } = node
     const listeners = [{ name: 'CONTROLLER', host, port: node.controllerPort }]
-    return this.#ask(patienceMs, `voter ${id}`, async (client) => {
-      const answer = await client.send('addRaftVoter', 0, {
+    return this.#call(patienceMs, `voter ${id}`, async (client) => {
+      const response = await client.send('addRaftVoter', 0, {
         clusterId: null,
         timeoutMs: 30_000,
         voterId: id,
@@ -207,32 +207,32 @@ export class Admin {
         listeners,
       })
       // An earlier attempt may have succeeded without a response.
-      if (answer.errorCode !== errorCodes.DUPLICATE_VOTER) throwIfFailed(answer.errorCode)
+      if (response.errorCode !== errorCodes.DUPLICATE_VOTER) throwIfFailed(response.errorCode)
     })
   }
 
   removeVoter(node: ClusterNode, patienceMs = 60_000): Promise<void> {
     const { id, directoryId } = node
-    return this.#ask(patienceMs, `the removal of voter ${id}`, async (client) => {
-      const answer = await client.send('removeRaftVoter', 0, {
+    return this.#call(patienceMs, `the removal of voter ${id}`, async (client) => {
+      const response = await client.send('removeRaftVoter', 0, {
         clusterId: null,
         voterId: id,
         voterDirectoryId: directoryId,
       })
-      if (answer.errorCode !== errorCodes.VOTER_NOT_FOUND) throwIfFailed(answer.errorCode)
+      if (response.errorCode !== errorCodes.VOTER_NOT_FOUND) throwIfFailed(response.errorCode)
     })
   }
 
   /** The group's committed offsets by partition; retries while its coordinator does not respond. */
   committed(group: string, topic: string, partitions: readonly number[], patienceMs = 30_000) {
-    return this.#ask(patienceMs, `the offsets of ${group}`, async (client) => {
-      const answer = await client.send('offsetFetch', 7, {
+    return this.#call(patienceMs, `the offsets of ${group}`, async (client) => {
+      const response = await client.send('offsetFetch', 7, {
         groupId: group,
         topics: [{ name: topic, partitionIndexes: [...partitions] }],
         requireStable: false,
       })
-      throwIfFailed(answer.errorCode)
-      const found = answer.topics[0]?.partitions ?? []
+      throwIfFailed(response.errorCode)
+      const found = response.topics[0]?.partitions ?? []
       for (const { errorCode } of found) throwIfFailed(errorCode)
       return new Map(found.map((one) => [one.partitionIndex, Number(one.committedOffset)]))
     })
@@ -240,14 +240,14 @@ export class Admin {
 
   /** The coordinator of a group. */
   coordinator(group: string, patienceMs = 30_000): Promise<number> {
-    return this.#ask(patienceMs, `the coordinator of ${group}`, async (client) => {
-      const answer = await client.send('findCoordinator', 4, { coordinatorKeys: [group] })
-      throwIfFailed(answer.coordinators[0]?.errorCode ?? -1)
-      return answer.coordinators[0]?.nodeId ?? -1
+    return this.#call(patienceMs, `the coordinator of ${group}`, async (client) => {
+      const response = await client.send('findCoordinator', 4, { coordinatorKeys: [group] })
+      throwIfFailed(response.coordinators[0]?.errorCode ?? -1)
+      return response.coordinators[0]?.nodeId ?? -1
     })
   }
 
-  async #ask<T>(
+  async #call<T>(
     patienceMs: number,
     what: string,
     question: (client: KafkaClient) => Promise<T>,
@@ -261,7 +261,7 @@ export class Admin {
         try {
           const client = await connectWithin(node, 500)
           try {
-            return { value: await within(Math.min(answerMs, patienceMs), question(client)) }
+            return { value: await within(Math.min(responseMs, patienceMs), question(client)) }
           } finally {
             void client.close()
           }

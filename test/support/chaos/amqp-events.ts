@@ -19,5 +19,5 @@ export type AmqpHappening =
       readonly type: 'amqpAnswered'
       readonly message: string
       readonly queue: AmqpQueue
-      readonly answer: 'ack' | 'requeue' | 'reject'
+      readonly response: 'ack' | 'requeue' | 'reject'
     }

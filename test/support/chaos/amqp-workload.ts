@@ -160,18 +160,18 @@ export class AmqpWorkload {
       const [message, isRedelivered] = [String(delivery.content), delivery.fields.redelivered]
       this.#history.add({ type: 'amqpDelivered', message, queue, consumer, isRedelivered })
       const workMs = this.#random.below(queue === 'amqp-work' ? workMsMax : pauseMs)
-      setTimeout(() => this.#answer(client, queue, delivery), workMs)
+      setTimeout(() => this.#respond(client, queue, delivery), workMs)
     })
     while (isOpen()) await delay(pauseMs)
   }
 
-  #answer({ channel, isOpen }: Client, queue: AmqpQueue, delivery: Message): void {
+  #respond({ channel, isOpen }: Client, queue: AmqpQueue, delivery: Message): void {
     if (!isOpen()) return
     const message = String(delivery.content)
     const fails = queue === 'amqp-work' && this.#random.next() < 0.2
-    const answer = fails ? this.#random.pick(['requeue', 'reject'] as const) : 'ack'
-    this.#history.add({ type: 'amqpAnswered', message, queue, answer })
-    if (fails) channel.reject(delivery, answer === 'requeue')
+    const response = fails ? this.#random.pick(['requeue', 'reject'] as const) : 'ack'
+    this.#history.add({ type: 'amqpAnswered', message, queue, response })
+    if (fails) channel.reject(delivery, response === 'requeue')
     else {
       channel.ack(delivery)
       const done = queue === 'amqp-audit' ? this.#audited : this.#worked

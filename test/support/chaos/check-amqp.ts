@@ -21,10 +21,10 @@ export function checkAmqp(events: readonly HistoryEvent[]): Anomaly[] {
 function* checkMessage(message: string, story: readonly HistoryEvent[]): Generator<Finding> {
   const [confirmed] = eventsOf(story, 'amqpConfirmed')
   const deliveries = eventsOf(story, 'amqpDelivered')
-  const answers = eventsOf(story, 'amqpAnswered')
+  const responses = eventsOf(story, 'amqpAnswered')
   if (eventsOf(story, 'amqpPublished').length === 0) yield ['phantom', `${message} was never sent`]
   const isDead = deliveries.some(({ queue }) => queue === 'amqp-dead')
-  if (isDead && !answers.some(({ answer }) => answer === 'reject')) {
+  if (isDead && !responses.some(({ response }) => response === 'reject')) {
     yield ['phantom', `${message} is dead, and was never rejected`]
   }
   // Dead letters are written at least once, so each copy has a first delivery.
@@ -36,7 +36,7 @@ function* checkMessage(message: string, story: readonly HistoryEvent[]): Generat
     }
     if (confirmed === undefined) continue
     const ends = name === 'amqp-work' ? [name, 'amqp-dead'] : [name]
-    const done = answers.find(({ queue, answer }) => answer === 'ack' && ends.includes(queue))
+    const done = responses.find(({ queue, response }) => response === 'ack' && ends.includes(queue))
     const what = `${message} in ${name}, confirmed at ${confirmed.atMs},`
     if (done === undefined) yield ['lost', `${what} was never finished`]
     else if (done.atMs > confirmed.atMs + lateMsMax) {

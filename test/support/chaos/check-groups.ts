@@ -9,7 +9,7 @@ import type { HistoryEvent } from './history.ts'
  * The members' socket.timeout.ms with some margin: a response that arrives later belongs to a later
  * request.
  */
-const answerMsMax = 8_000
+const responseMsMax = 8_000
 
 interface Ownership {
   readonly member: number
@@ -117,7 +117,7 @@ function checkCommit(state: PartitionState, event: MemberEvent): Anomaly[] {
     (other) =>
       other.member !== member &&
       other.sinceMs > (own?.sinceMs ?? 0) &&
-      atMs - other.sinceMs > answerMsMax,
+      atMs - other.sinceMs > responseMsMax,
   )
   if (later === undefined) return []
   const detail =

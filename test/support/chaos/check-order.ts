@@ -24,9 +24,16 @@ function* overtaken(works: readonly EventOf<'stepWorked'>[]): Generator<Anomaly>
   const byNumber = Map.groupBy(works, ({ step }) => parseValue(step).number)
   let laterAtMs = Number.POSITIVE_INFINITY
   for (const [, attempts] of [...byNumber].sort(([one], [other]) => other - one)) {
-    for (const { step, partition, isConfirmed, askedAtMs, acknowledgedAtMs, atMs } of attempts) {
+    for (const {
+      step,
+      partition,
+      isConfirmed,
+      requestedAtMs,
+      acknowledgedAtMs,
+      atMs,
+    } of attempts) {
       // Otherwise its lock may have expired, or come from a leader that was already replaced.
-      const wasHeld = isConfirmed && atMs < askedAtMs + lockMs
+      const wasHeld = isConfirmed && atMs < requestedAtMs + lockMs
       if (!wasHeld || acknowledgedAtMs <= laterAtMs) continue
       const detail = `step ${step} was open at ${acknowledgedAtMs}, a later one out at ${laterAtMs}`
       yield { kind: 'reordered', partition, detail }

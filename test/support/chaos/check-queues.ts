@@ -36,7 +36,7 @@ export function checkQueues(events: readonly HistoryEvent[]): Anomaly[] {
  * needs an expired lock and a job finished otherwise. A stall of the test itself can bring both.
  */
 function mayBeIgnored(work: EventOf<'jobWorked'>, story: readonly HistoryEvent[]): boolean {
-  if (work.atMs < work.askedAtMs + lockMs) return false
+  if (work.atMs < work.requestedAtMs + lockMs) return false
   if (eventsOf(story, 'jobRead').some(({ isDeadLetter }) => isDeadLetter)) return true
   return eventsOf(story, 'jobWorked').some(
     (other) =>
@@ -80,11 +80,11 @@ function* checkLocks(story: readonly HistoryEvent[]): Generator<Finding> {
   }
   if (works.filter(isFinal).length > 1) yield ['delivered again', 'was finished twice']
   for (const work of works.filter(({ isConfirmed }) => isConfirmed)) {
-    const later = works.filter(({ askedAtMs }) => askedAtMs > work.acquiredAtMs)
+    const later = works.filter(({ requestedAtMs }) => requestedAtMs > work.acquiredAtMs)
     if (later.some(({ acquiredAtMs }) => acquiredAtMs < work.acknowledgedAtMs)) {
       yield ['two owners', `was locked from ${work.acquiredAtMs} on, and given to another`]
     }
-    const after = later.filter(({ askedAtMs }) => askedAtMs > work.atMs)
+    const after = later.filter(({ requestedAtMs }) => requestedAtMs > work.atMs)
     if (after.some(({ deliveryCount }) => isFinal(work) || deliveryCount <= work.deliveryCount)) {
       yield ['delivered again', `as if there was no ${work.acknowledgement} at ${work.atMs}`]
     }

@@ -16,7 +16,7 @@ export interface Leader {
   readonly epoch: number
 }
 
-const askTimeoutMs = 500
+const requestTimeoutMs = 500
 const metadataVersion = 12
 
 export class ClusterView {
@@ -50,7 +50,7 @@ export class ClusterView {
    * share the request. Never rejects.
    */
   refresh(): Promise<void> {
-    this.#refreshing ??= Promise.any(this.#nodes.map((node) => this.#ask(node)))
+    this.#refreshing ??= Promise.any(this.#nodes.map((node) => this.#call(node)))
       .catch(() => {})
       .finally(() => {
         this.#refreshing = undefined
@@ -58,16 +58,20 @@ export class ClusterView {
     return this.#refreshing
   }
 
-  async #ask(node: NodeAddress): Promise<void> {
-    const client = await connectWithin(node, askTimeoutMs)
+  async #call(node: NodeAddress): Promise<void> {
+    const client = await connectWithin(node, requestTimeoutMs)
     try {
       const request = {
         topics: [{ topicId: zeroUuid, name: this.topic }],
         allowAutoTopicCreation: false,
         includeTopicAuthorizedOperations: false,
       }
-      const answer = await within(askTimeoutMs, client.send('metadata', metadataVersion, request))
-      for (const { partitionIndex, leaderId, leaderEpoch } of answer.topics[0]?.partitions ?? []) {
+      const response = await within(
+        requestTimeoutMs,
+        client.send('metadata', metadataVersion, request),
+      )
+      for (const { partitionIndex, leaderId, leaderEpoch } of response.topics[0]?.partitions ??
+        []) {
         this.learn(partitionIndex, leaderId, leaderEpoch)
       }
     } finally {

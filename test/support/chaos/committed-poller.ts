@@ -7,7 +7,7 @@ import { fetchCommitted } from './committed-reader.ts'
 import type { History } from './history.ts'
 import { LeaderLink } from './leader-link.ts'
 
-const answerMs = 2_000
+const responseMs = 2_000
 const maxWaitMs = 250
 const retryMs = 50
 
@@ -34,12 +34,12 @@ export class CommittedPoller {
   }
 
   async #poll(partition: number): Promise<void> {
-    const link = new LeaderLink(this.#view, { answerMs })
+    const link = new LeaderLink(this.#view, { responseMs })
     let position = 0
     while (!this.#isStopping) {
       try {
         const offset = position
-        const { records, nextOffset } = await link.ask(partition, (client, leader) =>
+        const { records, nextOffset } = await link.call(partition, (client, leader) =>
           fetchCommitted(client, leader, { view: this.#view, partition, offset, maxWaitMs }),
         )
         if (records.length > 0) this.#history.add({ type: 'readCommitted', partition, records })

@@ -96,7 +96,7 @@ export async function readAllCommitted(
   partition: number,
   { patienceMs = 60_000, shown }: { patienceMs?: number; shown?: Shown } = {},
 ): Promise<readonly SeenRecord[]> {
-  const link = new LeaderLink(view, { answerMs: 5_000 })
+  const link = new LeaderLink(view, { responseMs: 5_000 })
   const deadlineMs = performance.now() + patienceMs
   const records: SeenRecord[] = []
   let offset = 0
@@ -104,7 +104,7 @@ export async function readAllCommitted(
   try {
     for (;;) {
       try {
-        const found = await link.ask(partition, (client, leader) =>
+        const found = await link.call(partition, (client, leader) =>
           fetchCommitted(client, leader, { view, partition, offset, maxWaitMs: 0, shown }),
         )
         records.push(...found.records)

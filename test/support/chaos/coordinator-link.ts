@@ -15,26 +15,26 @@ export class CoordinatorLink {
   readonly #nodes: readonly NodeAddress[]
   readonly #keyType: number
   readonly #key: string
-  readonly #answerMs: number
+  readonly #responseMs: number
   #client: KafkaClient | undefined
   #turn = 0
 
   constructor(
     nodes: readonly NodeAddress[],
     kind: keyof typeof coordinatorOf,
-    { key, answerMs }: { readonly key: string; readonly answerMs: number },
+    { key, responseMs }: { readonly key: string; readonly responseMs: number },
   ) {
     this.#nodes = nodes
     this.#keyType = coordinatorOf[kind]
     this.#key = key
-    this.#answerMs = answerMs
+    this.#responseMs = responseMs
   }
 
   /** Sends one request. After any failure the next one looks up the coordinator again. */
-  async ask<T>(request: (client: KafkaClient) => Promise<T>): Promise<T> {
+  async call<T>(request: (client: KafkaClient) => Promise<T>): Promise<T> {
     try {
       this.#client ??= await this.#connect()
-      return await within(this.#answerMs, request(this.#client))
+      return await within(this.#responseMs, request(this.#client))
     } catch (error) {
       this.close()
       throw error

@@ -22,7 +22,7 @@ export async function readLeaders(
   view: ClusterView,
   partitions: readonly number[],
 ): Promise<void> {
-  const link = new LeaderLink(view, { answerMs: 5_000 })
+  const link = new LeaderLink(view, { responseMs: 5_000 })
   for (const partition of partitions) {
     const records: SeenRecord[] = []
     const acknowledged = history.acknowledgedEnd(partition)
@@ -36,7 +36,7 @@ export async function readLeaders(
         throw new Error(`partition ${partition} is not readable from ${offset} on`)
       }
       try {
-        const fetched = await link.ask(partition, (client, leader) =>
+        const fetched = await link.call(partition, (client, leader) =>
           fetchFrom(client, leader, { view, partition, offset }),
         )
         records.push(...fetched.records)

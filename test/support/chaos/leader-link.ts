@@ -12,17 +12,17 @@ const lookOutMs = 150
 export class LeaderLink {
   readonly view: ClusterView
   readonly #connections = new Map<number, Promise<KafkaClient>>()
-  readonly #answerMs: number
+  readonly #responseMs: number
   readonly #connectMs: number
 
-  constructor(view: ClusterView, options: { answerMs: number; connectMs?: number }) {
+  constructor(view: ClusterView, options: { responseMs: number; connectMs?: number }) {
     this.view = view
-    this.#answerMs = options.answerMs
+    this.#responseMs = options.responseMs
     this.#connectMs = options.connectMs ?? 500
   }
 
   /** Sends a request to the leader of a partition. Closes the connection after any failure. */
-  async ask<T>(
+  async call<T>(
     partition: number,
     request: (client: KafkaClient, leader: Leader) => Promise<T>,
   ): Promise<T> {
@@ -30,8 +30,8 @@ export class LeaderLink {
     if (leader === undefined) throw new Error(`no leader is known for partition ${partition}`)
     const client = await this.#connection(leader.nodeId)
     try {
-      const answer = within(this.#answerMs, request(client, leader))
-      return await this.#unlessMoved(partition, leader, answer)
+      const response = within(this.#responseMs, request(client, leader))
+      return await this.#unlessMoved(partition, leader, response)
     } catch (error) {
       this.#connections.delete(leader.nodeId)
       void client.close()
@@ -40,7 +40,7 @@ export class LeaderLink {
   }
 
   /** Rejects as soon as another leader is known. */
-  async #unlessMoved<T>(partition: number, leader: Leader, answer: Promise<T>): Promise<T> {
+  async #unlessMoved<T>(partition: number, leader: Leader, response: Promise<T>): Promise<T> {
     const abort = new AbortController()
     const { signal } = abort
     const lookOut = async (): Promise<T> => {
@@ -52,7 +52,7 @@ export class LeaderLink {
       }
     }
     try {
-      return await Promise.race([answer, lookOut()])
+      return await Promise.race([response, lookOut()])
     } finally {
       abort.abort()
     }

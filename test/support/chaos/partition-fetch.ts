@@ -25,7 +25,7 @@ export async function fetchPartition(
   leader: Leader,
   { view, partition, offset, maxWaitMs, isolationLevel }: PartitionFetch,
 ) {
-  const answer = await client.send('fetch', fetchVersion, {
+  const response = await client.send('fetch', fetchVersion, {
     maxWaitMs,
     minBytes: 1,
     isolationLevel,
@@ -48,7 +48,7 @@ export async function fetchPartition(
     forgottenTopicsData: [],
     rackId: '',
   })
-  const result = answer.responses[0]?.partitions[0]
+  const result = response.responses[0]?.partitions[0]
   if (result === undefined) throw new Error('the answer is about no partition')
   view.learn(partition, result.currentLeader.leaderId, result.currentLeader.leaderEpoch)
   return result

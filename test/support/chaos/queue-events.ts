@@ -5,7 +5,7 @@ export type Acknowledgement = 'accept' | 'release' | 'reject'
 interface Work {
   readonly partition: number
   readonly deliveryCount: number
-  readonly askedAtMs: number
+  readonly requestedAtMs: number
   readonly acquiredAtMs: number
   readonly acknowledgedAtMs: number
   readonly acknowledgement: Acknowledgement | null

@@ -13,7 +13,7 @@ import { LeaderLink } from './leader-link.ts'
 import { fetchPartition, readUncommitted } from './partition-fetch.ts'
 
 const maxWaitMs = 250
-const answerMs = 2_000
+const responseMs = 2_000
 const retryMs = 50
 
 export interface RawPollerOptions {
@@ -44,12 +44,12 @@ export class RawPoller {
   }
 
   async #poll(partition: number): Promise<void> {
-    const link = new LeaderLink(this.#view, { answerMs })
+    const link = new LeaderLink(this.#view, { responseMs })
     const { name: consumer } = this.#options
     let position = 0
     while (!this.#isStopping) {
       try {
-        const fetched = await link.ask(partition, (client, leader) =>
+        const fetched = await link.call(partition, (client, leader) =>
           fetchFrom(client, leader, { view: this.#view, partition, offset: position }),
         )
         const wanted = fetched.records.filter(([offset]) => offset >= position)

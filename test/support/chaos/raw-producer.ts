@@ -78,7 +78,7 @@ export class RawProducer {
   async #produce(partition: number): Promise<void> {
     const { requestTimeoutMs, recordsPerBatch: count, name: producer } = this.#options
     // One connection per partition, so that a slow response does not close those of others.
-    const link = new LeaderLink(this.#view, { answerMs: requestTimeoutMs })
+    const link = new LeaderLink(this.#view, { responseMs: requestTimeoutMs })
     const state = { partition, producerId: -1, producerEpoch: 0, sequence: 0, number: 0 }
     while (!this.#isStopping) {
       const first = state.number
@@ -96,7 +96,7 @@ export class RawProducer {
     let reason = 'the run ended'
     for (let attempt = 1; !this.#isPatienceOver; attempt++) {
       try {
-        const { errorCode, baseOffset } = await link.ask(state.partition, (client) =>
+        const { errorCode, baseOffset } = await link.call(state.partition, (client) =>
           this.#send(client, state, first),
         )
         if (errorCode === 0) {
@@ -142,7 +142,7 @@ export class RawProducer {
       timestampMs: Date.now(),
     }))
     const { producerId, producerEpoch, sequence: baseSequence, partition } = state
-    const answer = await client.send('produce', produceVersion, {
+    const response = await client.send('produce', produceVersion, {
       transactionalId: null,
       acks: -1,
       timeoutMs: requestTimeoutMs,
@@ -159,7 +159,7 @@ export class RawProducer {
         },
       ],
     })
-    const result = answer.responses[0]?.partitionResponses[0]
+    const result = response.responses[0]?.partitionResponses[0]
     if (result === undefined) throw new Error('the answer is about no partition')
     this.#view.learn(partition, result.currentLeader.leaderId, result.currentLeader.leaderEpoch)
     return result
@@ -167,9 +167,9 @@ export class RawProducer {
 
   async #becomeProducer(client: KafkaClient, state: PartitionState): Promise<void> {
     const request = { transactionalId: null, transactionTimeoutMs: 60_000 }
-    const answer = await client.send('initProducerId', 4, request)
-    if (answer.errorCode !== 0) throw new Error(errorByCode(answer.errorCode).name)
-    state.producerId = answer.producerId
-    state.producerEpoch = answer.producerEpoch
+    const response = await client.send('initProducerId', 4, request)
+    if (response.errorCode !== 0) throw new Error(errorByCode(response.errorCode).name)
+    state.producerId = response.producerId
+    state.producerEpoch = response.producerEpoch
   }
 }

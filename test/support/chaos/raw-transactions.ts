@@ -88,15 +88,15 @@ export class RawTransactions {
   #loop: Promise<void> = Promise.resolve()
 
   constructor(history: History, view: ClusterView, options: RawTransactionsOptions) {
-    const { name, nodes, seed, requestTimeoutMs: answerMs } = options
+    const { name, nodes, seed, requestTimeoutMs: responseMs } = options
     this.#history = history
     this.#view = view
     this.#options = options
     this.#random = new SeededRandom(seed)
     this.#group = `${name}-group`
-    this.#leaders = new LeaderLink(view, { answerMs })
-    this.#transactions = new CoordinatorLink(nodes, 'transaction', { key: name, answerMs })
-    this.#groups = new CoordinatorLink(nodes, 'group', { key: this.#group, answerMs })
+    this.#leaders = new LeaderLink(view, { responseMs })
+    this.#transactions = new CoordinatorLink(nodes, 'transaction', { key: name, responseMs })
+    this.#groups = new CoordinatorLink(nodes, 'group', { key: this.#group, responseMs })
   }
 
   start(): void {
@@ -182,16 +182,16 @@ export class RawTransactions {
   /** Starts a new producer with the same id; its epoch ends the previous one's transaction. */
   async #begin(): Promise<Producer> {
     const { name, timeoutMs } = this.#options
-    const answer = await this.#persist(async () => {
+    const response = await this.#persist(async () => {
       const request = { transactionalId: name, transactionTimeoutMs: timeoutMs }
-      const found = await this.#transactions.ask((client) =>
+      const found = await this.#transactions.call((client) =>
         client.send('initProducerId', 4, request),
       )
       return { found, errorCode: found.errorCode }
     }, this.#transactions)
     this.#sequences = new Map()
     await this.#tellOffset()
-    const { producerId, producerEpoch } = answer.found
+    const { producerId, producerEpoch } = response.found
     return { producerId, producerEpoch }
   }
 
@@ -199,15 +199,15 @@ export class RawTransactions {
   async #tellOffset(): Promise<void> {
     const asked = { topic: this.#view.topic, group: this.#group }
     const { row } = await this.#persist(async () => {
-      const answer = await this.#groups.ask((client) =>
+      const response = await this.#groups.call((client) =>
         client.send('offsetFetch', 7, {
           groupId: asked.group,
           topics: [{ name: asked.topic, partitionIndexes: [0] }],
           requireStable: true,
         }),
       )
-      const found = answer.topics[0]?.partitions[0]
-      return { row: found, errorCode: answer.errorCode || (found?.errorCode ?? -1) }
+      const found = response.topics[0]?.partitions[0]
+      return { row: found, errorCode: response.errorCode || (found?.errorCode ?? -1) }
     }, this.#groups)
     const { name: producer } = this.#options
     const offset = Number(row?.committedOffset ?? -1)
@@ -224,7 +224,7 @@ export class RawTransactions {
     }))
     const batch = () => encodeBatch(records, { ...producer, baseSequence, isTransactional: true })
     await this.#persist(async () => {
-      const answer = await this.#leaders.ask(partition, (client) =>
+      const response = await this.#leaders.call(partition, (client) =>
         client.send('produce', produceVersion, {
           transactionalId: name,
           acks: -1,
@@ -238,7 +238,7 @@ export class RawTransactions {
           ],
         }),
       )
-      return { errorCode: answer.responses[0]?.partitionResponses[0]?.errorCode ?? -1 }
+      return { errorCode: response.responses[0]?.partitionResponses[0]?.errorCode ?? -1 }
     })
     this.#sequences.set(partition, baseSequence + recordsPerPartition)
   }
@@ -246,7 +246,7 @@ export class RawTransactions {
   async #commitOffset({ producerId, producerEpoch }: Producer, offset: number): Promise<void> {
     const { name } = this.#options
     await this.#persist(async () => {
-      const answer = await this.#groups.ask((client) =>
+      const response = await this.#groups.call((client) =>
         client.send('txnOffsetCommit', commitVersion, {
           transactionalId: name,
           groupId: this.#group,
@@ -261,19 +261,19 @@ export class RawTransactions {
           ],
         }),
       )
-      return { errorCode: answer.topics[0]?.partitions[0]?.errorCode ?? -1 }
+      return { errorCode: response.topics[0]?.partitions[0]?.errorCode ?? -1 }
     }, this.#groups)
   }
 
   async #end(producer: Producer, committed: boolean, { isPatient = true } = {}): Promise<Producer> {
     const { name: transactionalId } = this.#options
-    const ask = async () => {
-      const found = await this.#transactions.ask((client) =>
+    const call = async () => {
+      const found = await this.#transactions.call((client) =>
         client.send('endTxn', 5, { transactionalId, ...producer, committed }),
       )
       return { found, errorCode: found.errorCode }
     }
-    const { found } = isPatient ? await this.#persist(ask, this.#transactions) : await ask()
+    const { found } = isPatient ? await this.#persist(call, this.#transactions) : await call()
     // Sequence numbers start again with each epoch.
     this.#sequences = new Map()
     const { producerId, producerEpoch } = found
@@ -284,15 +284,15 @@ export class RawTransactions {
    * Retries until there is a final response. `link` looks up the coordinator again if necessary.
    */
   async #persist<T extends { readonly errorCode: number }>(
-    ask: () => Promise<T>,
+    call: () => Promise<T>,
     link?: CoordinatorLink,
   ): Promise<T> {
     for (;;) {
       let reason: Error
       try {
-        const answer = await ask()
-        if (answer.errorCode === 0) return answer
-        const { name } = errorByCode(answer.errorCode)
+        const response = await call()
+        if (response.errorCode === 0) return response
+        const { name } = errorByCode(response.errorCode)
         reason = new Refused(name)
         if (!retriable.has(name)) throw reason
         if (name !== 'CONCURRENT_TRANSACTIONS') link?.close()

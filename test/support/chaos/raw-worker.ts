@@ -32,7 +32,7 @@ interface Session {
 }
 
 const version = 2
-const answerMs = 3_000
+const responseMs = 3_000
 const retryMs = 100
 const workMsMax = 400
 const recordsMax = 200
@@ -40,7 +40,7 @@ const recordsMax = 200
 /** Runs until the signal aborts. After any error it drops its connection and its session. */
 export async function work(options: RawWorkerOptions): Promise<void> {
   const { view, signal } = options
-  const link = new LeaderLink(view, { answerMs })
+  const link = new LeaderLink(view, { responseMs })
   while (!signal.aborted) {
     const session = { memberId: randomUUID(), epoch: 0 }
     try {
@@ -54,8 +54,10 @@ export async function work(options: RawWorkerOptions): Promise<void> {
 
 async function workOnce(link: LeaderLink, session: Session, options: RawWorkerOptions) {
   const { history, topicId, partition, random } = options
-  const askedAtMs = history.nowMs()
-  const { records, gaps } = await link.ask(partition, (client) => acquire(client, session, options))
+  const requestedAtMs = history.nowMs()
+  const { records, gaps } = await link.call(partition, (client) =>
+    acquire(client, session, options),
+  )
   const acquiredAtMs = history.nowMs()
   const said = new ShareAcknowledgements()
   const place = { topicId, partition }
@@ -66,14 +68,14 @@ async function workOnce(link: LeaderLink, session: Session, options: RawWorkerOp
     return { job: String(value), partition, deliveryCount, acknowledgement }
   })
   await delay(random.below(workMsMax))
-  const times = { askedAtMs, acquiredAtMs, acknowledgedAtMs: history.nowMs() }
-  let isAnswered = false
+  const times = { requestedAtMs, acquiredAtMs, acknowledgedAtMs: history.nowMs() }
+  let hasResponse = false
   try {
-    await link.ask(partition, (client) => acknowledge(client, session, said, options))
-    isAnswered = true
+    await link.call(partition, (client) => acknowledge(client, session, said, options))
+    hasResponse = true
   } finally {
     for (const { job, ...one } of jobs) {
-      const isConfirmed = isAnswered && one.acknowledgement !== null
+      const isConfirmed = hasResponse && one.acknowledgement !== null
       const done = { ...one, ...times, isConfirmed }
       if (options.kind === 'job') history.add({ type: 'jobWorked', job, ...done })
       else history.add({ type: 'stepWorked', step: job, ...done })
@@ -91,7 +93,7 @@ function choose(random: SeededRandom, deliveryCount: number): Acknowledgement | 
 
 async function acquire(client: KafkaClient, session: Session, options: RawWorkerOptions) {
   const { view, groupId, topicId, partition } = options
-  const answer = await client.send('shareFetch', version, {
+  const response = await client.send('shareFetch', version, {
     groupId,
     memberId: session.memberId,
     shareSessionEpoch: session.epoch++,
@@ -102,8 +104,8 @@ async function acquire(client: KafkaClient, session: Session, options: RawWorker
     topics: [{ topicId, partitions: [{ partitionIndex: partition, acknowledgementBatches: [] }] }],
     forgottenTopicsData: [],
   })
-  const row = answer.responses[0]?.partitions[0]
-  throwIfError(answer.errorCode || (row?.errorCode ?? 0), 'ShareFetch')
+  const row = response.responses[0]?.partitions[0]
+  throwIfError(response.errorCode || (row?.errorCode ?? 0), 'ShareFetch')
   const place = { topic: view.topic, topicId, partition, brokerId: -1 }
   return acquiredRecords(place, row?.records ?? Buffer.alloc(0), row?.acquiredRecords ?? [])
 }
@@ -115,13 +117,13 @@ async function acknowledge(
   { groupId }: RawWorkerOptions,
 ): Promise<void> {
   for (const { topicId, partition: partitionIndex, batches } of said.take()) {
-    const answer = await client.send('shareAcknowledge', version, {
+    const response = await client.send('shareAcknowledge', version, {
       groupId,
       memberId: session.memberId,
       shareSessionEpoch: session.epoch++,
       topics: [{ topicId, partitions: [{ partitionIndex, acknowledgementBatches: batches }] }],
     })
-    const row = answer.responses[0]?.partitions[0]
-    throwIfError(answer.errorCode || (row?.errorCode ?? -1), 'ShareAcknowledge')
+    const row = response.responses[0]?.partitions[0]
+    throwIfError(response.errorCode || (row?.errorCode ?? -1), 'ShareAcknowledge')
   }
 }

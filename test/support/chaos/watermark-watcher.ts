@@ -10,7 +10,7 @@ import { LeaderLink } from './leader-link.ts'
 
 const listOffsetsVersion = 7
 const latest = -1
-const answerMs = 2_000
+const responseMs = 2_000
 const pauseMs = 100
 
 export class WatermarkWatcher {
@@ -38,11 +38,11 @@ export class WatermarkWatcher {
   }
 
   async #watch(partition: number): Promise<void> {
-    const link = new LeaderLink(this.#view, { answerMs })
+    const link = new LeaderLink(this.#view, { responseMs })
     let before: string | undefined
     while (!this.#isStopping) {
       try {
-        const { offset, leaderEpoch } = await link.ask(partition, (client, leader) =>
+        const { offset, leaderEpoch } = await link.call(partition, (client, leader) =>
           listLatest(client, leader, this.#view.topic, partition),
         )
         const seen = `${leaderEpoch} ${offset}`
@@ -68,7 +68,7 @@ export class WatermarkWatcher {
 }
 
 async function listLatest(client: KafkaClient, leader: Leader, topic: string, partition: number) {
-  const answer = await client.send('listOffsets', listOffsetsVersion, {
+  const response = await client.send('listOffsets', listOffsetsVersion, {
     replicaId: -1,
     isolationLevel: 0,
     topics: [
@@ -84,7 +84,7 @@ async function listLatest(client: KafkaClient, leader: Leader, topic: string, pa
       },
     ],
   })
-  const result = answer.topics[0]?.partitions[0]
+  const result = response.topics[0]?.partitions[0]
   if (result === undefined) throw new Error('the answer is about no partition')
   if (result.errorCode !== 0) throw new Error(errorByCode(result.errorCode).name)
   // The response has the epoch of the last record; use that of the leader.

@@ -91,17 +91,17 @@ export class FakeBroker {
     // One request at a time, as in real brokers: a waiting one delays later ones.
     let last: Promise<void> = Promise.resolve()
     const frames = new FrameReader((frame) => {
-      last = last.then(() => this.#answer(socket, frame))
+      last = last.then(() => this.#respond(socket, frame))
     })
     socket.on('data', (chunk: Buffer) => frames.push(chunk))
   }
 
-  async #answer(socket: Socket, frame: Buffer): Promise<void> {
+  async #respond(socket: Socket, frame: Buffer): Promise<void> {
     const key = frame.readInt16BE(0)
     const version = frame.readInt16BE(2)
     const api = apiOf(key)
     this.asked.push(api)
-    if (api === 'apiVersions') return this.#answerApiVersions(socket, frame, version)
+    if (api === 'apiVersions') return this.#responseApiVersions(socket, frame, version)
     const { request, response } = apis[api]
     const reader = new Reader(frame)
     const { correlationId } = requestHeader.decode(reader, requestHeaderVersion(request, version))
@@ -112,7 +112,7 @@ export class FakeBroker {
     if (outcome !== 'silent') respond(socket, { key, version, correlationId, response }, outcome)
   }
 
-  #answerApiVersions(socket: Socket, frame: Buffer, version: number): void {
+  #responseApiVersions(socket: Socket, frame: Buffer, version: number): void {
     const key = apis.apiVersions.key
     const max = this.#options.apiVersionsMax ?? apis.apiVersions.request.versions.max
     const isKnown = version <= max

@@ -5,7 +5,7 @@ import { GoodClient } from './good-client.ts'
 
 /** The calls that the process answers. */
 export type BystanderCall = 'times' | 'stop'
-export type BystanderAnswer =
+export type BystanderResponse =
   | { readonly type: 'started' }
   /** Durations of the sends since the last call, in milliseconds. */
   | { readonly type: 'times'; readonly sendMs: readonly number[] }
@@ -13,18 +13,18 @@ export type BystanderAnswer =
 
 const [bootstrap = '', topic = ''] = process.argv.slice(2)
 const client = new GoodClient(bootstrap, topic)
-const answer = (message: BystanderAnswer) => process.send?.(message)
+const respond = (message: BystanderResponse) => process.send?.(message)
 
 async function stop(): Promise<void> {
   await client.stop()
-  answer({ type: 'stopped', sent: client.sent })
+  respond({ type: 'stopped', sent: client.sent })
   process.disconnect()
 }
 
 process.on('message', (call: BystanderCall) => {
-  if (call === 'times') answer({ type: 'times', sendMs: client.sendMs.splice(0) })
+  if (call === 'times') respond({ type: 'times', sendMs: client.sendMs.splice(0) })
   else void stop()
 })
 
 await client.start()
-answer({ type: 'started' })
+respond({ type: 'started' })

@@ -3,7 +3,7 @@
 
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import type { BystanderAnswer, BystanderCall } from './bystander-process.ts'
+import type { BystanderCall, BystanderResponse } from './bystander-process.ts'
 
 export class Bystander {
   readonly #process: ChildProcess
@@ -22,33 +22,33 @@ export class Bystander {
   static async start(bootstrap: string, topic: string): Promise<Bystander> {
     const entry = fileURLToPath(new URL('./bystander-process.ts', import.meta.url))
     const bystander = new Bystander(fork(entry, [bootstrap, topic], { execArgv: [] }))
-    await bystander.#answer('started')
+    await bystander.#respond('started')
     return bystander
   }
 
   /** Durations of the sends since the last call. */
   async times(): Promise<readonly number[]> {
-    return (await this.#ask('times', 'times')).sendMs
+    return (await this.#call('times', 'times')).sendMs
   }
 
   /** Rejects if a send failed or not everything was read; resolves with the number of sends. */
   async stop(): Promise<number> {
-    return (await this.#ask('stop', 'stopped')).sent
+    return (await this.#call('stop', 'stopped')).sent
   }
 
-  #ask<T extends BystanderAnswer['type']>(call: BystanderCall, type: T) {
-    const answer = this.#answer(type)
+  #call<T extends BystanderResponse['type']>(call: BystanderCall, type: T) {
+    const response = this.#respond(type)
     this.#process.send(call)
-    return answer
+    return response
   }
 
   /** There is one call at a time. */
-  async #answer<T extends BystanderAnswer['type']>(type: T) {
-    const answered = new Promise<BystanderAnswer>((resolve) => {
-      this.#process.once('message', (message) => resolve(message as BystanderAnswer))
+  async #respond<T extends BystanderResponse['type']>(type: T) {
+    const answered = new Promise<BystanderResponse>((resolve) => {
+      this.#process.once('message', (message) => resolve(message as BystanderResponse))
     })
-    const answer = await Promise.race([answered, this.#ended])
-    if (answer.type !== type) throw new Error(`${answer.type} was answered, not ${type}`)
-    return answer as Extract<BystanderAnswer, { type: T }>
+    const response = await Promise.race([answered, this.#ended])
+    if (response.type !== type) throw new Error(`${response.type} was answered, not ${type}`)
+    return response as Extract<BystanderResponse, { type: T }>
   }
 }

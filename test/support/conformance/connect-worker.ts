@@ -84,11 +84,11 @@ export class ConnectWorker {
 
   /** Creates or changes a connector. */
   async put(name: string, config: Readonly<Record<string, string>>): Promise<void> {
-    await this.#ask('PUT', `/connectors/${name}/config`, config)
+    await this.#call('PUT', `/connectors/${name}/config`, config)
   }
 
   async delete(name: string): Promise<void> {
-    await this.#ask('DELETE', `/connectors/${name}`)
+    await this.#call('DELETE', `/connectors/${name}`)
   }
 
   /** Resolves when the connector and all its tasks run; throws if one has failed. */
@@ -120,7 +120,7 @@ export class ConnectWorker {
     }
   }
 
-  async #ask(method: string, path: string, body?: unknown): Promise<void> {
+  async #call(method: string, path: string, body?: unknown): Promise<void> {
     await waitFor(
       async () => {
         const response = await fetch(`http://127.0.0.1:${this.#port}${path}`, {

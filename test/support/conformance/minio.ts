@@ -97,8 +97,8 @@ export class Minio {
       MINIO_BROWSER: 'off',
       MINIO_CALLHOME_ENABLE: 'off',
     })
-    const answers = () => this.client.send(new ListBucketsCommand()).then(Boolean, () => false)
-    await this.#process.ready(answers, { what: 'the start of MinIO', timeoutMs: 120_000 })
+    const responses = () => this.client.send(new ListBucketsCommand()).then(Boolean, () => false)
+    await this.#process.ready(responses, { what: 'the start of MinIO', timeoutMs: 120_000 })
   }
 
   /** Connections are refused until `restart`. */

@@ -55,7 +55,7 @@ export function exchangeRaw(port: number, bytes: Buffer, size: number): Promise<
  * Sends a request and returns the size of the response, which may be too large to keep; 0 if the
  * broker closes the connection.
  */
-export function answerBytes(port: number, request: Buffer, patienceMs = 60_000): Promise<number> {
+export function responseBytes(port: number, request: Buffer, patienceMs = 60_000): Promise<number> {
   return new Promise((resolve, reject) => {
     const socket = open(port)
     let received = 0
@@ -106,7 +106,7 @@ export async function openMany(
   port: number,
   count: number,
   bytes: Buffer,
-  { isRead = true, isAnswered = false }: { isRead?: boolean; isAnswered?: boolean } = {},
+  { isRead = true, hasResponse = false }: { isRead?: boolean; hasResponse?: boolean } = {},
 ): Promise<Socket[]> {
   const sockets: Socket[] = []
   while (sockets.length < count) {
@@ -114,7 +114,7 @@ export async function openMany(
     const opened = await Promise.all(Array.from({ length: next }, () => openRaw(port, bytes)))
     // Without a reader, responses fill the kernel's buffers, and then those of the node.
     if (isRead) for (const socket of opened) socket.resume()
-    if (isAnswered) await Promise.all(opened.map((socket) => once(socket, 'data')))
+    if (hasResponse) await Promise.all(opened.map((socket) => once(socket, 'data')))
     sockets.push(...opened)
   }
   return sockets

@@ -53,7 +53,7 @@ export class ShareConsumers {
     })
     this.#exited = exitOf(this.#child).then(() => {
       const error = `the consumers ended: ${this.#stderr}`
-      for (const [id, answer] of this.#asked) answer({ id, error })
+      for (const [id, respond] of this.#asked) respond({ id, error })
     })
   }
 

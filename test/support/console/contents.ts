@@ -248,8 +248,8 @@ async function addTransactions(client: Cluster, opened: Closable[]): Promise<voi
     return connection
   }
   const producer = new TransactionalClient(hostile('payer').text, { connect }, await connect(1))
-  const succeeds = (what: string, ask: () => Promise<string>) =>
-    waitFor(async () => (await ask()) === 'NONE', { what, timeoutMs: patienceMs })
+  const succeeds = (what: string, call: () => Promise<string>) =>
+    waitFor(async () => (await call()) === 'NONE', { what, timeoutMs: patienceMs })
   await succeeds('a producer id', () => producer.init({ timeoutMs: 60 * minuteMs }))
   await succeeds('a transaction', () => producer.produce('payments', 0, 'under way'))
 

@@ -109,13 +109,13 @@ const streams: Join = async (connection, { groupId, topic }) => {
     warmupTasks: [],
   }
   const isAssigned = async () => {
-    const answer = await connection.send('streamsGroupHeartbeat', 0, {
+    const response = await connection.send('streamsGroupHeartbeat', 0, {
       ...member,
       ...(member.memberEpoch === 0 && joining),
     })
-    throwIfError(answer.errorCode, groupId, answer.errorMessage)
-    member.memberEpoch = answer.memberEpoch
-    return (answer.activeTasks?.length ?? 0) > 0
+    throwIfError(response.errorCode, groupId, response.errorMessage)
+    member.memberEpoch = response.memberEpoch
+    return (response.activeTasks?.length ?? 0) > 0
   }
   await waitFor(isAssigned, { what: `tasks in ${groupId}`, timeoutMs: patienceMs })
 }

@@ -106,16 +106,16 @@ export class ClusterLife {
   }
 
   /** The outcome of the step; empty if the whole request is refused. */
-  ask(step: Step): Asked {
+  call(step: Step): Asked {
     try {
-      return this.#ask(step.kind, new Picks(step.picks))
+      return this.#call(step.kind, new Picks(step.picks))
     } catch (error) {
       if (error instanceof ControllerError) return nothing
       throw error
     }
   }
 
-  #ask(kind: Step['kind'], picks: Picks): Asked {
+  #call(kind: Step['kind'], picks: Picks): Asked {
     const { image, context } = this
     const brokerId = picks.of(brokerIds) ?? 0
     const known = image.brokers.get(brokerId)

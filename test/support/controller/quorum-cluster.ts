@@ -146,9 +146,9 @@ export class Member {
     server.addService(Raft, {
       exchange,
       join,
-      describe: (call, answer) => {
+      describe: (call, respond) => {
         this.askedCount++
-        describe(call, answer)
+        describe(call, respond)
       },
     } satisfies RaftHandlers)
     await new Promise<void>((resolve, reject) => {

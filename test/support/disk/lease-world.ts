@@ -131,7 +131,7 @@ export class LeaseWorld {
   #go(process: Process, outcome: LeaseOutcome): void {
     const step = process.core.next(outcome, this.#localMs(process))
     this.#settleWaiting(process)
-    const answer = (next: LeaseOutcome) =>
+    const respond = (next: LeaseOutcome) =>
       this.#wake(process, this.#diskMs(), () => this.#go(process, next))
     switch (step.do) {
       case 'wait':
@@ -139,15 +139,15 @@ export class LeaseWorld {
           this.#go(process, { kind: 'waited' }),
         )
       case 'look':
-        return this.#after(this.#diskMs(), () => answer(this.#look(process)))
+        return this.#after(this.#diskMs(), () => respond(this.#look(process)))
       case 'renew':
         return this.#after(this.#diskMs(), () => {
           const file = this.#files.get(step.generation)
           if (file !== undefined) file.beat = ++this.#beats
-          answer({ kind: file === undefined ? 'gone' : 'renewed' })
+          respond({ kind: file === undefined ? 'gone' : 'renewed' })
         })
       case 'take':
-        return this.#after(this.#diskMs(), () => this.#take(process, step, answer))
+        return this.#after(this.#diskMs(), () => this.#take(process, step, respond))
       case 'end':
         return this.#end(process, false)
     }
@@ -167,33 +167,33 @@ export class LeaseWorld {
   #take(
     process: Process,
     { generation }: { readonly generation: number },
-    answer: (outcome: LeaseOutcome) => void,
+    respond: (outcome: LeaseOutcome) => void,
   ): void {
-    if (this.#files.has(generation)) return answer({ kind: 'taken by another' })
+    if (this.#files.has(generation)) return respond({ kind: 'taken by another' })
     const { formerMayWrite } = process.core
     const file = { beat: ++this.#beats, isReleased: false, formerMayWrite, process }
     this.#files.set(generation, file)
     const madeMs = this.#nowMs
     const { random, trouble } = this.#options
     if (process.core.wasHeld && random() < trouble / 5) {
-      return answer({ kind: 'failed', hasCreated: true })
+      return respond({ kind: 'failed', hasCreated: true })
     }
     this.#wake(process, this.#diskMs(), () => {
       if ([...this.#files.keys()].some((other) => other > generation)) {
         this.#files.delete(generation)
-        return answer({ kind: 'taken by another' })
+        return respond({ kind: 'taken by another' })
       }
       this.#takings.push({ atMs: madeMs, by: process.machine })
-      this.#tidy(process, generation, answer)
+      this.#tidy(process, generation, respond)
     })
   }
 
-  #tidy(process: Process, generation: number, answer: (outcome: LeaseOutcome) => void): void {
+  #tidy(process: Process, generation: number, respond: (outcome: LeaseOutcome) => void): void {
     const older = [...this.#files.keys()].filter((other) => other < generation)
-    if (older.length === 0) return answer({ kind: 'taken' })
+    if (older.length === 0) return respond({ kind: 'taken' })
     this.#wake(process, this.#diskMs(), () => {
       this.#files.delete(Math.min(...older))
-      this.#tidy(process, generation, answer)
+      this.#tidy(process, generation, respond)
     })
   }
 

@@ -75,7 +75,7 @@ export class MemoryDisk implements Disk {
   /** Called as each operation starts; returns the fault to inject, if any. */
   onOperation: (operation: Operation) => Fault | undefined = () => undefined
   /** Hook that runs after a file is read or its status taken, before the result is returned. */
-  beforeAnswer: (kind: 'read' | 'status', path: string) => Promise<unknown> | undefined = () =>
+  beforeResponse: (kind: 'read' | 'status', path: string) => Promise<unknown> | undefined = () =>
     undefined
   /** Clock for file modification times. */
   nowMs: () => number = () => 0
@@ -198,7 +198,7 @@ export class MemoryDisk implements Disk {
     if (entry === undefined) return null
     if (entry === 'directory') return { kind: 'directory', sizeBytes: 0, modifiedMs: 0 }
     const { sizeBytes, modifiedMs } = entry
-    await this.beforeAnswer('status', path)
+    await this.beforeResponse('status', path)
     return { kind: 'file', sizeBytes, modifiedMs }
   }
 
@@ -317,7 +317,7 @@ class MemoryFile implements DiskFile {
     this.#requireOpen()
     await this.#disk.step('read', this.#path)
     const count = this.#inode.read(buffer, start, length, position)
-    await this.#disk.beforeAnswer('read', this.#path)
+    await this.#disk.beforeResponse('read', this.#path)
     return count
   }
 

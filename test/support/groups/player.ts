@@ -5,15 +5,15 @@ import { setTimeout } from 'node:timers/promises'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { type GroupStep, groupScenario } from './scenario.ts'
 
-export type Ask = (
+export type Call = (
   client: string,
   api: ApiName,
   version: number,
   request: unknown,
 ) => Promise<unknown>
 
-export interface GroupAnswer extends GroupStep {
-  readonly answer: unknown
+export interface GroupResponse extends GroupStep {
+  readonly response: unknown
 }
 
 export interface PlayOptions {
@@ -22,22 +22,25 @@ export interface PlayOptions {
   readonly settle: () => Promise<void>
 }
 
-export async function playGroups(ask: Ask, options: PlayOptions): Promise<GroupAnswer[]> {
+export async function playGroups(call: Call, options: PlayOptions): Promise<GroupResponse[]> {
   const names = new Names()
-  const answers: Promise<GroupAnswer>[] = []
+  const responses: Promise<GroupResponse>[] = []
   for (const step of groupScenario) {
     const { client, api, version } = step
-    const asked = ask(client, api, version, names.intoRequest(step.request))
-    const answered = asked.then((answer) => {
-      names.learn(client, answer)
-      return answer
+    const asked = call(client, api, version, names.intoRequest(step.request))
+    const answered = asked.then((response) => {
+      names.learn(client, response)
+      return response
     })
-    answers.push(Promise.race([answered, patience()]).then((answer) => ({ ...step, answer })))
+    responses.push(Promise.race([answered, patience()]).then((response) => ({ ...step, response })))
     await options.settle()
   }
   // Replace ids only now: a delayed response may contain ids that were learned later.
-  const played = await Promise.all(answers)
-  return played.map((step) => ({ ...step, answer: plain(step.answer, names, options.brokerPort) }))
+  const played = await Promise.all(responses)
+  return played.map((step) => ({
+    ...step,
+    response: plain(step.response, names, options.brokerPort),
+  }))
 }
 
 const patienceMs = 20_000
@@ -54,8 +57,8 @@ class Names {
   readonly #ids = new Map<string, string>()
   readonly #counts = new Map<string, number>()
 
-  learn(client: string, answer: unknown): void {
-    const { memberId, topics } = answer as { memberId?: string; topics?: unknown }
+  learn(client: string, response: unknown): void {
+    const { memberId, topics } = response as { memberId?: string; topics?: unknown }
     if (memberId !== undefined && /-.*-.*-.*-.*-/.test(memberId) && !this.#ids.has(memberId)) {
       const count = (this.#counts.get(client) ?? 0) + 1
       this.#counts.set(client, count)

@@ -31,7 +31,7 @@ async function coordinatorIsThere(): Promise<void> {
 }
 
 await coordinatorIsThere()
-const answers = await playGroups(
+const responses = await playGroups(
   async (name, api, version, request) => {
     const client = await connected(name)
     return client.send(api, version, request as never)
@@ -39,6 +39,6 @@ const answers = await playGroups(
   { brokerPort: port, settle: () => setTimeout(settleMs) },
 )
 for (const client of clients.values()) await client.close()
-const lines = answers.map((answer) => JSON.stringify(answer))
+const lines = responses.map((response) => JSON.stringify(response))
 const vectors = new URL('vectors/kafka-4.3.1.json', import.meta.url)
 writeFileSync(vectors, `[\n${lines.join(',\n')}\n]\n`)

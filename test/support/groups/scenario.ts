@@ -27,7 +27,7 @@ export const scenarioSettings = [
 
 const steps: GroupStep[] = []
 
-function ask<N extends ApiName>(
+function call<N extends ApiName>(
   title: string,
   client: string,
   api: N,
@@ -65,7 +65,7 @@ interface Join {
 function join(title: string, client: string, options: Join): void {
   const { group, memberId = '', version = 9, sessionTimeoutMs = 60_000 } = options
   const { protocols = ['range'], protocolType = 'consumer', metadata = subscriptionToT } = options
-  ask(title, client, 'joinGroup', version, {
+  call(title, client, 'joinGroup', version, {
     groupId: group,
     sessionTimeoutMs,
     rebalanceTimeoutMs: version === 0 ? -1 : 60_000,
@@ -90,7 +90,7 @@ interface Sync {
 function sync(title: string, client: string, options: Sync): void {
   const { group, memberId, generationId = 1, version = 5, assigns = {} } = options
   const { protocolType = 'consumer', protocolName = 'range' } = options
-  ask(title, client, 'syncGroup', version, {
+  call(title, client, 'syncGroup', version, {
     groupId: group,
     generationId,
     memberId,
@@ -104,7 +104,7 @@ function sync(title: string, client: string, options: Sync): void {
 }
 
 function beat(title: string, group: string, memberId: string, generationId = 1, instance?: string) {
-  ask(title, 'admin', 'heartbeat', 4, {
+  call(title, 'admin', 'heartbeat', 4, {
     groupId: group,
     generationId,
     memberId,
@@ -113,7 +113,7 @@ function beat(title: string, group: string, memberId: string, generationId = 1, 
 }
 
 function leave(title: string, group: string, ...members: [string, string?][]): void {
-  ask(title, 'admin', 'leaveGroup', 5, {
+  call(title, 'admin', 'leaveGroup', 5, {
     groupId: group,
     members: members.map(([memberId, groupInstanceId = null]) => ({ memberId, groupInstanceId })),
   })
@@ -132,7 +132,7 @@ type Row = readonly [partitionIndex: number, offset: number, metadata: string | 
 
 function commit(title: string, options: Commit, topics: Readonly<Record<string, Row[]>>): void {
   const { group, memberId = '', generationId = -1, version = 9, retentionTimeMs = -1 } = options
-  ask(title, 'admin', 'offsetCommit', version, {
+  call(title, 'admin', 'offsetCommit', version, {
     groupId: group,
     generationIdOrMemberEpoch: generationId,
     memberId,
@@ -162,14 +162,14 @@ function fetch(title: string, version: number, group: string, wanted: Wanted): v
           ...(version >= 10 ? { topicId: name } : {}),
         }))
   if (version >= 8) {
-    ask(title, 'admin', 'offsetFetch', version, { groups: [{ groupId: group, topics }] })
+    call(title, 'admin', 'offsetFetch', version, { groups: [{ groupId: group, topics }] })
   } else {
-    ask(title, 'admin', 'offsetFetch', version, { groupId: group, topics })
+    call(title, 'admin', 'offsetFetch', version, { groupId: group, topics })
   }
 }
 
 function deleteOffsets(title: string, group: string, topics: Readonly<Record<string, number[]>>) {
-  ask(title, 'admin', 'offsetDelete', 0, {
+  call(title, 'admin', 'offsetDelete', 0, {
     groupId: group,
     topics: Object.entries(topics).map(([name, partitions]) => ({
       name,
@@ -179,25 +179,25 @@ function deleteOffsets(title: string, group: string, topics: Readonly<Record<str
 }
 
 function describe(title: string, version: number, ...groups: string[]): void {
-  ask(title, 'admin', 'describeGroups', version, {
+  call(title, 'admin', 'describeGroups', version, {
     groups,
     ...(version >= 3 ? { includeAuthorizedOperations: version === 4 } : {}),
   })
 }
 
 function list(title: string, version: number, states: string[] = [], types: string[] = []): void {
-  ask(title, 'admin', 'listGroups', version, {
+  call(title, 'admin', 'listGroups', version, {
     ...(version >= 4 ? { statesFilter: states } : {}),
     ...(version >= 5 ? { typesFilter: types } : {}),
   })
 }
 
 function deleteGroups(title: string, version: number, ...groupsNames: string[]): void {
-  ask(title, 'admin', 'deleteGroups', version, { groupsNames })
+  call(title, 'admin', 'deleteGroups', version, { groupsNames })
 }
 
 function topic(name: string, numPartitions: number): void {
-  ask(`topic ${name}`, 'admin', 'createTopics', 7, {
+  call(`topic ${name}`, 'admin', 'createTopics', 7, {
     topics: [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 10_000,
     validateOnly: false,
@@ -209,15 +209,15 @@ topic('doomed', 1)
 
 // --- FindCoordinator
 for (const version of [0, 1, 2, 3]) {
-  ask(`version ${version}`, 'admin', 'findCoordinator', version, { key: 'g', keyType: 0 })
+  call(`version ${version}`, 'admin', 'findCoordinator', version, { key: 'g', keyType: 0 })
 }
-ask('no group id', 'admin', 'findCoordinator', 3, { key: '', keyType: 0 })
-ask('several', 'admin', 'findCoordinator', 4, { keyType: 0, coordinatorKeys: ['a', '', 'a'] })
-ask('none', 'admin', 'findCoordinator', 4, { keyType: 0, coordinatorKeys: [] })
-ask('newest', 'admin', 'findCoordinator', 6, { keyType: 0, coordinatorKeys: ['a'] })
-ask('an unknown type, one key', 'admin', 'findCoordinator', 3, { keyType: 7, key: 'a' })
-ask('an unknown type', 'admin', 'findCoordinator', 6, { keyType: 7, coordinatorKeys: ['a'] })
-ask('a share group in an old version', 'admin', 'findCoordinator', 5, {
+call('no group id', 'admin', 'findCoordinator', 3, { key: '', keyType: 0 })
+call('several', 'admin', 'findCoordinator', 4, { keyType: 0, coordinatorKeys: ['a', '', 'a'] })
+call('none', 'admin', 'findCoordinator', 4, { keyType: 0, coordinatorKeys: [] })
+call('newest', 'admin', 'findCoordinator', 6, { keyType: 0, coordinatorKeys: ['a'] })
+call('an unknown type, one key', 'admin', 'findCoordinator', 3, { keyType: 7, key: 'a' })
+call('an unknown type', 'admin', 'findCoordinator', 6, { keyType: 7, coordinatorKeys: ['a'] })
+call('a share group in an old version', 'admin', 'findCoordinator', 5, {
   keyType: 2,
   coordinatorKeys: ['x'],
 })
@@ -322,11 +322,11 @@ leave('the last awaited', 'j', [member('b#1')])
 leave('nobody', 'j')
 leave('strangers', 'j', ['stranger'], ['', 'i'], [''])
 leave('without a group', 'none', ['stranger'])
-ask('oldest, a stranger', 'admin', 'leaveGroup', 0, { groupId: 'j', memberId: 'stranger' })
-ask('oldest, no group', 'admin', 'leaveGroup', 0, { groupId: 'none', memberId: 'stranger' })
-ask('oldest, no group id', 'admin', 'leaveGroup', 2, { groupId: '', memberId: 'stranger' })
+call('oldest, a stranger', 'admin', 'leaveGroup', 0, { groupId: 'j', memberId: 'stranger' })
+call('oldest, no group', 'admin', 'leaveGroup', 0, { groupId: 'none', memberId: 'stranger' })
+call('oldest, no group id', 'admin', 'leaveGroup', 2, { groupId: '', memberId: 'stranger' })
 leave('no group id', '', ['stranger'])
-ask('oldest', 'admin', 'leaveGroup', 1, { groupId: 'j', memberId: member('a#1') })
+call('oldest', 'admin', 'leaveGroup', 1, { groupId: 'j', memberId: member('a#1') })
 describe('an empty group', 6, 'j')
 beat('after leaving', 'j', member('a#1'), 4)
 sync('after leaving', 'a', { group: 'j', memberId: member('a#1'), generationId: 4 })
@@ -418,7 +418,7 @@ fetch('none', 5, 'o', {})
 fetch('by topic id', 10, 'o', { [idOf('t')]: [0, 1], [unknownTopicId]: [0] })
 fetch('all by topic id', 10, 'o', null)
 fetch('of no group id', 9, '', null)
-ask('several groups', 'admin', 'offsetFetch', 8, {
+call('several groups', 'admin', 'offsetFetch', 8, {
   groups: [
     { groupId: 'o', topics: null },
     { groupId: 'none', topics: null },
@@ -436,7 +436,7 @@ fetch('what is left', 9, 'o', null)
 
 // --- Topic deletion
 commit('for a topic that will go', { group: 'o' }, { doomed: [[0, 7, '']] })
-ask('the topic goes', 'admin', 'deleteTopics', 6, {
+call('the topic goes', 'admin', 'deleteTopics', 6, {
   topics: [{ name: 'doomed', topicId: zeroUuid }],
   timeoutMs: 10_000,
 })

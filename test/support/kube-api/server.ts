@@ -90,9 +90,9 @@ export class KubeApiServer {
       const target = targetOf(url.pathname)
       if (url.searchParams.get('watch') === 'true') return this.#watch(target, url, response)
       const body = await readJson(request)
-      const answer = this.#answer(method, target, url.searchParams, request.headers, body)
+      const reply = this.#respond(method, target, url.searchParams, request.headers, body)
       response.writeHead(method === 'POST' ? 201 : 200, { 'Content-Type': 'application/json' })
-      response.end(JSON.stringify(answer))
+      response.end(JSON.stringify(reply))
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
       response.writeHead(error.code, { 'Content-Type': 'application/json' })
@@ -100,7 +100,7 @@ export class KubeApiServer {
     }
   }
 
-  #answer(
+  #respond(
     method: string,
     target: Target,
     query: URLSearchParams,

@@ -40,7 +40,7 @@ export async function startRegistry(options: RegistryOptions): Promise<Registry>
       response.writeHead(401, { 'WWW-Authenticate': 'Basic realm="images"' }).end()
       return
     }
-    answer(options, request, response, pulled).catch(() => response.writeHead(404).end())
+    respond(options, request, response, pulled).catch(() => response.writeHead(404).end())
   })
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
@@ -58,7 +58,7 @@ export async function startRegistry(options: RegistryOptions): Promise<Registry>
 }
 
 /** GET and HEAD of /v2/<name>/manifests/<tag or digest> and /v2/<name>/blobs/<digest>. */
-async function answer(
+async function respond(
   { layout }: RegistryOptions,
   { url = '', method }: IncomingMessage,
   response: ServerResponse,

@@ -106,7 +106,7 @@ export class ShopClients {
     })
     const stomp = new StompClient(connectTls(this.#tls('stomp')))
     await stomp.logIn({ login: 'till', passcode: passwords.till })
-    await stomp.ask('SEND', { destination: '/exchange/events/order.paid' }, `stomp ${round}`)
+    await stomp.call('SEND', { destination: '/exchange/events/order.paid' }, `stomp ${round}`)
     stomp.close()
     this.#invoices.push(`amqp ${round}`, `stomp ${round}`)
     await this.#onChannel('billing', async (channel) => {
@@ -139,13 +139,13 @@ export class ShopClients {
     expect(invoices).toEqual(this.#invoices)
     await this.#untilQueueIsAtRest()
 
-    const { id } = await this.ask('schemas', '/subjects/orders-value/versions/1')
+    const { id } = await this.call('schemas', '/subjects/orders-value/versions/1')
     this.#schemaId ??= id
     expect(id).toBe(this.#schemaId)
   }
 
   /** A GET of the management API or the registry. */
-  ask(listener: 'admin' | 'schemas', path: string): Promise<Record<string, unknown>> {
+  call(listener: 'admin' | 'schemas', path: string): Promise<Record<string, unknown>> {
     const options = { ...this.#tls(listener), path, auth: `owner:${passwords.owner}`, agent: false }
     return new Promise((resolve, reject) => {
       get(options, (response) => resolve(json(response) as never)).on('error', reject)
@@ -155,7 +155,7 @@ export class ShopClients {
   #untilQueueIsAtRest(): Promise<void> {
     const counts = { messages_ready: this.#invoices.length, messages_unacknowledged: 0 }
     return expect
-      .poll(() => this.ask('admin', '/api/queues/%2F/invoices'), patiently)
+      .poll(() => this.call('admin', '/api/queues/%2F/invoices'), patiently)
       .toMatchObject({ ...counts, type: 'quorum', policy: 'backlog' })
   }
 

@@ -238,8 +238,8 @@ export class TestCluster {
     try {
       const resources = [{ resourceType: 4, resourceName: String(id), configurationKeys: [config] }]
       const request = { resources, includeSynonyms: false, includeDocumentation: false }
-      const answer = await within(5_000, client.send('describeConfigs', 4, request))
-      return answer.results[0]?.configs[0]?.value ?? null
+      const response = await within(5_000, client.send('describeConfigs', 4, request))
+      return response.results[0]?.configs[0]?.value ?? null
     } finally {
       await client.close()
     }

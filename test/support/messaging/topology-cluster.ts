@@ -161,7 +161,7 @@ export class TopologyCluster {
     const later = <T>(decide: () => Decision<T>) =>
       turns(this.controllerTurns).then(() => this.commit(decide()))
     const audit = {
-      asksFor: (kind: string) => kind !== 'allowed',
+      isEnabledFor: (kind: string) => kind !== 'allowed',
       record: (event: AuditEvent) => void this.audited.push(event),
     }
     const rights = new Rights({ authorizer: () => this.authorizer, audit })

@@ -109,7 +109,7 @@ export class BusyCluster {
     await amqp.close()
     const stomp = StompClient.to(Number(this.nodes.first.bootstrapOf('STOMP').split(':')[1]))
     await stomp.logIn({ login: 'guest', passcode: 'guest' })
-    await stomp.ask('SEND', { destination: '/amq/queue/invoices' }, 'by STOMP')
+    await stomp.call('SEND', { destination: '/amq/queue/invoices' }, 'by STOMP')
     stomp.close()
   }
 

@@ -8,7 +8,7 @@ import { generate, type IPublishPacket, type ISubscription, type Packet, parser 
 export type Version = 3 | 4 | 5
 export type Received<C extends Packet['cmd']> = Extract<Packet, { cmd: C }> & { messageId: number }
 export type Delivery = Received<'publish'> & { payload: string }
-type Answer = 'puback' | 'pubrec' | 'pubrel' | 'pubcomp'
+type Response = 'puback' | 'pubrec' | 'pubrel' | 'pubcomp'
 
 export const patienceMs = 60_000
 
@@ -102,17 +102,17 @@ export class RawClient {
   }
 
   async release(packet: { messageId: number }): Promise<void> {
-    this.answer('pubrel', packet)
+    this.respond('pubrel', packet)
     await this.accepted('pubcomp', packet)
   }
 
-  async accepted(cmd: Answer, { messageId }: { messageId: number }): Promise<void> {
-    const answer = await this.next(cmd)
-    if (answer.messageId === messageId && (answer.reasonCode ?? 0) < 0x80) return
-    throw new Error(`expected success for ${messageId}, got ${shown(answer)}`)
+  async accepted(cmd: Response, { messageId }: { messageId: number }): Promise<void> {
+    const response = await this.next(cmd)
+    if (response.messageId === messageId && (response.reasonCode ?? 0) < 0x80) return
+    throw new Error(`expected success for ${messageId}, got ${shown(response)}`)
   }
 
-  answer(cmd: Answer, { messageId }: { messageId: number }, reasonCode = 0): void {
+  respond(cmd: Response, { messageId }: { messageId: number }, reasonCode = 0): void {
     this.send({ cmd, messageId, reasonCode })
   }
 
@@ -141,10 +141,10 @@ export class RawClient {
   }
 
   async acknowledge(message: Delivery): Promise<void> {
-    if (message.qos > 0) this.answer(message.qos === 1 ? 'puback' : 'pubrec', message)
+    if (message.qos > 0) this.respond(message.qos === 1 ? 'puback' : 'pubrec', message)
     if (message.qos < 2) return
     await this.accepted('pubrel', message)
-    this.answer('pubcomp', message)
+    this.respond('pubcomp', message)
   }
 
   /** Receives and acknowledges. */

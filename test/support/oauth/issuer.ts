@@ -72,7 +72,7 @@ export async function startIssuer(protocol: 'http' | 'https', first: string): Pr
     request.resume()
     if (request.method === 'POST') {
       tokenRequests++
-      void answerClient(clients.get(request.headers.authorization ?? ''), response)
+      void responseClient(clients.get(request.headers.authorization ?? ''), response)
       return
     }
     requests++
@@ -105,13 +105,13 @@ export async function startIssuer(protocol: 'http' | 'https', first: string): Pr
   }
 }
 
-async function answerClient(client: Client | undefined, response: ServerResponse): Promise<void> {
+async function responseClient(client: Client | undefined, response: ServerResponse): Promise<void> {
   response.setHeader('content-type', 'application/json')
   if (client === undefined) {
     response.statusCode = 401
     response.end('{"error":"invalid_client"}')
     return
   }
-  const answer = { access_token: await client.token(), expires_in: client.lifetimeSeconds }
-  response.end(JSON.stringify({ ...answer, token_type: 'Bearer' }))
+  const reply = { access_token: await client.token(), expires_in: client.lifetimeSeconds }
+  response.end(JSON.stringify({ ...reply, token_type: 'Bearer' }))
 }

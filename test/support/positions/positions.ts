@@ -103,7 +103,7 @@ export class Positions {
       committedMetadata: `of ${groupId}`,
     }))
     const request = { groupId, memberId: '', topics: [{ name: positionsTopic, partitions: rows }] }
-    await this.#ask(groupId, async (client) => {
+    await this.#call(groupId, async (client) => {
       const { topics } = await client.send('offsetCommit', 9, request)
       return { errorCode: topics[0]?.partitions[0]?.errorCode ?? -1 }
     })
@@ -112,7 +112,7 @@ export class Positions {
   async #startAt(groupId: string, offsets: readonly number[]): Promise<void> {
     const rows = offsets.map((startOffset, partitionIndex) => ({ partitionIndex, startOffset }))
     const topics = [{ topicName: positionsTopic, partitions: rows }]
-    await this.#ask(groupId, (client) =>
+    await this.#call(groupId, (client) =>
       client.send('alterShareGroupOffsets', 0, { groupId, topics }),
     )
   }
@@ -125,7 +125,7 @@ export class Positions {
     if (kind === 'consumer') {
       const join = { ...joining, subscribedTopicNames: [positionsTopic], topicPartitions: [] }
       for (const request of [join, leaving]) {
-        await this.#ask(groupId, (client) => client.send('consumerGroupHeartbeat', 1, request))
+        await this.#call(groupId, (client) => client.send('consumerGroupHeartbeat', 1, request))
       }
       return
     }
@@ -142,7 +142,7 @@ export class Positions {
     const join = { ...joining, ...tasks, topology: { epoch: 0, subtopologies: [subtopology] } }
     for (const one of [join, leaving]) {
       const request = { ...one, endpointInformationEpoch: 0 }
-      await this.#ask(groupId, (client) => client.send('streamsGroupHeartbeat', 0, request))
+      await this.#call(groupId, (client) => client.send('streamsGroupHeartbeat', 0, request))
     }
   }
 
@@ -150,8 +150,8 @@ export class Positions {
     const protocols = [{ name: 'any', metadata: Buffer.alloc(0) }]
     const timeouts = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 }
     const join = { groupId, memberId: '', protocolType: 'connect', protocols, ...timeouts }
-    const { memberId } = await this.#ask(groupId, (client) => client.send('joinGroup', 3, join))
-    await this.#ask(groupId, (client) => client.send('leaveGroup', 2, { groupId, memberId }))
+    const { memberId } = await this.#call(groupId, (client) => client.send('joinGroup', 3, join))
+    await this.#call(groupId, (client) => client.send('leaveGroup', 2, { groupId, memberId }))
   }
 
   /** Waits for transactions that are being ended. */
@@ -184,8 +184,8 @@ export class Positions {
     const found = await whileRetriable(
       async () => {
         const client = await this.producer(id).coordinator()
-        const answer = await client.send('describeTransactions', 0, { transactionalIds: [id] })
-        return answer.transactionStates[0]
+        const response = await client.send('describeTransactions', 0, { transactionalIds: [id] })
+        return response.transactionStates[0]
       },
       (one) =>
         one?.transactionState.startsWith('Prepare')
@@ -201,9 +201,9 @@ export class Positions {
   async #offsets(groupId: string) {
     const fetch = async (requireStable: boolean) => {
       const request = { groups: [{ groupId, topics: null }], requireStable }
-      const { topics = [] } = await this.#ask(
+      const { topics = [] } = await this.#call(
         groupId,
-        async (client) => (await client.send('offsetFetch', 9, request)).groups[0] ?? noAnswer,
+        async (client) => (await client.send('offsetFetch', 9, request)).groups[0] ?? noResponse,
       )
       return topics.flatMap(({ name, partitions: rows }) => rows.map((row) => ({ name, ...row })))
     }
@@ -217,10 +217,10 @@ export class Positions {
 
   async #startOffsets(groupId: string) {
     const request = { groups: [{ groupId, topics: null }] }
-    const { topics = [] } = await this.#ask(
+    const { topics = [] } = await this.#call(
       groupId,
       async (client) =>
-        (await client.send('describeShareGroupOffsets', 0, request)).groups[0] ?? noAnswer,
+        (await client.send('describeShareGroupOffsets', 0, request)).groups[0] ?? noResponse,
     )
     const rows = topics.flatMap(({ topicName, partitions: own }) =>
       own.map((row) => [`${topicName}:${row.partitionIndex}`, `${row.startOffset}`]),
@@ -228,21 +228,24 @@ export class Positions {
     return { offsets: Object.fromEntries(rows) as Record<string, string>, isPending: false }
   }
 
-  #ask<T extends Answer>(groupId: string, send: (client: KafkaClient) => Promise<T>): Promise<T> {
+  #call<T extends Response>(
+    groupId: string,
+    send: (client: KafkaClient) => Promise<T>,
+  ): Promise<T> {
     return succeeding(async () => send(await this.producer('').groupCoordinator(groupId)))
   }
 }
 
-interface Answer {
+interface Response {
   readonly errorCode: number
 }
 
-const noAnswer = { errorCode: -1, topics: undefined }
+const noResponse = { errorCode: -1, topics: undefined }
 
-async function succeeding<T extends Answer>(send: () => Promise<T>): Promise<T> {
-  const answer = await whileRetriable(send, ({ errorCode }) => nameOf(errorCode))
-  expectNone(nameOf(answer.errorCode))
-  return answer
+async function succeeding<T extends Response>(send: () => Promise<T>): Promise<T> {
+  const response = await whileRetriable(send, ({ errorCode }) => nameOf(errorCode))
+  expectNone(nameOf(response.errorCode))
+  return response
 }
 
 function expectNone(error: string): void {

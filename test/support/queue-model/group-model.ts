@@ -2,7 +2,7 @@
 // it, how often, in which order, and which dead letter it leaves. Pure; throws at the first broken
 // promise.
 
-import type { Acquired, Answer } from '../share-worker.ts'
+import type { Acquired, Response } from '../share-worker.ts'
 import type { Arrival } from './held-model.ts'
 
 /** The configs of topic and group. They change only while all records are finished. */
@@ -123,10 +123,11 @@ export class GroupModel {
     this.#inRow.set(partition, 0)
   }
 
-  answered({ partition, offset }: Acquired, answer: Answer, sentMs: number): void {
+  onResponse({ partition, offset }: Acquired, response: Response, sentMs: number): void {
     const entry = this.#entries.get(`${partition}:${offset}`)
     if (entry === undefined) return
-    if (answer !== 'release') return this.#finish(entry, answer === 'reject' ? 'rejected' : null)
+    if (response !== 'release')
+      return this.#finish(entry, response === 'reject' ? 'rejected' : null)
     this.#free(entry)
     entry.storedDeliveries = entry.deliveries
     // Pauses vary by a fifth.

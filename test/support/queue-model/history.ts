@@ -6,7 +6,7 @@ import { deadLetterHeaders, headerText } from '@samsa/proto/record/dead-letter'
 import type { DecodedRecord } from '@samsa/proto/record/records'
 import { Random } from '../../simulation/shared/random.ts'
 import type { TestNode } from '../node.ts'
-import type { Acquired, Answer } from '../share-worker.ts'
+import type { Acquired, Response } from '../share-worker.ts'
 import { drawBatch, drawRules } from './draws.ts'
 import { demand, GroupModel, type Letter } from './group-model.ts'
 import { type Arrival, HeldModel, type Message } from './held-model.ts'
@@ -113,30 +113,30 @@ class History {
   }
 
   /** One fetch. Null among the answers keeps a record for later. */
-  async #work(answers: readonly (Answer | null)[]): Promise<void> {
+  async #work(responses: readonly (Response | null)[]): Promise<void> {
     const recordsMax = this.#ofWorker.pick([1, 3, 3, 50])
     const acquired = await this.#real.worker.fetch(recordsMax, 0)
     const places = acquired.map(({ partition, offset }) => `${partition}:${offset}`)
     if (places.length > 0) this.#note(`fetch ${recordsMax}`, places)
     this.#group.fetched(acquired, recordsMax, performance.now())
     this.#locked.push(...acquired)
-    await this.#answer(() => this.#ofWorker.pick(answers))
+    await this.#respond(() => this.#ofWorker.pick(responses))
   }
 
-  async #answer(choose: (acquired: Acquired) => Answer | null): Promise<void> {
-    const given: [Acquired, Answer][] = []
+  async #respond(choose: (acquired: Acquired) => Response | null): Promise<void> {
+    const given: [Acquired, Response][] = []
     for (const one of this.#locked.splice(0)) {
-      const answer = choose(one)
-      if (answer === null) this.#locked.push(one)
-      else given.push([one, answer])
+      const response = choose(one)
+      if (response === null) this.#locked.push(one)
+      else given.push([one, response])
     }
     if (given.length === 0) return
     this.#note(
       'answer',
-      given.map(([one, answer]) => `${one.partition}:${one.offset} ${answer}`),
+      given.map(([one, response]) => `${one.partition}:${one.offset} ${response}`),
     )
-    for (const [one, answer] of given) this.#group.answered(one, answer, performance.now())
-    await this.#real.worker.answer(given)
+    for (const [one, response] of given) this.#group.onResponse(one, response, performance.now())
+    await this.#real.worker.respond(given)
   }
 
   async #crash(): Promise<void> {
@@ -164,7 +164,7 @@ class History {
     if (!this.#mayRestart || this.#group.rules.isOrdered) return
     this.#mayRestart = false
     const { deliveryLimit } = this.#group.rules
-    await this.#answer(({ deliveryCount }) => (deliveryCount >= deliveryLimit ? 'release' : null))
+    await this.#respond(({ deliveryCount }) => (deliveryCount >= deliveryLimit ? 'release' : null))
     this.#note('restart', this.#locked.length)
     await this.#real.restart()
     this.#locked = []
@@ -189,10 +189,10 @@ class History {
 
   async #finishAll(): Promise<void> {
     const { worker } = this.#real
-    const answers = ['accept', 'accept', 'accept', 'release', 'reject'] as const
+    const responses = ['accept', 'accept', 'accept', 'release', 'reject'] as const
     await worker.join()
     await eventually('the records that are not in backoff', async () => {
-      await this.#work(answers)
+      await this.#work(responses)
       return this.#group.unfinished.every(({ isParked }) => isParked)
     })
     await eventually('the records in backoff, once the last worker has left', async () => {
@@ -202,7 +202,7 @@ class History {
       return false
     })
     await eventually('a lag of 0', async () => {
-      await this.#work(answers)
+      await this.#work(responses)
       return await this.#real.hasNoLag()
     })
     await this.#lettersCome(() => true)

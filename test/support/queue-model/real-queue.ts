@@ -104,8 +104,8 @@ export class RealQueue {
       const coordinatorKeys = [transactionalId]
       await this.#client.send('findCoordinator', 4, { keyType: 1, coordinatorKeys })
       const asked = { transactionalId, transactionTimeoutMs: 60_000 }
-      const answer = await this.#client.send('initProducerId', 2, asked)
-      return answer.errorCode === 0 && answer
+      const response = await this.#client.send('initProducerId', 2, asked)
+      return response.errorCode === 0 && response
     })
     await this.#client.send('addPartitionsToTxn', 3, {
       v3AndBelowTransactionalId: transactionalId,
@@ -183,9 +183,9 @@ export function eventually<T>(what: string, probe: () => Promise<T | false>): Pr
   return waitFor(probe, { what, timeoutMs: 30_000, everyMs: 5 })
 }
 
-function throwOn(answer?: { errorCode: number; errorMessage?: string | null }): void {
-  if (answer?.errorCode === 0) return
-  throw new Error(`${errorByCode(answer?.errorCode ?? -1).name}: ${answer?.errorMessage}`)
+function throwOn(response?: { errorCode: number; errorMessage?: string | null }): void {
+  if (response?.errorCode === 0) return
+  throw new Error(`${errorByCode(response?.errorCode ?? -1).name}: ${response?.errorMessage}`)
 }
 
 function recordOf({ id, key, hold, name, ttl, isOld, priority, tag }: Message): RecordInput {

@@ -14,7 +14,7 @@ const methodIds = {
 } as const
 
 interface ChannelInternals {
-  rpc(method: number, fields: object, answer: number): Promise<unknown>
+  rpc(method: number, fields: object, response: number): Promise<unknown>
   accept: (frame: { id: number }) => void
 }
 

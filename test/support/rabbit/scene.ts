@@ -173,11 +173,11 @@ export class Scene {
   }
 
   /** Repeats a request until it fails with 404. */
-  async untilMissing(ask: (channel: Channel) => Promise<unknown>): Promise<void> {
+  async untilMissing(call: (channel: Channel) => Promise<unknown>): Promise<void> {
     const connection = await this.connect()
     await until('404', async () => {
       const channel = (await connection.createChannel()).on('error', () => {})
-      const error = await ask(channel).then(
+      const error = await call(channel).then(
         () => channel.close(),
         (refusal: Error) => refusal,
       )

@@ -37,7 +37,7 @@ export class SessionConsumer {
   sessionId = 0
   #sessionEpoch = 0
   /** Null while a fetch waits. */
-  answer: ResponseOf<'fetch'> | null = null
+  response: ResponseOf<'fetch'> | null = null
   /** How often a fetch has checked a partition. */
   looks = 0
 
@@ -100,13 +100,13 @@ export class SessionConsumer {
   }
 
   async fetch(asking: Asking = {}): Promise<void> {
-    this.answer = null
+    this.response = null
     const { request, context } = await this.begin(asking)
-    this.answer = (await fetch(request, this.services, context)) ?? null
-    this.sessionId = this.answer?.sessionId ?? 0
+    this.response = (await fetch(request, this.services, context)) ?? null
+    this.sessionId = this.response?.sessionId ?? 0
   }
 
   get rows() {
-    return [...(this.answer?.responses ?? [])].flatMap(({ partitions }) => [...partitions])
+    return [...(this.response?.responses ?? [])].flatMap(({ partitions }) => [...partitions])
   }
 }

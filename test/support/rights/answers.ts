@@ -46,9 +46,9 @@ export type Told =
   | { readonly [key: string]: Told }
 
 /** Reduces a response. Replaces topic ids, which differ between clusters, by names. */
-export function toldBy(answer: unknown, topicIds: ReadonlyMap<string, string>): Told {
+export function toldBy(response: unknown, topicIds: ReadonlyMap<string, string>): Told {
   const topicsById = new Map([...topicIds].map(([name, id]) => [id, `id of ${name}`]))
-  return told(answer, { topicsById: topicsById.set(zeroUuid, 'no id'), isWhole: false }) ?? {}
+  return told(response, { topicsById: topicsById.set(zeroUuid, 'no id'), isWhole: false }) ?? {}
 }
 
 interface Reading {

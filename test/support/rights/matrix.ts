@@ -6,7 +6,7 @@ import { type ApiName, apis } from '@samsa/proto/kafka/apis'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type Told, toldBy } from './answers.ts'
 import { principals, userOf } from './principals.ts'
-import type { Ask, Asks } from './requests/ask.ts'
+import type { Asks, Call } from './requests/ask.ts'
 import { ofCluster } from './requests/cluster.ts'
 import { ofGroups } from './requests/groups.ts'
 import { ofRecords } from './requests/records.ts'
@@ -30,7 +30,7 @@ export interface Row {
   readonly api: ApiName
   readonly version: number
   readonly ask: string
-  readonly answers: readonly { readonly to: readonly string[]; readonly told: Told }[]
+  readonly responses: readonly { readonly to: readonly string[]; readonly told: Told }[]
 }
 
 /** A node with the resources of the matrix. */
@@ -57,7 +57,7 @@ export class Matrix {
     const rows: Row[] = []
     for (const [name, ask] of Object.entries(asks[api] ?? {})) {
       for (let version = min; version <= max; version++) {
-        const row = await this.#row(api, version, name, ask as Ask<ApiName>)
+        const row = await this.#row(api, version, name, ask as Call<ApiName>)
         if (row !== undefined) rows.push(row)
       }
     }
@@ -72,13 +72,13 @@ export class Matrix {
     api: ApiName,
     version: number,
     name: string,
-    ask: Ask<ApiName>,
+    call: Call<ApiName>,
   ): Promise<Row | undefined> {
-    if (ask(version, this.#world) === undefined) return undefined
+    if (call(version, this.#world) === undefined) return undefined
     const to = new Map<string, string[]>()
     const one = async (principal: (typeof principals)[number]) => {
       const user = userOf(principal)
-      const told = JSON.stringify(await this.#told(user, api, version, ask(version, this.#world)))
+      const told = JSON.stringify(await this.#told(user, api, version, call(version, this.#world)))
       to.set(told, [...(to.get(told) ?? []), principal.name])
     }
     if (api === 'deleteTopics' && name !== 'missing') {
@@ -89,22 +89,24 @@ export class Matrix {
     } else if (api === 'initProducerId') for (const principal of principals) await one(principal)
     else await Promise.all(principals.map(one))
     const order = principals.map((principal) => principal.name)
-    const answers = [...to]
+    const responses = [...to]
       .map(([told, names]) => ({
         to: names.toSorted((a, b) => order.indexOf(a) - order.indexOf(b)),
         told: JSON.parse(told) as Told,
       }))
       .toSorted((a, b) => order.indexOf(a.to[0] ?? '') - order.indexOf(b.to[0] ?? ''))
-    return { api, version, ask: name, answers }
+    return { api, version, ask: name, responses }
   }
 
   async #told(user: string, api: ApiName, version: number, request: unknown): Promise<Told> {
     const client = this.#clients.get(user) ?? (await logIn(await this.#connect(), user))
     this.#clients.set(user, client)
-    const answer = client.send(api, version, request as never)
+    const response = client.send(api, version, request as never)
     const isUnanswered = api === 'produce' && (request as { readonly acks: number }).acks === 0
     // If no response is expected, a follow-up request shows whether the connection stayed open.
-    const seen = isUnanswered ? Promise.race([answer, client.send('apiVersions', 0, {})]) : answer
+    const seen = isUnanswered
+      ? Promise.race([response, client.send('apiVersions', 0, {})])
+      : response
     try {
       const said = await seen
       return toldBy(isUnanswered ? {} : said, this.#world.topicIds)

@@ -23,14 +23,14 @@ export async function topicsOfPattern(
   let memberEpoch = 0
   while (Date.now() < endMs) {
     const request = memberEpoch === 0 ? join : { groupId, memberId: join.memberId, memberEpoch }
-    const answer = await client.send('consumerGroupHeartbeat', 1, request)
-    const given = answer.assignment?.topicPartitions ?? []
+    const response = await client.send('consumerGroupHeartbeat', 1, request)
+    const given = response.assignment?.topicPartitions ?? []
     if (given.length > 0) {
       await client.close()
       const ids = new Set(given.map(({ topicId }) => topicId))
       return [...world.topicIds].flatMap(([name, id]) => (ids.has(id) ? [name] : [])).toSorted()
     }
-    memberEpoch = answer.memberEpoch
+    memberEpoch = response.memberEpoch
     await delay(intervalMs)
   }
   throw new Error(`${user} was given nothing within ${deadlineMs} ms`)

@@ -160,12 +160,12 @@ async function commitOffsets(admin: KafkaClient, groupId: string): Promise<void>
   await until(`offsets of ${groupId}`, async () => {
     await admin.send('findCoordinator', 4, { coordinatorKeys: [groupId] })
     const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }]
-    const answer = await admin.send('offsetCommit', 9, {
+    const response = await admin.send('offsetCommit', 9, {
       groupId,
       memberId: '',
       topics: topics.map((name) => ({ name, partitions })),
     })
-    return answer.topics.every((topic) => topic.partitions[0]?.errorCode === 0)
+    return response.topics.every((topic) => topic.partitions[0]?.errorCode === 0)
   })
 }
 
@@ -260,8 +260,8 @@ async function commitPending(world: World): Promise<void> {
   const [transactionalId = ''] = openTransactions
   const request = pendingOffsets(world)
   await until(`offsets of ${transactionalId}`, async () => {
-    const { topics: answers } = await world.admin.send('txnOffsetCommit', 5, request)
-    return answers.every((topic) => topic.partitions[0]?.errorCode === 0)
+    const { topics: responses } = await world.admin.send('txnOffsetCommit', 5, request)
+    return responses.every((topic) => topic.partitions[0]?.errorCode === 0)
   })
 }
 

@@ -22,7 +22,7 @@ export function avro(text: string, ...referenced: string[]): AvroSchema {
   return new AvroSchema({ type: 'AVRO', text, references })
 }
 
-export function avroAnswer(pair: readonly string[]): string {
+export function avroResponse(pair: readonly string[]): string {
   const [reader, writer] = pair.map((text) => {
     try {
       return avro(text)

@@ -43,9 +43,9 @@ export async function send(node: ClusterNode, request: string, body?: unknown) {
 export async function sendPatiently(node: ClusterNode, request: string, body?: unknown) {
   let last = ''
   const attempt = async () => {
-    const answer = await send(node, request, body)
-    last = answer.text
-    return answer.status < 500 && answer
+    const response = await send(node, request, body)
+    last = response.text
+    return response.status < 500 && response
   }
   return await waitFor(attempt, { what: request, timeoutMs: patienceMs }).catch((cause) => {
     throw new Error(`${request}: ${last}`, { cause })

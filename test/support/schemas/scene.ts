@@ -13,11 +13,11 @@ export function sceneOn(cluster: Cluster, name: string) {
   const next = () => cluster.node(1 + (turn++ % cluster.nodes.length))
   const named = <T>(value: T): T => value && JSON.parse(JSON.stringify(value).replaceAll('~', name))
 
-  const ask = (request: string, body?: unknown) => {
+  const send = (request: string, body?: unknown) => {
     const text = async (status = 200) => {
-      const answer = await sendPatiently(next(), named(request), named(body))
-      expect.soft(answer.status, `${request}: ${answer.text}`).toBe(status)
-      return answer.text.replaceAll(name, '~')
+      const response = await sendPatiently(next(), named(request), named(body))
+      expect.soft(response.status, `${request}: ${response.text}`).toBe(status)
+      return response.text.replaceAll(name, '~')
     }
     const json = async (status?: number) => JSON.parse(await text(status)) as unknown
     return {
@@ -34,7 +34,7 @@ export function sceneOn(cluster: Cluster, name: string) {
 
   return {
     url: urlOf(cluster.first),
-    ask,
+    call: send,
     /** A step whose answer matters only later, or not at all. */
     must: (request: string, body?: unknown) => call(next(), named(request), named(body)),
     register: (body: object, subject = '~'): Promise<Version> =>

@@ -126,7 +126,7 @@ const kafkaClient: readonly Layer[] = [
   },
   // Requests that the Kafka protocol lacks.
   {
-    path: 'kafka-client/controller-ask.ts',
+    path: 'kafka-client/call-controller.ts',
     values: ['kafka-client', 'controller/methods.ts', 'proto/grpc'],
     packages: ['@grpc/grpc-js', 'node:crypto', 'node:tls'],
   },

@@ -129,7 +129,7 @@ export class ModelCluster implements Surroundings {
       const tell = (type: 'written' | 'truncated') =>
         effects.push(...state.step({ type, follow: state.follow }))
       if (effect.type === 'follow' || effect.type === 'progress') {
-        effects.push(...state.step(await this.#answer(effect)))
+        effects.push(...state.step(await this.#respond(effect)))
       } else if (effect.type === 'append') {
         await log.appendAsFollower(effect.records).written
         tell('written')
@@ -144,7 +144,7 @@ export class ModelCluster implements Surroundings {
   }
 
   /** As broker/peer/follower-stream.ts does. */
-  async #answer(asked: FollowerEffect & { type: 'follow' | 'progress' }): Promise<FollowerInput> {
+  async #respond(asked: FollowerEffect & { type: 'follow' | 'progress' }): Promise<FollowerInput> {
     const { log } = this.leader
     const { follow, logEndOffset: offset } = asked
     const refusal = async () => {
@@ -161,12 +161,12 @@ export class ModelCluster implements Surroundings {
       }
       const { logStartOffset, logEndOffset } = log
       const endOffsetForEpoch = (epoch: number) => log.endOffsetForEpoch(epoch)
-      const answer = checkFollow(
+      const response = checkFollow(
         { ...asked, logStartOffset, logEndOffset, endOffsetForEpoch },
         asked,
       )
-      if (answer.kind === 'refused') return refusal()
-      if (answer.kind === 'diverging') return { type: 'diverging', follow, ...answer }
+      if (response.kind === 'refused') return refusal()
+      if (response.kind === 'diverging') return { type: 'diverging', follow, ...response }
     }
     if (offset < log.logStartOffset) return refusal()
     const { records } = await readFrom(log, offset, 2000)

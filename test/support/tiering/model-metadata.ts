@@ -99,19 +99,19 @@ export class Metadata {
   clientOf(asker: Asker): TieringContext['controller'] {
     const { context } = this
     const { nowMs } = this.#world
-    const ask = <T>(decide: (image: MetadataImage) => Decision<T>) => this.#ask(asker, decide)
+    const call = <T>(decide: (image: MetadataImage) => Decision<T>) => this.#call(asker, decide)
     return {
-      commitUploads: (request) => ask((image) => commitUploads(image, request, context)),
-      commitBackup: (request) => ask((image) => commitBackup(image, request, context)),
-      nameCluster: (request) => ask((image) => nameCluster(image, request, context)),
-      expireTopic: (request) => ask((image) => expireTopic(image, request, nowMs())),
-      keepTopic: (request) => ask((image) => keepTopic(image, request, context, nowMs())),
-      restoreTopic: (request) => ask((image) => restoreTopic(image, request, context)),
-      restorePart: (request) => ask((image) => restorePart(image, request, context, nowMs())),
+      commitUploads: (request) => call((image) => commitUploads(image, request, context)),
+      commitBackup: (request) => call((image) => commitBackup(image, request, context)),
+      nameCluster: (request) => call((image) => nameCluster(image, request, context)),
+      expireTopic: (request) => call((image) => expireTopic(image, request, nowMs())),
+      keepTopic: (request) => call((image) => keepTopic(image, request, context, nowMs())),
+      restoreTopic: (request) => call((image) => restoreTopic(image, request, context)),
+      restorePart: (request) => call((image) => restorePart(image, request, context, nowMs())),
     }
   }
 
-  async #ask<T>(asker: Asker, decide: (image: MetadataImage) => Decision<T>): Promise<T> {
+  async #call<T>(asker: Asker, decide: (image: MetadataImage) => Decision<T>): Promise<T> {
     const { random, events } = this.#world
     const arrive = () => this.apply(decide(this.image))
     await this.#world.sleep(1)

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import type { BucketAnswer } from '@samsa/proto/kafka/bucket'
+import type { BucketResponse } from '@samsa/proto/kafka/bucket'
 import { errorByCode } from '@samsa/proto/kafka/errors'
 import { isControl, nextOffset } from '@samsa/proto/record/batch'
 import { batchPositions } from '@samsa/proto/record/batches'
@@ -66,8 +66,8 @@ export function tieredRequests(client: KafkaClient) {
   }
   const offsetOf = async (name: string, timestamp: number) => {
     const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp }] }]
-    const answer = await client.send('listOffsets', 11, { replicaId: -1, topics })
-    const { errorCode = -1, offset = -1 } = answer.topics[0]?.partitions[0] ?? {}
+    const response = await client.send('listOffsets', 11, { replicaId: -1, topics })
+    const { errorCode = -1, offset = -1 } = response.topics[0]?.partitions[0] ?? {}
     if (errorCode !== 0) throw new Error(errorByCode(errorCode).name)
     return offset
   }
@@ -111,9 +111,9 @@ export function tieredRequests(client: KafkaClient) {
 }
 
 function bucketRequests(client: KafkaClient) {
-  const checked = (answer: BucketAnswer | null) => {
-    if (answer?.errorCode !== 0) throw new Error(String(answer?.errorMessage))
-    return answer
+  const checked = (response: BucketResponse | null) => {
+    if (response?.errorCode !== 0) throw new Error(String(response?.errorMessage))
+    return response
   }
   const report = async (...topics: string[]) => {
     const asked = { includeClusterAuthorizedOperations: false, samsaBucket: { topics } }

@@ -26,9 +26,9 @@ export function clientsOf(region: Region) {
 
 /** For the answers of HTTP APIs. */
 export async function accepted<T extends { status: number }>(asking: Promise<T>): Promise<T> {
-  const answer = await asking
-  if (answer.status >= 300) throw new Error(JSON.stringify(answer))
-  return answer
+  const response = await asking
+  if (response.status >= 300) throw new Error(JSON.stringify(response))
+  return response
 }
 
 export const passwordOf = (user: string) => `of-${Buffer.from(user).toString('hex')}`

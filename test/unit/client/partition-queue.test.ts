@@ -13,8 +13,8 @@ interface Sent {
   readonly values: (string | undefined)[]
 }
 
-/** `answers` has the result of each append, in order; later appends succeed. */
-function queueOf(answers: (SamsaError | null)[], options: Partial<QueueOptions> = {}) {
+/** `responses` has the result of each append, in order; later appends succeed. */
+function queueOf(responses: (SamsaError | null)[], options: Partial<QueueOptions> = {}) {
   const sent: Sent[] = []
   let ids = 100
   let released = 0
@@ -30,8 +30,8 @@ function queueOf(answers: (SamsaError | null)[], options: Partial<QueueOptions> 
     append: async (batch) => {
       const values = valuesIn(batch)
       sent.push({ producerId: producerId(batch, 0), sequence: baseSequence(batch, 0), values })
-      const answer = answers.shift() ?? null
-      if (answer !== null) throw answer
+      const response = responses.shift() ?? null
+      if (response !== null) throw response
       return { baseOffset: sent.length * 10, logAppendTimeMs: -1, logStartOffset: 0 }
     },
     learn: () => false,

@@ -8,7 +8,7 @@ import {
   concurrentReadsMax,
   concurrentUserRequestsMax,
   questionsWaitingMax,
-  stalledAnswerMs,
+  stalledResponseMs,
 } from '@samsa/console/limits'
 import { Console } from '@samsa/console/server'
 import { Cluster } from '@samsa/kafka-client/cluster'
@@ -52,7 +52,7 @@ interface Given {
   readonly browser?: Writable
 }
 
-async function ask({ url, cookie, body, browser }: Given): Promise<ServerResponse> {
+async function call({ url, cookie, body, browser }: Given): Promise<ServerResponse> {
   const socket = Object.assign(browser ?? new Writable({ write: (_, __, done) => done() }), {
     setTimeout: vi.fn(),
   }) as unknown as Socket
@@ -69,16 +69,16 @@ async function ask({ url, cookie, body, browser }: Given): Promise<ServerRespons
 }
 
 async function logIn(cookie?: string, user = 'a'): Promise<string> {
-  const response = await ask({ url: '/api/session', cookie, body: { user, password: 'b' } })
+  const response = await call({ url: '/api/session', cookie, body: { user, password: 'b' } })
   return String(response.getHeader('set-cookie')).split(';')[0] ?? ''
 }
 
 const mayAsk = async (cookie: string) => {
-  return (await ask({ url: '/api/history?series=x', cookie })).statusCode !== 401
+  return (await call({ url: '/api/history?series=x', cookie })).statusCode !== 401
 }
 
 it.each(['//', 'http://[', '//x:y/'])("the URL '%s' gets 400 and logs no error", async (url) => {
-  expect((await ask({ url })).statusCode).toBe(400)
+  expect((await call({ url })).statusCode).toBe(400)
   expect(onError).not.toHaveBeenCalled()
 })
 
@@ -96,7 +96,7 @@ it('a session that floods the console gets 429 and does not block another', asyn
   const list = vi.spyOn(Cluster.prototype, 'listTopics').mockReturnValue(held.promise)
   const served = concurrentUserRequestsMax + questionsWaitingMax
   const asked = Array.from({ length: served + 2 }, async () => {
-    return (await ask({ url: '/api/topics', cookie: busy })).statusCode
+    return (await call({ url: '/api/topics', cookie: busy })).statusCode
   })
   expect(await Promise.race(asked)).toBe(429)
   expect(list).toHaveBeenCalledTimes(concurrentUserRequestsMax)
@@ -112,10 +112,10 @@ it('unread responses count as open requests until the browser disconnects', asyn
   const browsers = Array.from({ length: concurrentUserRequestsMax + 1 }, () => {
     return new Writable({ write: () => undefined })
   })
-  const asked = browsers.map((browser) => ask({ url: '/api/topics', cookie, browser }))
+  const asked = browsers.map((browser) => call({ url: '/api/topics', cookie, browser }))
   await new Promise(setImmediate)
   expect(list).toHaveBeenCalledTimes(concurrentUserRequestsMax)
-  expect(browsers[0]).toHaveProperty('setTimeout.mock.calls', [[stalledAnswerMs]])
+  expect(browsers[0]).toHaveProperty('setTimeout.mock.calls', [[stalledResponseMs]])
   for (const browser of browsers) browser.destroy()
   await Promise.all(asked)
   expect(await mayAsk(cookie)).toBe(true)
@@ -134,7 +134,7 @@ it("one user's slow reads do not block the reads of another user", async () => {
     return fakeTopic(name)
   })
   const read = (name: string, cookie: string) => {
-    return ask({ url: `/api/topics/${name}/record?partition=0&offset=0`, cookie })
+    return call({ url: `/api/topics/${name}/record?partition=0&offset=0`, cookie })
   }
   const asked = slow.flatMap((cookie) =>
     Array.from({ length: concurrentReadsMax }, () => read('slow', cookie)),

@@ -101,8 +101,8 @@ describe('requests of a broker', () => {
     const image = imageWith([{ id: 1, fenced: true }])
     const stale = { kafkaError: 'STALE_BROKER_EPOCH' }
     const asStale = { brokerId: 1, epoch: 0 }
-    for (const ask of [unfenceBroker, fenceBroker, beginControlledShutdown]) {
-      expect(() => ask(image, asStale, context)).toThrow(expect.objectContaining(stale))
+    for (const call of [unfenceBroker, fenceBroker, beginControlledShutdown]) {
+      expect(() => call(image, asStale, context)).toThrow(expect.objectContaining(stale))
     }
     expect(() => allocateProducerIds(image, 1, 0)).toThrow(expect.objectContaining(stale))
   })

@@ -208,12 +208,12 @@ describe('a controller write that is too large for the log', () => {
     await controller.registerBroker(member(controller))
     const configs = [{ name: 'long', value: 'x'.repeat(30_000) }]
     const topics = Array.from({ length: 300 }, (_, at) => newTopic(`t${at}`, { configs }))
-    const answers = await Promise.allSettled([
+    const responses = await Promise.allSettled([
       controller.createTopics({ topics, validateOnly: false }),
       controller.deleteTopics(remove('t0')),
     ])
     expect(faults).toEqual([])
-    expect(answers.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
+    expect(responses.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
     await vi.waitFor(() => controller.createTopics(create('small')))
     await controller.close()
     const again = await onDisk(directory)

@@ -9,7 +9,7 @@ interface Asked {
 }
 
 it('returns the offsets in the order of the queries', async () => {
-  const answer = ({ topics }: Asked) => ({
+  const respond = ({ topics }: Asked) => ({
     topics: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map((one) => ({
@@ -19,7 +19,7 @@ it('returns the offsets in the order of the queries', async () => {
       })),
     })),
   })
-  const cluster = fakeCluster({ answers: { listOffsets: answer } })
+  const cluster = fakeCluster({ responses: { listOffsets: respond } })
   Object.assign(cluster, { leaderOf: async (_: string, partition: number) => partition % 3 })
   const queries = [0, 1, 2, 3, 4].map((partition) => {
     return { topic: 'orders', partition, timestamp: latestTimestamp }

@@ -81,7 +81,7 @@ describe('a page read backwards', () => {
   let bytes = 0
   const cluster = fakeCluster({
     topics: [fakeTopic('sparse')],
-    answers: {
+    responses: {
       fetch: ({ topics: [topic] }: Fetch) => {
         const { partition, fetchOffset } = topic.partitions[0]
         const records = batchAt(fetchOffset < 2_000 ? fetchOffset : end - 1)
@@ -142,7 +142,7 @@ describe('a log that has become shorter since its range was read', () => {
   const [start, end] = [4, 7]
   const cluster = fakeCluster({
     topics: [fakeTopic('short')],
-    answers: {
+    responses: {
       listOffsets: () => ({
         topics: [
           { name: 'short', partitions: [{ partitionIndex: 0, errorCode: 0, offset: start }] },
@@ -193,7 +193,7 @@ it('retries when Apache Kafka answers a throttled fetch with an empty response',
     fetches++ === 0
       ? { errorCode: 0, throttleTimeMs: 1, responses: [] }
       : { errorCode: 0, throttleTimeMs: 0, responses: [{ topic: 'limited', partitions }] }
-  const cluster = fakeCluster({ topics: [fakeTopic('limited')], answers: { fetch } })
+  const cluster = fakeCluster({ topics: [fakeTopic('limited')], responses: { fetch } })
   Object.assign(cluster, { requestTimeoutMs: 60_000 })
   const record = await readRecord(cluster, 'limited', { partition: 0, offset: 0 })
   expect(record).toMatchObject({ offset: 0 })

@@ -30,7 +30,7 @@ function clusterWith(...contents: Record<string, string>[]) {
   const records = Buffer.concat(batches)
   const cluster = fakeCluster({
     topics: [fakeTopic('letters'), fakeTopic('mails')],
-    answers: {
+    responses: {
       listOffsets: ({ topics }: ListOffsets) => {
         const offset = topics[0].partitions[0].timestamp === earliestTimestamp ? 0 : batches.length
         const partitions = [{ partitionIndex: 0, errorCode: 0, offset }]
@@ -61,6 +61,6 @@ it('fails if a planned dead letter has become corrupt', async () => {
 
 it('takes a topic for a queue if it may not read its configs', async () => {
   const results = [{ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }]
-  const cluster = fakeCluster({ answers: { describeConfigs: () => ({ results }) } })
+  const cluster = fakeCluster({ responses: { describeConfigs: () => ({ results }) } })
   expect(await mayBeQueue(cluster, 'mails')).toBe(true)
 })

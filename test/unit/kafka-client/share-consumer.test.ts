@@ -37,7 +37,7 @@ function open(topic: Topic, give: (partition: number) => object) {
     topics.flatMap(({ partitions }) => partitions.map(({ partitionIndex }) => partitionIndex))
   const cluster = fakeCluster({
     topics: [topic],
-    answers: {
+    responses: {
       findCoordinator: () => ({ coordinators: [{ ...done, nodeId: 1 }] }),
       shareGroupHeartbeat: () => {
         return { ...done, memberEpoch: 1, heartbeatIntervalMs: 60_000, assignment }
@@ -117,7 +117,7 @@ it('calls onRetrying when only its heartbeats keep failing', async () => {
   const findCoordinator = () => {
     throw new ConnectionError('no coordinator')
   }
-  const cluster = fakeCluster({ topics: [fakeTopic('jobs')], answers: { findCoordinator } })
+  const cluster = fakeCluster({ topics: [fakeTopic('jobs')], responses: { findCoordinator } })
   const onRetrying = vi.fn()
   const options = { groupId: 'workers', topics: ['jobs'], onRetrying, onRefused: () => undefined }
   const consumer = new ShareConsumer(cluster, { ...options, acknowledgement: 'explicit' })

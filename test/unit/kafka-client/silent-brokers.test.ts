@@ -9,7 +9,7 @@ import { fakeCluster } from '../../support/fake-cluster.ts'
 const silent = () => {
   throw new TimeoutError('no answer')
 }
-const cluster = fakeCluster({ answers: { describeLogDirs: silent, apiVersions: silent } })
+const cluster = fakeCluster({ responses: { describeLogDirs: silent, apiVersions: silent } })
 
 it('supportedFeatures omits a broker that times out', async () => {
   expect((await supportedFeatures(cluster, [1])).size).toBe(0)

@@ -20,8 +20,8 @@ import { SaslSession, type StepResult } from './session.ts'
 
 /** Time to log in; a client needs a few round trips. */
 const logInTimeoutMs = 30_000
-/** For the answers that a removed user still gets, such as that to its own removal. */
-const lastAnswersMs = 1_000
+/** For the responses that a removed user still gets, such as that to its own removal. */
+const lastResponsesMs = 1_000
 const nonceBytes = 24
 
 const proofs: Record<string, Admission['proof']> = { PLAIN: 'listed', OAUTHBEARER: 'other' }
@@ -89,7 +89,7 @@ export class LogIn {
   }
 
   #end(connection: Connection, session: SaslSession): void {
-    const timer = this.#options.timers.schedule(lastAnswersMs, () => connection.close(null))
+    const timer = this.#options.timers.schedule(lastResponsesMs, () => connection.close(null))
     connection.signal.addEventListener('abort', () => timer.cancel(), { once: true })
     session.end()
     connection.drain()

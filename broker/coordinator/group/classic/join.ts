@@ -17,7 +17,6 @@ import type { JoinGroupRequest } from '../messages.ts'
 import { admitNewGroup, admitProtocolType } from '../offsets/offset-memory.ts'
 import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
-import { joinError, joinResponse, unknownMemberId } from './answers.ts'
 import { ClassicGroup } from './classic-group.ts'
 import {
   type ClassicMember,
@@ -35,6 +34,7 @@ import {
   validateMember,
 } from './membership.ts'
 import { completeJoinIfReady, rebalance } from './rebalance.ts'
+import { joinError, joinResponse, unknownMemberId } from './responses.ts'
 import { replaceStaticMember } from './static-member.ts'
 
 /**

@@ -14,7 +14,7 @@ import { onAbandoned, onTimeout } from './timeouts.ts'
 export const classicKind: GroupKind<ClassicGroup, DescribedGroup> = {
   listed: listedGroup,
   describe: {
-    answer: (step, event) => describeGroup(step.state, event),
+    respond: (step, event) => describeGroup(step.state, event),
     refuse: describeGroupError,
     waitsForWrite: false,
   },

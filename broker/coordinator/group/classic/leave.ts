@@ -5,10 +5,10 @@ import { errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { LeaveGroupEvent } from '../events.ts'
 import type { LeaveGroupRequest } from '../messages.ts'
 import type { Step } from '../step.ts'
-import { unknownMemberId } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { removeMember, validateMember } from './membership.ts'
 import { completeJoinIfReady, rebalance } from './rebalance.ts'
+import { unknownMemberId } from './responses.ts'
 
 type LeavingMember = LeaveGroupRequest['members'][number]
 

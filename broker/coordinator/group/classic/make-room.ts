@@ -8,9 +8,9 @@ import type { JoinGroupEvent } from '../events.ts'
 import type { Group } from '../group.ts'
 import type { GroupKind } from '../kind.ts'
 import type { Step } from '../step.ts'
-import { joinError, unknownMemberId } from './answers.ts'
 import { ClassicGroup } from './classic-group.ts'
 import { hasTooLargeProtocols, joinGroup } from './join.ts'
+import { joinError, unknownMemberId } from './responses.ts'
 
 export function joinInPlaceOf<G extends Group>(
   step: Step,

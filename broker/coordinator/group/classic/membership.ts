@@ -5,6 +5,8 @@ import type { JoinGroupEvent } from '../events.ts'
 import { newMemberJoinTimeoutMs } from '../limits.ts'
 import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import { type ClassicMember, keptProtocols, noDeadline } from './classic-member.ts'
 import {
   awaitJoin,
   joinError,
@@ -12,9 +14,7 @@ import {
   respondToSync,
   syncError,
   unknownMemberId,
-} from './answers.ts'
-import type { ClassicGroup } from './classic-group.ts'
-import { type ClassicMember, keptProtocols, noDeadline } from './classic-member.ts'
+} from './responses.ts'
 
 /**
  * Checks that the member and its static instance are known to the group. An instance id that

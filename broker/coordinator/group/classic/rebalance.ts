@@ -8,10 +8,10 @@ import { assert } from '../../../runtime/assert.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { armTimer } from '../timer.ts'
-import { joinResponse, respondToJoin, respondToSync, syncError } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noAssignment, noDeadline } from './classic-member.ts'
 import { extendSession, removeMember } from './membership.ts'
+import { joinResponse, respondToJoin, respondToSync, syncError } from './responses.ts'
 
 /** Minimum delay before the group waits again for static members that missed a whole rebalance. */
 const rejoinRetryMsMin = 1_000

@@ -9,6 +9,10 @@ import type { JoinGroupEvent } from '../events.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { responseErrorOf } from '../write-errors.ts'
+import type { ClassicGroup } from './classic-group.ts'
+import type { ClassicMember } from './classic-member.ts'
+import { extendSession, updateMember } from './membership.ts'
+import { completeJoinIfReady, prepareRebalance } from './rebalance.ts'
 import {
   joinError,
   joinResponse,
@@ -16,11 +20,7 @@ import {
   respondToSync,
   syncError,
   unknownMemberId,
-} from './answers.ts'
-import type { ClassicGroup } from './classic-group.ts'
-import type { ClassicMember } from './classic-member.ts'
-import { extendSession, updateMember } from './membership.ts'
-import { completeJoinIfReady, prepareRebalance } from './rebalance.ts'
+} from './responses.ts'
 import { subscribedTopics } from './subscription.ts'
 
 /** From this version on a leader can be told to keep the existing assignment. */
@@ -130,7 +130,7 @@ export function onStaticMemberStored(
   }
   // Its subscription may have changed; the record has the new one.
   group.updateSubscribedTopics()
-  respondToJoin(step, group, member, answerAfterReplacement(group, member, stored))
+  respondToJoin(step, group, member, respondAfterReplacement(group, member, stored))
 }
 
 /** Later records already contain the id that was undone, so write a corrected one after them. */
@@ -145,7 +145,7 @@ function correctLaterRecords(step: Step, group: ClassicGroup): void {
   }
 }
 
-function answerAfterReplacement(
+function respondAfterReplacement(
   group: ClassicGroup,
   member: ClassicMember,
   { apiVersion, leaderBefore }: AfterWrite & { type: 'staticMemberStored' },

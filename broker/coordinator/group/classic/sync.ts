@@ -10,11 +10,11 @@ import type { SyncGroupRequest } from '../messages.ts'
 import { groupRecord } from '../records.ts'
 import type { Step } from '../step.ts'
 import { responseErrorOf } from '../write-errors.ts'
-import { awaitSync, respondToSync, syncAnswer, syncError } from './answers.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { noAssignment, noDeadline } from './classic-member.ts'
 import { extendSession, validateMember } from './membership.ts'
 import { dropAssignments, prepareRebalance } from './rebalance.ts'
+import { awaitSync, respondToSync, syncError, syncResponse } from './responses.ts'
 
 export function syncGroup(step: Step, { request, token, groupId }: SyncGroupEvent): void {
   const group = step.state.classicGroup(groupId)
@@ -39,7 +39,7 @@ export function syncGroup(step: Step, { request, token, groupId }: SyncGroupEven
       return
     case 'Stable':
       notePresence(group, request.memberId)
-      step.respond(token, syncAnswer(group, member))
+      step.respond(token, syncResponse(group, member))
       return
   }
 }
@@ -133,7 +133,7 @@ export function onAssignmentStored(
   }
   for (const member of group.members.values()) {
     member.assignment = stored.assignments.get(member.memberId) ?? noAssignment
-    if (respondToSync(step, member, syncAnswer(group, member))) extendSession(step, group, member)
+    if (respondToSync(step, member, syncResponse(group, member))) extendSession(step, group, member)
   }
   group.transitionTo('Stable', step.now.wallMs)
 }

@@ -79,7 +79,7 @@ function beat(
   })
   extendSession(step, group, member)
   deadlinesOf(group, memberId).connection = event.connection
-  return answer(step, request, { groupId: group.groupId, before, member })
+  return respond(step, request, { groupId: group.groupId, before, member })
 }
 
 function groupForHeartbeat(
@@ -137,7 +137,7 @@ export function storeMember(
   return onRegexChange(changes, group, { before, after })
 }
 
-function answer(
+function respond(
   step: Step,
   request: ConsumerHeartbeatRequest,
   { groupId, before, member }: { groupId: string; before: ConsumerMember; member: ConsumerMember },

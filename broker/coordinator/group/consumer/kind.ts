@@ -34,7 +34,7 @@ declare module '../group.ts' {
 export const consumerKind: GroupKind<ConsumerGroup, DescribedConsumerGroup> = {
   listed: listedConsumerGroup,
   describe: {
-    answer: (step, { groupId }) => describeConsumerGroup(step, groupId),
+    respond: (step, { groupId }) => describeConsumerGroup(step, groupId),
     refuse: describeError,
     waitsForWrite: true,
   },

@@ -3,9 +3,9 @@
 
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Changes } from '../changes.ts'
-import { answerWaiting } from '../classic/answers.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import { type ClassicMember, metadataFor } from '../classic/classic-member.ts'
+import { respondToWaiting } from '../classic/responses.ts'
 import { extendSession } from '../deadlines.ts'
 import { groupTombstone } from '../records.ts'
 import type { Step } from '../step.ts'
@@ -45,7 +45,7 @@ export function upgradeGroup(step: Step, changes: Changes, classic: ClassicGroup
     changeConsumer(changes, { type: 'current', groupId, memberId: member.memberId, value: member })
   }
   changes.afterwards(() => {
-    answerWaiting(step, classic, 'REBALANCE_IN_PROGRESS')
+    respondToWaiting(step, classic, 'REBALANCE_IN_PROGRESS')
     // The result of a pending assignment write no longer reaches the classic group. If that group
     // is restored, its leader may send the assignment again.
     classic.assignmentInFlight = null

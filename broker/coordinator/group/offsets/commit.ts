@@ -32,19 +32,19 @@ const noRetentionTime = -1
 export function commitOffsets(step: Step, event: CommitOffsetsEvent): void {
   const { groupId, request, token } = event
   if (isTooLarge(groupId, request.topics)) {
-    step.respond(token, answerAll(request, responseCodeOf('MESSAGE_TOO_LARGE')))
+    step.respond(token, respondToAll(request, responseCodeOf('MESSAGE_TOO_LARGE')))
     return
   }
   const group = step.state.groups.get(groupId)
   const error = validate(step, group, event)
   if (error !== null) {
-    step.respond(token, answerAll(request, errorCodes[error]))
+    step.respond(token, respondToAll(request, errorCodes[error]))
     return
   }
   if (group === undefined) makeSimpleGroup(step, groupId)
   else kindOf(group).offsets?.onCommit?.(step, group, request)
   const changes: OffsetChange[] = []
-  const response = answerEach(request, (topic, partition) => {
+  const response = respondToEach(request, (topic, partition) => {
     const metadata = partition.committedMetadata ?? ''
     const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
     if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
@@ -129,7 +129,7 @@ export function onOffsetsCommitted(
   assert(changes !== undefined, 'a commit is in flight until its write ends')
   offsets.inFlight.delete(writeId)
   if (error !== null) {
-    step.respond(token, answerAll(response, responseCodeOf(error)))
+    step.respond(token, respondToAll(response, responseCodeOf(error)))
     return
   }
   for (const change of changes) {
@@ -142,7 +142,7 @@ export function onOffsetsCommitted(
 type CommittedTopic = OffsetCommitRequest['topics'][number]
 type CommittedPartition = CommittedTopic['partitions'][number]
 
-function answerEach(
+function respondToEach(
   request: OffsetCommitRequest,
   codeOf: (topic: CommittedTopic, partition: CommittedPartition) => number,
 ): OffsetCommitResponse {
@@ -159,7 +159,7 @@ function answerEach(
 }
 
 /** Returns the same error for all partitions of the request. */
-export function answerAll(
+export function respondToAll(
   request: Pick<OffsetCommitRequest, 'topics'> | OffsetCommitResponse,
   errorCode: number,
 ): OffsetCommitResponse {

@@ -23,14 +23,14 @@ import type { OffsetChange } from './offset-store.ts'
 export function commitTransactional(step: Step, event: CommitTransactionalEvent): void {
   const { groupId, request, token } = event
   const refuse = (error: KafkaErrorName) => {
-    step.respond(token, answerAllTransactional(request, errorCodes[error]))
+    step.respond(token, respondToAllTransactional(request, errorCodes[error]))
   }
   const group = step.state.groups.get(groupId)
   const error = validate(step, group, request)
   if (error !== null) return refuse(error)
   if (group === undefined) makeSimpleGroup(step.state, groupId, step.now.wallMs)
   const changes: OffsetChange[] = []
-  const response = answerEach(request, (topic, partition) => {
+  const response = respondToEach(request, (topic, partition) => {
     const metadata = partition.committedMetadata ?? ''
     const metadataMax = Math.min(step.config.offsetMetadataMaxBytes, identifierBytesMax)
     if (metadata.length > metadataMax) return errorCodes.OFFSET_METADATA_TOO_LARGE
@@ -89,7 +89,7 @@ export function onTransactionalCommitted(
     step.state.pendingOffsets.add(producerId, groupId, changes)
     return step.respond(token, response)
   }
-  step.respond(token, answerAllTransactional(response, responseCodeOf(error)))
+  step.respond(token, respondToAllTransactional(response, responseCodeOf(error)))
 }
 
 export function endTransaction(step: Step, { token, marker }: EndTransactionEvent): void {
@@ -136,7 +136,7 @@ function makeSimpleGroup(state: ShardState, groupId: string, sinceMs: number | n
 type CommittedTopic = TxnOffsetCommitRequest['topics'][number]
 type CommittedPartition = CommittedTopic['partitions'][number]
 
-function answerEach(
+function respondToEach(
   request: TxnOffsetCommitRequest,
   codeOf: (topic: CommittedTopic, partition: CommittedPartition) => number,
 ): TxnOffsetCommitResponse {
@@ -152,7 +152,7 @@ function answerEach(
 }
 
 /** Returns the same error for all partitions of the request. */
-export function answerAllTransactional(
+export function respondToAllTransactional(
   request: Pick<TxnOffsetCommitRequest, 'topics'> | TxnOffsetCommitResponse,
   errorCode: number,
 ): TxnOffsetCommitResponse {

@@ -13,7 +13,7 @@ export async function changeState(
 ): Promise<StateFailures> {
   const failures = new Map<string, Map<number, KafkaErrorName>>()
   const change = async (topicId: string, partition: number) => {
-    const error = await ask(persister, job, { topicId, partition }).catch((thrown: unknown) => {
+    const error = await call(persister, job, { topicId, partition }).catch((thrown: unknown) => {
       if (thrown instanceof BrokerError) return thrown.kafkaError
       onFault(thrown)
       return 'UNKNOWN_SERVER_ERROR' as const
@@ -29,7 +29,7 @@ export async function changeState(
   return failures
 }
 
-async function ask(
+async function call(
   persister: Persister,
   { what, groupId, stateEpoch, startOffsets }: StateJob,
   { topicId, partition }: { readonly topicId: string; readonly partition: number },

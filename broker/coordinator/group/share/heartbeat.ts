@@ -71,9 +71,9 @@ function beat(step: Step, changes: Changes, event: ShareHeartbeatEvent): ShareHe
   refreshEpoch(step, changes, { group, must })
   refreshTarget(step, changes, group)
   const member = reconcileShareMember(step, changes, { group, member: updated })
-  if (missing.size > 0) askForState(step, changes, { group, topics: missing })
+  if (missing.size > 0) requestState(step, changes, { group, topics: missing })
   changes.afterwards(() => extendSession(step, group, { memberId }))
-  return answer(step, group, { request, before, member })
+  return respond(step, group, { request, before, member })
 }
 
 function groupForHeartbeat(
@@ -128,7 +128,7 @@ function withRequest(
 }
 
 /** Creates missing states of share partitions, which can only be assigned if they have one. */
-function askForState(
+function requestState(
   step: Step,
   changes: Changes,
   { group, topics }: { readonly group: ShareGroup; readonly topics: StateTopics },
@@ -155,16 +155,16 @@ function isAboutToChange(group: ShareGroup): boolean {
   return awaitsState(group) && !group.hasFailedState
 }
 
-interface Answering {
+interface ResponseContext {
   readonly request: ShareHeartbeatRequest
   readonly before: ShareMember
   readonly member: ShareMember
 }
 
-function answer(
+function respond(
   step: Step,
   group: ShareGroup,
-  { request, before, member }: Answering,
+  { request, before, member }: ResponseContext,
 ): ShareHeartbeatResponse {
   const { heartbeatIntervalMs } = step.config.share.settings(group.groupId)
   const isFull = request.memberEpoch === joinEpoch || request.subscribedTopicNames !== null

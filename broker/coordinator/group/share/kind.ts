@@ -1,7 +1,7 @@
 // Implements GroupKind for share groups (KIP-932). They have no committed offsets, so the APIs for
 // consumers' offsets do not find them.
 
-import { joinError } from '../classic/answers.ts'
+import { joinError } from '../classic/responses.ts'
 import { restartSessions } from '../deadlines.ts'
 import type { GroupKind } from '../kind.ts'
 import type { DescribedShareGroup } from '../messages.ts'
@@ -27,7 +27,7 @@ declare module '../group.ts' {
 export const shareKind: GroupKind<ShareGroup, DescribedShareGroup> = {
   listed: listedShareGroup,
   describe: {
-    answer: (step, { groupId }) => describeShareGroup(step, groupId),
+    respond: (step, { groupId }) => describeShareGroup(step, groupId),
     refuse: describeShareError,
     waitsForWrite: true,
   },

@@ -67,7 +67,7 @@ function beat(step: Step, changes: Changes, event: StreamsHeartbeatEvent): Strea
     extendSession(step, group, { memberId })
     if (request.shutdownApplication) group.shutdownRequestedBy ??= memberId
   })
-  return answer(step, group, { request, before, member, status })
+  return respond(step, group, { request, before, member, status })
 }
 
 const delays = {
@@ -230,17 +230,17 @@ function reconcileMember(
   return next
 }
 
-interface Answering {
+interface ResponseContext {
   readonly request: StreamsHeartbeatRequest
   readonly before: StreamsMember
   readonly member: StreamsMember
   readonly status: Status[]
 }
 
-function answer(
+function respond(
   step: Step,
   group: StreamsGroup,
-  { request, before, member, status }: Answering,
+  { request, before, member, status }: ResponseContext,
 ): StreamsHeartbeatResult {
   const hasChanged =
     request.memberEpoch === joinEpoch || !sameTasks(before.assigned, member.assigned)

@@ -1,7 +1,7 @@
 // Implements GroupKind for groups of Kafka Streams (KIP-1071).
 
-import { joinError } from '../classic/answers.ts'
 import { joinInPlaceOf } from '../classic/make-room.ts'
+import { joinError } from '../classic/responses.ts'
 import { type GroupKind, sinceCommit } from '../kind.ts'
 import type { DescribedStreamsGroup } from '../messages.ts'
 import { applyStreamsRecord } from './apply.ts'
@@ -27,7 +27,7 @@ declare module '../group.ts' {
 export const streamsKind: GroupKind<StreamsGroup, DescribedStreamsGroup> = {
   listed: listedStreamsGroup,
   describe: {
-    answer: (step, { groupId }) => describeStreamsGroup(step, groupId),
+    respond: (step, { groupId }) => describeStreamsGroup(step, groupId),
     refuse: describeStreamsError,
     waitsForWrite: true,
   },

@@ -51,7 +51,7 @@ export class Admin {
   }
 
   /** The rights on the cluster have been checked: see operation.ts. */
-  answer(caller: AdminCaller, action: string, query: Query): Promise<MqttPage<unknown>> {
+  respond(caller: AdminCaller, action: string, query: Query): Promise<MqttPage<unknown>> {
     const actor = { ...caller, clientId: '' }
     return this.#requests.run(caller.principal, async (): Promise<MqttPage<unknown>> => {
       switch (action) {

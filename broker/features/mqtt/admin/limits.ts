@@ -2,7 +2,7 @@
 
 /** Others wait, and users take turns. */
 export const concurrentRequestsMax = 4
-export const answerTimeoutMs = 5_000
+export const responseTimeoutMs = 5_000
 
 /** Of a page; for sessions, of each broker's part of it. */
 export const pageItemsMax = 500

@@ -8,7 +8,7 @@ import type { Gateway, LinksOf } from '../../../peer/gateway/service.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { TimeSlices } from '../../../runtime/time-slices.ts'
 import { calls } from '../calls.ts'
-import { answerTimeoutMs, pageItemsMax } from './limits.ts'
+import { pageItemsMax, responseTimeoutMs } from './limits.ts'
 import { firstPage } from './page.ts'
 import type { Query } from './types.ts'
 
@@ -34,7 +34,7 @@ export class SessionList {
       const why = `a partition of ${mqttSessionsTopic} has no leader`
       throw new BrokerError('COORDINATOR_NOT_AVAILABLE', why)
     }
-    const responses = live.map((id) => this.#links.linkTo(id).call(query, answerTimeoutMs))
+    const responses = live.map((id) => this.#links.linkTo(id).call(query, responseTimeoutMs))
     return merged(await Promise.all(responses))
   }
 }

@@ -96,9 +96,9 @@ export class Entry implements SessionOwner, Write {
   }
 
   unsubscribe(filters: readonly string[]): number[] {
-    const answers = filters.flatMap((filter) => this.session?.unsubscribe(filter) ?? [])
+    const responses = filters.flatMap((filter) => this.session?.unsubscribe(filter) ?? [])
     for (const filter of filters) this.#saveSubscription(filter)
-    return answers
+    return responses
   }
 
   #saveSubscription(filter: string): void {

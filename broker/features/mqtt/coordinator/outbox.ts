@@ -13,7 +13,7 @@ import type { Clock } from '../../../runtime/clock.ts'
 import { toRecord } from '../feed/records.ts'
 import type { Publishing } from '../feed/types.ts'
 import { messageBytes } from '../session/protocol.ts'
-import type { OnAnswer } from '../session/types.ts'
+import type { OnResponse } from '../session/types.ts'
 import { batchReserveBytes, laneBatchBytes, laneBytesMax } from './limits.ts'
 import { fromStored, record, type Stored, toStored, type Values } from './records.ts'
 import { storedBytes, type WriteQueue } from './write-queue.ts'
@@ -34,7 +34,7 @@ export interface OutboxOptions {
 
 export type OutboxItem = Values['outbox'] & {
   readonly bytes: number
-  readonly waiting: OnAnswer[]
+  readonly waiting: OnResponse[]
 }
 
 /** The items for one partition. It is sending while it has any. */
@@ -153,7 +153,7 @@ export class Outbox {
       writes.put([...removals, record(key, null)])
       // Answers follow the removal: an item that was reported as refused is never sent again.
       for (const [at, { waiting }] of items.entries()) {
-        for (const answer of waiting) answer([reasonOf(refusals[at] ?? null)])
+        for (const respond of waiting) respond([reasonOf(refusals[at] ?? null)])
       }
     }
   }

@@ -1,5 +1,5 @@
 // Carries out what a connection asks of its stored session. Every request may come again after a
-// lost answer.
+// lost response.
 
 import type { Message } from '@samsa/proto/mqtt/message'
 import { sharedOf } from '@samsa/proto/mqtt/names'
@@ -10,7 +10,7 @@ import type { Positions } from '../feed/types.ts'
 import type { Request } from '../session/protocol.ts'
 import type { Router } from '../session/router.ts'
 import type { Requested } from '../session/subscriptions.ts'
-import type { OnAnswer } from '../session/types.ts'
+import type { OnResponse } from '../session/types.ts'
 import type { Member } from './entry.ts'
 import type { Outbox } from './outbox.ts'
 
@@ -24,7 +24,7 @@ export interface RequestHost {
 export interface RequestContext {
   readonly host: RequestHost
   readonly member: Member
-  readonly answer: OnAnswer
+  readonly respond: OnResponse
 }
 
 export function executeRequest(
@@ -32,7 +32,7 @@ export function executeRequest(
   request: Exclude<Request, { type: 'close' }>,
   message: Message | undefined,
 ): void {
-  const { member, answer } = requested
+  const { member, respond } = requested
   switch (request.type) {
     case 'subscribe': {
       const { subscriptions } = request
@@ -50,7 +50,7 @@ export function executeRequest(
       return publish(requested, request.packetId, message)
     case 'release': {
       const wasKnown = member.inFlight?.freeReceived(request.packetId)
-      return answer([wasKnown ? reasons.success : reasons.packetIdentifierNotFound])
+      return respond([wasKnown ? reasons.success : reasons.packetIdentifierNotFound])
     }
     default:
       assertNever(request)
@@ -58,7 +58,7 @@ export function executeRequest(
 }
 
 function change(
-  { host, member, answer }: RequestContext,
+  { host, member, respond }: RequestContext,
   filters: readonly string[],
   apply: (positions: Positions) => number[],
 ): void {
@@ -68,17 +68,17 @@ function change(
     if (reached instanceof MqttError) return route?.end(reached.reason, reached.message)
     // Without a stored position, the next leader would read the source from where its rule began.
     if (Object.keys(reached).some((source) => !(source in host.positions))) host.checkpoint()
-    answer(apply(reached))
+    respond(apply(reached))
     member.inFlight?.pump()
   })
 }
 
 /** The shared session takes messages as they were published; each member has its own options. */
 function join(request: RequestContext, share: Requested): void {
-  const { member, answer } = request
+  const { member, respond } = request
   const filter = sharedOf(share.filter)?.filter ?? share.filter
   member.update({ share })
-  if (member.entry.session?.subscriptions.get(filter)) return answer([share.qos])
+  if (member.entry.session?.subscriptions.get(filter)) return respond([share.qos])
   const options = { noLocal: false, retainAsPublished: true, identifier: 0 }
   change(request, [filter], (positions) => {
     const all = { ...options, filter, qos: 2, retainHandling: 2 } as const
@@ -91,7 +91,7 @@ function join(request: RequestContext, share: Requested): void {
 }
 
 function publish(
-  { host, member, answer }: RequestContext,
+  { host, member, respond }: RequestContext,
   packetId: number,
   message: Message,
 ): void {
@@ -103,19 +103,19 @@ function publish(
   if (inFlight.hasReceived(packetId, checksum)) {
     const items = [...(host.outbox.itemsOf(clientId) ?? [])]
     const item = items.findLast((one) => one.packetId === packetId)
-    if (item === undefined) answer([reasons.success])
-    else item.waiting.push(answer)
+    if (item === undefined) respond([reasons.success])
+    else item.waiting.push(respond)
     return
   }
-  if (route?.isDeferred) return answer([])
+  if (route?.isDeferred) return respond([])
   const item = host.outbox.post(message, { clientId, packetId }, entry)
   if (item instanceof MqttError) {
     if (item.reason === reasons.serverBusy && route !== null) {
       route.isDeferred = true
       route.end(item.reason, item.message)
     }
-    return answer([item.reason], item.message)
+    return respond([item.reason], item.message)
   }
-  item.waiting.push(answer)
+  item.waiting.push(respond)
   inFlight.holdReceived(packetId, checksum)
 }

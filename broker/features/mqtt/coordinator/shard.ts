@@ -25,7 +25,7 @@ import {
   type ToShard,
 } from '../session/protocol.ts'
 import { Router, type RouterOptions } from '../session/router.ts'
-import type { OnAnswer } from '../session/types.ts'
+import type { OnResponse } from '../session/types.ts'
 import type { Entry, Member } from './entry.ts'
 import { checkpointMs, checkpointMsPerSession, stalledMs, sweepMs } from './limits.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
@@ -235,14 +235,14 @@ export class Shard implements TableHost, RequestHost {
     }
     if (item.type !== 'request') return member?.inFlight?.acknowledge(item.type, item.packetId)
     const { serial, request } = item
-    const answer: OnAnswer = (reasons, text) =>
+    const respond: OnResponse = (reasons, text) =>
       route.send({ type: 'answer', serial, reasons, text })
     if (request.type === 'close') {
       peer.routes.delete(id)
       this.table.close(route, request)
-      answer([])
-    } else if (member === undefined) answer([])
-    else executeRequest({ host: this, member, answer }, request, message)
+      respond([])
+    } else if (member === undefined) respond([])
+    else executeRequest({ host: this, member, respond }, request, message)
   }
 
   isAlive({ nodeId, incarnationId }: Connection): boolean {

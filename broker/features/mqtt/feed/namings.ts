@@ -9,8 +9,8 @@ import type { SourceId } from './types.ts'
 
 export interface NamingsOptions {
   readonly routes: Pick<Routes, 'onChange'>
-  /** The answer knows the rules that this node has at the call. */
-  readonly ask: (source: SourceId) => Promise<Naming>
+  /** The response knows the rules that this node has at the call. */
+  readonly call: (source: SourceId) => Promise<Naming>
   readonly clock: Clock
 }
 
@@ -37,19 +37,19 @@ export class Namings {
     const changeCount = this.#changeCount
     const cached = this.#known.get(source)
     const isValid = cached !== undefined && this.#options.clock.monotonicMs() < cached.untilMs
-    const known = isValid ? cached : this.#ask(source)
+    const known = isValid ? cached : this.#call(source)
     const naming = await known.naming
     return changeCount === this.#changeCount ? naming : this.of(source)
   }
 
   /** For rules that other nodes may know before this one. */
   fresh(source: SourceId): Promise<Naming> {
-    return this.#ask(source).naming
+    return this.#call(source).naming
   }
 
-  #ask(source: SourceId): Known {
-    const { ask, clock } = this.#options
-    const known = { naming: ask(source), untilMs: Number.POSITIVE_INFINITY }
+  #call(source: SourceId): Known {
+    const { call, clock } = this.#options
+    const known = { naming: call(source), untilMs: Number.POSITIVE_INFINITY }
     this.#known.set(source, known)
     known.naming.then(
       ({ spans }) => {

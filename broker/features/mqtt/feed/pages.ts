@@ -40,10 +40,10 @@ export interface ParseOptions {
 
 export async function parsePage(
   { id: source, topic }: Source,
-  answer: ReadResponse,
+  response: ReadResponse,
   { naming, until, decompressBatch, hasTarget, onUnreadable }: ParseOptions,
 ): Promise<ParsedPage> {
-  const { offset: from, nextOffset, bytes } = answer
+  const { offset: from, nextOffset, bytes } = response
   const [records] = bytes
   const messages: LogMessage[] = []
   let [to, bufferBytes, parsedBytes] = [nextOffset, records.length, 0]
@@ -78,12 +78,12 @@ export async function parsePage(
     },
   }
   await readBatches(
-    foundRecords(from, { ...answer, records }).batches,
+    foundRecords(from, { ...response, records }).batches,
     records,
     reader,
     decompressBatch,
   )
-  const hasMore = to < answer.endOffset
+  const hasMore = to < response.endOffset
   return { source, from, to, messages, hasMore, sizeBytes: bufferBytes + parsedBytes }
 }
 

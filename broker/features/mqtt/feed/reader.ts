@@ -50,10 +50,10 @@ export class Reader {
     const { routes, namings, decompressorOf, topicConfig, budgetBytes, logger } = this.#options
     const source = routes.source(id)
     const maxBytes = Math.min(request.maxBytes, Math.ceil(budgetBytes / routes.sourceCount))
-    const answer = source && (await this.#read(source, { ...request, maxBytes }, deadlineMs))
-    if (!source || !answer || routes.source(id) === undefined) return null
+    const response = source && (await this.#read(source, { ...request, maxBytes }, deadlineMs))
+    if (!source || !response || routes.source(id) === undefined) return null
     const parse = (naming: Naming) =>
-      parsePage(source, answer, {
+      parsePage(source, response, {
         naming,
         until,
         decompressBatch: (batch) => decompressorOf(source.topic)(batch),
@@ -61,7 +61,7 @@ export class Reader {
         onUnreadable: (offset) =>
           logger.error({ ...routes.describe(id), offset }, 'MQTT skips a damaged batch'),
       })
-    if (source.topic === mqttTopic || answer.bytes[0].length === 0) return parse(allNames)
+    if (source.topic === mqttTopic || response.bytes[0].length === 0) return parse(allNames)
     const known = await namings.of(id)
     const page = await parse(known)
     // A client may have published under a rule that its node has learnt of before this one.
@@ -93,6 +93,6 @@ export class Reader {
 
   #read({ place }: Source, request: ReadRequest, deadlineMs?: number) {
     const { leaders, read } = this.#options
-    return leaders.ask(place, () => read({ ...place, ...request, committed: true }), deadlineMs)
+    return leaders.call(place, () => read({ ...place, ...request, committed: true }), deadlineMs)
   }
 }

@@ -4,7 +4,7 @@
 import type { Duplex } from 'node:stream'
 import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Sender } from '../../../network/arrivals.ts'
-import { answerTakenMaxMs } from '../../../network/limits.ts'
+import { responseTakenMaxMs } from '../../../network/limits.ts'
 import type { PushConnection } from '../../../network/push-connection.ts'
 import type { Actor } from '../rights.ts'
 import type { NodeContext } from './context.ts'
@@ -126,7 +126,7 @@ export class Flow implements Sender {
   tick(isShort: boolean): void {
     const wasStuck = this.#stuckMs > 0
     this.#stuckMs = isShort && this.unsentBytes > 0 ? this.#stuckMs + tickMs : 0
-    if (this.#stuckMs > answerTakenMaxMs) {
+    if (this.#stuckMs > responseTakenMaxMs) {
       this.evict('the client reads too slowly while the node is short of memory')
     } else if (wasStuck) this.#host.onRoom()
   }

@@ -26,11 +26,11 @@ export interface RequestsHost extends Pick<FlowHost, 'wake' | 'end'> {
 }
 
 /** A packet, the end of the connection, or nothing. */
-type Answer = Buffer | MqttError | null
+type Response = Buffer | MqttError | null
 
 interface Unanswered {
   readonly bytes: number
-  answer: Answer | undefined
+  response: Response | undefined
   next: Unanswered | null
 }
 
@@ -111,7 +111,7 @@ export class Requests {
     const bytes = publish.bytes + actor.clientId.length
     const entry = this.#enqueue(publish.refusal ? 0 : bytes)
     const onDone = (error: MqttError | null) => {
-      this.#answer(entry, error === null ? this.#ackOf(publish) : this.#refuse(publish, error))
+      this.#respond(entry, error === null ? this.#ackOf(publish) : this.#refuse(publish, error))
     }
     totals.messages.published++
     this.#host.flow.charge('produceBytes', bytes)
@@ -123,7 +123,7 @@ export class Requests {
     })
   }
 
-  #ackOf({ qos, packetId }: Publish, reason: number = reasons.success, text?: string): Answer {
+  #ackOf({ qos, packetId }: Publish, reason: number = reasons.success, text?: string): Response {
     if (qos === 0) return null
     return encodeAck(this.client, { type: qos === 1 ? 'puback' : 'pubrec', packetId, reason }, text)
   }
@@ -133,7 +133,7 @@ export class Requests {
    * Before 5.0 an acknowledgement cannot refuse. As in Mosquitto, a denied or oversized message is
    * then acknowledged and dropped, or its client would repeat it and never get further.
    */
-  #refuse(publish: Publish, error: MqttError): Answer {
+  #refuse(publish: Publish, error: MqttError): Response {
     const { actor, version } = this.client
     const isTooLarge = error.reason === reasons.packetTooLarge
     const reason = isTooLarge ? reasons.quotaExceeded : error.reason
@@ -150,8 +150,8 @@ export class Requests {
     const entry = this.#enqueue(0)
     this.session.release(packetId, ([reason = reasons.unspecifiedError]) => {
       if (reason === reasons.success || reason === reasons.packetIdentifierNotFound) {
-        this.#answer(entry, encodeAck(this.client, { type: 'pubcomp', packetId, reason }))
-      } else this.#answer(entry, new MqttError(reason, 'the release was not stored'))
+        this.#respond(entry, encodeAck(this.client, { type: 'pubcomp', packetId, reason }))
+      } else this.#respond(entry, new MqttError(reason, 'the release was not stored'))
     })
   }
 
@@ -161,14 +161,14 @@ export class Requests {
     const entry = this.#enqueue(subscriptions.reduce((sum, one) => sum + one.filter.length, 0))
     this.#subscribing ??= new Set()
     for (const one of subscriptions) this.#subscribing.add(conflictKey(one))
-    const onAnswer = (granted: readonly number[]) => {
+    const onResponse = (granted: readonly number[]) => {
       let index = 0
       const codes = refusals.map((code) => code ?? granted[index++] ?? reasons.unspecifiedError)
       const text = allowed.length < codes.length ? 'the ACLs do not allow reading the filter' : ''
-      this.#answer(entry, encodeSuback(this.client, packetId, codes, text))
+      this.#respond(entry, encodeSuback(this.client, packetId, codes, text))
     }
-    if (allowed.length === 0) onAnswer([])
-    else this.session.subscribe(this.client.isBridge ? allowed.map(bridged) : allowed, onAnswer)
+    if (allowed.length === 0) onResponse([])
+    else this.session.subscribe(this.client.isBridge ? allowed.map(bridged) : allowed, onResponse)
   }
 
   #refusalOf(subscription: Subscription): number | null {
@@ -185,13 +185,13 @@ export class Requests {
     const entry = this.#enqueue(0)
     this.session.unsubscribe(filters, (codes) => {
       const failure = codes.find(isFailure)
-      if (failure === undefined) this.#answer(entry, encodeUnsuback(this.client, packetId, codes))
-      else this.#answer(entry, new MqttError(failure, 'the subscription could not be ended'))
+      if (failure === undefined) this.#respond(entry, encodeUnsuback(this.client, packetId, codes))
+      else this.#respond(entry, new MqttError(failure, 'the subscription could not be ended'))
     })
   }
 
   #enqueue(bytes: number): Unanswered {
-    const entry = { bytes: bytes + requestOverheadBytes, answer: undefined, next: null }
+    const entry = { bytes: bytes + requestOverheadBytes, response: undefined, next: null }
     if (this.#last === null) this.#first = entry
     else this.#last.next = entry
     this.#last = entry
@@ -200,18 +200,18 @@ export class Requests {
     return entry
   }
 
-  #answer(entry: Unanswered, provided: Answer): void {
-    entry.answer = provided
-    while (this.#first?.answer !== undefined) {
-      const { answer, bytes, next } = this.#first
+  #respond(entry: Unanswered, provided: Response): void {
+    entry.response = provided
+    while (this.#first?.response !== undefined) {
+      const { response, bytes, next } = this.#first
       // Garbage in the old generation would keep all later entries alive.
       this.#first.next = null
       this.#first = next
       if (next === null) this.#last = null
       this.#bytes -= bytes
       this.#node.unanswered.give(bytes)
-      if (answer instanceof MqttError) this.#host.end(answer)
-      else if (answer) this.#host.send(answer)
+      if (response instanceof MqttError) this.#host.end(response)
+      else if (response) this.#host.send(response)
     }
     if (this.isIdle) this.#subscribing = null
     this.#host.wake()

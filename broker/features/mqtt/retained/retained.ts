@@ -73,7 +73,7 @@ export class Retained {
   async namingOf(source: SourceId): Promise<Naming> {
     const { routes } = this.#options
     const call = { source, metadataOffset: routes.changedAtOffset }
-    const { origin, spans } = await this.#ask(async (leader) => {
+    const { origin, spans } = await this.#call(async (leader) => {
       // The leader has forgotten such a source.
       if (routes.source(source) === undefined) return { origin: 0, spans: [] }
       return await this.#namings.linkTo(leader).call(call)
@@ -97,16 +97,16 @@ export class Retained {
     const { bytes = [], next } = await this.#queries.run(async () => {
       // Within a node, page after page would otherwise keep the event loop.
       await nextIteration()
-      return this.#ask(request, deadlineMs)
+      return this.#call(request, deadlineMs)
     })
     return { messages: bytes.map(decodeRetained), next }
   }
 
-  async #ask<Answer>(request: (leader: number) => Promise<Answer>, deadlineMs?: number) {
+  async #call<Response>(request: (leader: number) => Promise<Response>, deadlineMs?: number) {
     const { image, leaders } = this.#options
     const place = { topicId: image().topicsByName.get(mqttRetainedTopic)?.id ?? '', partition: 0 }
-    const answer = await leaders.ask(place, ({ leader }) => request(leader), deadlineMs)
-    if (answer !== null) return answer
+    const response = await leaders.call(place, ({ leader }) => request(leader), deadlineMs)
+    if (response !== null) return response
     throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `${mqttRetainedTopic} does not exist`)
   }
 

@@ -8,7 +8,7 @@ import { assert, assertNever } from '../../../runtime/assert.ts'
 import { type Accepted, creditBytes, messageBytes, type Request, type ToNode } from './protocol.ts'
 import type { Attached, ShardClient } from './shard-client.ts'
 import type { Requested } from './subscriptions.ts'
-import type { ConnectRequest, OnAnswer } from './types.ts'
+import type { ConnectRequest, OnResponse } from './types.ts'
 import type { Remote, Window } from './window.ts'
 
 export interface AttachmentOwner {
@@ -23,7 +23,7 @@ export interface AttachmentOwner {
 
 interface Pending {
   readonly request: Request
-  readonly onAnswer: OnAnswer
+  readonly onResponse: OnResponse
   readonly message: Message | undefined
 }
 
@@ -82,8 +82,8 @@ export class Attachment implements Attached, Remote {
     this.#sendPending()
   }
 
-  ask(request: Request, onAnswer: OnAnswer, message?: Message): void {
-    const pending = { request, onAnswer, message }
+  call(request: Request, onResponse: OnResponse, message?: Message): void {
+    const pending = { request, onResponse, message }
     this.#pending ??= new Map()
     this.#pending.set(++this.#lastSerial, pending)
     this.#send(this.#lastSerial, pending)
@@ -106,22 +106,22 @@ export class Attachment implements Attached, Remote {
       this.#abandon()
       onClosed?.()
     }
-    if (this.#wasSent) this.ask({ type: 'close', ...how }, remove)
+    if (this.#wasSent) this.call({ type: 'close', ...how }, remove)
     else remove()
   }
 
   /** An empty answer means that the outcome is unknown. The socket has ended by then. */
   #abandon(): void {
     for (const [serial, { request }] of this.#pending ?? []) {
-      if (request.type !== 'close') this.#answer(serial, [])
+      if (request.type !== 'close') this.#respond(serial, [])
     }
   }
 
-  #answer(serial: number, ...answer: Parameters<OnAnswer>): void {
+  #respond(serial: number, ...response: Parameters<OnResponse>): void {
     const pending = this.#pending?.get(serial)
     this.#pending?.delete(serial)
     if (this.#pending?.size === 0) this.#pending = null
-    pending?.onAnswer(...answer)
+    pending?.onResponse(...response)
   }
 
   receive(item: ToNode, message?: Message): void {
@@ -130,7 +130,7 @@ export class Attachment implements Attached, Remote {
       case 'accepted':
         return this.#onAccepted(item)
       case 'answer':
-        return this.#answer(item.serial, item.reasons, item.text)
+        return this.#respond(item.serial, item.reasons, item.text)
       case 'deliver':
         assert(message !== undefined, 'a delivery has a message')
         if (!isOnline) return

@@ -14,7 +14,7 @@ import type { Router } from './router.ts'
 import { type Receiver, Session } from './session.ts'
 import type { ShardClient } from './shard-client.ts'
 import type { DeliveryOptions, Requested } from './subscriptions.ts'
-import type { AckType, ClientSession, ClientSocket, ConnectRequest, OnAnswer } from './types.ts'
+import type { AckType, ClientSession, ClientSocket, ConnectRequest, OnResponse } from './types.ts'
 import { Window } from './window.ts'
 
 export interface ClientHost {
@@ -39,7 +39,7 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
   /** By filter. */
   #shares: Map<string, Attachment> | null = null
   /** QoS 2 from the client until its PUBREL, with those who wait until it is stored. */
-  #received: Map<number, OnAnswer[] | 'stored'> | null = null
+  #received: Map<number, OnResponse[] | 'stored'> | null = null
 
   constructor(host: ClientHost, request: ConnectRequest, socket: ClientSocket) {
     this.request = request
@@ -86,18 +86,18 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     }
   }
 
-  subscribe(subscriptions: readonly Subscription[], onAnswer: OnAnswer): void {
+  subscribe(subscriptions: readonly Subscription[], onResponse: OnResponse): void {
     const requested = this.#withBlocks(subscriptions)
-    if (requested === null) return onAnswer(subscriptions.map(() => reasons.quotaExceeded))
+    if (requested === null) return onResponse(subscriptions.map(() => reasons.quotaExceeded))
     // The session knows of a share first, so that no membership exists that it would not end.
-    const join: OnAnswer = (granted) => {
+    const join: OnResponse = (granted) => {
       const shares = requested.filter(
         ({ block }, index) => block !== undefined && !isFailure(granted[index] ?? 0),
       )
-      const onJoined = countDown(shares.length, () => onAnswer(granted))
+      const onJoined = countDown(shares.length, () => onResponse(granted))
       for (const share of shares) this.#join(share, { isClean: true }, onJoined)
     }
-    if (this.#isHosted) return this.#own.ask({ type: 'subscribe', subscriptions: requested }, join)
+    if (this.#isHosted) return this.#own.call({ type: 'subscribe', subscriptions: requested }, join)
     const filters = requested.map(({ filter }) => filter)
     this.#change(filters, join, (session, positions) => session.subscribe(requested, positions))
   }
@@ -133,14 +133,14 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
       this.#shares.get(filter) ??
       new Attachment(this, this.#host.shardClientFor(filter), share, isClean)
     this.#shares.set(filter, attachment)
-    attachment.ask({ type: 'subscribe', subscriptions: [share] }, onJoined)
+    attachment.call({ type: 'subscribe', subscriptions: [share] }, onJoined)
   }
 
-  unsubscribe(filters: readonly string[], onAnswer: OnAnswer): void {
+  unsubscribe(filters: readonly string[], onResponse: OnResponse): void {
     const onLeft = countDown(filters.length, () => {
-      if (!this.isOnline) onAnswer([])
-      else if (this.#isHosted) this.#own.ask({ type: 'unsubscribe', filters }, onAnswer)
-      else this.#change(filters, onAnswer, (own) => filters.map((one) => own.unsubscribe(one)))
+      if (!this.isOnline) onResponse([])
+      else if (this.#isHosted) this.#own.call({ type: 'unsubscribe', filters }, onResponse)
+      else this.#change(filters, onResponse, (own) => filters.map((one) => own.unsubscribe(one)))
     })
     for (const filter of filters) this.#leave(filter, onLeft)
   }
@@ -154,33 +154,33 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
       onLeft()
     }
     // An empty request waits until the connection has the membership: only then can it end it.
-    attachment.ask({ type: 'unsubscribe', filters: [] }, () =>
+    attachment.call({ type: 'unsubscribe', filters: [] }, () =>
       attachment.close({ sendsWill: false, expirySeconds: 0 }, onClosed),
     )
   }
 
   #change(
     filters: readonly string[],
-    onAnswer: OnAnswer,
+    onResponse: OnResponse,
     change: (session: Session, positions: Positions) => number[],
   ): void {
     const { router } = this.#host
     router.catchUp(filters, (reached) => {
       if (reached instanceof MqttError) this.end(reached)
-      if (reached instanceof MqttError || !this.isOnline) return onAnswer([])
+      if (reached instanceof MqttError || !this.isOnline) return onResponse([])
       this.session ??= new Session(router, { receivers: [this] })
-      onAnswer(change(this.session, reached))
+      onResponse(change(this.session, reached))
       this.session.pump()
     })
   }
 
-  publishOnce(packetId: number, message: Message, onAnswer: OnAnswer): void {
-    if (this.#isHosted) return this.#own.ask({ type: 'publish', packetId }, onAnswer, message)
+  publishOnce(packetId: number, message: Message, onResponse: OnResponse): void {
+    if (this.#isHosted) return this.#own.call({ type: 'publish', packetId }, onResponse, message)
     this.#received ??= new Map()
     const known = this.#received.get(packetId)
-    if (known === 'stored') return onAnswer([reasons.success])
+    if (known === 'stored') return onResponse([reasons.success])
     const waiting = known ?? []
-    waiting.push(onAnswer)
+    waiting.push(onResponse)
     if (known !== undefined) return
     this.#received.set(packetId, waiting)
     this.#host.publisher.publish(message, this.actor.clientId, (error) => {
@@ -190,10 +190,10 @@ export class Client implements ClientSession, AttachmentOwner, Receiver {
     })
   }
 
-  release(packetId: number, onAnswer: OnAnswer): void {
-    if (this.#isHosted) return this.#own.ask({ type: 'release', packetId }, onAnswer)
+  release(packetId: number, onResponse: OnResponse): void {
+    if (this.#isHosted) return this.#own.call({ type: 'release', packetId }, onResponse)
     const wasKnown = this.#received?.has(packetId)
-    onAnswer([wasKnown ? reasons.success : reasons.packetIdentifierNotFound])
+    onResponse([wasKnown ? reasons.success : reasons.packetIdentifierNotFound])
     this.#forget(packetId)
   }
 

@@ -67,7 +67,7 @@ export interface Accepted {
   readonly shares: readonly Requested[]
 }
 
-export interface Answer {
+export interface Response {
   readonly type: 'answer'
   readonly serial: number
   readonly reasons: readonly number[]
@@ -76,7 +76,7 @@ export interface Answer {
 
 export type ToNode =
   | Accepted
-  | Answer
+  | Response
   | ({ readonly type: 'deliver' } & Delivery)
   | { readonly type: 'release'; readonly packetId: number }
   | { readonly type: 'end'; readonly reason: number; readonly text: string }

@@ -36,21 +36,21 @@ export type AckType = 'puback' | 'pubrec' | 'pubcomp'
  * Gets a reason code for each filter, or one; none after `end`. `text` may explain a refusal. May
  * be called at once.
  */
-export type OnAnswer = (reasons: readonly number[], text?: string) => void
+export type OnResponse = (reasons: readonly number[], text?: string) => void
 
 /** Before `accept`, only `close` may be called. */
 export interface ClientSession {
   /** Several may be under way, with different filters; only one of them with shared filters. */
-  subscribe(subscriptions: readonly Subscription[], onAnswer: OnAnswer): void
+  subscribe(subscriptions: readonly Subscription[], onResponse: OnResponse): void
   /** Until the answer, hold back the client's later packets, except acknowledgements and pings. */
-  unsubscribe(filters: readonly string[], onAnswer: OnAnswer): void
+  unsubscribe(filters: readonly string[], onResponse: OnResponse): void
   /**
    * A PUBLISH of QoS 2, also a repeated one; answered when it is in its topic. Several may be under
-   * way: they keep their order in a partition, but their answers may not.
+   * way: they keep their order in a partition, but their responses may not.
    */
-  publishOnce(packetId: number, message: Message, onAnswer: OnAnswer): void
+  publishOnce(packetId: number, message: Message, onResponse: OnResponse): void
   /** The client's PUBREL. */
-  release(packetId: number, onAnswer: OnAnswer): void
+  release(packetId: number, onResponse: OnResponse): void
   acknowledge(type: AckType, packetId: number, reason: number): void
   onRoom(): void
   /**

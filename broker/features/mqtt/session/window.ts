@@ -92,7 +92,7 @@ export class Window {
   }
 
   /**
-   * False if it is of the wrong kind. Ignores a repeated PUBREC, and an answer to what this
+   * False if it is of the wrong kind. Ignores a repeated PUBREC, and a response to what this
    * connection has not sent: that may yet be sent again.
    */
   acknowledge(type: AckType, packetId: number, reason: number): boolean {

@@ -10,7 +10,7 @@ import {
   routeOf,
 } from '../../../network/http-api.ts'
 import type { Messaging } from '../messaging.ts'
-import { type AdminServices, Answer } from './call.ts'
+import { type AdminServices, Response } from './call.ts'
 import { clusterRoutes } from './cluster.ts'
 import { connectionRoutes } from './connections.ts'
 import { Counts } from './counts.ts'
@@ -63,7 +63,7 @@ export class Admin {
   }
 
   /** Rejects with what `apiErrorOf` converts. */
-  async answer(caller: ApiCaller, request: ApiRequest): Promise<ApiResponse> {
+  async respond(caller: ApiCaller, request: ApiRequest): Promise<ApiResponse> {
     const [path = ''] = request.url.split('?', 1)
     const { handle, vhost, names } = findRoute(request.method, path)
     if (vhost !== '' && !this.#messaging.catalog.hasVhost(vhost)) {
@@ -79,9 +79,9 @@ export class Admin {
     }
     const result = await this.#requests.run(caller.principal, async () => handle(call, ...names))
     const { status, json, location } =
-      result instanceof Answer
+      result instanceof Response
         ? result
-        : new Answer(result === undefined ? 204 : 200, withColumns(call, result))
+        : new Response(result === undefined ? 204 : 200, withColumns(call, result))
     return { status, body: Buffer.from(JSON.stringify(json) ?? ''), location }
   }
 }

@@ -45,7 +45,7 @@ export type Handler = (call: Call, ...names: string[]) => unknown
  */
 export type Routes = Readonly<Record<string, Handler>>
 
-export class Answer {
+export class Response {
   readonly status: number
   readonly json: unknown
   readonly location: string | undefined
@@ -58,8 +58,8 @@ export class Answer {
 }
 
 /** `remarks` say how the result differs from what was asked for. */
-export function putResponse(hasExisted: boolean, remarks: readonly string[] = []): Answer {
-  return remarks.length > 0 ? new Answer(201, { remarks }) : new Answer(hasExisted ? 204 : 201)
+export function putResponse(hasExisted: boolean, remarks: readonly string[] = []): Response {
+  return remarks.length > 0 ? new Response(201, { remarks }) : new Response(hasExisted ? 204 : 201)
 }
 
 /** Names the requests in the audit log and in refusals. */

@@ -7,7 +7,7 @@ import type { TypeOf } from '../../../peer/gateway/shapes.ts'
 import { calls } from '../calls.ts'
 import type { ConnectionView } from '../session/types.ts'
 import { unlessUnknown } from './errors.ts'
-import { answerTimeoutMs, detailsTimeoutMs } from './limits.ts'
+import { detailsTimeoutMs, responseTimeoutMs } from './limits.ts'
 import type { NodeStats } from './node-stats.ts'
 
 export type ConnectionQuery = TypeOf<typeof calls.connections.request>
@@ -38,38 +38,40 @@ export class ClusterConnections {
         const views = sessions.list().filter((view) => matches(view, query))
         const { closeReason } = query
         if (closeReason) for (const { name } of views) sessions.disconnect(name, closeReason)
-        const answer = { views, alarm: sessions.alarm }
-        return query.wantsFigures ? ownStats().then((own) => ({ ...answer, figures: own })) : answer
+        const response = { views, alarm: sessions.alarm }
+        return query.wantsFigures
+          ? ownStats().then((own) => ({ ...response, figures: own }))
+          : response
       },
     })
   }
 
   async find(query: ConnectionQuery): Promise<NodeConnection[]> {
-    const answers = await Promise.all(this.#askAll(query))
-    return answers.flatMap(({ nodeId, views }) => views.map((view) => ({ ...view, nodeId })))
+    const responses = await Promise.all(this.#callAll(query))
+    return responses.flatMap(({ nodeId, views }) => views.map((view) => ({ ...view, nodeId })))
   }
 
   /** The brokers that block their publishers, and why. */
   async alarms(): Promise<{ nodeId: number; alarm: string }[]> {
-    const answers = await Promise.all(this.#askAll({ name: '' }))
-    return answers.flatMap(({ nodeId, alarm }) => (alarm === null ? [] : { nodeId, alarm }))
+    const responses = await Promise.all(this.#callAll({ name: '' }))
+    return responses.flatMap(({ nodeId, alarm }) => (alarm === null ? [] : { nodeId, alarm }))
   }
 
   /** By node; lacks those that do not answer. */
   async stats(): Promise<Map<number, NodeStats>> {
-    const responses = this.#askAll({ name: '', wantsFigures: true, timeoutMs: detailsTimeoutMs })
-    const answers = await Promise.all(responses.map((answer) => answer.catch(unlessUnknown)))
-    return new Map(answers.flatMap((one) => (one?.figures ? [[one.nodeId, one.figures]] : [])))
+    const responses = this.#callAll({ name: '', wantsFigures: true, timeoutMs: detailsTimeoutMs })
+    const replies = await Promise.all(responses.map((response) => response.catch(unlessUnknown)))
+    return new Map(replies.flatMap((one) => (one?.figures ? [[one.nodeId, one.figures]] : [])))
   }
 
   /** One for each live broker, which rejects with a BrokerError if that does not answer. */
-  #askAll(query: ConnectionQuery) {
+  #callAll(query: ConnectionQuery) {
     const live = [...this.#image().brokers.values()].filter(({ fenced }) => !fenced)
     return live.map(async ({ id: nodeId }) => {
-      const answer = await this.#links
+      const response = await this.#links
         .linkTo(nodeId)
-        .call(query, query.timeoutMs ?? answerTimeoutMs)
-      return { nodeId, ...answer }
+        .call(query, query.timeoutMs ?? responseTimeoutMs)
+      return { nodeId, ...response }
     })
   }
 }

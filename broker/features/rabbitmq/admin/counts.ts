@@ -6,7 +6,7 @@ import { forEachLimited } from '@samsa/proto/limited-tasks'
 import type { QueueSpec, QueueStats, Queues } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
-import { answerTimeoutMs, concurrentCountsMax } from './limits.ts'
+import { concurrentCountsMax, responseTimeoutMs } from './limits.ts'
 
 export const totals = [
   ['publish', 'published'],
@@ -45,7 +45,7 @@ export class Counts {
     const counted = new Map<QueueSpec, Counted>()
     await forEachLimited(queues, Math.min(queues.length, concurrentCountsMax), async (queue) => {
       try {
-        const stats = await this.#queues.stats(queue.id, answerTimeoutMs)
+        const stats = await this.#queues.stats(queue.id, responseTimeoutMs)
         counted.set(queue, { ...this.#sample(queue, stats), stats })
       } catch (error) {
         if (!(error instanceof BrokerError)) throw error

@@ -54,7 +54,7 @@ export function found<T>(value: T | undefined, what: string): T {
   return value
 }
 
-/** For a part of an answer that is left out if a broker does not tell it. */
+/** For a part of a response that is left out if a broker does not tell it. */
 export function unlessUnknown(error: unknown): undefined {
   if (apiErrorOf(error) === null) throw error
   return undefined

@@ -5,7 +5,7 @@ import { tableToJson } from '@samsa/proto/amqp/field-values'
 import { described } from '../errors.ts'
 import type { BindingDeclaration, Exchange } from '../topology/model.ts'
 import { digestOf } from '../topology/names.ts'
-import { Answer, api, type Call, isSet, putResponse, type Routes, vhostsOf } from './call.ts'
+import { api, type Call, isSet, putResponse, Response, type Routes, vhostsOf } from './call.ts'
 import { ApiError, found } from './errors.ts'
 import { type BindingEnds, bindingJson, bindingOf, exchangeJson, exchangeOf } from './json.ts'
 import { listed } from './lists.ts'
@@ -65,7 +65,7 @@ function bindingRoutes(destinationKind: BindingEnds['destinationKind']): Routes 
       const binding = bindingOf(endsOf(names), call.body())
       await call.messaging.topology.bind(call.actor, binding)
       const location = [binding.destination, keyOf(binding)].map(encodeURIComponent).join('/')
-      return new Answer(201, undefined, location)
+      return new Response(201, undefined, location)
     },
     [`GET ${path}/:key`]: (call, ...names) => bindingView(one(call, names)),
     [`DELETE ${path}`]: unbind,

@@ -2,7 +2,14 @@
 // cluster.
 
 import { described } from '../errors.ts'
-import { Answer, type Call, type Handler, nodeName, type Routes, withClusterRight } from './call.ts'
+import {
+  type Call,
+  type Handler,
+  nodeName,
+  Response,
+  type Routes,
+  withClusterRight,
+} from './call.ts'
 import { found } from './errors.ts'
 import { listenersOf } from './node-stats.ts'
 
@@ -61,7 +68,7 @@ function check(
     const problem = isOut
       ? { reason: 'the broker has lost the controllers' }
       : await problemOf(call, name)
-    return problem === null ? { status: 'ok' } : new Answer(503, { status: 'failed', ...problem })
+    return problem === null ? { status: 'ok' } : new Response(503, { status: 'failed', ...problem })
   }
 }
 

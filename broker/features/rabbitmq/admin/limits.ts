@@ -9,7 +9,7 @@ export const definitionsBytesMax = 16 * 1024 * 1024
 export const concurrentRequestsMax = 32
 
 /** After this time a queue's counts, or a broker's connections, are unknown. */
-export const answerTimeoutMs = 5_000
+export const responseTimeoutMs = 5_000
 /** The same for details that can be left out: monitors give up after 3 s. */
 export const detailsTimeoutMs = 2_000
 /** High, because queues without a leader each take the whole time. */

@@ -1,7 +1,7 @@
 // The query parameters of RabbitMQ's lists: `name`, `use_regex`, `sort`, `sort_reverse`, `page`,
 // `page_size` and `columns`.
 
-import { Answer, type Call, isSet } from './call.ts'
+import { type Call, isSet, Response } from './call.ts'
 import { ApiError } from './errors.ts'
 import { Fields } from './fields.ts'
 import { pageSizeMax } from './limits.ts'
@@ -24,7 +24,7 @@ export async function listed<T extends Named>(
   const pages = Math.ceil(rows.length / size)
   const page = query.integer('page', { min: 1, max: Math.max(1, pages) })
   const items = rows.slice((page - 1) * size, page * size)
-  return new Answer(200, {
+  return new Response(200, {
     items: withColumns(call, items),
     item_count: items.length,
     filtered_count: rows.length,

@@ -1,5 +1,5 @@
 // What a node tells about itself for the management API, and RabbitMQ's names for it. Pure. Tools
-// cannot decode an answer without the fields of Erlang's machine, so those are 0.
+// cannot decode a response without the fields of Erlang's machine, so those are 0.
 
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 

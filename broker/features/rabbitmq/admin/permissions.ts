@@ -235,7 +235,7 @@ export async function audited(
   what: string,
   pending: Promise<Outcome | readonly Outcome[]>,
 ): Promise<void> {
-  // Without an answer it may still have been made.
+  // Without a response it may still have been made.
   let error = 'REQUEST_TIMED_OUT'
   try {
     const refused = [await pending].flat().find((outcome) => outcome.error !== 'NONE')

@@ -16,13 +16,13 @@ import { bodyBytesMax, definitionsBytesMax } from './limits.ts'
 
 type Services = ApiServices & Pick<BrokerServices, 'passwordLogIn' | 'config'>
 
-export function managementServer(services: Services, answer: HttpApi) {
+export function managementServer(services: Services, respond: HttpApi) {
   const api: ServedApi = {
     bodyBytesMax(caller) {
       const mayImport = services.authorizer()?.allows(caller, 'ALTER', 'CLUSTER', clusterResource)
       return mayImport === false ? bodyBytesMax : definitionsBytesMax
     },
-    answer,
+    respond,
     admit({ url, headers }, peer) {
       if (url?.startsWith('/api/')) return basicLogIn(services.passwordLogIn, headers, peer)
       throw new HttpError(404, onlyApi)

@@ -18,8 +18,8 @@ export class Requests {
   #confirms: Confirms | null = null
   #transaction: Transaction | null = null
   #lastQueue: string | null = null
-  /** What is sent after the answer to the running request; null if none runs. */
-  #afterAnswer: MethodInput[] | null = null
+  /** What is sent after the response to the running request; null if none runs. */
+  #afterResponse: MethodInput[] | null = null
 
   constructor(channel: Channel, send: Send) {
     this.#channel = channel
@@ -51,21 +51,21 @@ export class Requests {
   }
 
   async #run(method: Method): Promise<void> {
-    this.#afterAnswer = []
+    this.#afterResponse = []
     await this.#request(method)
-    for (const later of this.#afterAnswer) this.#send(later)
-    this.#afterAnswer = null
+    for (const later of this.#afterResponse) this.#send(later)
+    this.#afterResponse = null
   }
 
   async #request(method: Method): Promise<void> {
     const channel = this.#channel
-    const answer = (ok: MethodInput) => {
+    const respond = (ok: MethodInput) => {
       if (!('noWait' in method && method.noWait)) this.#send(ok)
     }
     switch (method.name) {
       case 'channel.flow':
         if (!method.active) throw notImplemented('active=false')
-        return answer({ name: 'channel.flow-ok', active: true })
+        return respond({ name: 'channel.flow-ok', active: true })
       case 'exchange.declare':
         await channel.declareExchange(method)
         break
@@ -83,15 +83,15 @@ export class Requests {
       case 'queue.declare': {
         const declared = await channel.declareQueue(method)
         this.#lastQueue = declared.queue
-        return answer({ name: 'queue.declare-ok', ...declared })
+        return respond({ name: 'queue.declare-ok', ...declared })
       }
       case 'queue.purge': {
         const messageCount = await channel.purge(this.#queueOf(method))
-        return answer({ name: 'queue.purge-ok', messageCount })
+        return respond({ name: 'queue.purge-ok', messageCount })
       }
       case 'queue.delete': {
         const messageCount = await channel.deleteQueue({ ...method, queue: this.#queueOf(method) })
-        return answer({ name: 'queue.delete-ok', messageCount })
+        return respond({ name: 'queue.delete-ok', messageCount })
       }
       case 'basic.qos':
         if (method.prefetchSize > 0)
@@ -102,7 +102,7 @@ export class Requests {
         return await channel.consume(this.#subscription(method))
       case 'basic.cancel':
         await channel.cancel(method.consumerTag)
-        return answer({ name: 'basic.cancel-ok', consumerTag: method.consumerTag })
+        return respond({ name: 'basic.cancel-ok', consumerTag: method.consumerTag })
       // Some clients answer the server's basic.cancel.
       case 'basic.cancel-ok':
         return
@@ -126,7 +126,7 @@ export class Requests {
       default:
         throw new MessagingError('COMMAND_INVALID', `unexpected method '${method.name}'`)
     }
-    answer({ name: `${method.name}-ok` })
+    respond({ name: `${method.name}-ok` })
   }
 
   #queueOf({ queue }: { readonly queue: string }): string {
@@ -162,8 +162,8 @@ export class Requests {
       onCancelled: () => {
         const cancel = { name: 'basic.cancel', consumerTag, noWait: true } as const
         // py-amqp fails if it deletes a queue that it consumes, and gets this before delete-ok.
-        if (this.#afterAnswer === null) this.#send(cancel)
-        else this.#afterAnswer.push(cancel)
+        if (this.#afterResponse === null) this.#send(cancel)
+        else this.#afterResponse.push(cancel)
       },
     }
   }

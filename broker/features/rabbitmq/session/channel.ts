@@ -12,7 +12,7 @@ import type { SessionContext } from './context.ts'
 import { isReplyAddress, replyQueue } from './direct-replies.ts'
 import { groupCheckMs } from './limits.ts'
 import { Publishes } from './publishes.ts'
-import { answerOf, isNotFound } from './queue-errors.ts'
+import { isNotFound, responseOf } from './queue-errors.ts'
 import { Transaction } from './transaction.ts'
 import type { ChannelEvents, ChannelView, Publish, Subscription } from './types.ts'
 import { Unacked } from './unacked.ts'
@@ -123,7 +123,7 @@ export class Channel {
     const { node, actor } = this.#session
     await this.stored()
     const queue = node.topology.findQueueToConsume(actor, name, 'queue.purge')
-    const count = await answerOf(queue, node.queues.purge(queue.id))
+    const count = await responseOf(queue, node.queues.purge(queue.id))
     node.rights.changed(actor, { api: 'queue.purge', resource: `TOPIC:${resourceName(queue)}` })
     return count
   }
@@ -207,8 +207,8 @@ export class Channel {
     const { counts, topology, timers } = this.#session.node
     const { promise: refusal, reject } = Promise.withResolvers<never>()
     const timer = timers.schedule(groupCheckMs, () => void topology.checkGroup(queue).catch(reject))
-    const answer = Promise.race([answerOf(queue, counts.touch(queue.id)), refusal])
-    const { ready, consumers } = await answer.finally(() => timer.cancel())
+    const response = Promise.race([responseOf(queue, counts.touch(queue.id)), refusal])
+    const { ready, consumers } = await response.finally(() => timer.cancel())
     return { queue: queue.name, messageCount: ready, consumerCount: consumers }
   }
 
@@ -218,7 +218,8 @@ export class Channel {
     const { vhost } = actor
     const queue = { kind: 'queue', vhost, name } as const
     const exists =
-      name === replyQueue || (await answerOf(queue, node.replies.exists({ vhost, address: name })))
+      name === replyQueue ||
+      (await responseOf(queue, node.replies.exists({ vhost, address: name })))
     if (!exists) throw notFound(queue)
     return { queue: name, messageCount: 0, consumerCount: 1 }
   }

@@ -20,7 +20,7 @@ import type { Queue } from '../topology/model.ts'
 import type { SessionContext } from './context.ts'
 import { replyQueue } from './direct-replies.ts'
 import { closeMaxMs, unsentReplyBytesMax } from './limits.ts'
-import { answerOf } from './queue-errors.ts'
+import { responseOf } from './queue-errors.ts'
 import type { ConsumerView, Delivery, Subscription } from './types.ts'
 import type { Unacked } from './unacked.ts'
 
@@ -98,7 +98,7 @@ export class Consumers {
       (request && this.#streams?.consume(queue.id, { ...consumerOptions, ...request })) ??
       this.#receiver.consume(queue.id, consumerOptions)
     try {
-      const consumer = await answerOf(queue, pending)
+      const consumer = await responseOf(queue, pending)
       if (consumer === 'exclusive') {
         throw new MessagingError('ACCESS_REFUSED', `${described(queue)} in exclusive use`)
       }
@@ -129,7 +129,7 @@ export class Consumers {
     return gets.run(async () => {
       await flow.nextRoom()
       const queue = node.topology.findQueueToConsume(actor, name, 'basic.get')
-      const got = this.#isClosed ? null : await answerOf(queue, this.#receiver.get(queue.id))
+      const got = this.#isClosed ? null : await responseOf(queue, this.#receiver.get(queue.id))
       if (got === null || this.#isClosed) return null
       const delivery = this.#deliveryOf(queue, got.message, noAck ? null : got.lock)
       if (noAck) got.lock.settle('accept')

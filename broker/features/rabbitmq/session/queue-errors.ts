@@ -3,7 +3,10 @@
 import { BrokerError } from '../../../runtime/errors.ts'
 import { described, MessagingError, type Named, notFound, preconditionFailed } from '../errors.ts'
 
-export async function answerOf<Answer>(queue: Named, request: Promise<Answer>): Promise<Answer> {
+export async function responseOf<Response>(
+  queue: Named,
+  request: Promise<Response>,
+): Promise<Response> {
   try {
     return await request
   } catch (cause) {

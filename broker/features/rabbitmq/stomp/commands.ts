@@ -37,7 +37,7 @@ export class Commands {
   /** The next frame must wait for the promise, if there is one. */
   run(frame: Frame): Promise<void> | void {
     const receipt = short('receipt', frame.headers.get('receipt'))
-    const done = () => this.#answer(receipt)
+    const done = () => this.#respond(receipt)
     switch (frame.command) {
       case 'SEND':
         return this.#send(frame)
@@ -64,7 +64,7 @@ export class Commands {
     }
   }
 
-  #answer(receipt: string | undefined): void {
+  #respond(receipt: string | undefined): void {
     if (receipt === undefined) return
     this.#options.wire.send(encodeFrame('RECEIPT', [['receipt-id', receipt]]))
   }
@@ -103,7 +103,7 @@ export class Commands {
   }
 
   #confirm(receipt: string, isStored: boolean): void {
-    if (isStored) return this.#answer(receipt)
+    if (isStored) return this.#respond(receipt)
     const detail =
       'A queue is full or unavailable: send the message again later. ' +
       "If its topic refuses it, as for its size or schema, the node's log says why"
@@ -128,7 +128,7 @@ export class Commands {
   async #disconnect(receipt: string | undefined): Promise<void> {
     await this.#channel.stored()
     await this.#options.session.close()
-    this.#answer(receipt)
+    this.#respond(receipt)
     this.#options.end()
   }
 

@@ -123,7 +123,7 @@ export class StompConnection implements Admitted {
 
   async #connect(frame: Frame): Promise<void> {
     const { services, messaging } = this.#options
-    const { client, admission, heartbeats, answer } = await handshake(
+    const { client, admission, heartbeats, response } = await handshake(
       frame,
       this.#peer,
       services.passwordLogIn,
@@ -148,7 +148,7 @@ export class StompConnection implements Admitted {
       end: () => this.#end(),
     })
     wire.keepAlive(heartbeats)
-    wire.send(encodeFrame('CONNECTED', Object.entries({ ...answer, session: id })))
+    wire.send(encodeFrame('CONNECTED', Object.entries({ ...response, session: id })))
   }
 
   #limitInput(): void {

@@ -17,7 +17,7 @@ export interface Handshake {
   readonly admission: Admission
   readonly heartbeats: Heartbeats
   /** Headers of CONNECTED. */
-  readonly answer: Readonly<Record<string, string>>
+  readonly response: Readonly<Record<string, string>>
 }
 
 export async function handshake(
@@ -46,7 +46,7 @@ export async function handshake(
       properties: { product: 'STOMP client' },
     },
     heartbeats: { frame: lineEnd, sendMs, silenceMs: 2 * receiveMs },
-    answer: { server: 'Samsa', version, 'heart-beat': `${sendMs},${receiveMs}` },
+    response: { server: 'Samsa', version, 'heart-beat': `${sendMs},${receiveMs}` },
   }
 }
 

@@ -18,7 +18,7 @@ import { Waits } from './waits.ts'
 
 type Content = (Update & { type: 'update' }) | { type: 'change'; bytes: readonly Buffer[] }
 type Request = TypeOf<typeof calls.topology.request>
-type Answer = TypeOf<typeof calls.topology.answer>
+type Response = TypeOf<typeof calls.topology.response>
 
 export interface SoftStateOptions {
   readonly nodeId: number
@@ -60,7 +60,7 @@ export class SoftState {
     this.#waits = new Waits(options.timers)
     this.#timer = options.timers.schedule(probeMs, () => this.#probe(-1))
     this.#links = options.gateway.serve(calls.topology, {
-      onCall: ({ nodeId }, request) => this.#answer(nodeId, request),
+      onCall: ({ nodeId }, request) => this.#respond(nodeId, request),
     })
   }
 
@@ -113,7 +113,7 @@ export class SoftState {
   }
 
   /** Also resolves if the owner is gone, and its queues with it. */
-  async ask(nodeId: number, changes: readonly Definition[]): Promise<void> {
+  async call(nodeId: number, changes: readonly Definition[]): Promise<void> {
     const peer = this.#peers.get(nodeId)
     if (peer === undefined) return
     const send = () =>
@@ -215,14 +215,14 @@ export class SoftState {
       sequence: this.#sequence++,
       offset,
     }
-    const answer = await this.#links.linkTo(nodeId).call(request)
-    for (const { key, id } of answer.lost) {
+    const response = await this.#links.linkTo(nodeId).call(request)
+    for (const { key, id } of response.lost) {
       if (this.#own.get(key)?.id === id) this.setOwn(key, undefined)
     }
-    await this.#reach(answer.offset)
+    await this.#reach(response.offset)
   }
 
-  async #answer(nodeId: number, request: Request): Promise<Answer> {
+  async #respond(nodeId: number, request: Request): Promise<Response> {
     const options = this.#options
     await this.#reach(request.offset)
     const peer = this.#peers.get(nodeId)

@@ -175,7 +175,7 @@ export class DefinitionStore {
 
   async #finish(owner: number | null, changes: readonly Definition[]): Promise<void> {
     if (owner === this.#options.nodeId) for (const change of changes) this.#changeOwn(change)
-    else if (owner !== null) await this.#soft.ask(owner, changes).catch(unavailable)
+    else if (owner !== null) await this.#soft.call(owner, changes).catch(unavailable)
     await this.cleanedUp()
     await this.#soft.spread()
   }

@@ -1,5 +1,5 @@
 // What an operation works with, and the steps that several share. An operation changes nothing: it
-// adds records to `changes`, and its answer holds once they are committed.
+// adds records to `changes`, and its response holds once they are committed.
 
 import { type Schema as Source, schemaTypes } from '@samsa/proto/schema/schema'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
@@ -12,7 +12,7 @@ import {
 import { RegistryError, refuse } from '../errors.ts'
 import type { SchemaThreads } from '../thread/schema-threads.ts'
 import type { Identity } from '../thread/tasks.ts'
-import type { AnswerOf, OperationName, RequestOf, Schema, Shown, Version } from '../types.ts'
+import type { OperationName, RequestOf, ResponseOf, Schema, Shown, Version } from '../types.ts'
 import type { Change } from './records.ts'
 import type { SubjectRights } from './rights.ts'
 import type { State } from './state.ts'
@@ -33,7 +33,7 @@ export type Handlers = {
   readonly [Name in OperationName]: (
     call: Call,
     request: RequestOf<Name>,
-  ) => AnswerOf<Name> | Promise<AnswerOf<Name>>
+  ) => ResponseOf<Name> | Promise<ResponseOf<Name>>
 }
 
 export type Placed = Schema & { readonly subject: string }

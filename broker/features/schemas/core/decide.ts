@@ -39,9 +39,9 @@ export async function decide<Name extends OperationName>(
   const rights = new SubjectRights(basis)
   const changes: Change[] = []
   try {
-    const answer = await handlers[name]({ ...basis, rights, changes }, request)
+    const response = await handlers[name]({ ...basis, rights, changes }, request)
     if (!isDeletion(name)) for (const change of changes) checkRoom(basis, change)
-    return { reply: { answer, isChange: changes.length > 0 }, changes }
+    return { reply: { answer: response, isChange: changes.length > 0 }, changes }
   } catch (error) {
     if (error instanceof RegistryError) return refused(error.refusal, error.message)
     if (!(error instanceof SchemaError)) throw error

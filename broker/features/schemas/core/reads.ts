@@ -5,7 +5,6 @@ import { inTimeSlices } from '../../../runtime/time-slices.ts'
 import { refuse } from '../errors.ts'
 import { listCharsMax } from '../limits.ts'
 import type { Page, RequestOf, Version } from '../types.ts'
-import { described, formatted } from './answers.ts'
 import {
   type Call,
   type Handlers,
@@ -18,6 +17,7 @@ import {
   subjectFor,
 } from './call.ts'
 import { anyPrefix, bareName, contextOf } from './names.ts'
+import { described, formatted } from './responses.ts'
 import { allRestored } from './stored.ts'
 
 type Named = Partial<RequestOf<'getById'> & RequestOf<'getByGuid'>>

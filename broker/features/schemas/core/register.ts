@@ -4,7 +4,6 @@ import { prefixOf, qualified } from '@samsa/proto/schema/subjects'
 import { refuse } from '../errors.ts'
 import { numberMax } from '../limits.ts'
 import type { Offer, Version } from '../types.ts'
-import { described, formatted } from './answers.ts'
 import {
   type Call,
   type Handlers,
@@ -23,6 +22,7 @@ import { contractText, numberIn, withNumber } from './contracts.ts'
 import { distinctGuidFor, guidFor } from './guids.ts'
 import { bareName, checkName, contextOf } from './names.ts'
 import { contextRecord, versionRecord } from './records.ts'
+import { described, formatted } from './responses.ts'
 import { demandWritable, modeOf } from './settings.ts'
 
 export const registrations = {

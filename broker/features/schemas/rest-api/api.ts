@@ -1,5 +1,5 @@
 // Confluent's REST API without its transport: finds a request's route, records changes in the audit
-// log, and encodes the answer.
+// log, and encodes the response.
 
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
@@ -43,7 +43,7 @@ export class RegistryApi {
     })
   }
 
-  async answer(caller: ApiCaller, request: ApiRequest): Promise<ApiResponse> {
+  async respond(caller: ApiCaller, request: ApiRequest): Promise<ApiResponse> {
     const response = await this.#route(caller, request).catch((error: unknown) => {
       if (needsPlainConflict(request, error))
         return responseOf(409, { error_code: 409, message: error.message })
@@ -72,7 +72,7 @@ export class RegistryApi {
       clusterId: this.#options.metadata().clusterId,
       body: (read) => read(jsonOf(body, bodyBytesMax), 'body'),
       // The path of a route has the parameters that its request needs.
-      ask: (name, fields) => this.#ask(caller, name, { ...parameters, ...fields }),
+      call: (name, fields) => this.#call(caller, name, { ...parameters, ...fields }),
     }
     const tasks = method === 'GET' ? this.#reads : this.#others
     if (tasks.waitingOf(caller.principal) >= requestsWaitingMax) {
@@ -81,16 +81,16 @@ export class RegistryApi {
     return responseOf(200, await tasks.run(caller.principal, async () => route.handle(call)))
   }
 
-  async #ask<Name extends OperationName>(caller: ApiCaller, name: Name, request: RequestOf<Name>) {
+  async #call<Name extends OperationName>(caller: ApiCaller, name: Name, request: RequestOf<Name>) {
     const { audit, schemas } = this.#options
     // Serializers register their schemas at every start, which mostly changes nothing.
     let hasChanged = false
     try {
-      const answer = await schemas(caller, name, request, () => {
+      const response = await schemas(caller, name, request, () => {
         hasChanged = true
       })
-      if (hasChanged) audit.record(changeOf(caller, name, { ...request, ...Object(answer) }))
-      return answer
+      if (hasChanged) audit.record(changeOf(caller, name, { ...request, ...Object(response) }))
+      return response
     } catch (error) {
       if (error instanceof RegistryError && /^(register|set|delete)/.test(name)) {
         audit.record({ ...changeOf(caller, name, request), error: String(error.code) })

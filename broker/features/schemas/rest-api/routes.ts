@@ -1,7 +1,7 @@
 // The routes of Confluent's API, each as a request to the registry.
 
 import { schemaTypes } from '@samsa/proto/schema/schema'
-import type { AnswerOf, OperationName, RequestOf } from '../types.ts'
+import type { OperationName, RequestOf, ResponseOf } from '../types.ts'
 import { configBody, modeBody, schemaBody } from './bodies.ts'
 import type { Parameters } from './parameters.ts'
 import { checkRules } from './rules.ts'
@@ -10,21 +10,21 @@ export interface Call extends Parameters {
   readonly clusterId: string
   readonly body: <T>(read: (json: unknown, path: string) => T) => T
   /** The request consists of the parameters and `fields`. */
-  readonly ask: <Name extends OperationName>(
+  readonly call: <Name extends OperationName>(
     name: Name,
     fields?: Partial<RequestOf<Name>>,
-  ) => Promise<AnswerOf<Name>>
+  ) => Promise<ResponseOf<Name>>
 }
 
 /** Returns JSON, the bytes of the body, or null for none. */
 type Handler = (call: Call) => unknown
 
 function handlerOf(name: OperationName): Handler {
-  return ({ ask }) => ask(name)
+  return ({ call }) => call(name)
 }
 
 function textOf(name: 'getById' | 'getVersion'): Handler {
-  return async ({ ask }) => Buffer.from((await ask(name)).schema)
+  return async ({ call }) => Buffer.from((await call(name)).schema)
 }
 
 /** A last part with `?` may be left out. */
@@ -48,34 +48,34 @@ const table: Readonly<Record<string, Handler>> = {
   'GET /schemas/guids/:guid/ids': handlerOf('idsOfGuid'),
 
   'GET /subjects': handlerOf('listSubjects'),
-  'POST /subjects/:subject': ({ ask, body }) => ask('lookUp', { schema: body(schemaBody) }),
+  'POST /subjects/:subject': ({ call, body }) => call('lookUp', { schema: body(schemaBody) }),
   'DELETE /subjects/:subject': handlerOf('deleteSubject'),
   'GET /subjects/:subject/metadata': handlerOf('getByMetadata'),
   'GET /subjects/:subject/versions': handlerOf('listVersions'),
-  'POST /subjects/:subject/versions': ({ ask, body }) => {
+  'POST /subjects/:subject/versions': ({ call, body }) => {
     const schema = body(schemaBody)
     checkRules(schema.ruleSet)
-    return ask('register', { schema })
+    return call('register', { schema })
   },
   'GET /subjects/:subject/versions/:version': handlerOf('getVersion'),
   'DELETE /subjects/:subject/versions/:version': handlerOf('deleteVersion'),
   'GET /subjects/:subject/versions/:version/schema': textOf('getVersion'),
   'GET /subjects/:subject/versions/:version/referencedby': handlerOf('referencedBy'),
-  'POST /compatibility/subjects/:subject/versions/:version?': async ({ ask, body, verbose }) => {
-    const verdict = await ask('check', { schema: body(schemaBody) })
+  'POST /compatibility/subjects/:subject/versions/:version?': async ({ call, body, verbose }) => {
+    const verdict = await call('check', { schema: body(schemaBody) })
     return verbose ? verdict : { is_compatible: verdict.is_compatible }
   },
 
   'GET /config/:subject?': handlerOf('getConfig'),
-  'PUT /config/:subject?': async ({ ask, body }) => {
+  'PUT /config/:subject?': async ({ call, body }) => {
     const config = body(configBody)
     for (const rules of [config.defaultRuleSet, config.overrideRuleSet]) checkRules(rules)
-    const { compatibilityLevel, ...rest } = await ask('setConfig', { config })
+    const { compatibilityLevel, ...rest } = await call('setConfig', { config })
     return { compatibility: compatibilityLevel, ...rest }
   },
   'DELETE /config/:subject?': handlerOf('deleteConfig'),
   'GET /mode/:subject?': handlerOf('getMode'),
-  'PUT /mode/:subject?': ({ ask, body }) => ask('setMode', { mode: body(modeBody).mode ?? '' }),
+  'PUT /mode/:subject?': ({ call, body }) => call('setMode', { mode: body(modeBody).mode ?? '' }),
   'DELETE /mode/:subject?': handlerOf('deleteMode'),
 }
 

@@ -25,10 +25,10 @@ const mediaTypes = [
   'application/json',
 ] as const
 
-export function registryServer(services: Services, answer: HttpApi) {
+export function registryServer(services: Services, respond: HttpApi) {
   const api: ServedApi = {
     bodyBytesMax: () => bodyBytesMax,
-    answer,
+    respond,
     admit: ({ headers }, peer) => logIn(services, headers, peer),
     refusal: refusalOf,
     contentType: (accept) => mediaTypes.find((type) => accept.includes(type)) ?? mediaTypes[0],

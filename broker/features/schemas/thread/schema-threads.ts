@@ -8,11 +8,11 @@ import type { Timers } from '../../../runtime/clock.ts'
 import { OnDemandThread, ThreadEndedError } from '../../../runtime/on-demand-thread.ts'
 import { threadEntry } from '../../../runtime/thread-entry.ts'
 import { quickCpuMsMax, schemaCharsMax, slowCpuMsMax, slowForMs } from './limits.ts'
-import type { Answer, Results, Task } from './tasks.ts'
+import type { Response, Results, Task } from './tasks.ts'
 
 const entry = threadEntry(import.meta.url, 'schema-thread')
 
-type Thread = Pick<OnDemandThread<Task, Answer>, 'ask' | 'close'>
+type Thread = Pick<OnDemandThread<Task, Response>, 'call' | 'close'>
 
 /**
  * A `client` is whoever answers for the cost, such as a user or a topic. Methods reject with a
@@ -86,28 +86,28 @@ export class SchemaThreads {
 
   /** Each client has at most one task in a thread's queue. */
   async #inTurn<T extends Task>(client: string, makeTask: () => T): Promise<Results[T['kind']]> {
-    const ask = () => this.#ask(client, makeTask)
-    const pending = this.#lastTasks.get(client)?.then(ask, ask) ?? ask()
+    const call = () => this.#call(client, makeTask)
+    const pending = this.#lastTasks.get(client)?.then(call, call) ?? call()
     this.#lastTasks.set(client, pending)
     try {
-      const answer = await pending
-      if ('problem' in answer) throw new SchemaError(answer.problem)
-      return answer.result as Results[T['kind']]
+      const response = await pending
+      if ('problem' in response) throw new SchemaError(response.problem)
+      return response.result as Results[T['kind']]
     } finally {
       if (this.#lastTasks.get(client) === pending) this.#lastTasks.delete(client)
     }
   }
 
-  async #ask(client: string, makeTask: () => Task): Promise<Answer> {
+  async #call(client: string, makeTask: () => Task): Promise<Response> {
     const isSlow = this.#slowClients.has(client)
     try {
-      return await (isSlow ? this.#slow : this.#quick).ask(makeTask)
+      return await (isSlow ? this.#slow : this.#quick).call(makeTask)
     } catch (error) {
       if (!(error instanceof ThreadEndedError) || error.wasClosed) throw error
       if (isSlow) return { problem: 'it takes too much time or memory: make it smaller or simpler' }
       const timer = this.#timers.schedule(slowForMs, () => this.#slowClients.delete(client))
       this.#slowClients.set(client, timer)
-      return this.#ask(client, makeTask)
+      return this.#call(client, makeTask)
     }
   }
 }

@@ -40,14 +40,14 @@ export interface Results {
   }
 }
 
-export type Answer = { readonly result: Results[Task['kind']] } | { readonly problem: string }
+export type Response = { readonly result: Results[Task['kind']] } | { readonly problem: string }
 
 export class Tasks {
   /** In the order of their last use. */
   readonly #cache = new Map<string, ParsedSchema>()
   #cachedChars = 0
 
-  async answer(task: Task): Promise<Answer> {
+  async respond(task: Task): Promise<Response> {
     try {
       return { result: await this.#run(task) }
     } catch (error) {

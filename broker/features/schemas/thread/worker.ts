@@ -8,6 +8,6 @@ const tasks = new Tasks()
 
 lowerThreadPriority()
 parentPort?.on('message', (task: Task) => {
-  // `answer` never rejects.
-  void tasks.answer(task).then((answer) => parentPort?.postMessage(answer))
+  // `respond` never rejects.
+  void tasks.respond(task).then((response) => parentPort?.postMessage(response))
 })

@@ -3,10 +3,10 @@
 
 import type { SchemaId } from '@samsa/proto/schema/framed'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
-import type { AnswerOf, CallRegistry } from '../types.ts'
+import type { CallRegistry, ResponseOf } from '../types.ts'
 import { knownCharsMax, knownCharsMin, knownForMs, lookUpMsMax } from './limits.ts'
 
-type Found = AnswerOf<'resolve'>
+type Found = ResponseOf<'resolve'>
 
 export interface KnownSchemasOptions {
   readonly schemas: CallRegistry
@@ -29,7 +29,7 @@ export class KnownSchemas {
   }
 
   /**
-   * Null if there is no such schema. That, or an answer without `subject`, is never from memory.
+   * Null if there is no such schema. That, or a response without `subject`, is never from memory.
    * Rejects if the registry cannot answer.
    */
   async find(id: SchemaId, subject?: string): Promise<Found> {

@@ -51,33 +51,33 @@ export class BucketThread implements Bucket, Verifier {
 
   async put(key: string, buffers: readonly Buffer[]): Promise<string | undefined> {
     const { parts, moved } = forTransfer(buffers)
-    return await this.#ask({ type: 'put', key, parts }, moved)
+    return await this.#call({ type: 'put', key, parts }, moved)
   }
 
   async get(key: string): Promise<Buffer | null> {
-    const bytes = await this.#ask({ type: 'get', key })
+    const bytes = await this.#call({ type: 'get', key })
     return bytes === null ? null : asBuffer(bytes)
   }
 
   verify(key: string): Promise<string | null> {
-    return this.#ask({ type: 'verify', key })
+    return this.#call({ type: 'verify', key })
   }
 
   async keyIds(): Promise<readonly string[]> {
-    return this.#access.keyFile === null ? [] : await this.#ask({ type: 'keyIds' })
+    return this.#access.keyFile === null ? [] : await this.#call({ type: 'keyIds' })
   }
 
   list(prefix: string, after: string): Promise<Listing> {
-    return this.#ask({ type: 'list', prefix, after })
+    return this.#call({ type: 'list', prefix, after })
   }
 
   async remove(keys: readonly string[]): Promise<void> {
-    if (keys.length > 0) await this.#ask({ type: 'remove', keys })
+    if (keys.length > 0) await this.#call({ type: 'remove', keys })
   }
 
   /** See `Store.inspect`. */
   inspect(key: string): Promise<Finding[]> {
-    return this.#ask({ type: 'inspect', key })
+    return this.#call({ type: 'inspect', key })
   }
 
   /** Pending and later calls fail. */
@@ -90,7 +90,7 @@ export class BucketThread implements Bucket, Verifier {
     await withTimeout(worker.terminate(), closeMsMax, systemTimers)
   }
 
-  #ask<Request extends Call>(call: Request, moved: ArrayBuffer[] = []) {
+  #call<Request extends Call>(call: Request, moved: ArrayBuffer[] = []) {
     return new Promise<Results[Request['type']]>((resolve, reject) => {
       if (this.#isClosed) return reject(new BucketError('the bucket is closed'))
       if (this.#hang !== null) return reject(new BucketError(this.#hang))
@@ -115,7 +115,7 @@ export class BucketThread implements Bucket, Verifier {
       resourceLimits,
     })
     let reason = ''
-    worker.on('message', (answer: FromBucketThread) => this.#settle(answer))
+    worker.on('message', (response: FromBucketThread) => this.#settle(response))
     worker.on('error', (error) => {
       reason = `: ${messageOf(error)}`
     })
@@ -128,14 +128,15 @@ export class BucketThread implements Bucket, Verifier {
     return worker
   }
 
-  #settle(answer: FromBucketThread): void {
-    const pending = this.#pending.get(answer.id)
-    this.#pending.delete(answer.id)
+  #settle(response: FromBucketThread): void {
+    const pending = this.#pending.get(response.id)
+    this.#pending.delete(response.id)
     this.#hang = null
     this.#watch()
-    if (answer.type === 'done') pending?.resolve(answer.result)
-    else if (answer.object !== null) pending?.reject(new ObjectError(answer.message, answer.object))
-    else pending?.reject(new BucketError(answer.message))
+    if (response.type === 'done') pending?.resolve(response.result)
+    else if (response.object !== null)
+      pending?.reject(new ObjectError(response.message, response.object))
+    else pending?.reject(new BucketError(response.message))
   }
 
   #watch(): void {

@@ -92,8 +92,8 @@ async function run(store: Store, call: Call): Promise<unknown> {
   }
 }
 
-function send(answer: FromBucketThread, moved: ArrayBuffer[] = []): void {
-  parentPort?.postMessage(answer, moved)
+function send(response: FromBucketThread, moved: ArrayBuffer[] = []): void {
+  parentPort?.postMessage(response, moved)
 }
 
 async function serve({ id, call }: ToBucketThread): Promise<void> {

@@ -1,4 +1,4 @@
-// Reads a tiered log from below its local start. The batches of an answer and their aborted
+// Reads a tiered log from below its local start. The batches of a response and their aborted
 // transactions come from one tier. Whatever fails is a KAFKA_STORAGE_ERROR, which clients retry:
 // OFFSET_OUT_OF_RANGE would reset them.
 

@@ -44,26 +44,26 @@ export class AdminOperations {
   }
 
   /** Returns the fields to add to the response of the API with this name. */
-  async answer(api: string, decoded: unknown, caller: AdminCaller): Promise<Fields> {
+  async respond(api: string, decoded: unknown, caller: AdminCaller): Promise<Fields> {
     const request = decoded as Fields
-    const answers: Record<string, unknown> = {}
+    const responses: Record<string, unknown> = {}
     for (const bound of this.#inFields) {
       const { row } = bound
       const own = apis[row.api].name === api && request[row.requestField]
       if (!own) continue
-      answers[row.responseField] = await this.#runInField(bound, own, { api, caller })
+      responses[row.responseField] = await this.#runInField(bound, own, { api, caller })
     }
     const named = request['samsaOperation'] as { name: string; body: Buffer } | null | undefined
-    if (named) answers['samsaOperation'] = await this.#runNamed(named, { api, caller })
-    return answers
+    if (named) responses['samsaOperation'] = await this.#runNamed(named, { api, caller })
+    return responses
   }
 
   async #runInField(bound: BoundOperation<FieldOperation<unknown>>, request: unknown, call: Call) {
-    const answer = await this.#run(bound, request, call).catch((error: unknown) =>
+    const response = await this.#run(bound, request, call).catch((error: unknown) =>
       bound.row.refusal(errorFieldsOf(error), request),
     )
-    this.#record(bound, request, call, answer as Partial<ErrorFields>)
-    return answer
+    this.#record(bound, request, call, response as Partial<ErrorFields>)
+    return response
   }
 
   async #runNamed({ name, body }: { name: string; body: Buffer }, call: Call) {
@@ -78,12 +78,12 @@ export class AdminOperations {
     } catch (error) {
       return refusal(error)
     }
-    const answer = await this.#run(bound, request, call).then((result) => {
+    const response = await this.#run(bound, request, call).then((result) => {
       const json = Buffer.from(JSON.stringify(result ?? null))
       return { errorCode: errorCodes.NONE, errorMessage: null, body: json }
     }, refusal)
-    this.#record(bound, request, call, answer)
-    return answer
+    this.#record(bound, request, call, response)
+    return response
   }
 
   async #run({ row, service }: BoundOperation, request: unknown, { api, caller }: Call) {
@@ -108,7 +108,7 @@ export class AdminOperations {
     { errorCode = errorCodes.NONE }: { readonly errorCode?: number },
   ): void {
     const { audit } = this.#options
-    if (!audit.asksFor('change')) return
+    if (!audit.isEnabledFor('change')) return
     const changes = row.changes(request, service).map((change) => ({ ...change, errorCode }))
     recordChanges(audit, api, caller, changes)
   }

@@ -21,18 +21,18 @@ export interface ErrorFields {
 /** The dispatcher adds the outcome. */
 export type AuditedChange = Omit<Change, 'errorCode'>
 
-interface Row<Service, Request, Answer> {
+interface Row<Service, Request, Response> {
   /** The ACL operation on the cluster that the caller needs; null if `run` checks the rights. */
   right(request: Request): Operation | null
   /** The events of the audit log; empty if it changes nothing, or if `run` records its own. */
   changes(request: Request, service: Service): readonly AuditedChange[]
-  /** A BrokerError or a ControllerError becomes the answer's error. */
-  run(service: Service, request: Request, caller: ApiCaller): Promise<Answer>
+  /** A BrokerError or a ControllerError becomes the response's error. */
+  run(service: Service, request: Request, caller: ApiCaller): Promise<Response>
 }
 
 /** The form of all new operations: JSON in the field `samsaOperation` of DescribeCluster. */
-export interface NamedOperation<Service, Request = unknown, Answer = unknown>
-  extends Row<Service, Request, Answer> {
+export interface NamedOperation<Service, Request = unknown, Response = unknown>
+  extends Row<Service, Request, Response> {
   /** `feature.verb`, such as `mirrors.pause`. */
   readonly name: string
   /** Checks the request's JSON. Throws a BrokerError if it is invalid. */
@@ -40,12 +40,12 @@ export interface NamedOperation<Service, Request = unknown, Answer = unknown>
 }
 
 /** An operation that was released with a tagged field of its own, which it keeps. */
-export interface FieldOperation<Service, Request = unknown, Answer = unknown>
-  extends Row<Service, Request, Answer> {
+export interface FieldOperation<Service, Request = unknown, Response = unknown>
+  extends Row<Service, Request, Response> {
   readonly api: CarrierApi
   readonly requestField: string
   readonly responseField: string
-  refusal(error: ErrorFields, request: Request): Answer
+  refusal(error: ErrorFields, request: Request): Response
 }
 
 export type AdminOperation<Service> = NamedOperation<Service> | FieldOperation<Service>
@@ -57,7 +57,7 @@ export function taggedOperation<
   ResponseField extends keyof ResponseOf<Api> & string,
 >(api: Api, requestField: RequestField, responseField: ResponseField) {
   type Request = NonNullable<RequestOf<Api>[RequestField]>
-  type Answer = NonNullable<ResponseOf<Api>[ResponseField]>
-  type Own<Service> = Omit<FieldOperation<Service, Request, Answer>, 'api' | `${string}Field`>
+  type Response = NonNullable<ResponseOf<Api>[ResponseField]>
+  type Own<Service> = Omit<FieldOperation<Service, Request, Response>, 'api' | `${string}Field`>
   return <Service>(row: Own<Service>) => ({ api, requestField, responseField, ...row })
 }

@@ -45,8 +45,8 @@ export const alterStrayLogs = taggedOperation(
         const adopted = await refusable(
           services.controller.adoptTopic({ ...request.adopt, topicId }),
         )
-        outcome = adopted.type === 'refused' ? adopted.outcome : adopted.answer
-        if (adopted.type === 'answered') topicId = adopted.answer.topicId
+        outcome = adopted.type === 'refused' ? adopted.outcome : adopted.response
+        if (adopted.type === 'response') topicId = adopted.response.topicId
       }
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error

@@ -159,7 +159,7 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
   alterShareGroupOffsets: ({ groupId, topics }, { errorCode: ofAll, responses }) => {
     const byTopic = Map.groupBy(responses, ({ topicName }) => topicName)
     return topics.map(({ topicName, partitions, samsaPurge }) => {
-      const answers = byTopic.get(topicName)?.[0]?.partitions ?? []
+      const replies = byTopic.get(topicName)?.[0]?.partitions ?? []
       const offsets = partitions.map((one) => `${one.partitionIndex}:${one.startOffset}`)
       return {
         resource: `GROUP:${groupId}`,
@@ -167,7 +167,7 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
           samsaPurge >= 0
             ? `purged in ${topicName}-${samsaPurge}`
             : `starts in ${topicName} at ${offsets.join(' ')}`,
-        errorCode: ofAll || (answers.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0),
+        errorCode: ofAll || (replies.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0),
       }
     })
   },

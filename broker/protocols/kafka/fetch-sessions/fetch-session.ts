@@ -56,7 +56,7 @@ export class FetchedPartition {
     this.index = index
   }
 
-  ask(requested: RequestedPartition): void {
+  request(requested: RequestedPartition): void {
     this.fetchOffset = requested.fetchOffset
     this.partitionMaxBytes = requested.partitionMaxBytes
     this.currentLeaderEpoch = requested.currentLeaderEpoch
@@ -106,7 +106,7 @@ export class FetchList implements FetchedPartitions {
         return false
       }
       const fetched = new FetchedPartition(topic, index)
-      fetched.ask(partition)
+      fetched.request(partition)
       this.partitions.push(fetched)
     }
     return true
@@ -168,7 +168,7 @@ export class FetchSession implements FetchedPartitions {
       const topic = this.#topic(requested)
       for (const partition of requested.partitions) {
         const fetched = this.#partition(topic, partition.partition)
-        fetched.ask(partition)
+        fetched.request(partition)
         this.#watch?.mark(fetched)
         if (++count % partitionsPerStep === 0) yield
       }

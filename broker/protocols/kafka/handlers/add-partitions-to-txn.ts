@@ -70,10 +70,10 @@ async function addOrVerify(
   const partitions = partitionsOf(topics)
   const producer = { transactionalId, producerId, producerEpoch, partitions }
   if (verifyOnly) {
-    const answer = await services.transactions.verifyPartitions(producer)
-    if (answer.type === 'refused') return () => answer.error
+    const response = await services.transactions.verifyPartitions(producer)
+    if (response.type === 'refused') return () => response.error
     return (topic, partition) =>
-      answer.partitions.get(topic)?.has(partition) === true ? 'NONE' : 'TRANSACTION_ABORTABLE'
+      response.partitions.get(topic)?.has(partition) === true ? 'NONE' : 'TRANSACTION_ABORTABLE'
   }
   const image = services.metadata()
   // Of the internal topics only `__consumer_offsets` takes markers, and only brokers add it here.

@@ -20,8 +20,8 @@ export const alterClientQuotas: Handler<'alterClientQuotas'> = async (request, s
     services.controller.alterClientQuotas({ alterations, validateOnly }),
   )
   const results: readonly AlterClientQuotasResult[] =
-    result.type === 'answered'
-      ? result.answer
+    result.type === 'response'
+      ? result.response
       : alterations.map(({ entity }) => ({ entity, ...result.outcome }))
   return { entries: results.map(entryOf) }
 }

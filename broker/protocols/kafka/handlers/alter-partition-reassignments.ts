@@ -22,7 +22,7 @@ export const alterPartitionReassignments: Handler<'alterPartitionReassignments'>
   if (reply.type === 'refused') {
     return { allowReplicationFactorChange, ...errorFields(reply.outcome), responses: [] }
   }
-  const responses = byTopic(reply.answer).map(({ topic, partitions }) => ({
+  const responses = byTopic(reply.response).map(({ topic, partitions }) => ({
     name: topic,
     partitions: partitions.map((result) => ({
       partitionIndex: result.partitionIndex,

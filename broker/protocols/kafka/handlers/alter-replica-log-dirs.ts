@@ -17,7 +17,7 @@ export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (reques
       partitions.map((partitionIndex) => ({ name, partitionIndex, path })),
     ),
   )
-  const answers = await mapInTimeSlices(requested, async ({ name, partitionIndex, path }) => {
+  const responses = await mapInTimeSlices(requested, async ({ name, partitionIndex, path }) => {
     const errorCode = await logs.moveTo(name, partitionIndex, path).then(
       () => errorCodes.NONE,
       (error: unknown) => errorCodeOf(error),
@@ -27,9 +27,14 @@ export const alterReplicaLogDirs: Handler<'alterReplicaLogDirs'> = async (reques
     const reportedCode = isUnknown ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCode
     return { name, partitionIndex, errorCode: reportedCode }
   })
-  const results = [...Map.groupBy(answers, ({ name }) => name)].map(([topicName, partitions]) => ({
-    topicName,
-    partitions: partitions.map(({ partitionIndex, errorCode }) => ({ partitionIndex, errorCode })),
-  }))
+  const results = [...Map.groupBy(responses, ({ name }) => name)].map(
+    ([topicName, partitions]) => ({
+      topicName,
+      partitions: partitions.map(({ partitionIndex, errorCode }) => ({
+        partitionIndex,
+        errorCode,
+      })),
+    }),
+  )
   return { results }
 }

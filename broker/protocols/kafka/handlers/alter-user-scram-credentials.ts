@@ -20,7 +20,7 @@ export const alterUserScramCredentials: Handler<'alterUserScramCredentials'> = a
   const result = await callController(services, timeoutMs, () =>
     services.controller.alterScramCredentials({ deletions, upsertions }),
   )
-  if (result.type === 'answered') return { results: result.answer.map(resultFields) }
+  if (result.type === 'response') return { results: result.response.map(resultFields) }
   const users = new Set([...deletions, ...upsertions].map(({ name }) => name))
   return { results: [...users].map((user) => resultFields({ user, ...result.outcome })) }
 }

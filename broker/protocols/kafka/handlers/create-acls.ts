@@ -4,7 +4,7 @@
 import type { AclBinding } from '@samsa/controller/requests'
 import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
-import { authorizerDisabled } from './shared/acl-answers.ts'
+import { authorizerDisabled } from './shared/acl-responses.ts'
 
 const timeoutMs = 60_000
 
@@ -21,5 +21,5 @@ export const createAcls: Handler<'createAcls'> = async ({ creations }, services)
   if (result.type === 'refused') {
     return { results: creations.map(() => errorFields(result.outcome)) }
   }
-  return { results: result.answer.map(errorFields) }
+  return { results: result.response.map(errorFields) }
 }

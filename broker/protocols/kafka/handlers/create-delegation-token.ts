@@ -46,8 +46,8 @@ export const createDelegationToken: Handler<'createDelegationToken'> = async (
     }),
   )
   if (result.type === 'refused') return failed(errorCodes[result.outcome.error])
-  const { token } = result.answer
-  if (token === null) return failed(errorCodes[result.answer.error])
+  const { token } = result.response
+  if (token === null) return failed(errorCodes[result.response.error])
   const { tokenId, issueTimestampMs, expiryTimestampMs, maxTimestampMs } = token
   const hmac = services.delegationTokens.hmacOf(tokenId)
   const times = { issueTimestampMs, expiryTimestampMs, maxTimestampMs }

@@ -47,15 +47,15 @@ export const createPartitions: Handler<'createPartitions'> = async (request, ser
   const reply = await callController(services, timeoutMs, () =>
     services.controller.createPartitions({ topics, validateOnly }),
   )
-  if (reply.type === 'answered') {
+  if (reply.type === 'response') {
     const counts = new Map(topics.map(({ name, count }) => [name, count]))
-    for (const { name, error } of reply.answer) {
+    for (const { name, error } of reply.response) {
       if (error !== 'NONE') quota.refund(added(name, counts.get(name) ?? 0))
     }
   }
   const results =
-    reply.type === 'answered'
-      ? reply.answer.map((result) => ({ name: result.name, ...errorFields(result) }))
+    reply.type === 'response'
+      ? reply.response.map((result) => ({ name: result.name, ...errorFields(result) }))
       : topics.map(({ name }) => ({ name, ...errorFields(reply.outcome) }))
   return { throttleTimeMs: quota.throttleTimeMs, results: [...results, ...refused] }
 }

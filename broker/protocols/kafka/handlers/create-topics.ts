@@ -42,10 +42,10 @@ export const createTopics: Handler<'createTopics'> = async (request, services, c
     const failed = topics.map(({ name }) => ({ name, topicId: zeroUuid, ...fields }))
     return { throttleTimeMs: quota.throttleTimeMs, topics: [...failed, ...refused] }
   }
-  for (const { name, error } of reply.answer) {
+  for (const { name, error } of reply.response) {
     if (error !== 'NONE') quota.refund(paid.get(name) ?? 0)
   }
-  const response = await mapInTimeSlices(reply.answer, (result) => topicOf(result, config))
+  const response = await mapInTimeSlices(reply.response, (result) => topicOf(result, config))
   return { throttleTimeMs: quota.throttleTimeMs, topics: [...response, ...refused] }
 }
 

@@ -5,7 +5,7 @@
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
-import { authorizerDisabled, filterOf } from './shared/acl-answers.ts'
+import { authorizerDisabled, filterOf } from './shared/acl-responses.ts'
 
 const timeoutMs = 60_000
 
@@ -19,7 +19,7 @@ export const deleteAcls: Handler<'deleteAcls'> = async (request, services) => {
     services.controller.deleteAcls({ filters }),
   )
   if (result.type === 'refused') return refuse(result.outcome)
-  const filterResults = result.answer.map(({ deleted, ...outcome }) => ({
+  const filterResults = result.response.map(({ deleted, ...outcome }) => ({
     ...errorFields(outcome),
     matchingAcls: deleted.map((binding) => ({
       errorCode: errorCodes.NONE,

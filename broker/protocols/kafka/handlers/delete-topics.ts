@@ -44,8 +44,8 @@ export const deleteTopics: Handler<'deleteTopics'> = async (request, services, c
     services.controller.deleteTopics({ topics: references }),
   )
   const results =
-    answered.type === 'answered'
-      ? answered.answer
+    answered.type === 'response'
+      ? answered.response
       : references.map(({ name, topicId }) => ({
           name,
           topicId: topicId ?? zeroUuid,

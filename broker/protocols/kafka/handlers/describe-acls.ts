@@ -5,7 +5,7 @@ import { matchesFilter } from '@samsa/controller/acls'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
-import { authorizerDisabled, filterOf } from './shared/acl-answers.ts'
+import { authorizerDisabled, filterOf } from './shared/acl-responses.ts'
 
 export const describeAcls: Handler<'describeAcls'> = (request, services) => {
   if (services.authorizer() === null) return { ...errorFields(authorizerDisabled), resources: [] }

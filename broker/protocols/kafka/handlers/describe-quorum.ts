@@ -12,10 +12,10 @@ import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 
 export const describeQuorum: Handler<'describeQuorum'> = async (request, services) => {
-  if (!asksForMetadataLog(request)) return unknownPartitions(request)
+  if (!requestsMetadataLog(request)) return unknownPartitions(request)
   const result = await refusable(services.controller.describeQuorum())
   if (result.type === 'refused') return { ...errorFields(result.outcome), topics: [], nodes: [] }
-  const quorum = result.answer
+  const quorum = result.response
   const partition = {
     partitionIndex: 0,
     errorCode: errorCodes.NONE,
@@ -34,7 +34,7 @@ export const describeQuorum: Handler<'describeQuorum'> = async (request, service
   }
 }
 
-function asksForMetadataLog({ topics }: RequestOf<'describeQuorum'>): boolean {
+function requestsMetadataLog({ topics }: RequestOf<'describeQuorum'>): boolean {
   const [topic, ...otherTopics] = topics
   const [partition, ...otherPartitions] = topic?.partitions ?? []
   return (

@@ -26,7 +26,7 @@ export const electLeaders: Handler<'electLeaders'> = async (request, services) =
     services.controller.electLeaders({ electionType, partitions }),
   )
   if (result.type === 'refused') return refused(request, result.outcome)
-  return response(result.answer, errorCodes.NONE)
+  return response(result.response, errorCodes.NONE)
 }
 
 function partitionsOf({ topicPartitions }: Request): ElectLeaders['partitions'] {

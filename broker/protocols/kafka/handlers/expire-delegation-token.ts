@@ -28,7 +28,7 @@ export const expireDelegationToken: Handler<'expireDelegationToken'> = async (
     }),
   )
   if (result.type === 'refused') return failed(errorCodes[result.outcome.error])
-  const { error: outcome, token } = result.answer
+  const { error: outcome, token } = result.response
   if (token === null) return failed(errorCodes[outcome])
   return {
     errorCode: errorCodes.NONE,

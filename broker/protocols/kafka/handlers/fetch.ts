@@ -12,11 +12,11 @@ import { ended, RecordsWait } from '../../../partition/io/wait.ts'
 import { inTimeSlices, TimeSlices } from '../../../runtime/time-slices.ts'
 import type { Handler, ResponseOf } from './handler.ts'
 import {
-  answerOf,
   bytesNeeded,
   type FetchWork,
   fetchWork,
   readRecords,
+  responseOf,
 } from './shared/fetch-work.ts'
 import { lookAtChanged } from './shared/look-at-changed.ts'
 import type { PartitionRead } from './shared/partition-read.ts'
@@ -40,7 +40,7 @@ export async function fetched(
 ): Promise<ResponseOf<'fetch'>> {
   const { error } = work.request.fetched
   if (error !== null) return { errorCode: errorCodes[error], responses: [] }
-  return inTimeSlices(answerOf(await readAll(work, waitMaxMs), work))
+  return inTimeSlices(responseOf(await readAll(work, waitMaxMs), work))
 }
 
 /** Reads; if there is less than the client wants, waits for more and reads again. */

@@ -68,9 +68,9 @@ export const findCoordinator: Handler<'findCoordinator'> = async (request, servi
   const found = await mapInTimeSlices(keys, (key) => ({ key, ...find(key) }))
   const [only] = found
   if (isBatched || only === undefined) return { coordinators: found }
-  const { key: _, ...answer } = only
+  const { key: _, ...response } = only
   // Kafka sets the message "NONE" on success, in these versions of this API only.
-  return answer.errorCode === errorCodes.NONE ? { ...answer, errorMessage: 'NONE' } : answer
+  return response.errorCode === errorCodes.NONE ? { ...response, errorMessage: 'NONE' } : response
 }
 
 /** Does the checks common to all keys; returns a function that finds the coordinator of a key. */
@@ -131,7 +131,7 @@ function keeperOf(
 async function topicProblem(name: string, services: Services): Promise<string | null> {
   if (services.metadata().topicsByName.has(name)) return null
   const result = await autoCreateTopics(services, [name])
-  const outcome = result.type === 'refused' ? result.outcome : result.answer[0]
+  const outcome = result.type === 'refused' ? result.outcome : result.response[0]
   if (outcome === undefined || outcome.error === 'NONE') return null
   // A concurrent request may have created it first.
   return outcome.error === 'TOPIC_ALREADY_EXISTS' ? null : errorText(outcome)

@@ -27,7 +27,7 @@ async function newProducer(services: Services): Promise<ResponseOf<'initProducer
   const next = await refusable(services.producerIds.next())
   // The controller is unreachable or cannot write; clients retry this error.
   if (next.type === 'refused') return refused('COORDINATOR_LOAD_IN_PROGRESS')
-  return { errorCode: errorCodes.NONE, producerId: next.answer, producerEpoch: 0 }
+  return { errorCode: errorCodes.NONE, producerId: next.response, producerEpoch: 0 }
 }
 
 async function transactionalProducer(

@@ -24,8 +24,8 @@ export const offsetCommit: Handler<'offsetCommit'> = async (request, services, c
   const refused = new Map<RequestedTopic, ResponseTopic>()
   for (const requested of request.topics) {
     const topic = topicOf(requested, image, usesIds)
-    const { existing, answer } = sort(requested, topic, usesIds)
-    if (answer.partitions.length > 0) refused.set(requested, answer)
+    const { existing, response: reply } = sort(requested, topic, usesIds)
+    if (reply.partitions.length > 0) refused.set(requested, reply)
     if (topic === undefined || existing.length === 0) continue
     const partitions = withoutStaleEpochs(existing, topic, services)
     topics.push({ name: topic.name, topicId: topic.id, partitions })
@@ -51,12 +51,12 @@ function sort(requested: RequestedTopic, topic: TopicImage | undefined, usesIds:
     topic?.partitions[partitionIndex] !== undefined
   const existing = requested.partitions.filter(exists)
   const missing = requested.partitions.filter((partition) => !exists(partition))
-  const answer: ResponseTopic = {
+  const response: ResponseTopic = {
     name: requested.name,
     topicId: requested.topicId,
     partitions: missing.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
   }
-  return { existing, answer }
+  return { existing, response }
 }
 
 /** Merges rows of the same topic, keeping the order; a request may have 50,000 for one topic. */

@@ -45,10 +45,10 @@ async function fetchGroup(
   const known = requested.topics?.flatMap((topic) => withName(topic, image)) ?? null
   const unknown = requested.topics?.filter(({ topicId }) => !image.topicsById.has(topicId)) ?? []
   const group = { ...requested, topics: known }
-  const answer = await services.groups.fetchOffsets(group, { requireStable }, context)
-  if (answer.errorCode !== errorCodes.NONE) return answer
-  const topics = answer.topics.flatMap((topic) => withId(topic, image))
-  return { ...answer, topics: [...topics, ...unknown.map(unknownTopic)] }
+  const response = await services.groups.fetchOffsets(group, { requireStable }, context)
+  if (response.errorCode !== errorCodes.NONE) return response
+  const topics = response.topics.flatMap((topic) => withId(topic, image))
+  return { ...response, topics: [...topics, ...unknown.map(unknownTopic)] }
 }
 
 function withName(topic: RequestedTopic, image: MetadataImage): RequestedTopic[] {
@@ -85,8 +85,8 @@ async function fetchOldForm(
   const requested = request.topics?.map((topic) => ({ ...topic, topicId: zeroUuid })) ?? null
   const group = { groupId: request.groupId, memberId: null, memberEpoch: -1, topics: requested }
   const { requireStable } = request
-  const answer = await services.groups.fetchOffsets(group, { requireStable }, context)
-  const errorCode = answer.errorCode ?? errorCodes.NONE
+  const response = await services.groups.fetchOffsets(group, { requireStable }, context)
+  const errorCode = response.errorCode ?? errorCodes.NONE
   if (errorCode !== errorCodes.NONE && context.apiVersion < topLevelErrorSince) {
     const topics = (request.topics ?? []).map(({ name, partitionIndexes }) => ({
       name,
@@ -94,6 +94,6 @@ async function fetchOldForm(
     }))
     return { topics }
   }
-  const topics = answer.topics.map(({ name = '', partitions }) => ({ name, partitions }))
+  const topics = response.topics.map(({ name = '', partitions }) => ({ name, partitions }))
   return { errorCode, topics }
 }

@@ -29,7 +29,7 @@ import { atOnce, inTimeSlices } from '../../../runtime/time-slices.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf } from './handler.ts'
 import { producedAtOnceMax } from './shared/limits.ts'
-import { emptyResult, type PartitionResult, ProduceAnswer } from './shared/produce-answer.ts'
+import { emptyResult, type PartitionResult, ProduceResponse } from './shared/produce-response.ts'
 import { joinError, joinTransaction } from './shared/transactional-appends.ts'
 
 type TopicData = RequestOf<'produce'>['topicData'][number]
@@ -93,13 +93,13 @@ class ProduceWork {
   readonly #transactional: TransactionalBatch[] = []
   readonly #transactionalId: string
   readonly #apiVersion: number
-  readonly #answer: ProduceAnswer
+  readonly #response: ProduceResponse
 
   constructor(
     services: Services,
     request: RequestOf<'produce'>,
     apiVersion: number,
-    answer: ProduceAnswer,
+    response: ProduceResponse,
   ) {
     this.#services = services
     // acks=0 waits for the leader, too: a failed append is reported by closing the connection.
@@ -107,7 +107,7 @@ class ProduceWork {
     this.#ackOptions = { acks, timeoutMs: request.timeoutMs }
     this.#transactionalId = request.transactionalId ?? ''
     this.#apiVersion = apiVersion
-    this.#answer = answer
+    this.#response = response
   }
 
   start(
@@ -117,7 +117,7 @@ class ProduceWork {
   ): void {
     const refuse = (error: unknown) => {
       this.#services.appends.onRefused({ topicId, partition: result.index }, records, error)
-      this.#answer.fail(result, error)
+      this.#response.fail(result, error)
     }
     try {
       if (typeof partition === 'string') throw new BrokerError(partition, partition)
@@ -211,7 +211,7 @@ class ProduceWork {
   #refuse({ partition, batch, result }: TransactionalBatch, error: unknown): void {
     const topicPartition = { topicId: partition.topicId, partition: partition.index }
     this.#services.appends.onRefused(topicPartition, batch, error)
-    this.#answer.fail(result, error)
+    this.#response.fail(result, error)
   }
 
   #joinError(found: KafkaErrorName): KafkaErrorName {
@@ -237,7 +237,7 @@ class ProduceWork {
     try {
       this.#append(leading, batch, result, { guard })
     } catch (error) {
-      this.#answer.fail(result, error)
+      this.#response.fail(result, error)
     }
   }
 
@@ -251,7 +251,7 @@ class ProduceWork {
     const append = this.#services.appends.append(leading, { batch, acks, checks })
     const start = (begun: Append) => void this.#started.push({ result, leading, append: begun })
     if (!(append instanceof Promise)) return start(append)
-    this.#large.push(append.then(start, (error) => this.#answer.fail(result, error)))
+    this.#large.push(append.then(start, (error) => this.#response.fail(result, error)))
   }
 
   async #decompressed(): Promise<void> {
@@ -267,8 +267,8 @@ class ProduceWork {
     const { promise, resolve } = Promise.withResolvers<void>()
     for (const { result, leading, append } of this.#started) {
       const onAck = (failure: Error | null) => {
-        if (failure === null) this.#answer.appended(result, append)
-        else this.#answer.fail(result, failure)
+        if (failure === null) this.#response.appended(result, append)
+        else this.#response.fail(result, failure)
         if (--left === 0) resolve()
       }
       whenAcked(leading, append, this.#ackOptions, { onAck })
@@ -283,8 +283,8 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
   const count = topicData.reduce((sum, { partitionData }) => sum + 1 + partitionData.length, 0)
   // The connection's next request waits for a wide one (request/wide-produces.ts).
   const isWide = count > producedAtOnceMax
-  const answer = new ProduceAnswer()
-  const work = new ProduceWork(services, request, context.apiVersion, answer)
+  const response = new ProduceResponse()
+  const work = new ProduceWork(services, request, context.apiVersion, response)
   function* startAll(): Generator<void, void, void> {
     for (const topic of topicData) {
       const image = findTopic(topic, services, context)
@@ -299,7 +299,7 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
         partitionResponses.push(result)
         if (isWide) yield
       }
-      answer.topics.push({ name: topic.name, topicId: topic.topicId, partitionResponses })
+      response.topics.push({ name: topic.name, topicId: topic.topicId, partitionResponses })
       if (isWide) yield
     }
   }
@@ -307,8 +307,8 @@ export const produce: Handler<'produce'> = async (request, services, context) =>
   else atOnce(startAll())
   work.startTransactional()
   await work.finish()
-  if (acks !== acksNone) return answer.response(services, context)
-  const failed = answer.firstFailure
+  if (acks !== acksNone) return response.response(services, context)
+  const failed = response.firstFailure
   // With acks=0 there is no response: closing the connection makes the client refresh its metadata.
   if (failed !== undefined) throw new BrokerError('UNKNOWN_SERVER_ERROR', failed.errorMessage ?? '')
   return null

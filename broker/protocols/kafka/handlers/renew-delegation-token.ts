@@ -29,7 +29,7 @@ export const renewDelegationToken: Handler<'renewDelegationToken'> = async (
     }),
   )
   if (result.type === 'refused') return failed(errorCodes[result.outcome.error])
-  const { error: outcome, token } = result.answer
+  const { error: outcome, token } = result.response
   return {
     errorCode: errorCodes[outcome],
     expiryTimestampMs: token?.expiryTimestampMs ?? noTime,

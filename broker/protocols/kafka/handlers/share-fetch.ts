@@ -39,7 +39,7 @@ const noLeader = { leaderId: 0, leaderEpoch: 0 }
 export const shareFetch: Handler<'shareFetch'> = async (request, services, context) => {
   const member = memberOf(request, services)
   if (typeof member === 'string') return refused(member)
-  if (request.isRenewAck && !asksForNothing(request)) return refused('INVALID_REQUEST')
+  if (request.isRenewAck && !requestsNothing(request)) return refused('INVALID_REQUEST')
   const session = await sessionFor(request, member, services, context)
   if (typeof session === 'string') return refused(session)
   const work = new ShareFetchWork(request, session, services, context)
@@ -49,14 +49,14 @@ export const shareFetch: Handler<'shareFetch'> = async (request, services, conte
   const acknowledgements = acknowledges ? await work.acknowledge() : []
   await work.fetch(acknowledges ? 0 : request.maxWaitMs)
   if (request.shareSessionEpoch === lastEpoch) services.sharePartitions.closeSession(session)
-  return work.answer(acknowledgements)
+  return work.respond(acknowledgements)
 }
 
 function refused(error: KafkaErrorName): Response {
   return { errorCode: codeOf(error), acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] }
 }
 
-function asksForNothing({ maxBytes, minBytes, maxRecords, maxWaitMs }: Request): boolean {
+function requestsNothing({ maxBytes, minBytes, maxRecords, maxWaitMs }: Request): boolean {
   return maxBytes === 0 && minBytes === 0 && maxRecords === 0 && maxWaitMs === 0
 }
 
@@ -201,7 +201,7 @@ class ShareFetchWork {
     }
   }
 
-  answer(acknowledgements: readonly AcknowledgedPartition[]): Response {
+  respond(acknowledgements: readonly AcknowledgedPartition[]): Response {
     const { sharePartitions } = this.#services
     const hints = new LeaderHints(this.#services, this.#context.listener)
     const topics = new Map<string, Map<number, PartitionRow>>()

@@ -38,7 +38,7 @@ export const txnOffsetCommit: Handler<'txnOffsetCommit'> = async (request, servi
     }
     const missing = requested.partitions.filter((partition) => !isKnown(partition))
     if (missing.length > 0) {
-      unknown.push(answerOf({ ...requested, partitions: missing }, 'UNKNOWN_TOPIC_OR_PARTITION'))
+      unknown.push(responseOf({ ...requested, partitions: missing }, 'UNKNOWN_TOPIC_OR_PARTITION'))
     }
   }
   if (known.length === 0) return { topics: unknown }
@@ -100,10 +100,10 @@ function commitError(error: KafkaErrorName): KafkaErrorName {
 }
 
 function failed({ topics }: CommitRequest, error: KafkaErrorName): ResponseOf<'txnOffsetCommit'> {
-  return { topics: topics.map((topic) => answerOf(topic, error)) }
+  return { topics: topics.map((topic) => responseOf(topic, error)) }
 }
 
-function answerOf({ name, partitions }: CommitRequest['topics'][number], error: KafkaErrorName) {
+function responseOf({ name, partitions }: CommitRequest['topics'][number], error: KafkaErrorName) {
   const errorCode = errorCodes[error]
   return {
     name,

@@ -27,7 +27,7 @@ export const updateFeatures: Handler<'updateFeatures'> = async (request, service
     services.controller.updateFeatures({ updates, validateOnly: request.validateOnly }),
   )
   if (result.type === 'refused') return refused(result.outcome)
-  const failed = result.answer.find(({ error }) => error !== 'NONE')
+  const failed = result.response.find(({ error }) => error !== 'NONE')
   if (failed !== undefined) return refused(ofAll(failed))
   const results = request.featureUpdates.map(({ feature }) => ({
     feature,

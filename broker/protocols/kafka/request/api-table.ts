@@ -1,4 +1,4 @@
-// The served APIs by key: used by the dispatcher, and for the answer of ApiVersions.
+// The served APIs by key: used by the dispatcher, and for the response of ApiVersions.
 
 import { type ApiName, advertisedVersions, apis } from '@samsa/proto/kafka/apis'
 import type { Message } from '@samsa/proto/wire/message'
@@ -71,7 +71,7 @@ export function apiTable(registrations: readonly Registration[]): ReadonlyMap<nu
   return table
 }
 
-/** The answer of ApiVersions: served APIs by key, with the ranges of proto/kafka/apis.ts. */
+/** The response of ApiVersions: served APIs by key, with the ranges of proto/kafka/apis.ts. */
 export function advertised(registrations: readonly Registration[]): AdvertisedApi[] {
   return registrations
     .map(({ api }) => {

@@ -28,10 +28,10 @@ import { producedElementsMax } from '../handlers/shared/limits.ts'
 import type { Services } from '../services.ts'
 import type { ServedApi } from './api-table.ts'
 import {
-  type AnsweredRequest,
   bytesOf,
   encodeResponse,
   frameSizeBytes,
+  type RequestIdentity,
   unsupportedApiVersions,
 } from './encode-response.ts'
 import { type FastPathOptions, serveFastPathProduce } from './fast-path/produce.ts'
@@ -80,7 +80,7 @@ export class UnservedRequestError extends InvalidRequestError {
 }
 
 /** A request with its header decoded. */
-interface DecodedRequest extends AnsweredRequest {
+interface DecodedRequest extends RequestIdentity {
   readonly api: ServedApi
   readonly clientId: string | null
   /** Positioned after the header. */
@@ -163,17 +163,17 @@ export class Dispatcher implements ConnectionService {
     const { clientId } = requestHeader.decode(reader, requestHeaderVersion(api.request, apiVersion))
     const isLarge = isProduce ? isWide(reader, apiVersion) : frame.length >= largeRequestBytes
     const request = { api, apiVersion, correlationId, clientId, reader, isLarge, startedAtMs }
-    if (!(isProduce && isLarge)) return this.#answerTimed(incoming, request)
-    return this.#wide.run(connection, () => this.#answerTimed(incoming, request))
+    if (!(isProduce && isLarge)) return this.#respondTimed(incoming, request)
+    return this.#wide.run(connection, () => this.#respondTimed(incoming, request))
   }
 
-  #answerTimed(incoming: IncomingRequest, request: DecodedRequest): Promise<OutgoingResponse> {
-    if (!this.#options.services.quotas.enforced) return this.#answer(incoming, request, null)
+  #respondTimed(incoming: IncomingRequest, request: DecodedRequest): Promise<OutgoingResponse> {
+    if (!this.#options.services.quotas.enforced) return this.#respond(incoming, request, null)
     const busyTime = new BusyTime()
-    return busyTime.ofAll(() => this.#answer(incoming, request, busyTime))
+    return busyTime.ofAll(() => this.#respond(incoming, request, busyTime))
   }
 
-  async #answer(
+  async #respond(
     incoming: IncomingRequest,
     header: DecodedRequest,
     busyTime: BusyTime | null,
@@ -190,7 +190,7 @@ export class Dispatcher implements ConnectionService {
     try {
       const handled = counted(() => this.#handle(api, request, context))
       let response = (await handled) as object | null
-      if (api.changes !== null && services.audit.asksFor('change')) {
+      if (api.changes !== null && services.audit.isEnabledFor('change')) {
         recordChanges(
           services.audit,
           api.name,
@@ -199,10 +199,12 @@ export class Dispatcher implements ConnectionService {
         )
       }
       if (api.isCarrier) {
-        const answers = counted(() => services.adminOperations.answer(api.name, request, context))
-        response = { ...response, ...(await answers) }
+        const responses = counted(() =>
+          services.adminOperations.respond(api.name, request, context),
+        )
+        response = { ...response, ...(await responses) }
       }
-      const encode = (answer: object) => counted(() => encodeResponse(header, answer))
+      const encode = (reply: object) => counted(() => encodeResponse(header, reply))
       chunks = response === null ? null : await encode(response)
       if (busyTime !== null) {
         muteMs = this.#charge(incoming, context, { api, response, chunks, busyMs: busyTime.ms })

@@ -12,16 +12,16 @@ import type { ServedApi } from './api-table.ts'
 export const frameSizeBytes = 4
 
 /** A response with more list elements than this, nested ones included, is large. */
-const largeAnswerElements = 100
+const largeResponseElements = 100
 
-export interface AnsweredRequest {
+export interface RequestIdentity {
   readonly api: Pick<ServedApi, 'key' | 'response'>
   readonly apiVersion: number
   readonly correlationId: number
 }
 
 export function encodeResponse(
-  { api, apiVersion, correlationId }: AnsweredRequest,
+  { api, apiVersion, correlationId }: RequestIdentity,
   response: object,
 ): ResponsePart[] | Promise<ResponsePart[]> {
   const writer = begin(correlationId)
@@ -57,7 +57,7 @@ export function bytesOf(chunks: readonly ResponsePart[] | null): number {
 
 /** Runs for every response, so it stops counting at the limit and allocates nothing. */
 function isLarge(response: object): boolean {
-  return elementsLeft(response as Fields, largeAnswerElements) < 0
+  return elementsLeft(response as Fields, largeResponseElements) < 0
 }
 
 type Fields = Readonly<Record<string, unknown>>

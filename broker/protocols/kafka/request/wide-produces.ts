@@ -32,8 +32,8 @@ export class WideProduces {
     return this.#ends.size === 0 ? undefined : this.#ends.get(connection)
   }
 
-  run<Response>(connection: Connection, answer: () => Promise<Response>): Promise<Response> {
-    const answered = this.#tasks.run(answer)
+  run<Response>(connection: Connection, respond: () => Promise<Response>): Promise<Response> {
+    const answered = this.#tasks.run(respond)
     const end = answered.catch(() => undefined)
     this.#ends.set(connection, end)
     // The waiting requests start directly after this, so none that arrives later gets between.

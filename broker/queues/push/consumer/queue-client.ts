@@ -1,4 +1,4 @@
-// A queue as a node uses it: owns the attachments to its partitions, and joins their answers.
+// A queue as a node uses it: owns the attachments to its partitions, and joins their responses.
 
 import type { BrokerError } from '../../../runtime/errors.ts'
 import { requestMsMax } from '../limits.ts'
@@ -42,7 +42,7 @@ export class QueueClient {
     return attachment
   }
 
-  #askAll(type: 'stats' | 'touch' | 'purge', timeoutMs = requestMsMax): Promise<Reply[]> {
+  #callAll(type: 'stats' | 'touch' | 'purge', timeoutMs = requestMsMax): Promise<Reply[]> {
     const replies = Array.from({ length: this.partitionCount }, (_, partition) =>
       this.attachment(partition).request({ type }, timeoutMs, (reply) => reply),
     )
@@ -50,11 +50,11 @@ export class QueueClient {
   }
 
   async stats(type: 'stats' | 'touch', timeoutMs?: number): Promise<QueueStats> {
-    return totalOf(await this.#askAll(type, timeoutMs))
+    return totalOf(await this.#callAll(type, timeoutMs))
   }
 
   async purge(): Promise<number> {
-    return (await this.#askAll('purge')).reduce((sum, { value }) => sum + value, 0)
+    return (await this.#callAll('purge')).reduce((sum, { value }) => sum + value, 0)
   }
 
   async peek(count: number): Promise<QueueMessage[]> {
@@ -74,7 +74,7 @@ export class QueueClient {
       return from.request({ type: 'get' }, requestMsMax, (reply) => lock(from, reply))
     }
     if (this.partitionCount === 1) return getFrom(0)
-    const replies = await this.#askAll('touch')
+    const replies = await this.#callAll('touch')
     const first = this.#gets++
     for (const index of replies.keys()) {
       const partition = (first + index) % replies.length

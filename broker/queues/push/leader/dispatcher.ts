@@ -65,7 +65,7 @@ export class Dispatcher {
   }
 
   tick(): void {
-    this.#nodes?.askAbsent()
+    this.#nodes?.queryAbsent()
     this.wake()
   }
 
@@ -96,7 +96,7 @@ export class Dispatcher {
   async #round(): Promise<void> {
     if (this.#nodes === null) {
       this.#nodes = new Nodes(this.#options, this.source, this.#consumers)
-      this.#nodes.askAbsent()
+      this.#nodes.queryAbsent()
     }
     const nodes = this.#nodes
     if (nodes.isWaiting) this.#options.onWaiting()
@@ -115,7 +115,7 @@ export class Dispatcher {
       const requests = [...node.requests]
       for (const [id, request] of requests) {
         if (!node.hasRoom) this.#options.onWaiting()
-        else if (!this.#isClosed) await this.#answer(node, id, request)
+        else if (!this.#isClosed) await this.#respond(node, id, request)
       }
     }
     this.#consumers.updateDemand(this.source.isReady, ({ node, id, hasDemand }) => {
@@ -169,7 +169,7 @@ export class Dispatcher {
     if (offsets.length > 0) this.source.settle(offsets, 'unseen')
   }
 
-  async #answer(node: Node, id: number, request: Request): Promise<void> {
+  async #respond(node: Node, id: number, request: Request): Promise<void> {
     const isGet = request.type === 'get'
     const count = request.type === 'peek' ? Math.min(request.count, takenMax) : Number(isGet)
     const items = await this.#takeAll({ count, sizeBytes: takenBytesMax })

@@ -146,8 +146,8 @@ export class Leaders {
   async #confirm(address: Address, leaderEpoch: number, nodeIds: number[]): Promise<boolean> {
     const call = { type: 'leaderEpoch', ...address } as const
     const calls = nodeIds.map((id) => this.#options.links.linkTo(id).call(call, confirmMs))
-    return (await Promise.allSettled(calls)).every((answer) => {
-      return answer.status === 'fulfilled' && answer.value.leaderEpoch === leaderEpoch
+    return (await Promise.allSettled(calls)).every((response) => {
+      return response.status === 'fulfilled' && response.value.leaderEpoch === leaderEpoch
     })
   }
 }

@@ -26,7 +26,7 @@ export interface MemoryOptions {
 
 interface Sender {
   readonly nodeId: number
-  /** It has the answers to all its earlier batches. */
+  /** It has the responses to all its earlier batches. */
   readonly isFirst: boolean
 }
 

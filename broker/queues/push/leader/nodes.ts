@@ -121,7 +121,7 @@ export class Nodes {
     return node
   }
 
-  #ask({ id, session }: Node): void {
+  #call({ id, session }: Node): void {
     const { links, address, leaderEpoch } = this.#options
     links.linkTo(id).send({ type: 'ask', ...address, session, leaderEpoch })
   }
@@ -130,11 +130,11 @@ export class Nodes {
    * Asks the absent nodes, and frees what those hold that are fenced or overdue. Only one that is
    * both is forgotten: any other may come back with consumers.
    */
-  askAbsent(): void {
+  queryAbsent(): void {
     const absent = this.all().filter(({ link }) => link === null)
     for (const node of absent) {
       if (this.#isGivenUp(node)) this.#replace(node, [])
-      if (this.#options.isLive(node.id)) this.#ask(node)
+      if (this.#options.isLive(node.id)) this.#call(node)
       else if (this.#isOverdue(node)) this.#nodes.delete(node.id)
     }
   }
@@ -147,7 +147,7 @@ export class Nodes {
   }
 
   onMessage(link: PushLink, message: ToLeader): void {
-    if (message.type === 'join') return this.#ask(this.#await(link.nodeId))
+    if (message.type === 'join') return this.#call(this.#await(link.nodeId))
     const node = this.#nodes.get(link.nodeId)
     if (node?.session !== message.session) return
     if (message.type === 'leave') {

@@ -16,7 +16,7 @@ export interface Comparison {
   readonly hasFailed?: boolean
 }
 
-const nothing: Seen = { answers: [], deliveries: [] }
+const nothing: Seen = { responses: [], deliveries: [] }
 const shown = (value: unknown) =>
   inspect(value, { depth: 9, breakLength: 160, compact: 9, sorted: true, maxArrayLength: 12 })
 
@@ -72,21 +72,21 @@ function ordered(outcome: Outcome, { step, before, after }: Move): Outcome {
       (one) => one.name === name && [before, after].some((all) => membersOf(all, one).length > 1),
     )
   const dealt: Delivery[] = []
-  const entries = Object.entries(outcome).map(([key, { answers, deliveries }]) => {
+  const entries = Object.entries(outcome).map(([key, { responses, deliveries }]) => {
     const jobs = deliveries.filter(({ name }) => isJob(name))
     const own = deliveries.filter(({ name }) => !isJob(name))
     dealt.push(...jobs.filter(isDealt).map(({ name, payload, qos }) => ({ name, payload, qos })))
     const isFree = step.type === 'subscribe' || own.some(({ dup, retain }) => dup && retain)
     const rest = sorted(jobs.filter((one) => !isDealt(one)))
-    const releases = answers.filter((one) => one.startsWith('pubrel'))
-    const others = answers.filter((one) => !releases.includes(one))
+    const releases = responses.filter((one) => one.startsWith('pubrel'))
+    const others = responses.filter((one) => !releases.includes(one))
     return [
       key,
       {
-        answers: [...others, ...releases.toSorted()],
+        responses: [...others, ...releases.toSorted()],
         deliveries: [...(isFree ? sorted(own) : own), ...rest],
       },
     ]
   })
-  return Object.fromEntries([...entries, ['groups', { answers: [], deliveries: sorted(dealt) }]])
+  return Object.fromEntries([...entries, ['groups', { responses: [], deliveries: sorted(dealt) }]])
 }

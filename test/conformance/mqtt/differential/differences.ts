@@ -45,7 +45,7 @@ const isUnreadable = (session: Session | undefined, filter: string) =>
 const matching = (session: Session | undefined, one: string) =>
   session?.subscriptions.filter(({ filter }) => matches(filter, one)) ?? []
 const replaced = (seen: Seen, from: RegExp, to: string): Seen => {
-  return { ...seen, answers: seen.answers.map((one) => one.replace(from, to)) }
+  return { ...seen, responses: seen.responses.map((one) => one.replace(from, to)) }
 }
 
 const hasCopies = (session: Session | undefined, one: string) => matching(session, one).length > 1
@@ -91,8 +91,8 @@ export const differences: readonly Difference[] = [
     ],
     levels({ samsa, mosquitto }, { after }, key) {
       if (after[Number(key)]?.login.limit !== 'window') return {}
-      const overtaken = ({ answers, deliveries }: Seen) => ({
-        answers,
+      const overtaken = ({ responses, deliveries }: Seen) => ({
+        responses,
         deliveries: deliveries.toSorted((a, b) => Math.sign(a.qos) - Math.sign(b.qos)),
       })
       return { samsa: overtaken(samsa), mosquitto: overtaken(mosquitto) }
@@ -193,7 +193,7 @@ export const differences: readonly Difference[] = [
       return {
         samsa: {
           ...samsa,
-          answers: samsa.answers.map((one) => one.split(' ').map(granted).join(' ')),
+          responses: samsa.responses.map((one) => one.split(' ').map(granted).join(' ')),
         },
       }
     },
@@ -286,11 +286,11 @@ export const differences: readonly Difference[] = [
         return { ...seen, deliveries }
       }
       // Mosquitto sends it even after its DISCONNECT, where the codec cannot read it.
-      const answers = mosquitto.answers.filter((one) => !one.startsWith('unreadable'))
-      const isClosed = answers.includes('closed')
+      const responses = mosquitto.responses.filter((one) => !one.startsWith('unreadable'))
+      const isClosed = responses.includes('closed')
       return {
         samsa: once(samsa),
-        mosquitto: isClosed ? { answers, deliveries: [] } : once(mosquitto),
+        mosquitto: isClosed ? { responses, deliveries: [] } : once(mosquitto),
       }
     },
   },
@@ -348,10 +348,10 @@ export const differences: readonly Difference[] = [
     ),
     levels({ samsa, mosquitto }, { step }) {
       if (step.type !== 'odd' || !step.what.startsWith('an unknown PUBRE')) return {}
-      const answers = mosquitto.answers.filter((one) => !one.startsWith('pubrel'))
+      const responses = mosquitto.responses.filter((one) => !one.startsWith('pubrel'))
       return {
         samsa: replaced(samsa, /^pubcomp 0x92/, 'pubcomp 0x0'),
-        mosquitto: { ...mosquitto, answers },
+        mosquitto: { ...mosquitto, responses },
       }
     },
   },
@@ -378,11 +378,11 @@ export const differences: readonly Difference[] = [
     },
     levels({ samsa, mosquitto }, { step }) {
       const isReason = (one = '') => /^(disconnect|connack) 0x(81|82|94)$/.test(one)
-      if (!['odd', 'stranger', 'disconnect'].includes(step.type) || !isReason(samsa.answers[0]))
+      if (!['odd', 'stranger', 'disconnect'].includes(step.type) || !isReason(samsa.responses[0]))
         return {}
       const rest = (seen: Seen) => ({
         ...seen,
-        answers: seen.answers.filter((one) => !isReason(one)),
+        responses: seen.responses.filter((one) => !isReason(one)),
       })
       return { samsa: rest(samsa), mosquitto: rest(mosquitto) }
     },

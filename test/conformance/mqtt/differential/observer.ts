@@ -21,7 +21,7 @@ export interface Delivery {
 
 /** What a client has seen. The order between the two lists is the server's choice. */
 export interface Seen {
-  readonly answers: readonly string[]
+  readonly responses: readonly string[]
   readonly deliveries: readonly Delivery[]
 }
 
@@ -34,7 +34,7 @@ export class Observer {
   readonly markers = new Map<string, number>()
   isClosed = false
   packetCount = 0
-  #seen = { answers: [] as string[], deliveries: [] as Delivery[] }
+  #seen = { responses: [] as string[], deliveries: [] as Delivery[] }
   #acks: Acks = 'all'
   #heldBack: Packet[] = []
   /** The reason code of each answer that nobody has asked for yet. */
@@ -53,7 +53,7 @@ export class Observer {
     this.#payloads = payloads
     const packets = parser({ protocolVersion: version })
     packets.on('packet', (packet) => this.#onPacket(packet))
-    packets.on('error', ({ message }: Error) => this.#seen.answers.push(`unreadable: ${message}`))
+    packets.on('error', ({ message }: Error) => this.#seen.responses.push(`unreadable: ${message}`))
     this.#socket = connect({ host, port, noDelay: true })
     this.#socket.on('data', (bytes: Buffer) => {
       packets.parse(bytes)
@@ -62,7 +62,7 @@ export class Observer {
     for (const event of ['error', 'end']) this.#socket.on(event, () => this.destroy())
     this.#socket.on('close', () => {
       this.isClosed = true
-      this.#seen.answers.push('closed')
+      this.#seen.responses.push('closed')
       this.#wake()
     })
   }
@@ -90,7 +90,7 @@ export class Observer {
   }
 
   /** Returns its reason code. */
-  async answer(cmd: Packet['cmd'], messageId = 0): Promise<number> {
+  async respond(cmd: Packet['cmd'], messageId = 0): Promise<number> {
     const key = `${cmd} ${messageId}`
     await this.until(key, () => this.#answered.has(key))
     const code = this.#answered.get(key) ?? 0x80
@@ -101,7 +101,7 @@ export class Observer {
   /** Both brokers carry out an UNSUBSCRIBE after all packets before it, unlike a PINGREQ. */
   async roundTrip(): Promise<void> {
     this.send({ cmd: 'unsubscribe', messageId: quietId, unsubscriptions: ['end/none'] })
-    await this.answer('unsuback', quietId)
+    await this.respond('unsuback', quietId)
   }
 
   /** Waits for the PUBREL of each PUBREC. */
@@ -126,7 +126,7 @@ export class Observer {
   /** Since the last call. */
   takeSeen(): Seen {
     const seen = this.#seen
-    this.#seen = { answers: [], deliveries: [] }
+    this.#seen = { responses: [], deliveries: [] }
     return seen
   }
 
@@ -148,7 +148,7 @@ export class Observer {
     if (packet.cmd === 'publish') return this.#onDelivery(packet)
     if (cmd === 'pubrel') {
       const payload = this.#payloads.get(messageId)
-      if (!this.#awaitingRelease.delete(messageId)) this.#seen.answers.push(`pubrel ${payload}`)
+      if (!this.#awaitingRelease.delete(messageId)) this.#seen.responses.push(`pubrel ${payload}`)
       this.packetCount++
       return this.#acknowledge({ cmd: 'pubcomp', messageId }, isJob(payload ?? 'jobs/'))
     }
@@ -158,7 +158,7 @@ export class Observer {
     if (messageId >= quietId) return
     const codes = (granted ?? [code]).map((one) => `0x${one.toString(16)}`)
     const notes = [sessionPresent && 'present', properties?.assignedClientIdentifier && 'assigned']
-    this.#seen.answers.push([cmd, ...codes, ...notes.filter(Boolean)].join(' '))
+    this.#seen.responses.push([cmd, ...codes, ...notes.filter(Boolean)].join(' '))
   }
 
   #onDelivery({ topic, payload: bytes, qos, retain, dup, messageId = 0, ...rest }: IPublishPacket) {

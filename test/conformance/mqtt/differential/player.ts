@@ -32,8 +32,8 @@ export async function play(target: Target, moves: readonly Move[]): Promise<Outc
     await player.watch()
     for (const move of moves) outcomes.push(await player.play(move, move === moves.at(-1)))
   } catch (error) {
-    const answers = [`${String(error)} on port ${target.ports[0]}`]
-    outcomes.push({ failure: { answers, deliveries: [] } })
+    const responses = [`${String(error)} on port ${target.ports[0]}`]
+    outcomes.push({ failure: { responses, deliveries: [] } })
   }
   player.close()
   return outcomes
@@ -94,7 +94,7 @@ class Player {
     }))
     const subscriptions = [...markers, ...more]
     observer.send({ cmd: 'subscribe', messageId: quietId, subscriptions })
-    await observer.answer('suback', quietId)
+    await observer.respond('suback', quietId)
   }
 
   /** A stray message shows at a later barrier: the last move has one for all. */
@@ -127,7 +127,7 @@ class Player {
       const version = step.what === 'enhanced authentication' ? 5 : step.version
       const stranger = this.#open('stranger', step.what === 'version 6' ? 4 : version)
       stranger.send(strangers[step.what](version, id))
-      if ((await stranger.answer('connack')) === 0) stranger.send({ cmd: 'disconnect' })
+      if ((await stranger.respond('connack')) === 0) stranger.send({ cmd: 'disconnect' })
       return stranger.closed()
     }
     const client = this.#observers.get(String(step.who))
@@ -155,9 +155,9 @@ class Player {
     if (how === undefined) return () => Promise.resolve()
     const packet = this.#packetOf(interrupted)
     const { messageId = 0 } = packet
-    const exchange = async (sent: Packet, answer: Packet['cmd']) => {
+    const exchange = async (sent: Packet, response: Packet['cmd']) => {
       this.#observers.get(key)?.send(sent)
-      await this.#observers.get(key)?.answer(answer, messageId)
+      await this.#observers.get(key)?.respond(response, messageId)
     }
     // Only Samsa would pass on the message that is forgotten, so it has no subscriber.
     await exchange(
@@ -189,7 +189,7 @@ class Player {
       ...(will && { will: { ...will, properties: { ...will.properties, ...delay } } }),
       properties: { sessionExpiryInterval: login.isKept ? 3_600 : 0, ...(limit && limits[limit]) },
     })
-    if ((await client.answer('connack')) !== 0) return client.closed()
+    if ((await client.respond('connack')) !== 0) return client.closed()
     await former?.closed()
     if (this.#target.witnesses !== null) await this.#subscribeQuietly(client, key)
   }
@@ -218,13 +218,13 @@ class Player {
         aliases[alias] = name
       }
       client.send(packet)
-      if (packet.qos < 2 || (await client.answer('pubrec', messageId)) >= 0x80) continue
+      if (packet.qos < 2 || (await client.respond('pubrec', messageId)) >= 0x80) continue
       if (isRepeated) {
         client.send({ ...packet, dup: true })
-        await client.answer('pubrec', messageId)
+        await client.respond('pubrec', messageId)
       }
       client.send({ cmd: 'pubrel', messageId })
-      await client.answer('pubcomp', messageId)
+      await client.respond('pubcomp', messageId)
     }
   }
 

@@ -20,7 +20,7 @@ export class Witnesses {
         const observer = new Observer(port, 4, '~')
         this.#observers.push(observer)
         observer.send({ cmd: 'connect', clientId: `witness${count}`, clean: false })
-        if ((await observer.answer('connack')) !== 0) throw new Error('a witness was refused')
+        if ((await observer.respond('connack')) !== 0) throw new Error('a witness was refused')
       }
     }
   }

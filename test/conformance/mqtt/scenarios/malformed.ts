@@ -173,9 +173,9 @@ export function malformed(scenario: Scenario): void {
       for (const fields of all) {
         const client = scene.open()
         client.send(connect(scene, fields))
-        for (const answer of await client.closed()) {
+        for (const response of await client.closed()) {
           const reasonCode = expect.toBeOneOf([0x81, 0x82, 0x85, 0x90]) as number
-          expect(answer).toMatchObject({ cmd: 'connack', reasonCode })
+          expect(response).toMatchObject({ cmd: 'connack', reasonCode })
         }
       }
     })

@@ -75,7 +75,7 @@ export function messages(scenario: Scenario): void {
       const held = []
       while (held.length < sent.length) held.push(await client.hold())
       expect(held.map(({ payload }) => payload)).toEqual(numbers(10))
-      for (const message of held) client.answer('pubrec', message)
+      for (const message of held) client.respond('pubrec', message)
       for (const { messageId } of held)
         expect(await client.next('pubrel')).toMatchObject({ messageId, length: 2 })
     },
@@ -146,15 +146,15 @@ export function flowControl(scenario: Scenario): void {
       for (const one of numbers(4)) await scene.publish('~', one, { qos: one === '0' ? 2 : 1 })
       await scene.receives(other, numbers(4))
       const [first, second] = [await client.hold(), await client.hold()]
-      client.answer('pubrec', first)
+      client.respond('pubrec', first)
       await client.accepted('pubrel', first)
       await client.publish('other/~', 'a')
       await client.subscribe('other/~')
       expect(await client.ping()).toEqual([])
-      client.answer('pubcomp', first)
+      client.respond('pubcomp', first)
       expect(await client.hold()).toMatchObject({ payload: '2' })
       expect(await client.ping()).toEqual([])
-      client.answer('puback', second)
+      client.respond('puback', second)
       await scene.receives(client, ['3'])
     },
   )

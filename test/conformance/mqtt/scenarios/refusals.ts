@@ -142,7 +142,7 @@ export function refusals(scenario: Scenario): void {
         const client = await scene.connect({ isPersistent })
         await client.subscribe('~', { qos })
         await scene.publish('~', 'a', { qos })
-        client.answer(cmd, await client.hold())
+        client.respond(cmd, await client.hold())
         await scene.isDisconnected(client, 0x82)
       }
     }
@@ -184,7 +184,7 @@ export function refusals(scenario: Scenario): void {
 
   scenario('answers an unknown PUBREL', { 4: '', 5: '3.7.2-1' }, async (scene) => {
     const client = await scene.connect()
-    client.answer('pubrel', { messageId: 7 })
+    client.respond('pubrel', { messageId: 7 })
     expect((await client.next('pubcomp')).reasonCode ?? 0).toBeOneOf([0, 0x92])
   })
 
@@ -193,7 +193,7 @@ export function refusals(scenario: Scenario): void {
     { 5: '3.1.2-29' },
     async (scene) => {
       const client = await scene.connect({ properties: { requestProblemInformation: false } })
-      for (const answer of await provoke(client)) expect(answer.properties).toBeUndefined()
+      for (const response of await provoke(client)) expect(response.properties).toBeUndefined()
     },
   )
 
@@ -203,11 +203,11 @@ export function refusals(scenario: Scenario): void {
     async (scene) => {
       const properties = { maximumPacketSize: 24 }
       const [client, refused] = [await scene.connect({ properties }), scene.open()]
-      const answers = await provoke(client)
+      const responses = await provoke(client)
       client.send(scene.connectPacket())
       refused.send(scene.connectPacket({ properties, ...wrongLogIn }))
       for (const { length } of [
-        ...answers,
+        ...responses,
         ...(await client.closed()),
         await refused.next('connack'),
       ]) {
@@ -221,7 +221,7 @@ export function refusals(scenario: Scenario): void {
 async function provoke(client: Client) {
   client.send(client.message(deniedName, ''), client.message(deniedName, '', { qos: 2 }))
   const refused = [await client.next('puback'), await client.next('pubrec')]
-  client.answer('pubrel', { messageId: 7 })
+  client.respond('pubrel', { messageId: 7 })
   const completed = await client.next('pubcomp')
   client.send({ cmd: 'subscribe', messageId: 8, subscriptions: [{ topic: deniedName, qos: 0 }] })
   return [...refused, completed, await client.next('suback'), await client.unsubscribe('~')]

@@ -60,7 +60,7 @@ export function shared(scenario: Scenario): void {
       for (const qos of [2, 1] as const)
         await Promise.all([scene.publish('~', `${qos}`, { qos }), lost.hold()])
       const heir = await scene.subscriber(filter, { qos: 2 })
-      lost.answer('puback', refused, 0x80)
+      lost.respond('puback', refused, 0x80)
       await lost.disconnect({ properties: { sessionExpiryInterval: 0 } })
       await scene.receives(heir, ['1'])
     },

@@ -15,9 +15,9 @@ export function connections(scenario: Scenario): void {
     const socket = connect(hostAndPort(nodeAt(broker, 0).amqp))
     await once(socket, 'connect')
     socket.write('AMQP\x00\x00\x09\x07')
-    const [answer] = await once(socket, 'data')
+    const [response] = await once(socket, 'data')
     socket.destroy()
-    expect(String(answer)).toBe('AMQP\x00\x00\x09\x01')
+    expect(String(response)).toBe('AMQP\x00\x00\x09\x01')
   })
 
   scenario('announces its limits and capabilities', async (scene) => {

@@ -12,12 +12,12 @@ import {
   until,
 } from '../../../support/rabbit/scene.ts'
 
-export const ask = ({ broker }: Scene, request: string, body?: object) =>
+export const call = ({ broker }: Scene, request: string, body?: object) =>
   manage(nodeAt(broker, 2), request, body)
 
 /** RabbitMQ gathers its figures every few seconds. */
 export function shows(scene: Scene, path: string, body: unknown): Promise<void> {
-  const check = async () => expect(await ask(scene, `GET ${path}`)).toMatchObject({ body })
+  const check = async () => expect(await call(scene, `GET ${path}`)).toMatchObject({ body })
   return vi.waitFor(check, { timeout: patienceMs, interval: 250 })
 }
 
@@ -39,7 +39,7 @@ export function management(scenario: Scenario): void {
     await shows(scene, `queues/%2F/${name}`, { ...counts, node: expect.any(String) })
     await shows(scene, 'queues/%2F', listWith(counts))
     await shows(scene, `queues/%2F?page=1&use_regex=true&name=^${name}`, { items: [counts] })
-    expect((await ask(scene, 'GET queues/%2F/missing')).status).toBe(404)
+    expect((await call(scene, 'GET queues/%2F/missing')).status).toBe(404)
   })
 
   scenario('NServiceBus checks the broker, and writes a policy', async (scene) => {
@@ -48,7 +48,7 @@ export function management(scenario: Scenario): void {
     const queue = await scene.queue({ arguments: { 'x-queue-type': 'quorum' } })
     const definition = { 'delivery-limit': -1 }
     const policy = { pattern: queue, definition, 'apply-to': 'quorum_queues' }
-    expect((await ask(scene, `PUT policies/%2F/${queue}`, policy)).status).toBe(201)
+    expect((await call(scene, `PUT policies/%2F/${queue}`, policy)).status).toBe(201)
     await shows(scene, `queues/%2F/${queue}`, { effective_policy_definition: definition })
   })
 
@@ -56,7 +56,7 @@ export function management(scenario: Scenario): void {
     const queue = await scene.queue({}, 'abcd')
     for (const priority of [2, 1]) {
       const policy = { pattern: `^${queue}$`, priority, definition: { 'max-length': priority } }
-      await ask(scene, `PUT policies/%2F/${queue}-${priority}`, policy)
+      await call(scene, `PUT policies/%2F/${queue}-${priority}`, policy)
     }
     await scene.untilReady(queue, 2)
     await scene.send(queue, 'e')
@@ -65,19 +65,19 @@ export function management(scenario: Scenario): void {
 
   scenario('Rascal makes a vhost, which has queues of its own', async (scene) => {
     const [vhost, queue] = [unique('vhost'), await scene.queue({}, 'a')]
-    expect((await ask(scene, `PUT vhosts/${vhost}`, {})).status).toBe(201)
+    expect((await call(scene, `PUT vhosts/${vhost}`, {})).status).toBe(201)
     const channel = await scene.channel({ path: `/${vhost}` })
     expect(await channel.assertQueue(queue)).toMatchObject({ messageCount: 0 })
-    expect((await ask(scene, `DELETE vhosts/${vhost}`)).status).toBe(204)
+    expect((await call(scene, `DELETE vhosts/${vhost}`)).status).toBe(204)
     expect(await scene.drain(queue)).toBe('a')
   })
 
   scenario("queues that can be quorum queues get their vhost's default type", async (scene) => {
     const vhost = unique('vhost')
-    await ask(scene, `PUT vhosts/${vhost}`, {})
+    await call(scene, `PUT vhosts/${vhost}`, {})
     const channel = await scene.channel({ path: `/${vhost}` })
     await channel.assertQueue('old')
-    await ask(scene, `PUT vhosts/${vhost}`, { default_queue_type: 'quorum' })
+    await call(scene, `PUT vhosts/${vhost}`, { default_queue_type: 'quorum' })
     await shows(scene, `vhosts/${vhost}`, { default_queue_type: 'quorum' })
     await channel.assertQueue('named', { arguments: { 'x-queue-type': 'quorum' } })
     for (const name of ['named', 'plain']) await channel.assertQueue(name)
@@ -90,15 +90,15 @@ export function management(scenario: Scenario): void {
 
   scenario('a script declares, binds, publishes and gets', async (scene) => {
     const name = unique('script')
-    await ask(scene, `PUT queues/%2F/${name}`, { durable: true })
-    await ask(scene, `PUT exchanges/%2F/${name}`, { type: 'direct' })
-    await ask(scene, `POST bindings/%2F/e/${name}/q/${name}`, { routing_key: 'key' })
+    await call(scene, `PUT queues/%2F/${name}`, { durable: true })
+    await call(scene, `PUT exchanges/%2F/${name}`, { type: 'direct' })
+    await call(scene, `POST bindings/%2F/e/${name}/q/${name}`, { routing_key: 'key' })
     const properties = { headers: { number: 1 } }
     const message = { routing_key: 'key', properties, payload: 'a', payload_encoding: 'string' }
-    const published = await ask(scene, `POST exchanges/%2F/${name}/publish`, message)
+    const published = await call(scene, `POST exchanges/%2F/${name}/publish`, message)
     expect(published.body).toEqual({ routed: true })
     const get = { count: 5, ackmode: 'ack_requeue_true', encoding: 'auto' }
-    expect((await ask(scene, `POST queues/%2F/${name}/get`, get)).body).toMatchObject([message])
+    expect((await call(scene, `POST queues/%2F/${name}/get`, get)).body).toMatchObject([message])
     expect(await scene.get(name)).toMatchObject({ properties })
   })
 
@@ -106,8 +106,8 @@ export function management(scenario: Scenario): void {
     await shows(scene, 'nodes', listWith({ being_drained: false }))
     const text = expect.any(String)
     await shows(scene, 'feature-flags', listWith({ desc: text, doc_url: text, provided_by: text }))
-    expect((await ask(scene, 'PUT feature-flags/stream_queue/enable', {})).status).toBe(204)
-    expect((await ask(scene, 'PUT feature-flags/none/enable', {})).status).toBe(400)
+    expect((await call(scene, 'PUT feature-flags/stream_queue/enable', {})).status).toBe(204)
+    expect((await call(scene, 'PUT feature-flags/none/enable', {})).status).toBe(400)
     const queue = await scene.queue({ arguments: { 'x-single-active-consumer': true } })
     const first = await consume(scene.consumer, queue, { priority: 3 })
     const second = await consume(scene.publisher, queue)
@@ -139,7 +139,7 @@ export function management(scenario: Scenario): void {
     scene.consumer.reject(await scene.get(queue))
     await scene.untilReady(queue, 1)
     const get = { count: 1, ackmode: 'ack_requeue_false', encoding: 'auto' }
-    const { body } = await ask(scene, `POST queues/%2F/${queue}/get`, get)
+    const { body } = await call(scene, `POST queues/%2F/${queue}/get`, get)
     expect(body).toMatchObject([{ properties: { headers: { 'x-delivery-count': 1 } } }])
   })
 
@@ -152,7 +152,7 @@ export function management(scenario: Scenario): void {
   scenario('a publish to an internal exchange is a bad request', async (scene) => {
     const path = `exchanges/%2F/${await scene.exchange('direct', { internal: true })}/publish`
     const message = { routing_key: '', properties: {}, payload: 'a', payload_encoding: 'string' }
-    expect(await ask(scene, `POST ${path}`, message)).toMatchObject({ status: 400 })
+    expect(await call(scene, `POST ${path}`, message)).toMatchObject({ status: 400 })
   })
 
   scenario('an operator closes a connection', async (scene) => {
@@ -160,11 +160,11 @@ export function management(scenario: Scenario): void {
     const connection = await scene.connect({ clientProperties: { connection_name: mine } })
     const closed = new Promise((resolve) => connection.on('close', resolve))
     const find = async () => {
-      const all = (await ask(scene, 'GET connections')).body as { name: string }[]
+      const all = (await call(scene, 'GET connections')).body as { name: string }[]
       return all.find((one) => JSON.stringify(one).includes(mine))
     }
     const { name } = await until('the connection to be listed', find, 250)
-    await ask(scene, `DELETE connections/${encodeURIComponent(name)}`)
+    await call(scene, `DELETE connections/${encodeURIComponent(name)}`)
     expect(await closed).toMatchObject({ code: 320 })
   })
 }

@@ -65,14 +65,14 @@ export function messages(scenario: Scenario, kind: Options.AssertQueue): void {
 
   scenario('shows a channel its own unconfirmed publishes', async (scene) => {
     const [{ consumer }, queue] = [scene, await scene.queue(kind)]
-    for (const [ask, answer] of [
+    for (const [call, response] of [
       [() => scene.drain(queue), 'a'],
       [() => scene.ready(queue), 1],
       [() => consumer.purgeQueue(queue), { messageCount: 2 }],
       [() => consumer.deleteQueue(queue), { messageCount: 1 }],
     ] as const) {
       consumer.sendToQueue(queue, Buffer.from('a'))
-      expect(await ask()).toEqual(answer)
+      expect(await call()).toEqual(response)
     }
   })
 

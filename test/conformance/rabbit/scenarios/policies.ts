@@ -12,13 +12,13 @@ import {
   type Scene,
 } from '../../../support/rabbit/scene.ts'
 
-const ask = ({ broker }: Scene, request: string, body?: object) =>
+const call = ({ broker }: Scene, request: string, body?: object) =>
   manage(nodeAt(broker, 2), request, body)
 
 /** Returns the policy's path. */
 async function putPolicy(scene: Scene, pattern: string, definition: object, priority = 0) {
   const path = `policies/%2F/${pattern}-${priority}`
-  const { status } = await ask(scene, `PUT ${path}`, { pattern, definition, priority })
+  const { status } = await call(scene, `PUT ${path}`, { pattern, definition, priority })
   expect(status).toBeLessThan(300)
   return path
 }
@@ -90,7 +90,7 @@ function timesToLive(scenario: Scenario, kind: Options.AssertQueue): void {
     await putPolicy(scene, queue, { 'message-ttl': 1 })
     const path = await putPolicy(scene, queue, { 'max-length': 9 }, 1)
     await scene.send(queue, 'a')
-    await ask(scene, `DELETE ${path}`)
+    await call(scene, `DELETE ${path}`)
     await outlast(scene, 20)
     expect(await scene.drain(queue)).toBe('a')
   })
@@ -100,7 +100,7 @@ function timesToLive(scenario: Scenario, kind: Options.AssertQueue): void {
     await scene.send(queue, 'a')
     const path = await putPolicy(scene, queue, { 'message-ttl': 1 })
     await scene.send(queue, 'b')
-    await ask(scene, `DELETE ${path}`)
+    await call(scene, `DELETE ${path}`)
     await outlast(scene, 20)
     await scene.get(queue)
     expect(letters(await dead.has(1))).toBe('b')

@@ -144,7 +144,7 @@ const ofConnections: Record<string, Mistake> = {
   ),
 }
 
-async function answerTo(mistake: Mistake, scene: Scene) {
+async function responseTo(mistake: Mistake, scene: Scene) {
   // Not every mistake has a reply to fail, but each causes an error event.
   await Promise.allSettled([mistake(scene.consumer, scene)])
   const error = await until('a close', () => scene.errors[0])
@@ -154,7 +154,7 @@ async function answerTo(mistake: Mistake, scene: Scene) {
 export function refusals(scenario: Scenario): void {
   for (const [wanted, mistake] of Object.entries(ofChannels)) {
     scenario(`closes the channel: ${wanted}`, async (scene) => {
-      const { code, classId, methodId, message } = await answerTo(mistake, scene)
+      const { code, classId, methodId, message } = await responseTo(mistake, scene)
       const text = message.replace(/^Channel closed .*? "[A-Z_]+ - /, '')
       expect(`${code} ${classId}.${methodId} ${text}`).toMatch(
         new RegExp(wanted.replace('*', '.*')),
@@ -163,7 +163,7 @@ export function refusals(scenario: Scenario): void {
   }
   for (const [wanted, mistake] of Object.entries(ofConnections)) {
     scenario(`closes the connection: ${wanted}`, async (scene) => {
-      const { message } = await answerTo(mistake, scene)
+      const { message } = await responseTo(mistake, scene)
       expect(message).toContain(`Connection closed: ${wanted.slice(0, 3)}`)
     })
   }

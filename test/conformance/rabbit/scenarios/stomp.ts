@@ -12,14 +12,14 @@ export function stomp(scenario: Scenario): void {
       const destination = `/queue/${unique('chat')}`
       const propertiesIn = (command: string) => (command === first ? { 'x-max-length': '9' } : {})
       const frames = {
-        SEND: () => client.ask('SEND', { destination, ...propertiesIn('SEND') }, 'a'),
+        SEND: () => client.call('SEND', { destination, ...propertiesIn('SEND') }, 'a'),
         SUBSCRIBE: () =>
-          client.ask('SUBSCRIBE', { destination, id: '1', ...propertiesIn('SUBSCRIBE') }),
+          client.call('SUBSCRIBE', { destination, id: '1', ...propertiesIn('SUBSCRIBE') }),
       }
       try {
         await client.logIn({ login: 'guest', passcode: 'guest', host: '/' })
         const asks = Object.values(frames)
-        for (const ask of first === 'SEND' ? asks : asks.toReversed()) await ask()
+        for (const call of first === 'SEND' ? asks : asks.toReversed()) await call()
         expect(await client.next()).toMatchObject({ command: 'MESSAGE', body: 'a' })
       } finally {
         client.close()

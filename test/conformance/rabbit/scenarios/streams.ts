@@ -12,7 +12,7 @@ import {
   until,
 } from '../../../support/rabbit/scene.ts'
 import { StompClient } from '../../../support/stomp-client.ts'
-import { ask, shows } from './management.ts'
+import { call, shows } from './management.ts'
 
 const stream = { 'x-queue-type': 'stream' }
 const offsetsOf = (all: readonly Message[]): unknown[] =>
@@ -148,7 +148,7 @@ function rules(scenario: Scenario): void {
       stream: { 'max-age': '7D' },
       queue: { 'max-length': 5 },
     })) {
-      await ask(scene, `PUT policies/%2F/${name}-${kind}`, { pattern: name, definition })
+      await call(scene, `PUT policies/%2F/${name}-${kind}`, { pattern: name, definition })
     }
     for (const kind of ['stream', 'queue'])
       await shows(scene, `queues/%2F/${name}-${kind}`, { policy: `${name}-${kind}` })

@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest'
 import { consume, type Scenario, unique } from '../../../support/rabbit/scene.ts'
-import { ask, listWith, shows } from './management.ts'
+import { call, listWith, shows } from './management.ts'
 
 const typed = (type: unknown, names: string) =>
   Object.fromEntries(names.split(' ').map((name): [string, unknown] => [name, expect.any(type)]))
@@ -27,7 +27,7 @@ function monitors(scenario: Scenario): void {
       ...typed(Boolean, 'mem_alarm disk_free_alarm'),
     }
     await shows(scene, 'nodes', listWith(node))
-    const [{ name }] = (await ask(scene, 'GET nodes')).body as [{ name: string }]
+    const [{ name }] = (await call(scene, 'GET nodes')).body as [{ name: string }]
     await shows(scene, `nodes/${name}/memory`, { memory: { total: typed(Number, 'rss erlang') } })
   })
 
@@ -47,7 +47,7 @@ function monitors(scenario: Scenario): void {
   })
 
   scenario('a health check says what is missing', async (scene) => {
-    expect(await ask(scene, 'GET health/checks/protocol-listener/amqp,mqtt')).toMatchObject({
+    expect(await call(scene, 'GET health/checks/protocol-listener/amqp,mqtt')).toMatchObject({
       status: 503,
       body: { status: 'failed', missing: ['mqtt'], protocols: expect.arrayContaining(['amqp']) },
     })
@@ -65,9 +65,9 @@ function provisioners(scenario: Scenario): void {
     })
     await shows(scene, 'permissions/%2F/guest', { configure: '.*', write: '.*', read: '.*' })
     const name = unique('user')
-    await ask(scene, `PUT users/${name}`, { password: 'secret', tags: '' })
-    expect((await ask(scene, 'POST users/bulk-delete', { users: [name] })).status).toBe(204)
-    expect((await ask(scene, `GET users/${name}`)).status).toBe(404)
+    await call(scene, `PUT users/${name}`, { password: 'secret', tags: '' })
+    expect((await call(scene, 'POST users/bulk-delete', { users: [name] })).status).toBe(204)
+    expect((await call(scene, `GET users/${name}`)).status).toBe(404)
   })
 
   scenario('Ansible finds a binding by its routing key', async (scene) => {
@@ -75,33 +75,33 @@ function provisioners(scenario: Scenario): void {
     const path = `bindings/%2F/e/amq.topic/q/${queue}`
     for (const key of ['a.%2A.%23', 'a.%252A.%2523'])
       await shows(scene, `${path}/${key}`, { routing_key: 'a.*.#' })
-    expect((await ask(scene, `GET ${path}/a`)).status).toBe(404)
+    expect((await call(scene, `GET ${path}/a`)).status).toBe(404)
   })
 
   scenario('a vhost keeps its description, limits and protection', async (scene) => {
     const vhost = unique('vhost')
-    await ask(scene, `PUT vhosts/${vhost}`, { description: 'the shop', tags: 'a,b' })
+    await call(scene, `PUT vhosts/${vhost}`, { description: 'the shop', tags: 'a,b' })
     const value = { 'max-queues': 1, 'max-connections': 1 }
     for (const name of Object.keys(value))
-      await ask(scene, `PUT vhost-limits/${vhost}/${name}`, { value: 1 })
-    await ask(scene, `POST vhosts/${vhost}/deletion/protection`, {})
+      await call(scene, `PUT vhost-limits/${vhost}/${name}`, { value: 1 })
+    await call(scene, `POST vhosts/${vhost}/deletion/protection`, {})
     await shows(scene, `vhosts/${vhost}`, { description: 'the shop', tags: ['a', 'b'] })
     await shows(scene, `vhost-limits/${vhost}`, [{ vhost, value }])
     const channel = await scene.channel({ path: `/${vhost}` })
     await channel.assertQueue('first')
     await expect(channel.assertQueue('second')).rejects.toThrow('queue limit')
     await expect(scene.connect({ path: `/${vhost}` })).rejects.toThrow()
-    await ask(scene, `DELETE vhost-limits/${vhost}/max-connections`)
+    await call(scene, `DELETE vhost-limits/${vhost}/max-connections`)
     await scene.connect({ path: `/${vhost}` })
-    expect((await ask(scene, `DELETE vhosts/${vhost}`)).status).toBe(412)
-    await ask(scene, `DELETE vhosts/${vhost}/deletion/protection`)
-    expect((await ask(scene, `DELETE vhosts/${vhost}`)).status).toBe(204)
+    expect((await call(scene, `DELETE vhosts/${vhost}`)).status).toBe(412)
+    await call(scene, `DELETE vhosts/${vhost}/deletion/protection`)
+    expect((await call(scene, `DELETE vhosts/${vhost}`)).status).toBe(204)
   })
 
   scenario('an operator policy holds beside a policy', async (scene) => {
     const queue = await scene.queue()
     const put = (kind: string, definition: object) =>
-      ask(scene, `PUT ${kind}/%2F/${queue}`, { pattern: queue, 'apply-to': 'queues', definition })
+      call(scene, `PUT ${kind}/%2F/${queue}`, { pattern: queue, 'apply-to': 'queues', definition })
     await put('policies', { 'max-length': 3, expires: 600_000 })
     expect((await put('operator-policies', { 'dead-letter-exchange': 'x' })).status).toBe(400)
     const hint = { 'queue-master-locator': 'client-local' }
@@ -113,7 +113,7 @@ function provisioners(scenario: Scenario): void {
     })
     await scene.send(queue, 'abcd')
     expect(await scene.drain(queue)).toBe('cd')
-    await ask(scene, `DELETE operator-policies/%2F/${queue}`)
+    await call(scene, `DELETE operator-policies/%2F/${queue}`)
     await shows(scene, `queues/%2F/${queue}`, { effective_policy_definition: { 'max-length': 3 } })
     await scene.send(queue, 'abcd')
     expect(await scene.drain(queue)).toBe('bcd')

@@ -4,14 +4,14 @@ import { once } from 'node:events'
 import { credentials } from 'amqplib'
 import { expect } from 'vitest'
 import { type Scenario, type Scene, unique, until } from '../../../support/rabbit/scene.ts'
-import { ask, shows } from './management.ts'
+import { call, shows } from './management.ts'
 
 const all = { configure: '.*', write: '.*', read: '.*' }
 
 async function newUser(scene: Scene, tags: string | string[] = '') {
   const user = unique('user')
-  await ask(scene, `PUT users/${user}`, { password: 'secret', tags })
-  await ask(scene, `PUT permissions/%2F/${user}`, all)
+  await call(scene, `PUT users/${user}`, { password: 'secret', tags })
+  await call(scene, `PUT permissions/%2F/${user}`, all)
   const as = { credentials: credentials.plain(user, 'secret') }
   await until('the log-in', () =>
     scene.connect(as).then(
@@ -26,9 +26,9 @@ export function users(scenario: Scenario): void {
   scenario('tags and patterns are read back as they were written', async (scene) => {
     const { user } = await newUser(scene, ['monitoring', 'own'])
     await shows(scene, `users/${user}`, { tags: ['monitoring', 'own'] })
-    await ask(scene, `PUT users/${user}`, { password: 'secret', tags: '' })
+    await call(scene, `PUT users/${user}`, { password: 'secret', tags: '' })
     await shows(scene, `users/${user}`, { tags: [] })
-    await ask(scene, `PUT permissions/%2F/${user}`, { ...all, read: '^.*$' })
+    await call(scene, `PUT permissions/%2F/${user}`, { ...all, read: '^.*$' })
     await shows(scene, `permissions/%2F/${user}`, { ...all, read: '^.*$' })
   })
 
@@ -37,11 +37,11 @@ export function users(scenario: Scenario): void {
     const path = `permissions/%2F/${user}`
     const statuses = []
     for (const method of ['DELETE', 'GET', 'DELETE']) {
-      statuses.push((await ask(scene, `${method} ${path}`)).status)
+      statuses.push((await call(scene, `${method} ${path}`)).status)
     }
     expect(statuses).toEqual([204, 404, 404])
     await expect(scene.connect(as)).rejects.toThrow()
-    await ask(scene, `PUT ${path}`, all)
+    await call(scene, `PUT ${path}`, all)
     await scene.connect(as)
   })
 
@@ -50,7 +50,7 @@ export function users(scenario: Scenario): void {
     const [exchange, other] = [await scene.exchange('topic'), await scene.exchange('topic')]
     const permission = { exchange, write: '^{username}\\.', read: '\\.log$' }
     const path = `topic-permissions/%2F/${user}`
-    expect((await ask(scene, `PUT ${path}`, permission)).status).toBe(201)
+    expect((await call(scene, `PUT ${path}`, permission)).status).toBe(201)
     await shows(scene, path, [{ ...permission, user, vhost: '/' }])
     const queue = await scene.queue()
     const bind = async (key: string) => (await scene.channel(as)).bindQueue(queue, exchange, key)
@@ -66,7 +66,7 @@ export function users(scenario: Scenario): void {
     await expect(publish(exchange, 'any.log')).rejects.toThrow()
     expect(String(scene.errors.at(-1))).toContain("write access to topic 'any.log'")
     expect(await scene.drain(queue)).toBe('a')
-    expect((await ask(scene, `DELETE ${path}`)).status).toBe(204)
+    expect((await call(scene, `DELETE ${path}`)).status).toBe(204)
     await publish(exchange, 'any.log')
   })
 
@@ -74,7 +74,7 @@ export function users(scenario: Scenario): void {
     const { user, as } = await newUser(scene)
     const value = { 'max-connections': 1, 'max-channels': 2 }
     for (const [name, limit] of Object.entries(value)) {
-      await ask(scene, `PUT user-limits/${user}/${name}`, { value: limit })
+      await call(scene, `PUT user-limits/${user}/${name}`, { value: limit })
     }
     await shows(scene, `user-limits/${user}`, [{ user, value }])
     const connection = await until('room', () => scene.connect(as).catch(() => false as const))
@@ -83,8 +83,8 @@ export function users(scenario: Scenario): void {
     const refused = once(connection, 'error')
     await expect(connection.createChannel()).rejects.toThrow()
     expect(String(await refused)).toContain('maximum allowed user limit of (2)')
-    await ask(scene, `DELETE users/${user}`)
-    await ask(scene, `PUT users/${user}`, { password: 'secret', tags: '' })
-    expect((await ask(scene, `GET users/${user}`)).body).toHaveProperty('limits', {})
+    await call(scene, `DELETE users/${user}`)
+    await call(scene, `PUT users/${user}`, { password: 'secret', tags: '' })
+    expect((await call(scene, `GET users/${user}`)).body).toHaveProperty('limits', {})
   })
 }

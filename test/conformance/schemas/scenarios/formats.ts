@@ -46,63 +46,63 @@ export function formats(scenario: Scenario): void {
     const references = (version: number) => [{ name, subject: '~part', version }]
     const using = (version: number) => ({ ...whole, references: references(version) })
 
-    scenario(`resolves and protects references of ${format}`, async ({ ask, must, register }) => {
-      await ask('POST /subjects/~/versions', whole).fails(42201)
-      await ask('POST /subjects/~/versions', using(1)).fails(42201, /~part/)
+    scenario(`resolves and protects references of ${format}`, async ({ call, must, register }) => {
+      await call('POST /subjects/~/versions', whole).fails(42201)
+      await call('POST /subjects/~/versions', using(1)).fails(42201, /~part/)
       await register(part, '~part')
       const { id } = await register(using(1))
-      await ask(`GET /schemas/ids/${id}`).has({ references: references(1) })
-      await ask('POST /subjects/~', using(1)).has({ id })
-      await ask('GET /subjects/~part/versions/1/referencedby').is([id])
-      await ask('DELETE /subjects/~part').fails(42206)
-      await ask('DELETE /subjects/~part/versions/1').fails(42206)
-      await ask('POST /subjects/~part/versions', brokenPart).fails(40901, /price/)
+      await call(`GET /schemas/ids/${id}`).has({ references: references(1) })
+      await call('POST /subjects/~', using(1)).has({ id })
+      await call('GET /subjects/~part/versions/1/referencedby').is([id])
+      await call('DELETE /subjects/~part').fails(42206)
+      await call('DELETE /subjects/~part/versions/1').fails(42206)
+      await call('POST /subjects/~part/versions', brokenPart).fails(40901, /price/)
       await must('PUT /config/~part', { compatibility: 'NONE' })
       await register(brokenPart, '~part')
-      await ask('POST /subjects/~/versions', using(2)).fails(40901, /price/)
+      await call('POST /subjects/~/versions', using(2)).fails(40901, /price/)
       await must('DELETE /subjects/~')
-      await ask('DELETE /subjects/~part').is([1, 2])
+      await call('DELETE /subjects/~part').is([1, 2])
     })
 
-    scenario(`normalises ${format} when it is asked to`, async ({ ask, must, register }) => {
+    scenario(`normalises ${format} when it is asked to`, async ({ call, must, register }) => {
       const { id } = await must('POST /subjects/~/versions?normalize=true', sorted)
-      await ask('POST /subjects/~?normalize=true', unsorted).has({ id })
-      await ask('POST /subjects/~2/versions?normalize=true', unsorted).has({ id })
+      await call('POST /subjects/~?normalize=true', unsorted).has({ id })
+      await call('POST /subjects/~2/versions?normalize=true', unsorted).has({ id })
       await must('PUT /config/~3', { normalize: true })
-      await ask('POST /subjects/~3/versions', unsorted).has({ id })
+      await call('POST /subjects/~3/versions', unsorted).has({ id })
       // What was stored without it is found with it.
       const plain = await register(unsorted, '~plain')
       expect(plain.id).not.toBe(id)
-      await ask('POST /subjects/~plain?normalize=true', unsorted).has({ id: plain.id })
+      await call('POST /subjects/~plain?normalize=true', unsorted).has({ id: plain.id })
       const spaced = { ...unsorted, schema: unsorted.schema.replaceAll('{', '{\n  ') }
-      await ask('POST /subjects/~plain/versions', spaced).has({ id: plain.id })
+      await call('POST /subjects/~plain/versions', spaced).has({ id: plain.id })
     })
   }
 
-  scenario('finds Avro that has its references inlined', async ({ ask, register }) => {
+  scenario('finds Avro that has its references inlined', async ({ call, register }) => {
     const { name, part, brokenPart, whole } = samples.Avro
     const inlined = ({ schema }: typeof part) =>
       record('Whole', { name: 'part', type: JSON.parse(schema) })
     await register(part, '~part')
     const references = [{ name, subject: '~part', version: 1 }]
     const { id } = await register({ ...whole, references })
-    await ask('POST /subjects/~', inlined(part)).has({ id, references })
-    await ask('POST /subjects/~/versions', inlined(part)).has({ id, version: 1 })
-    await ask('POST /subjects/~', inlined(brokenPart)).fails(40403)
-    await ask('POST /subjects/~', whole).fails(42201)
+    await call('POST /subjects/~', inlined(part)).has({ id, references })
+    await call('POST /subjects/~/versions', inlined(part)).has({ id, version: 1 })
+    await call('POST /subjects/~', inlined(brokenPart)).fails(40403)
+    await call('POST /subjects/~', whole).fails(42201)
   })
 
-  scenario("prints Avro as Java's library does", async ({ ask, register }) => {
+  scenario("prints Avro as Java's library does", async ({ call, register }) => {
     const field = (type: string) => `{"name":"n","type":${type},"default":9223372036854775807}`
     await register({
       schema: `{"x": 1, "fields": [${field('{"type": "long"}')}], "name": "a.~", "type": "record"}`,
     })
-    await ask('GET /subjects/~/versions/1').has({
+    await call('GET /subjects/~/versions/1').has({
       schema: `{"type":"record","name":"~","namespace":"a","fields":[${field('"long"')}],"x":1}`,
     })
   })
 
-  scenario('gives and takes descriptors of Protobuf', async ({ ask, must, register }) => {
+  scenario('gives and takes descriptors of Protobuf', async ({ call, must, register }) => {
     const { name, part } = samples.Protobuf
     await register(part, '~part')
     const body = {
@@ -113,9 +113,9 @@ export function formats(scenario: Scenario): void {
     const { id, guid } = await register(body)
     const { schema } = await must(`GET /schemas/ids/${id}?format=serialized`)
     expect(Buffer.from(schema, 'base64').toString()).toContain('PartsEntry')
-    await ask(`GET /schemas/guids/${guid}?format=serialized`).has({ schema })
-    await ask('GET /subjects/~/versions/latest?format=serialized').has({ schema })
-    await ask('POST /subjects/~?format=serialized', { ...body, schema }).has({ id, schema })
-    await ask('POST /subjects/~/versions', { ...body, schema }).has({ id })
+    await call(`GET /schemas/guids/${guid}?format=serialized`).has({ schema })
+    await call('GET /subjects/~/versions/latest?format=serialized').has({ schema })
+    await call('POST /subjects/~?format=serialized', { ...body, schema }).has({ id, schema })
+    await call('POST /subjects/~/versions', { ...body, schema }).has({ id })
   })
 }

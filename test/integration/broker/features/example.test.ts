@@ -50,13 +50,13 @@ afterAll(async () => {
 async function operation(name: string, body: string) {
   const client = await KafkaClient.connect({ port })
   onTestFinished(() => client.close())
-  const { samsaOperation: answer } = await client.send('describeCluster', 2, {
+  const { samsaOperation: response } = await client.send('describeCluster', 2, {
     includeClusterAuthorizedOperations: false,
     samsaOperation: { name, body: Buffer.from(body) },
   })
-  return answer?.body
-    ? JSON.parse(answer.body.toString())
-    : errorByCode(answer?.errorCode ?? -1).name
+  return response?.body
+    ? JSON.parse(response.body.toString())
+    : errorByCode(response?.errorCode ?? -1).name
 }
 
 const logged = (pattern: RegExp) =>

@@ -26,7 +26,7 @@ const questions: readonly StateQuestion[] = [
   { type: 'delete', key },
   { type: 'readSummary', key },
 ]
-const answers: readonly StateResult[] = [
+const responses: readonly StateResult[] = [
   { error: null, state: null },
   { error: null, state },
   { error: 'FENCED_STATE_EPOCH', state: null },
@@ -43,7 +43,7 @@ beforeAll(async () => {
   const far = new BrokerCalls({ nodeId: 2, server } as never)
   far.serve('askShareCoordinator', async (all) => {
     asked.push(...all)
-    return [...answers]
+    return [...responses]
   })
   const refuse = () => Promise.reject(new BrokerError('NOT_LEADER_OR_FOLLOWER', 'moved'))
   for (const name of ['appendOnce', 'appendAudit', 'createShareState'] as const)
@@ -65,7 +65,7 @@ afterAll(async () => {
 })
 
 it('share state requests and responses arrive unchanged', async () => {
-  expect(await calls.call(2, 'askShareCoordinator', questions)).toEqual(answers)
+  expect(await calls.call(2, 'askShareCoordinator', questions)).toEqual(responses)
   expect(asked).toEqual(questions)
 })
 

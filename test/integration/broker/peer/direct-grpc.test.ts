@@ -30,7 +30,7 @@ const reason = 'ä is not allowed'.repeat(20) + printable
 const recordsOf = (slot: number, size: number) => Buffer.alloc(size, `records of ${slot};`)
 
 /** Answers each progress with as many bytes of records as its offset says; refuses a leave. */
-function answer(call: FollowerCall): void {
+function respond(call: FollowerCall): void {
   call.on('data', ({ events }) => {
     for (const event of events) {
       if (event.event === 'leave') call.emit('error', { code: 9, details: reason })
@@ -47,7 +47,7 @@ function answer(call: FollowerCall): void {
 async function ownLeader(time = new FakeTime()) {
   const calls: IncomingCall[] = []
   const server = new GrpcServer()
-  server.add({ follow }, { follow: answer })
+  server.add({ follow }, { follow: respond })
   server.addDirect((socket, giveBack) => {
     recognizeCall(socket, time, (isFollower) => {
       if (!isFollower) return giveBack()
@@ -60,7 +60,7 @@ async function ownLeader(time = new FakeTime()) {
 
 function serve(socket: Socket, time: FakeTime): IncomingCall {
   const call = new IncomingCall(socket, time)
-  answer(call)
+  respond(call)
   call.startReading()
   return call
 }
@@ -73,7 +73,7 @@ const pinging = (everyMs: number) => ({
 
 async function grpcJsLeader(pingsEveryMs = 20) {
   const server = new Server({ ...brokerServerOptions, ...pinging(pingsEveryMs) })
-  server.addService({ follow }, { follow: answer })
+  server.addService({ follow }, { follow: respond })
   onTestFinished(() => server.forceShutdown())
   const port = await new Promise<number>((resolve) => {
     server.bindAsync(`${host}:0`, ServerCredentials.createInsecure(), (_, bound) => resolve(bound))
@@ -296,18 +296,18 @@ describe('a call', () => {
     const time = new FakeTime()
     const { port } = await ownLeader()
     // A proxy, to know when the answer has been sent.
-    let answers = 0
+    let responses = 0
     const proxy = await listener((socket) => {
       const toLeader = connect({ host, port }).on('error', () => {})
-      toLeader.on('data', (bytes) => socket.write(bytes, () => answers++))
+      toLeader.on('data', (bytes) => socket.write(bytes, () => responses++))
       socket.on('error', () => {}).pipe(toLeader)
     })
     const { exchange, errors } = ownFollower(proxy.port, time)
     await exchange()
     for (let round = 0; round < 3; round++) {
-      const before = answers
+      const before = responses
       time.advance(5_000)
-      await vi.waitFor(() => expect(answers).toBeGreaterThan(before), within)
+      await vi.waitFor(() => expect(responses).toBeGreaterThan(before), within)
       time.advance(2_000)
       await vi.waitFor(() => expect(time.pending + errors.length).toBe(1), within)
     }

@@ -13,14 +13,14 @@ const topic = 'orders'
 /** Requests metadata repeatedly, over old and new connections, and keeps the distinct responses. */
 class Asker {
   readonly told = new Set<string>()
-  answers = 0
+  responses = 0
   #stopped = false
 
   async run(port: number): Promise<void> {
     while (!this.#stopped) {
       try {
         const client = await KafkaClient.connect({ port })
-        while (!this.#stopped) await this.#ask(client)
+        while (!this.#stopped) await this.#call(client)
         await client.close()
       } catch (error) {
         if (error instanceof EncodeError) throw error
@@ -30,12 +30,12 @@ class Asker {
     }
   }
 
-  async #ask(client: KafkaClient): Promise<void> {
+  async #call(client: KafkaClient): Promise<void> {
     const { brokers, topics } = await client.send('metadata', 12, { topics: [{ name: topic }] })
     const leaders = topics.flatMap(({ partitions }) => partitions.map(({ leaderId }) => leaderId))
     const ids = brokers.map(({ nodeId }) => nodeId)
     this.told.add(`brokers ${ids.join()}, leaders ${leaders.join()}`)
-    this.answers++
+    this.responses++
   }
 
   stop(): void {
@@ -59,9 +59,9 @@ it('a single node is broker and leader in every Metadata response around a resta
     await client.send('createTopics', 7, { topics: [made], timeoutMs: 10_000 })
     const asking = Promise.all([asker.run(port), asker.run(port)])
     for (let round = 0; round < 4; round++) {
-      const { answers } = asker
+      const { responses } = asker
       const what = 'an answer'
-      await waitFor(async () => asker.answers > answers, { what, timeoutMs: 20_000 })
+      await waitFor(async () => asker.responses > responses, { what, timeoutMs: 20_000 })
       if (round < 3) await node.restart()
     }
     asker.stop()

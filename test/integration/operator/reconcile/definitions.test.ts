@@ -76,12 +76,12 @@ afterAll(async () => {
 }, timeout)
 
 const samsa = (line: string, input = '') => samsaOutput(node.port, line.split(' '), { input })
-const ask = <T>(method: ApiRequest['method'], url: string, json?: object) => {
+const call = <T>(method: ApiRequest['method'], url: string, json?: object) => {
   const api = url.startsWith('/api/') ? 'management' : 'registry'
   return admin.request<T>({ api, method, url, json }, signal)
 }
 const exists = (url: string) =>
-  ask('GET', url).then(
+  call('GET', url).then(
     () => true,
     (error) => (error.code === 'NOT_FOUND' ? false : Promise.reject(error)),
   )
@@ -123,7 +123,7 @@ function declare(kind: string, name: string, fields: object, namespace = 'ns') {
 const atOnce = { deletionPolicy: 'Delete', deletionDelaySeconds: 0 }
 const saying = (text: string) => ({ message: expect.stringContaining(text) })
 const publish = (vhost: string, exchange: string, key: string) =>
-  ask('POST', `/api/exchanges/${vhost}/${exchange}/publish`, {
+  call('POST', `/api/exchanges/${vhost}/${exchange}/publish`, {
     routing_key: key,
     payload: 'order',
     payload_encoding: 'string',
@@ -149,7 +149,7 @@ describe('a KafkaQueue', { timeout }, () => {
     await rival.gone()
     next.delete()
     await next.is('DeletionBlocked', saying('1 messages'))
-    expect(await ask('GET', `${url}?partial=true`)).toMatchObject({ messages: 1, durable: true })
+    expect(await call('GET', `${url}?partial=true`)).toMatchObject({ messages: 1, durable: true })
     next.edit(spec)
     await next.gone()
     expect(await exists(url)).toBe(false)
@@ -158,7 +158,7 @@ describe('a KafkaQueue', { timeout }, () => {
 
   it('adopts a queue as it is, and neither changes nor deletes one that differs', async () => {
     const url = '/api/queues/%2F/legacy'
-    await ask('PUT', url, { durable: false, arguments: { 'x-max-length': 5, team: 'a' } })
+    await call('PUT', url, { durable: false, arguments: { 'x-max-length': 5, team: 'a' } })
     const wrong = declare('KafkaQueue', 'legacy', { ...atOnce, type: 'stream' })
     await wrong.is('Refused', saying('type is "classic", not "stream"'))
     wrong.delete()
@@ -261,7 +261,7 @@ describe('a KafkaQueue', { timeout }, () => {
     await exchange.is('Ready')
     await publish('%2F', 'payments', '')
     await samsa('backup now')
-    await ask('DELETE', '/api/queues/%2F/paid')
+    await call('DELETE', '/api/queues/%2F/paid')
     queue.annotate()
     await queue.is('TopicVanished', saying('samsa topic restore paid'))
     await exchange.is('DestinationNotFound')
@@ -270,7 +270,7 @@ describe('a KafkaQueue', { timeout }, () => {
     queue.annotate()
     await queue.is('Ready', { replaced: expect.stringMatching(/QueueRecreated|TopicReplaced/) })
     await exchange.is('Ready')
-    const counted = () => ask('GET', '/api/queues/%2F/paid?partial=true')
+    const counted = () => call('GET', '/api/queues/%2F/paid?partial=true')
     await expect.poll(counted, patiently).toMatchObject({ messages: 1 })
   })
 })
@@ -279,7 +279,7 @@ describe('a KafkaExchange', { timeout }, () => {
   it("keeps its bindings, and the old ones until the new are there, and clients'", async () => {
     const routes = async (name: string) => {
       type Listed = { destination: string; routing_key: string }[]
-      const all = await ask<Listed>('GET', `/api/exchanges/v/${name}/bindings/source`)
+      const all = await call<Listed>('GET', `/api/exchanges/v/${name}/bindings/source`)
       return all.map((one) => `${one.routing_key}>${one.destination}`).sort()
     }
     const spec = { ...atOnce, vhost: 'v', type: 'topic' }
@@ -293,7 +293,7 @@ describe('a KafkaExchange', { timeout }, () => {
     const exchange = declare('KafkaExchange', 'orders', { ...spec, bindings: [first] })
     declare('KafkaQueue', 'first', { vhost: 'v' })
     for (const one of [exchange, builtIn]) await one.is('Ready')
-    await ask('POST', '/api/bindings/v/e/orders/q/first', { routing_key: 'client' })
+    await call('POST', '/api/bindings/v/e/orders/q/first', { routing_key: 'client' })
     const second = { destination: 'second', destinationType: 'exchange', routingKey: '~/%' }
     exchange.edit({ ...spec, bindings: [second] })
     await exchange.is('DestinationNotFound', saying('exchange second'))
@@ -324,7 +324,7 @@ describe('a KafkaPolicy', { timeout }, () => {
     const url = '/api/policies/p/limits'
     await declare('KafkaQueue', 'full', { vhost: 'p' }).is('Ready')
     await publish('p', 'amq.default', 'full')
-    await ask('PUT', url, { pattern: '.', definition: { overflow: 'reject-publish' } })
+    await call('PUT', url, { pattern: '.', definition: { overflow: 'reject-publish' } })
     const spec = { ...atOnce, vhost: 'p', pattern: '^f', definition: { 'max-length': 9 } }
     const policy = declare('KafkaPolicy', 'limits', spec)
     await policy.is('Ready', { adoptedDefinition: { overflow: 'reject-publish' } })
@@ -336,12 +336,12 @@ describe('a KafkaPolicy', { timeout }, () => {
     await policy.is('Refused', saying('ha-mode'))
     policy.edit({ ...spec, pruneAdopted: true })
     await policy.is('Ready')
-    expect(await ask('GET', url)).toHaveProperty('definition', { 'max-length': 9 })
+    expect(await call('GET', url)).toHaveProperty('definition', { 'max-length': 9 })
     changes.length = 0
     policy.edit(spec)
     await policy.is('Ready')
     expect(changes).toEqual([])
-    await ask('DELETE', url)
+    await call('DELETE', url)
     policy.annotate()
     await policy.is('Ready', { replaced: 'PolicyRecreated' })
     policy.delete()
@@ -364,12 +364,12 @@ describe('a KafkaSchema', { timeout }, () => {
     schema.edit({ schema: breaking })
     await schema.is('Incompatible', { ...saying('coupon'), version: 1 })
     expect(events('Incompatible', 'coupon')).toHaveLength(1)
-    await ask('PUT', '/config/carts-value', { normalize: true })
+    await call('PUT', '/config/carts-value', { normalize: true })
     schema.edit({ schema: breaking, compatibility: 'FORWARD' })
     await schema.is('Ready', { version: 2 })
     schema.edit({ schema: first })
     await schema.is('Ready', { version: 1, latestVersion: 2, replaced: undefined })
-    expect(await ask('GET', '/config/carts-value')).toEqual({ normalize: true })
+    expect(await call('GET', '/config/carts-value')).toEqual({ normalize: true })
     schema.edit({ schema: '{' })
     await schema.is('Refused', saying('Invalid schema'))
     await declare('KafkaSchema', 'all', {
@@ -377,7 +377,7 @@ describe('a KafkaSchema', { timeout }, () => {
       schema: first,
       compatibility: 'NONE',
     }).is('Refused')
-    expect(await ask('GET', '/config')).toMatchObject({ compatibilityLevel: 'BACKWARD' })
+    expect(await call('GET', '/config')).toMatchObject({ compatibilityLevel: 'BACKWARD' })
   })
 
   it('waits for what it refers to, follows it, and is deleted softly', async () => {
@@ -389,7 +389,7 @@ describe('a KafkaSchema', { timeout }, () => {
     await bill.is('Ready', { version: 1 })
     money.edit({ ...atOnce, schema: record('Money', { name: 'cents', type: 'int', default: 0 }) })
     await bill.is('Ready', { version: 2 })
-    await ask('DELETE', '/subjects/bill')
+    await call('DELETE', '/subjects/bill')
     bill.annotate()
     await bill.is('Ready', { version: 3, replaced: 'SchemaRecreated' })
     money.delete()
@@ -399,7 +399,7 @@ describe('a KafkaSchema', { timeout }, () => {
     money.annotate()
     await money.gone()
     expect(await exists('/subjects/money/versions')).toBe(false)
-    expect(await ask('GET', '/subjects/money/versions?deleted=true')).toEqual([1, 2])
+    expect(await call('GET', '/subjects/money/versions?deleted=true')).toEqual([1, 2])
   })
 })
 
@@ -410,7 +410,7 @@ describe('each of them', { timeout }, () => {
 
   it('drops in a rename what only its predecessor has named', async () => {
     await declare('KafkaQueue', 'target', { vhost: 'r' }).is('Ready')
-    await ask('PUT', '/api/policies/r/moved', { pattern: '.', definition: { 'max-length': 7 } })
+    await call('PUT', '/api/policies/r/moved', { pattern: '.', definition: { 'max-length': 7 } })
     const place = { vhost: 'r', name: 'moved' }
     const subject = { subject: 'moved', schema }
     const [kept, dropped] = ['kept', 'dropped'].map((routingKey) => ({
@@ -430,9 +430,9 @@ describe('each of them', { timeout }, () => {
       old.delete()
       await next.is('Ready')
     }
-    const bindings = await ask('GET', '/api/exchanges/r/moved/bindings/source')
+    const bindings = await call('GET', '/api/exchanges/r/moved/bindings/source')
     expect(bindings).toMatchObject([{ routing_key: 'kept' }])
-    expect(await ask('GET', '/api/policies/r/moved')).toHaveProperty('definition', {
+    expect(await call('GET', '/api/policies/r/moved')).toHaveProperty('definition', {
       'max-length': 7,
     })
     expect(await exists('/config/moved')).toBe(false)
@@ -450,7 +450,7 @@ describe('each of them', { timeout }, () => {
     )
     for (const one of applied) await one.is('Ready')
     await publish('%2F', 'sales', 'order.paid')
-    const queue = await ask('GET', '/api/queues/%2F/invoices?partial=true')
+    const queue = await call('GET', '/api/queues/%2F/invoices?partial=true')
     expect(queue).toMatchObject({ policy: 'invoices', messages: 1 })
     expect(await samsa('consume history -e')).toBe('order\n')
   })

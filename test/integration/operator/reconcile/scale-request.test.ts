@@ -63,16 +63,16 @@ it('does not overwrite an edit that is made meanwhile', async () => {
 it('withdraws a request with a warning if the edit is refused, but not if it failed', async () => {
   stage.create(pools(1, { paused: true }))
   scale(9)
-  const answer = (code: number) => {
+  const respond = (code: number) => {
     stage.server.store.admit = (_collection, object) => {
       if (!JSON.stringify(object['spec'] ?? {}).includes('"replicas":9')) return object
       throw new ApiError(code, 'Refused', 'a policy allows 8')
     }
   }
-  answer(500)
+  respond(500)
   await expect(stage.pass()).rejects.toThrow('a policy allows 8')
   expect(sizes()).toEqual({ pools: [1, 1], scaleTo: 9 })
-  answer(422)
+  respond(422)
   await stage.pass()
   expect(sizes()).toEqual({ pools: [1, 1] })
   expect(stage.events('ScaleRefused')).toEqual(['not scaled to 9: a policy allows 8'])

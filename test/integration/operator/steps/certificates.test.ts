@@ -305,13 +305,13 @@ describe('the certificates of a cluster', () => {
   it('are renewed once even if the operator dies before removing the annotation', async () => {
     await comeUp()
     const annotations = { 'samsa.io/force-renew': 'true' }
-    const ask = () =>
+    const call = () =>
       stage.server.store.mergePatch(place('c-cluster-ca'), { metadata: { annotations } })
-    ask()
+    call()
     await stage.pass()
     const next = bundle()
     // The state left by an operator that made the new authority and then died.
-    ask()
+    call()
     await stage.pass()
     const { metadata } = stage.server.store.get(place('c-cluster-ca'))
     expect(metadata.annotations).not.toHaveProperty('samsa.io/force-renew')

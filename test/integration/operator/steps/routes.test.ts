@@ -48,7 +48,7 @@ function setStatus(collection: string, status: Json): void {
   }
 }
 
-function answer(...conditions: Record<string, string | number>[]): void {
+function respond(...conditions: Record<string, string | number>[]): void {
   const parentRef = { kind: 'Gateway', name: 'shared', namespace: 'ns', sectionName: 'kafka' }
   setStatus(tlsRoutes, { parents: [{ parentRef, conditions }] })
 }
@@ -92,13 +92,13 @@ it('a TLSRoute counts only if its Gateway has accepted what it says now', async 
     hostnames: ['kafka.test'],
     rules: [{ backendRefs: [{ name: 'c-kafka-out-bootstrap', port: 9094 }] }],
   })
-  answer({ ...accepted, status: 'False', reason: 'NoMatchingParent', message: 'no listener' })
+  respond({ ...accepted, status: 'False', reason: 'NoMatchingParent', message: 'no listener' })
   expect(await finding()).toContain(
     'not accepted by Gateway shared (NoMatchingParent: no listener)',
   )
-  answer(accepted, { type: 'ResolvedRefs', status: 'False', reason: 'BackendNotFound' })
+  respond(accepted, { type: 'ResolvedRefs', status: 'False', reason: 'BackendNotFound' })
   expect(await finding()).toContain('BackendNotFound')
-  answer(accepted)
+  respond(accepted)
   await stage.settle()
   expect(stage.status().listeners?.[1]?.bootstrap).toBe('kafka.test:9443')
   stage.change(specWith({ ...byGateway, hostTemplate: 'n{nodeId}.kafka.test' }))
@@ -125,7 +125,7 @@ it('routes go with their broker, type and listener; then none is asked for', asy
   stage.create(specWith(byGateway, pools(1)))
   await stage.pass()
   expect(stage.names(tlsRoutes)).toHaveLength(5)
-  answer(accepted)
+  respond(accepted)
   await stage.settle()
   stage.change(specWith(byGateway, pools(0)))
   await stage.settle()

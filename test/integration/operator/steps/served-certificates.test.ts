@@ -119,12 +119,12 @@ it("waits for the names of a user's certificate, whatever they are, in current p
 it('a real broker tells the certificate that it serves', async () => {
   await start(specWith(outside))
   const { dir, httpPort } = await startListenerNode(stage, 'outside')
-  const ask = () =>
+  const call = () =>
     servedCertificates({ host: '127.0.0.1', port: httpPort }, AbortSignal.timeout(30_000))
-  expect(await ask()).toEqual(reportOf(pemOf()))
+  expect(await call()).toEqual(reportOf(pemOf()))
   moveTo('10.0.0.2')
   await stage.pass()
-  expect(await ask()).not.toEqual(reportOf(pemOf()))
+  expect(await call()).not.toEqual(reportOf(pemOf()))
   writeFileSync(join(dir, 'node.pem'), pemOf())
-  await expect.poll(ask, { timeout: 60_000 }).toEqual(reportOf(pemOf()))
+  await expect.poll(call, { timeout: 60_000 }).toEqual(reportOf(pemOf()))
 }, 120_000)

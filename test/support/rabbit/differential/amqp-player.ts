@@ -157,7 +157,7 @@ export class AmqpPlayer {
 
   async #withMessages(step: AmqpStep, { client, channel }: Open): Promise<unknown> {
     const heard = this.#heard
-    let answer: unknown
+    let response: unknown
     if (step.do === 'get') {
       const message = await channel.get(step.queue, step.options)
       if (message && !step.options?.noAck) heard.hold(client, 'get', message)
@@ -177,8 +177,8 @@ export class AmqpPlayer {
         const error = await new Promise((done) =>
           (channel as ConfirmChannel).publish(...args, done),
         )
-        answer = error ? 'nack' : 'ack'
-        if (!error) return answer
+        response = error ? 'nack' : 'ack'
+        if (!error) return response
       }
     }
     if (step.do === 'settle') {
@@ -191,12 +191,12 @@ export class AmqpPlayer {
       else channel.reject(message, step.outcome === 'requeue')
     }
     await channel.checkExchange('amq.direct')
-    return answer
+    return response
   }
 }
 
-export function isRefusal(answer: unknown): answer is Refusal {
-  return typeof answer === 'object' && answer !== null && 'refused' in answer
+export function isRefusal(response: unknown): response is Refusal {
+  return typeof response === 'object' && response !== null && 'refused' in response
 }
 
 function refusalOf(error: Error): Refusal {

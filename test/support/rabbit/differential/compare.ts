@@ -25,7 +25,7 @@ export interface Pace {
   readonly restMs: number
 }
 
-const answerTimeoutMs = 90_000
+const responseTimeoutMs = 90_000
 
 /** One vhost of both brokers, which plays one sequence at a time. */
 export class Lane {
@@ -86,7 +86,7 @@ export class Lane {
       const by = this.#theirs.sideOf(withOwnNames(queue, suffix))
       while (played.at(-1)?.queues[queue]?.ready) {
         yield { do: 'get', by, queue, options: { noAck: true } }
-        if (!played.at(-1)?.answer?.body) break
+        if (!played.at(-1)?.response?.body) break
       }
     }
   }
@@ -94,10 +94,10 @@ export class Lane {
   async #play(step: Step, played: readonly Played[], suffix: string, pace: Pace) {
     const own = withOwnNames(step, suffix)
     const what = `step ${played.length + 1}, ${JSON.stringify(own)}`
-    const answers = await this.#both(what, (player) => player.play(own))
+    const responses = await this.#both(what, (player) => player.play(own))
     const before = played.at(-1)
-    if (before && isQuiet(step, answers)) {
-      const seen = answers.map((answer) => ({ answer, queues: before.queues, heard: {} }))
+    if (before && isQuiet(step, responses)) {
+      const seen = responses.map((response) => ({ response, queues: before.queues, heard: {} }))
       const [ours, theirs] = withPlainNames(seen, suffix) as [Seen, Seen]
       return withoutHarmless({ played, step, ours, theirs })
     }
@@ -106,10 +106,10 @@ export class Lane {
     let earlier: unknown = [before?.queues, {}]
     for (let waitMs = 2; ; waitMs *= 3) {
       const looks = await this.#both(`the look after ${what}`, (player) => player.look())
-      const seen = looks.map((look, side) => ({ answer: answers[side], ...look }))
+      const seen = looks.map((look, side) => ({ response: responses[side], ...look }))
       const [ours, theirs] = withPlainNames(seen, suffix) as [Seen, Seen]
       const situation = withoutHarmless({ played, step, ours, theirs })
-      if (!isSame(ours.answer, theirs.answer)) return situation
+      if (!isSame(ours.response, theirs.response)) return situation
       const now = [theirs.queues, theirs.heard]
       const agree = isSame(ours, theirs)
       if (agree ? isSame(now, earlier) : Date.now() >= deadlineMs) return situation
@@ -118,10 +118,10 @@ export class Lane {
     }
   }
 
-  #both<T>(what: string, ask: (player: Player) => Promise<T>): Promise<[T, T]> {
+  #both<T>(what: string, call: (player: Player) => Promise<T>): Promise<[T, T]> {
     const inTime = async (player: Player, broker: string) => {
-      const answer = await withTimeout(ask(player), answerTimeoutMs, systemTimers)
-      if (answer !== timedOut) return answer
+      const response = await withTimeout(call(player), responseTimeoutMs, systemTimers)
+      if (response !== timedOut) return response
       throw new Error(`${broker} does not answer ${what}: the client waits for ${player.awaited}`)
     }
     return Promise.all([inTime(this.#ours, 'Samsa'), inTime(this.#theirs, 'RabbitMQ')])
@@ -129,10 +129,10 @@ export class Lane {
 }
 
 /** It has moved no message, so looking would only take time. */
-function isQuiet(step: Step, answers: readonly unknown[]): boolean {
-  if (answers.every((answer) => answer === 'nothing to settle')) return true
+function isQuiet(step: Step, responses: readonly unknown[]): boolean {
+  if (responses.every((response) => response === 'nothing to settle')) return true
   if (step.do === 'http') return step.request.startsWith('GET')
-  return /^(exchange|checkExchange|bind|unbind)$/.test(step.do) && !answers.some(isRefusal)
+  return /^(exchange|checkExchange|bind|unbind)$/.test(step.do) && !responses.some(isRefusal)
 }
 
 function hasShortTtl(step: Step): boolean {

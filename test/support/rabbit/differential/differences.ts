@@ -182,7 +182,7 @@ export const differences: readonly Difference[] = [
       'Looking at a message does not count towards a delivery limit, and each status code tells ' +
       'the client what to do.',
     overlook: signs.spellingOfJson,
-    explains: [signs.isOtherAnswerOfApi],
+    explains: [signs.isOtherResponseOfApi],
   },
   {
     topic: 'refusals',

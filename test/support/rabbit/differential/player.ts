@@ -42,8 +42,8 @@ export class Player {
   async play(step: Step): Promise<unknown> {
     this.#heard.nextStep()
     if (step.do === 'http') return await this.#request(step)
-    const answer = await (isStomp(step) ? this.#stomp.play(step) : this.#amqp.play(step))
-    if (isRefusal(answer)) return answer
+    const response = await (isStomp(step) ? this.#stomp.play(step) : this.#amqp.play(step))
+    if (isRefusal(response)) return response
     if (step.do === 'queue') {
       this.#queues.set(step.queue, step.options?.exclusive && step.by !== undefined ? 'b' : 'a')
     }
@@ -51,17 +51,17 @@ export class Player {
     if ('destination' in step && step.destination.startsWith('/queue/')) {
       this.#queues.set(step.destination.slice('/queue/'.length), 'a')
     }
-    return answer
+    return response
   }
 
   /** The counts of all queues, and what has arrived since the step began. */
   async look() {
     const queues: Record<string, { ready: number; consumers: number }> = {}
     for (const [name, side] of this.#queues) {
-      const answer = await this.#amqp.aside(side, (channel) => channel.checkQueue(name))
-      if (!isRefusal(answer)) {
-        queues[name] = { ready: answer.messageCount, consumers: answer.consumerCount }
-      } else if (answer.refused === 404) this.#queues.delete(name)
+      const response = await this.#amqp.aside(side, (channel) => channel.checkQueue(name))
+      if (!isRefusal(response)) {
+        queues[name] = { ready: response.messageCount, consumers: response.consumerCount }
+      } else if (response.refused === 404) this.#queues.delete(name)
     }
     return { queues, hasStomp: this.#stomp.isConnected, heard: { ...this.#heard.bySource } }
   }
@@ -116,13 +116,17 @@ export class Player {
     const query = /^GET (queues|exchanges)\/V\/[^/]+$/.test(request) ? '?disable_stats=true' : ''
     const whole = request.replace('/V/', `/${encodeURIComponent(this.#vhost)}/`) + query
     this.#lastRequest = whole
-    const answer = await manage(nodeAt(this.#broker, 2), whole, body)
-    if (answer.status >= 400) return { refused: answer.status, text: JSON.stringify(answer.body) }
+    const response = await manage(nodeAt(this.#broker, 2), whole, body)
+    if (response.status >= 400)
+      return { refused: response.status, text: JSON.stringify(response.body) }
     if (method === 'PUT') {
       if (path.startsWith('queues')) this.#queues.set(path.slice('queues/V/'.length), 'a')
       else this.#made.add(path)
     }
-    return { status: answer.status, json: method === 'GET' ? shown(answer.body) : answer.body }
+    return {
+      status: response.status,
+      json: method === 'GET' ? shown(response.body) : response.body,
+    }
   }
 }
 

@@ -23,14 +23,14 @@ import { isStomp, type Table } from './steps.ts'
 
 const shortLife = /"expiration":"(0|150)"|message-ttl":(0|150)\b/
 
-const textOf = ({ answer }: Seen) => String(answer?.['text'])
+const textOf = ({ response }: Seen) => String(response?.['text'])
 
 function onlyTheyRefuse({ ours, theirs }: Situation, words: RegExp): boolean {
-  return ours.answer?.refused === undefined && words.test(textOf(theirs))
+  return ours.response?.refused === undefined && words.test(textOf(theirs))
 }
 
 function onlyWeRefuse({ ours, theirs }: Situation, words: RegExp): boolean {
-  return theirs.answer?.refused === undefined && words.test(textOf(ours))
+  return theirs.response?.refused === undefined && words.test(textOf(ours))
 }
 
 function bodiesIn(seen: Seen): string[] {
@@ -117,12 +117,12 @@ interface Copy {
 
 /** What the clients have got in a step, but for returned messages. */
 function copiesIn(seen: Played, situation: Situation): Copy[] {
-  const answers = seen.answer?.body === undefined ? jsonListIn(seen) : [seen.answer]
+  const responses = seen.response?.body === undefined ? jsonListIn(seen) : [seen.response]
   const deliveries = doneSteps(situation).flatMap((step) => {
     const source = step.do === 'consume' ? step.tag : step.do === 'SUBSCRIBE' && step.id
     return source ? copiesOf(queueNamedIn(step), seen.heard[source] ?? []) : []
   })
-  return [...copiesOf(queueNamedIn(seen.step), answers), ...deliveries]
+  return [...copiesOf(queueNamedIn(seen.step), responses), ...deliveries]
 }
 
 function copiesOf(queue: string, messages: readonly Reply[]): Copy[] {
@@ -217,7 +217,7 @@ export function countsOfQuorumQueues(seen: Seen, situation: Situation): void {
     if (isQuorum(table)) delete seen.queues[name]?.consumers
   }
   if (!isQuorum(queueAt(situation))) return
-  delete seen.answer?.consumerCount
+  delete seen.response?.consumerCount
   if (!hasDone(situation, shortLife)) return
   for (const message of messagesIn(seen)) delete message['messageCount']
   for (const message of jsonListIn(seen)) delete message['message_count']
@@ -288,7 +288,7 @@ export function rewrittenProperties(seen: Seen): void {
 }
 
 export function errorsAndHeadersOfStomp(seen: Seen, { step, theirs }: Situation): void {
-  if (isStomp(step) && seen.answer?.refused === 0) seen.answer.refused = 1
+  if (isStomp(step) && seen.response?.refused === 0) seen.response.refused = 1
   for (const [id, messages] of Object.entries(seen.heard)) {
     for (const [index, message] of id.startsWith('s') ? messages.entries() : []) {
       for (const [name, value] of Object.entries(message)) {
@@ -306,18 +306,18 @@ export function isStrictStomp(situation: Situation): boolean {
 }
 
 /** Erlang's words for nothing, and the keys of bindings. */
-export function spellingOfJson({ answer }: Seen): void {
-  if (answer?.json === undefined) return
+export function spellingOfJson({ response }: Seen): void {
+  if (response?.json === undefined) return
   const plain = (key: string, value: unknown) => {
     const isEmpty = typeof value === 'object' && value !== null && Object.keys(value).length === 0
     if (isEmpty && key !== '') return undefined
     if (key === 'properties_key') return decodeURIComponent(String(value).replace(/~.+/, '~'))
     return value === 'undefined' ? null : value
   }
-  answer.json = JSON.parse(JSON.stringify(answer.json, plain))
+  response.json = JSON.parse(JSON.stringify(response.json, plain))
 }
 
-export function isOtherAnswerOfApi(situation: Situation): boolean {
+export function isOtherResponseOfApi(situation: Situation): boolean {
   const { step, ours, theirs } = situation
   const hasRequeued = [...situation.played, { step, ...theirs }].some(
     (one) => JSON.stringify(one.step).includes('requeue_true') && jsonListIn(one).length > 0,
@@ -325,14 +325,17 @@ export function isOtherAnswerOfApi(situation: Situation): boolean {
   if (isAboutMessages(situation) && hasRequeued) return true
   const isList = step.do === 'http' && /^GET .*bindings/.test(step.request)
   return (
-    (isList && ours.answer?.refused === 404 && theirs.answer?.refused === undefined) ||
-    (ours.answer?.refused === 503 && /Check queue limits/.test(textOf(theirs))) ||
+    (isList && ours.response?.refused === 404 && theirs.response?.refused === undefined) ||
+    (ours.response?.refused === 503 && /Check queue limits/.test(textOf(theirs))) ||
     onlyTheyRefuse(situation, /null_not_allowed/)
   )
 }
 
 export function isOtherRefusal(situation: Situation): boolean {
-  const [ours = 0, theirs = 0] = [situation.ours.answer?.refused, situation.theirs.answer?.refused]
+  const [ours = 0, theirs = 0] = [
+    situation.ours.response?.refused,
+    situation.theirs.response?.refused,
+  ]
   const failures = [500, 541]
   if (failures.includes(theirs)) return !failures.includes(ours)
   const isLocked = /exclusive access/.test(textOf(situation.ours))

@@ -15,7 +15,7 @@ export interface Reply {
 }
 
 export interface Seen {
-  answer?: Reply
+  response?: Reply
   readonly hasStomp?: boolean
   readonly queues: Record<string, { ready: number; consumers?: number } | undefined>
   readonly heard: Record<string, Reply[]>
@@ -45,7 +45,7 @@ export function isSame(ours: unknown, theirs: unknown): boolean {
 /** Those that RabbitMQ has carried out, with the last. */
 export function doneSteps({ played, step, theirs }: Situation): Step[] {
   const all = [...played, { step, ...theirs }]
-  return all.filter(({ answer }) => answer?.refused === undefined).map((one) => one.step)
+  return all.filter(({ response }) => response?.refused === undefined).map((one) => one.step)
 }
 
 /** Whether the JSON of one of them matches. */
@@ -56,10 +56,11 @@ export function hasDone(situation: Situation, pattern: RegExp): boolean {
 /** The arguments of the queues that exist or have just gone, and `exclusive`. */
 export function queuesOf(situation: Situation): Map<string, Table> {
   const queues = new Map<string, Table>()
-  for (const { step, answer, queues: after } of situation.played) {
+  for (const { step, response, queues: after } of situation.played) {
     for (const name of queues.keys()) if (after[name] === undefined) queues.delete(name)
     const [name, table] = declaredBy(step) ?? []
-    if (name && table && answer?.refused === undefined && !queues.has(name)) queues.set(name, table)
+    if (name && table && response?.refused === undefined && !queues.has(name))
+      queues.set(name, table)
   }
   return queues
 }
@@ -96,15 +97,15 @@ export function someQueue(situation: Situation, isNeeded: (table: Table) => unkn
 /** All messages that one side has got in this step. */
 export function messagesIn(seen: Seen): Reply[] {
   const fromApi = jsonListIn(seen).map((one) => one['properties'])
-  const all = [seen.answer, ...fromApi, ...Object.values(seen.heard).flat()]
+  const all = [seen.response, ...fromApi, ...Object.values(seen.heard).flat()]
   return all.filter((one) => typeof one === 'object' && one !== null) as Reply[]
 }
 
-export function jsonListIn({ answer }: Seen): Reply[] {
-  return Array.isArray(answer?.json) ? (answer.json as Reply[]) : []
+export function jsonListIn({ response }: Seen): Reply[] {
+  return Array.isArray(response?.json) ? (response.json as Reply[]) : []
 }
 
 /** Both gave the same kind of answer, so only messages or their counts differ. */
 export function isAboutMessages({ ours, theirs }: Situation): boolean {
-  return ours.answer?.refused === theirs.answer?.refused
+  return ours.response?.refused === theirs.response?.refused
 }

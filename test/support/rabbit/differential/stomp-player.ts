@@ -50,9 +50,9 @@ export class StompPlayer {
     return await this.#until('RECEIPT', client, Promise.race([answered, ended]))
   }
 
-  #until<T>(what: string, client: Client, answer: Promise<T>): Promise<T> {
+  #until<T>(what: string, client: Client, response: Promise<T>): Promise<T> {
     this.#awaited = { what, client }
-    return answer.finally(() => (this.#awaited = null))
+    return response.finally(() => (this.#awaited = null))
   }
 
   /** Returns what stands for the answer, if no receipt will come. */

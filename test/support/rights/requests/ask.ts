@@ -5,12 +5,12 @@ import type { ApiName, apis } from '@samsa/proto/kafka/apis'
 import type { Encodable } from '@samsa/proto/wire/message'
 import type { World } from '../world.ts'
 
-export type Ask<N extends ApiName> = (
+export type Call<N extends ApiName> = (
   version: number,
   world: World,
 ) => Encodable<(typeof apis)[N]['request']> | undefined
 
-export type Asks = { readonly [N in ApiName]?: Readonly<Record<string, Ask<N>>> }
+export type Asks = { readonly [N in ApiName]?: Readonly<Record<string, Call<N>>> }
 
 export function idOf({ topicIds }: World, topic: string): string {
   const id = topicIds.get(topic)

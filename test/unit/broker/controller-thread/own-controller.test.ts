@@ -27,12 +27,12 @@ class PlayedService implements CalledService {
   stream: BrokerStream | null = null
   send: SendUpdate = () => false
   failSession: (error: CallRefused) => void = () => {}
-  answers = true
+  responses = true
   refusal: CallRefused | null = null
 
-  ask: CalledService['ask'] = ({ method, arguments: args }) => {
+  call: CalledService['call'] = ({ method, arguments: args }) => {
     this.asked.push(method)
-    if (!this.answers) return new Promise(() => {})
+    if (!this.responses) return new Promise(() => {})
     return Promise.resolve({ result: args, committedOffset: 7 })
   }
 
@@ -86,32 +86,32 @@ describe('a request to the controller thread', () => {
   it('is answered', async () => {
     const { controller, service } = connect()
     await controller.ready()
-    const answer = await controller.ask(request, { timeoutMs: 5_000 })
-    expect(answer).toMatchObject({ answer: 'result', committedOffset: 7 })
-    expect(answer.answer === 'result' && answer.result.toString()).toBe('all of it')
+    const response = await controller.call(request, { timeoutMs: 5_000 })
+    expect(response).toMatchObject({ answer: 'result', committedOffset: 7 })
+    expect(response.answer === 'result' && response.result.toString()).toBe('all of it')
     expect(service.asked).toEqual(['describeQuorum'])
   })
 
   it('fails on timeout, and when it is aborted', async () => {
     const { controller, service } = connect()
-    service.answers = false
-    const late = controller.ask(request, { timeoutMs: 10 })
+    service.responses = false
+    const late = controller.call(request, { timeoutMs: 10 })
     await expect(late).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED })
     const stop = new AbortController()
-    const left = controller.ask(request, { timeoutMs: 5_000, signal: stop.signal })
+    const left = controller.call(request, { timeoutMs: 5_000, signal: stop.signal })
     stop.abort()
     await expect(left).rejects.toMatchObject({ code: status.CANCELLED })
   })
 
   it('fails once the thread has ended', async () => {
     const { controller, service, broker } = connect()
-    service.answers = false
-    const asked = controller.ask(request, { timeoutMs: 5_000 })
+    service.responses = false
+    const asked = controller.call(request, { timeoutMs: 5_000 })
     await expect.poll(() => service.asked.length, patience).toBe(1)
     broker.close()
     await expect(asked).rejects.toMatchObject({ code: status.UNAVAILABLE })
     await expect(controller.ready()).rejects.toMatchObject({ code: status.UNAVAILABLE })
-    const again = controller.ask(request, { timeoutMs: 5_000 })
+    const again = controller.call(request, { timeoutMs: 5_000 })
     await expect(again).rejects.toMatchObject({ code: status.UNAVAILABLE })
   })
 })
@@ -139,7 +139,7 @@ describe('a session', () => {
     stream.cancel()
     await expect.poll(() => service.sessionsEnded, patience).toBe(1)
     service.stream?.send({ state: { epoch: 5 } })
-    await controller.ask({ method: 'any', arguments: Buffer.alloc(0) }, { timeoutMs: 5_000 })
+    await controller.call({ method: 'any', arguments: Buffer.alloc(0) }, { timeoutMs: 5_000 })
     expect(seen).toEqual({ data: [], ends: [] })
   })
 
@@ -150,7 +150,7 @@ describe('a session', () => {
     service.failSession(new CallRefused(status.INTERNAL, 'no'))
     await expect.poll(() => first.ends, patience).toEqual([status.INTERNAL])
     const second = recorded<BrokerAnswer>(controller.session())
-    await controller.ask({ method: 'any', arguments: Buffer.alloc(0) }, { timeoutMs: 5_000 })
+    await controller.call({ method: 'any', arguments: Buffer.alloc(0) }, { timeoutMs: 5_000 })
     broker.close()
     await expect.poll(() => second.ends, patience).toEqual(['end'])
     const third = recorded<BrokerAnswer>(controller.session())

@@ -23,7 +23,7 @@ class Partition {
     return Promise.resolve()
   }
 
-  ask<Response>(requestFor: (token: number) => unknown): Promise<Response> {
+  call<Response>(requestFor: (token: number) => unknown): Promise<Response> {
     return Promise.resolve(requestFor(7) as Response)
   }
 
@@ -65,8 +65,8 @@ describe('the partitions that a node leads', () => {
 
   it('get requests by key; keys of other partitions get NOT_COORDINATOR', async () => {
     await led.onElected(3, 1)
-    expect(await led.ask('abc', (token) => token, asked)).toBe(7)
-    expect(await led.ask('a', (token) => token, asked)).toBe('NOT_COORDINATOR')
+    expect(await led.call('abc', (token) => token, asked)).toBe(7)
+    expect(await led.call('a', (token) => token, asked)).toBe('NOT_COORDINATOR')
   })
 
   it('are maintained one per event loop iteration, each task at its own interval', async () => {

@@ -116,7 +116,7 @@ describe('InitProducerId', () => {
     const node = await startLocalNode()
     const ids = new Set<number>()
     for (let count = 0; count < 2500; count++) {
-      const { producerId } = (await node.ask('initProducerId', 4, plain)) as { producerId: number }
+      const { producerId } = (await node.call('initProducerId', 4, plain)) as { producerId: number }
       ids.add(producerId)
     }
     expect(ids.size).toBe(2500)
@@ -128,7 +128,7 @@ describe('InitProducerId', () => {
     const failing = { next: () => Promise.reject(new ControllerError('NOT_CONTROLLER', 'no')) }
     const producerIds = failing as unknown as ProducerIds
     const node = await startLocalNode({ services: { producerIds } })
-    expect(await node.ask('initProducerId', 4, plain)).toMatchObject({
+    expect(await node.call('initProducerId', 4, plain)).toMatchObject({
       errorCode: errorCodes.COORDINATOR_LOAD_IN_PROGRESS,
     })
     await node.close()

@@ -16,7 +16,7 @@ class SlowDisk {
   readings = 0
   /** How often the thread has waited for events. */
   waits = 0
-  answer: () => Promise<boolean> = async () => this.isBehind
+  respond: () => Promise<boolean> = async () => this.isBehind
   readonly writes = new ImmediateWrites({
     monotonicMs: () => this.now,
     heldMs: () => {
@@ -25,7 +25,7 @@ class SlowDisk {
     },
     isDiskBehind: () => {
       this.looks++
-      return this.answer()
+      return this.respond()
     },
   })
 
@@ -204,7 +204,7 @@ describe('a disk that is behind', () => {
     }
     expect(disk.looks).toBe(10)
     const { promise, resolve } = Promise.withResolvers<boolean>()
-    disk.answer = () => promise
+    disk.respond = () => promise
     for (let index = 0; index < 1000; index++) disk.write()
     expect(disk.looks).toBe(11)
     resolve(true)
@@ -224,7 +224,7 @@ describe('a disk that is behind', () => {
 
   it('gets no immediate writes while a check hangs', () => {
     const disk = new SlowDisk()
-    disk.answer = () => new Promise(() => undefined)
+    disk.respond = () => new Promise(() => undefined)
     expect(disk.write()).toBe(true)
     expect(disk.write(98)).toBe(true)
     expect(disk.write(2)).toBe(false)
@@ -233,7 +233,7 @@ describe('a disk that is behind', () => {
 
   it('is not assumed if the system has no dirty page statistics', async () => {
     const disk = new SlowDisk()
-    disk.answer = () => Promise.reject(new Error('ENOENT'))
+    disk.respond = () => Promise.reject(new Error('ENOENT'))
     disk.write()
     await disk.turn()
     expect(disk.write()).toBe(true)

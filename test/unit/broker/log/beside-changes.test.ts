@@ -21,7 +21,7 @@ const retentionMs = 3_600_000
 /** Runs `change` once, during the next read or status call and before its result is returned. */
 function duringNext(disk: MemoryDisk, kind: 'read' | 'status', change: () => Promise<unknown>) {
   let isDone = false
-  disk.beforeAnswer = (done, path) => {
+  disk.beforeResponse = (done, path) => {
     if (isDone || done !== kind || !path.endsWith('.log')) return undefined
     isDone = true
     return change()

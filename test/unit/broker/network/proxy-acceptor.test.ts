@@ -62,38 +62,38 @@ async function start(overrides: Partial<ServerOptions> = {}, trusted = balancer)
     socket.write(Buffer.concat(sent))
     let received = ''
     /** Empty if the connection is closed without one. */
-    const answer = new Promise<string>((resolve) => {
+    const response = new Promise<string>((resolve) => {
       socket.on('close', () => resolve(''))
       socket.on('data', (bytes) => {
         received += bytes.toString('latin1')
         if (received.endsWith(';')) resolve(received.slice(4, -1))
       })
     })
-    return { socket, answer }
+    return { socket, response }
   }
   const untilSockets = (count: number) => expect.poll(() => socketCount, patient).toBe(count)
-  const ask = (header: Buffer) => open(header, frame('hi')).answer
-  return { server, proxy, time, refusals, open, ask, untilSockets }
+  const call = (header: Buffer) => open(header, frame('hi')).response
+  return { server, proxy, time, refusals, open, call, untilSockets }
 }
 
 it('loses no byte of what arrives together with the header', async () => {
   const { open, time } = await start()
   const text = Array.from({ length: 100_000 }, (_, index) => index).join()
-  expect(await open(binaryHeaderOf(ann), frame(text)).answer).toBe(`${text} ${ann}`)
+  expect(await open(binaryHeaderOf(ann), frame(text)).response).toBe(`${text} ${ann}`)
   expect(time.pending).toBe(0)
 })
 
 it('takes a header that arrives byte by byte', async () => {
-  const { socket, answer } = (await start()).open()
+  const { socket, response } = (await start()).open()
   for (const byte of Buffer.concat([textHeader(ann), frame('hi')])) {
     await new Promise((resolve) => socket.write(Buffer.of(byte), () => setImmediate(resolve)))
   }
-  expect(await answer).toBe(`hi ${ann}`)
+  expect(await response).toBe(`hi ${ann}`)
 })
 
 it('believes no header from an address that is not trusted', async () => {
-  const { ask, refusals, proxy, untilSockets } = await start({}, '192.0.2.1')
-  expect(await ask(textHeader(ann))).toBe('')
+  const { call, refusals, proxy, untilSockets } = await start({}, '192.0.2.1')
+  expect(await call(textHeader(ann))).toBe('')
   const reason = expect.stringContaining('is not in samsa.proxy.protocol.trusted.addresses')
   expect(refusals).toEqual([{ by: 'proxy', listener: 'L', host: balancer, reason }])
   expect(proxy.totals).toMatchObject({ untrusted: 1, client: 0 })
@@ -102,15 +102,15 @@ it('believes no header from an address that is not trusted', async () => {
 
 it("believes only the balancer's header, and not one that its client sends", async () => {
   const { open } = await start()
-  expect(await open(textHeader(ann), textHeader(bob), frame('hi')).answer).toBe('')
+  expect(await open(textHeader(ann), textHeader(bob), frame('hi')).response).toBe('')
 })
 
 it('limits the connections of each client, not those of the balancer', async () => {
-  const { ask, refusals, proxy } = await start()
-  expect(await ask(binaryHeader(0x20, 0))).toBe(`hi ${balancer}`)
-  expect(await ask(textHeader(ann))).toBe(`hi ${ann}`)
-  expect(await ask(textHeader(bob))).toBe(`hi ${bob}`)
-  expect(await ask(binaryHeaderOf(ann))).toBe('')
+  const { call, refusals, proxy } = await start()
+  expect(await call(binaryHeader(0x20, 0))).toBe(`hi ${balancer}`)
+  expect(await call(textHeader(ann))).toBe(`hi ${ann}`)
+  expect(await call(textHeader(bob))).toBe(`hi ${bob}`)
+  expect(await call(binaryHeaderOf(ann))).toBe('')
   expect(refusals).toMatchObject([{ by: 'limit', host: ann, reason: 'max.connections.per.ip' }])
   expect(proxy.totals).toMatchObject({ client: 3, local: 1 })
 })
@@ -118,32 +118,32 @@ it('limits the connections of each client, not those of the balancer', async () 
 it("applies an address's rate of connections to the client", async () => {
   const ofAddress = (host: string) => (host === ann ? 10 : null)
   const rates = new ConnectionRates({ ...noRates, ofAddress, burstSeconds: 0 })
-  const { ask, refusals } = await start({ rates, connectionsPerIpMax: () => 9 })
-  for (const host of [ann, bob, ann, bob]) await ask(textHeader(host))
+  const { call, refusals } = await start({ rates, connectionsPerIpMax: () => 9 })
+  for (const host of [ann, bob, ann, bob]) await call(textHeader(host))
   expect(refusals).toMatchObject([{ host: ann, reason: 'connection_creation_rate' }])
 })
 
 it('frees the place of a client that leaves while a rate limit holds it', async () => {
   const rates = new ConnectionRates({ ...noRates, ofNode: () => 5, burstSeconds: 0 })
-  const { ask, open, untilSockets } = await start({ rates })
-  await ask(textHeader(ann))
+  const { call, open, untilSockets } = await start({ rates })
+  await call(textHeader(ann))
   await once(open(textHeader(bob)).socket.end(), 'close')
   await untilSockets(1)
-  expect(await ask(textHeader(bob))).toBe(`hi ${bob}`)
+  expect(await call(textHeader(bob))).toBe(`hi ${bob}`)
 })
 
 it('counts a connection without a header against max.connections, until it is late', async () => {
-  const { ask, open, time, refusals, proxy, untilSockets } = await start({
+  const { call, open, time, refusals, proxy, untilSockets } = await start({
     connectionsMax: () => 1,
   })
   const slow = open(Buffer.from('PROXY '))
   await untilSockets(1)
-  expect(await open().answer).toBe('')
+  expect(await open().response).toBe('')
   time.advance(proxyHeaderMaxMs)
-  expect(await slow.answer).toBe('')
+  expect(await slow.response).toBe('')
   expect(refusals).toMatchObject([{ reason: 'max.connections' }, { by: 'proxy' }])
   expect(proxy.totals.late).toBe(1)
-  expect(await ask(textHeader(ann))).toBe(`hi ${ann}`)
+  expect(await call(textHeader(ann))).toBe(`hi ${ann}`)
 })
 
 it('tells of a header that is cut off, but not of a check that sends nothing', async () => {
@@ -160,10 +160,10 @@ it('tells of a header that is cut off, but not of a check that sends nothing', a
 
 it('closes connections that wait for their header when it stops', async () => {
   const { server, open, refusals, untilSockets } = await start()
-  const { answer } = open(Buffer.from('PROXY '))
+  const { response } = open(Buffer.from('PROXY '))
   await untilSockets(1)
   await server.close(0)
-  expect(await answer).toBe('')
+  expect(await response).toBe('')
   await untilSockets(0)
   expect(refusals).toEqual([])
 })

@@ -14,7 +14,6 @@ import type {
 } from '@samsa/broker/network/connection'
 import { ConnectionRates } from '@samsa/broker/network/connection-rates'
 import {
-  answerTakenMaxMs,
   bytesPerIterationMax,
   frameBudgetHeldMaxMs,
   iterationMaxMs,
@@ -22,6 +21,7 @@ import {
   receiveBytesMin,
   receivedHeldMaxMs,
   requestsPerIterationMax,
+  responseTakenMaxMs,
 } from '@samsa/broker/network/limits'
 import { NetworkServer, type ServerOptions } from '@samsa/broker/network/server'
 import { TlsAcceptor } from '@samsa/broker/network/tls-acceptor'
@@ -34,7 +34,7 @@ const largeFrameBudgetBytesMax = unlimited.network.largeFrameBytes
 
 interface Held {
   readonly text: string
-  answer(response?: OutgoingResponse): void
+  respond(response?: OutgoingResponse): void
   fail(error: Error): void
 }
 
@@ -54,8 +54,8 @@ class HoldingService implements ConnectionService {
   serve({ frame }: IncomingRequest): Promise<OutgoingResponse> {
     const text = frame.toString()
     return new Promise((resolve, reject) => {
-      const answer = (response = reply(text)) => resolve(response)
-      this.held.push({ text, answer, fail: reject })
+      const respond = (response = reply(text)) => resolve(response)
+      this.held.push({ text, respond, fail: reject })
     })
   }
 
@@ -197,10 +197,10 @@ describe('NetworkServer', () => {
     const client = open(port)
     client.send('p1', 'p2', 'p3')
     await eventually(() => expect(service.held).toHaveLength(3))
-    service.take('p3').answer()
-    service.take('p1').answer()
+    service.take('p3').respond()
+    service.take('p1').respond()
     await eventually(() => expect(client.texts()).toEqual(['p1']))
-    service.take('p2').answer()
+    service.take('p2').respond()
     await eventually(() => expect(client.texts()).toEqual(['p1', 'p2', 'p3']))
   })
 
@@ -209,11 +209,11 @@ describe('NetworkServer', () => {
     const client = open(port)
     client.send('p1', 'a', 'p2')
     await eventually(() => expect(service.held.map(({ text }) => text)).toEqual(['p1']))
-    service.take('p1').answer()
+    service.take('p1').respond()
     await eventually(() => expect(service.held.map(({ text }) => text)).toEqual(['a']))
-    service.take('a').answer()
+    service.take('a').respond()
     await eventually(() => expect(service.held.map(({ text }) => text)).toEqual(['p2']))
-    service.take('p2').answer()
+    service.take('p2').respond()
     await eventually(() => expect(client.texts()).toEqual(['p1', 'a', 'p2']))
   })
 
@@ -224,7 +224,7 @@ describe('NetworkServer', () => {
     client.send(...texts)
     await eventually(() => expect(service.held).toHaveLength(pipelinedRequestsMax))
     for (const text of texts) {
-      await eventually(() => service.take(text).answer())
+      await eventually(() => service.take(text).respond())
       expect(service.held.length).toBeLessThanOrEqual(pipelinedRequestsMax)
     }
     await eventually(() => expect(client.texts()).toEqual(texts))
@@ -266,7 +266,7 @@ describe('NetworkServer', () => {
     await eventually(() => expect(service.held.map((held) => held.text[1])).toEqual(['y', 'x']))
     expect(half.isClosed()).toBe(true)
     expect(largeRoom.usedBytes).toBe(0)
-    service.take(text).answer()
+    service.take(text).respond()
     await eventually(() => expect(whole.texts()).toEqual([text]))
   })
 
@@ -300,8 +300,8 @@ describe('NetworkServer', () => {
     open(port).socket.write(startOfHugeFrame())
     await eventually(() => expect(stalled.isClosed()).toBe(true))
     expect(waiting.isClosed()).toBe(false)
-    service.take('p1').answer()
-    await eventually(() => service.take(text).answer())
+    service.take('p1').respond()
+    await eventually(() => service.take(text).respond())
     await eventually(() => expect(waiting.texts()).toEqual(['p1', text]))
   })
 
@@ -327,7 +327,7 @@ describe('NetworkServer', () => {
     client.send('a', `p1${'x'.repeat(300_000)}`, 'p2')
     client.socket.write(startOfHugeFrame())
     await eventually(() => expect(take).toHaveLastReturnedWith(false))
-    service.take('a').answer()
+    service.take('a').respond()
     await eventually(() => expect(service.held).toHaveLength(2))
     expect(service.held.map(({ text }) => text.slice(0, 2))).toEqual(['p1', 'p2'])
   })
@@ -337,8 +337,8 @@ describe('NetworkServer', () => {
     const client = open(port)
     client.send('p1', 'p2')
     await eventually(() => expect(service.held).toHaveLength(2))
-    service.take('p1').answer({ chunks: null })
-    service.take('p2').answer()
+    service.take('p1').respond({ chunks: null })
+    service.take('p2').respond()
     await eventually(() => expect(client.texts()).toEqual(['p2']))
   })
 
@@ -348,7 +348,7 @@ describe('NetworkServer', () => {
     client.send('a', ...Array.from({ length: 5 }, (_, index) => `p${index}`))
     client.socket.end()
     await vi.waitUntil(() => service.held.length === 1 && client.socket.writableFinished)
-    service.take('a').answer()
+    service.take('a').respond()
     await vi.waitUntil(() => service.held.length === 5)
   })
 
@@ -379,7 +379,7 @@ describe('NetworkServer', () => {
     client.socket.write(Buffer.concat([...before, startOfHugeFrame()]))
     await eventually(() => expect(service.held).toHaveLength(pipelinedRequestsMax))
     expect(server.frameBudgets.of(largeFrameBudgetBytesMax).usedBytes).toBe(0)
-    service.take('p0').answer()
+    service.take('p0').respond()
     await eventually(() => expect(client.isClosed()).toBe(true))
   })
 
@@ -393,7 +393,7 @@ describe('NetworkServer', () => {
     first.send('p1')
     await eventually(() => expect(service.held.map((held) => held.text)).toEqual([text, 'p1']))
     expect(server.budget.usedBytes).toBe(702)
-    service.take(text).answer()
+    service.take(text).respond()
     await eventually(() => expect(service.held.map((held) => held.text)).toEqual(['p1', text]))
   })
 
@@ -425,7 +425,7 @@ describe('NetworkServer', () => {
     client.send('p1')
     await eventually(() => expect(service.held).toHaveLength(1))
     const closing = server.close(5_000)
-    service.take('p1').answer()
+    service.take('p1').respond()
     await closing
     await eventually(() => expect(client.isClosed()).toBe(true))
     expect(client.texts()).toEqual(['p1'])
@@ -441,7 +441,7 @@ describe('NetworkServer', () => {
     leaving.socket.destroy()
     await eventually(() => expect(leaving.isClosed()).toBe(true))
     for (const text of ['a', 'b']) {
-      service.take(text).answer({ ...reply(text), release: () => released.push(text) })
+      service.take(text).respond({ ...reply(text), release: () => released.push(text) })
     }
     await eventually(() => expect(released.sort()).toEqual(['a', 'b']))
   })
@@ -451,11 +451,11 @@ describe('NetworkServer', () => {
     const client = open(port)
     client.send('a', 'b')
     await eventually(() => expect(service.held).toHaveLength(1))
-    const answeredAtMs = performance.now()
-    service.take('a').answer({ ...reply('a'), muteMs: 150 })
+    const respondedAtMs = performance.now()
+    service.take('a').respond({ ...reply('a'), muteMs: 150 })
     await eventually(() => expect(client.texts()).toEqual(['a']))
     await eventually(() => expect(service.held.map(({ text }) => text)).toEqual(['b']))
-    expect(performance.now() - answeredAtMs).toBeGreaterThanOrEqual(149)
+    expect(performance.now() - respondedAtMs).toBeGreaterThanOrEqual(149)
   })
 
   it('mutes a connection for the longest muteMs of several responses', async () => {
@@ -463,11 +463,11 @@ describe('NetworkServer', () => {
     const client = open(port)
     client.send('p1', 'p2', 'a')
     await eventually(() => expect(service.held).toHaveLength(2))
-    const answeredAtMs = performance.now()
-    service.take('p1').answer({ ...reply('p1'), muteMs: 200 })
-    service.take('p2').answer({ ...reply('p2'), muteMs: 10 })
+    const respondedAtMs = performance.now()
+    service.take('p1').respond({ ...reply('p1'), muteMs: 200 })
+    service.take('p2').respond({ ...reply('p2'), muteMs: 10 })
     await eventually(() => expect(service.held.map(({ text }) => text)).toEqual(['a']))
-    expect(performance.now() - answeredAtMs).toBeGreaterThanOrEqual(199)
+    expect(performance.now() - respondedAtMs).toBeGreaterThanOrEqual(199)
   })
 
   it('delays a request for as long as the service holds it back', async () => {
@@ -478,7 +478,7 @@ describe('NetworkServer', () => {
     client.send('p1')
     await eventually(() => expect(service.held.map(({ text }) => text)).toEqual(['p1']))
     expect(performance.now() - arrivedAtMs).toBeGreaterThanOrEqual(149)
-    service.take('p1').answer()
+    service.take('p1').respond()
     await eventually(() => expect(client.texts()).toEqual(['p1']))
     other.send('a')
     await eventually(() => expect(service.held).toHaveLength(1))
@@ -494,7 +494,7 @@ describe('NetworkServer', () => {
     while (service.held.length < 1) await iteration()
     let heldMs = 200
     service.holdBack = () => heldMs
-    service.take('a').answer({ ...reply('a'), muteMs: 60_000 })
+    service.take('a').respond({ ...reply('a'), muteMs: 60_000 })
     while (client.texts().length < 1) await iteration()
     vi.advanceTimersByTime(receivedHeldMaxMs)
     expect(service.held).toEqual([])
@@ -508,8 +508,8 @@ describe('NetworkServer', () => {
     const client = open(port)
     client.send('p1', 'p2', 'a')
     await eventually(() => expect(service.held).toHaveLength(2))
-    service.take('p1').answer({ ...reply('p1'), muteMs: 20_000 })
-    service.take('p2').answer()
+    service.take('p1').respond({ ...reply('p1'), muteMs: 20_000 })
+    service.take('p2').respond()
     await eventually(() => expect(client.texts()).toEqual(['p1', 'p2']))
     await server.close(0)
     expect(server.connectionCount).toBe(0)
@@ -626,8 +626,8 @@ describe('NetworkServer with TLS', () => {
     cleanups.push(() => spy.mockRestore())
     const chunks = [7, 0, 19_993, 300_001, 5, 0].map((size, at) => Buffer.alloc(size, at + 1))
     const release = vi.fn()
-    service.take('a').answer({ chunks, release })
-    await eventually(() => service.take('b').answer())
+    service.take('a').respond({ chunks, release })
+    await eventually(() => service.take('b').respond())
     const all = Buffer.concat([...chunks, frame('b')])
     await eventually(() => expect(Buffer.concat(received).equals(all)).toBe(true))
     expect([pendingBytesMax, release.mock.calls.length]).toEqual([tlsWriteBytes, 1])
@@ -684,11 +684,11 @@ it('a client that leaves ranges of files unread is stuck; closing it frees them'
   await vi.waitFor(() => expect(service.held).toHaveLength(1))
   const range = rangeOf(Buffer.alloc(1024 * 1024))
   const release = vi.fn()
-  service.take('fetch').answer({ chunks: Array.from({ length: 1_000 }, () => range), release })
+  service.take('fetch').respond({ chunks: Array.from({ length: 1_000 }, () => range), release })
   await vi.waitFor(() => expect(client.socket.readableLength).toBeGreaterThan(0))
   const [connection] = opened
-  expect(connection?.isStuck(answerTakenMaxMs)).toBe(false)
-  expect(connection?.isStuck(answerTakenMaxMs + 1)).toBe(true)
+  expect(connection?.isStuck(responseTakenMaxMs)).toBe(false)
+  expect(connection?.isStuck(responseTakenMaxMs + 1)).toBe(true)
   connection?.close(null)
   await vi.waitFor(() => expect(release).toHaveBeenCalledOnce())
 })

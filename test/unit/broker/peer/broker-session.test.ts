@@ -48,9 +48,9 @@ function registered() {
   session.start()
   const state = { epoch: 1, fenced: false, mayStop: false, heartbeatId: 0, committedOffset: 0 }
   stream.emit('data', { answer: 'state', state })
-  const answer = (heartbeatId: number) =>
+  const respond = (heartbeatId: number) =>
     stream.emit('data', { answer: 'state', state: { ...state, heartbeatId, nowMs: 0 } })
-  return { session, stream, state, time, answer, warned }
+  return { session, stream, state, time, respond, warned }
 }
 
 it('completes a controlled shutdown when the controller approves it', async () => {
@@ -78,16 +78,16 @@ it('gives up the stream to a controller that is silent for the session timeout',
 })
 
 it('keeps the stream through its own stalls, though late answers do not renew the session', () => {
-  const { session, stream, time, answer } = registered()
+  const { session, stream, time, respond } = registered()
   for (let stalls = 0; stalls < 20; stalls++) {
     const sentBefore = stream.lastHeartbeatId
     time.stall(1_500)
     // Timers run before the socket is read.
     time.advance(0)
-    answer(sentBefore)
+    respond(sentBefore)
     expect([stream.isCancelled, session.isFencedFromCluster()]).toEqual([false, true])
   }
-  answer(stream.lastHeartbeatId)
+  respond(stream.lastHeartbeatId)
   expect(session.isFencedFromCluster()).toBe(false)
 })
 

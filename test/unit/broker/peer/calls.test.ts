@@ -40,30 +40,30 @@ const newer = [
 const unrecorded: [string, Part, object][] = [
   ['admin', 'request', { principal: 'User:guest', queue: 'jobs' }],
   ['push', 'request', { type: 'leaderEpoch', queueId: 'q', partition: 0 }],
-  ['push', 'answer', { leaderEpoch: 3 }],
-  ['push', 'answer', { results: ['deleted', 'full', 'failed'] }],
+  ['push', 'response', { leaderEpoch: 3 }],
+  ['push', 'response', { results: ['deleted', 'full', 'failed'] }],
   ['schemas', 'request', { caller: null, name: 'resolve', request: { id: 1 } }],
-  ['schemas-survey', 'answer', { leaderEpoch: -1, rival: 'schema-registry', searched: [0] }],
+  ['schemas-survey', 'response', { leaderEpoch: -1, rival: 'schema-registry', searched: [0] }],
 ]
 
 /** Fields that it does not read, and content that is passed on as it is. */
 const undeclared = [
-  /^admin\.answer\.views\.\d+\.properties\b/,
+  /^admin\.response\.views\.\d+\.properties\b/,
   /^mqtt-sessions\..*\.since$/,
-  /^schemas\.answer\.answer\b/,
+  /^schemas\.response\.answer\b/,
   /^schemas\.request\.request\.(schema|config|verbose)\b/,
 ]
 
 /** Fields that it can do without. */
 const optional = [
   /^admin\.request\./,
-  /^appends\.answer\.alikeCount$/,
-  /^mqtt-retained\.(request\.(positions\.|withLater)|answer\.bytes$)/,
+  /^appends\.response\.alikeCount$/,
+  /^mqtt-retained\.(request\.(positions\.|withLater)|response\.bytes$)/,
   /^mqtt-sessions\.(request\.member$|.*\.(block|correlation|properties(\.\w+)?)$)/,
-  /^push\.answer\./,
+  /^push\.response\./,
   /^reads\.request\.containing$/,
   /^schemas\.request\.request\./,
-  /^schemas-survey\.answer\.(topicId|rival|searched)$/,
+  /^schemas-survey\.response\.(topicId|rival|searched)$/,
 ]
 
 const ofFeatures = globSync('broker/features/*/calls.ts', { cwd: root }).map(
@@ -175,10 +175,10 @@ async function relay(name: CallName, { request, response }: Exchange): Promise<E
   else broker.serve(name, (one) => broker.call(2, name, one))
   const [method, handle] = await served.promise
   const decoded = method.requestDeserialize(Buffer.from(request, 'hex'))
-  const answer = await new Promise((resolve, reject) =>
+  const reply = await new Promise((resolve, reject) =>
     handle({ request: decoded }, (error, message) => (error ? reject(error) : resolve(message))),
   )
-  const bytes = method.responseSerialize(answer)
+  const bytes = method.responseSerialize(reply)
   const fields = plain([decoded, method.responseDeserialize(bytes)]) as object
   return { request: sent, response: bytes.toString('hex'), fields }
 }

@@ -8,14 +8,14 @@ function timeOf(offMs: number) {
   let trueMs = 1_000
   const clock = { nowMs: () => trueMs + offMs, monotonicMs: () => trueMs - 700 }
   const time = new ClusterTime(clock)
-  const ask = (thereMs: number, backMs: number) => {
-    const askedAtMs = clock.monotonicMs()
+  const call = (thereMs: number, backMs: number) => {
+    const requestedAtMs = clock.monotonicMs()
     trueMs += thereMs
     const wallMs = trueMs
     trueMs += backMs
-    time.learn({ wallMs, askedAtMs, answeredAtMs: clock.monotonicMs() })
+    time.learn({ wallMs, requestedAtMs, respondedAtMs: clock.monotonicMs() })
   }
-  return { time, ask, trueMs: () => trueMs, pass: (ms: number) => void (trueMs += ms) }
+  return { time, call, trueMs: () => trueMs, pass: (ms: number) => void (trueMs += ms) }
 }
 
 describe('the time that delays are measured by', () => {
@@ -25,10 +25,10 @@ describe('the time that delays are measured by', () => {
   })
 
   it.each([5_000, -5_000, 0])('is never early with a clock that is off by %i ms', (offMs) => {
-    const { time, ask, trueMs, pass } = timeOf(offMs)
-    ask(40, 30)
-    ask(2, 1)
-    ask(300, 200)
+    const { time, call, trueMs, pass } = timeOf(offMs)
+    call(40, 30)
+    call(2, 1)
+    call(300, 200)
     pass(1_234)
     // The quickest answer counts.
     expect(time.reachedMs()).toBe(trueMs() + Math.min(offMs, -1))
@@ -38,7 +38,7 @@ describe('the time that delays are measured by', () => {
   it('follows a corrected controller clock, and a new controller at once', () => {
     const { time, trueMs } = timeOf(0)
     const learn = (wallMs: number) =>
-      time.learn({ wallMs, askedAtMs: trueMs() - 700, answeredAtMs: trueMs() - 700 })
+      time.learn({ wallMs, requestedAtMs: trueMs() - 700, respondedAtMs: trueMs() - 700 })
     learn(trueMs() - 60_000)
     expect(time.reachedMs()).toBe(trueMs() - 60_000)
     time.forget()
@@ -46,7 +46,7 @@ describe('the time that delays are measured by', () => {
     expect(time.reachedMs()).toBe(trueMs() - 60_000)
     learn(trueMs() + 60_000)
     expect(time.reachedMs()).toBe(trueMs())
-    for (let answers = 0; answers < 8; answers++) learn(trueMs())
+    for (let responses = 0; responses < 8; responses++) learn(trueMs())
     expect(time.latestMs()).toBe(trueMs())
   })
 })

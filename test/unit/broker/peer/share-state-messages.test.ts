@@ -1,6 +1,6 @@
 // The content of responses to other brokers' requests for share group state.
 
-import { answerAll, stateAnswers } from '@samsa/broker/peer/share-state-messages'
+import { respondToAll, stateResponses } from '@samsa/broker/peer/share-state-messages'
 import { expect, it } from 'vitest'
 
 const batches = [{ firstOffset: 5, lastOffset: 6, deliveryState: 2, deliveryCount: 1 }] as const
@@ -14,13 +14,17 @@ it('returns the state for a read, a summary for readSummary, and none for a writ
     { type: 'read', key, leaderEpoch: 0 },
     { type: 'readSummary', key },
   ] as const
-  const { answers } = stateAnswers.write(
-    await answerAll(questions, async () => ({ error: null, state })),
+  const { answers: responses } = stateResponses.write(
+    await respondToAll(questions, async () => ({ error: null, state })),
   )
-  expect(answers?.map((answer) => answer.state?.batches?.length ?? null)).toEqual([null, 1, 0])
+  expect(responses?.map((response) => response.state?.batches?.length ?? null)).toEqual([
+    null,
+    1,
+    0,
+  ])
 })
 
 it('refuses a type of request that it does not know', async () => {
-  const answers = await answerAll([null], () => Promise.reject(new Error('not asked')))
-  expect(answers).toEqual([{ error: 'INVALID_REQUEST', state: null }])
+  const responses = await respondToAll([null], () => Promise.reject(new Error('not asked')))
+  expect(responses).toEqual([{ error: 'INVALID_REQUEST', state: null }])
 })

@@ -19,10 +19,10 @@ afterAll(() => thread.close())
 it('answers in order, whatever happens to one of the requests', async () => {
   const noMemory = new RangeError('no memory for the request')
   const asked = [
-    thread.ask(() => 1),
-    thread.ask(() => -1),
-    thread.ask(() => Promise.reject(noMemory)),
-    thread.ask(() => Promise.resolve(2)),
+    thread.call(() => 1),
+    thread.call(() => -1),
+    thread.call(() => Promise.reject(noMemory)),
+    thread.call(() => Promise.resolve(2)),
   ]
   expect(await Promise.allSettled(asked)).toEqual([
     { status: 'fulfilled', value: 2 },
@@ -34,12 +34,12 @@ it('answers in order, whatever happens to one of the requests', async () => {
 
 it('runs short requests before long ones, without interrupting the current one', async () => {
   const begun: number[] = []
-  const ask = (number: number, isShort: boolean) =>
-    thread.ask(() => {
+  const call = (number: number, isShort: boolean) =>
+    thread.call(() => {
       begun.push(number)
       return number
     }, isShort)
-  await Promise.all([ask(1, false), ask(2, false), ask(3, true), ask(4, false), ask(5, true)])
+  await Promise.all([call(1, false), call(2, false), call(3, true), call(4, false), call(5, true)])
   expect(begun).toEqual([1, 3, 5, 2, 4])
 })
 
@@ -48,17 +48,17 @@ it('fails requests while no thread can be created, and serves later ones', async
   const execArgv = ['--no-such-option']
   const options = { entry, name: 'refused', timers: systemTimers, execArgv }
   const refused = new OnDemandThread<number, number>(options)
-  const outcomes = await Promise.allSettled([refused.ask(() => 1), refused.ask(() => 2)])
+  const outcomes = await Promise.allSettled([refused.call(() => 1), refused.call(() => 2)])
   expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected'])
   execArgv.pop()
-  expect(await refused.ask(() => 3)).toBe(6)
+  expect(await refused.call(() => 3)).toBe(6)
   await refused.close()
 })
 
 it('ends a request that takes too much processor time, and serves the next', async () => {
   const options = { entry, name: 'limited', timers: systemTimers, cpuMsMax: 200 }
   const limited = new OnDemandThread<number, number>(options)
-  expect(await Promise.allSettled([limited.ask(() => 0), limited.ask(() => 1)])).toEqual([
+  expect(await Promise.allSettled([limited.call(() => 0), limited.call(() => 1)])).toEqual([
     { status: 'rejected', reason: new ThreadEndedError(false) },
     { status: 'fulfilled', value: 2 },
   ])

@@ -16,7 +16,7 @@ function clusterWith(replicas: readonly number[], { isFenced = false } = {}) {
   const stored = [{ name: 'orders', partitions: [{ partitionIndex: 0, partitionSize: 700 }] }]
   const cluster = fakeCluster({
     topics: [{ ...topic, partitions }],
-    answers: {
+    responses: {
       describeCluster: () => ({ errorCode: 0, brokers }),
       apiVersions: () => ({ finalizedFeatures: [] }),
       describeLogDirs: () => ({

@@ -16,7 +16,7 @@ interface ListOffsets {
 /** Partition 0 has the offsets 10 to 99, partition 1 has 10 to 49. */
 const cluster = fakeCluster({
   topics: [fakeTopic('orders', 2)],
-  answers: {
+  responses: {
     listOffsets: ({ topics }: ListOffsets) => ({
       topics: topics.map(({ name, partitions }) => ({
         name,
@@ -49,7 +49,7 @@ it('keeps a record that arrives while the time is looked up', async () => {
   let end = 100
   const growing = fakeCluster({
     topics: [fakeTopic('orders')],
-    answers: {
+    responses: {
       listOffsets: ({ topics }: ListOffsets) => {
         const timestamp = topics[0]?.partitions[0]?.timestamp ?? 0
         const offset = timestamp === latestTimestamp ? end : timestamp < 0 ? 10 : -1

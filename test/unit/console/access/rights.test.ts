@@ -1,6 +1,6 @@
 // "Can billing read orders?", as Kafka's authorizer decides it.
 
-import { answerOf, rightsOn } from '@samsa/console/access/rights'
+import { responseOf, rightsOn } from '@samsa/console/access/rights'
 import type { Acl } from '@samsa/kafka-client/acls'
 import { describe, expect, it } from 'vitest'
 
@@ -14,8 +14,11 @@ const acl = (of: Partial<Acl>): Acl => ({
   patternType: 'literal',
   ...of,
 })
-const ask = (acls: readonly Acl[], operation: Acl['operation'] = 'Read', resourceName = 'orders') =>
-  answerOf(acls, { principal: 'User:billing', operation, resourceType: 'topic', resourceName })
+const call = (
+  acls: readonly Acl[],
+  operation: Acl['operation'] = 'Read',
+  resourceName = 'orders',
+) => responseOf(acls, { principal: 'User:billing', operation, resourceType: 'topic', resourceName })
 
 describe('the access check', () => {
   it('allows by a literal, prefixed or wildcard ACL', () => {
@@ -26,39 +29,39 @@ describe('the access check', () => {
       acl({ principal: 'User:*' }),
       acl({ operation: 'All' }),
     ]) {
-      expect(ask([one])).toMatchObject({ isAllowed: true, because: one })
+      expect(call([one])).toMatchObject({ isAllowed: true, because: one })
     }
   })
 
   it('denies by a deny ACL, whatever else allows access', () => {
     const denial = acl({ permission: 'deny', patternType: 'prefixed', resourceName: 'o' })
-    expect(ask([acl({}), denial])).toMatchObject({ isAllowed: false, because: denial })
+    expect(call([acl({}), denial])).toMatchObject({ isAllowed: false, because: denial })
   })
 
   it('denies other principals, operations, resource names and resource types', () => {
-    expect(ask([acl({ principal: 'User:shop' })]).isAllowed).toBe(false)
-    expect(ask([acl({})], 'Write').isAllowed).toBe(false)
-    expect(ask([acl({})], 'Read', 'orders-eu').isAllowed).toBe(false)
-    expect(ask([acl({ resourceType: 'group' })]).isAllowed).toBe(false)
-    expect(ask([]).reason).toContain('super users')
+    expect(call([acl({ principal: 'User:shop' })]).isAllowed).toBe(false)
+    expect(call([acl({})], 'Write').isAllowed).toBe(false)
+    expect(call([acl({})], 'Read', 'orders-eu').isAllowed).toBe(false)
+    expect(call([acl({ resourceType: 'group' })]).isAllowed).toBe(false)
+    expect(call([]).reason).toContain('super users')
   })
 
   it('lets Read imply Describe, but not the reverse', () => {
-    expect(ask([acl({})], 'Describe')).toMatchObject({
+    expect(call([acl({})], 'Describe')).toMatchObject({
       isAllowed: true,
       reason: 'The Read permission implies it.',
     })
-    expect(ask([acl({ operation: 'Describe' })]).isAllowed).toBe(false)
+    expect(call([acl({ operation: 'Describe' })]).isAllowed).toBe(false)
   })
 
   it('names the host if an ACL applies to one host only', () => {
-    expect(ask([acl({ host: '10.0.0.1' })]).reason).toContain('only from 10.0.0.1')
+    expect(call([acl({ host: '10.0.0.1' })]).reason).toContain('only from 10.0.0.1')
     const denial = acl({ permission: 'deny', host: '10.0.0.1' })
-    expect(ask([denial, acl({})])).toMatchObject({
+    expect(call([denial, acl({})])).toMatchObject({
       isAllowed: true,
       reason: 'An ACL allows it, but not from 10.0.0.1.',
     })
-    expect(ask([denial, acl({ host: '10.0.0.1' })]).isAllowed).toBe(false)
+    expect(call([denial, acl({ host: '10.0.0.1' })]).isAllowed).toBe(false)
   })
 })
 

@@ -14,7 +14,7 @@ async function setPassword(fields: Readonly<Record<string, unknown>>): Promise<n
   const set: number[] = []
   const both = [1, 2].map((mechanism) => ({ mechanism, iterations: 8_192 }))
   const cluster = fakeCluster({
-    answers: {
+    responses: {
       describeUserScramCredentials: ({ users: [user] }: { users: [{ name: string }] }) => ({
         errorCode: 0,
         results: [

@@ -16,7 +16,7 @@ function list(errors: readonly number[]) {
     return { topics: [{ partitions: [{ errorCode, samsaHeld: { count: 1, records: [record] } }] }] }
   }
   const topics = [fakeTopic('later', errors.length)]
-  const cluster = fakeCluster({ topics, answers: { describeProducers } })
+  const cluster = fakeCluster({ topics, responses: { describeProducers } })
   cluster.leaderOf = async (_, index) => {
     if (errors[index] !== errorCodes.LEADER_NOT_AVAILABLE) return 1
     throw new KafkaError(errorCodes.LEADER_NOT_AVAILABLE, 'later')

@@ -7,7 +7,7 @@ import { AuthenticationError } from '@samsa/kafka-client/errors'
 import { afterEach, describe, expect, it } from 'vitest'
 import { callOf } from '../../../support/console/call.ts'
 import { surveyOf } from '../../../support/console/survey.ts'
-import { type FakeAnswers, fakeCluster, fakeTopic } from '../../../support/fake-cluster.ts'
+import { type FakeResponses, fakeCluster, fakeTopic } from '../../../support/fake-cluster.ts'
 
 const watches: Watch[] = []
 afterEach(() => {
@@ -21,7 +21,7 @@ const groupOf = (groupId: string, groupType: string) => ({
   }),
 })
 
-interface Asked extends FakeAnswers {
+interface Asked extends FakeResponses {
   readonly path: string
   readonly names?: Readonly<Record<string, string>>
   readonly query?: string
@@ -29,7 +29,7 @@ interface Asked extends FakeAnswers {
   readonly survey: () => Promise<ReturnType<typeof surveyOf>>
 }
 
-async function answer({ path, names = {}, query, survey, ...fake }: Asked): Promise<unknown> {
+async function respond({ path, names = {}, query, survey, ...fake }: Asked): Promise<unknown> {
   const watch = new Watch({ survey, onFailure: () => undefined })
   watches.push(watch)
   const route = routes.find((one) => one.method === 'GET' && one.path === path)
@@ -45,30 +45,30 @@ async function answer({ path, names = {}, query, survey, ...fake }: Asked): Prom
 
 describe('a person who has logged in', () => {
   const topics = [fakeTopic('orders'), fakeTopic('own')]
-  const answers = groupOf('billing', 'classic')
+  const responses = groupOf('billing', 'classic')
 
   it('sees their topics, also those that the user of the console may not see', async () => {
     const survey = async () => surveyOf(['orders', 'secret'])
-    const rows = await answer({ path: '/api/topics', topics, answers, survey })
+    const rows = await respond({ path: '/api/topics', topics, responses, survey })
     expect(rows).toMatchObject([{ name: 'orders' }, { name: 'own' }])
   })
 
   it('sees no topic of a group that the brokers would leave out for them', async () => {
     const survey = async () => surveyOf(['orders', 'secret'], { billing: ['orders', 'secret'] })
-    const rows = await answer({ path: '/api/groups', topics, answers, survey })
+    const rows = await respond({ path: '/api/groups', topics, responses, survey })
     expect(rows).toMatchObject([{ groupId: 'billing', topics: ['orders'], lag: 90 }])
   })
 
   it('sees no lag for a group that has committed nothing', async () => {
     const survey = async () => surveyOf(['orders'], { billing: [] })
-    const rows = await answer({ path: '/api/groups', topics, answers, survey })
+    const rows = await respond({ path: '/api/groups', topics, responses, survey })
     expect(rows).toMatchObject([{ groupId: 'billing', lag: null }])
   })
 
   it("can list topics and groups while the brokers refuse the console's user", async () => {
     const survey = () => Promise.reject(new AuthenticationError('the password is wrong'))
-    expect(await answer({ path: '/api/topics', topics, answers, survey })).toHaveLength(2)
-    const rows = await answer({ path: '/api/groups', topics, answers, survey })
+    expect(await respond({ path: '/api/topics', topics, responses, survey })).toHaveLength(2)
+    const rows = await respond({ path: '/api/groups', topics, responses, survey })
     expect(rows).toMatchObject([{ groupId: 'billing', lag: null, topics: null }])
   })
 })
@@ -78,7 +78,7 @@ describe('the lag of a group that also reads a topic which the person may not se
   const groups = Object.keys(committed).map((groupId) => {
     return { groupId, protocolType: 'consumer', groupState: 'Empty', groupType: 'classic' }
   })
-  const answers = {
+  const responses = {
     listGroups: () => ({ errorCode: 0, groups }),
     listPartitionReassignments: () => ({ errorCode: 0, topics: [] }),
     findCoordinator: ({ coordinatorKeys }: { coordinatorKeys: string[] }) => ({
@@ -97,7 +97,7 @@ describe('the lag of a group that also reads a topic which the person may not se
       const lags = new Map([['lag:billing', 60 * second]]).set('lag:open', 30 * second)
       watch.timeline.add(second * 1000, lags)
     }
-    const cluster = fakeCluster({ topics: [fakeTopic('orders')], answers })
+    const cluster = fakeCluster({ topics: [fakeTopic('orders')], responses })
     const given = { names: { group: 'billing' }, query: new URLSearchParams(query) }
     const route = routes.find((one) => one.method === 'GET' && one.path === path)
     return await route?.handle(callOf({ cluster, watch, isOther: true, ...given }))
@@ -125,12 +125,12 @@ describe('the lag of a group that also reads a topic which the person may not se
 it('the page of a share group shows its start offsets as the committed offsets', async () => {
   const share = { groupId: 'queue', errorCode: 0, groupState: 'Empty', assignorName: 'simple' }
   const partitions = [{ partitionIndex: 0, startOffset: 7, lag: 3, errorCode: 0 }]
-  const view = await answer({
+  const view = await respond({
     path: '/api/groups/:group',
     names: { group: 'queue' },
     survey: async () => surveyOf([]),
     topics: [fakeTopic('jobs')],
-    answers: {
+    responses: {
       ...groupOf('queue', 'share'),
       findCoordinator: () => ({ coordinators: [{ key: 'queue', errorCode: 0, nodeId: 1 }] }),
       describeGroups: () => ({ groups: [{ errorCode: 0, groupState: 'Dead' }] }),
@@ -162,22 +162,22 @@ describe.each([
     state: { ...well.state, brokers: [broker] },
     partitions: well.partitions.map((one) => ({ ...one, leader: -1 })),
   })
-  const ask = (errorCode: number) => {
-    const answers = {
+  const call = (errorCode: number) => {
+    const responses = {
       ...groupOf('billing', 'classic'),
       listPartitionReassignments: () => ({ errorCode, topics: [] }),
     }
     const given = { names: { id: '1' }, query: 'problem=leaderless' }
-    return answer({ path, survey, topics: [fakeTopic('orders')], answers, ...given })
+    return respond({ path, survey, topics: [fakeTopic('orders')], responses, ...given })
   }
 
   it('only counts the partitions of topics that the person may not see', async () => {
-    const found = await ask(0)
+    const found = await call(0)
     expect(found).toMatchObject(around({ rows: [{ topic: 'orders' }], hidden: 1 }))
     expect(JSON.stringify(found)).not.toContain('secret')
   })
 
   it('needs Describe on the cluster', async () => {
-    await expect(ask(31)).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED')
+    await expect(call(31)).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED')
   })
 })

@@ -16,7 +16,7 @@ it.each([
   })
   const call = callOf({
     request: { socket: { destroyed: true } } as IncomingMessage,
-    cluster: fakeCluster({ topics: [fakeTopic('orders')], answers: { fetch, listOffsets } }),
+    cluster: fakeCluster({ topics: [fakeTopic('orders')], responses: { fetch, listOffsets } }),
     names: { topic: 'orders' },
     query: new URLSearchParams(query),
   })

@@ -20,7 +20,7 @@ async function hanging(given: Given): Promise<number[]> {
   const { open, state, isKnown, producers = 1, lastTimestamp = Date.now() } = given
   const cluster = fakeCluster({
     topics: [fakeTopic('orders')],
-    answers: {
+    responses: {
       listOffsets: ({ isolationLevel }: { isolationLevel: number }) => {
         const partitions = [{ partitionIndex: 0, errorCode: 0, offset: isolationLevel ? 5 : 99 }]
         return { topics: [{ name: 'orders', partitions }] }

@@ -76,8 +76,8 @@ describe('a change of an ISR is refused', () => {
     ['without the leader', { isr: [2, 3] }, 'INVALID_REQUEST'],
     ['that restarts leader recovery', { isr: [1], recovering: true }, 'INVALID_REQUEST'],
   ])('%s', (_, wanted, error) => {
-    const { error: answer, decision } = alter(led, wanted)
-    expect([answer, decision.records]).toEqual([error, []])
+    const { error: response, decision } = alter(led, wanted)
+    expect([response, decision.records]).toEqual([error, []])
   })
 
   it('from a broker that is not the leader', () => {
@@ -136,8 +136,8 @@ describe('a replica may not join the ISR', () => {
       message: `Broker 3 is at broker epoch ${epochOf(image, 3)}, not 3.`,
     })
     const unsaid = { ...item, newIsr: newIsr.map((each) => ({ ...each, brokerEpoch: -1 })) }
-    const answer = alterPartition(image, { ...request, partitions: [unsaid] }, context)
-    expect(answer.response[0]?.error).toBe('NONE')
+    const response = alterPartition(image, { ...request, partitions: [unsaid] }, context)
+    expect(response.response[0]?.error).toBe('NONE')
   })
 })
 

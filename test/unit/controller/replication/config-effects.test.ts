@@ -26,7 +26,7 @@ function configure(image: MetadataImage, on: ConfigResource, name: string, value
   const request = { resources: [{ ...on, changes }], validateOnly: false }
   const decided = incrementalAlterConfigs(image, request, context)
   const { records, response } = withPartitionChanges(image, decided, context.topicDefaults)
-  return { image: applied(image, records), answer: response[0], records }
+  return { image: applied(image, records), response: response[0], records }
 }
 
 describe('min.insync.replicas', () => {
@@ -48,19 +48,19 @@ describe('min.insync.replicas', () => {
 
   it('cannot be set per broker or removed from the cluster while ELR is enabled', () => {
     const one: ConfigResource = { type: 'broker', name: '1' }
-    expect(configure(short, one, minInsync, '1').answer).toMatchObject({
+    expect(configure(short, one, minInsync, '1').response).toMatchObject({
       error: 'INVALID_CONFIG',
       message: 'Broker-level min.insync.replicas cannot be altered while ELR is enabled.',
     })
     const image = configure(short, cluster, minInsync, '2').image
-    expect(configure(image, cluster, minInsync, null).answer).toMatchObject({
+    expect(configure(image, cluster, minInsync, null).response).toMatchObject({
       error: 'INVALID_CONFIG',
       message: 'Cluster-level min.insync.replicas cannot be removed while ELR is enabled.',
     })
     const without = { resources: [{ ...cluster, configs: [] }], validateOnly: false }
     expect(alterConfigs(image, without, context).response[0]?.error).toBe('INVALID_CONFIG')
     const free = withPartition({ replicas: [1] })
-    expect(configure(free, one, minInsync, '1').answer?.error).toBe('NONE')
+    expect(configure(free, one, minInsync, '1').response?.error).toBe('NONE')
   })
 })
 

@@ -18,14 +18,14 @@ type ElectionType = ElectLeaders['electionType']
 function elect(image: MetadataImage, electionType: ElectionType, indexes: number[] | null) {
   const partitions = indexes?.map((partitionIndex) => ({ topic: 't', partitionIndex })) ?? null
   const { records, response } = electLeaders(image, { electionType, partitions }, context)
-  return { answers: response.map(({ error }) => error), image: applied(image, records) }
+  return { responses: response.map(({ error }) => error), image: applied(image, records) }
 }
 
 describe('the preferred leader', () => {
   it('is elected where it is in the ISR, in a new leader epoch', () => {
     const image = withPartition({ replicas: [1, 2], leader: 2 })
     const elected = elect(image, 'preferred', [0])
-    expect(elected.answers).toEqual(['NONE'])
+    expect(elected.responses).toEqual(['NONE'])
     expect(partition(elected.image)).toMatchObject({ leader: 1, leaderEpoch: 6, isr: [1, 2] })
   })
 
@@ -35,19 +35,19 @@ describe('the preferred leader', () => {
       { replicas: [1, 2], isr: [2] },
       { replicas: [1, 2], leader: 2 },
     ])
-    expect(elect(image, 'preferred', [0, 1, 7]).answers).toEqual([
+    expect(elect(image, 'preferred', [0, 1, 7]).responses).toEqual([
       'ELECTION_NOT_NEEDED',
       'PREFERRED_LEADER_NOT_AVAILABLE',
       'UNKNOWN_TOPIC_OR_PARTITION',
     ])
-    expect(elect(fence(image, 1), 'preferred', [2]).answers).toEqual([
+    expect(elect(fence(image, 1), 'preferred', [2]).responses).toEqual([
       'PREFERRED_LEADER_NOT_AVAILABLE',
     ])
   })
 
   it('is elected once, however often it is asked for', () => {
     const image = withPartition({ replicas: [1, 2], leader: 2 })
-    expect(elect(image, 'preferred', [0, 0]).answers).toEqual(['NONE', 'ELECTION_NOT_NEEDED'])
+    expect(elect(image, 'preferred', [0, 0]).responses).toEqual(['NONE', 'ELECTION_NOT_NEEDED'])
   })
 
   it('is elected for all partitions, omitting those that need no election', () => {
@@ -57,7 +57,7 @@ describe('the preferred leader', () => {
       { replicas: [1, 2], isr: [2] },
     ])
     const elected = elect(image, 'preferred', null)
-    expect(elected.answers).toEqual(['NONE', 'PREFERRED_LEADER_NOT_AVAILABLE'])
+    expect(elected.responses).toEqual(['NONE', 'PREFERRED_LEADER_NOT_AVAILABLE'])
   })
 })
 
@@ -66,21 +66,23 @@ describe('an unclean election', () => {
 
   it('elects any live replica, even if the topic disables unclean elections', () => {
     const elected = elect(leaderless, 'unclean', [0])
-    expect(elected.answers).toEqual(['NONE'])
+    expect(elected.responses).toEqual(['NONE'])
     expect(partition(elected.image)).toMatchObject({ leader: 2, isr: [2], recovering: true })
   })
 
   it('is not needed with a leader, and not possible without a live replica', () => {
-    expect(elect(withPartition({ replicas: [1, 2] }), 'unclean', [0]).answers).toEqual([
+    expect(elect(withPartition({ replicas: [1, 2] }), 'unclean', [0]).responses).toEqual([
       'ELECTION_NOT_NEEDED',
     ])
-    expect(elect(fence(fence(leaderless, 2), 3), 'unclean', [0]).answers).toEqual([
+    expect(elect(fence(fence(leaderless, 2), 3), 'unclean', [0]).responses).toEqual([
       'ELIGIBLE_LEADERS_NOT_AVAILABLE',
     ])
   })
 
   it('does not happen in a preferred election', () => {
-    expect(elect(leaderless, 'preferred', [0]).answers).toEqual(['PREFERRED_LEADER_NOT_AVAILABLE'])
+    expect(elect(leaderless, 'preferred', [0]).responses).toEqual([
+      'PREFERRED_LEADER_NOT_AVAILABLE',
+    ])
   })
 })
 

@@ -64,12 +64,15 @@ class Host {
   }
 
   async connect(brokerId: number) {
-    const answers: BrokerAnswerInit[] = []
-    const stream: BrokerStream = { send: (answer) => answers.push(answer), end: () => undefined }
+    const responses: BrokerAnswerInit[] = []
+    const stream: BrokerStream = {
+      send: (response) => responses.push(response),
+      end: () => undefined,
+    }
     const register = { brokerId, incarnationId: `process ${brokerId}`, endpoints: [], features: [] }
     const session = await this.sessions.register(stream, register as unknown as Register)
     if (session === null) throw new Error(`broker ${brokerId} was refused`)
-    return { answers, stream, session }
+    return { responses, stream, session }
   }
 
   run(ms: number): void {
@@ -96,8 +99,8 @@ it('a controller that is no longer active sends each broker one NOT_CONTROLLER',
   const host = new Host()
   const brokers = await Promise.all(ids.map((id) => host.connect(id)))
   host.sessions.leaderChanged({ leaderId: 2, epoch: 8 })
-  for (const { answers } of brokers) {
-    const refusals = answers.flatMap(({ refusal }) => (refusal ? [refusal] : []))
+  for (const { responses } of brokers) {
+    const refusals = responses.flatMap(({ refusal }) => (refusal ? [refusal] : []))
     expect(refusals.map(({ error }) => error)).toEqual([errorCodes.NOT_CONTROLLER])
   }
 })

@@ -5,11 +5,11 @@ import { bucketStatus } from '@samsa/kafka-client/bucket/requests'
 import { waitUntilDone } from '@samsa/kafka-client/bucket/wait'
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { ConnectionError, KafkaError } from '@samsa/kafka-client/errors'
-import type { BucketAnswer } from '@samsa/proto/kafka/bucket'
+import type { BucketResponse } from '@samsa/proto/kafka/bucket'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 
-type Topic = BucketAnswer['topics'][number]
+type Topic = BucketResponse['topics'][number]
 
 function topic(atMs: number, given: Partial<Topic> = {}): Topic {
   const kind = { name: 'a', isTiered: true, isPaused: false, partitionCount: 2, ledCount: 1 }
@@ -24,7 +24,7 @@ function topic(atMs: number, given: Partial<Topic> = {}): Topic {
   return { ...kind, ...sizes, completeAtMs: atMs, backedUpAtMs: atMs, problem: null, ...given }
 }
 
-function answer(nowMs: number, ...topics: Topic[]): BucketAnswer {
+function respond(nowMs: number, ...topics: Topic[]): BucketResponse {
   const ok = { errorCode: 0, errorMessage: null, problem: null, restoredFrom: '' }
   const lists = {
     localTopics: [],
@@ -38,22 +38,22 @@ function answer(nowMs: number, ...topics: Topic[]): BucketAnswer {
   return { ...ok, ...lists, bucket: '/b', nowMs, maxLagMs: 100, metadataAtMs: nowMs - 5, topics }
 }
 
-function clusterOf(answers: (BucketAnswer | null | 'silent')[], asked: string[] = []): Cluster {
+function clusterOf(responses: (BucketResponse | null | 'silent')[], asked: string[] = []): Cluster {
   return {
-    brokers: answers.map((_, id) => ({ id })),
+    brokers: responses.map((_, id) => ({ id })),
     serves: async () => true,
     refresh: async () => [],
     retrying: (action: () => unknown) => action(),
     async toBroker(id: number, _: string, { samsaBucket }: { samsaBucket: { action?: string } }) {
-      if (answers[id] === 'silent') throw new ConnectionError('closed')
+      if (responses[id] === 'silent') throw new ConnectionError('closed')
       if (samsaBucket.action) asked.push(`${samsaBucket.action} ${id}`)
-      return { response: { samsaBucket: answers[id] } }
+      return { response: { samsaBucket: responses[id] } }
     },
   } as unknown as Cluster
 }
 
 it("lets no deposed leader's report stand in for another partition's", async () => {
-  const same = answer(1000, topic(1000, { ledIndexes: [0] }))
+  const same = respond(1000, topic(1000, { ledIndexes: [0] }))
   expect(await bucketStatus(clusterOf([same, same]))).toMatchObject({
     lagMs: null,
     problems: [expect.stringContaining('no broker reports 1 partition')],
@@ -61,18 +61,18 @@ it("lets no deposed leader's report stand in for another partition's", async () 
 })
 
 describe('the status', () => {
-  const first = answer(1000, topic(980))
+  const first = respond(1000, topic(980))
   const unreported = 'topic a: no broker reports 1 partition (is a leader down?)'
   const late = 'is further behind'
 
   it.each([
-    ['is well', answer(5000, topic(4970)), 30, []],
-    ['does not know yet', answer(5000, topic(-1)), null, []],
-    ['is late', answer(5000, topic(4000)), 1000, [`topic a: the backup ${late}`]],
-    ['has old metadata', { ...answer(5000, topic(5000)), metadataAtMs: 4000 }, 1000, [late]],
-    ['has paused', answer(50, topic(50), topic(-1, { name: 'p', isPaused: true })), 20, []],
+    ['is well', respond(5000, topic(4970)), 30, []],
+    ['does not know yet', respond(5000, topic(-1)), null, []],
+    ['is late', respond(5000, topic(4000)), 1000, [`topic a: the backup ${late}`]],
+    ['has old metadata', { ...respond(5000, topic(5000)), metadataAtMs: 4000 }, 1000, [late]],
+    ['has paused', respond(50, topic(50), topic(-1, { name: 'p', isPaused: true })), 20, []],
     ['fails', { ...first, problem: 'denied' }, 20, ['broker 1: denied']],
-    ['leads nothing', answer(1000, topic(1000, { ledCount: 0 })), null, [unreported]],
+    ['leads nothing', respond(1000, topic(1000, { ledCount: 0 })), null, [unreported]],
     ['is silent', 'silent', null, ['broker 1 does not answer', unreported]],
     ['is older', null, null, ['broker 1 has no bucket', unreported]],
     ['differs', { ...first, bucket: '/c' }, null, ['another bucket, /c', unreported]],
@@ -92,7 +92,7 @@ describe('a backup', () => {
     onTestFinished(() => void vi.useRealTimers())
     const positions = topic(1, { name: '__consumer_offsets', ledCount: 2 })
     const [here, there] = [topic(1), topic(1)]
-    const [first, second] = [answer(1000, here), answer(5000, there, positions)]
+    const [first, second] = [respond(1000, here), respond(5000, there, positions)]
     const asked: string[] = []
     const backup = new Backup(clusterOf([first, second], asked))
     const step = async () => {

@@ -13,14 +13,14 @@ const served = { records: keylessBatch(['a']) }
 
 function clusterOf(localStart: object, next: () => object | undefined) {
   const row = { partitionIndex: 0, errorCode: 0, highWatermark: 1, records: null }
-  const answers = {
+  const responses = {
     fetch: () => ({
       errorCode: 0,
       responses: [{ topic: 'old', partitions: [{ ...row, ...next() }] }],
     }),
     listOffsets: () => ({ topics: [{ name: 'old', partitions: [{ ...row, ...localStart }] }] }),
   }
-  const cluster = fakeCluster({ topics: [fakeTopic('old')], answers })
+  const cluster = fakeCluster({ topics: [fakeTopic('old')], responses })
   return Object.assign(cluster, { requestTimeoutMs: 60_000, knownTopic: () => fakeTopic('old') })
 }
 

@@ -167,7 +167,7 @@ it('reports why a record is unreadable, and asks for a missing schema only once'
 
 it('follows no redirect, and refuses an HTML response', async () => {
   const elsewhere = await MockRegistry.start()
-  registry.answer = (response) => {
+  registry.respond = (response) => {
     response.writeHead(302, { location: elsewhere.url.href }).end()
   }
   expect(await read(framed(1, Buffer.of(0)))).toMatchObject({
@@ -175,7 +175,7 @@ it('follows no redirect, and refuses an HTML response', async () => {
   })
   expect(elsewhere.asked).toEqual([])
   await elsewhere.close()
-  registry.answer = (response) => response.end('<html>')
+  registry.respond = (response) => response.end('<html>')
   expect(await read(framed(2, Buffer.of(0)))).toMatchObject({
     reason: expect.stringMatching(/not a schema registry with/),
   })
@@ -188,7 +188,7 @@ it('does not indent a schema that this would blow up', () => {
 })
 
 it('gives up on an endless response', async () => {
-  registry.answer = (response) => {
+  registry.respond = (response) => {
     const write = () => {
       while (response.write(Buffer.alloc(100_000, 'a'))) continue
       response.once('drain', write)

@@ -119,9 +119,9 @@ describe('an informer', () => {
 
   it('resets its backoff to relist when its version expired during an outage', async () => {
     const pauses: number[] = []
-    const answers = [...Array<number>(8).fill(503), 410]
+    const responses = [...Array<number>(8).fill(503), 410]
     server.fault = ({ query }) => {
-      const status = query.get('watch') === 'true' ? answers.shift() : undefined
+      const status = query.get('watch') === 'true' ? responses.shift() : undefined
       return status === undefined ? undefined : { status }
     }
     const away = informerOf({

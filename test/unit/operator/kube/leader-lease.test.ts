@@ -158,7 +158,7 @@ describe('the lease on a fake clock', () => {
 
   /** `delayOf` returns the duration of the next request, or null for no response. */
   function start(identity: string, delayOf: (method: string) => number | null): LeaderLease {
-    const answer = <T>(method: string, act: () => T): Promise<T> =>
+    const respond = <T>(method: string, act: () => T): Promise<T> =>
       new Promise((resolve, reject) => {
         const delayMs = delayOf(method)
         const tell = () => {
@@ -177,9 +177,9 @@ describe('the lease on a fake clock', () => {
         }
       })
     const client = {
-      get: () => answer('get', () => present),
-      create: (_: unknown, lease: KubeObject) => answer('create', () => write(lease)),
-      replace: (_: unknown, lease: KubeObject) => answer('replace', () => write(lease)),
+      get: () => respond('get', () => present),
+      create: (_: unknown, lease: KubeObject) => respond('create', () => write(lease)),
+      replace: (_: unknown, lease: KubeObject) => respond('replace', () => write(lease)),
     }
     const lease = new LeaderLease({
       client: client as never,

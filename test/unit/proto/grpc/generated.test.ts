@@ -67,10 +67,10 @@ describe('a generated message', () => {
 describe('a generated service', () => {
   it('is served and called by grpc-js', async () => {
     const handlers: RaftHandlers = {
-      describe: (_, answer) => answer(null, { voter: '3@dir', blank: true }),
-      join: (call, answer) => {
+      describe: (_, respond) => respond(null, { voter: '3@dir', blank: true }),
+      join: (call, respond) => {
         const { voter, port }: JoinRequest = call.request
-        answer({ code: status.NOT_FOUND, details: `${voter} of ${port}` })
+        respond({ code: status.NOT_FOUND, details: `${voter} of ${port}` })
       },
       exchange: (call) => {
         call.on('data', () => call.write({}))
@@ -86,8 +86,8 @@ describe('a generated service', () => {
     })
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), channelOptions)
     try {
-      const answer = await callUnary(client, Raft.describe, {}, { timeoutMs: 10_000 })
-      expect([answer.voter, answer.blank, answer.leaderPort]).toEqual(['3@dir', true, 0])
+      const response = await callUnary(client, Raft.describe, {}, { timeoutMs: 10_000 })
+      expect([response.voter, response.blank, response.leaderPort]).toEqual(['3@dir', true, 0])
       const refused = callUnary(client, Raft.join, { voter: '4@d', port: 9 }, { timeoutMs: 10_000 })
       await expect(refused).rejects.toMatchObject({ code: 5, details: '4@d of 9' })
       const stream = openBidiStream(client, Raft.exchange)

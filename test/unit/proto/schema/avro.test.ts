@@ -5,7 +5,7 @@ import { brotliDecompressSync } from 'node:zlib'
 import { incompatibilitiesMax } from '@samsa/proto/schema/limits'
 import { SchemaError } from '@samsa/proto/schema/schema-error'
 import { expect, it } from 'vitest'
-import { avro, avroAnswer, avroVectorsFile } from '../../../support/schemas/avro.ts'
+import { avro, avroResponse, avroVectorsFile } from '../../../support/schemas/avro.ts'
 
 const record = (name: string, ...fields: string[]) =>
   `{"type":"record","name":"${name}","fields":[${fields.join()}]}`
@@ -15,7 +15,7 @@ const city = '{"type":"enum","name":"City","symbols":["Ulm"]}'
 it("refuses, prints and compares as Apache Avro's Java library", () => {
   for (const line of brotliDecompressSync(readFileSync(avroVectorsFile)).toString().split('\n')) {
     const parts = line.split('\t')
-    expect(avroAnswer(parts.slice(0, 2))).toBe(parts.slice(2).join('\t'))
+    expect(avroResponse(parts.slice(0, 2))).toBe(parts.slice(2).join('\t'))
   }
 })
 

@@ -179,9 +179,9 @@ describe('a follower whose leader has sent late heartbeats', () => {
       preVote: true,
       transfer: false,
     } as const
-    const answer = (nowMs: number) => voter.step(nowMs, { type: 'message', from: third, message })
-    expect(answer(350 + electionTimeoutMinMs + 1)).toEqual([])
-    expect(answer(350 + 2 * electionTimeoutMinMs)).toMatchObject([{ message: { granted: true } }])
+    const respond = (nowMs: number) => voter.step(nowMs, { type: 'message', from: third, message })
+    expect(respond(350 + electionTimeoutMinMs + 1)).toEqual([])
+    expect(respond(350 + 2 * electionTimeoutMinMs)).toMatchObject([{ message: { granted: true } }])
   })
 
   it('at most doubles its timeout, and returns to the normal one after a while', () => {

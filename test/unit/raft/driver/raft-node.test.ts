@@ -290,18 +290,18 @@ describe('a voter', () => {
       await cluster.settled(first.running.propose([Buffer.from('x')]))
       const leader = await cluster.untilLeader()
       const { receive } = leader
-      let answers = 0
+      let responses = 0
       leader.receive = (from, message) => {
-        if (from === hanging.id) answers++
+        if (from === hanging.id) responses++
         receive?.(from, message)
       }
       const startedMs = cluster.clock.nowMs()
       await cluster.until('it was asked often', () => cluster.clock.nowMs() > startedMs + 5_000)
-      answers = 0
+      responses = 0
       disk.resolve()
       await cluster.untilAllHave(['x'])
-      expect(answers).toBeGreaterThan(0)
-      expect(answers).toBeLessThan(10)
+      expect(responses).toBeGreaterThan(0)
+      expect(responses).toBeLessThan(10)
     },
   )
 

@@ -16,12 +16,12 @@ const published: HistoryEvent = { type: 'amqpPublished', ...first }
 
 function got(
   queue: AmqpQueue,
-  answer: EventOf<'amqpAnswered'>['answer'],
+  response: EventOf<'amqpAnswered'>['response'],
   more = {},
 ): HistoryEvent[] {
   return [
     { type: 'amqpDelivered', ...first, queue, consumer: queue, isRedelivered: false, ...more },
-    { type: 'amqpAnswered', ...first, queue, answer, ...more },
+    { type: 'amqpAnswered', ...first, queue, response, ...more },
   ]
 }
 

@@ -5,9 +5,15 @@ import { checkOrder } from '../../../support/chaos/check-order.ts'
 import type { HistoryEvent } from '../../../support/chaos/history.ts'
 
 /** The work takes 50 ms. */
-function worked(step: string, askedAtMs: number, more = {}): HistoryEvent {
-  const times = { askedAtMs, acquiredAtMs: askedAtMs, acknowledgedAtMs: askedAtMs + 50 }
-  const facts = { step, partition: 0, deliveryCount: 1, isConfirmed: true, atMs: askedAtMs + 51 }
+function worked(step: string, requestedAtMs: number, more = {}): HistoryEvent {
+  const times = { requestedAtMs, acquiredAtMs: requestedAtMs, acknowledgedAtMs: requestedAtMs + 50 }
+  const facts = {
+    step,
+    partition: 0,
+    deliveryCount: 1,
+    isConfirmed: true,
+    atMs: requestedAtMs + 51,
+  }
   return { type: 'stepWorked', acknowledgement: 'accept', ...facts, ...times, ...more }
 }
 

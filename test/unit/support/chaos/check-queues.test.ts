@@ -18,13 +18,17 @@ const letter = read(900, true)
 const unconfirmed = { isConfirmed: false }
 
 function worked(
-  askedAtMs: number,
+  requestedAtMs: number,
   acknowledgement: Acknowledgement,
   more: Partial<EventOf<'jobWorked'>> = {},
 ): HistoryEvent {
-  const times = { askedAtMs, acquiredAtMs: askedAtMs + 1, acknowledgedAtMs: askedAtMs + 50 }
+  const times = {
+    requestedAtMs,
+    acquiredAtMs: requestedAtMs + 1,
+    acknowledgedAtMs: requestedAtMs + 50,
+  }
   const facts = { job, partition: 0, deliveryCount: 1, acknowledgement, isConfirmed: true }
-  return { type: 'jobWorked', ...facts, ...times, atMs: askedAtMs + 51, ...more }
+  return { type: 'jobWorked', ...facts, ...times, atMs: requestedAtMs + 51, ...more }
 }
 
 const arrived = [sent(100), promised, read(100), audited]

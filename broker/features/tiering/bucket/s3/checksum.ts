@@ -1,4 +1,4 @@
-// The checksum that goes with an upload, and whether the server's answer confirms it. Pure.
+// The checksum that goes with an upload, and whether the server's response confirms it. Pure.
 
 import { BucketError } from '../bucket.ts'
 import { checksumOf } from '../envelope.ts'

@@ -63,7 +63,7 @@ const fixes: readonly (readonly [RegExp, string])[] = [
 export class S3Error extends BucketError {
   /** S3's name of the error, or that of the system. */
   readonly code: string
-  /** Null without an answer. */
+  /** Null without a response. */
   readonly status: number | null
   readonly isTransient: boolean
 

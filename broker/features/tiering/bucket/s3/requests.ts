@@ -82,7 +82,7 @@ export class Requests {
       if (result !== timedOut) return result
       throw Object.assign(new Error(`not done after ${attemptMs} ms`), { name: 'TimeoutError' })
     } finally {
-      // Also after an answer: if that came early, the socket still sends from memory that the
+      // Also after a response: if that came early, the socket still sends from memory that the
       // caller is about to free. The connection of a complete request stays open.
       controller.abort()
     }

@@ -1,4 +1,4 @@
-// The store in S3, or in a server that speaks its protocol. Believes only what an answer says
+// The store in S3, or in a server that speaks its protocol. Believes only what a response says
 // expressly: that an object is stored, absent or deleted, or that a listing is complete.
 
 import { forEachLimited } from '@samsa/proto/limited-tasks'

@@ -100,6 +100,6 @@ function refusedHere<R extends RequestedResource, C extends ConfigResource>(
 }
 
 function outcomesOf(result: ControllerResult<AlterConfigsResult[]>, count: number): Outcome[] {
-  if (result.type === 'answered') return [...result.answer]
+  if (result.type === 'response') return [...result.response]
   return Array.from({ length: count }, () => result.outcome)
 }

@@ -238,7 +238,7 @@ export function bytesNeeded(work: FetchWork): number {
 }
 
 /** The partitions to return: all of them if the client has no fetch session yet. */
-export function* answerOf(
+export function* responseOf(
   reads: readonly PartitionRead[],
   { request, services, context }: FetchWork,
 ): Generator<void, ResponseOf<'fetch'>, void> {

@@ -40,7 +40,7 @@ export async function makeInternalTopics(
     const { error, message } = result.outcome
     return error === 'REQUEST_TIMED_OUT' ? null : `Creation failed: ${message ?? error}.`
   }
-  const failed = result.answer.filter(
+  const failed = result.response.filter(
     ({ error }) => error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS',
   )
   if (failed.length === 0) return null

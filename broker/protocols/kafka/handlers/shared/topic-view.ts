@@ -39,11 +39,11 @@ export class ListenerView {
   readonly listener: string
   readonly #alive = new Map<BrokerId, BrokerView>()
 
-  constructor(image: MetadataImage, listener: string, answeringId: BrokerId) {
+  constructor(image: MetadataImage, listener: string, respondingId: BrokerId) {
     this.image = image
     this.listener = listener
     for (const broker of image.brokers.values()) if (!broker.fenced) this.#add(broker)
-    const answering = image.brokers.get(answeringId)
+    const answering = image.brokers.get(respondingId)
     if (this.#alive.size === 0 && answering !== undefined) this.#add(answering)
   }
 

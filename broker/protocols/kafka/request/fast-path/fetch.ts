@@ -21,17 +21,17 @@ import { atOnce } from '../../../../runtime/time-slices.ts'
 import { fetched } from '../../handlers/fetch.ts'
 import type { RequestOf, ResponseOf } from '../../handlers/handler.ts'
 import {
-  answerOf,
   type FetchWork,
   fetchWork,
   lookAtAll,
   readRecords,
+  responseOf,
 } from '../../handlers/shared/fetch-work.ts'
 import type { PartitionRead } from '../../handlers/shared/partition-read.ts'
 import { topicIdsSince, wholeFetchSteps } from '../../handlers/shared/whole-fetch.ts'
 import type { Services } from '../../services.ts'
 import type { RequestObserver } from '../dispatcher.ts'
-import { type AnsweredRequest, bytesOf, encodeResponse } from '../encode-response.ts'
+import { bytesOf, encodeResponse, type RequestIdentity } from '../encode-response.ts'
 import { ConnectionRequestContext } from '../request-context.ts'
 import { isAllowedOnFastPath } from './rights.ts'
 
@@ -178,7 +178,7 @@ interface Caller {
 
 class FastPathFetch {
   readonly #options: FastPathFetchOptions
-  readonly #answered: AnsweredRequest
+  readonly #answered: RequestIdentity
   readonly #caller: Caller
   readonly #work: FetchWork
   readonly #receivedAtMs: number
@@ -226,8 +226,8 @@ class FastPathFetch {
     const isReadable = reads.some(({ readableBytes }) => readableBytes > 0)
     const isUrgent = reads.some((read) => read.isUrgent)
     if (!isReadable) {
-      if (isDue || isUrgent || served.length === 0) return this.#answer(reads)
-      return this.#waitFor(served, () => this.#answer(reads))
+      if (isDue || isUrgent || served.length === 0) return this.#respond(reads)
+      return this.#waitFor(served, () => this.#respond(reads))
     }
     const reading = readRecords(reads, this.#work)
     // There is no memory for the read now.
@@ -235,14 +235,14 @@ class FastPathFetch {
     reading
       .then(() => {
         const hasNewData = reads.some((read) => read.newBytes > 0 || read.isUrgent)
-        if (hasNewData || (isDue && !reads.some((read) => read.isDownloading))) this.#answer(reads)
+        if (hasNewData || (isDue && !reads.some((read) => read.isDownloading))) this.#respond(reads)
         else this.#goGeneralWay()
       })
       .catch((error: unknown) => this.#fail(error))
   }
 
-  /** `answer` is called if no records arrive in time. */
-  #waitFor(partitions: readonly Partition[], answer: () => void): void {
+  /** `respond` is called if no records arrive in time. */
+  #waitFor(partitions: readonly Partition[], respond: () => void): void {
     const { services, context } = this.#work
     if (context.signal.aborted) return this.leave()
     const wait = new RecordsWait()
@@ -254,7 +254,7 @@ class FastPathFetch {
       // The client may have disconnected meanwhile.
       if (context.signal.aborted) return
       this.#caller.client.waiting = null
-      this.#orFail(wait.hasReceived ? () => this.#read(this.#msLeft() <= 0) : answer)
+      this.#orFail(wait.hasReceived ? () => this.#read(this.#msLeft() <= 0) : respond)
     })
   }
 
@@ -277,8 +277,8 @@ class FastPathFetch {
       .catch((error: unknown) => this.#fail(error))
   }
 
-  #answer(reads: readonly PartitionRead[]): void {
-    this.#send(atOnce(answerOf(reads, this.#work)))
+  #respond(reads: readonly PartitionRead[]): void {
+    this.#send(atOnce(responseOf(reads, this.#work)))
   }
 
   #send(response: ResponseOf<'fetch'>): void {

@@ -8,7 +8,7 @@ import type { IncomingRequest, OutgoingResponse } from '../../../../network/conn
 import { type AckOptions, type AckWaiter, whenAcked } from '../../../../partition/io/append.ts'
 import type { ClientAppends } from '../../../../partition/io/client-appends.ts'
 import type { ResponsePart } from '../../../../runtime/file-range.ts'
-import { emptyResult, ProduceAnswer } from '../../handlers/shared/produce-answer.ts'
+import { emptyResult, ProduceResponse } from '../../handlers/shared/produce-response.ts'
 import type { Services } from '../../services.ts'
 import { encodeResponse } from '../encode-response.ts'
 import { type FastPathBatch, type FastPathProduce, readFastPath } from './produce-request.ts'
@@ -82,13 +82,13 @@ class FastPathWork {
     if (failure !== null) this.#hasFailed = true
     if (--this.#left > 0) return
     try {
-      this.#settle.resolve(this.#hasFailed ? this.#refusal() : this.#answer())
+      this.#settle.resolve(this.#hasFailed ? this.#refusal() : this.#respond())
     } catch (error) {
       this.#settle.reject(error)
     }
   }
 
-  #answer(): OutgoingResponse {
+  #respond(): OutgoingResponse {
     const appends = this.#batches.map(({ append }) => append as Append)
     return this.#served(encodePlain(this.#request, appends))
   }
@@ -97,20 +97,20 @@ class FastPathWork {
   async #refusal(): Promise<OutgoingResponse> {
     const { services } = this.#options
     const { apiVersion, correlationId, topics } = this.#request
-    const answer = new ProduceAnswer()
+    const reply = new ProduceResponse()
     let next = 0
     for (const { topic, batches } of topics) {
       const partitionResponses = batches.map(({ index }) => {
         const result = emptyResult(index)
         const { append, failure } = this.#batches[next++] as BatchAppend
-        if (failure === null) answer.appended(result, append as Append)
-        else answer.fail(result, failure)
+        if (failure === null) reply.appended(result, append as Append)
+        else reply.fail(result, failure)
         return result
       })
-      answer.topics.push({ name: topic.name, topicId: topic.id, partitionResponses })
+      reply.topics.push({ name: topic.name, topicId: topic.id, partitionResponses })
     }
     const { listener } = this.#incoming.connection
-    const response = answer.response(services, { apiVersion, listener })
+    const response = reply.response(services, { apiVersion, listener })
     return this.#served(
       await encodeResponse({ api: apis.produce, apiVersion, correlationId }, response),
     )

@@ -76,9 +76,9 @@ describe('a client that acts as a node without ClusterAction (CVE-2018-1288)', (
         },
       ],
     })
-    const [answer] = responses[0]?.partitions ?? []
-    expect(nameOf(answer?.errorCode)).toBe('TOPIC_AUTHORIZATION_FAILED')
-    expect(answer?.records?.length ?? 0).toBe(0)
+    const [response] = responses[0]?.partitions ?? []
+    expect(nameOf(response?.errorCode)).toBe('TOPIC_AUTHORIZATION_FAILED')
+    expect(response?.records?.length ?? 0).toBe(0)
     expect(await state()).toEqual(before)
   })
 
@@ -194,7 +194,7 @@ describe('another form of Produce does not bypass the ACLs (CVE-2018-17196)', ()
 
 it('names no topic when it refuses to elect the leaders of all partitions', async () => {
   const client = await as('reader')
-  const answer = await client.send('electLeaders', 2, { topicPartitions: null, timeoutMs: 1_000 })
-  expect(nameOf(answer.errorCode)).toBe('CLUSTER_AUTHORIZATION_FAILED')
-  expect(answer.replicaElectionResults).toEqual([])
+  const response = await client.send('electLeaders', 2, { topicPartitions: null, timeoutMs: 1_000 })
+  expect(nameOf(response.errorCode)).toBe('CLUSTER_AUTHORIZATION_FAILED')
+  expect(response.replicaElectionResults).toEqual([])
 })

@@ -68,12 +68,12 @@ async function tokenOf(client: KafkaClient) {
 
 async function byToken({ tokenId, hmac }: { tokenId: string; hmac: Buffer }) {
   const client = await stranger()
-  const answer = await logInByScram(client, {
+  const response = await logInByScram(client, {
     name: tokenId,
     password: hmac.toString('base64'),
     isToken: true,
   })
-  return { client, answer }
+  return { client, response }
 }
 
 async function seenBy(client: KafkaClient): Promise<string[]> {
@@ -90,10 +90,10 @@ describe('a delegation token', () => {
       expiryTimestampMs: token.issueTimestampMs + 86_400_000,
       maxTimestampMs: token.issueTimestampMs + 604_800_000,
     })
-    const { client, answer } = await byToken(token)
-    expect(answer.errorCode).toBe(0)
-    expect(answer.sessionLifetimeMs).toBeGreaterThan(86_000_000)
-    expect(answer.sessionLifetimeMs).toBeLessThanOrEqual(86_400_000)
+    const { client, response } = await byToken(token)
+    expect(response.errorCode).toBe(0)
+    expect(response.sessionLifetimeMs).toBeGreaterThan(86_000_000)
+    expect(response.sessionLifetimeMs).toBeLessThanOrEqual(86_400_000)
     const refused = { errorCode: errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED }
     expect(await client.send('createDelegationToken', 3, plainRequest)).toMatchObject(refused)
     const renewal = { hmac: token.hmac, renewPeriodMs: -1 }
@@ -117,8 +117,8 @@ describe('a delegation token', () => {
     expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0])
     const forAda = { ...plainRequest, ownerPrincipalType: 'User', ownerPrincipalName: 'ada' }
     const { tokenId, hmac } = await root.send('createDelegationToken', 3, forAda)
-    const { client, answer } = await byToken({ tokenId, hmac: Buffer.from(hmac) })
-    expect(answer.errorCode).toBe(0)
+    const { client, response } = await byToken({ tokenId, hmac: Buffer.from(hmac) })
+    expect(response.errorCode).toBe(0)
     const { topics } = await client.send('metadata', 9, {
       topics: names.map((name) => ({ name })),
       allowAutoTopicCreation: false,
@@ -149,9 +149,9 @@ describe('a delegation token', () => {
     const { tokenId, hmac } = await tokenOf(await as('ada'))
     const failed = { errorCode: errorCodes.SASL_AUTHENTICATION_FAILED }
     const wrong = await byToken({ tokenId, hmac: Buffer.from('wrong') })
-    expect(wrong.answer).toMatchObject(failed)
+    expect(wrong.response).toMatchObject(failed)
     const unknown = await byToken({ tokenId: 'x'.repeat(22), hmac })
-    expect(unknown.answer).toMatchObject(failed)
+    expect(unknown.response).toMatchObject(failed)
     const password = hmac.toString('base64')
     expect(await logInByScram(await stranger(), { name: tokenId, password })).toMatchObject(failed)
     const user = { name: 'ada', password: 'ada-password', isToken: true }
@@ -225,7 +225,7 @@ describe('a delegation token', () => {
       { timeout: 10_000 },
     )
     for (const token of [now, later]) {
-      expect((await byToken(token)).answer.errorCode).toBe(errorCodes.SASL_AUTHENTICATION_FAILED)
+      expect((await byToken(token)).response.errorCode).toBe(errorCodes.SASL_AUTHENTICATION_FAILED)
     }
   })
 })

@@ -23,7 +23,7 @@ async function kafka(name: string, password = 'pw', isToken = false) {
 async function stomp(login: string): Promise<StompClient> {
   const client = StompClient.to(at.node.portOf('STOMP'))
   onTestFinished(() => void client.socket.destroy())
-  await client.ask('CONNECT', { login, passcode: 'pw' })
+  await client.call('CONNECT', { login, passcode: 'pw' })
   return client
 }
 

@@ -73,13 +73,13 @@ async function open(...configs: string[]): Promise<number> {
   return server.port
 }
 
-interface Answer {
+interface Response {
   readonly status: number
   readonly text: string
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
 }
 
-function ask(port: number, path: string, options: RequestOptions = {}): Promise<Answer> {
+function call(port: number, path: string, options: RequestOptions = {}): Promise<Response> {
   const request = 'ca' in options ? tlsRequest : plainRequest
   return new Promise((resolve, reject) => {
     const asked = { host: '127.0.0.1', port, path, agent: false, ...options }
@@ -99,14 +99,14 @@ const bearer = (token: string) => ({ headers: { Authorization: `Bearer ${token}`
 const basic = (user: string, password: string) => ({
   headers: { Authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}` },
 })
-const status = async (...asked: Parameters<typeof ask>) => (await ask(...asked)).status
+const status = async (...asked: Parameters<typeof call>) => (await call(...asked)).status
 
 describe('the HTTP port', () => {
   it('serves metrics on loopback, and elsewhere answers 403 with the config to set', async () => {
-    expect((await ask(await open(here), '/metrics')).text).toContain('samsa_test 1')
+    expect((await call(await open(here), '/metrics')).text).toContain('samsa_test 1')
     const port = await open(everywhere)
     expect([await status(port, '/healthz'), await status(port, '/readyz')]).toEqual([200, 200])
-    const closed = await ask(port, '/metrics')
+    const closed = await call(port, '/metrics')
     expect([closed.status, await status(port, '/other')]).toEqual([403, 403])
     expect(closed.text).toContain('samsa.http.bearer.token.file')
     const opened = await open(everywhere, 'samsa.http.without.authentication.enable=true')
@@ -116,7 +116,7 @@ describe('the HTTP port', () => {
   it('accepts the bearer tokens in its token file, and reloads the file', async () => {
     writeFileSync(tokenFile, 'first\nsecond\n')
     const port = await open(here, `samsa.http.bearer.token.file=${tokenFile}`)
-    const refused = await ask(port, '/metrics')
+    const refused = await call(port, '/metrics')
     expect([refused.status, refused.headers['www-authenticate']]).toEqual([
       401,
       'Bearer realm="samsa"',
@@ -203,7 +203,7 @@ describe('the HTTP port', () => {
 
   it('sets security headers, and refuses DELETE, long headers and request bodies', async () => {
     const port = await open(here)
-    const { headers } = await ask(port, '/healthz')
+    const { headers } = await call(port, '/healthz')
     expect(headers).toMatchObject({
       'cache-control': 'no-store',
       'content-security-policy': "default-src 'none'; frame-ancestors 'none'",
@@ -229,11 +229,11 @@ async function idle(port: number, count: number): Promise<Socket[]> {
 /** Sends `text` and returns the server's response up to the close of the connection. */
 function closesWith(port: number, text: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    let answer = ''
+    let response = ''
     const socket = connect(port, '127.0.0.1', () => socket.write(text))
     socket.setEncoding('utf8').on('data', (part: string) => {
-      answer += part
+      response += part
     })
-    socket.once('close', () => resolve(answer)).once('error', reject)
+    socket.once('close', () => resolve(response)).once('error', reject)
   })
 }

@@ -118,9 +118,9 @@ async function codeOfDescribe(client: Client): Promise<number | undefined> {
 }
 
 /** The status code of a stream that starts with the given message. */
-function codeOfStream<Sent, Taken, Answered, Received>(
+function codeOfStream<Sent, Taken, Fetched, Received>(
   client: Client,
-  method: Method<Sent, Taken, Answered, Received>,
+  method: Method<Sent, Taken, Fetched, Received>,
   first: Sent,
 ): Promise<number | undefined> {
   return new Promise((resolve) => {

@@ -81,9 +81,9 @@ describe('OAUTHBEARER', () => {
 
   it('answers a token for another audience with invalid_token, then fails', async () => {
     const client = await KafkaClient.connect({ port: node.portOf('OPEN') })
-    const answer = await logIn(client, await signed(first, { ...ours, aud: 'somebody' }))
-    expect(answer).toMatchObject({ errorCode: 0 })
-    expect(answer.authBytes.toString()).toBe('{"status":"invalid_token"}')
+    const response = await logIn(client, await signed(first, { ...ours, aud: 'somebody' }))
+    expect(response).toMatchObject({ errorCode: 0 })
+    expect(response.authBytes.toString()).toBe('{"status":"invalid_token"}')
     const failure = await client.send('saslAuthenticate', 2, { authBytes: Buffer.from([1]) })
     expect(failure).toMatchObject({ errorCode: 58, errorMessage: '{"status":"invalid_token"}' })
     await client.close()
@@ -96,9 +96,9 @@ describe('OAUTHBEARER', () => {
     await vi.waitFor(
       async () => {
         const client = await KafkaClient.connect({ port: node.portOf('OPEN') })
-        const answer = await logIn(client, token)
+        const response = await logIn(client, token)
         await client.close()
-        expect(answer.authBytes.toString()).toBe('')
+        expect(response.authBytes.toString()).toBe('')
       },
       { timeout: 10_000 },
     )

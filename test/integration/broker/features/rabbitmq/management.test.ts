@@ -24,8 +24,8 @@ const json = async (...request: Parameters<typeof api>) => (await api(...request
 const samsa = (...args: string[]) => samsaOutput(nodes.port(1), args)
 const eventually = (route: string) => expect.poll(() => json(route), { timeout: 60_000 })
 const send = async (queue: string, payload: string) => {
-  const answer = await json('POST exchanges/%2F/amq.default/publish', publication(queue, payload))
-  expect(answer).toEqual({ routed: true })
+  const response = await json('POST exchanges/%2F/amq.default/publish', publication(queue, payload))
+  expect(response).toEqual({ routed: true })
 }
 const payloadsIn = async (queue: string) => {
   const all: { payload: string }[] = await json(

@@ -135,7 +135,7 @@ it('checks a message of STOMP', async () => {
   await stomp.logIn({ login: 'guest', passcode: 'guest' })
   const publish = (value: Buffer) => {
     const headers = { destination: '/queue/stomp', 'content-length': `${value.length}` }
-    return stomp.ask('SEND', headers, value.toString())
+    return stomp.call('SEND', headers, value.toString())
   }
   await publish(good().value)
   await expect(publish(payload)).rejects.toThrow('schema')

@@ -24,8 +24,8 @@ async function commit(client: KafkaClient, offsets: Record<string, number>) {
   }))
   await eventually(async () => {
     await client.send('findCoordinator', 3, { key: 'g' })
-    const answer = await client.send('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
-    expect(answer.topics[0]?.partitions[0]?.errorCode).toBe(0)
+    const response = await client.send('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
+    expect(response.topics[0]?.partitions[0]?.errorCode).toBe(0)
   })
 }
 

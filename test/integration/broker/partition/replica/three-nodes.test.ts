@@ -34,11 +34,11 @@ async function ledTopic(name: string, replicas: number[], configs: Record<string
   const { topicId } = await createTopic(client(1), name, { replicas, configs })
   await vi.waitFor(async () => {
     for (const id of nodes.ids) {
-      const answer = await client(id).send('metadata', 12, {
+      const response = await client(id).send('metadata', 12, {
         topics: [{ name, topicId }],
         allowAutoTopicCreation: false,
       })
-      expect(answer.topics[0]?.partitions[0]?.leaderId).toBe(replicas[0])
+      expect(response.topics[0]?.partitions[0]?.leaderId).toBe(replicas[0])
     }
   })
   return topicId
@@ -59,7 +59,7 @@ interface Fetch {
 
 async function fetch(id: number, topicId: string, name: string, options: Fetch = {}) {
   const { rackId = '', fetchOffset = 0, version = 16, currentLeaderEpoch = -1 } = options
-  const answer = await client(id).send('fetch', version, {
+  const response = await client(id).send('fetch', version, {
     maxWaitMs: 500,
     minBytes: 1,
     maxBytes: 1_000_000,
@@ -75,12 +75,12 @@ async function fetch(id: number, topicId: string, name: string, options: Fetch =
     ],
     forgottenTopicsData: [],
   })
-  const row = answer.responses[0]?.partitions[0]
+  const row = response.responses[0]?.partitions[0]
   if (row === undefined) throw new Error('no answer for the partition')
   const records = row.records === null ? [] : [...decodeRecords(row.records)]
   return {
     row,
-    nodeEndpoints: answer.nodeEndpoints,
+    nodeEndpoints: response.nodeEndpoints,
     values: records.map(({ value }) => value?.toString()),
   }
 }
@@ -155,8 +155,8 @@ it('accepts a write if min.insync.replicas exceeds the replication factor', asyn
 it('reports replication in the metrics', async () => {
   await ledTopic('measured', [1, 2, 3])
   await produce(1, 'measured', ['x'.repeat(1000)])
-  const answer = await globalThis.fetch(`http://127.0.0.1:${nodes.httpPort(1)}/metrics`)
-  const text = await answer.text()
+  const response = await globalThis.fetch(`http://127.0.0.1:${nodes.httpPort(1)}/metrics`)
+  const text = await response.text()
   expect(text).toMatch(/^samsa_under_replicated_partitions 0$/m)
   expect(text).toMatch(/^samsa_under_min_isr_partitions 0$/m)
   const out = /^samsa_replication_bytes_out_total (\d+)$/m.exec(text)?.[1]
@@ -166,8 +166,8 @@ it('reports replication in the metrics', async () => {
 describe('DeleteRecords', () => {
   async function deleteBefore(name: string, offset: number, timeoutMs: number) {
     const topics = [{ name, partitions: [{ partitionIndex: 0, offset }] }]
-    const answer = await client(1).send('deleteRecords', 2, { topics, timeoutMs })
-    return answer.topics[0]?.partitions[0]
+    const response = await client(1).send('deleteRecords', 2, { topics, timeoutMs })
+    return response.topics[0]?.partitions[0]
   }
 
   it('returns when no follower has the records any more', async () => {
@@ -186,7 +186,7 @@ describe('DeleteRecords', () => {
     await ledTopic('untrimmed', [1, 2, 3])
     await produce(1, 'untrimmed', ['a'])
     const mute = vi.spyOn(LeaderLink.prototype, 'logStart').mockReturnValue()
-    const answer = await deleteBefore('untrimmed', 1, 1).finally(() => mute.mockRestore())
-    expect(answer).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT })
+    const response = await deleteBefore('untrimmed', 1, 1).finally(() => mute.mockRestore())
+    expect(response).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT })
   })
 })

@@ -128,8 +128,8 @@ describe('append', () => {
 
   it('answers at once with ACKS_NONE, and appends', async () => {
     const topic = await freshTopic()
-    const answer = await storage.append({ topic, acks: Acks.ACKS_NONE, records: recordsOf('a') })
-    expect(answer.baseOffset).toBe(-1)
+    const response = await storage.append({ topic, acks: Acks.ACKS_NONE, records: recordsOf('a') })
+    expect(response.baseOffset).toBe(-1)
     await vi.waitFor(async () => expect(await fetchByKafka(topic)).toEqual(['a']))
   })
 
@@ -464,22 +464,22 @@ describe('reflection', () => {
         ...ServerReflection.serverReflectionInfo,
         path,
       })
-      const answers = stream[Symbol.asyncIterator]()
-      const ask = async (request: ServerReflectionRequestInit) => {
+      const responses = stream[Symbol.asyncIterator]()
+      const call = async (request: ServerReflectionRequestInit) => {
         stream.write(request)
-        return (await answers.next()).value as ServerReflectionResponse
+        return (await responses.next()).value as ServerReflectionResponse
       }
-      const listed = await ask({ listServices: '*' })
+      const listed = await call({ listServices: '*' })
       const names = listed.listServicesResponse?.service.map(({ name }) => name)
       expect(names).toContain('samsa.storage.v1.Storage')
-      const { fileDescriptorResponse } = await ask({
+      const { fileDescriptorResponse } = await call({
         fileContainingSymbol: 'samsa.storage.v1.Storage.Append',
       })
       const expected = descriptors.find(({ name }) => name.endsWith('/storage.proto'))
       expect(fileDescriptorResponse?.fileDescriptorProto[0]?.toString('base64')).toBe(
         expected?.base64,
       )
-      const missing = await ask({ fileByFilename: 'no-such.proto' })
+      const missing = await call({ fileByFilename: 'no-such.proto' })
       expect(missing.errorResponse?.errorCode).toBe(status.NOT_FOUND)
       stream.end()
     },

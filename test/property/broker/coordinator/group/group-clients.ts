@@ -6,18 +6,18 @@ import type { GroupDriver } from '../../../../support/group-driver.ts'
 export const partitionCount = 6
 export const clientCount = 5
 
-interface JoinAnswer {
+interface JoinResponse {
   readonly errorCode: number
   readonly memberId: string
   readonly generationId: number
   readonly members: readonly { readonly memberId: string }[]
 }
 
-interface HeartbeatAnswer {
+interface HeartbeatResponse {
   readonly errorCode: number
 }
 
-interface SyncAnswer {
+interface SyncResponse {
   readonly errorCode: number
   readonly assignment: Buffer
 }
@@ -130,10 +130,10 @@ export class GroupClient {
     for (const pending of answered) {
       const response = this.#driver.responses.get(pending.token)
       if (typeof response === 'string') continue
-      if (pending.type === 'join') this.#onJoined(response as JoinAnswer)
-      if (pending.type === 'heartbeat') this.#onHeartbeat(response as HeartbeatAnswer)
+      if (pending.type === 'join') this.#onJoined(response as JoinResponse)
+      if (pending.type === 'heartbeat') this.#onHeartbeat(response as HeartbeatResponse)
       if (pending.type === 'sync') {
-        const { errorCode, assignment } = response as SyncAnswer
+        const { errorCode, assignment } = response as SyncResponse
         const owner = this.instance ?? this.#driver.memberId(this.name)
         this.#isAssigned = errorCode === 0
         if (errorCode === 0) onAssigned(pending.generationId, owner, assignment.toString())
@@ -142,13 +142,13 @@ export class GroupClient {
   }
 
   /** REBALANCE_IN_PROGRESS asks the member to rejoin; other errors mean it is out of the group. */
-  #onHeartbeat({ errorCode }: HeartbeatAnswer): void {
+  #onHeartbeat({ errorCode }: HeartbeatResponse): void {
     if (errorCode === 27) this.join(0)
     else if (errorCode !== 0) this.#leaveBehind()
     else if (!this.#isAssigned) this.sync()
   }
 
-  #onJoined({ errorCode, memberId, generationId, members }: JoinAnswer): void {
+  #onJoined({ errorCode, memberId, generationId, members }: JoinResponse): void {
     if (errorCode !== 0) {
       this.generationId = -1
       // MEMBER_ID_REQUIRED returns the id to rejoin with; an empty, unknown or fenced id is

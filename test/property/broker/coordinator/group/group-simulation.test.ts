@@ -238,10 +238,10 @@ class Simulation {
     for (const [token, commit] of this.#commits) {
       if (!responses.has(token)) continue
       this.#commits.delete(token)
-      const answer = responses.get(token) as {
+      const response = responses.get(token) as {
         topics: { partitions: { errorCode: number }[] }[]
       }
-      if (answer.topics[0]?.partitions[0]?.errorCode === 0) explained.push(commit)
+      if (response.topics[0]?.partitions[0]?.errorCode === 0) explained.push(commit)
       else this.#doubtful.push(commit)
     }
     const removed = [...this.#removals].some((token) => responses.has(token))

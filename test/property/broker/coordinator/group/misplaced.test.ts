@@ -118,10 +118,10 @@ class Broker {
     const plain = { ...common, generationIdOrMemberEpoch: -1, retentionTimeMs: -1 }
     const inTransaction = { ...common, transactionalId: 'x', producerEpoch: 0, generationId: -1 }
     const context = { topicIds: new Map<string, string>(), guard: null }
-    const answer = await (producerId === undefined
+    const response = await (producerId === undefined
       ? this.#groups.commitOffsets(plain, caller)
       : this.#groups.commitTransactional({ ...inTransaction, producerId }, context, caller))
-    expect(answer.topics[0]?.partitions[0]?.errorCode).toBe(0)
+    expect(response.topics[0]?.partitions[0]?.errorCode).toBe(0)
   }
 
   async end(partition: number, producerId: number, isCommit: boolean): Promise<void> {

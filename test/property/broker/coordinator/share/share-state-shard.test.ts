@@ -52,7 +52,7 @@ const step = fc.oneof(
 )
 
 function knownOf(driver: ShareStateDriver) {
-  return keys.map((each) => driver.ask({ type: 'read', key: each, leaderEpoch: -1 }))
+  return keys.map((each) => driver.call({ type: 'read', key: each, leaderEpoch: -1 }))
 }
 
 /** Deliberate corruptions of the log, to verify that the check detects them. */

@@ -39,8 +39,8 @@ class World {
       case 'init':
       case 'initAgain': {
         const expected = one.do === 'initAgain' ? this.producers.at(-1) : undefined
-        const answer = d.init(id, expected === undefined ? {} : { expected })
-        if (answer?.error === 'NONE') this.producers.push(answer)
+        const response = d.init(id, expected === undefined ? {} : { expected })
+        if (response?.error === 'NONE') this.producers.push(response)
         break
       }
       case 'add': {
@@ -56,12 +56,12 @@ class World {
         const producer = this.#pick(one.who)
         if (producer === undefined) break
         const before = d.known(id)
-        const answer = d.end(id, producer, one.commit ? 'commit' : 'abort', one.version)
-        if (answer?.error !== 'NONE') break
+        const response = d.end(id, producer, one.commit ? 'commit' : 'abort', one.version)
+        if (response?.error !== 'NONE') break
         // Only the newest producer can end a transaction successfully.
         expect(producer.producerId).toBe(before?.producerId)
         if (before?.state === 'Ongoing') this.#note(one.commit)
-        this.producers.push(answer)
+        this.producers.push(response)
         break
       }
       case 'markers':

@@ -43,12 +43,12 @@ it('agrees with a model through restarts and compaction', async () => {
         } else {
           const named = own.filter((row) => kind === 'deleteSubject' || row.version === number)
           const isValid = named.length > 0 && permanent === named.every((row) => row.deleted)
-          const asked = registry.ask(kind, { subject, version: number, permanent })
+          const asked = registry.call(kind, { subject, version: number, permanent })
           expect(await asked.then(Boolean, () => false)).toBe(isValid)
           if (isValid && permanent) rows = rows.filter((row) => !named.includes(row))
           else if (isValid) for (const row of named) row.deleted = true
         }
-        const listed = await registry.ask('listSchemas', { deleted: true })
+        const listed = await registry.call('listSchemas', { deleted: true })
         expect(listed.map(({ guid: _guid, schemaType: _type, ...row }) => row)).toEqual(
           subjects.flatMap((name) => rows.filter((row) => row.subject === name)),
         )

@@ -133,7 +133,7 @@ class Life {
     if (taken.type === 'answer' && this.#proposal !== null) {
       const error = errors[Math.floor(taken.share * (errors.length - 1))] ?? 'NONE'
       if (error === 'INELIGIBLE_REPLICA') this.#refused = this.#proposal
-      this.state.answered(this.#nowMs, this.#proposal, error)
+      this.state.onResponse(this.#nowMs, this.#proposal, error)
     } else if (taken.type === 'commit') {
       const proposal = this.#proposal
       const isOpen = proposal !== null && proposal !== this.#refused

@@ -11,7 +11,7 @@ import { expect, it } from 'vitest'
 type Headers = Readonly<Record<string, string>>
 interface Tree {
   readonly text: string
-  readonly answer: (headers: Headers) => boolean | null
+  readonly respond: (headers: Headers) => boolean | null
 }
 
 const names = ['tag', 'price', 'a.b', 'x-y', '"or"', '"a ""b"""'] as const
@@ -47,7 +47,7 @@ const comparison = fc
     const written = typeof value === 'number' ? String(value) : quoted(value)
     return {
       text: `${name}${sign}${written}`,
-      answer: (headers) => {
+      respond: (headers) => {
         const found = headers[headerOf(name)]
         if (found === undefined) return null
         if (typeof value === 'string') return signs[sign](found, value)
@@ -58,7 +58,7 @@ const comparison = fc
 const missing = fc.constantFrom(...names).map(
   (name): Tree => ({
     text: `${name} IS NULL`,
-    answer: (headers) => headers[headerOf(name)] === undefined,
+    respond: (headers) => headers[headerOf(name)] === undefined,
   }),
 )
 const list = fc
@@ -66,7 +66,7 @@ const list = fc
   .map(({ name, values }): Tree => {
     return {
       text: `${name} in (${values.map(quoted).join(', ')})`,
-      answer: (headers) => {
+      respond: (headers) => {
         const found = headers[headerOf(name)]
         return found === undefined ? null : values.includes(found)
       },
@@ -79,27 +79,27 @@ const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
     comparison,
     missing,
     list,
-    tie('tree').map(({ text, answer }) => ({
+    tie('tree').map(({ text, respond }) => ({
       text: `not (${text})`,
-      answer: (headers: Headers) => {
-        const inner = answer(headers)
+      respond: (headers: Headers) => {
+        const inner = respond(headers)
         return inner === null ? null : !inner
       },
     })),
     fc.tuple(tie('tree'), tie('tree')).map(([a, b]) => ({
       text: `(${a.text}) and (${b.text})`,
-      answer: (headers: Headers) => {
-        const answers = [a.answer(headers), b.answer(headers)]
-        if (answers.includes(false)) return false
-        return answers.includes(null) ? null : true
+      respond: (headers: Headers) => {
+        const responses = [a.respond(headers), b.respond(headers)]
+        if (responses.includes(false)) return false
+        return responses.includes(null) ? null : true
       },
     })),
     fc.tuple(tie('tree'), tie('tree')).map(([a, b]) => ({
       text: `(${a.text}) Or\n(${b.text})`,
-      answer: (headers: Headers) => {
-        const answers = [a.answer(headers), b.answer(headers)]
-        if (answers.includes(true)) return true
-        return answers.includes(null) ? null : false
+      respond: (headers: Headers) => {
+        const responses = [a.respond(headers), b.respond(headers)]
+        if (responses.includes(true)) return true
+        return responses.includes(null) ? null : false
       },
     })),
   ),
@@ -108,10 +108,10 @@ const { tree } = fc.letrec<{ tree: Tree }>((tie) => ({
 it('a parsed filter matches the same headers as a reference evaluation of its syntax tree', () => {
   const headers = fc.dictionary(fc.constantFrom(...names.map(headerOf)), texts)
   fc.assert(
-    fc.property(tree, headers, ({ text, answer }, given) => {
+    fc.property(tree, headers, ({ text, respond }, given) => {
       const filter = compileFilter(parseFilter(text))
       const found = filter.accepts((index) => given[filter.headers[index] ?? ''] ?? null)
-      expect(found, text).toBe(answer(given) === true)
+      expect(found, text).toBe(respond(given) === true)
     }),
     { numRuns: 2000 },
   )

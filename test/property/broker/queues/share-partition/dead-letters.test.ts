@@ -38,9 +38,9 @@ async function append(log: DeadLetterTopics, request: AppendOnceRequest, mistake
   if (mistake === 'archives a record before its letter is committed') {
     return log.append(request).catch(() => ({ lastOffset: request.afterOffset, other: null }))
   }
-  const answer = await log.append(request)
-  if (mistake === null || answer.other === null) return answer
-  return log.append({ ...request, afterOffset: answer.lastOffset })
+  const response = await log.append(request)
+  if (mistake === null || response.other === null) return response
+  return log.append({ ...request, afterOffset: response.lastOffset })
 }
 
 /** A leader's outgoing calls: once it is killed, they are dropped and never answered. */
@@ -79,10 +79,10 @@ class Leader {
     this.#isKilled = true
   }
 
-  async #unlessKilled<T>(ask: () => Promise<T>): Promise<T> {
+  async #unlessKilled<T>(call: () => Promise<T>): Promise<T> {
     if (this.#isKilled) return new Promise(() => {})
-    const answer = await ask()
-    return this.#isKilled ? new Promise(() => {}) : answer
+    const response = await call()
+    return this.#isKilled ? new Promise(() => {}) : response
   }
 }
 

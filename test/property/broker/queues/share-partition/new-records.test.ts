@@ -46,8 +46,8 @@ it('one range through the last new offset acquires the same as its batches', () 
       const found = through === null ? read : range
       expect(byRanges.acquire(found, asked, settings).ranges).toEqual(acquired)
       for (const deliveries of type === null ? [] : [byBatches, byRanges]) {
-        const answers = acquired.map((one) => ({ ...one, acknowledgeTypes: [type ?? 0] }))
-        deliveries.acknowledge(asked.owner, answers, 0, settings)
+        const responses = acquired.map((one) => ({ ...one, acknowledgeTypes: [type ?? 0] }))
+        deliveries.acknowledge(asked.owner, responses, 0, settings)
         if (deliveries.beginWrite() !== null) deliveries.endWrite(true, 0, settings)
       }
       expect(byRanges.runs).toEqual(byBatches.runs)

@@ -105,13 +105,13 @@ function commitRequest(offset: number, groupId = 'g'): OffsetCommitRequest {
 
 async function committed(groupId = 'g'): Promise<number | bigint | undefined> {
   const asked = { groupId, memberId: null, memberEpoch: -1, topics: null }
-  const answer = await coordinator.fetchOffsets(asked, { requireStable: false }, caller())
-  return answer.topics[0]?.partitions[0]?.committedOffset
+  const response = await coordinator.fetchOffsets(asked, { requireStable: false }, caller())
+  return response.topics[0]?.partitions[0]?.committedOffset
 }
 
-const commitCode = (answer: {
+const commitCode = (response: {
   topics: readonly { partitions: readonly { errorCode: number }[] }[]
-}) => answer.topics[0]?.partitions[0]?.errorCode
+}) => response.topics[0]?.partitions[0]?.errorCode
 
 describe('a request for a group', () => {
   it('is routed to the partition that stores the group', () => {
@@ -401,8 +401,8 @@ describe('leadership of a partition', () => {
     await coordinator.commitOffsets({ ...commitRequest(7), topics: rows }, caller())
     const count = async () => {
       const asked = { groupId, memberId: null, memberEpoch: -1, topics: null }
-      const answer = await coordinator.fetchOffsets(asked, { requireStable: false }, caller())
-      return answer.topics.length
+      const response = await coordinator.fetchOffsets(asked, { requireStable: false }, caller())
+      return response.topics.length
     }
     writer.hold = true
     const deleting = coordinator.deleteGroups([groupId], caller())
@@ -513,8 +513,8 @@ it('a shard that violates an invariant is dropped and reloaded', async () => {
   expect(faults).toHaveLength(1)
   await settle()
   const asked = { groupId: 'g', memberId: null, memberEpoch: -1, topics: null }
-  const answer = await careless.fetchOffsets(asked, { requireStable: false }, caller())
-  expect(answer.topics[0]?.partitions[0]?.committedOffset).toBe(7)
+  const response = await careless.fetchOffsets(asked, { requireStable: false }, caller())
+  expect(response.topics[0]?.partitions[0]?.committedOffset).toBe(7)
   careless.close()
 })
 

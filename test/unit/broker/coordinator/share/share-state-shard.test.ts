@@ -35,21 +35,21 @@ const kinds = (driver: ShareStateDriver) => driver.log.map(({ record }) => recor
 describe('the state of a share partition', () => {
   it('is refused until it is initialized', () => {
     const driver = new ShareStateDriver()
-    expect(driver.ask(write()).error).toBe('INVALID_REQUEST')
-    expect(driver.ask({ type: 'read', key, leaderEpoch: 0 }).error).toBe('INVALID_REQUEST')
-    expect(driver.ask({ type: 'readSummary', key }).state).toMatchObject({ startOffset: -1 })
-    expect(driver.ask({ type: 'delete', key }).error).toBeNull()
+    expect(driver.call(write()).error).toBe('INVALID_REQUEST')
+    expect(driver.call({ type: 'read', key, leaderEpoch: 0 }).error).toBe('INVALID_REQUEST')
+    expect(driver.call({ type: 'readSummary', key }).state).toMatchObject({ startOffset: -1 })
+    expect(driver.call({ type: 'delete', key }).error).toBeNull()
     expect(driver.log).toEqual([])
   })
 
   it('begins without an offset, or at the one that was set', () => {
     const driver = new ShareStateDriver()
-    driver.ask(initialize())
+    driver.call(initialize())
     const read: StateQuestion = { type: 'read', key, leaderEpoch: 0 }
-    expect(driver.ask(read).state).toMatchObject({ startOffset: -1, deliveryCompleteCount: -1 })
-    driver.ask(write())
-    driver.ask(initialize(2, 30))
-    expect(driver.ask(read).state).toEqual({
+    expect(driver.call(read).state).toMatchObject({ startOffset: -1, deliveryCompleteCount: -1 })
+    driver.call(write())
+    driver.call(initialize(2, 30))
+    expect(driver.call(read).state).toEqual({
       stateEpoch: 2,
       leaderEpoch: 0,
       startOffset: 30,
@@ -60,22 +60,22 @@ describe('the state of a share partition', () => {
 
   it('fences older leader epochs after a read, and other state epochs', () => {
     const driver = new ShareStateDriver()
-    driver.ask(initialize())
-    expect(driver.ask({ type: 'read', key, leaderEpoch: 4 }).error).toBeNull()
+    driver.call(initialize())
+    expect(driver.call({ type: 'read', key, leaderEpoch: 4 }).error).toBeNull()
     driver.reload()
-    expect(driver.ask(write({ leaderEpoch: 3 })).error).toBe('FENCED_LEADER_EPOCH')
-    expect(driver.ask({ type: 'read', key, leaderEpoch: 3 }).error).toBe('FENCED_LEADER_EPOCH')
-    expect(driver.ask(write({ leaderEpoch: 4, stateEpoch: 0 })).error).toBe('FENCED_STATE_EPOCH')
+    expect(driver.call(write({ leaderEpoch: 3 })).error).toBe('FENCED_LEADER_EPOCH')
+    expect(driver.call({ type: 'read', key, leaderEpoch: 3 }).error).toBe('FENCED_LEADER_EPOCH')
+    expect(driver.call(write({ leaderEpoch: 4, stateEpoch: 0 })).error).toBe('FENCED_STATE_EPOCH')
     const ofDeletedGroup = write({ leaderEpoch: 4, stateEpoch: 9 })
-    expect(driver.ask(ofDeletedGroup).error).toBe('FENCED_STATE_EPOCH')
-    expect(driver.ask(initialize(0)).error).toBe('FENCED_STATE_EPOCH')
-    expect(driver.ask(write({ leaderEpoch: 4 })).error).toBeNull()
+    expect(driver.call(ofDeletedGroup).error).toBe('FENCED_STATE_EPOCH')
+    expect(driver.call(initialize(0)).error).toBe('FENCED_STATE_EPOCH')
+    expect(driver.call(write({ leaderEpoch: 4 })).error).toBeNull()
   })
 
   it('is written as a snapshot after some updates, which can then be pruned', () => {
     const driver = new ShareStateDriver({ updatesPerSnapshot: 2 })
-    driver.ask(initialize())
-    for (const startOffset of [5, 6, 7, 8]) driver.ask(write({ startOffset }))
+    driver.call(initialize())
+    for (const startOffset of [5, 6, 7, 8]) driver.call(write({ startOffset }))
     expect(kinds(driver)).toEqual([0, 1, 1, 0, 1])
     driver.prune()
     expect(kinds(driver)).toEqual([0, 1])
@@ -83,22 +83,22 @@ describe('the state of a share partition', () => {
 
   it('keeps its start offset when a late write has a lower one', () => {
     const driver = new ShareStateDriver()
-    driver.ask(initialize())
-    driver.ask(write({ startOffset: 20, batches: [] }))
-    driver.ask(write({ startOffset: 5 }))
+    driver.call(initialize())
+    driver.call(write({ startOffset: 20, batches: [] }))
+    driver.call(write({ startOffset: 5 }))
     driver.reload()
-    const { state } = driver.ask({ type: 'read', key, leaderEpoch: 0 })
+    const { state } = driver.call({ type: 'read', key, leaderEpoch: 0 })
     expect(state).toMatchObject({ startOffset: 20, batches: [] })
   })
 
   it('is unchanged when a write fails', () => {
     const driver = new ShareStateDriver()
-    driver.ask(initialize())
-    const answer = driver.begin(write())
-    expect(answer()).toBeUndefined()
+    driver.call(initialize())
+    const respond = driver.begin(write())
+    expect(respond()).toBeUndefined()
     driver.settle('NOT_ENOUGH_REPLICAS')
-    expect(answer()?.error).toBe('COORDINATOR_NOT_AVAILABLE')
-    expect(driver.ask({ type: 'read', key, leaderEpoch: 0 }).state?.batches).toEqual([])
+    expect(respond()?.error).toBe('COORDINATOR_NOT_AVAILABLE')
+    expect(driver.call({ type: 'read', key, leaderEpoch: 0 }).state?.batches).toEqual([])
   })
 
   it('survives if it is initialized again while a deletion is in flight', () => {
@@ -108,14 +108,14 @@ describe('the state of a share partition', () => {
     driver.begin({ type: 'delete', key })
     driver.begin(initialize(2, 9))
     driver.settle()
-    expect(driver.ask({ type: 'read', key, leaderEpoch: 0 }).state?.startOffset).toBe(9)
+    expect(driver.call({ type: 'read', key, leaderEpoch: 0 }).state?.startOffset).toBe(9)
   })
 
   it('is refused once its topic is deleted, and removed by the next load', () => {
     const driver = new ShareStateDriver()
-    driver.ask(initialize())
+    driver.call(initialize())
     driver.partitions.delete(0)
-    expect(driver.ask(write()).error).toBe('UNKNOWN_TOPIC_OR_PARTITION')
+    expect(driver.call(write()).error).toBe('UNKNOWN_TOPIC_OR_PARTITION')
     driver.reload()
     expect(driver.log.at(-1)?.record.value).toBeNull()
     driver.prune()
@@ -124,9 +124,9 @@ describe('the state of a share partition', () => {
 
   it('gets a new snapshot only if it is idle and keeps old records from being pruned', () => {
     const driver = new ShareStateDriver({ coldPartitionSnapshotIntervalMs: 60_000 })
-    driver.ask(initialize())
-    driver.ask({ ...initialize(), key: other })
-    for (let count = 0; count < 20; count++) driver.ask(write({}, other))
+    driver.call(initialize())
+    driver.call({ ...initialize(), key: other })
+    for (let count = 0; count < 20; count++) driver.call(write({}, other))
     driver.prune()
     const length = driver.log.length
     driver.feed({ type: 'tidy' })
@@ -144,20 +144,20 @@ describe('the state of a share partition', () => {
 
   it('is refused after an unreadable record until reinitialized; others are served', () => {
     const driver = new ShareStateDriver()
-    driver.ask(initialize())
-    driver.ask({ ...initialize(), key: other })
-    driver.ask(write())
+    driver.call(initialize())
+    driver.call({ ...initialize(), key: other })
+    driver.call(write())
     const update = driver.log.at(-1)?.record.key ?? Buffer.alloc(0)
     driver.append({ key: update, value: Buffer.from([0, 9]) })
     driver.reload()
     expect(driver.problems).toHaveLength(1)
-    expect(driver.ask(write()).error).toBe('UNKNOWN_SERVER_ERROR')
-    expect(driver.ask(write({}, other)).error).toBeNull()
+    expect(driver.call(write()).error).toBe('UNKNOWN_SERVER_ERROR')
+    expect(driver.call(write({}, other)).error).toBeNull()
     const { length } = driver.log
     driver.prune()
     expect(driver.log).toHaveLength(length)
-    expect(driver.ask(initialize(2, 9)).error).toBeNull()
+    expect(driver.call(initialize(2, 9)).error).toBeNull()
     driver.reload()
-    expect(driver.ask({ type: 'read', key, leaderEpoch: 0 }).state?.startOffset).toBe(9)
+    expect(driver.call({ type: 'read', key, leaderEpoch: 0 }).state?.startOffset).toBe(9)
   })
 })

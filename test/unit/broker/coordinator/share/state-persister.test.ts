@@ -16,7 +16,7 @@ class Surroundings {
   readonly here: StateQuestion[] = []
   readonly calls: { readonly broker: number; readonly partitions: number[] }[] = []
   topicsMade = 0
-  answer: () => StateResult = () => done
+  respond: () => StateResult = () => done
   isReachable = true
 
   readonly persister = new StatePersister({
@@ -29,14 +29,14 @@ class Surroundings {
       this.leaders = [1, 2, 2]
     },
     hasPartition: (id) => id === topicId,
-    askHere: async (question) => {
+    callLocally: async (question) => {
       this.here.push(question)
-      return this.answer()
+      return this.respond()
     },
-    askBroker: async (broker, questions) => {
+    callBroker: async (broker, questions) => {
       this.calls.push({ broker, partitions: questions.map((one) => one.key.partition) })
       if (!this.isReachable) throw new Error('connection refused')
-      return questions.map(() => this.answer())
+      return questions.map(() => this.respond())
     },
     clock: this.time,
     timers: this.time,
@@ -89,20 +89,20 @@ it('retries while the coordinator is unreachable, and follows a leader change', 
 
 it('gives up retrying after half a minute, and returns a final error at once', async () => {
   const around = new Surroundings()
-  around.answer = () => ({ error: 'NOT_COORDINATOR', state: null })
+  around.respond = () => ({ error: 'NOT_COORDINATOR', state: null })
   expect(await around.settled(around.persister.read(key(0), 1))).toBe('NOT_COORDINATOR')
   expect(around.time.monotonicMs()).toBeGreaterThan(25_000)
   expect(around.here.length).toBeLessThan(50)
-  around.answer = () => ({ error: 'FENCED_LEADER_EPOCH', state: null })
+  around.respond = () => ({ error: 'FENCED_LEADER_EPOCH', state: null })
   expect(await around.persister.read(key(0), 1)).toBe('FENCED_LEADER_EPOCH')
 })
 
 it('reports a topic as unknown only if this node does not know it either', async () => {
   const around = new Surroundings()
-  const answers: StateResult[] = [{ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null }, done]
-  around.answer = () => answers.shift() ?? done
+  const responses: StateResult[] = [{ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null }, done]
+  around.respond = () => responses.shift() ?? done
   expect(await around.settled(around.persister.delete(key(0)))).toBeNull()
-  around.answer = () => ({ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null })
+  around.respond = () => ({ error: 'UNKNOWN_TOPIC_OR_PARTITION', state: null })
   const gone = { ...key(0), topicId: 'AAAAAAAAAAAAAAAAAAAAAg' }
   expect(await around.persister.delete(gone)).toBe('UNKNOWN_TOPIC_OR_PARTITION')
 })

@@ -47,7 +47,7 @@ describe('a producer', () => {
     d.holdWrites = true
     expect(d.init(id)).toBeUndefined()
     d.endWrite('NOT_ENOUGH_REPLICAS')
-    expect(d.answers.get(1)).toMatchObject({ error: 'COORDINATOR_NOT_AVAILABLE' })
+    expect(d.responses.get(1)).toMatchObject({ error: 'COORDINATOR_NOT_AVAILABLE' })
     expect(d.known(id)).toBeNull()
   })
 
@@ -171,8 +171,8 @@ describe('a transaction', () => {
   it('is verified by partition, producer id and epoch', () => {
     const producer = d.begin(id)
     d.add(id, producer, 0)
-    const answer = d.verify(id, producer, 0, 1)
-    expect(answer).toEqual({ type: 'known', partitions: new Map([['t', new Set([0])]]) })
+    const response = d.verify(id, producer, 0, 1)
+    expect(response).toEqual({ type: 'known', partitions: new Map([['t', new Set([0])]]) })
     const other = { producerId: 5, producerEpoch: 0 }
     const mapping = { type: 'refused', error: 'INVALID_PRODUCER_ID_MAPPING' }
     expect(d.verify(id, other, 0)).toEqual(mapping)
@@ -195,7 +195,7 @@ describe('a transaction', () => {
     d.end(id, producer, 'abort', 0)
     d.end(id, producer, 'commit', 0)
     d.endWrite()
-    const [abort, commit] = [...d.answers.values()].slice(-2)
+    const [abort, commit] = [...d.responses.values()].slice(-2)
     expect(abort).toMatchObject({ error: 'NONE' })
     expect(commit).toMatchObject({ error: 'INVALID_TXN_STATE' })
     expect(d.markers).toMatchObject([{ isCommit: false }])
@@ -207,7 +207,7 @@ describe('a transaction', () => {
     d.holdWrites = true
     d.end(id, producer, 'commit')
     d.endWrite('NOT_ENOUGH_REPLICAS')
-    expect([...d.answers.values()].at(-1)).toMatchObject({ error: 'COORDINATOR_NOT_AVAILABLE' })
+    expect([...d.responses.values()].at(-1)).toMatchObject({ error: 'COORDINATOR_NOT_AVAILABLE' })
     expect(state()).toBe('Ongoing')
     expect(d.markers).toEqual([])
   })

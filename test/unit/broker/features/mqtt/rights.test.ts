@@ -37,7 +37,7 @@ function rightsOf(lines: readonly string[], allowIfNoneFound = false): Rights {
     authorizer: () => authorizer,
     config: () => ({ superUsers, allowEveryoneIfNoAclFound: allowIfNoneFound }),
     metadata: () => ({ accessControlEntries: entries }),
-    audit: { asksFor: () => false, record() {} },
+    audit: { isEnabledFor: () => false, record() {} },
   })
 }
 

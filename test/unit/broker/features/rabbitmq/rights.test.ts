@@ -146,7 +146,7 @@ describe('rights', () => {
     const { cluster, topology } = await guarded(allQueues)
     await topology.deleteQueue(admin, 'secret', always)
     const queue = await topology.declareQueue(eve, toAny)
-    const audit = { record() {}, asksFor: () => false }
+    const audit = { record() {}, isEnabledFor: () => false }
     const rights = new Rights({ authorizer: () => cluster.authorizer, audit })
     const declarers = new Declarers({ ...cluster.at(1), rights, image: () => cluster.image })
     expect(declarers.whyDeadLettersWait(queue)).toBeNull()

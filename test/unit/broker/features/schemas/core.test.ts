@@ -31,9 +31,9 @@ describe('records', () => {
   it("are Confluent's, and Avro is printed as by Java (Redpanda #4970)", async () => {
     const registry = new RegistryDriver()
     const { guid } = await registry.register('s', { schema: '{ "type": "string" }' })
-    await registry.ask('setConfig', { config: { compatibilityLevel: 'full' } })
-    await registry.ask('deleteSubject', { subject: 's' })
-    await registry.ask('deleteSubject', { subject: 's', permanent: true })
+    await registry.call('setConfig', { config: { compatibilityLevel: 'full' } })
+    await registry.call('deleteSubject', { subject: 's' })
+    await registry.call('deleteSubject', { subject: 's', permanent: true })
     expect(registry.log.flatMap(({ key, value }) => [key, value])).toEqual([
       '{"keytype":"SCHEMA","subject":"s","version":1,"magic":1}',
       `{"subject":"s","version":1,"id":1,"guid":"${guid}","schema":"\\"string\\"","deleted":false}`,
@@ -50,9 +50,9 @@ describe('records', () => {
 
   it('keep unknown fields, and stay deleted under a key of another order (Confluent #2961)', async () => {
     const registry = new RegistryDriver([foreignVersion(subject, 1, { ...one, id: 7, ts: 5 })])
-    await registry.ask('deleteVersion', { subject, version: 1 })
+    await registry.call('deleteVersion', { subject, version: 1 })
     expect(registry.log.at(-1)?.value).toContain('"ts":5')
-    await registry.ask('deleteVersion', { subject, version: 1, permanent: true })
+    await registry.call('deleteVersion', { subject, version: 1, permanent: true })
     registry.restart()
     expect(registry.state.sizeBytes).toBe(0)
     expect(await registry.register(subject, two)).toMatchObject({ id: 8, version: 1 })
@@ -78,7 +78,7 @@ describe('records', () => {
       foreignVersion('a', 1, { ...one, id: 1 }),
       foreignVersion('b', 1, { ...two, id: 1 }),
     ])
-    expect(await registry.ask('getById', { id: 1, subject: 'b' })).toMatchObject(two)
+    expect(await registry.call('getById', { id: 1, subject: 'b' })).toMatchObject(two)
     expect(await registry.register('c', two)).toMatchObject({ id: 2 })
   })
 
@@ -96,7 +96,7 @@ describe('records', () => {
     await refused(registry.register(subject, two), 'tooLarge')
     await registry.register(subject, one)
     for (const permanent of [false, true])
-      await registry.ask('deleteSubject', { subject, permanent })
+      await registry.call('deleteSubject', { subject, permanent })
     await registry.register(subject, two)
   })
 })
@@ -106,7 +106,7 @@ describe('the same schema', () => {
     const { type, name, fields } = JSON.parse(one.schema)
     const schema = JSON.stringify({ fields, name, type }, null, 1)
     const registry = new RegistryDriver([foreignVersion(subject, 3, { schema, id: 7 })])
-    expect(await registry.ask('lookUp', { subject, schema: one })).toMatchObject({ id: 7, schema })
+    expect(await registry.call('lookUp', { subject, schema: one })).toMatchObject({ id: 7, schema })
     expect(await registry.register(subject, one)).toMatchObject({ version: 3 })
   })
 
@@ -114,8 +114,8 @@ describe('the same schema', () => {
     const registry = new RegistryDriver()
     await registry.register(subject, { schema: '{"type":"int","c":1,"b":1,"a":1}' })
     const request = { subject, schema: { schema: '{"type":"int","b":1,"c":1,"a":1}' } }
-    expect(await registry.ask('lookUp', request)).toMatchObject({ id: 1 })
-    expect(await registry.ask('lookUp', { ...request, normalize: true })).toMatchObject({ id: 1 })
+    expect(await registry.call('lookUp', request)).toMatchObject({ id: 1 })
+    expect(await registry.call('lookUp', { ...request, normalize: true })).toMatchObject({ id: 1 })
   })
 
   it('is not one with another doc or description', async () => {
@@ -136,14 +136,14 @@ describe('the same schema', () => {
       ...proto(`${imports} message B { A a = 1; google.type.Date d = 2; }`),
       references: [{ name: 'a.proto', subject: 'a.proto', version: -1 }],
     })
-    const descriptor = await registry.ask('getById', { id, format: 'serialized' })
+    const descriptor = await registry.call('getById', { id, format: 'serialized' })
     expect(descriptor.schema).toMatch(/^[\w+/=]+$/)
     expect(await registry.register(subject, descriptor)).toMatchObject({ id, version: 1 })
   })
 
   it("is found with the metadata that it inherited, and with the config's", async () => {
     const registry = new RegistryDriver()
-    await registry.ask('setConfig', { config: { overrideMetadata: { properties: { b: '2' } } } })
+    await registry.call('setConfig', { config: { overrideMetadata: { properties: { b: '2' } } } })
     const first = { ...one, metadata: { properties: { a: '1', b: '1' } } }
     for (const [at, schema] of [first, two, first, two].entries()) {
       expect(await registry.register(subject, schema)).toMatchObject({
@@ -156,20 +156,20 @@ describe('the same schema', () => {
 
 it('imports in any order and again, but never over an id or version', async () => {
   const registry = new RegistryDriver()
-  await registry.ask('setMode', { mode: 'IMPORT' })
+  await registry.call('setMode', { mode: 'IMPORT' })
   for (const id of [9, 4, 9]) await registry.register(subject, { ...one, id, version: id })
   await refused(registry.register('other', { ...two, id: 9 }), 'notPermitted')
   await refused(registry.register(subject, { ...two, id: 5, version: 4 }), 'notPermitted')
-  await registry.ask('deleteMode', {})
+  await registry.call('deleteMode', {})
   expect(await registry.register(subject, two)).toMatchObject({ id: 10 })
-  expect(await registry.ask('listVersions', { subject })).toEqual([4, 9, 10])
+  expect(await registry.call('listVersions', { subject })).toEqual([4, 9, 10])
 })
 
 it("inlines Avro's references only for format=resolved", async () => {
   const registry = new RegistryDriver()
   await registry.register('shared', one)
   const { id } = await registry.register(subject, referring)
-  const textAs = async (format: string) => (await registry.ask('getById', { id, format })).schema
+  const textAs = async (format: string) => (await registry.call('getById', { id, format })).schema
   expect(await textAs('resolved')).toBe(`["null",${one.schema}]`)
   expect(await textAs('serialized')).toBe(referring.schema)
 })
@@ -183,7 +183,7 @@ it('adds a property to an open object only with the lenient policy', async () =>
     })
   await register({})
   await refused(register({ a: { type: 'string' } }), 'incompatible')
-  await registry.ask('setConfig', { config: { compatibilityPolicy: 'LENIENT' } })
+  await registry.call('setConfig', { config: { compatibilityPolicy: 'LENIENT' } })
   await register({ a: { type: 'string' } })
 })
 
@@ -191,9 +191,12 @@ it('keeps what a soft-deleted schema refers to', async () => {
   const registry = new RegistryDriver()
   await registry.register('shared', one)
   await registry.register(subject, referring)
-  await refused(registry.ask('deleteSubject', { subject: 'shared' }), 'referenced')
-  for (const name of [subject, 'shared']) await registry.ask('deleteSubject', { subject: name })
-  await refused(registry.ask('deleteSubject', { subject: 'shared', permanent: true }), 'referenced')
+  await refused(registry.call('deleteSubject', { subject: 'shared' }), 'referenced')
+  for (const name of [subject, 'shared']) await registry.call('deleteSubject', { subject: name })
+  await refused(
+    registry.call('deleteSubject', { subject: 'shared', permanent: true }),
+    'referenced',
+  )
 })
 
 describe('rights', () => {
@@ -241,9 +244,9 @@ describe('rights', () => {
 
   it("let a consumer read its topic's schemas with their references, and no more", async () => {
     const registry = await withRight('READ', 'orders')
-    expect(await registry.ask('listSubjects', {})).toEqual([subject, 'shared'])
-    expect(await registry.ask('getVersion', { subject: 'shared', version: 1 })).toMatchObject(one)
-    await expect(registry.ask('getById', { id: 1, subject })).rejects.toThrow('a subject of this')
+    expect(await registry.call('listSubjects', {})).toEqual([subject, 'shared'])
+    expect(await registry.call('getVersion', { subject: 'shared', version: 1 })).toMatchObject(one)
+    await expect(registry.call('getById', { id: 1, subject })).rejects.toThrow('a subject of this')
     await refused(registry.register(subject, referring), 'denied')
   })
 
@@ -254,8 +257,8 @@ describe('rights', () => {
     for (const name of ['shared', 'orders-eu-value', 'orders-types.proto', 'orders']) {
       await refused(registry.register(name, two), 'denied')
     }
-    await refused(registry.ask('deleteSubject', { subject }), 'denied')
-    await refused(registry.ask('setConfig', { subject, config: {} }), 'denied')
+    await refused(registry.call('deleteSubject', { subject }), 'denied')
+    await refused(registry.call('setConfig', { subject, config: {} }), 'denied')
     await (await withRight('WRITE', '/subject/shared')).register('shared', two)
   })
 
@@ -264,14 +267,14 @@ describe('rights', () => {
     const later = await registry.register('shared', avroSchema(3))
     grant(registry, 'WRITE', 'orders')
     const shared = { subject: 'shared' }
-    expect(await registry.ask('getVersion', { ...shared, version: -1 })).toMatchObject(one)
-    expect(await registry.ask('listVersions', shared)).toEqual([1])
-    expect(await registry.ask('listSchemas', { subjectPrefix: 'shared' })).toMatchObject([one])
+    expect(await registry.call('getVersion', { ...shared, version: -1 })).toMatchObject(one)
+    expect(await registry.call('listVersions', shared)).toEqual([1])
+    expect(await registry.call('listSchemas', { subjectPrefix: 'shared' })).toMatchObject([one])
     const references = [{ name: 'R', ...shared, version: 2 }]
-    await refused(registry.ask('getVersion', later), 'denied')
-    await refused(registry.ask('getByGuid', later), 'denied')
-    await refused(registry.ask('check', { ...shared, schema: two }), 'denied')
-    await refused(registry.ask('lookUp', { ...shared, schema: avroSchema(3) }), 'schemaNotFound')
+    await refused(registry.call('getVersion', later), 'denied')
+    await refused(registry.call('getByGuid', later), 'denied')
+    await refused(registry.call('check', { ...shared, schema: two }), 'denied')
+    await refused(registry.call('lookUp', { ...shared, schema: avroSchema(3) }), 'schemaNotFound')
     await refused(registry.register('shared', avroSchema(3)), 'denied')
     await refused(registry.register(subject, { ...referring, references }), 'denied')
   })
@@ -283,35 +286,38 @@ describe('rights', () => {
     const { id } = await registry.register('orders-key', { ...referring, references })
     registry.restart()
     grant(registry, 'ALL', 'orders')
-    expect(await registry.ask('getById', { id })).not.toHaveProperty('registeredBy')
-    expect(await registry.ask('listSubjects', {})).not.toContain(secret.subject)
-    await refused(registry.ask('getVersion', secret), 'denied')
-    await refused(registry.ask('getById', { id: 1 }), 'denied')
-    await refused(registry.ask('getById', { id, format: 'resolved' }), 'denied')
+    expect(await registry.call('getById', { id })).not.toHaveProperty('registeredBy')
+    expect(await registry.call('listSubjects', {})).not.toContain(secret.subject)
+    await refused(registry.call('getVersion', secret), 'denied')
+    await refused(registry.call('getById', { id: 1 }), 'denied')
+    await refused(registry.call('getById', { id, format: 'resolved' }), 'denied')
     await refused(registry.register('orders-a.B', { ...referring, references }), 'denied')
     const probe = { subject: 'orders-key', schema: { schema: two.schema.replace('int', 'null') } }
-    expect((await registry.ask('check', probe)).messages.join()).toMatch(
+    expect((await registry.call('check', probe)).messages.join()).toMatch(
       /^the reasons need the right/,
     )
     grant(registry, 'READ', 'orders', { principal: 'User:bob' })
-    expect(await registry.ask('getVersion', secret)).toMatchObject(two)
+    expect(await registry.call('getVersion', secret)).toMatchObject(two)
   })
 
   it('do not reach what a DENY protects', async () => {
     const registry = await withRight('READ', 'orders')
     grant(registry, 'READ', 'orders', { denied: '/subject/shared' })
-    expect(await registry.ask('listSubjects', {})).toEqual([subject])
-    await refused(registry.ask('getVersion', { subject: 'shared', version: 1 }), 'denied')
-    await refused(registry.ask('getVersion', { subject, version: 1, format: 'resolved' }), 'denied')
+    expect(await registry.call('listSubjects', {})).toEqual([subject])
+    await refused(registry.call('getVersion', { subject: 'shared', version: 1 }), 'denied')
+    await refused(
+      registry.call('getVersion', { subject, version: 1, format: 'resolved' }),
+      'denied',
+    )
   })
 
   it('are not widened by references, aliases or imports', async () => {
     const registry = await withRight('ALL', 'orders')
     const references = [{ name: 'R', subject: 'secret-value', version: 1 }]
     await refused(registry.register('orders-key', { ...referring, references }), 'denied')
-    await registry.ask('setConfig', { subject, config: { alias: 'secret-value' } })
-    await refused(registry.ask('getVersion', { subject, version: 1 }), 'denied')
-    await refused(registry.ask('setMode', { subject, mode: 'IMPORT', force: true }), 'denied')
-    await refused(registry.ask('setConfig', { config: {} }), 'denied')
+    await registry.call('setConfig', { subject, config: { alias: 'secret-value' } })
+    await refused(registry.call('getVersion', { subject, version: 1 }), 'denied')
+    await refused(registry.call('setMode', { subject, mode: 'IMPORT', force: true }), 'denied')
+    await refused(registry.call('setConfig', { config: {} }), 'denied')
   })
 })

@@ -14,7 +14,7 @@ const takenOver = (fields: object) =>
   new RegistryDriver([foreignVersion('a', 1, { id: 1, schema, ...fields })])
 
 it("is Confluent's, for its records and for new schemas", async () => {
-  expect(await takenOver({ metadata }).ask('getByGuid', { guid })).toMatchObject({ guid })
+  expect(await takenOver({ metadata }).call('getByGuid', { guid })).toMatchObject({ guid })
   expect(await new RegistryDriver().register('a', { schema, metadata })).toMatchObject({ guid })
 })
 
@@ -30,7 +30,7 @@ it('has sets and maps sorted, and the defaults of rules', async () => {
     metadata: { sensitive: ['q', 'p'], properties: { 9: 'a', 10: 'b' } },
     ruleSet,
   })
-  expect((await registry.ask('getById', { id: 1 })).guid).toBe(
+  expect((await registry.call('getById', { id: 1 })).guid).toBe(
     md5Of(`${schema}\x0110b9apq\x01mCONDITIONUPGRADETDLQnTRANSFORMWRITEREADCELxya1b2e\x01`),
   )
 })
@@ -38,14 +38,14 @@ it('has sets and maps sorted, and the defaults of rules', async () => {
 it('is the md5 of a record with encrypted metadata', async () => {
   const md5 = Buffer.from(guid.replaceAll('-', ''), 'hex').toString('base64')
   const registry = takenOver({ md5, metadata: { properties: { owner: 'encrypted' } } })
-  expect(await registry.ask('getById', { id: 1 })).toMatchObject({ guid })
+  expect(await registry.call('getById', { id: 1 })).toMatchObject({ guid })
 })
 
 it('may also be the one of version 0.3.0, which that has served or stored', async () => {
   const own = md5Of(`${schema}[{"properties":{"owner":"team-a"},"tags":{"**.a":["PII"]}},null]`)
   for (const registry of [takenOver({ metadata }), takenOver({ metadata, guid: own })]) {
-    const first = await registry.ask('getByGuid', { guid: own })
-    expect(await registry.ask('getByGuid', { guid })).toEqual(first)
+    const first = await registry.call('getByGuid', { guid: own })
+    expect(await registry.call('getByGuid', { guid })).toEqual(first)
     expect(await registry.register('b', { schema, metadata })).toMatchObject({
       id: 1,
       guid: first.guid,
@@ -58,7 +58,7 @@ it("is not shared by schemas for which Confluent's is the same", async () => {
   for (const [at, properties] of [{ ab: 'c' }, { a: 'bc' }].entries()) {
     const added = await registry.register(`s${at}`, { schema, metadata: { properties } })
     expect(added.id).toBe(at + 1)
-    expect((await registry.ask('getByGuid', added)).metadata).toEqual({ properties })
+    expect((await registry.call('getByGuid', added)).metadata).toEqual({ properties })
   }
 })
 

@@ -69,40 +69,40 @@ function setUp() {
     gateway: { serve: () => ({ linkTo: () => ({ call: async () => peer }) }) },
     replicas: { leader: () => ({ lead: () => partition }), mayWrite: () => true },
     authorizer: () => null,
-    audit: { asksFor: () => false },
+    audit: { isEnabledFor: () => false },
     logger: console,
     threads: inlineThreads(),
     clock: new FakeTime(),
     bytesMax: 2 ** 30,
   } as unknown as LeaderOptions & OwnershipOptions
   const leader = new Leader(options, new Ownership(options))
-  const ask = async (name: Question['name'], request: Question['request']) => {
-    const reply = await leader.answer({ caller: null, name, request })
+  const call = async (name: Question['name'], request: Question['request']) => {
+    const reply = await leader.respond({ caller: null, name, request })
     return 'answer' in reply ? reply.answer : reply.refusal
   }
-  const register = (n: number) => ask('register', { subject: 'a', schema: avroSchema(n) })
-  return { partition, peer, image, ask, register }
+  const register = (n: number) => call('register', { subject: 'a', schema: avroSchema(n) })
+  return { partition, peer, image, call, register }
 }
 
 it('answers only with known ids once a replica knows of a later leader', async () => {
-  const { peer, ask } = setUp()
-  expect(await ask('getById', { id: 2 })).toBe('schemaNotFound')
+  const { peer, call } = setUp()
+  expect(await call('getById', { id: 2 })).toBe('schemaNotFound')
   peer.leaderEpoch++
-  expect(await ask('getById', { id: 2 })).toBe('noLeader')
-  expect(await ask('getVersion', { subject: 'a', version: -1 })).toBe('noLeader')
-  expect(await ask('getById', { id: 1 })).toMatchObject(avroSchema(1))
+  expect(await call('getById', { id: 2 })).toBe('noLeader')
+  expect(await call('getVersion', { subject: 'a', version: -1 })).toBe('noLeader')
+  expect(await call('getById', { id: 1 })).toMatchObject(avroSchema(1))
 })
 
 it('does not say "not found" while only other brokers know of the topic', async () => {
-  const { image, ask } = setUp()
+  const { image, call } = setUp()
   image.topicsByName.clear()
-  expect(await ask('getById', { id: 1 })).toBe('noLeader')
+  expect(await call('getById', { id: 1 })).toBe('noLeader')
 })
 
 it("gives no id before its predecessor's records are committed (Confluent #893)", async () => {
-  const { partition, ask, register } = setUp()
+  const { partition, call, register } = setUp()
   Object.assign(partition, { highWatermark: 0, isCaughtUp: false })
-  expect([await register(2), await ask('getById', { id: 1 })]).toEqual(['noLeader', 'noLeader'])
+  expect([await register(2), await call('getById', { id: 1 })]).toEqual(['noLeader', 'noLeader'])
 })
 
 it('does not give away the id of a write that timed out', async () => {
@@ -115,9 +115,9 @@ it('does not give away the id of a write that timed out', async () => {
 })
 
 it('loads again if compaction has removed a tombstone that it had not read', async () => {
-  const { partition, ask } = setUp()
-  expect(await ask('listSubjects', {})).toEqual(['a'])
+  const { partition, call } = setUp()
+  expect(await call('listSubjects', {})).toEqual(['a'])
   partition.records.splice(0, 1, null, null)
   partition.add(foreignVersion('b', 1, { ...avroSchema(2), id: 2 }))
-  expect(await ask('listSubjects', {})).toEqual(['b'])
+  expect(await call('listSubjects', {})).toEqual(['b'])
 })

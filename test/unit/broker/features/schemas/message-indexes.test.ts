@@ -37,18 +37,18 @@ it.each([
   for (const before of [[], [text], [descriptor], [spelled, text]]) {
     const registry = new RegistryDriver()
     for (const one of before) await registry.register(subject, one)
-    const { id } = await registry.ask('register', { subject, schema, normalize })
-    const served = await registry.ask('getById', { id })
+    const { id } = await registry.call('register', { subject, schema, normalize })
+    const served = await registry.call('getById', { id })
     expect(paidIn(served)).toBe(index)
     // protoc and Go's clients refuse that option.
     expect(served.schema).not.toContain('map_entry')
-    expect(await registry.ask('lookUp', { subject, schema, normalize })).toMatchObject({ id })
+    expect(await registry.call('lookUp', { subject, schema, normalize })).toMatchObject({ id })
   }
 })
 
 it("keeps the indexes of Java's text where only the config normalizes", async () => {
   const registry = new RegistryDriver()
-  await registry.ask('setConfig', { config: { normalize: true } })
+  await registry.call('setConfig', { config: { normalize: true } })
   expect(paidIn(await registry.register(subject, spelled))).toBe(1)
 })
 
@@ -56,21 +56,21 @@ it("finds a descriptor in Confluent's record, and serves that as it is", async (
   const registry = new RegistryDriver([foreignVersion(subject, 1, { ...spelled, id: 7 })])
   expect(await registry.register(subject, descriptor)).toMatchObject({ ...spelled, id: 7 })
   const request = { subject, schema: spelled, normalize: true }
-  expect(paidIn(await registry.ask('register', request))).toBe(0)
+  expect(paidIn(await registry.call('register', request))).toBe(0)
 })
 
 it('looks up a version with other indexes only if those are of parts', async () => {
   const registry = new RegistryDriver()
   await registry.register(subject, text)
-  await expect(registry.ask('lookUp', { subject, schema: descriptor })).rejects.toThrow(
+  await expect(registry.call('lookUp', { subject, schema: descriptor })).rejects.toThrow(
     'version 1 gives nested messages other indexes',
   )
   const whole = file('Paid paid = 2; Refunded refunded = 3;')
   const { id } = await registry.register(subject, proto(whole.print()))
   const request = { subject, schema: proto(whole.serialize()) }
-  expect(await registry.ask('lookUp', request)).toMatchObject({ id })
-  await registry.ask('setMode', { mode: 'READONLY' })
-  expect(await registry.ask('register', request)).toMatchObject({ id })
+  expect(await registry.call('lookUp', request)).toMatchObject({ id })
+  await registry.call('setMode', { mode: 'READONLY' })
+  expect(await registry.call('register', request)).toMatchObject({ id })
   await expect(registry.register(subject, descriptor)).rejects.toThrow('READONLY')
 })
 
@@ -82,7 +82,7 @@ it('looks up an imported file whatever its indexes', async () => {
     ...proto(`syntax = "proto3"; import "${name}"; message A { shop.Event.Paid paid = 1; }`),
     references: [{ name, subject: name, version: 1 }],
   })
-  expect(await registry.ask('lookUp', { subject: name, schema: descriptor })).toMatchObject({ id })
+  expect(await registry.call('lookUp', { subject: name, schema: descriptor })).toMatchObject({ id })
 })
 
 it('restores the indexes of an imported version whose guid proves them', async () => {
@@ -91,8 +91,8 @@ it('restores the indexes of an imported version whose guid proves them', async (
     foreignVersion(subject, 1, { ...text, id: 1, guid }),
     foreignVersion('other', 1, { ...text, id: 2, guid: guid.replace(/^.{8}/, '00000000') }),
   ])
-  expect(paidIn(await registry.ask('getByGuid', { guid }))).toBe(1)
-  expect((await registry.ask('listSchemas', {})).map(paidIn)).toEqual([1, 0])
+  expect(paidIn(await registry.call('getByGuid', { guid }))).toBe(1)
+  expect((await registry.call('listSchemas', {})).map(paidIn)).toEqual([1, 0])
   expect(await registry.register(subject, descriptor)).toMatchObject({ id: 1, guid })
 })
 
@@ -101,16 +101,16 @@ it('restores the indexes of an id by a repeated import, and never takes them awa
     foreignVersion(subject, 1, { ...text, id: 1 }),
     foreignVersion('other', 1, { ...text, id: 1, deleted: true }),
   ])
-  const { guid } = await registry.ask('getById', { id: 1 })
+  const { guid } = await registry.call('getById', { id: 1 })
   const contents = (schema: { schema: string }) => {
     const one = { ...schema, subject, version: 1, id: 1, deleted: false }
     return { versions: new Map([[`version 1 of ${subject}`, one]]), configs: new Map() }
   }
   const { added } = await planImport(contents(spelled), contents(text))
   expect(added).toMatchObject([spelled])
-  await registry.ask('setMode', { mode: 'IMPORT', force: true })
+  await registry.call('setMode', { mode: 'IMPORT', force: true })
   const mended = await registry.register(subject, { ...spelled, id: 1, version: 1 })
-  const all = await registry.ask('listSchemas', { deleted: true })
+  const all = await registry.call('listSchemas', { deleted: true })
   expect(all.map(paidIn)).toEqual([1, 1])
   expect(all).toMatchObject([{ guid }, { guid, deleted: true }])
   expect(await planImport(contents(spelled), contents(mended))).toMatchObject({

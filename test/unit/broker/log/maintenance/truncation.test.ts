@@ -144,9 +144,9 @@ describe('truncateTo', () => {
   it('fails a read whose records it removes before they are returned', async () => {
     const { disk, log } = await open()
     await appendAll(log, [batchOf(['a']), batchOf(['b'])])
-    disk.beforeAnswer = (kind, path) => {
+    disk.beforeResponse = (kind, path) => {
       if (kind !== 'read' || !path.endsWith('.log')) return undefined
-      disk.beforeAnswer = () => undefined
+      disk.beforeResponse = () => undefined
       return log.truncateTo(1)
     }
     await expect(readFrom(log, 0)).rejects.toMatchObject({

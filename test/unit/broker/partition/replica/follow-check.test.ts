@@ -37,7 +37,7 @@ describe('the answer to a follow request from a replica', () => {
     ['beyond the log end, without an epoch history', 7, 31, -1, refused('OFFSET_OUT_OF_RANGE')],
     ['with an old leader epoch', 6, 30, 5, refused('FENCED_LEADER_EPOCH')],
     ['with a newer leader epoch', 8, 30, 5, refused('UNKNOWN_LEADER_EPOCH')],
-  ])('%s', (_, leaderEpoch, logEndOffset, lastEpoch, answer) => {
-    expect(checkFollow(leader, { leaderEpoch, logEndOffset, lastEpoch })).toEqual(answer)
+  ])('%s', (_, leaderEpoch, logEndOffset, lastEpoch, response) => {
+    expect(checkFollow(leader, { leaderEpoch, logEndOffset, lastEpoch })).toEqual(response)
   })
 })

@@ -68,7 +68,7 @@ describe('a follower with three records', () => {
     ['all, one committed', 0, 1, outOfRange(0), 0, 'warn'],
     ['all, which the leader has deleted', 0, 3, outOfRange(7), 7, 'warn'],
     ['a committed one', 0, 2, diverging(1), 1, 'warn'],
-  ] as const)('drops %s', async (_which, logStartOffset, highWatermark, answer, end, level) => {
+  ] as const)('drops %s', async (_which, logStartOffset, highWatermark, respond, end, level) => {
     const broker = await LoneBroker.open()
     await broker.start(imageWith([{ leader: 2, leaderEpoch: 1 }]))
     await quiet()
@@ -76,7 +76,7 @@ describe('a follower with three records', () => {
     const records = Buffer.concat([0, 1, 2].map(batchAt))
     asked.subscriber.onData(asked.follow, { records, highWatermark, logStartOffset })
     await quiet()
-    answer(asked)
+    respond(asked)
     await quiet()
     expect(broker.follows.map(({ logEndOffset }) => logEndOffset)).toEqual([0, end])
     const cuts = broker.logger.all.filter(({ message }) => /^the log is (cut|kept)/.test(message))

@@ -14,7 +14,7 @@ const proposal = {
 
 function changes() {
   const requests: AlterPartition[] = []
-  const answers: PromiseWithResolvers<AlterPartitionResult[]>[] = []
+  const responses: PromiseWithResolvers<AlterPartitionResult[]>[] = []
   const told: string[] = []
   const logger = new RecordingLogger()
   const isr = new IsrChanges({
@@ -22,18 +22,18 @@ function changes() {
     brokerEpoch: () => 101,
     alterPartition: (request) => {
       requests.push(request)
-      const answer = Promise.withResolvers<AlterPartitionResult[]>()
-      answers.push(answer)
-      return answer.promise
+      const response = Promise.withResolvers<AlterPartitionResult[]>()
+      responses.push(response)
+      return response.promise
     },
     logger,
   })
   const ask = (partitionIndex: number) => {
-    const onAnswer = (error: string) => told.push(`${partitionIndex} ${error}`)
-    isr.ask({ topicId, partitionIndex, proposal, onAnswer })
+    const onResponse = (error: string) => told.push(`${partitionIndex} ${error}`)
+    isr.request({ topicId, partitionIndex, proposal, onResponse })
   }
   const turn = () => new Promise(setImmediate)
-  return { requests, answers, told, logger, ask, turn }
+  return { requests, responses, told, logger, request: ask, turn }
 }
 
 const result = (partitionIndex: number, error: AlterPartitionResult['error']) => {
@@ -41,33 +41,33 @@ const result = (partitionIndex: number, error: AlterPartitionResult['error']) =>
 }
 
 it('sends the changes of one iteration together; later ones await the response', async () => {
-  const { requests, answers, told, ask, turn } = changes()
-  ask(0)
-  ask(1)
+  const { requests, responses, told, request, turn } = changes()
+  request(0)
+  request(1)
   await turn()
-  ask(2)
+  request(2)
   await turn()
   expect(requests).toHaveLength(1)
   expect(requests[0]?.partitions).toEqual([
     { topicId, partitionIndex: 0, ...proposal, recovering: false },
     { topicId, partitionIndex: 1, ...proposal, recovering: false },
   ])
-  answers[0]?.resolve([result(0, 'NONE'), result(1, 'INELIGIBLE_REPLICA')])
+  responses[0]?.resolve([result(0, 'NONE'), result(1, 'INELIGIBLE_REPLICA')])
   await turn()
   expect(told).toEqual(['0 NONE', '1 INELIGIBLE_REPLICA'])
   expect(requests[1]?.partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([2])
 })
 
 it('reports a failed request as UNKNOWN_SERVER_ERROR, and sends later changes', async () => {
-  const { requests, answers, told, ask, turn } = changes()
-  ask(0)
+  const { requests, responses, told, request, turn } = changes()
+  request(0)
   await turn()
-  answers[0]?.reject(new Error('the controller is gone'))
+  responses[0]?.reject(new Error('the controller is gone'))
   await turn()
   expect(told).toEqual(['0 UNKNOWN_SERVER_ERROR'])
-  ask(1)
+  request(1)
   await turn()
-  answers[1]?.resolve([])
+  responses[1]?.resolve([])
   await turn()
   expect(requests).toHaveLength(2)
   expect(told).toEqual(['0 UNKNOWN_SERVER_ERROR', '1 UNKNOWN_SERVER_ERROR'])
@@ -78,10 +78,10 @@ it.each([
   ['NETWORK_EXCEPTION', 'info'],
   ['REQUEST_TIMED_OUT', 'warn'],
 ] as const)('logs a request that failed with %s at the level %s', async (kafkaError, level) => {
-  const { answers, told, logger, ask, turn } = changes()
-  ask(0)
+  const { responses, told, logger, request, turn } = changes()
+  request(0)
   await turn()
-  answers[0]?.reject(new ControllerError(kafkaError, 'No answer.'))
+  responses[0]?.reject(new ControllerError(kafkaError, 'No answer.'))
   await turn()
   expect(logger.all).toMatchObject([{ level }])
   expect(told).toEqual(['0 UNKNOWN_SERVER_ERROR'])

@@ -38,12 +38,12 @@ it('admits no lagging replica by a request that arrives after its resend was ref
     return response[0]?.error
   }
 
-  leader.answered(10, proposal, 'REQUEST_TIMED_OUT')
+  leader.onResponse(10, proposal, 'REQUEST_TIMED_OUT')
   image = fence(image, 2)
   leader.unfollowed(2)
   expect(leader.propose(1_000)).toBe(proposal)
   expect(arrive()).toBe('INELIGIBLE_REPLICA')
-  leader.answered(1_010, proposal, 'INELIGIBLE_REPLICA')
+  leader.onResponse(1_010, proposal, 'INELIGIBLE_REPLICA')
   leader.appended(1_020, 5)
   expect(leader.highWatermark).toBe(5)
 

@@ -218,7 +218,7 @@ describe('leaving the ISR', () => {
     state.progressed(nowMs, 2, 8)
     const proposal = state.propose(nowMs)
     if (proposal === null) throw new Error('nothing was proposed')
-    state.answered(nowMs, proposal, 'NONE')
+    state.onResponse(nowMs, proposal, 'NONE')
     expect(state.highWatermark).toBe(0)
     state.updated(nowMs, partition({ isr: [1, 2], partitionEpoch: 11 }))
     expect(state.highWatermark).toBe(8)
@@ -273,7 +273,7 @@ describe('an AlterPartition response', () => {
 
   it('that refuses the member undoes the change, which is proposed again later', () => {
     const { state, proposal } = pending()
-    state.answered(10, proposal, 'INELIGIBLE_REPLICA')
+    state.onResponse(10, proposal, 'INELIGIBLE_REPLICA')
     expect(state.maximalIsr).toEqual([1])
     expect(state.propose(11)).toBeNull()
     expect(state.propose(1_000)).not.toBeNull()
@@ -282,14 +282,14 @@ describe('an AlterPartition response', () => {
   it('that refuses the member delays further changes even if the metadata came first', () => {
     const { state, proposal } = pending()
     state.updated(5, partition({ isr: [1], partitionEpoch: 11 }))
-    state.answered(10, proposal, 'INELIGIBLE_REPLICA')
+    state.onResponse(10, proposal, 'INELIGIBLE_REPLICA')
     expect(state.propose(11)).toBeNull()
     expect(state.propose(1_000)).toMatchObject({ partitionEpoch: 11 })
   })
 
   it('with an unknown outcome keeps the change pending, and retries it unchanged', () => {
     const { state, proposal } = pending()
-    state.answered(10, proposal, 'REQUEST_TIMED_OUT')
+    state.onResponse(10, proposal, 'REQUEST_TIMED_OUT')
     expect(state.maximalIsr).toEqual([1, 2])
     expect(state.propose(11)).toBeNull()
     expect(state.propose(1_000)).toBe(proposal)
@@ -300,7 +300,7 @@ describe('an AlterPartition response', () => {
     '%s waits for the metadata',
     (error) => {
       const { state, proposal } = pending()
-      state.answered(10, proposal, error)
+      state.onResponse(10, proposal, error)
       expect(state.maximalIsr).toEqual([1, 2])
       expect(state.propose(100_000)).toBeNull()
       state.updated(0, partition({ isr: [1, 2], partitionEpoch: 11 }))
@@ -314,7 +314,7 @@ describe('an AlterPartition response', () => {
     state.updated(0, partition({ isr: [1, 3], partitionEpoch: 11 }))
     const next = state.propose(0)
     expect(next?.newIsr).toEqual(members(1, 3, 2))
-    state.answered(10, proposal, 'INELIGIBLE_REPLICA')
+    state.onResponse(10, proposal, 'INELIGIBLE_REPLICA')
     expect(state.pendingProposal).toBe(next)
   })
 })

@@ -18,7 +18,7 @@ import { TestGateways } from '../../../../support/peer/gateways.ts'
 import { turns } from '../../../../support/turns.ts'
 
 const shape = object({ text: string, bytes: optional(array(buffer)) })
-const notes = service('notes', { message: shape, request: shape, answer: shape })
+const notes = service('notes', { message: shape, request: shape, response: shape })
 type Note = TypeOf<typeof shape>
 
 function setUp() {
@@ -59,7 +59,7 @@ describe.each([1, 2])('a link from node 1 to node %i', (toId) => {
     const link = links.linkTo(toId)
     const request = { text: 'b', bytes: [Buffer.from('x'), Buffer.alloc(0)] }
     link.send({ text: 'a' })
-    const answers = [request, { text: 'refuse' }, { text: 'hang' }].map((one) =>
+    const responses = [request, { text: 'refuse' }, { text: 'hang' }].map((one) =>
       failure(link.call(one)),
     )
     link.send({ text: 'c' })
@@ -67,7 +67,7 @@ describe.each([1, 2])('a link from node 1 to node %i', (toId) => {
     await run()
     await run(30_000)
     expect(far).toEqual(['opened', 'a', 'b', 'refuse', 'hang', 'c'])
-    expect(await Promise.all(answers)).toEqual([request, 'POLICY_VIOLATION', 'REQUEST_TIMED_OUT'])
+    expect(await Promise.all(responses)).toEqual([request, 'POLICY_VIOLATION', 'REQUEST_TIMED_OUT'])
     expect(links.linkTo(toId)).toBe(link)
   })
 
@@ -76,9 +76,9 @@ describe.each([1, 2])('a link from node 1 to node %i', (toId) => {
     serve(2)
     const link = links.linkTo(toId)
     link.send({ text: 'throw' })
-    const answer = failure(link.call({ text: 'behind' }))
+    const response = failure(link.call({ text: 'behind' }))
     await run()
-    expect(await answer).toBe('NETWORK_EXCEPTION')
+    expect(await response).toBe('NETWORK_EXCEPTION')
     link.send({ text: 'on the old link' })
     links.linkTo(toId).send({ text: 'again' })
     await run()
@@ -100,16 +100,16 @@ describe('a request or answer that does not fit its declaration', () => {
     await run()
     expect(await Promise.all(errors)).toEqual([
       expect.stringContaining('request.text is missing'),
-      expect.stringContaining('answer.text is missing'),
+      expect.stringContaining('response.text is missing'),
     ])
     expect([far, gateways.errors.length, link.isLost]).toEqual([['opened', 'garble'], 2, false])
   })
 
   it('is not checked within a node', async () => {
     const { links, run } = setUp()
-    const answers = misfits.map((one) => links.linkTo(1).call(one))
+    const responses = misfits.map((one) => links.linkTo(1).call(one))
     await run()
-    expect(await Promise.all(answers)).toEqual([{ txt: 'a' }, { text: 1 }])
+    expect(await Promise.all(responses)).toEqual([{ txt: 'a' }, { text: 1 }])
   })
 })
 

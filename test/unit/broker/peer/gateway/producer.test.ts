@@ -4,7 +4,7 @@ import { noRoomError } from '@samsa/broker/log/log-errors'
 import { ProducerState } from '@samsa/broker/log/producer/producer-state'
 import { serialFields } from '@samsa/broker/log/producer/serials'
 import { calls } from '@samsa/broker/peer/calls'
-import type { AppendAnswer, AppendCall } from '@samsa/broker/peer/gateway/leader'
+import type { AppendCall, AppendResponse } from '@samsa/broker/peer/gateway/leader'
 import { deliveryTimeoutMs } from '@samsa/broker/peer/gateway/limits'
 import { Producer } from '@samsa/broker/peer/gateway/producer'
 import { BrokerError } from '@samsa/broker/runtime/errors'
@@ -35,7 +35,7 @@ class Stage {
   failures = 0
   isDiskFull = false
   #committed = 0
-  #waits: PromiseWithResolvers<AppendAnswer>[] = []
+  #waits: PromiseWithResolvers<AppendResponse>[] = []
 
   constructor() {
     const serve = (nodeId: number) =>
@@ -60,7 +60,7 @@ class Stage {
   async #append(
     nodeId: number,
     { bytes: [batch], afterSerial }: AppendCall,
-  ): Promise<AppendAnswer> {
+  ): Promise<AppendResponse> {
     const values = valuesIn(batch)
     if (nodeId !== this.partition.leader || this.failures-- > 0) {
       throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'not now')
@@ -73,7 +73,7 @@ class Stage {
       this.batches.push(batch)
       this.producers.apply(batch, 0, 0)
     }
-    const wait = Promise.withResolvers<AppendAnswer>()
+    const wait = Promise.withResolvers<AppendResponse>()
     this.#waits.push(wait)
     return wait.promise
   }

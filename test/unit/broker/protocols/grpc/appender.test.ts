@@ -23,20 +23,20 @@ function appendBehind(pendingBytes: number) {
   const topicPartition = { topic: 'events', topicId: '', partition: 0 }
   const content = { batch: batchOf(['one']), records: null }
   const message = { ...topicPartition, ...content, acks: Acks.ACKS_NONE, timeoutMs: 0 }
-  return { write, answer: new Appender(services).append(message) }
+  return { write, response: new Appender(services).append(message) }
 }
 
 it('answers ACKS_NONE before the write while the disks keep up', async () => {
-  expect(await appendBehind(appendBytesMax).answer).toMatchObject({ baseOffset: -1 })
+  expect(await appendBehind(appendBytesMax).response).toMatchObject({ baseOffset: -1 })
 })
 
 it.each([null, new Error('the disk failed')])(
   'answers ACKS_NONE after the write while the disks are far behind; failure: %s',
   async (failure) => {
-    const { write, answer } = appendBehind(appendBytesMax + 1)
+    const { write, response } = appendBehind(appendBytesMax + 1)
     const waiting = new Promise((resolve) => setImmediate(resolve, 'waiting'))
-    expect(await Promise.race([answer, waiting])).toBe('waiting')
+    expect(await Promise.race([response, waiting])).toBe('waiting')
     write.end(failure)
-    expect(await answer).toMatchObject({ baseOffset: -1 })
+    expect(await response).toMatchObject({ baseOffset: -1 })
   },
 )

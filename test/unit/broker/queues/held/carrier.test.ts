@@ -11,7 +11,7 @@ function carrier(mayCopyForward: boolean) {
   const feed = {
     status: { pending: 10 },
     catchUp: async () => undefined,
-    ask: async ({ type }: { type: string }) => {
+    call: async ({ type }: { type: string }) => {
       asked.push(type)
       return type === 'weigh' ? 1_000 : []
     },

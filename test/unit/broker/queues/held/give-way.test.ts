@@ -43,10 +43,10 @@ it('gives way while it indexes in bulk or has a backlog, and not while it keeps 
   const path = ':memory:'
   const indexes = new HoldIndexes()
   const givesWay = () => vi.mocked(setYielding).mock.lastCall?.[0]
-  indexes.answer({ type: 'open', path, isNew: false })
+  indexes.respond({ type: 'open', path, isNew: false })
   const records = Array.from({ length: 100 }, () => ({ key: null, value: Buffer.alloc(1_000) }))
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
-  indexes.answer({
+  indexes.respond({
     type: 'fold',
     path,
     batches: encodeBatch(records, { logAppendTimeMs: 1 }),
@@ -56,8 +56,8 @@ it('gives way while it indexes in bulk or has a backlog, and not while it keeps 
   expect(givesWay()).toBe(true)
   const afterPlan = (bytesMax: number, busy: number[] = []) => {
     const room = { partitionCount: 2, only: 0, busy, first: 0, bytesMax, limits: new Map() }
-    indexes.answer({ type: 'plan', path, nowMs: 1, isQuestion: false, ...room })
-    indexes.answer({ type: 'parts', path })
+    indexes.respond({ type: 'plan', path, nowMs: 1, isQuestion: false, ...room })
+    indexes.respond({ type: 'parts', path })
     return givesWay()
   }
   expect(afterPlan(200_000)).toBe(false)

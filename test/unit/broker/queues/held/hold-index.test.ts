@@ -66,7 +66,7 @@ function part(offsets: readonly number[], postponed: Part['postponed'] = []): Pa
 
 const journal = (...parts: Part[]) => addControl(journalBatch(parts, appendedMs))
 
-function ask(offsets: readonly number[], atMs: number): void {
+function call(offsets: readonly number[], atMs: number): void {
   addControl(journalBatch([{ ...part(offsets), partition: 1, isQuestion: true }], atMs))
 }
 
@@ -192,16 +192,16 @@ describe('the index of a hold log', () => {
     add([{ 'x-half-id': 'a' }, { 'x-half-id': 'b' }, { 'x-half-id': 'c' }])
     expect([due(9_999), questionsDue(1_059)]).toEqual([[], []])
     expect(questionsDue(1_060)).toHaveLength(3)
-    ask([0, 1, 2], 1_060)
+    call([0, 1, 2], 1_060)
     expect(questionsDue(9_999)).toEqual([])
     // Both decisions arrive while the check request is in flight, and both outlive it.
     add([{ 'x-half-commit': 'a' }, { 'x-half-rollback': 'b' }])
-    ask([], 1_070)
+    call([], 1_070)
     expect(due(9_999)).toEqual([[0, 0]])
     expect(index).toMatchObject({ pending: 2, firstOffset: 0 })
     expect(questionsDue(9_999)).toEqual([[2, 1_170]])
-    ask([2], 1_170)
-    ask([], 1_180)
+    call([2], 1_170)
+    call([], 1_180)
     expect(questionsDue(1e12)).toEqual([])
     expect(index.list(null, 9)).toMatchObject([{ offset: 0 }, { offset: 2, isUndecided: true }])
     // The first decision counts.
@@ -214,10 +214,10 @@ describe('the index of a hold log', () => {
 
   it('delivers a half message that was committed after its check was planned', () => {
     add([{ 'x-half-id': 'a' }, { 'x-half-commit': 'a' }])
-    ask([0], 1_060)
+    call([0], 1_060)
     expect(due(9_999)).toEqual([[0, 0]])
     journal(part([0]))
-    ask([], 1_070)
+    call([], 1_070)
     expect(due(9_999)).toEqual([])
     journal(part([]))
     expect(index).toMatchObject({ pending: 0, firstOffset: null })
@@ -262,15 +262,15 @@ describe('the index of a hold log', () => {
     const bytes = readFileSync(path)
     writeFileSync(path, bytes.fill(0xff, 11 * 4096))
     const indexes = new HoldIndexes()
-    const open = () => indexes.answer({ type: 'open', path, isNew: false })
-    const list = () => indexes.answer({ type: 'list', path, name: null, limit: 10_000 })
+    const open = () => indexes.respond({ type: 'open', path, isNew: false })
+    const list = () => indexes.respond({ type: 'list', path, name: null, limit: 10_000 })
     expect(() => {
       open()
       list()
     }).toThrow('malformed')
     expect(open()).toMatchObject({ position: { offset: 0 }, pending: 0 })
     expect(list()).toEqual([])
-    indexes.answer({ type: 'close', path })
+    indexes.respond({ type: 'close', path })
   })
 })
 
@@ -346,8 +346,8 @@ describe('carried records', () => {
     index.change({ offset: 50, leaderEpoch: 0 }, () => {})
     carry(7, 2_000, 1)
     expect(due(2_000, [], true)).toEqual([[7, 2_000]])
-    ask([7], 2_000)
-    ask([], 2_000)
+    call([7], 2_000)
+    call([], 2_000)
     expect(due(1e12, [], true)).toEqual([])
     add([{ 'x-half-commit': 'a' }])
     expect(due(0)).toEqual([[7, 0]])

@@ -45,9 +45,9 @@ function lead(indexes: HoldIndexes, commit?: Promise<null>) {
     new Promise((resolve) => {
       reads.set(offset, () => resolve({ records: batchAt(offset), nextOffset: offset + 1 }))
     })
-  const ask = async (request: Parameters<Indexes['ask']>[0]) => {
+  const call = async (request: Parameters<Indexes['call']>[0]) => {
     if (request.type === 'parts') return [underWay]
-    return indexes.answer(request)
+    return indexes.respond(request)
   }
   const timers = new Set<() => void>()
   const destinations = vi.fn(() => [])
@@ -58,7 +58,7 @@ function lead(indexes: HoldIndexes, commit?: Promise<null>) {
       committed: () => commit,
       whenCaughtUp: async () => null,
     },
-    feed: { path: 'held.index', catchUp: async () => undefined, ask },
+    feed: { path: 'held.index', catchUp: async () => undefined, call },
     targets: {
       deliver: async ({ records }: AppendOnceRequest) => {
         delivered.push(...[...decodeRecords(records)].map(({ value }) => String(value)))
@@ -125,7 +125,7 @@ function leadIdle(nextDueMs: number, catchUp: (clock: { nowMs: number }) => void
     leading: { index: 0, log: {}, whenCaughtUp: async () => null },
     feed: {
       catchUp: async () => catchUp(clock),
-      ask: async ({ type }: IndexRequest) => (type === 'parts' ? [] : { parts: [], nextDueMs }),
+      call: async ({ type }: IndexRequest) => (type === 'parts' ? [] : { parts: [], nextDueMs }),
     },
     destinations: () => [orders],
     nextProducerId: async () => 2,
@@ -158,16 +158,16 @@ function leadOne() {
   const headers = [{ key: 'x-deliver-at', value: Buffer.from('5000') }]
   const batch = () => encodeBatch([{ key: null, value: null, headers, timestampMs: 1 }])
   const indexes = new HoldIndexes()
-  indexes.answer({ type: 'open', path, isNew: false })
+  indexes.respond({ type: 'open', path, isNew: false })
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
-  indexes.answer({ type: 'fold', path, batches: batch(), passed: null, ...how })
+  indexes.respond({ type: 'fold', path, batches: batch(), passed: null, ...how })
   const read = vi.fn(async () => ({ records: batch(), nextOffset: 1 }))
-  const ask = vi.fn(async (request: IndexRequest) => indexes.answer(request))
+  const call = vi.fn(async (request: IndexRequest) => indexes.respond(request))
   const [deliver, onFault] = [vi.fn(), vi.fn()]
   const clock = { nowMs: 0, wakeAtMs: 0 }
   const leader = new HoldLeader({
     leading: { index: 0, log: { logStartOffset: 0, read }, whenCaughtUp: async () => null },
-    feed: { path, catchUp: async () => undefined, ask },
+    feed: { path, catchUp: async () => undefined, call },
     targets: { deliver },
     destinations: () => [orders],
     nextProducerId: async () => 2,
@@ -187,13 +187,13 @@ function leadOne() {
     clock.nowMs = clock.wakeAtMs
     leader.wake()
   }
-  return { clock, read, ask, deliver, onFault, wakeEarly }
+  return { clock, read, call, deliver, onFault, wakeEarly }
 }
 
 it('reads a record shortly before it is due, and does not deliver it', async () => {
-  const { clock, read, ask, deliver, onFault, wakeEarly } = leadOne()
+  const { clock, read, call, deliver, onFault, wakeEarly } = leadOne()
   await wakeEarly()
-  await vi.waitFor(() => expect(ask.mock.lastCall?.[0].type).toBe('build'))
+  await vi.waitFor(() => expect(call.mock.lastCall?.[0].type).toBe('build'))
   expect(read).toHaveBeenCalledOnce()
   expect(clock.wakeAtMs).toBe(5_000)
   expect(deliver).not.toHaveBeenCalled()
@@ -209,13 +209,13 @@ it('wakes up on time if reading ahead fails', async () => {
 })
 
 it('does not search for due records while the only target partition is busy', async () => {
-  const ask = vi.fn(({ type }: IndexRequest) =>
+  const call = vi.fn(({ type }: IndexRequest) =>
     type === 'parts' ? Promise.resolve([underWay]) : new Promise(() => {}),
   )
   const sleeps: number[] = []
   const leader = new HoldLeader({
     leading: { index: 0, log: {}, whenCaughtUp: async () => null },
-    feed: { catchUp: async () => undefined, ask },
+    feed: { catchUp: async () => undefined, call },
     destinations: () => [orders],
     nextProducerId: async () => 2,
     reachedMs: () => 0,
@@ -229,16 +229,16 @@ it('does not search for due records while the only target partition is busy', as
   } as unknown as HoldLeaderOptions)
   onTestFinished(() => leader.end())
   await vi.waitFor(() => expect(sleeps).toEqual([20, 1_000]))
-  expect(ask.mock.calls.map(([{ type }]) => type)).toEqual(['parts', 'begin'])
+  expect(call.mock.calls.map(([{ type }]) => type)).toEqual(['parts', 'begin'])
 })
 
 it('leaves the index alone while it holds no record', async () => {
   const status = { pending: 0 }
   const plan = vi.fn(() => ({ parts: [], nextDueMs: null }))
-  const ask = async ({ type }: IndexRequest) => (type === 'parts' ? [] : plan())
+  const call = async ({ type }: IndexRequest) => (type === 'parts' ? [] : plan())
   const leader = new HoldLeader({
     leading: { index: 0, log: {}, whenCaughtUp: async () => null },
-    feed: { status, catchUp: async () => undefined, ask },
+    feed: { status, catchUp: async () => undefined, call },
     destinations: () => [orders],
     nextProducerId: async () => 2,
     reachedMs: () => 0,
@@ -257,7 +257,7 @@ it('leaves the index alone while it holds no record', async () => {
 
 it('refuses to finish a batch whose first records were lost with a thread', () => {
   const rest = { type: 'build', path: 'held.index', topicId: 'orders', partition: 0 } as const
-  expect(() => new HoldIndexes().answer(rest)).toThrow('a thread that has ended')
+  expect(() => new HoldIndexes().respond(rest)).toThrow('a thread that has ended')
 })
 
 it('drops an unfinished batch when the leadership ends', async () => {
@@ -266,11 +266,11 @@ it('drops an unfinished batch when the leadership ends', async () => {
   const read = vi.fn(() => new Promise(() => {}))
   const log = { directory, online: true, logStartOffset: 0, highWatermark: 0, read }
   const leading = { index: 0, log, whenCaughtUp: async () => null }
-  const ask: (request: Parameters<Indexes['ask']>[0]) => Promise<unknown> = async (request) =>
-    request.type === 'parts' ? [underWay] : indexes.answer(request)
+  const call: (request: Parameters<Indexes['call']>[0]) => Promise<unknown> = async (request) =>
+    request.type === 'parts' ? [underWay] : indexes.respond(request)
   const replica = new HoldReplica({
     partition: { log, leading, listen: () => undefined, unlisten: () => undefined },
-    indexes: { ask },
+    indexes: { call },
     closed: Promise.resolve(),
     destinations: () => [],
     nextProducerId: async () => 2,
@@ -286,13 +286,13 @@ it('drops an unfinished batch when the leadership ends', async () => {
   replica.onUnavailable()
   await replica.feed.catchUp()
   const rest = { type: 'build', path: replica.feed.path, topicId: 'orders', partition: 0 } as const
-  expect(() => indexes.answer(rest)).toThrow('was dropped')
+  expect(() => indexes.respond(rest)).toThrow('was dropped')
 })
 
 it('drops an unfinished batch when its index is closed', () => {
   const indexes = new HoldIndexes()
   const target = { path: 'held.index', topicId: 'orders', partition: 0 }
-  indexes.answer({ type: 'begin', ...target, part: underWay, index: 0, nowMs: 0 })
-  indexes.answer({ type: 'close', path: target.path })
-  expect(() => indexes.answer({ type: 'build', ...target })).toThrow('was dropped')
+  indexes.respond({ type: 'begin', ...target, part: underWay, index: 0, nowMs: 0 })
+  indexes.respond({ type: 'close', path: target.path })
+  expect(() => indexes.respond({ type: 'build', ...target })).toThrow('was dropped')
 })

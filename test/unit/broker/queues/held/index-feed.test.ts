@@ -13,11 +13,11 @@ it('catches up with a log whose records were all deleted', async () => {
   await appendAll(log, [batchOf(['a', 'b'])])
   await log.deleteRecords(2)
   const indexes = new HoldIndexes()
-  const ask = async (request: Parameters<Indexes['ask']>[0]) =>
-    indexes.answer({ ...request, path: ':memory:' })
+  const call = async (request: Parameters<Indexes['call']>[0]) =>
+    indexes.respond({ ...request, path: ':memory:' })
   const feed = new IndexFeed({
     partition: { log },
-    indexes: { ask } as Indexes,
+    indexes: { call } as Indexes,
     isOwn: false,
     questions: () => ({ firstMs: 1, intervalMs: 1, max: 1 }),
     closed: Promise.resolve(),

@@ -45,7 +45,9 @@ async function openHoldLog() {
   const indexes = new HoldIndexes()
   const feed = new IndexFeed({
     partition: { log },
-    indexes: { ask: async (request) => indexes.answer({ ...request, path: ':memory:' }) as never },
+    indexes: {
+      call: async (request) => indexes.respond({ ...request, path: ':memory:' }) as never,
+    },
     isOwn: false,
     questions: () => ({ firstMs: 0, intervalMs: 0, max: 0 }),
     closed: Promise.resolve(),
@@ -118,6 +120,6 @@ it('delivers a record only once if its journal entry is still queued at the star
   lead()
   await until(() => expect(feed.status?.pending).toBe(0))
   // A part that this leader has missed would be sent by the next one.
-  expect(await feed.ask({ type: 'parts', path: feed.path })).toEqual([])
+  expect(await feed.call({ type: 'parts', path: feed.path })).toEqual([])
   expect(target.values).toEqual(['a'])
 })

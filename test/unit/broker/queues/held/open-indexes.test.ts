@@ -20,19 +20,19 @@ beforeEach(() => {
   indexes = new HoldIndexes(2)
 })
 afterEach(() => {
-  for (const name of names) indexes.answer({ type: 'close', path: join(directory, name) })
+  for (const name of names) indexes.respond({ type: 'close', path: join(directory, name) })
   rmSync(directory, { recursive: true })
 })
 
 const open = (name: string) =>
-  indexes.answer({ type: 'open', path: join(directory, name), isNew: false })
+  indexes.respond({ type: 'open', path: join(directory, name), isNew: false })
 
 function hold(name: string, baseOffset: number, given: Record<string, string>) {
   const headers = Object.entries(given).map(([key, value]) => ({ key, value: Buffer.from(value) }))
   const records = [{ key: null, value: null, headers }]
   const batches = encodeBatch(records, { baseOffset, logAppendTimeMs: 1 })
   const how = { isOwn: false, questions, logStartOffset: 0, passed: null }
-  return indexes.answer({ type: 'fold', path: join(directory, name), batches, ...how })
+  return indexes.respond({ type: 'fold', path: join(directory, name), batches, ...how })
 }
 
 it('makes no file for a queue that holds no record, also when its start moves', async () => {
@@ -41,11 +41,11 @@ it('makes no file for a queue that holds no record, also when its start moves', 
     queue,
     holdsRecords: true,
   })
-  const ask = async (request: Parameters<Indexes['ask']>[0]) =>
-    indexes.answer({ ...request, path: join(directory, 'a') })
+  const call = async (request: Parameters<Indexes['call']>[0]) =>
+    indexes.respond({ ...request, path: join(directory, 'a') })
   const feed = new IndexFeed({
     partition: { log },
-    indexes: { ask } as Indexes,
+    indexes: { call } as Indexes,
     isOwn: true,
     questions: () => questions,
     closed: Promise.resolve(),
@@ -53,7 +53,7 @@ it('makes no file for a queue that holds no record, also when its start moves', 
   await appendAll(log, [batchOf(['a', 'b'])])
   await log.deleteRecords(1)
   await feed.catchUp()
-  expect(await feed.ask({ type: 'parts', path: feed.path })).toEqual([])
+  expect(await feed.call({ type: 'parts', path: feed.path })).toEqual([])
   expect(log.keepFrom).toBe(2)
   expect(readdirSync(directory)).toEqual([])
 

@@ -29,19 +29,19 @@ async function holdLog(sizes: readonly (readonly [count: number, compression: 'n
   const upTo = log.logEndOffset
   log.updateHighWatermark(upTo)
   const indexes = new HoldIndexes()
-  indexes.answer({ type: 'open', path, isNew: false })
+  indexes.respond({ type: 'open', path, isNew: false })
   const all = { offset: 0, upTo, maxBytes: 1 << 24, minOneBatch: true, abortedTransactions: false }
   const { records: batches } = await log.read(all)
   const how = { isOwn: false, questions: { firstMs: 1, intervalMs: 1, max: 1 }, logStartOffset: 0 }
-  indexes.answer({ type: 'fold', path, batches, passed: null, ...how })
+  indexes.respond({ type: 'fold', path, batches, passed: null, ...how })
   // Wipes the request's buffers after the response: the real thread does not keep them either.
-  const ask = async (given: IndexRequest) => {
+  const call = async (given: IndexRequest) => {
     const request = packed(given)
-    const answer = indexes.answer(request)
+    const response = indexes.respond(request)
     for (const bytes of bytesOf(request)) bytes.fill(0)
-    return answer
+    return response
   }
-  const feed = { path, ask } as PartSource['feed']
+  const feed = { path, call } as PartSource['feed']
   const values = async (offsets: number[]) => {
     const part = { topicId: 't', partition: 0, isQuestion: false, producerId: 1, afterOffset: -1 }
     const { signal } = new AbortController()

@@ -12,7 +12,7 @@ import {
 const [accept, release, renew] = [1, 2, 4]
 const ordered = { isOrdered: true, hasHandover: true, marksDeliveries: true, hasPriorities: false }
 
-function answer(offset: number, type: number, deliveryCount = 0) {
+function respond(offset: number, type: number, deliveryCount = 0) {
   return [{ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type], deliveryCount }]
 }
 
@@ -48,25 +48,25 @@ it('a retry keeps its place and its time at a new leader, while other keys go on
   const settings = { retryDelaysMs: [3_600_000], hasConnectionLocks: true }
   const { take, leader, elect, time } = await stage(keys, settings)
   expect(await take()).toEqual([0, 2, 4, 5])
-  await (await leader()).acknowledge(1, [...answer(0, release), ...answer(2, accept)])
+  await (await leader()).acknowledge(1, [...respond(0, release), ...respond(2, accept)])
   expect(await take()).toEqual([3])
   const next = await elect()
   time.advance(3_599_999)
   expect(await take()).toEqual([3, 4, 5])
   time.advance(120_000)
   expect(await take()).toEqual([0])
-  await next.acknowledge(1, answer(0, accept))
+  await next.acknowledge(1, respond(0, accept))
   expect(await take()).toEqual([1])
 })
 
 it('a new leader grants locks that had not ended, and frees the others later', async () => {
   const { take, leader, elect, time } = await stage(['a', 'b', 'c'], { hasConnectionLocks: true })
   await take()
-  await (await leader()).acknowledge(1, answer(2, release))
+  await (await leader()).acknowledge(1, respond(2, release))
   const next = await elect()
   expect(await take(2)).toEqual([])
-  expect(await next.acknowledge(7, answer(0, renew, 1))).toBeNull()
-  expect(await next.acknowledge(7, answer(2, renew, 1))).toBe('INVALID_RECORD_STATE')
+  expect(await next.acknowledge(7, respond(0, renew, 1))).toBeNull()
+  expect(await next.acknowledge(7, respond(2, renew, 1))).toBe('INVALID_RECORD_STATE')
   time.advance(30_000)
   expect(await take(2)).toEqual([1, 2])
 })
@@ -79,7 +79,7 @@ it('a broker that stops while it still leads leaves the locks to the next leader
   connection.abort()
   await settled()
   sharePartitions.openSession('group', 'member', new AbortController())
-  expect(await (await elect()).acknowledge(7, answer(0, accept, 1))).toBeNull()
+  expect(await (await elect()).acknowledge(7, respond(0, accept, 1))).toBeNull()
 })
 
 it('members that come and go wait for one handover only', async () => {

@@ -21,8 +21,8 @@ function work(leader: Deliveries, nowMs: number, acknowledgeTypes: number[] | nu
   const found = { from, end: from + 100, batches: [{ first: from, last: from + 99 }] }
   const request = { owner: 1, nowMs, recordsMax: 100, batchSize: 100, isRecordLimited: true }
   const { ranges } = leader.acquire(found, request, settings)
-  const answers = acknowledgeTypes ? ranges.map((range) => ({ ...range, acknowledgeTypes })) : []
-  leader.acknowledge(1, answers, nowMs, settings)
+  const responses = acknowledgeTypes ? ranges.map((range) => ({ ...range, acknowledgeTypes })) : []
+  leader.acknowledge(1, responses, nowMs, settings)
   if (leader.beginWrite() !== null) leader.endWrite(true, nowMs, settings)
   return ranges[0]?.deliveryCount ?? 0
 }

@@ -42,7 +42,9 @@ describe('the sign of a letter for a full queue', () => {
   })
 
   it('excuses the next letter of a message whose first a client has got', () => {
-    expect(excuses({ q1: [letter(2)] }, { q1: [] }, [played(get, { answer: letter() })])).toBe(true)
+    expect(excuses({ q1: [letter(2)] }, { q1: [] }, [played(get, { response: letter() })])).toBe(
+      true,
+    )
   })
 
   it('excuses one delivery of such a letter, but not two', () => {
@@ -72,6 +74,8 @@ describe('the sign of a letter for a full queue', () => {
   })
 
   it('does not excuse a letter that a client has got before', () => {
-    expect(excuses({ q1: [letter()] }, { q1: [] }, [played(get, { answer: letter() })])).toBe(false)
+    expect(excuses({ q1: [letter()] }, { q1: [] }, [played(get, { response: letter() })])).toBe(
+      false,
+    )
   })
 })

@@ -58,8 +58,12 @@ const readyIn = async (queue: string) => (await channel.checkQueue(queue)).messa
 describe('CONNECT', () => {
   it('agrees on the version and on heartbeats', async () => {
     const user = { login: 'sam', passcode: 'a:b' }
-    const answer = await open().logIn({ ...user, 'accept-version': '1.0,1.1', 'heart-beat': '0,5' })
-    expect(answer).toMatchObject({ version: '1.1', 'heart-beat': '1000,0' })
+    const response = await open().logIn({
+      ...user,
+      'accept-version': '1.0,1.1',
+      'heart-beat': '0,5',
+    })
+    expect(response).toMatchObject({ version: '1.1', 'heart-beat': '1000,0' })
   })
 
   it.each([
@@ -69,12 +73,12 @@ describe('CONNECT', () => {
     ['SEND', { destination: '/queue/early' }, 'You must log in'],
   ])('refuses %s %j', async (command, headers, reason) => {
     const client = open()
-    await expect(client.ask(command, headers)).rejects.toThrow(reason)
+    await expect(client.call(command, headers)).rejects.toThrow(reason)
     expect(await client.next()).toMatchObject({ command: 'CLOSED' })
   })
 
   it('is needed before a large frame', async () => {
-    await expect(open().ask('CONNECT', {}, 'x'.repeat(500_000))).rejects.toThrow('Frame too large')
+    await expect(open().call('CONNECT', {}, 'x'.repeat(500_000))).rejects.toThrow('Frame too large')
   })
 })
 
@@ -82,14 +86,14 @@ describe('messages', () => {
   it('keep their properties and headers between STOMP and AMQP', async () => {
     const client = await loggedIn()
     const sent = { destination: '/queue/a%2Fb', persistent: 'true', priority: '3', 'a:b': 'c\nd' }
-    await client.ask('SEND', { ...sent, 'correlation-id': '7' }, 'o\0ne')
+    await client.call('SEND', { ...sent, 'correlation-id': '7' }, 'o\0ne')
     const got = await channel.get('a/b', { noAck: true })
     if (got === false) throw new Error('a receipt means that it is stored')
     expect(got.properties).toMatchObject({ deliveryMode: 2, priority: 3, correlationId: '7' })
     expect(got.properties.headers).toEqual({ 'a:b': 'c\nd' })
     const headers = { 'a:b': 'c\nd', count: 5, 'content-length': '0', 'user-id': 'admin' }
     channel.sendToQueue('a/b', got.content, { ...got.properties, headers })
-    await client.ask('SUBSCRIBE', { id: 's', destination: '/amq/queue/a%2Fb' })
+    await client.call('SUBSCRIBE', { id: 's', destination: '/amq/queue/a%2Fb' })
     const message = await client.next()
     expect(message).toMatchObject({ ...sent, subscription: 's', count: '5', body: 'o\0ne' })
     expect(message).not.toHaveProperty('user-id')
@@ -101,51 +105,51 @@ describe('messages', () => {
   ])('ack:%s of the second of three leaves %i', async (ack, left) => {
     const client = await loggedIn()
     const destination = `/queue/${ack}`
-    for (const body of 'abc') await client.ask('SEND', { destination }, body)
-    await client.ask('SUBSCRIBE', { id: 's', destination, ack, 'prefetch-count': '2' })
+    for (const body of 'abc') await client.call('SEND', { destination }, body)
+    await client.call('SUBSCRIBE', { id: 's', destination, ack, 'prefetch-count': '2' })
     const second = await client.next(({ body }) => body === 'b')
     expect(await readyIn(ack)).toBe(1)
     client.send('ACK', ackOf(second))
-    await client.ask('DISCONNECT')
+    await client.call('DISCONNECT')
     expect(await readyIn(ack)).toBe(left)
   })
 
   it('come again after NACK and UNSUBSCRIBE, or become dead letters', async () => {
     const client = await loggedIn()
     const queue = { destination: '/queue/nack', 'x-dead-letter-exchange': 'amq.fanout' }
-    await client.ask('SUBSCRIBE', { id: 'dead', destination: '/exchange/amq.fanout' })
-    await client.ask('SUBSCRIBE', { id: 's', ack: 'client', ...queue })
+    await client.call('SUBSCRIBE', { id: 'dead', destination: '/exchange/amq.fanout' })
+    await client.call('SUBSCRIBE', { id: 's', ack: 'client', ...queue })
     client.send('SEND', queue, 'one')
     const first = await client.next()
     client.send('NACK', ackOf(first))
     expect([first, await client.next()].map((one) => one['redelivered'])).toEqual(['false', 'true'])
-    await client.ask('UNSUBSCRIBE', { id: 's' })
-    await client.ask('SUBSCRIBE', { id: 's', ack: 'client', ...queue })
+    await client.call('UNSUBSCRIBE', { id: 's' })
+    await client.call('SUBSCRIBE', { id: 's', ack: 'client', ...queue })
     client.send('NACK', { ...ackOf(await client.next()), requeue: 'false' })
     const dead = { subscription: 'dead', destination: '/exchange/amq.fanout/nack', body: 'one' }
     expect(await client.next()).toMatchObject(dead)
-    await expect(client.ask('ACK', ackOf(first))).rejects.toThrow('Subscription not found')
+    await expect(client.call('ACK', ackOf(first))).rejects.toThrow('Subscription not found')
   })
 
   it('of a topic wait for a durable subscriber until it unsubscribes as such', async () => {
     const topic = { id: 'd', destination: '/topic/news.*', durable: 'true', 'auto-delete': 'false' }
     const [before, client] = [await loggedIn(), await loggedIn()]
-    const send = (body: string) => client.ask('SEND', { destination: '/topic/news.a' }, body)
-    await before.ask('SUBSCRIBE', topic)
-    await before.ask('DISCONNECT')
+    const send = (body: string) => client.call('SEND', { destination: '/topic/news.a' }, body)
+    await before.call('SUBSCRIBE', topic)
+    await before.call('DISCONNECT')
     await send('kept')
-    await client.ask('SUBSCRIBE', topic)
+    await client.call('SUBSCRIBE', topic)
     expect(await client.next()).toMatchObject({ destination: '/topic/news.a', body: 'kept' })
-    await client.ask('UNSUBSCRIBE', topic)
+    await client.call('UNSUBSCRIBE', topic)
     await send('dropped')
-    await client.ask('SUBSCRIBE', topic)
+    await client.call('SUBSCRIBE', topic)
     await send('new')
     expect(await client.next()).toMatchObject({ body: 'new' })
   })
 
   it('are answered through a temporary queue', async () => {
     const [client, server] = [await loggedIn(), await loggedIn()]
-    await server.ask('SUBSCRIBE', { id: 's', destination: '/topic/rpc' })
+    await server.call('SUBSCRIBE', { id: 's', destination: '/topic/rpc' })
     client.send('SEND', { destination: '/topic/rpc', 'reply-to': '/temp-queue/t' })
     const { 'reply-to': destination = '' } = await server.next()
     expect(destination).toMatch(/^\/reply-queue\/amq\.gen-/)
@@ -163,18 +167,18 @@ describe('messages', () => {
     client.send('SUBSCRIBE', { id: 's', destination: from, ack: 'client' })
     client.send('BEGIN', { transaction })
     client.send('SEND', { destination: to, transaction })
-    await client.ask('ACK', { ...ackOf(await client.next()), transaction })
+    await client.call('ACK', { ...ackOf(await client.next()), transaction })
     expect(await readyIn(to)).toBe(0)
-    await client.ask(end, { transaction })
-    await client.ask('DISCONNECT')
+    await client.call(end, { transaction })
+    await client.call('DISCONNECT')
     expect([await readyIn(from), await readyIn(to)]).toEqual(counts)
   })
 
   it('get no receipt from a full queue', async () => {
     const client = await loggedIn()
     const full = { destination: '/queue/full', 'x-max-length': '1', 'x-overflow': 'reject-publish' }
-    await client.ask('SEND', full)
-    await expect(client.ask('SEND', full)).rejects.toThrow('Message not stored')
+    await client.call('SEND', full)
+    await expect(client.call('SEND', full)).rejects.toThrow('Message not stored')
   })
 
   it('are stored although their sender has left at once', async () => {
@@ -185,21 +189,21 @@ describe('messages', () => {
 
   it('bring back a deleted queue, whose subscribers were told', async () => {
     const [sender, reader] = [await loggedIn(), await loggedIn()]
-    await sender.ask('SEND', { destination: '/queue/gone' })
-    await reader.ask('SUBSCRIBE', { id: 's', destination: '/queue/gone' })
+    await sender.call('SEND', { destination: '/queue/gone' })
+    await reader.call('SUBSCRIBE', { id: 's', destination: '/queue/gone' })
     await reader.next()
     await channel.deleteQueue('gone')
     expect(await reader.next()).toMatchObject({ message: 'Server cancelled subscription' })
-    await sender.ask('SEND', { destination: '/queue/gone' })
+    await sender.call('SEND', { destination: '/queue/gone' })
     expect(await readyIn('gone')).toBe(1)
   })
 
   it('stay in the queue while their subscriber does not read', async () => {
     const [sender, reader] = [await loggedIn(), await loggedIn()]
     const [destination, body, count] = ['/queue/unread', 'x'.repeat(1_000_000), 30]
-    await reader.ask('SUBSCRIBE', { id: 's', destination })
+    await reader.call('SUBSCRIBE', { id: 's', destination })
     reader.socket.pause()
-    for (let at = 0; at < count; at++) await sender.ask('SEND', { destination, at: `${at}` }, body)
+    for (let at = 0; at < count; at++) await sender.call('SEND', { destination, at: `${at}` }, body)
     expect(await readyIn('unread')).toBeGreaterThan(0)
     reader.socket.resume()
     for (let at = 0; at < count; at++) expect((await reader.next())['at']).toBe(`${at}`)
@@ -216,7 +220,7 @@ describe('messages', () => {
     ['SUBSCRIBE', { id: 's', destination: '/amq/queue/missing' }, 'not_found'],
     ['PURGE', {}, 'Bad command'],
   ])('mistake %#: %s is refused', async (command, headers, reason) => {
-    await expect((await loggedIn()).ask(command, headers)).rejects.toThrow(reason)
+    await expect((await loggedIn()).call(command, headers)).rejects.toThrow(reason)
   })
 })
 
@@ -265,16 +269,16 @@ it('a listener with TLS takes certificates and WebSockets, up to its limit', asy
   const tls = { host: '127.0.0.1', port: node.portOf('SSL'), ca, key, cert: key }
   const client = open(new StompClient(connectTls(tls)))
   await client.logIn()
-  await client.ask('SEND', { destination: '/topic/a', 'user-id': 'CN=bob' })
+  await client.call('SEND', { destination: '/topic/a', 'user-id': 'CN=bob' })
   const greet = async () => {
     const webSocket = new WebSocket(`wss://${tls.host}:${tls.port}/ws`, { ca })
     await once(webSocket, 'open')
     webSocket.send('CONNECT\n\n\0DISCONNECT\n\n\0')
-    const [[answer], [code]] = await Promise.all([
+    const [[response], [code]] = await Promise.all([
       once(webSocket, 'message'),
       once(webSocket, 'close'),
     ])
-    return `${code} ${answer}`
+    return `${code} ${response}`
   }
   await expect(greet()).rejects.toThrow()
   client.close()

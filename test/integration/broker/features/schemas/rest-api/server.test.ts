@@ -57,7 +57,7 @@ const pat = { auth: 'pat:plain' }
 const bearer = async (aud: string) => ({ headers: { authorization: `Bearer ${await token(aud)}` } })
 const schema = JSON.stringify({ schema: '"string"' })
 
-async function ask(listener: string, route: string, options: https.RequestOptions, body = '') {
+async function call(listener: string, route: string, options: https.RequestOptions, body = '') {
   const [method, path] = route.split(' ')
   const target = { host: '127.0.0.1', servername: 'localhost', port: node.portOf(listener), ca }
   const sent = (listener === 'OPEN' ? http : https).request({ ...target, method, path, ...options })
@@ -79,7 +79,7 @@ it.each([
   ["a page's origin", 403, 'USERS', { ...pat, headers: { origin: 'http://localhost:3000' } }],
   ["a page's name for this machine", 403, 'OPEN', { headers: { host: 'page.example' } }],
 ])('answers %s with %i', async (_, code, listener, options) => {
-  expect(await ask(listener, 'POST /subjects/s/versions', options, schema)).toMatchObject({ code })
+  expect(await call(listener, 'POST /subjects/s/versions', options, schema)).toMatchObject({ code })
 })
 
 it.each([
@@ -94,21 +94,21 @@ it.each([
   ['POST /subjects/s', 413, ' '.repeat(bodyBytesMax + 1)],
   ['PUT /config', 42205, '{"validateFields":true}'],
 ])('answers %s with %i', async (route, code, body) => {
-  expect(await ask('USERS', route, pat, body)).toMatchObject({ code })
+  expect(await call('USERS', route, pat, body)).toMatchObject({ code })
 })
 
 it('answers in the media type that is asked for', async () => {
   const typeFor = async (accept: string) =>
-    (await ask('OPEN', 'GET /', { headers: { accept } })).headers['content-type']
+    (await call('OPEN', 'GET /', { headers: { accept } })).headers['content-type']
   expect(await typeFor('application/json')).toBe('application/json')
   expect(await typeFor('*/*')).toBe('application/vnd.schemaregistry.v1+json')
 })
 
 it('audits changes and failed ones, but no registration that changes nothing', async () => {
   const route = 'POST /contexts/.test/subjects/a%2Fb/versions'
-  await ask('USERS', route, pat, schema)
-  await ask('USERS', route, await bearer('samsa'), schema)
-  await ask('OPEN', route, {}, schema)
+  await call('USERS', route, pat, schema)
+  await call('USERS', route, await bearer('samsa'), schema)
+  await call('OPEN', route, {}, schema)
   expect(logged.filter((line) => Object.values(line).includes('SUBJECT::.test:a/b'))).toMatchObject(
     [
       { principal: 'User:pat', change: 'register version=1 id=1' },

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { testBucket, testFolder } from '../../../../../support/bucket/access.ts'
-import { type Answer, failure, mockS3, tag } from '../../../../../support/bucket/mock-s3.ts'
+import { failure, mockS3, type Response, tag } from '../../../../../support/bucket/mock-s3.ts'
 
 const role = 'arn:aws:iam::123456789012:role/samsa'
 
@@ -16,7 +16,7 @@ function credentialsFor(id: string) {
 }
 
 /** Names each key after the token that asked for it. */
-const issue: Answer = (response, { url, body, headers }) => {
+const issue: Response = (response, { url, body, headers }) => {
   if (url.pathname !== '/') {
     const isLast = /\/(?:agent|name)$/.test(url.pathname)
     const credentials = credentialsFor(headers.authorization ?? 'instance')

@@ -12,11 +12,11 @@ import { s3Settings } from '@samsa/broker/features/tiering/bucket/s3/settings'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { accessOf, testFolder } from '../../../../../support/bucket/access.ts'
 import {
-  type Answer,
-  answer,
   failure,
   mockS3,
   page,
+  type Response,
+  respond,
   stored,
   tag,
 } from '../../../../../support/bucket/mock-s3.ts'
@@ -28,16 +28,16 @@ interface Options extends Partial<Times> {
   readonly configs?: Record<string, string>
 }
 
-async function storeWith(answers: readonly Answer[], options: Options = {}) {
-  const { configs, seen } = await mockS3(answers, options)
+async function storeWith(responses: readonly Response[], options: Options = {}) {
+  const { configs, seen } = await mockS3(responses, options)
   const access = accessOf({ ...configs, ...options.configs })
   const settings = s3Settings(access, { name: 'name', prefix: 'p/' }, {})
   return { seen, store: new S3Store(settings, { ...defaultTimes, pauseMs: 1, ...options }) }
 }
 
 const parts = [Buffer.from('1234'), Buffer.from('56789')]
-const reset: Answer = (response) => response.destroy()
-const stalled: Answer = (response) => response.writeHead(200, { 'content-length': 9 }).write('12')
+const reset: Response = (response) => response.destroy()
+const stalled: Response = (response) => response.writeHead(200, { 'content-length': 9 }).write('12')
 
 describe('uploads', () => {
   it('have a CRC-32C, sign their payload without TLS, and share a connection', async () => {
@@ -65,16 +65,16 @@ describe('uploads', () => {
   })
 
   it('are repeated whole after SlowDown, a reset, and a failure inside a 200', async () => {
-    const answers = [failure(503, 'SlowDown'), reset, failure(200, 'InternalError'), stored]
-    const { store, seen } = await storeWith(answers)
+    const responses = [failure(503, 'SlowDown'), reset, failure(200, 'InternalError'), stored]
+    const { store, seen } = await storeWith(responses)
     await store.put('a', parts)
-    expect(seen.map(({ body }) => body)).toEqual(answers.map(() => '123456789'))
+    expect(seen.map(({ body }) => body)).toEqual(responses.map(() => '123456789'))
   })
 
   it('count only if the answer confirms their bytes', async () => {
     const etag = `"${hash('md5', '123456789')}"`
     const headers = [{}, { etag: '"1"' }, { etag, 'x-amz-checksum-crc32c': 'AAAAAA==' }, { etag }]
-    const { store } = await storeWith(headers.map((each) => answer(200, '', each)))
+    const { store } = await storeWith(headers.map((each) => respond(200, '', each)))
     for (const message of ['no ETag', 'checksum=md5', 'checksum=md5']) {
       await expect(store.put('a', parts)).rejects.toThrow(message)
     }
@@ -101,14 +101,14 @@ describe('uploads', () => {
 describe('downloads', () => {
   it.each([
     ['create the bucket', 1, failure(404, 'NoSuchBucket')],
-    ['S3 port', 1, answer(404)],
-    ['S3 port', 1, answer(404, '<html><hr>Not Found</html>')],
+    ['S3 port', 1, respond(404)],
+    ['S3 port', 1, respond(404, '<html><hr>Not Found</html>')],
     ['allow s3:GetObject and s3:ListBucket', 1, failure(403, 'AccessDenied')],
     ['allow kms:Decrypt on', 1, failure(403, 'KMS.AccessDeniedException')],
     ['enable the KMS key', 1, failure(400, 'KMS.DisabledException')],
     ['quota of KMS', 4, failure(400, 'ThrottlingException')],
     ['region to eu-1', 1, failure(301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-1' })],
-    ['health of the server', 4, answer(502, 'Bad Gateway')],
+    ['health of the server', 4, respond(502, 'Bad Gateway')],
     ['that the server runs', 4, reset],
   ])('fail with "%s" after %i requests', async (fix, count, given) => {
     const { store, seen } = await storeWith([given])
@@ -123,7 +123,7 @@ describe('downloads', () => {
 
   it('are repeated after a short body, and need no announced size', async () => {
     const { store } = await storeWith([
-      answer(200, '12', { 'content-length': '9', connection: 'close' }),
+      respond(200, '12', { 'content-length': '9', connection: 'close' }),
       (response) => response.write('1234', () => response.end('5')),
     ])
     expect(String(await store.get('a'))).toBe('12345')
@@ -139,7 +139,7 @@ describe('downloads', () => {
   })
 
   it('run four at a time after SlowDown', async () => {
-    const { store, seen } = await storeWith([failure(503, 'SlowDown'), answer(200, 'x')])
+    const { store, seen } = await storeWith([failure(503, 'SlowDown'), respond(200, 'x')])
     await store.get('a')
     await Promise.all(Array.from({ length: 16 }, () => store.get('a')))
     // A connection may become free a moment after its request has ended.
@@ -160,7 +160,7 @@ describe('listings', () => {
   })
 
   it.each([
-    ['not that listing', answer(200)],
+    ['not that listing', respond(200)],
     ['not that listing', page(['q/c'])],
     ['InternalError', failure(200, 'InternalError')],
     ['in order', page(['p/d', 'p/c'])],
@@ -183,14 +183,14 @@ describe('removals', () => {
 
   it('repeat singly what failed inside a 200', async () => {
     const results = [tag('Deleted', tag('Key', 'p/a')), tag('Error', tag('Key', 'p/b'))]
-    const partly = answer(200, tag('DeleteResult', ...results))
+    const partly = respond(200, tag('DeleteResult', ...results))
     const { store } = await storeWith([partly, failure(403, 'AccessDenied')])
     await expect(store.remove(['a', 'b'])).rejects.toThrow(/delete b .*allow s3:DeleteObject/)
   })
 
   it('stay with single deletes on a server that has no others', async () => {
-    const answers = [failure(501, 'NotImplemented'), failure(404, 'NoSuchKey'), answer(204)]
-    const { store, seen } = await storeWith(answers)
+    const responses = [failure(501, 'NotImplemented'), failure(404, 'NoSuchKey'), respond(204)]
+    const { store, seen } = await storeWith(responses)
     await store.remove(['a', 'b'])
     await store.remove(['c', 'd'])
     expect(seen.map(({ method }) => method).join()).toBe('POST,DELETE,DELETE,DELETE,DELETE')
@@ -224,8 +224,8 @@ describe('an inspection', () => {
     ]
     const { store } = await storeWith([
       failure(400, 'BadDigest'),
-      answer(200, tag('VersioningConfiguration', tag('Status', 'Enabled'))),
-      answer(200, tag('LifecycleConfiguration', ...rules)),
+      respond(200, tag('VersioningConfiguration', tag('Status', 'Enabled'))),
+      respond(200, tag('LifecycleConfiguration', ...rules)),
     ])
     const findings = await store.inspect('a')
     expect(findings.map(({ verdict }) => verdict)).toEqual(['ok', 'warning', 'warning'])

@@ -116,22 +116,22 @@ class Client {
     } as unknown as FetchRequest
   }
 
-  /** `answer` is null if the response was lost. Returns whether it was a successful one. */
-  take(answer: ReturnType<Server['fetch']> | null): boolean {
-    if (answer === null || answer.error !== null) {
-      if (answer?.error === 'FETCH_SESSION_ID_NOT_FOUND') this.#sessionId = 0
+  /** `response` is null if the response was lost. Returns whether it was a successful one. */
+  take(response: ReturnType<Server['fetch']> | null): boolean {
+    if (response === null || response.error !== null) {
+      if (response?.error === 'FETCH_SESSION_ID_NOT_FOUND') this.#sessionId = 0
       this.#epoch = 0
       return false
     }
-    for (const { records, abortedTransactions: _, ...row } of answer.rows) {
+    for (const { records, abortedTransactions: _, ...row } of response.rows) {
       this.view.set(row.partitionIndex, row)
       const position = this.positions.get(row.partitionIndex) ?? -1
       if (records === null || records.length === 0) continue
       expect((records as Buffer)[0]).toBe(position)
       this.positions.set(row.partitionIndex, position + 1)
     }
-    this.#sessionId = answer.sessionId
-    this.#epoch = answer.sessionId === 0 ? 0 : this.#epoch + 1
+    this.#sessionId = response.sessionId
+    this.#epoch = response.sessionId === 0 ? 0 : this.#epoch + 1
     return true
   }
 }

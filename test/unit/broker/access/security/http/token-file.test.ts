@@ -12,13 +12,13 @@ it('checks concurrent requests against the current token file', async () => {
   expect(await tokens.has('old')).toBe(true)
   text = 'new\n'
   clock.advance(3_600_000)
-  const answers = await Promise.all(['old', 'old', 'new'].map((token) => tokens.has(token)))
-  expect(answers).toEqual([false, false, true])
+  const responses = await Promise.all(['old', 'old', 'new'].map((token) => tokens.has(token)))
+  expect(responses).toEqual([false, false, true])
 })
 
 it('reads UTF-16, and takes no comment for a token', async () => {
   const disk = { readFile: async () => Buffer.from('\uFEFF#\r\n# of May\r\nnew\r\n', 'utf16le') }
   const tokens = await TokenFile.open({ path: 'a', disk, clock: new FakeTime(), onUnreadable() {} })
-  const answers = await Promise.all(['#', '# of May', 'new'].map((token) => tokens.has(token)))
-  expect(answers).toEqual([false, false, true])
+  const responses = await Promise.all(['#', '# of May', 'new'].map((token) => tokens.has(token)))
+  expect(responses).toEqual([false, false, true])
 })

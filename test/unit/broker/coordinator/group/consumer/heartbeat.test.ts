@@ -372,7 +372,7 @@ it('an empty group is deleted with all its records', () => {
   a.leave()
   driver.take()
   const token = driver.newToken()
-  driver.ask('admin', { type: 'deleteGroup', groupId: 'g', token })
+  driver.call('admin', { type: 'deleteGroup', groupId: 'g', token })
   expect(driver.responses.get(token)).toEqual({ groupId: 'g', errorCode: 0 })
   driver.restart()
   expect(driver.shard.state.groups.size).toBe(0)

@@ -36,18 +36,18 @@ function join(who: string): Joined {
 
 /** A classic member's partitions after SyncGroup, or the error name if refused. */
 function sync(who: string, generationId: number): readonly number[] | string {
-  const answer = driver.responses.get(driver.sync(who, generationId)) as {
+  const response = driver.responses.get(driver.sync(who, generationId)) as {
     readonly errorCode: number
     readonly assignment: Buffer
   }
-  if (answer.errorCode !== 0) return `error ${answer.errorCode}`
-  const { assignedPartitions } = decodeConsumerAssignment(answer.assignment)
+  if (response.errorCode !== 0) return `error ${response.errorCode}`
+  const { assignedPartitions } = decodeConsumerAssignment(response.assignment)
   return assignedPartitions.flatMap(({ partitions }) => partitions)
 }
 
 function heartbeat(who: string, generationId: number): number {
-  const answer = driver.responses.get(driver.heartbeat(who, generationId))
-  return (answer as { readonly errorCode: number }).errorCode
+  const response = driver.responses.get(driver.heartbeat(who, generationId))
+  return (response as { readonly errorCode: number }).errorCode
 }
 
 /** A classic group of one member with all partitions, in generation 1. */
@@ -56,7 +56,7 @@ function classicGroup(userData: Buffer | null = null): void {
   driver.advance(3_000)
   const assignedPartitions = [{ topic: 't', partitions: [0, 1, 2, 3] }]
   const all = encodeVersioned(consumerProtocolAssignment, { assignedPartitions, userData }, 0)
-  driver.ask('old', {
+  driver.call('old', {
     type: 'syncGroup',
     groupId: 'g',
     token: driver.newToken(),

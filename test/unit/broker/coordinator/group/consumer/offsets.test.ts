@@ -22,7 +22,7 @@ function commit(
   { topic = 't', partition = 0, apiVersion = 9, memberId = 'm' } = {},
 ) {
   const token = driver.newToken()
-  driver.ask('m', {
+  driver.call('m', {
     type: 'commitOffsets',
     groupId: 'g',
     token,
@@ -49,15 +49,15 @@ function commit(
       ],
     },
   })
-  const answer = driver.responses.get(token) as {
+  const response = driver.responses.get(token) as {
     topics: { partitions: { errorCode: number }[] }[]
   }
-  return answer.topics[0]?.partitions[0]?.errorCode
+  return response.topics[0]?.partitions[0]?.errorCode
 }
 
 function fetch(memberId: string | null, memberEpoch: number): number {
   const token = driver.newToken()
-  driver.ask('m', {
+  driver.call('m', {
     type: 'fetchOffsets',
     groupId: 'g',
     token,
@@ -96,7 +96,7 @@ it('offsets of subscribed topics neither expire nor can be deleted; others expir
   commit(1)
   commit(1, { topic: 'u' })
   const token = driver.newToken()
-  driver.ask('admin', {
+  driver.call('admin', {
     type: 'deleteOffsets',
     groupId: 'g',
     token,
@@ -105,10 +105,10 @@ it('offsets of subscribed topics neither expire nor can be deleted; others expir
       topics: [{ name: 't', partitions: [{ partitionIndex: 0 }] }],
     },
   })
-  const answer = driver.responses.get(token) as {
+  const response = driver.responses.get(token) as {
     topics: { partitions: { errorCode: number }[] }[]
   }
-  expect(answer.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.GROUP_SUBSCRIBED_TO_TOPIC)
+  expect(response.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.GROUP_SUBSCRIBED_TO_TOPIC)
   driver.config = { ...driver.config, offsetsRetentionMs: 10_000 }
   driver.advance(11_000)
   driver.feed({ type: 'expireOffsets' })

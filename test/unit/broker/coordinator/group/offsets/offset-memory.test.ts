@@ -92,8 +92,8 @@ it('limits the open transactions that replace the same offset', () => {
   driver.commit('a', { 't-0': 0 }, { metadata })
   driver.limitOffsets(100_000)
   const commit = (id: number) => errors(driver.commitInTransaction(id, { 't-0': 1 }, { metadata }))
-  const answers = Array.from({ length: 30 }, (_, producerId) => commit(producerId))
-  expect(answers.at(-1)).toEqual([refused])
+  const responses = Array.from({ length: 30 }, (_, producerId) => commit(producerId))
+  expect(responses.at(-1)).toEqual([refused])
   expect(driver.offsetMemory.count()).toBeLessThanOrEqual(125_000)
   driver.endTransaction(0, false)
   driver.advance(1_000)
@@ -117,10 +117,10 @@ it('counts a long protocol type, which a group keeps without its members', () =>
   const joinAndLeave = (groupId: string) => {
     driver.join(groupId, { groupId, version: 3, protocolType: 'x'.repeat(20_000) })
     driver.advance(3_000)
-    const [answer] = driver.take()
+    const [response] = driver.take()
     driver.advance(60_000)
     driver.take()
-    return answer?.includes(refused)
+    return response?.includes(refused)
   }
   expect(['a', 'b', 'c'].map(joinAndLeave)).toEqual([false, false, true])
   expect(driver.memory.count()).toBe(0)

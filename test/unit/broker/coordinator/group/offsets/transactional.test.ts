@@ -30,7 +30,7 @@ function commit(
       committedMetadata: '',
     },
   ]
-  return driver.ask('a', {
+  return driver.call('a', {
     type: 'commitTransactional',
     groupId: 'g',
     token,
@@ -50,7 +50,7 @@ function commit(
 }
 
 function end(driver: GroupDriver, isCommit: boolean): number {
-  return driver.ask('coordinator', {
+  return driver.call('coordinator', {
     type: 'endTransaction',
     groupId: '',
     token: driver.newToken(),
@@ -72,16 +72,16 @@ function stable(driver: GroupDriver): number | bigint | string {
   return row?.errorCode === 0 ? row.committedOffset : errorByCode(row?.errorCode ?? -1).name
 }
 
-function answerTo(driver: GroupDriver, token: number): string {
-  const answer = driver.responses.get(token) as TxnOffsetCommitResponse
-  return errorByCode(answer.topics[0]?.partitions[0]?.errorCode ?? -1).name
+function responseTo(driver: GroupDriver, token: number): string {
+  const response = driver.responses.get(token) as TxnOffsetCommitResponse
+  return errorByCode(response.topics[0]?.partitions[0]?.errorCode ?? -1).name
 }
 
 describe('an offset of a transaction', () => {
   it('takes effect when the transaction commits, and is unstable until then', () => {
     const driver = new GroupDriver()
     driver.commit('a', { 't-0': 5 })
-    expect(answerTo(driver, commit(driver, 9))).toBe('NONE')
+    expect(responseTo(driver, commit(driver, 9))).toBe('NONE')
     expect(driver.committed(['t-0'])).toEqual(['t-0=5'])
     expect(stable(driver)).toBe('UNSTABLE_OFFSET_COMMIT')
     end(driver, true)
@@ -128,7 +128,7 @@ describe('an offset of a transaction', () => {
     const committing = commit(driver, 9)
     expect(stable(driver)).toBe('UNSTABLE_OFFSET_COMMIT')
     driver.endWrite()
-    expect(answerTo(driver, committing)).toBe('NONE')
+    expect(responseTo(driver, committing)).toBe('NONE')
     expect(stable(driver)).toBe('UNSTABLE_OFFSET_COMMIT')
     end(driver, true)
     expect(stable(driver)).toBe('UNSTABLE_OFFSET_COMMIT')
@@ -140,9 +140,9 @@ describe('an offset of a transaction', () => {
     const driver = joinedGroup('a')
     const memberId = driver.memberId('a')
     expect(driver.shard.state.classicGroup('g')?.state).toBe('CompletingRebalance')
-    expect(answerTo(driver, commit(driver, 9, { memberId, generationId: 1 }))).toBe('NONE')
+    expect(responseTo(driver, commit(driver, 9, { memberId, generationId: 1 }))).toBe('NONE')
     const wrong = commit(driver, 9, { memberId, generationId: 2 })
-    expect(answerTo(driver, wrong)).toBe('ILLEGAL_GENERATION')
+    expect(responseTo(driver, wrong)).toBe('ILLEGAL_GENERATION')
   })
 
   describe.each([
@@ -220,7 +220,7 @@ describe('an offset of a transaction', () => {
     driver.holdWrites = true
     const committing = commit(driver, 9)
     driver.endWrite('NOT_ENOUGH_REPLICAS')
-    expect(answerTo(driver, committing)).toBe('COORDINATOR_NOT_AVAILABLE')
+    expect(responseTo(driver, committing)).toBe('COORDINATOR_NOT_AVAILABLE')
     expect(stable(driver)).toBe(5)
   })
 })
@@ -237,7 +237,7 @@ it('a commit is refused if a long group id makes its records too large in total'
       committedMetadata: '',
     }
   })
-  const token = driver.ask('a', {
+  const token = driver.call('a', {
     type: 'commitTransactional',
     groupId,
     token: driver.newToken(),

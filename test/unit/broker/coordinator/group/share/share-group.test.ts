@@ -43,7 +43,7 @@ function beat(memberId: string, fields: Partial<ShareHeartbeatRequest> = {}): To
     subscribedTopicNames: fields.memberEpoch === undefined ? ['t'] : null,
     ...fields,
   }
-  const token = driver.ask(memberId, {
+  const token = driver.call(memberId, {
     type: 'shareHeartbeat',
     groupId: 'g',
     token: driver.newToken(),
@@ -271,7 +271,7 @@ describe('the state of partitions', () => {
 
   it('is not initialized if the write of the group’s records fails', () => {
     driver.holdWrites = true
-    driver.ask('a', {
+    driver.call('a', {
       type: 'shareHeartbeat',
       groupId: 'g',
       token: driver.newToken(),
@@ -323,10 +323,10 @@ describe('the state of partitions', () => {
 
 function deleteGroup(): () => string | undefined {
   const token = driver.newToken()
-  driver.ask('admin', { type: 'deleteGroup', groupId: 'g', token })
+  driver.call('admin', { type: 'deleteGroup', groupId: 'g', token })
   return () => {
-    const answer = driver.responses.get(token) as DeletedGroup | undefined
-    return answer === undefined ? undefined : errorByCode(answer.errorCode).name
+    const response = driver.responses.get(token) as DeletedGroup | undefined
+    return response === undefined ? undefined : errorByCode(response.errorCode).name
   }
 }
 
@@ -335,11 +335,11 @@ describe('deleting a group', () => {
     joined('a')
     expect(deleteGroup()()).toBe('NON_EMPTY_GROUP')
     beat('a', { memberEpoch: -1 })
-    const answer = deleteGroup()
-    expect(answer()).toBeUndefined()
+    const respond = deleteGroup()
+    expect(respond()).toBeUndefined()
     expect(beat('b').error).toBe('COORDINATOR_LOAD_IN_PROGRESS')
     expect(driver.endStateJob().what).toBe('delete')
-    expect(answer()).toBe('NONE')
+    expect(respond()).toBe('NONE')
     expect(driver.shard.state.groups.has('g')).toBe(false)
     driver.restart()
     expect(driver.shard.state.groups.has('g')).toBe(false)
@@ -362,21 +362,21 @@ describe('offsets of a share group', () => {
     const token = driver.newToken()
     const rows = partitions.map((partitionIndex) => ({ partitionIndex, startOffset: 7 }))
     const request = { groupId: 'g', topics: [{ topicName, partitions: rows }] }
-    driver.ask('admin', { type: 'alterShareOffsets', groupId: 'g', token, request })
+    driver.call('admin', { type: 'alterShareOffsets', groupId: 'g', token, request })
     return () => driver.responses.get(token) as AlterShareOffsetsResponse | undefined
   }
   const forget = (...names: string[]) => {
     const token = driver.newToken()
     const request = { groupId: 'g', topics: names.map((topicName) => ({ topicName })) }
-    driver.ask('admin', { type: 'deleteShareOffsets', groupId: 'g', token, request })
+    driver.call('admin', { type: 'deleteShareOffsets', groupId: 'g', token, request })
     return () => driver.responses.get(token) as DeleteShareOffsetsResponse | undefined
   }
 
   it('can be set for a new group, whose first member gets those partitions at once', () => {
-    const answer = alter('t', 0, 5)
-    expect(answer()).toBeUndefined()
+    const respond = alter('t', 0, 5)
+    expect(respond()).toBeUndefined()
     expect(driver.endStateJob().startOffsets.get(topicId())).toEqual(new Map([[0, 7]]))
-    expect(answer()?.responses[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual([
+    expect(respond()?.responses[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual([
       errorCodes.NONE,
       errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
     ])
@@ -393,9 +393,9 @@ describe('offsets of a share group', () => {
   it('are deleted by topic, and initialized again when a member joins', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
-    const answer = forget('t', 'u', 'none')
+    const respond = forget('t', 'u', 'none')
     expect(driver.endStateJob().what).toBe('delete')
-    expect(answer()?.responses.map(({ errorCode }) => errorCode)).toEqual([
+    expect(respond()?.responses.map(({ errorCode }) => errorCode)).toEqual([
       errorCodes.NONE,
       errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
       errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
@@ -407,14 +407,14 @@ describe('offsets of a share group', () => {
   it('do not restore a group that is being deleted when their deletion ends late', () => {
     joined('a')
     beat('a', { memberEpoch: -1 })
-    const answer = forget('t')
+    const respond = forget('t')
     deleteGroup()
     driver.stateJobs.reverse()
     driver.holdWrites = true
     expect(driver.endStateJob().reason.type).toBe('groupDeleted')
     driver.endStateJob()
     for (driver.holdWrites = false; driver.held.length > 0; ) driver.endWrite()
-    expect(answer()?.errorCode).toBe(errorCodes.NONE)
+    expect(respond()?.errorCode).toBe(errorCodes.NONE)
     driver.restart()
     expect(driver.shard.list()).toEqual([])
   })
@@ -451,7 +451,7 @@ describe('offsets of a share group', () => {
       request,
       requireStable: false,
     } as const
-    driver.ask('admin', event)
+    driver.call('admin', event)
     expect(driver.responses.get(token)).toMatchObject({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
   })
 })

@@ -32,7 +32,7 @@ function start(rules = '') {
   const logger = { debug() {}, info() {}, warn() {}, error() {} }
   const routes = new Routes()
   const leaders = new Leaders({ image: () => image, clock: time, timers: time })
-  const reads: ((answer: ReadResponse) => void)[] = []
+  const reads: ((response: ReadResponse) => void)[] = []
   const read = () => new Promise<ReadResponse>((resolve) => reads.push(resolve))
   const namings = { of: vi.fn<Namings['of']>(), fresh: vi.fn<Namings['fresh']>() }
   const shared = { routes, leaders, logger, namings, budgetBytes: 1e6, clock: time }
@@ -44,7 +44,7 @@ function start(rules = '') {
   onTestFinished(() => leaders.close())
   const [id = ''] = feed.sources()
   /** Answers the oldest read with a record for each letter. Producer 7 has aborted. */
-  const answer = async (offset: number, names: string, options: BatchOptions = {}) => {
+  const respond = async (offset: number, names: string, options: BatchOptions = {}) => {
     await turns(2)
     const records = Array.from(names, (name) => ({ key: Buffer.from(name), value: null, headers }))
     const bytes = [encodeBatch(records, { baseOffset: offset, ...options })] as const
@@ -60,15 +60,15 @@ function start(rules = '') {
     feed.follow(id, from, (page) => void pages.push(page))
     return pages
   }
-  return { feed, id, reads, answer, follow, topic, leaders, time, namings }
+  return { feed, id, reads, respond, follow, topic, leaders, time, namings }
 }
 
 it('reads once for followers and ranges, also for one that joins from behind', async () => {
-  const { feed, id, reads, answer, follow } = start()
+  const { feed, id, reads, respond, follow } = start()
   const first = follow(0)
-  await answer(0, 'abc')
+  await respond(0, 'abc')
   const second = follow(1)
-  await answer(3, 'd', { compression: 'gzip' })
+  await respond(3, 'd', { compression: 'gzip' })
   expect(second.map(textOf)).toEqual(['1-3 bc', '3-4 d'])
   expect(second[1]?.messages[0]).toBe(first[1]?.messages[0])
   expect(textOf(await feed.read(id, { from: 1, to: 2 }))).toBe('1-2 b')
@@ -76,30 +76,30 @@ it('reads once for followers and ranges, also for one that joins from behind', a
 })
 
 it('passes over deleted and aborted records, and forgets truncated ones', async () => {
-  const { answer, follow } = start()
+  const { respond, follow } = start()
   const pages = follow(0)
-  await answer(5, 'ab')
-  await answer(7, 'x', { producerId: 7, isTransactional: true })
-  await answer(6, '')
-  await answer(6, 'c')
+  await respond(5, 'ab')
+  await respond(7, 'x', { producerId: 7, isTransactional: true })
+  await respond(6, '')
+  await respond(6, 'c')
   expect(pages.map(textOf)).toEqual(['5-7 ab', '7-8 ', '6-6 ', '6-7 c'])
 })
 
 it('asks the leader again after a while, as the records may have been deleted', async () => {
-  const { feed, id, answer, time } = start()
+  const { feed, id, respond, time } = start()
   const stop = feed.follow(id, 0, () => stop())
-  await answer(0, 'ab')
+  await respond(0, 'ab')
   const range = feed.read(id, { from: 2, to: 4 })
-  await answer(2, 'cd')
+  await respond(2, 'cd')
   expect(textOf(await range)).toBe('2-4 cd')
   time.advance(cachedMs + 1)
   const again = [0, 2].map((from) => feed.read(id, { from, to: 4 }))
-  for (const _ of again) await answer(4, '')
+  for (const _ of again) await respond(4, '')
   expect((await Promise.all(again)).map(textOf)).toEqual(['4-4 ', '4-4 '])
 })
 
 it('does not wait for a former leader', async () => {
-  const { answer, follow, topic, leaders, time } = start()
+  const { respond, follow, topic, leaders, time } = start()
   const pages = follow(0)
   await turns(1)
   topic.partitions = [{ leader: 2, leaderEpoch: 1 }]
@@ -107,46 +107,46 @@ it('does not wait for a former leader', async () => {
   await turns(1)
   time.advance(10)
   await turns(1)
-  await answer(0, 'old')
-  await answer(0, 'new')
+  await respond(0, 'old')
+  await respond(0, 'new')
   expect(pages.map(textOf)).toEqual(['0-3 new'])
 })
 
 it('serves many returning sessions by a few reads', async () => {
-  const { feed, id, reads, answer } = start()
+  const { feed, id, reads, respond } = start()
   const pages = Array.from({ length: 100 }, () => feed.read(id, { from: 0, to: 1 }))
-  await answer(0, 'ab')
-  await answer(0, 'ab')
+  await respond(0, 'ab')
+  await respond(0, 'ab')
   expect(reads).toEqual([])
   expect(new Set((await Promise.all(pages)).map(textOf))).toEqual(new Set(['0-1 a']))
 })
 
 it('shares a request for an end only until it is sent', async () => {
-  const { feed, id, answer } = start()
+  const { feed, id, respond } = start()
   const ends = [feed.ends([id, 'gone']), feed.ends([id])]
   await turns(2)
   ends.push(feed.ends([id]))
-  await answer(1, '')
-  await answer(2, '')
+  await respond(1, '')
+  await respond(2, '')
   expect(await Promise.all(ends)).toEqual([{ [id]: 1 }, { [id]: 1 }, { [id]: 2 }])
 })
 
 it('ends a page within a batch that would take too much memory', async () => {
-  const { feed, id, answer } = start()
+  const { feed, id, respond } = start()
   const reading = feed.read(id, { from: 0, to: 25_000 })
-  await answer(0, 'a'.repeat(25_000))
+  await respond(0, 'a'.repeat(25_000))
   const page = await reading
   expect(page?.to).toBeLessThan(25_000)
   expect(page?.messages.length).toBe(page?.to)
 })
 
 it('asks for newer rules before it renames what a client has sent', async () => {
-  const { answer, follow, namings } = start('a=site')
+  const { respond, follow, namings } = start('a=site')
   const spans = ['a', 'b'].map((filter) => ({ filter, from: 0 }))
   namings.of.mockResolvedValue({ origin: 1, spans: spans.slice(0, 1) })
   namings.fresh.mockResolvedValue({ origin: 1, spans })
   const pages = follow(0)
-  await answer(0, 'xabc')
+  await respond(0, 'xabc')
   expect(pages[0]?.messages).toMatchObject([
     { name: 'a' },
     { name: 'b' },

@@ -147,15 +147,18 @@ it.each([
   [4, reasons.quotaExceeded, []],
   [4, reasons.topicNameInvalid, []],
   [4, reasons.packetTooLarge, ['puback', 'puback']],
-] as const)('version %i answers the failure %i by %j', async (protocolVersion, reason, answers) => {
-  const { connect, settle } = setUp()
-  const { send, take, stream } = await connect({ protocolVersion })
-  await send(publish(1, 1), publish(1, 2))
-  await settle(1)
-  await settle(0, new MqttError(reason, 'no'))
-  expect((await take()).map(({ cmd }) => cmd)).toEqual(answers)
-  expect(stream.writableEnded).toBe(answers.length < 2)
-})
+] as const)(
+  'version %i answers the failure %i by %j',
+  async (protocolVersion, reason, responses) => {
+    const { connect, settle } = setUp()
+    const { send, take, stream } = await connect({ protocolVersion })
+    await send(publish(1, 1), publish(1, 2))
+    await settle(1)
+    await settle(0, new MqttError(reason, 'no'))
+    expect((await take()).map(({ cmd }) => cmd)).toEqual(responses)
+    expect(stream.writableEnded).toBe(responses.length < 2)
+  },
+)
 
 it('lets neither QoS 2 nor SUBSCRIBE overtake a publish', async () => {
   const { connect, settle, session } = setUp()
@@ -182,7 +185,7 @@ it.each([
     await send({ cmd: 'subscribe', messageId: index + 1, subscriptions: [{ topic, qos: 1 }] })
   }
   expect(session.subscribe).toHaveBeenCalledTimes(startedCount)
-  for (const [, onAnswer] of session.subscribe.mock.calls.toReversed()) onAnswer([1])
+  for (const [, onResponse] of session.subscribe.mock.calls.toReversed()) onResponse([1])
   expect((await take()).map(({ messageId }) => messageId)).toEqual([1, 2, 3].slice(0, startedCount))
   expect(session.subscribe).toHaveBeenCalledTimes(filters.length)
 })
@@ -332,9 +335,9 @@ it("sends Mosquitto's bridges no echo, and lets them write only their state to $
   const { connect, session, appends, settle, warn } = setUp()
   const { send, stream } = await connect({ protocolVersion: 4, bridgeMode: true })
   await send({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: '#', qos: 0 }] })
-  const [asked, onAnswer] = session.subscribe.mock.lastCall ?? []
+  const [asked, onResponse] = session.subscribe.mock.lastCall ?? []
   expect(asked).toMatchObject([{ noLocal: true, retainAsPublished: true }])
-  onAnswer?.([0])
+  onResponse?.([0])
   const names = ['$SYS/broker/connection/c/state', '$SYS/broker/uptime']
   await send(...names.map((topic) => ({ ...publish(0), topic })))
   await settle(0)

@@ -132,7 +132,7 @@ it("allows no other name, vhost or topic of Kafka's", () => {
       allowIfNoneFound: false,
     })
     const ann = { principal: 'User:ann', host: '' }
-    const audit = { record() {}, asksFor: () => false }
+    const audit = { record() {}, isEnabledFor: () => false }
     const rights = new Rights({ authorizer: () => authorizer, audit })
     for (const name of kafkaTopics) {
       expect(authorizer.allows(ann, 'READ', 'TOPIC', name)).toBe(false)

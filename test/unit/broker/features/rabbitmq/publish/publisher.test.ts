@@ -64,32 +64,32 @@ async function stage(names: string, budgetBytes = 1 << 20) {
     logger: new RecordingLogger(),
   } as unknown as PublisherOptions)
   /** Ends the oldest open writes. */
-  const answer = async (...results: AppendResult[]) => {
+  const respond = async (...results: AppendResult[]) => {
     await turns(1)
     for (const result of results) open.shift()?.(result)
     await turns(1)
   }
   const { time } = cluster
   const consumer = consume.mock.calls[0]?.[1]
-  return { publisher, catalog, time, mqtt, written, open, answer, consumer }
+  return { publisher, catalog, time, mqtt, written, open, respond, consumer }
 }
 
 it('copies a message to all queues as the budget allows, before any later one', async () => {
-  const { publisher, written, open, answer } = await stage('abcdefghijkl', 2000)
+  const { publisher, written, open, respond } = await stage('abcdefghijkl', 2000)
   const [onOutcome, onRoom] = [vi.fn(), vi.fn()]
   for (const body of '12') publisher.publish('/', message(body), { onOutcome })
   publisher.whenRoom(onRoom)
   while (open.length > 0) {
     expect(open.length).toBeLessThanOrEqual(2)
     expect(onRoom.mock.calls.length > 0).toBe(open.length < 2)
-    await answer('stored')
+    await respond('stored')
   }
   expect(written.join('').replace(/\D/g, '')).toBe('1'.repeat(12) + '2'.repeat(12))
   expect(onOutcome.mock.calls).toEqual([[true], [true]])
 })
 
 it('passes over a target of dead letters that does not answer, and writes none twice', async () => {
-  const { publisher, catalog, time, written, open, answer } = await stage('ab')
+  const { publisher, catalog, time, written, open, respond } = await stage('ab')
   const letter = (body: string, offset: number) => {
     const record = { ...storedRecord(message(body)), offset }
     return { record, partition: 0, reason: 'expired', copies: new Map() } as const
@@ -99,27 +99,27 @@ it('passes over a target of dead letters that does not answer, and writes none t
     publisher.deadLetters.write(catalog.queue('/', 'wait') as Queue, [dead], new Set())
   const refusal = [{ why: expect.stringContaining("queue 'b'") }]
   const slow = write(first)
-  await answer('stored')
+  await respond('stored')
   const [late] = open.splice(0)
   time.advance(slowTargetMs)
   expect(await slow).toMatchObject(refusal)
-  expect((await Promise.all([write(second), answer('stored')]))[0]).toMatchObject(refusal)
+  expect((await Promise.all([write(second), respond('stored')]))[0]).toMatchObject(refusal)
   expect(await write(first)).toMatchObject(refusal)
   late?.('failed')
   await turns(1)
-  expect((await Promise.all([write(first), answer('stored')]))[0]).toEqual([])
+  expect((await Promise.all([write(first), respond('stored')]))[0]).toEqual([])
   expect(written).toEqual(['a:1', 'b:1', 'a:2', 'b:1*'])
 })
 
 it("offers a dead letter again to MQTT's log alone, if only that has refused it", async () => {
-  const { publisher, catalog, mqtt, written, answer } = await stage('a')
+  const { publisher, catalog, mqtt, written, respond } = await stage('a')
   mqtt.rules.mockReturnValue([{ filter: '#', exchange: 'amq.fanout', vhost: '/' }])
   mqtt.store.mockResolvedValueOnce('failed')
   const record = { ...storedRecord({ ...message('1'), routingKey: 'a.b' }), offset: 0 }
   const dead = { record, partition: 0, reason: 'expired', copies: new Map() } as const
   const write = () =>
     publisher.deadLetters.write(catalog.queue('/', 'wait') as Queue, [dead], new Set())
-  const [refusals] = await Promise.all([write(), answer('stored')])
+  const [refusals] = await Promise.all([write(), respond('stored')])
   expect(refusals).toMatchObject([{ why: expect.stringContaining('MQTT') }])
   expect(await write()).toEqual([])
   expect(written).toEqual(['a:1'])
@@ -132,7 +132,7 @@ it.each([
   [1, 'full', ['a:1', `${delayedTopic}:1*`]],
   [1, 'failed', ['a:1', `${delayedTopic}:1*`]],
 ] as const)('marks a due message that may repeat: delivery %i, %s', async (count, result, all) => {
-  const { catalog, written, answer, consumer } = await stage('a')
+  const { catalog, written, respond, consumer } = await stage('a')
   const { headers, ...record } = storedRecord(message('1'))
   const target = { key: 'amqp.target', value: Buffer.from(catalog.queue('/', 'a')?.id ?? '') }
   const place = { partition: 0, offset: 0, timestampMs: 0, deliveryCount: count }
@@ -141,7 +141,7 @@ it.each([
     { ...record, ...place, headers: [...headers, target, textHeader('amqp.attempt', 0)] },
     { settle },
   )
-  await answer(result)
-  await answer('stored')
+  await respond(result)
+  await respond('stored')
   expect([written, settle.mock.calls]).toEqual([all, [['accept']]])
 })

@@ -19,13 +19,13 @@ function setUp() {
   const [time, tasks] = [new FakeTime(), new Tasks()]
   const asked: string[] = []
   const threads = new SchemaThreads(time, (cpuMsMax) => ({
-    async ask(makeTask) {
+    async call(makeTask) {
       const task = await makeTask()
       const [{ text }, isQuick] = [task.schema, cpuMsMax === quickCpuMsMax]
       asked.push(`${isQuick ? 'quick' : 'slow'} ${text}`)
       const isTooMuch = text === endless.text || (isQuick && text === costly.text)
       if (isTooMuch) throw new ThreadEndedError(false)
-      return tasks.answer(task)
+      return tasks.respond(task)
     },
     close: async () => {},
   }))

@@ -29,14 +29,14 @@ it('notices a deletion after a while', async () => {
 
 it('waits once for a silent registry, and goes on with what it knows', async () => {
   const { time, schemas, known } = await knowingOne()
-  const answer = Promise.withResolvers()
-  schemas.mockReturnValue(answer.promise)
+  const response = Promise.withResolvers()
+  schemas.mockReturnValue(response.promise)
   const asked = known.find(2)
   time.advance(lookUpMsMax + knownForMs)
   await expect(asked).rejects.toThrow('in time')
   await expect(known.find(1, 'b')).rejects.toThrow('in time')
   expect(await known.find(1, 'a')).toBe(found)
-  answer.resolve(found)
+  response.resolve(found)
   await expect.poll(() => known.find(3)).toBe(found)
 })
 

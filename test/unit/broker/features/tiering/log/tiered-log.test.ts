@@ -19,8 +19,8 @@ it(
     await s.commit()
     await s.settle()
     const { log, disk } = s.leader
-    disk.beforeAnswer = () => {
-      disk.beforeAnswer = () => undefined
+    disk.beforeResponse = () => {
+      disk.beforeResponse = () => undefined
       s.metadata.configure({ 'local.retention.bytes': 500 })
       return s.world.until('two segments are gone', () => log.logStartOffset === 10)
     }

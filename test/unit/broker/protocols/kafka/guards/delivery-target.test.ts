@@ -44,8 +44,8 @@ describe('delivery.target', () => {
     const guarded = createTopics({ topics, timeoutMs: 1, validateOnly: false }, rights, context)
     if ('response' in guarded) throw new Error('nothing was asked')
     expect(guarded.request.topics.map(({ name }) => name)).toEqual(['to-a', 'old', 'none'])
-    const answer = guarded.complete?.({ throttleTimeMs: 0, topics: [] })
-    expect(answer?.topics).toMatchObject([{ name: 'to-b', errorCode: denied }])
+    const response = guarded.complete?.({ throttleTimeMs: 0, topics: [] })
+    expect(response?.topics).toMatchObject([{ name: 'to-b', errorCode: denied }])
   })
 
   it.each([
@@ -61,7 +61,7 @@ describe('delivery.target', () => {
     if ('response' in guarded) throw new Error('nothing was asked')
     const asked = guarded.request.resources.map(({ resourceName }) => resourceName)
     expect(asked).toEqual(['to-a', 'old', 'none'])
-    const answer = guarded.complete?.({ throttleTimeMs: 0, responses: [] })
-    expect(answer?.responses).toMatchObject([{ resourceName: 'to-b', errorCode: denied }])
+    const response = guarded.complete?.({ throttleTimeMs: 0, responses: [] })
+    expect(response?.responses).toMatchObject([{ resourceName: 'to-b', errorCode: denied }])
   })
 })

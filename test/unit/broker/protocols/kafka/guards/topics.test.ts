@@ -40,8 +40,8 @@ describe('DeleteTopics', () => {
     const guarded = deleteTopics(request, rights, context)
     if ('response' in guarded) throw new Error('nothing was asked')
     expect(guarded.request.topics).toEqual([{ name: 'own', topicId: zeroUuid }])
-    const answer = guarded.complete?.({ throttleTimeMs: 0, responses: [] })
-    expect(answer?.responses.map(({ name, errorCode }) => [name, errorCode])).toEqual([
+    const response = guarded.complete?.({ throttleTimeMs: 0, responses: [] })
+    expect(response?.responses.map(({ name, errorCode }) => [name, errorCode])).toEqual([
       ['seen', errorCodes.UNKNOWN_TOPIC_OR_PARTITION],
       ['hidden', errorCodes.TOPIC_AUTHORIZATION_FAILED],
       [null, errorCodes.UNKNOWN_TOPIC_ID],

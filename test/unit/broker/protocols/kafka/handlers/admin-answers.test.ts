@@ -5,14 +5,14 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { expectedOf, knownDifferences } from '../../../../../support/admin/known-differences.ts'
 import { brokerPort, startLocalNode } from '../../../../../support/admin/local-node.ts'
-import { type Answer, play } from '../../../../../support/admin/player.ts'
+import { play, type Response } from '../../../../../support/admin/player.ts'
 import { adminScenario } from '../../../../../support/admin/scenario.ts'
 
 const vectors = new URL('../../../../../support/admin/vectors/kafka-4.3.1.json', import.meta.url)
-const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as Answer[]
+const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as Response[]
 
 const node = await startLocalNode()
-const answers = await play((...asked) => node.ask(...asked), { brokerPort })
+const responses = await play((...asked) => node.call(...asked), { brokerPort })
 await node.close()
 
 describe('admin answers', () => {
@@ -31,9 +31,9 @@ describe('admin answers', () => {
     expect(titles).toEqual(expect.arrayContaining(Object.keys(knownDifferences)))
   })
 
-  for (const [index, { title, api, version, answer }] of recorded.entries()) {
+  for (const [index, { title, api, version, response }] of recorded.entries()) {
     it(`${api} ${version}: ${title}`, () => {
-      expect(answers[index]?.answer).toEqual(expectedOf(title, answer))
+      expect(responses[index]?.response).toEqual(expectedOf(title, response))
     })
   }
 })

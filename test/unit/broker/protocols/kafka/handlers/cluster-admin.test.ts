@@ -39,8 +39,8 @@ describe('a change of the quorum', () => {
       removeVoter: async (removed) => void asked.push(removed),
     })
     const done = { errorCode: 0, errorMessage: null }
-    expect(await node.ask('addRaftVoter', 1, voter)).toMatchObject(done)
-    expect(await node.ask('removeRaftVoter', 0, voter)).toMatchObject(done)
+    expect(await node.call('addRaftVoter', 1, voter)).toMatchObject(done)
+    expect(await node.call('removeRaftVoter', 0, voter)).toMatchObject(done)
     expect(asked).toEqual([
       {
         nodeId: 4,
@@ -57,16 +57,16 @@ describe('a change of the quorum', () => {
     const refuse = () => Promise.reject(new ControllerError('DUPLICATE_VOTER', 'it votes already'))
     node = await withController({ addVoter: refuse, removeVoter: refuse })
     const refused = { errorCode: errorCodes.DUPLICATE_VOTER, errorMessage: 'it votes already' }
-    expect(await node.ask('addRaftVoter', 0, voter)).toMatchObject(refused)
-    expect(await node.ask('removeRaftVoter', 0, voter)).toMatchObject(refused)
+    expect(await node.call('addRaftVoter', 0, voter)).toMatchObject(refused)
+    expect(await node.call('removeRaftVoter', 0, voter)).toMatchObject(refused)
   })
 
   it('is refused with INCONSISTENT_CLUSTER_ID if it names another cluster', async () => {
     node = await withController({})
     const astray = { ...voter, clusterId: 'anotherClusterAltogeth' }
     const refused = { errorCode: errorCodes.INCONSISTENT_CLUSTER_ID }
-    expect(await node.ask('addRaftVoter', 0, astray)).toMatchObject(refused)
-    expect(await node.ask('removeRaftVoter', 0, astray)).toMatchObject(refused)
+    expect(await node.call('addRaftVoter', 0, astray)).toMatchObject(refused)
+    expect(await node.call('removeRaftVoter', 0, astray)).toMatchObject(refused)
   })
 })
 
@@ -82,7 +82,7 @@ describe('DescribeQuorum', () => {
       ],
     })
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-    expect(await node.ask('describeQuorum', 2, { topics })).toMatchObject({
+    expect(await node.call('describeQuorum', 2, { topics })).toMatchObject({
       nodes: [{ nodeId: 1, listeners: [{ name: 'CONTROLLER', host: 'node-1', port: 19_093 }] }],
     })
   })
@@ -91,7 +91,7 @@ describe('DescribeQuorum', () => {
     const refuse = () => Promise.reject(new ControllerError('NOT_CONTROLLER', 'nobody leads'))
     node = await withController({ describeQuorum: refuse })
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-    expect(await node.ask('describeQuorum', 2, { topics })).toMatchObject({
+    expect(await node.call('describeQuorum', 2, { topics })).toMatchObject({
       errorCode: errorCodes.NOT_CONTROLLER,
       errorMessage: 'nobody leads',
       topics: [],
@@ -109,7 +109,7 @@ describe('a request that the controller refuses as a whole', () => {
       unregisterBroker: refuse,
     })
     const refused = { errorCode: errorCodes.NOT_CONTROLLER, errorMessage: 'not here' }
-    expect(await node.ask('electLeaders', 0, { ...elections, electionType: 0 })).toMatchObject({
+    expect(await node.call('electLeaders', 0, { ...elections, electionType: 0 })).toMatchObject({
       replicaElectionResults: [
         {
           topic: 'a',
@@ -121,17 +121,17 @@ describe('a request that the controller refuses as a whole', () => {
         { topic: 'b', partitionResult: [{ partitionId: 2, ...refused }] },
       ],
     })
-    expect(await node.ask('electLeaders', 2, elections)).toMatchObject({
+    expect(await node.call('electLeaders', 2, elections)).toMatchObject({
       errorCode: errorCodes.NOT_CONTROLLER,
     })
     const moves = { timeoutMs: 1000, topics: [], allowReplicationFactorChange: false }
-    expect(await node.ask('alterPartitionReassignments', 1, moves)).toMatchObject({
+    expect(await node.call('alterPartitionReassignments', 1, moves)).toMatchObject({
       ...refused,
       allowReplicationFactorChange: false,
     })
     const updates = { timeoutMs: 1000, featureUpdates: [], validateOnly: false }
-    expect(await node.ask('updateFeatures', 2, updates)).toMatchObject(refused)
-    expect(await node.ask('unregisterBroker', 0, { brokerId: 1 })).toMatchObject(refused)
+    expect(await node.call('updateFeatures', 2, updates)).toMatchObject(refused)
+    expect(await node.call('unregisterBroker', 0, { brokerId: 1 })).toMatchObject(refused)
   })
 
   it('gets REQUEST_TIMED_OUT if the controller does not answer in time', async () => {
@@ -149,8 +149,8 @@ describe('a request that the controller refuses as a whole', () => {
       },
     })
     const late = { errorCode: errorCodes.REQUEST_TIMED_OUT }
-    expect(await node.ask('electLeaders', 2, elections)).toMatchObject(late)
-    expect(await node.ask('addRaftVoter', 1, voter)).toMatchObject(late)
+    expect(await node.call('electLeaders', 2, elections)).toMatchObject(late)
+    expect(await node.call('addRaftVoter', 1, voter)).toMatchObject(late)
   })
 })
 
@@ -164,14 +164,14 @@ describe('UpdateFeatures', () => {
       },
     })
     const feature = { feature: 'f', maxVersionLevel: 1 }
-    const ask = (version: number, update: object) =>
-      node.ask('updateFeatures', version, {
+    const call = (version: number, update: object) =>
+      node.call('updateFeatures', version, {
         timeoutMs: 1000,
         featureUpdates: [{ ...feature, ...update }],
       })
-    await ask(0, { allowDowngrade: true })
-    await ask(0, { allowDowngrade: false })
-    await ask(1, { upgradeType: 3 })
+    await call(0, { allowDowngrade: true })
+    await call(0, { allowDowngrade: false })
+    await call(1, { upgradeType: 3 })
     expect(asked).toMatchObject([
       { upgradeType: 'safe-downgrade' },
       { upgradeType: 'upgrade' },

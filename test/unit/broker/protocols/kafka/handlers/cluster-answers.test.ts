@@ -9,17 +9,17 @@ import { comparable } from '../../../../../support/admin/comparable.ts'
 import { clusterDifferences, expectedIn } from '../../../../../support/admin/known-differences.ts'
 import { startLocalCluster } from '../../../../../support/admin/local-cluster.ts'
 import { brokerPort } from '../../../../../support/admin/local-node.ts'
-import { type Answer, playScenario } from '../../../../../support/admin/player.ts'
+import { playScenario, type Response } from '../../../../../support/admin/player.ts'
 
 const vectors = new URL(
   '../../../../../support/admin/vectors/kafka-4.3.1-cluster.json',
   import.meta.url,
 )
-const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as Answer[]
+const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as Response[]
 
 const cluster = await startLocalCluster()
-const answers = await playScenario(clusterScenario, {
-  ask: (...asked) => cluster.ask(...asked),
+const responses = await playScenario(clusterScenario, {
+  call: (...asked) => cluster.call(...asked),
   happen: (event) => cluster.happen(event),
   brokerPort,
 })
@@ -42,10 +42,10 @@ describe('cluster answers', () => {
     expect(titles).toEqual(expect.arrayContaining(Object.keys(clusterDifferences)))
   })
 
-  for (const [index, { title, api, version, answer }] of recorded.entries()) {
+  for (const [index, { title, api, version, response }] of recorded.entries()) {
     it(`${api} ${version}: ${title}`, () => {
-      const expected = expectedIn(clusterDifferences, title, answer)
-      expect(comparable(answers[index]?.answer)).toEqual(comparable(expected))
+      const expected = expectedIn(clusterDifferences, title, response)
+      expect(comparable(responses[index]?.response)).toEqual(comparable(expected))
     })
   }
 })

@@ -24,7 +24,7 @@ async function describeAll(resourceType: number, resourceNames: string[], isVerb
     return { resourceType, resourceName, configurationKeys: null }
   })
   const request = { resources, includeSynonyms: isVerbose, includeDocumentation: isVerbose }
-  const response = await node.ask('describeConfigs', 4, request)
+  const response = await node.call('describeConfigs', 4, request)
   return (response as ResponseOf<'describeConfigs'>).results
 }
 

@@ -28,12 +28,15 @@ async function lags(startOffsets: number[], settleShares: Services['settleShares
     settleShares,
   }
   const groups = [{ groupId: 'g', topics: [{ topicName: topic.name, partitions: [0, 1] }] }]
-  const answer = await describeShareGroupOffsets(
+  const response = await describeShareGroupOffsets(
     { groups, samsaBacklog: false },
     services as never,
     {} as never,
   )
-  return answer?.groups[0]?.topics[0]?.partitions.map(({ lag, errorCode }) => ({ lag, errorCode }))
+  return response?.groups[0]?.topics[0]?.partitions.map(({ lag, errorCode }) => ({
+    lag,
+    errorCode,
+  }))
 }
 
 it('has the lag of a partition that got its start offset meanwhile', async () => {
@@ -63,10 +66,10 @@ it('describes all topics of a group once, however often it is named', async () =
     groups: { shareState: async () => new Map() },
   }
   const groups = ['g', 'h', 'g'].map((groupId) => ({ groupId, topics: null }))
-  const answer = await describeShareGroupOffsets(
+  const response = await describeShareGroupOffsets(
     { groups, samsaBacklog: false },
     services as never,
     {} as never,
   )
-  expect(answer?.groups.map(({ groupId }) => groupId)).toEqual(['g', 'h'])
+  expect(response?.groups.map(({ groupId }) => groupId)).toEqual(['g', 'h'])
 })

@@ -108,11 +108,11 @@ function fetchingFrom(records: Buffer, time: FakeTime, asked: Asked = {}) {
     refusedTopics: whole.topics.filter(({ topicId }) => topicId === refused.topicId),
   }))
   const response = guarded.then((whole) => fetch(whole, services, context))
-  const answer = response.then((answered) => {
+  const reply = response.then((answered) => {
     const [row] = [...(answered?.responses ?? [])][0]?.partitions ?? []
     return row?.records
   })
-  return { answer, log, listeners, memory }
+  return { response: reply, log, listeners, memory }
 }
 
 /** Runs pending work that does not wait for a timer. */
@@ -122,61 +122,61 @@ describe('a fetch of a batch that compaction has emptied', () => {
   it('is answered after half a second, and not at once', async () => {
     const time = new FakeTime()
     const records = emptyBatch()
-    const { answer } = fetchingFrom(records, time)
-    let isAnswered = false
-    void answer.then(() => (isAnswered = true))
+    const { response } = fetchingFrom(records, time)
+    let hasResponse = false
+    void response.then(() => (hasResponse = true))
     await settled()
     time.advance(499)
     await settled()
-    expect(isAnswered).toBe(false)
+    expect(hasResponse).toBe(false)
     time.advance(1)
-    expect(await answer).toBe(records)
+    expect(await response).toBe(records)
   })
 
   it('is answered as soon as a new record arrives', async () => {
     const time = new FakeTime()
-    const { answer, log, listeners } = fetchingFrom(emptyBatch(), time)
+    const { response, log, listeners } = fetchingFrom(emptyBatch(), time)
     await settled()
     log.records = batchOf(['new'])
     for (const listener of listeners) listener.onAdvance(log.records.length)
-    expect(await answer).toBe(log.records)
+    expect(await response).toBe(log.records)
   })
 })
 
 describe('a fetch that waits', () => {
   it('waits for the authorized topics even if it also names an unauthorized one', async () => {
     const time = new FakeTime()
-    const { answer, log, listeners } = fetchingFrom(Buffer.alloc(0), time, { withRefused: true })
-    let isAnswered = false
-    void answer.then(() => (isAnswered = true))
+    const { response, log, listeners } = fetchingFrom(Buffer.alloc(0), time, { withRefused: true })
+    let hasResponse = false
+    void response.then(() => (hasResponse = true))
     await settled()
-    expect(isAnswered).toBe(false)
+    expect(hasResponse).toBe(false)
     log.records = batchOf(['new'])
     for (const listener of listeners) listener.onAdvance(log.records.length)
-    expect(await answer).toBe(log.records)
+    expect(await response).toBe(log.records)
   })
 
   it('does not read the log until minBytes are available', async () => {
     const time = new FakeTime()
     const batch = batchOf(['one'])
-    const { answer, log, listeners } = fetchingFrom(batch, time, { minBytes: 500 })
+    const { response, log, listeners } = fetchingFrom(batch, time, { minBytes: 500 })
     while (log.records.length < 500) {
       await settled()
       expect(log.reads).toBe(0)
       log.records = Buffer.concat([log.records, batch])
       for (const listener of listeners) listener.onAdvance(batch.length)
     }
-    expect(await answer).toBe(log.records)
+    expect(await response).toBe(log.records)
     expect(log.reads).toBe(1)
   })
 
   it('holds no memory while less than minBytes is available', async () => {
     const time = new FakeTime()
-    const { answer, log, memory } = fetchingFrom(batchOf(['one']), time, { minBytes: 1000 })
+    const { response, log, memory } = fetchingFrom(batchOf(['one']), time, { minBytes: 1000 })
     await settled()
     expect(memory.bytes).toBe(0)
     time.advance(30_000)
-    expect(await answer).toBe(log.records)
+    expect(await response).toBe(log.records)
     expect(memory.bytes).toBe(log.records.length)
   })
 })

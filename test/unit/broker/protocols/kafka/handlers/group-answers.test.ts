@@ -5,18 +5,18 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { brokerPort } from '../../../../../support/admin/local-node.ts'
 import { startLocalGroups } from '../../../../../support/groups/local-groups.ts'
-import { type GroupAnswer, playGroups } from '../../../../../support/groups/player.ts'
+import { type GroupResponse, playGroups } from '../../../../../support/groups/player.ts'
 import { groupScenario, scenarioSettings } from '../../../../../support/groups/scenario.ts'
 import { settle } from '../../../../../support/memory-partition-writer.ts'
 
 const vectors = new URL('../../../../../support/groups/vectors/kafka-4.3.1.json', import.meta.url)
-const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as GroupAnswer[]
+const recorded = JSON.parse(readFileSync(vectors, 'utf8')) as GroupResponse[]
 
 const node = await startLocalGroups(scenarioSettings)
 const context = { clientHost: '127.0.0.1', signal: new AbortController().signal }
-const answers = await playGroups(
+const responses = await playGroups(
   (client, api, version, request) =>
-    node.ask(api, version, request, { ...context, clientId: client }),
+    node.call(api, version, request, { ...context, clientId: client }),
   {
     brokerPort,
     settle: async () => {
@@ -30,10 +30,10 @@ node.groups.close()
 await node.close()
 
 /** Deliberate differences from Kafka: each removes or replaces part of a response. */
-const differences: Readonly<Record<string, (answer: Answer) => void>> = {
+const differences: Readonly<Record<string, (response: Response) => void>> = {
   // Our error table has its own messages.
-  'findCoordinator an unknown type, one key': (answer) => {
-    delete answer.errorMessage
+  'findCoordinator an unknown type, one key': (response) => {
+    delete response.errorMessage
   },
   'findCoordinator an unknown type': ({ coordinators }) => {
     for (const coordinator of coordinators ?? []) delete coordinator.errorMessage
@@ -51,7 +51,7 @@ const differences: Readonly<Record<string, (answer: Answer) => void>> = {
   'listGroups classic ones': withoutVoidGroups,
 }
 
-interface Answer {
+interface Response {
   errorMessage?: string
   coordinators?: { errorMessage?: string }[]
   leader?: string
@@ -59,17 +59,17 @@ interface Answer {
   groups?: { groupId: string }[]
 }
 
-function withoutLeadership(answer: Answer): void {
-  delete answer.leader
-  delete answer.members
+function withoutLeadership(response: Response): void {
+  delete response.leader
+  delete response.members
 }
 
-function withoutVoidGroups(answer: Answer): void {
-  answer.groups = (answer.groups ?? []).filter(({ groupId }) => !groupId.startsWith('no-'))
+function withoutVoidGroups(response: Response): void {
+  response.groups = (response.groups ?? []).filter(({ groupId }) => !groupId.startsWith('no-'))
 }
 
-function compared(name: string, answer: unknown): unknown {
-  const copy = structuredClone(answer) as Answer
+function compared(name: string, response: unknown): unknown {
+  const copy = structuredClone(response) as Response
   differences[name]?.(copy)
   return copy
 }
@@ -87,11 +87,11 @@ describe('answers about groups', () => {
     expect(names).toEqual(expect.arrayContaining(Object.keys(differences)))
   })
 
-  for (const [index, { title, api, version, answer }] of recorded.entries()) {
+  for (const [index, { title, api, version, response }] of recorded.entries()) {
     if (api === 'createTopics' || api === 'deleteTopics') continue
     it(`${api} ${version}: ${title}`, () => {
       const name = `${api} ${title}`
-      expect(compared(name, answers[index]?.answer)).toEqual(compared(name, answer))
+      expect(compared(name, responses[index]?.response)).toEqual(compared(name, response))
     })
   }
 })

@@ -13,14 +13,14 @@ afterEach(async () => {
   await node.close()
 })
 
-function ask(api: ApiName, version: number, request: unknown, listener = 'PLAINTEXT') {
+function call(api: ApiName, version: number, request: unknown, listener = 'PLAINTEXT') {
   const { signal } = new AbortController()
   const context = { clientHost: '127.0.0.1', signal, listener }
-  return node.ask(api, version, request, context)
+  return node.call(api, version, request, context)
 }
 
 const find = (version: number, keyType = 0, listener?: string) =>
-  ask(
+  call(
     'findCoordinator',
     version,
     version >= 4 ? { keyType, coordinatorKeys: ['g'] } : { keyType, key: 'g' },
@@ -55,9 +55,9 @@ describe('FindCoordinator', () => {
     node.controller.subscribe(({ topicsById }) => {
       for (const { id, name } of topicsById.values()) if (name === offsetsTopic) topicIds.add(id)
     })
-    const answers = await Promise.all([find(3), find(4), find(2), find(6)])
-    for (const answer of answers) {
-      const { errorCode, coordinators } = answer as {
+    const responses = await Promise.all([find(3), find(4), find(2), find(6)])
+    for (const response of responses) {
+      const { errorCode, coordinators } = response as {
         errorCode: number
         coordinators: { errorCode: number }[]
       }
@@ -72,29 +72,29 @@ describe('FindCoordinator', () => {
     Object.assign(services, { clock: time, timers: time })
     writer.reading = new Promise(() => undefined)
     const looks = vi.spyOn(groups.led, 'isServing')
-    let answer: unknown
+    let response: unknown
     void find(3).then((found) => {
-      answer = found
+      response = found
     })
     await settle()
-    expect(answer).toBeUndefined()
+    expect(response).toBeUndefined()
     for (let ms = 0; ms < 6_000; ms += 10) {
       time.advance(10)
       await settle()
     }
-    expect(answer).toMatchObject({ errorCode: errorCodes.NONE, nodeId: 1 })
+    expect(response).toMatchObject({ errorCode: errorCodes.NONE, nodeId: 1 })
     expect(looks.mock.calls.length).toBeLessThan(20)
   })
 
   it('says why __consumer_offsets cannot be created', async () => {
     node = await startLocalGroups(['offsets.topic.num.partitions=10001'])
-    const answer = (await find(4)) as { coordinators: { errorMessage: string }[] }
-    expect(answer).toMatchObject({
+    const response = (await find(4)) as { coordinators: { errorMessage: string }[] }
+    expect(response).toMatchObject({
       coordinators: [
         { key: 'g', nodeId: -1, port: -1, errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE },
       ],
     })
-    expect(answer.coordinators[0]?.errorMessage).toMatch(/number of partitions/)
+    expect(response.coordinators[0]?.errorMessage).toMatch(/number of partitions/)
     expect(await find(0)).toMatchObject({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE })
   })
 
@@ -113,7 +113,7 @@ describe('OffsetFetch at a broker that is not the coordinator', () => {
 
   it('has the error in every partition in version 1', async () => {
     node = await startLocalGroups([])
-    expect(await ask('offsetFetch', 1, { groupId: 'g', topics })).toMatchObject({
+    expect(await call('offsetFetch', 1, { groupId: 'g', topics })).toMatchObject({
       topics: [
         {
           name: 't',
@@ -128,7 +128,7 @@ describe('OffsetFetch at a broker that is not the coordinator', () => {
 
   it('has a top-level error from version 2 on', async () => {
     node = await startLocalGroups([])
-    expect(await ask('offsetFetch', 2, { groupId: 'g', topics: null })).toMatchObject({
+    expect(await call('offsetFetch', 2, { groupId: 'g', topics: null })).toMatchObject({
       errorCode: notCoordinator,
       topics: [],
     })
@@ -137,7 +137,7 @@ describe('OffsetFetch at a broker that is not the coordinator', () => {
   it.each([8, 9, 10])('has a group-level error in version %i', async (version) => {
     node = await startLocalGroups([])
     const groups = [{ groupId: 'g', topics: null }]
-    expect(await ask('offsetFetch', version, { groups })).toMatchObject({
+    expect(await call('offsetFetch', version, { groups })).toMatchObject({
       groups: [{ groupId: 'g', errorCode: notCoordinator, topics: [] }],
     })
   })
@@ -154,7 +154,7 @@ describe('OffsetCommit', () => {
     await groupsInService()
     node.groups.led.onResigned(node.groups.led.partitionFor('g'))
     const topics = [{ name: 't', partitions: [partition(0), partition(9)] }]
-    expect(await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })).toMatchObject({
+    expect(await call('offsetCommit', 8, { groupId: 'g', memberId: '', topics })).toMatchObject({
       topics: [
         {
           name: 't',
@@ -170,7 +170,7 @@ describe('OffsetCommit', () => {
   it('stores the topic id for a commit by topic name', async () => {
     await groupsInService()
     const topics = [{ name: 't', partitions: [partition(0)] }]
-    await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
+    await call('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
     const topic = node.controller.image().topicsByName.get('t')
     const stored = node.writer.log(node.groups.led.partitionFor('g')).at(-1)?.value
     expect(stored?.toString('hex')).toContain(
@@ -184,7 +184,7 @@ describe('OffsetCommit', () => {
       { name: 't', partitions: [partition(0)] },
       { name: 't', partitions: [partition(0)] },
     ]
-    expect(await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })).toMatchObject({
+    expect(await call('offsetCommit', 8, { groupId: 'g', memberId: '', topics })).toMatchObject({
       topics: [
         {
           name: 't',
@@ -209,8 +209,8 @@ it.each([
     name: 't',
     partitions: [{ partitionIndex: row % 2, committedOffset: 1, committedMetadata: '' }],
   }))
-  const answer = await ask(api, version, { groupId: 'g', memberId: '', ...rest, topics })
-  const answered = answer as { topics: { name: string; partitions: unknown[] }[] }
+  const response = await call(api, version, { groupId: 'g', memberId: '', ...rest, topics })
+  const answered = response as { topics: { name: string; partitions: unknown[] }[] }
   expect(answered.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([
     ['t', 50_000],
   ])
@@ -221,14 +221,14 @@ it('OffsetFetch of all topics omits deleted topics in version 10, which uses ids
   const topics = [
     { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] },
   ]
-  await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
+  await call('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
   const topicsByName = new Map()
   const image = { ...node.controller.image(), topicsByName }
   const asked = { groups: [{ groupId: 'g', topics: null }] }
   const { services } = node
   Object.assign(services, { metadata: () => image })
-  expect(await ask('offsetFetch', 10, asked)).toMatchObject({ groups: [{ topics: [] }] })
-  expect(await ask('offsetFetch', 9, asked)).toMatchObject({
+  expect(await call('offsetFetch', 10, asked)).toMatchObject({ groups: [{ topics: [] }] })
+  expect(await call('offsetFetch', 9, asked)).toMatchObject({
     groups: [{ topics: [{ name: 't' }] }],
   })
 })
@@ -238,12 +238,12 @@ describe('a committed leader epoch', () => {
     const offset = { partitionIndex: 0, committedOffset: 2_068 }
     const partitions = [{ ...offset, committedMetadata: '', committedLeaderEpoch }]
     const topics = [{ name: 't', partitions }]
-    await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
-    const answer = { topics: [{ partitions: [{ ...offset, committedLeaderEpoch: expected }] }] }
-    expect(await ask('offsetFetch', 7, { groupId: 'g', topics: null })).toMatchObject(answer)
+    await call('offsetCommit', 8, { groupId: 'g', memberId: '', topics })
+    const response = { topics: [{ partitions: [{ ...offset, committedLeaderEpoch: expected }] }] }
+    expect(await call('offsetFetch', 7, { groupId: 'g', topics: null })).toMatchObject(response)
     for (const version of [9, 10]) {
       const asked = { groups: [{ groupId: 'g', topics: null }] }
-      expect(await ask('offsetFetch', version, asked)).toMatchObject({ groups: [answer] })
+      expect(await call('offsetFetch', version, asked)).toMatchObject({ groups: [response] })
     }
   }
 
@@ -267,12 +267,12 @@ describe('OffsetDelete', () => {
     const committed = [
       { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }] },
     ]
-    await ask('offsetCommit', 8, { groupId: 'g', memberId: '', topics: committed })
+    await call('offsetCommit', 8, { groupId: 'g', memberId: '', topics: committed })
     const topics = [[0], [7], [0, 0]].map((indexes) => ({
       name: 't',
       partitions: indexes.map((partitionIndex) => ({ partitionIndex })),
     }))
-    const answer = await ask('offsetDelete', 0, { groupId: 'g', topics })
-    expect(answer).toMatchObject({ errorCode: errorCodes.NONE, topics })
+    const response = await call('offsetDelete', 0, { groupId: 'g', topics })
+    expect(response).toMatchObject({ errorCode: errorCodes.NONE, topics })
   })
 })

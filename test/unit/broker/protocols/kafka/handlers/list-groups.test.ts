@@ -10,7 +10,7 @@ describe.each([
   ['__consumer_offsets', listGroups],
   ['__transaction_state', listTransactions],
 ])('the list of what is in %s', (name, handler) => {
-  async function ask() {
+  async function call() {
     const [opening, failing] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const leads = [opening.promise, failing.promise, new Promise(() => {})]
     const partitions = [1, 1, 2].map((leader, index) => ({ leader, index }))
@@ -28,26 +28,26 @@ describe.each([
       transactions: { list },
       timers: { schedule },
     }
-    const answer = handler({} as never, services as never, {} as never)
+    const response = handler({} as never, services as never, {} as never)
     await nextIteration()
-    return { answer, opening, failing, list, deadlines }
+    return { response, opening, failing, list, deadlines }
   }
 
   it('is made only once its leaderships have begun or failed', async () => {
-    const { answer, opening, failing, list, deadlines } = await ask()
+    const { response, opening, failing, list, deadlines } = await call()
     expect(list).not.toHaveBeenCalled()
     opening.resolve()
     failing.reject(new Error('the log cannot be opened'))
-    await answer
+    await response
     expect(list).toHaveBeenCalledOnce()
     expect(deadlines.size).toBe(0)
   })
 
   it('is refused as loading while a log takes long to open', async () => {
-    const { answer, list, deadlines } = await ask()
+    const { response, list, deadlines } = await call()
     expect(deadlines.size).toBe(1)
     for (const pass of deadlines) pass()
-    expect(await answer).toMatchObject({ errorCode: errorCodes.COORDINATOR_LOAD_IN_PROGRESS })
+    expect(await response).toMatchObject({ errorCode: errorCodes.COORDINATOR_LOAD_IN_PROGRESS })
     expect(list).not.toHaveBeenCalled()
   })
 })

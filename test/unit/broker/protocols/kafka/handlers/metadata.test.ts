@@ -10,7 +10,7 @@ import { FakeTime } from '../../../../../support/fake-time.ts'
 let node: LocalNode
 afterEach(() => node.close())
 
-interface Answer {
+interface Response {
   brokers: { nodeId: number }[]
   topics: {
     name: string | null
@@ -19,9 +19,9 @@ interface Answer {
   }[]
 }
 
-function ask(version: number, topics: unknown, autoCreate = false): Promise<Answer> {
+function call(version: number, topics: unknown, autoCreate = false): Promise<Response> {
   const allowAutoTopicCreation = version < 4 || autoCreate
-  return node.ask('metadata', version, { topics, allowAutoTopicCreation }) as Promise<Answer>
+  return node.call('metadata', version, { topics, allowAutoTopicCreation }) as Promise<Response>
 }
 
 async function createTopic(name: string): Promise<void> {
@@ -63,23 +63,23 @@ function withSecondBroker(changes: Partial<BrokerImage>, leader = 2) {
 describe('Metadata', () => {
   it('creates a topic only if the request and the broker allow it', async () => {
     node = await startLocalNode()
-    await ask(12, [{ name: 'not-allowed' }], false)
+    await call(12, [{ name: 'not-allowed' }], false)
     expect(node.controller.image().topicsByName.size).toBe(0)
-    const made = await ask(12, [{ name: 'allowed' }], true)
+    const made = await call(12, [{ name: 'allowed' }], true)
     // The first response has the topic: some clients give up if they have to ask again.
     expect(made.topics).toMatchObject([{ errorCode: 0, partitions: [{ leaderId: 1 }] }])
     expect([...node.controller.image().topicsByName.keys()]).toEqual(['allowed'])
     await node.close()
 
     node = await startLocalNode({ overrides: ['auto.create.topics.enable=false'] })
-    const { topics } = await ask(12, [{ name: 'refused' }], true)
+    const { topics } = await call(12, [{ name: 'refused' }], true)
     expect(topics[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
     expect(node.controller.image().topicsByName.size).toBe(0)
   })
 
   it('auto-creates internal topics with their own settings', async () => {
     node = await startLocalNode({ overrides: ['offsets.topic.num.partitions=7'] })
-    await ask(12, [{ name: '__consumer_offsets' }], true)
+    await call(12, [{ name: '__consumer_offsets' }], true)
     const image = node.controller.image()
     expect(image.topicsByName.get('__consumer_offsets')?.partitions).toHaveLength(7)
     expect(image.configs.get('topic:__consumer_offsets')?.get('cleanup.policy')).toBe('compact')
@@ -87,7 +87,7 @@ describe('Metadata', () => {
 
   it('creates one topic for concurrent requests for the same missing topic', async () => {
     node = await startLocalNode()
-    const asked = Array.from({ length: 20 }, () => ask(12, [{ name: 'wanted' }], true))
+    const asked = Array.from({ length: 20 }, () => call(12, [{ name: 'wanted' }], true))
     await Promise.all(asked)
     expect([...node.controller.image().topicsByName.keys()]).toEqual(['wanted'])
   })
@@ -98,10 +98,10 @@ describe('Metadata', () => {
     const controller = { createTopics } as unknown as Services['controller']
     node = await startLocalNode({ services: { controller, timers: time } })
     await createTopic('old')
-    const answer = ask(12, [{ name: 'old' }, { name: 'new' }], true)
+    const response = call(12, [{ name: 'old' }, { name: 'new' }], true)
     await vi.waitFor(() => expect(createTopics).toHaveBeenCalled(), 20_000)
     time.advance(5_000)
-    expect((await answer).topics).toMatchObject([
+    expect((await response).topics).toMatchObject([
       { name: 'old', errorCode: errorCodes.NONE },
       { name: 'new', errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION },
     ])
@@ -112,11 +112,11 @@ describe('Metadata', () => {
       services: { metadata: () => withSecondBroker({ fenced: true }, 1)() },
     })
     await createTopic('t')
-    const first = await ask(0, [{ name: 't' }])
+    const first = await call(0, [{ name: 't' }])
     expect(first.topics[0]?.partitions).toMatchObject([
       { errorCode: errorCodes.REPLICA_NOT_AVAILABLE, replicaNodes: [1], isrNodes: [1] },
     ])
-    const later = await ask(1, [{ name: 't' }])
+    const later = await call(1, [{ name: 't' }])
     expect(later.topics[0]?.partitions).toMatchObject([
       { errorCode: errorCodes.NONE, replicaNodes: [2, 1], isrNodes: [2, 1] },
     ])
@@ -128,7 +128,7 @@ describe('Metadata', () => {
       services: { metadata: () => withSecondBroker({ fenced: true })() },
     })
     await createTopic('t')
-    expect((await ask(0, [{ name: 't' }])).topics[0]?.partitions).toMatchObject([
+    expect((await call(0, [{ name: 't' }])).topics[0]?.partitions).toMatchObject([
       { errorCode: errorCodes.LEADER_NOT_AVAILABLE, replicaNodes: [1] },
     ])
   })
@@ -139,16 +139,16 @@ describe('Metadata', () => {
     })
     await createTopic('t')
     const errorOf = async (version: number) =>
-      (await ask(version, [{ name: 't' }])).topics[0]?.partitions[0]?.errorCode
+      (await call(version, [{ name: 't' }])).topics[0]?.partitions[0]?.errorCode
     expect(await errorOf(5)).toBe(errorCodes.LEADER_NOT_AVAILABLE)
     expect(await errorOf(6)).toBe(errorCodes.LISTENER_NOT_FOUND)
   })
 
   it('refuses a topic that is named by neither name nor id', async () => {
     node = await startLocalNode()
-    const { topics } = await ask(12, [{ name: null }])
+    const { topics } = await call(12, [{ name: null }])
     expect(topics).toMatchObject([{ name: '', errorCode: errorCodes.INVALID_REQUEST }])
-    expect((await ask(11, [{ name: null }])).topics).toMatchObject([
+    expect((await call(11, [{ name: null }])).topics).toMatchObject([
       { errorCode: errorCodes.INVALID_REQUEST },
     ])
   })

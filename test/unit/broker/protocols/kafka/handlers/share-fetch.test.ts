@@ -532,13 +532,13 @@ describe('a share group', () => {
     persister.isHolding = true
     const [shared] = sharePartitions.all()
     const [session] = sharePartitions.sessions.all()
-    const answers = [0, 1, 2, 3].map(async (offset) => {
+    const responses = [0, 1, 2, 3].map(async (offset) => {
       return shared?.acknowledge(session?.owner ?? 0, [ack('accept', offset)])
     })
     await settled()
     persister.isHolding = false
     persister.letGo()
-    expect(await Promise.all(answers)).toEqual([null, null, null, null])
+    expect(await Promise.all(responses)).toEqual([null, null, null, null])
     const startOffsets = persister.writes.slice(before).map(({ startOffset }) => startOffset)
     expect(startOffsets).toEqual([1, 4])
   })

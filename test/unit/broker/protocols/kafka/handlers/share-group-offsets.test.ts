@@ -18,7 +18,7 @@ describe.each(Object.entries({ alterShareGroupOffsets, deleteShareGroupOffsets }
       const time = new FakeTime()
       const state = { isServing: false }
       const topicsByName = new Map<string, object>()
-      const answer = async () => ({
+      const respond = async () => ({
         errorCode: errorCodes[state.isServing ? 'NONE' : 'NOT_COORDINATOR'],
       })
       const led = { partitionFor: () => 0, isServing: () => state.isServing }
@@ -27,16 +27,16 @@ describe.each(Object.entries({ alterShareGroupOffsets, deleteShareGroupOffsets }
         clock: time,
         timers: time,
         metadata: () => ({ features: new Map([['share.version', 1]]), topicsByName }),
-        groups: { led, alterShareOffsets: answer, deleteShareOffsets: answer },
+        groups: { led, alterShareOffsets: respond, deleteShareOffsets: respond },
       } as unknown as Services
-      const ask = () => handler({ groupId: 'g', topics: [] }, services, {} as RequestContext)
+      const call = () => handler({ groupId: 'g', topics: [] }, services, {} as RequestContext)
       const elect = (leader: number) => topicsByName.set(offsetsTopic, { partitions: [{ leader }] })
-      return { time, state, ask, elect }
+      return { time, state, call, elect }
     }
 
     it('waits until the broker knows of its partition and has loaded it', async () => {
-      const { time, state, ask, elect } = open()
-      const asking = ask()
+      const { time, state, call, elect } = open()
+      const asking = call()
       await settled()
       elect(1)
       time.advance(100)
@@ -47,12 +47,12 @@ describe.each(Object.entries({ alterShareGroupOffsets, deleteShareGroupOffsets }
     })
 
     it('is refused after a bounded wait, and at once where another broker leads', async () => {
-      const { time, ask, elect } = open()
-      const asking = ask()
+      const { time, call, elect } = open()
+      const asking = call()
       time.advance(3_000)
       expect(await asking).toEqual({ errorCode: errorCodes.NOT_COORDINATOR })
       elect(2)
-      expect(await ask()).toEqual({ errorCode: errorCodes.NOT_COORDINATOR })
+      expect(await call()).toEqual({ errorCode: errorCodes.NOT_COORDINATOR })
     })
   },
 )

@@ -40,7 +40,7 @@ function join(...subtopologies: readonly Partial<Subtopology>[]): Promise<unknow
 }
 
 function beat(request: object): Promise<unknown> {
-  return node.ask('streamsGroupHeartbeat', 0, {
+  return node.call('streamsGroupHeartbeat', 0, {
     groupId: 'g',
     memberId: 'm',
     endpointInformationEpoch: 0,

@@ -48,18 +48,18 @@ describe('a request that the controller refuses as a whole', () => {
 
   it('returns that error for each of its items', async () => {
     node = await withController(refusing(refusal))
-    expect(await node.ask('createTopics', 7, create('a', 'b'))).toMatchObject({
+    expect(await node.call('createTopics', 7, create('a', 'b'))).toMatchObject({
       topics: [
         { name: 'a', ...refused },
         { name: 'b', ...refused },
       ],
     })
-    expect(await node.ask('deleteTopics', 6, remove('a'))).toMatchObject({
+    expect(await node.call('deleteTopics', 6, remove('a'))).toMatchObject({
       responses: [{ name: 'a', ...refused }],
     })
     const growth = { topics: [{ name: 'a', count: 2, assignments: null }] }
     expect(
-      await node.ask('createPartitions', 3, { ...growth, timeoutMs: 1, validateOnly: false }),
+      await node.call('createPartitions', 3, { ...growth, timeoutMs: 1, validateOnly: false }),
     ).toMatchObject({ results: [{ name: 'a', ...refused }] })
     for (const api of ['alterConfigs', 'incrementalAlterConfigs'] as const) {
       const resources = [
@@ -67,7 +67,7 @@ describe('a request that the controller refuses as a whole', () => {
         { resourceType: 99, resourceName: 'b', configs: [] },
         { resourceType: 32, resourceName: 'c', configs: [] },
       ]
-      expect(await node.ask(api, 1, { resources, validateOnly: false })).toMatchObject({
+      expect(await node.call(api, 1, { resources, validateOnly: false })).toMatchObject({
         responses: [
           { resourceName: 'a', ...refused },
           { resourceName: 'b', errorCode: errorCodes.INVALID_REQUEST },
@@ -79,7 +79,7 @@ describe('a request that the controller refuses as a whole', () => {
 
   it('throws if the error is not a ControllerError', async () => {
     node = await withController(refusing(new TypeError('a bug')))
-    await expect(node.ask('createTopics', 7, create('a'))).rejects.toThrow('a bug')
+    await expect(node.call('createTopics', 7, create('a'))).rejects.toThrow('a bug')
   })
 
   it('gets REQUEST_TIMED_OUT if the controller does not answer in time', async () => {
@@ -96,10 +96,10 @@ describe('a request that the controller refuses as a whole', () => {
         },
       },
     })
-    expect(await node.ask('createTopics', 7, create('a'))).toMatchObject({
+    expect(await node.call('createTopics', 7, create('a'))).toMatchObject({
       topics: [{ name: 'a', errorCode: errorCodes.REQUEST_TIMED_OUT }],
     })
-    await node.ask('createTopics', 7, { ...create('a'), timeoutMs: -5 })
+    await node.call('createTopics', 7, { ...create('a'), timeoutMs: -5 })
     expect(waits).toEqual([1000, 0])
   })
 })
@@ -107,25 +107,25 @@ describe('a request that the controller refuses as a whole', () => {
 describe('DeleteTopics', () => {
   it('is refused if delete.topic.enable is off, with the version’s error code', async () => {
     node = await startLocalNode({ overrides: ['delete.topic.enable=false'] })
-    expect(await node.ask('deleteTopics', 6, remove('a'))).toMatchObject({
+    expect(await node.call('deleteTopics', 6, remove('a'))).toMatchObject({
       responses: [{ name: 'a', errorCode: errorCodes.TOPIC_DELETION_DISABLED }],
     })
     const old = { topicNames: ['a'], timeoutMs: 1000 }
-    expect(await node.ask('deleteTopics', 2, old)).toMatchObject({
+    expect(await node.call('deleteTopics', 2, old)).toMatchObject({
       responses: [{ name: 'a', errorCode: errorCodes.INVALID_REQUEST }],
     })
   })
 
   it('refuses to delete internal topics, by name or by id', async () => {
     node = await startLocalNode()
-    await node.ask('createTopics', 7, create('__consumer_offsets', 'mine'))
+    await node.call('createTopics', 7, create('__consumer_offsets', 'mine'))
     const topicId = node.controller.image().topicsByName.get('__consumer_offsets')?.id ?? ''
     for (const doomed of [
       { name: '__consumer_offsets', topicId: zeroUuid },
       { name: null, topicId },
     ]) {
       const request = { topics: [doomed, { name: 'mine', topicId: zeroUuid }], timeoutMs: 1000 }
-      expect(await node.ask('deleteTopics', 6, request)).toMatchObject({
+      expect(await node.call('deleteTopics', 6, request)).toMatchObject({
         responses: [{ ...doomed, errorCode: errorCodes.INVALID_REQUEST }, { name: 'mine' }],
       })
     }
@@ -137,7 +137,7 @@ describe('dynamic broker configs', () => {
   it('take effect at once, and a per-broker value overrides the cluster default', async () => {
     node = await startLocalNode()
     const set = (resourceName: string, value: string) =>
-      node.ask('incrementalAlterConfigs', 1, {
+      node.call('incrementalAlterConfigs', 1, {
         resources: [
           {
             resourceType: 4,

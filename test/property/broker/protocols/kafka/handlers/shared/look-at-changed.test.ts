@@ -218,7 +218,7 @@ async function run(steps: readonly Step[]): Promise<void> {
   await world.start()
   const compare = async () => {
     await quiet()
-    expect(marking.answer).toEqual(walking.answer)
+    expect(marking.response).toEqual(walking.response)
   }
   const opening: Step = { kind: 'fetch', minBytes: 1, maxBytes: 1, maxWaitMs: 0, advances: true }
   for (const each of [opening, opening, ...steps, opening, opening]) {

@@ -168,7 +168,7 @@ class Client {
   #drawn = 0
   wentStraight = 0
   wentStraightInSession = 0
-  answer: Buffer | null = null
+  response: Buffer | null = null
   isWaiting = false
 
   constructor(
@@ -214,7 +214,7 @@ class Client {
     this.#plain = isStraight ? new FastPathFetches(shared) : null
   }
 
-  ask(fetched: Fetch, ends: readonly number[]): void {
+  call(fetched: Fetch, ends: readonly number[]): void {
     const frame = this.#frameOf(fetched, ends)
     const version = frame.readInt16BE(2)
     const incoming = { frame, connection: this.#connection, receivedAtMs: 0 }
@@ -223,11 +223,11 @@ class Client {
     const isInSession = fetched.session === 'next' && this.#session.id !== 0
     if (straight !== null && isInSession) this.wentStraightInSession++
     this.isWaiting = true
-    this.answer = null
+    this.response = null
     void (straight ?? this.#dispatcher.serve(incoming)).then(({ chunks }) => {
       this.isWaiting = false
-      this.answer = Buffer.concat(chunks as Buffer[])
-      const reader = new Reader(this.answer, version >= 12 ? 9 : 8)
+      this.response = Buffer.concat(chunks as Buffer[])
+      const reader = new Reader(this.response, version >= 12 ? 9 : 8)
       const { sessionId } = fetchResponse.decode(reader, version)
       if (fetched.session === 'new') this.#session = { id: sessionId, epoch: 1, version }
     })
@@ -294,7 +294,7 @@ async function run(setup: AccessSetup, steps: readonly Step[]): Promise<void> {
   if (straight === undefined || general === undefined) return
   const both = async () => {
     await settled()
-    expect(straight.answer?.toString('hex')).toBe(general.answer?.toString('hex'))
+    expect(straight.response?.toString('hex')).toBe(general.response?.toString('hex'))
     expect(straight.access.audited).toEqual(general.access.audited)
   }
   for (const each of steps) {
@@ -302,7 +302,7 @@ async function run(setup: AccessSetup, steps: readonly Step[]): Promise<void> {
       if (general.isWaiting) time.advance(500)
       await both()
       const ends = partitions.map(({ log }) => log.logEndOffset)
-      for (const client of [straight, general]) client.ask(each, ends)
+      for (const client of [straight, general]) client.call(each, ends)
     } else if (each.kind === 'change ACLs') {
       for (const client of [straight, general]) client.access.replace(each.acls)
     } else if (each.kind === 'wait') time.advance(100)

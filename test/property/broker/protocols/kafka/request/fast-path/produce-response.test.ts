@@ -2,7 +2,7 @@
 // a field changes, which the brokers of produce.test.ts do not reach.
 
 import type { Append } from '@samsa/broker/log/partition-log'
-import { emptyResult } from '@samsa/broker/protocols/kafka/handlers/shared/produce-answer'
+import { emptyResult } from '@samsa/broker/protocols/kafka/handlers/shared/produce-response'
 import { encodeResponse } from '@samsa/broker/protocols/kafka/request/encode-response'
 import type { FastPathProduce } from '@samsa/broker/protocols/kafka/request/fast-path/produce-request'
 import { encodePlain } from '@samsa/broker/protocols/kafka/request/fast-path/produce-response'
@@ -15,7 +15,7 @@ const int64 = fc.oneof(
   fc.constantFrom(-1, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1, 2 ** 32),
   fc.maxSafeNat(),
 )
-const answers = fc.record({
+const replies = fc.record({
   apiVersion: fc.integer({ min: 9, max: 13 }),
   correlationId: fc.integer(),
   batchCounts: fc.oneof(
@@ -28,7 +28,7 @@ const answers = fc.record({
 it('encodes the same bytes as the schema', async () => {
   const id = Buffer.alloc(16, 7)
   await fc.assert(
-    fc.asyncProperty(answers, async ({ apiVersion, correlationId, batchCounts, append }) => {
+    fc.asyncProperty(replies, async ({ apiVersion, correlationId, batchCounts, append }) => {
       const named = apiVersion === 13 ? id : Buffer.from('\x07events')
       const topics = batchCounts.map((length) => ({
         named,

@@ -305,8 +305,8 @@ function straight(frame: Buffer, services: Services): Promise<Buffer> | null {
 }
 
 /** All requests are sent before any is answered; those that wait for a replica time out. */
-async function settle(world: World, answers: Promise<Buffer | null>[]): Promise<unknown[]> {
-  const settled = Promise.allSettled(answers)
+async function settle(world: World, responses: Promise<Buffer | null>[]): Promise<unknown[]> {
+  const settled = Promise.allSettled(responses)
   await world.logs()
   await turns(20)
   world.time.advance(10_000)
@@ -344,8 +344,8 @@ it('both produce paths respond, store and audit alike', { timeout: 60_000 }, asy
         expect(straight(frame, slow.services)).toBeNull()
         return generally(frame, slow.services)
       })
-      const answers = await Promise.all([settle(quick, byQuick), settle(slow, bySlow)])
-      expect(answers[0]).toEqual(answers[1])
+      const responses = await Promise.all([settle(quick, byQuick), settle(slow, bySlow)])
+      expect(responses[0]).toEqual(responses[1])
       expect(await quick.logs()).toEqual(await slow.logs())
       expect(quick.produced).toEqual(slow.produced)
       expect(quick.access.audited).toEqual(slow.access.audited)

@@ -17,7 +17,7 @@ class Bed {
   fetches = 0
   document: string | null
   takesMs = 0
-  answers = Promise.resolve()
+  responses = Promise.resolve()
   readonly jwks: Jwks
 
   constructor(document: string | null) {
@@ -26,7 +26,7 @@ class Bed {
       config: { refreshMs: 3_600_000, retryBackoffMs: 100, retryBackoffMaxMs: 10_000 },
       fetch: async () => {
         this.fetches++
-        await this.answers
+        await this.responses
         this.nowMs += this.takesMs
         if (this.document === null) throw new Error('out of order')
         return this.document
@@ -113,7 +113,7 @@ describe('the keys of a JWKS endpoint', () => {
     await bed.has('first')
     expect(bed.fetches).toBe(2)
     bed.nowMs += 100
-    bed.answers = new Promise(() => {})
+    bed.responses = new Promise(() => {})
     for (let count = 0; count < 3; count++) expect(await bed.has('first')).toBe(true)
     expect(bed.fetches).toBe(3)
   })

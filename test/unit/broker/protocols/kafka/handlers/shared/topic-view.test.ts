@@ -29,14 +29,14 @@ function broker(id: number, overrides: Partial<BrokerImage> = {}): BrokerImage {
 
 function view(
   brokers: readonly BrokerImage[],
-  { controllerId = -1, answeringId = 1 } = {},
+  { controllerId = -1, respondingId = 1 } = {},
 ): ListenerView {
   const image: MetadataImage = {
     ...emptyImage,
     controllerId,
     brokers: new Map(brokers.map((each) => [each.id, each])),
   }
-  return new ListenerView(image, 'PLAINTEXT', answeringId)
+  return new ListenerView(image, 'PLAINTEXT', respondingId)
 }
 
 const partition: PartitionImage = {
@@ -107,9 +107,9 @@ describe('ListenerView', () => {
         .aliveBrokers()
         .map((one) => one.broker.id)
     const fenced = [broker(1, { fenced: true }), broker(2, { fenced: true })]
-    expect(idsOf(fenced, { answeringId: 2 })).toEqual([2])
-    expect(idsOf([...fenced, broker(3)], { answeringId: 2 })).toEqual([3])
-    const leaderless = view(fenced, { answeringId: 2 }).partition({ ...partition, leader: -1 })
+    expect(idsOf(fenced, { respondingId: 2 })).toEqual([2])
+    expect(idsOf([...fenced, broker(3)], { respondingId: 2 })).toEqual([3])
+    const leaderless = view(fenced, { respondingId: 2 }).partition({ ...partition, leader: -1 })
     expect(leaderless).toMatchObject({ errorCode: errorCodes.LEADER_NOT_AVAILABLE })
   })
 

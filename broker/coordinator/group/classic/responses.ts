@@ -51,7 +51,7 @@ export function syncError(error: KafkaErrorName): SyncGroupResponse {
   return { errorCode: errorCodes[error], assignment: noAssignment }
 }
 
-export function syncAnswer(group: ClassicGroup, member: ClassicMember): SyncGroupResponse {
+export function syncResponse(group: ClassicGroup, member: ClassicMember): SyncGroupResponse {
   return {
     errorCode: errorCodes.NONE,
     protocolType: group.protocolType,
@@ -87,7 +87,7 @@ export function respondToSync(
 }
 
 /** Answers all waiting requests of a group that no longer exists. */
-export function answerWaiting(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
+export function respondToWaiting(step: Step, group: ClassicGroup, error: KafkaErrorName): void {
   for (const member of group.members.values()) {
     respondToJoin(step, group, member, joinError(member.memberId, error))
     respondToSync(step, member, syncError(error))

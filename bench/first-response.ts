@@ -14,17 +14,17 @@ const timeoutMs = 180_000
 const apiVersionsRequest = Buffer.from('0000000a0012000000000001ffff', 'hex')
 
 /** Resolves once the node on `port` has answered a request. `check` throws to end the wait. */
-export async function firstAnswer(port: number, check: () => void): Promise<void> {
+export async function firstResponse(port: number, check: () => void): Promise<void> {
   const fromMs = performance.now()
   while (performance.now() < fromMs + timeoutMs) {
     check()
-    if (await answers(port)) return
+    if (await responses(port)) return
     await delay(Math.max(pollMsMin, (performance.now() - fromMs) * pollShare))
   }
   throw new Error(`nothing answered on port ${port} within ${timeoutMs} ms`)
 }
 
-function answers(port: number): Promise<boolean> {
+function responses(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ port, host: '127.0.0.1' })
     let received = 0

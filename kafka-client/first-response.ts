@@ -1,43 +1,43 @@
 // Sends a request to several candidates: to the next one when the previous one failed or has been
-// silent for a while. Returns the first answer; later ones are ignored.
+// silent for a while. Returns the first response; later ones are ignored.
 
 import { setTimeout } from '@samsa/proto/timers'
 
-export interface FirstAnswerOptions {
+export interface FirstResponseOptions {
   /** How long to wait for one candidate before also asking the next. */
   readonly silenceMs: number
   /** Whether to ask the next candidate after this error. */
-  readonly mayAskNext: (error: unknown) => boolean
+  readonly mayCallNext: (error: unknown) => boolean
 }
 
 /**
  * Rejects with the last error when all have failed, and at once with an error for which
  * `mayAskNext` is false. The request must be safe to repeat.
  */
-export async function firstAnswer<T, R>(
+export async function firstResponse<T, R>(
   candidates: readonly T[],
-  ask: (candidate: T) => Promise<R>,
-  { silenceMs, mayAskNext }: FirstAnswerOptions,
+  call: (candidate: T) => Promise<R>,
+  { silenceMs, mayCallNext }: FirstResponseOptions,
 ): Promise<R> {
   const left = [...candidates]
   let waiting = 0
   let timer: NodeJS.Timeout | undefined
   try {
     return await new Promise<R>((resolve, reject) => {
-      const askNext = () => {
+      const callNext = () => {
         clearTimeout(timer)
         const candidate = left.shift()
         if (candidate === undefined) return
         waiting++
-        if (left.length > 0) timer = setTimeout(askNext, silenceMs)
-        ask(candidate).then(resolve, (error: unknown) => {
+        if (left.length > 0) timer = setTimeout(callNext, silenceMs)
+        call(candidate).then(resolve, (error: unknown) => {
           waiting--
-          if (!mayAskNext(error)) reject(error)
-          else if (left.length > 0) askNext()
+          if (!mayCallNext(error)) reject(error)
+          else if (left.length > 0) callNext()
           else if (waiting === 0) reject(error)
         })
       }
-      askNext()
+      callNext()
     })
   } finally {
     left.length = 0

@@ -13,15 +13,15 @@ export class ServerError extends Error {
   }
 }
 
-export async function answerIn<T>(response: Response): Promise<T> {
+export async function responseIn<T>(response: Response): Promise<T> {
   const { ok, status } = response
   const unreadable =
     `The answer (HTTP ${status}) cannot be read: load the page again, and check ` +
     'that samsa console runs and that any proxy before it reaches it'
-  const answer: unknown = await response.json().catch((cause: unknown) => {
+  const reply: unknown = await response.json().catch((cause: unknown) => {
     throw new ServerError(status, unreadable, { cause })
   })
-  if (ok) return answer as T
-  const reason = (answer as Partial<Failure> | null)?.error
+  if (ok) return reply as T
+  const reason = (reply as Partial<Failure> | null)?.error
   throw new ServerError(status, typeof reason === 'string' ? reason : unreadable)
 }

@@ -44,7 +44,7 @@ export function emptyResult(index: number): PartitionResult {
   }
 }
 
-export class ProduceAnswer {
+export class ProduceResponse {
   readonly topics: TopicResult[] = []
   #recordErrorsLeft = recordErrorsMax
 

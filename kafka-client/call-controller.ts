@@ -13,7 +13,7 @@ import { trustOf } from '@samsa/proto/text'
 import { ConnectionError, KafkaError } from './errors.ts'
 import type { Listener, Quorum } from './quorum.ts'
 
-export interface AskOptions {
+export interface CallOptions {
   readonly timeoutMs: number
   readonly signal: AbortSignal
   /** PEM files for clusters whose nodes use TLS; null for unencrypted ones. */
@@ -31,7 +31,7 @@ export async function callController<M extends RemoteMethod>(
   quorum: Quorum,
   method: M,
   args: ArgumentsOf<M>,
-  options: AskOptions,
+  options: CallOptions,
 ): Promise<void> {
   const { host, port } = listenerOf(quorum)
   const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
@@ -43,12 +43,12 @@ export async function callController<M extends RemoteMethod>(
   })
   try {
     const request = { method, arguments: methods[method].arguments.encode(args) }
-    const answer = await callUnary(client, ControllerService.ask, request, options).catch(
+    const response = await callUnary(client, ControllerService.ask, request, options).catch(
       (error: Error) => {
         throw new ConnectionError(`controller at ${address}: ${error.message}`, { cause: error })
       },
     )
-    const { refusal } = answer
+    const { refusal } = response
     if (refusal) throw new KafkaError(refusal.error, 'the controller', refusal.message)
   } finally {
     client.close()
