@@ -70,9 +70,15 @@ export class GrpcServer {
     this.#onRefused = onRefused
   }
 
-  /** Adds a service for nodes only. `handlers` has the names of `methods` (see proto/grpc/gen). */
-  add(methods: ServiceDefinition, handlers: UntypedServiceImplementation): void {
-    const guarded = Object.entries(handlers).map(([name, handler]) => [name, this.#guard(handler)])
+  /** Adds a service for nodes only. */
+  add<Methods extends ServiceDefinition>(
+    methods: Methods,
+    handlers: NoInfer<Record<keyof Methods, Handler>>,
+  ): void {
+    const guarded = Object.entries<Handler>(handlers).map(([name, handler]) => [
+      name,
+      this.#guard(handler),
+    ])
     this.#services.push([methods, Object.fromEntries(guarded) as UntypedServiceImplementation])
   }
 

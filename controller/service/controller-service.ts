@@ -142,7 +142,7 @@ export class ControllerService {
     return {
       follow: (call: ServerWritableStream<FollowRequest, Buffer>) => this.#followCall(call),
       session: (call: SessionCall) => this.#sessionCall(call),
-      call: (
+      ask: (
         { request }: ServerUnaryCall<AskRequest, AskAnswerInit>,
         done: sendUnaryData<AskAnswerInit>,
       ) => {
