@@ -86,7 +86,9 @@ export function checkSettings(properties: readonly Property[]): string[] {
   for (const { key, value, line } of properties) {
     if (!known.includes(key)) {
       if (/^(security|sasl|ssl)\./.test(key) && !isHarmless(key, value)) {
-        throw new UsageError(`${visible(key)} is not known here; take it out, or comment it`)
+        const near = nearest(key, known)
+        const fix = near === undefined ? 'take it out, or comment it' : `did you mean ${near}?`
+        throw new UsageError(`${visible(key)} is not known here; ${fix}`)
       }
       if (protocol === undefined && resemblesProtocol(key, value)) {
         throw new UsageError(`line ${line} is not understood: write security.protocol=...`)

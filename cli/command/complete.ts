@@ -136,7 +136,7 @@ function valuesOf(key: string, placeholder: string): readonly Candidate[] | Comp
   if (/^(.queue|QUEUE)/.test(placeholder)) return 'queues'
   if (/^(.subject|SUBJECT)/.test(placeholder)) return 'subjects'
   if (/^.client-id/.test(placeholder)) return 'mqtt-clients'
-  if (key === 'topic' || /topic/.test(placeholder)) return 'topics'
+  if (key === 'topic' || /(?<!mqtt-)topic/.test(placeholder)) return 'topics'
   return /file|directory/i.test(placeholder) ? 'files' : []
 }
 

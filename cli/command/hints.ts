@@ -19,6 +19,8 @@ const byKey: Readonly<Record<HintKey, string>> = {
   'unknown-mqtt-client': "'samsa mqtt clients' lists them",
 }
 
+const grantHint = "an administrator grants them with 'samsa acl add'"
+
 const byKafkaError: { readonly [N in KafkaError['kafkaError']]?: string } = {
   UNKNOWN_TOPIC_OR_PARTITION: "'samsa topic list' shows the topics, 'samsa topic create' makes one",
   TOPIC_ALREADY_EXISTS: '--if-not-exists accepts that',
@@ -27,6 +29,12 @@ const byKafkaError: { readonly [N in KafkaError['kafkaError']]?: string } = {
   GROUP_ID_NOT_FOUND: "'samsa group list' shows the groups",
   MESSAGE_TOO_LARGE: "'samsa config set' changes it",
   OFFSET_OUT_OF_RANGE: "'samsa topic describe' shows the offsets that there are",
+  NOT_ENOUGH_REPLICAS: "'samsa cluster status' shows what is down",
+  // Without a majority of the controllers, a producer gets this instead of its id.
+  COORDINATOR_LOAD_IN_PROGRESS: "if that lasts, 'samsa cluster status' shows what is down",
+  TOPIC_AUTHORIZATION_FAILED: grantHint,
+  GROUP_AUTHORIZATION_FAILED: grantHint,
+  CLUSTER_AUTHORIZATION_FAILED: grantHint,
   THROTTLING_QUOTA_EXCEEDED:
     "a longer --request-timeout waits for it; 'samsa quota list' shows controller_mutation_rate",
 }

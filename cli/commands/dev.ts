@@ -225,12 +225,13 @@ async function openServices(options: ServiceOptions, io: Io): Promise<Beside> {
 
 /** Null if it cannot be opened. */
 async function openDevConsole(
-  { kafkaPort, consolePort }: Addresses,
+  { nodes, kafkaPort, consolePort }: Addresses,
   io: Io,
 ): Promise<Beside | null> {
   const { openConsole } = await import('../serve/serve-console.ts')
   const listen = { host, port: consolePort }
-  const bootstrap = [{ host, port: kafkaPort }]
+  // All nodes, because the first one may be down when the console is first opened.
+  const bootstrap = Array.from({ length: nodes }, (_, index) => ({ host, port: kafkaPort + index }))
   const common = { requestTimeoutMs, security: noSecurity, mechanism: null, signal: io.signal }
   const registry = await chosenRegistry(undefined, { bootstrapServer: host }, io.env ?? {})
   const options = {

@@ -45,14 +45,16 @@ export const groupReset = defineClientCommand({
     to: required(
       text(
         'WHERE',
-        'earliest, latest, an offset, a time (2026-01-31T12:00:00Z), or +N/-N to shift by.',
+        'earliest, latest, an offset, a time (2026-01-31T12:00:00Z, or -1h for an hour ago), ' +
+          'or +N/-N to shift by N records.',
       ),
     ),
     dryRun: flag('Only show what would be done.'),
     yes: yesOption,
   },
-  notes: `Example:
+  notes: `Examples:
   samsa group reset billing --topic orders --to earliest
+  samsa group reset billing --to=-1h --dry-run
   samsa group reset billing --to=-100`,
   async run(invocation) {
     const { options, positionals, cluster, io, json } = invocation

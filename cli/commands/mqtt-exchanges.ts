@@ -25,8 +25,8 @@ async function printRules(io: Io, json: boolean, rules: readonly ExchangeRule[])
 export const mqttExchanges = defineClientCommand({
   positionals: '',
   options: {},
-  notes: `The first rule that matches a name gives its exchange. The message is stored in its topic,
-too: see 'samsa mqtt rules'.`,
+  notes: `The first rule that matches an MQTT topic gives the exchange. The message is also stored
+in a Kafka topic: see 'samsa mqtt rules'.`,
   async run({ cluster, io, json }) {
     await printRules(io, json, await listExchangeRules(cluster))
   },

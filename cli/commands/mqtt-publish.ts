@@ -11,22 +11,24 @@ import { UsageError } from '../errors.ts'
 import { printJson } from '../format/print.ts'
 
 export const mqttPublish = defineClientCommand({
-  positionals: '<name> [payload]',
+  positionals: '<mqtt-topic> [payload]',
   positionalsMin: 1,
   positionalsMax: 2,
   options: {
     qos: withDefault(choice(['0', '1', '2'], 'The highest QoS at which subscribers get it.'), '1'),
     retain: withShortName('r', flag('Keep it for later subscribers.')),
   },
-  notes: `The name is MQTT's topic name. Without a payload, standard input is sent as it is, up to
+  notes: `Without a payload, standard input is sent as it is, up to
 ${publishedBytesMax / 1024} KiB. The command ends when the message is stored; it does not retry.
-It needs the same permission as an MQTT client: Write on the name.
+It needs the same permission as an MQTT client: Write on the MQTT topic.
 
 Example:
   samsa mqtt publish lamps/7/set on --retain`,
   async run({ options, positionals: [name = '', text], cluster, io, json }) {
     if (!isValidName(name)) {
-      throw new UsageError(`'${printable(name)}' is not a name to publish to, such as lamps/7/set`)
+      throw new UsageError(
+        `'${printable(name)}' is not an MQTT topic to publish to, such as lamps/7/set`,
+      )
     }
     const payload = text === undefined ? await readPayload(io.stdin) : Buffer.from(text)
     if (payload.length > publishedBytesMax) {

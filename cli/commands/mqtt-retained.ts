@@ -26,7 +26,8 @@ export const mqttRetained = defineClientCommand({
   positionals: '[filter]',
   positionalsMax: 1,
   options: {},
-  notes: `Lists those that you may read, with the beginning of each payload.
+  notes: `Lists the messages that you may read, with the beginning of each payload. NAME is the MQTT
+topic, and TOPIC is the Kafka topic that stores the message.
 
 Example:
   samsa mqtt retained 'sensors/+/state'`,
@@ -41,9 +42,9 @@ export const mqttDeleteRetained = defineClientCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: { yes: yesOption },
-  notes: `Publishes an empty retained message to each name that 'samsa mqtt retained' lists for the
-filter. Subscribers get these, too. Needs Read and Write on the names; after an error, some may
-have been deleted.`,
+  notes: `Publishes an empty retained message to each MQTT topic that 'samsa mqtt retained' lists
+for the filter. Subscribers get these messages, too. Needs Read and Write on the MQTT topics. After
+an error, some retained messages may have been deleted.`,
   async run(invocation) {
     const { positionals, cluster, io, json } = invocation
     const [filter = ''] = positionals

@@ -1,4 +1,4 @@
-// `samsa mqtt rules`, `add-rule` and `remove-rule`: which topics store which of MQTT's names.
+// `samsa mqtt rules`, `add-rule` and `remove-rule`: which Kafka topics store which MQTT topics.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
 import { changeRules, lastRule, listRules, lossIn, type Rule } from '@samsa/kafka-client/mqtt'
@@ -38,8 +38,8 @@ async function warnOfLoss(io: Io, cluster: Cluster, topic: string): Promise<void
 export const mqttRules = defineClientCommand({
   positionals: '',
   options: {},
-  notes: `The first rule that matches a name gives its topic, and LEVELS of the name choose the
-partition. Other names go to the topic mqtt.`,
+  notes: `The first rule that matches an MQTT topic gives the Kafka topic, and the LEVELS of the MQTT
+topic choose the partition. Other MQTT topics are stored in the Kafka topic mqtt.`,
   async run({ cluster, io, json }) {
     const rules = await listRules(cluster)
     await printRules(io, json, rules)
@@ -49,24 +49,24 @@ partition. Other names go to the topic mqtt.`,
       if (topics.delete(name)) await warnOfLoss(io, cluster, name)
     }
     for (const topic of topics) {
-      const fix = `its names are refused until 'samsa topic create ${topic}'`
+      const fix = `its MQTT topics are refused until 'samsa topic create ${topic}'`
       await note(io, `topic ${topic} is hidden from you, or missing: then ${fix}`)
     }
   },
 })
 
 export const mqttAddRule = defineClientCommand({
-  positionals: '<filter> <topic>',
+  positionals: '<filter> <kafka-topic>',
   positionalsMin: 2,
   positionalsMax: 2,
   options: {
-    levels: integers('N,N', 'The levels of a name that choose its partition, from 1; else all.'),
+    levels: integers('N,N', "The MQTT topic's levels that choose the partition, from 1; else all."),
     position: integer('N', 'Its place among the rules; by default the last.', { min: 1 }),
     yes: yesOption,
   },
-  notes: `The topic must exist. A rule with the same filter is replaced; if it was the last of
-another topic, sessions lose what they have queued there. Messages from before and after the change
-may reach a subscriber out of order. On Kubernetes, set spec.mqtt.rules instead.
+  notes: `The Kafka topic must exist. A rule with the same filter is replaced; if that was the last
+rule of another Kafka topic, sessions lose what they have queued there. Messages from before and
+after the change may reach a subscriber out of order. On Kubernetes, set spec.mqtt.rules instead.
 
 Example:
   samsa mqtt add-rule 'sensors/#' telemetry --levels 2`,
@@ -89,7 +89,7 @@ Example:
     const rival = rules.slice(0, rules.indexOf(added)).find((one) => overlaps(one.filter, filter))
     if (rival === undefined) return
     const fix = `--position ${rules.indexOf(rival) + 1} puts the new rule before it`
-    await note(io, `names that also match ${rival.filter} go to ${rival.topic}; ${fix}`)
+    await note(io, `MQTT topics that also match ${rival.filter} go to ${rival.topic}; ${fix}`)
   },
 })
 
@@ -98,8 +98,8 @@ export const mqttRemoveRule = defineClientCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: { yes: yesOption },
-  notes: `With a topic's last rule, sessions lose what they have queued there. The topic keeps its
-records.`,
+  notes: `If you remove the last rule of a Kafka topic, sessions lose what they have queued there.
+The Kafka topic keeps its records.`,
   async run(invocation) {
     const { positionals, cluster, io, json } = invocation
     const [filter] = positionals

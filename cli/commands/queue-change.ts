@@ -82,7 +82,7 @@ export const queueRedrive = defineClientCommand({
   options: { vhost: vhostOption, count: integer('N', 'Send at most this many.', { min: 1 }) },
   notes: `Name the queue that holds the dead letters. Each goes to the queue that gave it up last,
 by the default exchange, and is removed once it is stored there. If that is interrupted, it may be
-in both queues.`,
+in both queues. For the dead letters of a share group, use 'samsa group redrive'.`,
   async run({ options: { vhost, count }, positionals: [name = ''], cluster, io, json }) {
     const result = await withNameSuggestion(queueNames(cluster, vhost), name, () =>
       redriveQueue(cluster, { vhost, name }, count ?? Infinity),

@@ -1,7 +1,7 @@
 // `samsa queue create`: declares durable queues for RabbitMQ's clients, and binds them.
 
 import type { Cluster } from '@samsa/kafka-client/cluster'
-import { callManagement, findQueue } from '@samsa/kafka-client/queues'
+import { callManagement, findQueue, ManagementError } from '@samsa/kafka-client/queues'
 import { printable } from '@samsa/proto/text'
 import { parsePair } from '../command/arguments.ts'
 import { defineClientCommand } from '../command/client-command.ts'
@@ -17,7 +17,7 @@ import {
   text,
   type Values,
 } from '../command/options.ts'
-import { UsageError } from '../errors.ts'
+import { CommandError, UsageError } from '../errors.ts'
 import { note, printJson } from '../format/print.ts'
 import { vhostOption } from './queue-list.ts'
 
@@ -40,6 +40,9 @@ and one with other arguments is an error. Clients that declare the queue must gi
 arguments. The value of --argument is a whole number, true or false if it looks so, else text;
 double quotes around it make it text.
 
+Every virtual host has the exchanges amq.direct, amq.fanout and amq.topic. Declare any other
+exchange first, with an AMQP client or the management API.
+
 Examples:
   samsa queue create emails.dead
   samsa queue create emails --dead-letter-queue emails.dead --bind 'amq.topic=order.*'`,
@@ -53,8 +56,7 @@ Examples:
       await withNameSuggestion(source, deadLetterQueue, () => findQueue(cluster, queue))
     }
     const bindings = options.bind.map(bindingOf)
-    for (const { exchange } of bindings)
-      await callApi(cluster, 'GET', ['exchanges', vhost, exchange])
+    for (const { exchange } of bindings) await requireExchange(cluster, vhost, exchange)
     const existing = new Set(await source.list())
     const rows: object[] = []
     for (const name of positionals) {
@@ -78,6 +80,16 @@ Examples:
 
 function callApi(cluster: Cluster, method: string, path: readonly string[], body?: object) {
   return callManagement(cluster, method, `/api/${path.map(encodeURIComponent).join('/')}`, body)
+}
+
+async function requireExchange(cluster: Cluster, vhost: string, name: string): Promise<void> {
+  try {
+    await callApi(cluster, 'GET', ['exchanges', vhost, name])
+  } catch (error) {
+    if (!(error instanceof ManagementError && error.message.startsWith('no exchange'))) throw error
+    const fix = 'declare it with an AMQP client or the management API, or bind to amq.topic'
+    throw new CommandError(`${error.message}; ${fix}`, 1, { cause: error })
+  }
 }
 
 function bindingOf(input: string): { exchange: string; key: string } {

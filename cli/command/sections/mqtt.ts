@@ -32,17 +32,17 @@ export const mqtt: CommandGroup = {
     },
     {
       name: 'mqtt delete-retained',
-      summary: 'Delete the retained messages under a filter.',
+      summary: 'Delete the retained messages that match a filter.',
       load: async () => (await import('../../commands/mqtt-retained.ts')).mqttDeleteRetained,
     },
     {
       name: 'mqtt rules',
-      summary: 'Show which topics store which names.',
+      summary: 'Show which Kafka topics store which MQTT topics.',
       load: async () => (await import('../../commands/mqtt-rules.ts')).mqttRules,
     },
     {
       name: 'mqtt add-rule',
-      summary: 'Store the names under a filter in a topic.',
+      summary: 'Store the MQTT topics that match a filter in a Kafka topic.',
       load: async () => (await import('../../commands/mqtt-rules.ts')).mqttAddRule,
     },
     {
@@ -52,17 +52,17 @@ export const mqtt: CommandGroup = {
     },
     {
       name: 'mqtt exchanges',
-      summary: 'Show which names are joined to which exchanges.',
+      summary: 'Show which MQTT topics are connected to which exchanges.',
       load: async () => (await import('../../commands/mqtt-exchanges.ts')).mqttExchanges,
     },
     {
       name: 'mqtt add-exchange',
-      summary: 'Join the names under a filter to an exchange.',
+      summary: 'Connect the MQTT topics that match a filter to an exchange.',
       load: async () => (await import('../../commands/mqtt-exchanges.ts')).mqttAddExchange,
     },
     {
       name: 'mqtt remove-exchange',
-      summary: 'Part a filter from its exchange.',
+      summary: 'Disconnect a filter from its exchange.',
       load: async () => (await import('../../commands/mqtt-exchanges.ts')).mqttRemoveExchange,
     },
   ],

@@ -252,6 +252,17 @@ describe('samsa dev', { timeout: 90_000 }, () => {
     await expect.poll(statesOf, { timeout: waitTimeoutMs }).toEqual(['up', 'up', 'up'])
   })
 
+  it('has a console that works although node 1 was killed before the first visit', async () => {
+    const again = SamsaProcess.fromSource('dev', '--port', String(port), '--data-dir', dataDir)
+    onTestFinished(async () => void (await again.stop()))
+    await again.ready()
+    await expect.poll(() => again.stdout, { timeout: waitTimeoutMs }).toContain('console: ')
+    process.kill(pidOf(1), 'SIGKILL')
+    await expect.poll(statesOf, { timeout: waitTimeoutMs }).toEqual(['fenced', 'up', 'up'])
+    const status = async () => (await fetch(`http://127.0.0.1:${port + 5_000}/api/groups`)).status
+    await expect.poll(status, { timeout: waitTimeoutMs }).toBe(200)
+  })
+
   it('grows a data directory from one node to three, and keeps its data', async () => {
     const first = await choosePort()
     const grownDir = mkdtempSync(join(tmpdir(), 'samsa-dev-grown-'))

@@ -71,7 +71,7 @@ describe('queues', () => {
   })
 
   it('are not created with a missing exchange or dead-letter queue', async () => {
-    expect(await errorOf('queue create never --bind nowhere')).toContain('nowhere')
+    expect(await errorOf('queue create never --bind nowhere')).toMatch(/'nowhere'.*; declare it/)
     expect(await errorOf('queue create never --dead-letter-queue mails.ded')).toContain(
       "mean 'mails.dead'",
     )

@@ -1,4 +1,4 @@
-// Spaces at the ends of a client's settings.
+// Spaces at the ends of a client's settings, and mistyped keys.
 
 import { checkSettings, settingsOf } from '@samsa/cli/command/client-settings'
 import { expect, it } from 'vitest'
@@ -16,4 +16,12 @@ it.each([
   ]
   expect(settingsOf(properties).get(key)).toBe(expected)
   expect(checkSettings(properties).join().includes('ends in a space')).toBe(expected === 'a ')
+})
+
+it.each([
+  ['sasl.usename', 'did you mean sasl.username?'],
+  ['sasl.mechanisms', 'did you mean sasl.mechanism?'],
+  ['ssl.ca.location', 'take it out, or comment it'],
+])('refuses the unknown key %s with the advice: %s', (key, advice) => {
+  expect(() => checkSettings([{ key, value: 'a', line: 1 }])).toThrow(advice)
 })

@@ -43,6 +43,12 @@ it('gives a description with each completion', async () => {
   expect(await offered('topic', 'trim')).toEqual(['trim\tDelete the oldest records of a topic.'])
 })
 
+it('offers Kafka topics for the target of an MQTT rule, but not for an MQTT topic', async () => {
+  vi.spyOn(Cluster.prototype, 'refresh').mockResolvedValue([fakeTopic('orders')])
+  expect(await words('mqtt', 'add-rule', 'a/#', '')).toEqual(['orders'])
+  expect(await words('mqtt', 'publish', '')).toEqual([])
+})
+
 it('offers no topic name that a shell would run, or read as an option', async () => {
   const named = ['orders', 'Grüße_1.x', '$(reboot)', 'a;b', 'a b', '`a`', "a'b", ':files', '--to=x']
   const refresh = vi.spyOn(Cluster.prototype, 'refresh')

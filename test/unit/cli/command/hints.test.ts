@@ -31,6 +31,14 @@ it('puts the hint after the cause that a message quotes, and none beside a sugge
   expect(messageWithHint(new MistypedNameError(cause.reason, 'b', cause))).not.toContain('samsa')
 })
 
+it.each([
+  ['NOT_ENOUGH_REPLICAS', 'samsa cluster status'],
+  ['COORDINATOR_LOAD_IN_PROGRESS', 'samsa cluster status'],
+  ['TOPIC_AUTHORIZATION_FAILED', 'samsa acl add'],
+] as const)('answers %s with the command %s', (name, command) => {
+  expect(messageWithHint(new KafkaError(errorCodes[name], 'topic a'))).toContain(`'${command}'`)
+})
+
 it('the client library names no connection option and no samsa dev', () => {
   const files = readdirSync('kafka-client', { recursive: true, encoding: 'utf8' })
   const lines = files
