@@ -90,6 +90,8 @@ const benches: TaskGroup['tasks'] = {
   mirror: withHelp('bench/mirror.ts', 'how fast a mirror catches up with Apache Kafka'),
   held: withHelp('bench/held-records.ts', 'cost and lateness of delayed records'),
   scale: withHelp('bench/scale.ts', 'many partitions, topics, consumers and groups'),
+  growth: withHelp('bench/growth.ts', 'ten times as many topics, queues, sessions, users and more'),
+  failover: withHelp('bench/failover/run.ts', "each client's wait in restarts, kills and freezes"),
   fetch: withHelp('bench/fetch-sessions.ts', 'fetch sessions with thousands of partitions'),
   tls: withHelp('bench/tls.ts', 'the cost of TLS'),
   authorization: withHelp('bench/authorization.ts', 'the cost of ACLs'),
