@@ -40,20 +40,22 @@ const operationsOf: Readonly<Record<number, readonly number[]>> = {
   [types.user]: [2, 13, 14],
 }
 
+const byAclKey = (entry: AccessControlEntry) => [aclKey(entry)]
+
 export function createAcls(
   image: MetadataImage,
   { bindings }: CreateAcls,
   newUuid: () => string,
 ): Decision<Outcome[]> {
-  const known = new Set([...image.accessControlEntries.values()].map(aclKey))
+  const created = new Set<string>()
   const records: NewRecord[] = []
   const response = bindings.map((binding) =>
     outcomeOf(() => {
       if (bindings.length > changesMax) throw tooMany()
       check(binding)
       const key = aclKey(binding)
-      if (known.has(key)) return
-      known.add(key)
+      if (created.has(key) || image.accessControlEntries.valuesBy(byAclKey, key).length > 0) return
+      created.add(key)
       records.push(accessControlRecord({ id: newUuid(), ...binding }))
     }),
   )

@@ -248,7 +248,7 @@ export interface MetadataImage {
   readonly configs: ReadonlyMap<string, ConfigOverrides>
   /** Keyed by quotaEntityKey. */
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaImage>
-  readonly accessControlEntries: ReadonlyMap<string, AccessControlEntry>
+  readonly accessControlEntries: PersistentMap<string, AccessControlEntry>
   /** Keyed by scramKey. */
   readonly scramCredentials: PersistentMap<string, ScramCredential>
   /** By user, for those without SCRAM credentials. */

@@ -39,7 +39,6 @@ interface PersistentImage extends MetadataImage {
   readonly configs: PersistentMap<string, ConfigOverrides>
   readonly features: PersistentMap<string, number>
   readonly clientQuotas: PersistentMap<string, ClientQuotaImage>
-  readonly accessControlEntries: PersistentMap<string, AccessControlEntry>
   readonly scramCredentials: PersistentMap<string, ScramCredential>
   readonly passwordHashes: PersistentMap<string, PasswordHash>
   readonly delegationTokens: PersistentMap<string, DelegationToken>

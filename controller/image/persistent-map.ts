@@ -9,6 +9,12 @@ const bucketCount = 256
 
 type Bucket<K, V> = Map<K, V> | undefined
 
+/** Returns the secondary keys of a value. Must be a constant: it also identifies its index. */
+export type IndexKeys<V> = (value: V) => readonly string[]
+
+/** For each bucket its values by secondary key, once a look-up has needed them. */
+type Index<V> = (Map<string, V[]> | undefined)[]
+
 /**
  * FNV-1a over the UTF-16 units of a string; the low bits of a number, so that a few broker ids are
  * iterated in order.
@@ -25,6 +31,8 @@ function bucketOf(key: MapKey): number {
 export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
   readonly size: number
   readonly #buckets: readonly Bucket<K, V>[]
+  /** A cache. Copies of the map keep it for the buckets that they share. */
+  readonly #indexes = new Map<unknown, Index<V>>()
 
   private constructor(buckets: readonly Bucket<K, V>[], size: number) {
     this.#buckets = buckets
@@ -70,7 +78,29 @@ export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
       else bucket.set(key, value)
       size += bucket.size - before
     }
-    return new PersistentMap(buckets, size)
+    const changed = new PersistentMap(buckets, size)
+    for (const [keysOf, index] of this.#indexes) {
+      changed.#indexes.set(
+        keysOf,
+        index.map((part, at) => (copied.has(at) ? undefined : part)),
+      )
+    }
+    return changed
+  }
+
+  /** The values that have this secondary key, in the order of `values`, without a look at all. */
+  valuesBy(keysOf: IndexKeys<V>, key: string): V[] {
+    const index = this.#indexes.get(keysOf) ?? this.#buckets.map(() => undefined)
+    this.#indexes.set(keysOf, index)
+    const found: V[] = []
+    for (let at = 0; at < bucketCount; at++) {
+      const bucket = this.#buckets[at]
+      if (bucket === undefined) continue
+      const part = index[at] ?? grouped(bucket.values(), keysOf)
+      index[at] = part
+      for (const value of part.get(key) ?? none) found.push(value)
+    }
+    return found
   }
 
   /** The keys whose values are not identical in both maps. Skips the parts that they share. */
@@ -102,6 +132,33 @@ export class PersistentMap<K extends MapKey, V> implements ReadonlyMap<K, V> {
   forEach(callback: (value: V, key: K, map: ReadonlyMap<K, V>) => void, thisArg?: unknown): void {
     for (const [key, value] of this.entries()) callback.call(thisArg, value, key, this)
   }
+}
+
+const none: readonly never[] = []
+
+function grouped<V>(values: Iterable<V>, keysOf: IndexKeys<V>): Map<string, V[]> {
+  const groups = new Map<string, V[]>()
+  for (const value of values) {
+    for (const key of new Set(keysOf(value))) {
+      const group = groups.get(key)
+      if (group === undefined) groups.set(key, [value])
+      else group.push(value)
+    }
+  }
+  return groups
+}
+
+/** A replaced value is in both lists. Between persistent maps this skips the shared parts. */
+export function changedValues<V>(before: ReadonlyMap<string, V>, after: ReadonlyMap<string, V>) {
+  const keys: readonly string[] =
+    before instanceof PersistentMap && after instanceof PersistentMap
+      ? [...after.keysChangedSince(before)]
+      : [...new Set([...before.keys(), ...after.keys()])].filter(
+          (key) => before.get(key) !== after.get(key),
+        )
+  const valuesIn = (map: ReadonlyMap<string, V>) =>
+    keys.map((key) => map.get(key)).filter((value) => value !== undefined)
+  return { removed: valuesIn(before), added: valuesIn(after) }
 }
 
 /** Pending changes to a PersistentMap; reads through the draft already include them. */

@@ -18,7 +18,7 @@ import {
   reservedPrefix,
 } from './definitions.ts'
 import type { Define, Undefine } from './methods.ts'
-import { ownedTopics, removalOf, removalRecords } from './state.ts'
+import { ownerOfTopic, removalOf, removalRecords } from './state.ts'
 
 /** AMQP's tables begin with their length. */
 const emptyTableBytes = 4
@@ -79,7 +79,7 @@ function queueRecords(
     if (image.topicsByName.get(queue.topic)?.id !== queue.topicId) {
       throw new Refusal('RESOURCE_NOT_FOUND', `no topic '${queue.topic}'`)
     }
-    if (ownedTopics(image).has(queue.topic)) {
+    if (ownerOfTopic(image, queue.topic) !== undefined) {
       const why = `Topic ${queue.topic} belongs to another queue: bind both to one exchange.`
       throw new Refusal('POLICY_VIOLATION', why)
     }

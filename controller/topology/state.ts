@@ -3,6 +3,7 @@
 import { Refusal } from '../decision.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import type { ConfigOverrides, MetadataImage } from '../image.ts'
+import type { RecordOf } from '../records/record.ts'
 import { delayedTopic } from '../topic-names.ts'
 import { type Definition, definitionKey, detached, ownsTopic } from './definitions.ts'
 
@@ -18,23 +19,30 @@ export function replayDefinition(draft: MetadataDraft, record: Definition): void
   else draft.queuesByGroup.set(definition.groupId, definition)
 }
 
+const byBoundIds = (one: Definition) =>
+  one.type === 'binding' ? [one.sourceId, one.destinationId] : []
+const byTopic = ({ topic }: RecordOf<'queue'>) => [topic]
+
 /** The records that remove the definitions, and their bindings. */
 export function removalRecords(
   { definitions }: MetadataImage,
   removed: readonly Definition[],
 ): Definition[] {
   const toDelete = new Set(removed)
-  if (toDelete.size === 0) return []
-  const ids = new Set(removed.map(({ id }) => id))
-  for (const one of definitions.values()) {
-    if (one.type !== 'binding') continue
-    if (ids.has(one.sourceId) || ids.has(one.destinationId)) toDelete.add(one)
+  for (const { type, id } of removed) {
+    if (type === 'binding') continue
+    for (const binding of definitions.valuesBy(byBoundIds, id)) toDelete.add(binding)
   }
   return [...toDelete].map(removalOf)
 }
 
 export function removalOf(definition: Definition): Definition {
   return { ...definition, arguments: Buffer.alloc(0), isRemoved: true }
+}
+
+/** The queue that was created with the topic. */
+export function ownerOfTopic({ queuesByGroup }: MetadataImage, topic: string) {
+  return queuesByGroup.valuesBy(byTopic, topic).find(ownsTopic)
 }
 
 /** The topics that were created with a queue. */

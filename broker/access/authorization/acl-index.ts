@@ -1,45 +1,57 @@
-// An index of the access control entries in a metadata image, by resource. Pure; rebuilt when the
-// entries change.
+// An index of the access control entries in a metadata image, by resource and by principal. Pure.
 
 import type { AccessControlEntry } from '@samsa/controller/image'
+import { changedValues } from '@samsa/controller/image/persistent-map'
 import { plainAddress } from '../../runtime/address.ts'
 import { patternTypes, wildcard } from './acl.ts'
-
-/** The entries of one resource type. */
-interface OfType {
-  readonly all: AccessControlEntry[]
-  /** By name. */
-  readonly literal: Map<string, AccessControlEntry[]>
-  readonly prefixed: Map<string, AccessControlEntry[]>
-  /** The distinct lengths of the prefixes. */
-  readonly prefixLengths: number[]
-}
+import { EntryLists } from './entry-lists.ts'
 
 type Entries = readonly AccessControlEntry[]
 
 const none: Entries = []
+const nameOf = ({ resourceName }: AccessControlEntry) => resourceName
+const isPrefixed = ({ patternType }: AccessControlEntry) => patternType === patternTypes.PREFIXED
+const isLiteral = (entry: AccessControlEntry) => !isPrefixed(entry)
+
+/** The entries of one resource type, by name. */
+class NamedEntries {
+  readonly literal = new EntryLists(nameOf)
+  readonly prefixed = new EntryLists(nameOf)
+  /** The distinct lengths of the prefixes. */
+  prefixLengths: readonly number[] = []
+
+  update(removed: Entries, added: Entries): void {
+    this.literal.update(removed.filter(isLiteral), added.filter(isLiteral))
+    this.prefixed.update(removed.filter(isPrefixed), added.filter(isPrefixed))
+    const hasLostPrefix = removed.some(isPrefixed)
+    const prefixes = hasLostPrefix
+      ? [...this.prefixed.keys()]
+      : added.filter(isPrefixed).map(nameOf)
+    const lengths = prefixes.map(({ length }) => length)
+    this.prefixLengths = [...new Set([...(hasLostPrefix ? [] : this.prefixLengths), ...lengths])]
+  }
+}
 
 export class AclIndex {
-  readonly #byType = new Map<number, OfType>()
-  /** Made at its first use. */
-  #byPrincipal: ReadonlyMap<string, Entries> | null = null
+  #source: ReadonlyMap<string, AccessControlEntry> = new Map()
+  readonly #named = new Map<number, NamedEntries>()
+  readonly #byType = new EntryLists(({ resourceType }) => String(resourceType))
+  readonly #byPrincipal = new EntryLists(({ principal }) => principal)
 
-  constructor(entries: Iterable<AccessControlEntry>) {
-    for (const entry of entries) this.#add({ ...entry, host: plainAddress(entry.host) })
-  }
-
-  #add(entry: AccessControlEntry): void {
-    const { resourceType, resourceName: name, patternType } = entry
-    let ofType = this.#byType.get(resourceType)
-    if (ofType === undefined) {
-      ofType = { all: [], literal: new Map(), prefixed: new Map(), prefixLengths: [] }
-      this.#byType.set(resourceType, ofType)
+  /** Takes time only for the entries that differ from those of the last call. */
+  update(source: ReadonlyMap<string, AccessControlEntry>): void {
+    if (source === this.#source) return
+    const { removed, added: stored } = changedValues(this.#source, source)
+    const added = stored.map((entry) => ({ ...entry, host: plainAddress(entry.host) }))
+    this.#source = source
+    this.#byType.update(removed, added)
+    this.#byPrincipal.update(removed, added)
+    for (const type of new Set([...removed, ...added].map(({ resourceType }) => resourceType))) {
+      const named = this.#named.get(type) ?? new NamedEntries()
+      const isOfType = ({ resourceType }: AccessControlEntry) => resourceType === type
+      named.update(removed.filter(isOfType), added.filter(isOfType))
+      this.#named.set(type, named)
     }
-    const { all, literal, prefixed, prefixLengths } = ofType
-    const isPrefix = patternType === patternTypes.PREFIXED
-    all.push(entry)
-    add(isPrefix ? prefixed : literal, name, entry)
-    if (isPrefix && !prefixLengths.includes(name.length)) prefixLengths.push(name.length)
   }
 
   /**
@@ -47,10 +59,10 @@ export class AclIndex {
    * and Fetch, so it makes a new list only if several patterns match.
    */
   about(resourceType: number, name: string): Entries {
-    const ofType = this.#byType.get(resourceType)
-    if (ofType === undefined) return none
-    const { literal, prefixed, prefixLengths } = ofType
-    let found = literal.get(name) ?? none
+    const named = this.#named.get(resourceType)
+    if (named === undefined) return none
+    const { literal, prefixed, prefixLengths } = named
+    let found = literal.get(name)
     if (name !== wildcard) found = joined(found, literal.get(wildcard))
     for (const length of prefixLengths) {
       if (length <= name.length) found = joined(found, prefixed.get(name.slice(0, length)))
@@ -59,25 +71,15 @@ export class AclIndex {
   }
 
   ofPrincipal(principal: string): Entries {
-    this.#byPrincipal ??= Map.groupBy(
-      [...this.#byType.values()].flatMap(({ all }) => all),
-      (entry) => entry.principal,
-    )
-    return this.#byPrincipal.get(principal) ?? none
+    return this.#byPrincipal.get(principal)
   }
 
   ofType(resourceType: number): Entries {
-    return this.#byType.get(resourceType)?.all ?? none
+    return this.#byType.get(String(resourceType))
   }
 }
 
-function joined(found: Entries, more: Entries | undefined): Entries {
-  if (more === undefined) return found
+function joined(found: Entries, more: Entries): Entries {
+  if (more.length === 0) return found
   return found.length === 0 ? more : found.concat(more)
-}
-
-function add(map: Map<string, AccessControlEntry[]>, key: string, entry: AccessControlEntry): void {
-  const known = map.get(key)
-  if (known === undefined) map.set(key, [entry])
-  else known.push(entry)
 }

@@ -41,8 +41,7 @@ const implied: Readonly<Partial<Record<Operation, readonly Operation[]>>> = {
 
 export class Authorizer {
   readonly #options: AuthorizerOptions
-  #indexed: ReadonlyMap<string, AccessControlEntry> | null = null
-  #index = new AclIndex([])
+  readonly #index = new AclIndex()
 
   constructor(options: AuthorizerOptions) {
     this.#options = options
@@ -150,11 +149,7 @@ export class Authorizer {
   }
 
   #entries(): AclIndex {
-    const entries = this.#options.entries()
-    if (entries !== this.#indexed) {
-      this.#indexed = entries
-      this.#index = new AclIndex(entries.values())
-    }
+    this.#index.update(this.#options.entries())
     return this.#index
   }
 }

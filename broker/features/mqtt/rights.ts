@@ -2,7 +2,8 @@
 // topic that stores the message: a denial of either wins, and else a permission of either suffices.
 // Keeps nothing for a client, so a changed ACL applies to the next message.
 
-import type { AccessControlEntry, MetadataImage } from '@samsa/controller/image'
+import type { AccessControlEntry } from '@samsa/controller/image'
+import { changedValues } from '@samsa/controller/image/persistent-map'
 import {
   aclFilterProblem,
   clientIdLevel,
@@ -20,6 +21,7 @@ import {
   wildcardPrincipal,
 } from '../../access/authorization/acl.ts'
 import type { Authorizer, Caller } from '../../access/authorization/authorizer.ts'
+import { EntryLists } from '../../access/authorization/entry-lists.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { plainAddress } from '../../runtime/address.ts'
 
@@ -33,7 +35,7 @@ export interface Actor extends Caller {
 export interface RightsServices {
   authorizer(): Authorizer | null
   config(): Pick<BrokerConfig, 'superUsers' | 'allowEveryoneIfNoAclFound'>
-  metadata(): Pick<MetadataImage, 'accessControlEntries'>
+  metadata(): { readonly accessControlEntries: ReadonlyMap<string, AccessControlEntry> }
   readonly audit: Pick<Audit, 'record' | 'isEnabledFor'>
 }
 
@@ -45,12 +47,31 @@ interface Entry extends AccessControlEntry {
   readonly levels: Levels | null
 }
 
-/** By principal, unlike the authorizer's: a fleet has many users on one topic. */
-interface Index {
-  readonly source: MetadataImage['accessControlEntries']
-  readonly byPrincipal: ReadonlyMap<string, readonly Entry[]>
+/** The entries about topics, with their filters parsed. */
+class TopicEntries {
+  readonly byPrincipal = new EntryLists<Entry>(({ principal }) => principal)
   /** The distinct filters of all principals, with + for user names and client ids. */
-  readonly guarded: readonly Levels[]
+  readonly guarded = new Map<string, { readonly levels: Levels; count: number }>()
+  #source: ReadonlyMap<string, AccessControlEntry> = new Map()
+
+  update(source: ReadonlyMap<string, AccessControlEntry>): void {
+    if (source === this.#source) return
+    const changed = changedValues(this.#source, source)
+    const [removed, added] = [topicEntries(changed.removed), topicEntries(changed.added)]
+    this.#source = source
+    this.byPrincipal.update(removed, added)
+    for (const { levels } of removed) this.#count(levels, -1)
+    for (const { levels } of added) this.#count(levels, 1)
+  }
+
+  #count(levels: Levels | null, change: number): void {
+    if (levels === null) return
+    const filter = levels.join('/').replace(/%[uc]/g, '+')
+    const known = this.guarded.get(filter) ?? { levels: filter.split('/'), count: 0 }
+    known.count += change
+    if (known.count === 0) this.guarded.delete(filter)
+    else this.guarded.set(filter, known)
+  }
 }
 
 /** The highest one counts. */
@@ -58,7 +79,7 @@ const verdicts = { none: 0, allowed: 1, denied: 2 } as const
 
 export class Rights {
   readonly #services: RightsServices
-  #index = indexOf(new Map())
+  readonly #index = new TopicEntries()
 
   constructor(services: RightsServices) {
     this.#services = services
@@ -100,14 +121,13 @@ export class Rights {
     if (superUsers.has(actor.principal)) return true
     const verdict = this.#verdict(actor, access, requested, topic)
     if (verdict !== verdicts.none || !allowEveryoneIfNoAclFound) return verdict === verdicts.allowed
-    for (const levels of this.#index.guarded)
+    for (const { levels } of this.#index.guarded.values())
       if (reaches(levels, 'all', requested, actor)) return false
     return authorizer.allows(actor, access, 'TOPIC', topic)
   }
 
   #verdict(actor: Actor, access: Access, requested: string, topic: string): number {
-    const source = this.#services.metadata().accessControlEntries
-    if (source !== this.#index.source) this.#index = indexOf(source)
+    this.#index.update(this.#services.metadata().accessControlEntries)
     const { byPrincipal } = this.#index
     return Math.max(
       verdictOf(byPrincipal.get(actor.principal), actor, access, requested, topic),
@@ -128,16 +148,10 @@ export class Rights {
   }
 }
 
-function indexOf(source: Index['source']): Index {
-  const entries = [...source.values()]
+function topicEntries(entries: readonly AccessControlEntry[]): Entry[] {
+  return entries
     .filter(({ resourceType }) => resourceType === resourceTypes.TOPIC)
     .map((entry) => ({ ...entry, host: plainAddress(entry.host), levels: levelsOf(entry) }))
-  const filters = entries.flatMap(({ levels }) => levels?.join('/').replace(/%[uc]/g, '+') ?? [])
-  return {
-    source,
-    byPrincipal: Map.groupBy(entries, ({ principal }) => principal),
-    guarded: [...new Set(filters)].map((filter) => filter.split('/')),
-  }
 }
 
 function levelsOf(entry: AccessControlEntry): Levels | null {
@@ -150,14 +164,13 @@ function levelsOf(entry: AccessControlEntry): Levels | null {
 }
 
 function verdictOf(
-  entries: readonly Entry[] | undefined,
+  entries: readonly Entry[],
   actor: Actor,
   access: Access,
   requested: string,
   topic: string,
 ): number {
   let verdict: number = verdicts.none
-  if (entries === undefined) return verdict
   for (const entry of entries) {
     const { operation, host, levels } = entry
     if (operation !== operations[access] && operation !== operations.ALL) continue

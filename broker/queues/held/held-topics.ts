@@ -32,6 +32,7 @@ export interface HeldTopicsOptions
 }
 
 const targetConfig = 'delivery.target'
+const questionsConfig = 'delivery.questions.topic'
 /** Counts even if set to false: records that are already waiting must still be delivered. */
 const ownConfig = 'queue.enable'
 
@@ -39,6 +40,8 @@ export class HeldTopics {
   readonly #options: HeldTopicsOptions
   /** By topic id. */
   readonly #topics = new Map<string, Map<number, HoldReplica>>()
+  /** Ids of those that deliver to another topic, or send questions to one. */
+  readonly #dependent = new Set<string>()
   #mirrorTopics: MetadataImage['mirrorTopics']
 
   constructor(options: HeldTopicsOptions) {
@@ -100,10 +103,11 @@ export class HeldTopics {
     if (image.mirrorTopics !== this.#mirrorTopics) for (const replica of this.all()) replica.wake()
     this.#mirrorTopics = image.mirrorTopics
     if (changed.size === 0) return
-    for (const replica of this.all()) {
-      // A missing target topic may have been created.
-      const mayWait = replica.feed.status?.pending !== 0
-      if (mayWait || changed.has(replica.partition.topicId)) replica.wake()
+    for (const id of new Set([...changed, ...this.#dependent])) {
+      for (const replica of this.#topics.get(id)?.values() ?? []) {
+        // A missing target topic may have been created.
+        if (changed.has(id) || replica.feed.status?.pending !== 0) replica.wake()
+      }
     }
   }
 
@@ -113,6 +117,8 @@ export class HeldTopics {
     if (isOwn && !overrides.has(ownConfig)) return this.#closeTopic(topic.id)
     const held = this.#topics.get(topic.id) ?? new Map<number, HoldReplica>()
     this.#topics.set(topic.id, held)
+    if (isOwn && !overrides.has(questionsConfig)) this.#dependent.delete(topic.id)
+    else this.#dependent.add(topic.id)
     for (const { index } of topic.partitions) {
       const partition = this.#options.replicas.find(topic.id, index)
       const known = held.get(index)
@@ -162,6 +168,7 @@ export class HeldTopics {
   #closeTopic(topicId: string): void {
     for (const replica of this.#topics.get(topicId)?.values() ?? []) void replica.close()
     this.#topics.delete(topicId)
+    this.#dependent.delete(topicId)
   }
 
   async close(): Promise<void> {

@@ -9,6 +9,7 @@ import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import { calls } from '../../peer/calls.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { SetMap } from '../../runtime/set-map.ts'
 import { storedBytesOf } from '../backlog/stored-bytes.ts'
 import { openQueue } from '../share-partition/open-queue.ts'
 import type { SharePartitions } from '../share-partition/share-partitions.ts'
@@ -53,6 +54,8 @@ export class Push implements Queues {
   readonly #options: PushOptions
   readonly #links: PushLinks
   readonly #known = new Map<string, Known>()
+  /** The ids of the known queues that read each topic. */
+  readonly #byTopicId = new SetMap<string>()
   /** Those of a mirror, which have neither leaders nor clients until they are promoted. */
   readonly #resting = new Map<string, QueueSpec>()
   #lastImage: MetadataImage | undefined
@@ -98,6 +101,7 @@ export class Push implements Queues {
     this.#known.set(queueId, { queue, leaderships })
     this.leaders.set(queue, leaderships)
     if (store.kind === 'memory') return
+    this.#byTopicId.add(store.topicId, queueId)
     const client = this.#clients.get(queueId)
     for (const [partition, { leaderEpoch }] of leaderships.entries()) {
       if (before[partition]?.leaderEpoch === leaderEpoch) continue
@@ -113,6 +117,8 @@ export class Push implements Queues {
   remove(queueId: string): void {
     const [known, client] = [this.#known.get(queueId), this.#clients.get(queueId)]
     this.#known.delete(queueId)
+    const store = known?.queue.store
+    if (store?.kind === 'topic') this.#byTopicId.delete(store.topicId, queueId)
     this.#resting.delete(queueId)
     this.#clients.delete(queueId)
     if (known !== undefined) this.leaders.set(known.queue, [])
@@ -120,9 +126,10 @@ export class Push implements Queues {
   }
 
   onMetadata(delta: Pick<MetadataDelta, 'changedTopics' | 'deletedTopics' | 'brokersChanged'>) {
-    const changed = new Set([...delta.changedTopics, ...delta.deletedTopics.map(({ id }) => id)])
-    for (const { queue } of changed.size > 0 ? this.#known.values() : []) {
-      if (queue.store.kind === 'topic' && changed.has(queue.store.topicId)) this.set(queue)
+    const changed = [...delta.changedTopics, ...delta.deletedTopics.map(({ id }) => id)]
+    for (const queueId of changed.flatMap((topicId) => [...this.#byTopicId.get(topicId)])) {
+      const known = this.#known.get(queueId)
+      if (known !== undefined) this.set(known.queue)
     }
     if (delta.brokersChanged) this.leaders.tick()
     this.#followMirrors()

@@ -33,11 +33,11 @@ const groupPrefix = configKey('group', '')
 export function expireInBackground(services: Services, { client, logger }: ExpiryOptions) {
   const stop = new AbortController()
   const { signal } = stop
-  let groups = groupsWithExpiry(services.metadata())
+  const groups = new Set<string>()
   /** Set from the start of a pause to the end of the check that follows it. */
   let timer: { cancel(): void } | null = null
   const check = async () => {
-    for (const groupId of groups) {
+    for (const groupId of [...groups]) {
       if (signal.aborted || (services.metadata().features.get(shareVersion.name) ?? 0) < 1) break
       await expire(groupId, services, signal).catch((error: unknown) => {
         logger.warn({ groupId, error }, 'the expired messages of a share group were not checked')
@@ -47,30 +47,25 @@ export function expireInBackground(services: Services, { client, logger }: Expir
     plan()
   }
   const plan = () => {
-    if (timer !== null || groups.length === 0 || signal.aborted) return
+    if (timer !== null || groups.size === 0 || signal.aborted) return
     timer = services.timers.schedule(expiryCheckEveryMs, () => void check())
   }
-  const unsubscribe = client.subscribe((image, { changedConfigs }) => {
-    if (![...changedConfigs].some((key) => key.startsWith(groupPrefix))) return
-    groups = groupsWithExpiry(image)
+  const update = ({ configs }: MetadataImage, keys: Iterable<string>) => {
+    for (const key of keys) {
+      if (!key.startsWith(groupPrefix)) continue
+      const groupId = key.slice(groupPrefix.length)
+      if (configs.get(key)?.has('errors.deadletterqueue.expired.enable')) groups.add(groupId)
+      else groups.delete(groupId)
+    }
     plan()
-  })
-  plan()
+  }
+  const unsubscribe = client.subscribe((image, { changedConfigs }) => update(image, changedConfigs))
+  update(services.metadata(), services.metadata().configs.keys())
   return async () => {
     stop.abort()
     unsubscribe()
     timer?.cancel()
   }
-}
-
-function groupsWithExpiry({ configs }: MetadataImage): string[] {
-  const groups: string[] = []
-  for (const [key, overrides] of configs) {
-    const isSet =
-      key.startsWith(groupPrefix) && overrides.has('errors.deadletterqueue.expired.enable')
-    if (isSet) groups.push(key.slice(groupPrefix.length))
-  }
-  return groups
 }
 
 async function expire(groupId: string, services: Services, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,6 @@
 // The persistent map compared with a plain Map, version by version.
 
-import { MapDraft, PersistentMap } from '@samsa/controller/image/persistent-map'
+import { changedValues, MapDraft, PersistentMap } from '@samsa/controller/image/persistent-map'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 
@@ -13,6 +13,55 @@ function sorted<V>(entries: Iterable<[string, V]>): [string, V][] {
 }
 
 describe('PersistentMap', () => {
+  const byDigits = (value: number) => [...String(value)]
+
+  it('finds values by a secondary key as a search does, in new and old versions', () => {
+    fc.assert(
+      fc.property(fc.array(fc.tuple(changes, fc.boolean())), (rounds) => {
+        const versions = [PersistentMap.empty<string, number>()]
+        const check = (map: PersistentMap<string, number>) => {
+          for (const digit of '07-x') {
+            const found = [...map.values()].filter((value) => String(value).includes(digit))
+            expect(map.valuesBy(byDigits, digit)).toEqual(found)
+          }
+        }
+        for (const [round, isSearched] of rounds) {
+          const map = (versions.at(-1) as PersistentMap<string, number>).with(new Map(round))
+          versions.push(map)
+          if (isSearched) check(map)
+        }
+        versions.forEach(check)
+      }),
+    )
+  })
+
+  it('indexes only a small part again after a change', () => {
+    let calls = 0
+    const counted = (value: number) => (calls++, [String(value)])
+    const all = new Map(Array.from({ length: 25_600 }, (_, index) => [`key-${index}`, index]))
+    const map = PersistentMap.empty<string, number>().with(all)
+    expect([map.valuesBy(counted, '7'), calls]).toEqual([[7], all.size])
+    calls = 0
+    expect(map.with(new Map([['new', -1]])).valuesBy(counted, '-1')).toEqual([-1])
+    expect(calls).toBeLessThan(all.size / 100)
+  })
+
+  it('has the same changed values as plain maps', () => {
+    fc.assert(
+      fc.property(changes, changes, (first, second) => {
+        const before = PersistentMap.empty<string, number>().with(new Map(first))
+        const after = before.with(new Map(second))
+        const only = (one: typeof before, other: typeof before) =>
+          [...one].filter(([key, value]) => other.get(key) !== value).map(([, value]) => value)
+        for (const from of [before, new Map(before)]) {
+          const { removed, added } = changedValues(from, after)
+          expect(removed.sort()).toEqual(only(before, after).sort())
+          expect(added.sort()).toEqual(only(after, before).sort())
+        }
+      }),
+    )
+  })
+
   it('matches a Map after the same changes, and leaves older versions unchanged', () => {
     fc.assert(
       fc.property(fc.array(changes), (rounds) => {

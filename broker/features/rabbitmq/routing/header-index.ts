@@ -3,8 +3,8 @@
 
 import type { FieldTable, FieldValue } from '@samsa/proto/amqp/field-table'
 import { sameValue, textOf, valueToJson } from '@samsa/proto/amqp/field-values'
+import { SetMap } from '../../../runtime/set-map.ts'
 import { argumentsBytesMax } from '../topology/limits.ts'
-import { SetMap } from './set-map.ts'
 
 /** Of bindings that ask for no header, and so match every message. */
 const always = ''

@@ -7,10 +7,10 @@ import {
   defaultVhost,
   definitionKey,
 } from '@samsa/controller/topology/definitions'
+import { SetMap } from '../../../runtime/set-map.ts'
 import { preconditionFailed } from '../errors.ts'
 import { HashIndex } from '../routing/hash-index.ts'
 import { HeaderIndex } from '../routing/header-index.ts'
-import { SetMap } from '../routing/set-map.ts'
 import { TopicTrie } from '../routing/topic-trie.ts'
 import { hashType } from './arguments.ts'
 import {
