@@ -420,7 +420,9 @@ function connectionError(
   if (isTls) {
     // A TLS alert about a certificate comes from the broker and concerns the client's certificate.
     const isRefused = /alert .*(certificate|unknown ca)/.test(error.message)
-    const failed = new AuthenticationError(`${address}: no TLS: ${error.message}`, cause)
+    // Node recommends a flag of its own, which users of the commands cannot pass.
+    const reason = error.message.replace(/; if the root CA is installed locally.*/, '')
+    const failed = new AuthenticationError(`${address}: no TLS: ${reason}`, cause)
     if (error.code === 'ERR_TLS_CERT_ALTNAME_INVALID') return withHintKey(failed, 'wrong-host-name')
     return withHintKey(failed, isRefused ? 'untrusted-client' : 'untrusted-broker')
   }

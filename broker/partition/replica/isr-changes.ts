@@ -11,6 +11,8 @@ import type { IsrProposal } from './isr-state.ts'
 
 /** Most partitions in a request: a few hundred KiB. */
 const partitionsPerRequestMax = 1000
+/** A change of the controller interrupts a few requests; this many in a row are a fault. */
+const failuresPerWarning = 20
 
 export interface IsrChangesOptions {
   readonly nodeId: BrokerId
@@ -31,6 +33,7 @@ export class IsrChanges {
   readonly #options: IsrChangesOptions
   #queue: IsrChange[] = []
   #isInProgress = false
+  #failuresInRow = 0
 
   constructor(options: IsrChangesOptions) {
     this.#options = options
@@ -64,12 +67,14 @@ export class IsrChanges {
           recovering: false,
         })),
       })
+      this.#failuresInRow = 0
       for (const { topicId, partitionIndex, error } of results) {
         responses.set(`${topicId}-${partitionIndex}`, error)
       }
     } catch (error) {
-      const severity = isInterrupted(error) ? 'info' : 'warn'
-      logger[severity]({ partitions: changes.length, error }, 'ISR changes could not be asked for')
+      const isLasting = ++this.#failuresInRow % failuresPerWarning === 0
+      const severity = isInterrupted(error) && !isLasting ? 'info' : 'warn'
+      logger[severity]({ partitions: changes.length, error }, 'ISR changes could not be sent to the controller')
     }
     for (const { topicId, partitionIndex, onResponse } of changes) {
       // Without a response it is unknown whether the change was made.

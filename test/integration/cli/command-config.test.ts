@@ -116,7 +116,7 @@ describe('samsa --command-config', () => {
     [
       'an authority that is not trusted',
       { lines: ['security.protocol=SSL'], listener: 'MTLS' },
-      /no TLS: .*certificate.*ssl\.truststore\.location/,
+      /no TLS: (?!.*use-system-ca).*certificate.*ssl\.truststore\.location/,
     ],
     [
       'no certificate where one is asked for',

@@ -86,3 +86,15 @@ it.each([
   expect(logger.all).toMatchObject([{ level }])
   expect(told).toEqual(['0 UNKNOWN_SERVER_ERROR'])
 })
+
+it('warns when twenty requests in a row were interrupted', async () => {
+  const { responses, logger, request, turn } = changes()
+  for (let index = 0; index < 40; index++) {
+    request(0)
+    await turn()
+    if (index === 19) responses[index]?.resolve([])
+    else responses[index]?.reject(new ControllerError('NETWORK_EXCEPTION', 'No response.'))
+    await turn()
+    expect(logger.messages('warn')).toHaveLength(index === 39 ? 1 : 0)
+  }
+})
