@@ -5,7 +5,7 @@ import { afterAll, beforeAll } from 'vitest'
 import { conformanceSuite } from '../../support/conformance/suite.ts'
 import { startKafkaOfRights } from '../../support/rights/kafka.ts'
 import type { RightsTarget } from '../../support/rights/matrix.ts'
-import { itResponsesAsKafka } from '../../support/rights/suite.ts'
+import { itRespondsAsKafka } from '../../support/rights/suite.ts'
 
 conformanceSuite('Authorization in Apache Kafka 4.3.1', ['java'], () => {
   let kafka: RightsTarget
@@ -15,5 +15,5 @@ conformanceSuite('Authorization in Apache Kafka 4.3.1', ['java'], () => {
   })
   afterAll(() => kafka?.close())
 
-  itResponsesAsKafka(() => kafka)
+  itRespondsAsKafka(() => kafka)
 })

@@ -134,7 +134,7 @@ async function serveIngresses(): Promise<void> {
   }
 }
 
-async function responseTlsRoutes(status: 'True' | 'False', reason: string): Promise<void> {
+async function setTlsRouteStatus(status: 'True' | 'False', reason: string): Promise<void> {
   type Rule = { backendRefs: [{ name: string; port: number }] }
   type Spec = { hostnames: [string]; parentRefs: [object]; rules: [Rule] }
   const { items } = await cluster.list<KubeObject & { spec: Spec }>(routeKinds.tlsroute)
@@ -202,9 +202,9 @@ it('the cluster is Ready once its routes exist and are accepted', async () => {
   await listenersSay('GatewayApiMissing', 'install the definitions')
   await kubectl('apply', '--server-side', '-f', definition)
   await listenersSay('RouteNotAccepted', 'has no answer from Gateway shared')
-  await responseTlsRoutes('False', 'NotAllowedByListeners')
+  await setTlsRouteStatus('False', 'NotAllowedByListeners')
   await listenersSay('RouteNotAccepted', 'NotAllowedByListeners')
-  await responseTlsRoutes('True', 'Accepted')
+  await setTlsRouteStatus('True', 'Accepted')
   const { status } = await cluster.ready()
   expect(status?.listeners?.map(({ bootstrap }) => bootstrap)).toEqual([
     'gate.kafka.test:9443',

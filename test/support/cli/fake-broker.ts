@@ -101,7 +101,7 @@ export class FakeBroker {
     const version = frame.readInt16BE(2)
     const api = apiOf(key)
     this.asked.push(api)
-    if (api === 'apiVersions') return this.#responseApiVersions(socket, frame, version)
+    if (api === 'apiVersions') return this.#respondToApiVersions(socket, frame, version)
     const { request, response } = apis[api]
     const reader = new Reader(frame)
     const { correlationId } = requestHeader.decode(reader, requestHeaderVersion(request, version))
@@ -112,7 +112,7 @@ export class FakeBroker {
     if (outcome !== 'silent') respond(socket, { key, version, correlationId, response }, outcome)
   }
 
-  #responseApiVersions(socket: Socket, frame: Buffer, version: number): void {
+  #respondToApiVersions(socket: Socket, frame: Buffer, version: number): void {
     const key = apis.apiVersions.key
     const max = this.#options.apiVersionsMax ?? apis.apiVersions.request.versions.max
     const isKnown = version <= max

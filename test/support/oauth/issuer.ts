@@ -72,7 +72,7 @@ export async function startIssuer(protocol: 'http' | 'https', first: string): Pr
     request.resume()
     if (request.method === 'POST') {
       tokenRequests++
-      void responseClient(clients.get(request.headers.authorization ?? ''), response)
+      void respondToClient(clients.get(request.headers.authorization ?? ''), response)
       return
     }
     requests++
@@ -105,7 +105,10 @@ export async function startIssuer(protocol: 'http' | 'https', first: string): Pr
   }
 }
 
-async function responseClient(client: Client | undefined, response: ServerResponse): Promise<void> {
+async function respondToClient(
+  client: Client | undefined,
+  response: ServerResponse,
+): Promise<void> {
   response.setHeader('content-type', 'application/json')
   if (client === undefined) {
     response.statusCode = 401

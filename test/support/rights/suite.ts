@@ -13,7 +13,7 @@ const file = new URL('../../vectors/rights-4.3.1.jsonl.br', import.meta.url)
 // Some twenty thousand requests, on a machine that may be busy.
 const timeoutMs = 300_000
 
-export function itResponsesAsKafka(target: () => RightsTarget): void {
+export function itRespondsAsKafka(target: () => RightsTarget): void {
   const recorded = brotliDecompressSync(readFileSync(file))
     .toString()
     .trim()

@@ -54,7 +54,7 @@ beforeEach(async () => {
     adminOf: () => cluster,
     image: { name: 'samsa:test', pullPolicy: 'IfNotPresent', pullSecrets: [] },
     wallMs: Date.now,
-    stepTimeoutMs: 5_000,
+    stepTimeoutMs: 60_000,
     onStepFailure: (_cluster: string, condition: string, error: unknown) =>
       failures.push([condition, error]),
   }

@@ -4,7 +4,7 @@
 import { afterAll, beforeAll, describe } from 'vitest'
 import type { RightsTarget } from '../../../../support/rights/matrix.ts'
 import { startSamsaOfRights } from '../../../../support/rights/samsa.ts'
-import { itResponsesAsKafka } from '../../../../support/rights/suite.ts'
+import { itRespondsAsKafka } from '../../../../support/rights/suite.ts'
 
 const startTimeoutMs = 300_000
 let samsa: RightsTarget
@@ -14,4 +14,4 @@ beforeAll(async () => {
 }, startTimeoutMs)
 afterAll(() => samsa?.close())
 
-describe('authorization matches Apache Kafka 4.3.1', () => itResponsesAsKafka(() => samsa))
+describe('authorization matches Apache Kafka 4.3.1', () => itRespondsAsKafka(() => samsa))
