@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { format, headingOf } from './report.ts'
 import { requirementOf } from './requirements.ts'
 import { bestOf, type FigureName, type Results, type Run } from './results.ts'
-import { isSteady, rowNames } from './rows.ts'
+import { isSteady, relayRatioGoal, rowNames } from './rows.ts'
 
 const begin = '<!-- figures: made by npm run bench -- --page -->'
 const end = '<!-- end of figures -->'
@@ -122,14 +122,15 @@ function steadyCost(runs: readonly Run[]): string[] {
   const lines = rowsIn(runs).map(([name, own]) => [
     headingOf(name),
     ...compared.map((system) => format(bestOf(own, system, figure), 0)),
-    ...ratioAndGoal(name, own, figure),
+    ratio(own, figure, 'kafka'),
     format(bestOf(own, 'relay', figure), 0),
+    ratio(own, figure, 'relay'),
     format(bestOf(own, 'kafka', 'cpuCompilerPercent'), 0),
   ])
-  const head = ['Load', 'Samsa, µs', 'Kafka, µs', 'Ratio', 'Goal', 'Minimal relay, µs']
+  const head = ['Load', 'Samsa, µs', 'Kafka, µs', 'Ratio', 'Minimal relay, µs']
   return titled(
     'Steady load: CPU time of the brokers per record',
-    [...head, "Kafka's JIT compiler, %"],
+    [...head, `Ratio to the relay (goal ≤ ${relayRatioGoal})`, "Kafka's JIT compiler, %"],
     lines,
   )
 }
@@ -179,12 +180,16 @@ function cell(
   return `${value} (${parts.map((part) => format(bestOf(runs, system, part), digits)).join(' + ')})`
 }
 
+function ratio(runs: readonly Run[], figure: FigureName, peer: Run['system']): string {
+  const [ours, theirs] = [bestOf(runs, 'samsa', figure), bestOf(runs, peer, figure)]
+  return ours === undefined || theirs === undefined ? '' : (ours / theirs).toFixed(2)
+}
+
 function ratioAndGoal(name: Workload, runs: readonly Run[], figure: FigureName): string[] {
-  const [samsa, kafka] = compared.map((system) => bestOf(runs, system, figure))
   const limit = requirementOf(name, figure)
   const hasGoal = limit?.goal !== undefined && limit.isRatio
   return [
-    samsa === undefined || kafka === undefined ? '' : (samsa / kafka).toFixed(2),
+    ratio(runs, figure, 'kafka'),
     hasGoal ? `${limit.bound === '<=' ? '≤' : '≥'} ${limit.goal}` : '',
   ]
 }

@@ -115,7 +115,7 @@ export function titleOf(name: RowName): string {
 
 /** Limits as fractions of Kafka's figures: the maximum CPU time and p99, and the minimum rate. */
 export interface Share {
-  cost: number
+  cost?: number
   rate?: number
   p99?: number
 }
@@ -131,6 +131,8 @@ export interface SteadyRow {
 }
 
 export const steadyRecordBytes = 1024
+/** The goal for the CPU time of a steady load, as a multiple of the minimal relay's. */
+export const relayRatioGoal = 1.2
 
 function steady(recordsPerSecond: number): SteadyRow {
   const title = `${recordsPerSecond.toLocaleString('en')} records/s`
@@ -141,8 +143,8 @@ export const steadyRows: Record<SteadyRowName, SteadyRow> = {
   'cluster-steady-200-tls': steady(200),
   'cluster-steady-1000-tls': steady(1_000),
   'cluster-steady-5000-tls': steady(5_000),
-  'cluster-steady-1000': { ...steady(1_000), goal: { cost: 0.35, p99: 0.5 } },
-  'cluster-steady-5000': { ...steady(5_000), goal: { cost: 0.35, p99: 0.5 } },
+  'cluster-steady-1000': { ...steady(1_000), goal: { p99: 0.5 } },
+  'cluster-steady-5000': { ...steady(5_000), goal: { p99: 0.5 } },
   'cluster-steady-many': {
     title: '1,000 records/s from 100 producers to 1,000 partitions',
     recordsPerSecond: 1_000,
@@ -152,7 +154,7 @@ export const steadyRows: Record<SteadyRowName, SteadyRow> = {
   'steady-1000-tls': steady(1_000),
   'steady-5000-tls': steady(5_000),
   'steady-1000': steady(1_000),
-  'steady-5000': { ...steady(5_000), goal: { cost: 0.3 } },
+  'steady-5000': steady(5_000),
 }
 
 /** A fixed number of records, as fast as the clients can. */

@@ -92,6 +92,7 @@ const benches: TaskGroup['tasks'] = {
   scale: withHelp('bench/scale.ts', 'many partitions, topics, consumers and groups'),
   growth: withHelp('bench/growth.ts', 'ten times as many topics, queues, sessions, users and more'),
   failover: withHelp('bench/failover/run.ts', "each client's wait in restarts, kills and freezes"),
+  capacity: withHelp('bench/capacity.ts', 'the highest rate with a p99 under 50 ms, beside Kafka'),
   fetch: withHelp('bench/fetch-sessions.ts', 'fetch sessions with thousands of partitions'),
   tls: withHelp('bench/tls.ts', 'the cost of TLS'),
   authorization: withHelp('bench/authorization.ts', 'the cost of ACLs'),

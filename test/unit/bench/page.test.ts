@@ -51,7 +51,7 @@ it('leads with the steady rows, and has the goals beside the ratios', () => {
   const lines = figuresOf(resultsOf(runs)).split('\n')
   expect(lines).toContain('Samsa:   1.2.3')
   expect(lines.filter((line) => line.startsWith('| three nodes: '))).toEqual([
-    '| three nodes: 1,000 records/s | 400 | 1,000 | 0.40 | ≤ 0.35 | 150 | 7 |',
+    '| three nodes: 1,000 records/s | 400 | 1,000 | 0.40 | 150 | 2.67 | 7 |',
     '| three nodes: 1,000 records/s | 1.0 / 5.0 / 30.0 | 1.0 / 20.0 / 30.0 | 0.25 | ≤ 0.5 | 50 / 90 |',
     '| three nodes: produce 1 KiB, acks=all | records/s | 9,000 | 3,000 | 3.00 | ≥ 2.2 |',
   ])
