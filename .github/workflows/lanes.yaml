@@ -48,6 +48,7 @@ jobs:
           PART: ${{ inputs.part }}
           LANE: ${{ matrix.lane }}
           SAMSA_CI_SEED: ${{ inputs.seed }}
+          SAMSA_KUBE_LENGTH: full
         run: |
           sudo git config --system --add safe.directory "$PWD"
           sudo --preserve-env env "PATH=$PATH" bash .ci/run "$PART" "$LANE"

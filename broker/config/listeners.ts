@@ -125,7 +125,8 @@ function parseListener(
   if (protocol === undefined) {
     throw new ConfigError(
       `Error creating broker listeners from '${text}': ` +
-        `No security protocol defined for listener ${listener}`,
+        `No security protocol defined for listener ${listener}: ` +
+        'add it to listener.security.protocol.map',
     )
   }
   return { listener, host: match[2] ?? '', port, securityProtocol: protocol }

@@ -21,6 +21,11 @@ export function addRemarks(config: BrokerConfig, findings: Findings): void {
       'the first controllers with --initial-controllers ID@HOST:PORT,...'
     findings.add(null, 'works', message)
   }
+  for (const user of config.superUsers) {
+    if (user === '' || user.startsWith('User:')) continue
+    const fix = `User:${user.slice(user.indexOf(':') + 1)}`
+    findings.add(null, 'warning', `super.users has ${user}, which matches nobody: write ${fix}`)
+  }
   remarkOnGrpc(config, findings)
   if (config.isBroker) remarkOnProxies(config, findings)
   for (const name of config.isBroker ? config.listenerProtocols.keys() : []) {

@@ -40,7 +40,10 @@ export const groupReset = defineClientCommand({
   positionalsMin: 1,
   positionalsMax: 1,
   options: {
-    topic: repeated('NAME', 'A topic to reset; all that the group has offsets for if left out.'),
+    topic: repeated(
+      'NAME',
+      'A topic to reset whole; without it, the partitions that have an offset.',
+    ),
     partitions: integers('LIST', 'Only these partitions, as 0,3-5.'),
     to: required(
       text(
@@ -71,6 +74,9 @@ export const groupReset = defineClientCommand({
       throw new CommandError(`group ${groupId} has no offsets to reset: name topics by --topic`)
     }
     const moves = await movesTo(cluster, target, partitions, committed)
+    if (options.topic.length === 0 && options.partitions === undefined) {
+      for (const line of await leftOut(cluster, committed)) await note(io, line)
+    }
     if (!options.dryRun) {
       await confirm(invocation, () => lossesOf(groupId, moves))
       const offsets = moves.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
@@ -144,6 +150,18 @@ async function chosen(
   }
   const from = topics.length > 0 ? all : committed
   return from.filter(({ partition }) => indexes === undefined || indexes.includes(partition))
+}
+
+/** As in Kafka's tool, only `--topic` resets partitions in which the group has no offset. */
+async function leftOut(cluster: Cluster, committed: readonly Known[]): Promise<string[]> {
+  const lines: string[] = []
+  for (const [name, known] of Map.groupBy(committed, ({ topic }) => topic)) {
+    const count = (await cluster.topic(name)).partitions.length - known.length
+    if (count <= 0) continue
+    const partitions = counted(count, 'partition')
+    lines.push(`${name}: ${partitions} without an offset left out; --topic ${name} resets all`)
+  }
+  return lines
 }
 
 async function movesTo(

@@ -69,7 +69,7 @@ export async function serveCluster(
       if (hint !== null) await write(io.stderr, `samsa: ${hint}\n`)
       opened = await beside()
     }
-    for (const one of processes) void reportExit(one, io)
+    for (const one of processes) void reportExit(one, processes, io)
     await Promise.race([stopped, allEnded(processes)])
   } finally {
     await opened?.close()
@@ -86,20 +86,21 @@ async function endBeforeReady(node: NodeProcess): Promise<CommandError> {
   return new CommandError(message, ended.code === 2 ? 2 : 1)
 }
 
-async function reportExit(node: NodeProcess, io: Io): Promise<void> {
+async function reportExit(node: NodeProcess, all: readonly NodeProcess[], io: Io): Promise<void> {
   const ended = await node.ended
   if (io.signal.aborted) return
+  const others = all.some((one) => one !== node && one.isRunning) ? '; the others go on' : ''
   await write(
     io.stderr,
-    `samsa: node ${node.id} has stopped, ${exitText(ended)}; the others go on. ` +
+    `samsa: node ${node.id} has stopped, ${exitText(ended)}${others}. ` +
       `It comes back with: samsa node --config ${node.configFile}\n`,
   )
 }
 
-/** Resolves when all nodes have ended; throws if every one of them failed by itself. */
+/** Resolves when all nodes have ended; throws if every one of them failed or was killed. */
 async function allEnded(processes: readonly NodeProcess[]): Promise<void> {
   const all = await Promise.all(processes.map((one) => one.ended))
-  if (all.every(({ code }) => code !== null && code !== 0)) {
+  if (all.every(({ code }) => code !== 0)) {
     throw new CommandError('all nodes have failed')
   }
 }

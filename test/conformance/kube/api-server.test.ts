@@ -10,8 +10,8 @@ import { KubeLoad } from '../../support/kube/kube-load.ts'
 import { helmInstall } from '../../support/kube/release.ts'
 import { TestCluster } from '../../support/kube/test-cluster.ts'
 
-/** Well beyond the lease duration; ten minutes when all scenarios are run. */
-const awayMs = process.env['SAMSA_KUBE_SCENARIOS'] === 'all' ? 600_000 : 45_000
+/** Well beyond the lease duration, and beyond the longest pause between the operator's retries. */
+const awayMs = process.env['SAMSA_KUBE_LENGTH'] === 'full' ? 600_000 : 120_000
 
 let cluster: TestCluster
 

@@ -1,6 +1,6 @@
 // The leading operator is killed repeatedly, at random moments, while a cluster grows, shrinks,
 // rolls and renews its certificates. Not run by default: the next operator has to wait for the
-// lease, twenty times.
+// lease each time.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -13,7 +13,7 @@ import { PodWatch } from '../../support/kube/pod-watch.ts'
 import { helmInstall, killPod, leadingPod } from '../../support/kube/release.ts'
 import { combined, isPodReady, TestCluster } from '../../support/kube/test-cluster.ts'
 
-const rounds = 5
+const rounds = process.env['SAMSA_KUBE_LENGTH'] === 'full' ? 5 : 3
 const killsPerRound = 4
 /** Measured from when the operator became leader. */
 const killWithinMs = 6_000
@@ -26,7 +26,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.close())
 
-it('the cluster converges despite 20 operator kills in scaling, rolls and renewal', async () => {
+it('the cluster converges despite operator kills in scaling, rolls and renewal', async () => {
   const seed = Number(process.env['SAMSA_KUBE_SEED'] ?? Date.now() % 1_000_000)
   console.log(`the moments are those of SAMSA_KUBE_SEED=${seed}`)
   const random = new SeededRandom(seed)
@@ -54,7 +54,7 @@ it('the cluster converges despite 20 operator kills in scaling, rolls and renewa
   }
   watch.stop()
   await cluster.findBrokers()
-  const { anomalies } = await load.judge('twenty kills of the operator')
+  const { anomalies } = await load.judge(`${rounds * killsPerRound} kills of the operator`)
   await noteAuthorities(authorities)
   expect(anomalies).toEqual([])
   // Never two pods down at once, and no pod restarted twice for the same reason.

@@ -244,6 +244,15 @@ describe('samsa dev', { timeout: 90_000 }, () => {
     expect(stderr).toContain('holds 3 nodes: start it with --nodes 3')
   })
 
+  it('fails when all its nodes were killed', async () => {
+    await returned?.stop()
+    const again = SamsaProcess.fromSource('dev', '--port', String(port), '--data-dir', dataDir)
+    await again.ready()
+    for (const id of ids) process.kill(pidOf(id), 'SIGKILL')
+    expect(await again.ended).toBe(1)
+    expect(again.stderr).toContain('all nodes have failed')
+  })
+
   it('starts as many nodes as the data directory holds, if no number is given', async () => {
     await returned?.stop()
     const again = SamsaProcess.fromSource('dev', '--port', String(port), '--data-dir', dataDir)

@@ -1,7 +1,7 @@
 // `samsa group reset` on a cluster whose brokers each lead several partitions of the topic.
 
 import { expect, it, onTestFinished } from 'vitest'
-import { samsaOutput } from '../../support/cli/run-cli.ts'
+import { runSamsa, samsaOutput } from '../../support/cli/run-cli.ts'
 import { startCluster } from '../../support/conformance/cluster.ts'
 
 it('resets each partition to its own end offset', { timeout: 180_000 }, async () => {
@@ -18,4 +18,12 @@ it('resets each partition to its own end offset', { timeout: 180_000 }, async ()
   expect(JSON.parse(await samsa(reset))).toMatchObject(
     ends.map((to, partition) => ({ partition, to })),
   )
+
+  await samsa(['topic', 'alter', 'orders', '--partitions', '8'])
+  const again = ['group', 'reset', 'billing', '--to', 'earliest', '--dry-run']
+  await expect
+    .poll(async () => (await runSamsa([...again, '-b', cluster.bootstrap])).stderr, {
+      timeout: 60_000,
+    })
+    .toContain('orders: 2 partitions without an offset left out; --topic orders resets all')
 })
