@@ -7,6 +7,9 @@ import { checkNode } from './node-version.ts'
 
 const complaint = checkNode(process.versions.node, import.meta.url)
 if (complaint === undefined) {
+  // Before signals are caught: a restart would lose one that has come.
+  const { restartWithMissingFlags } = await import('./v8-flags.ts')
+  restartWithMissingFlags()
   const { runProcess } = await import('./process.ts')
   await runProcess()
 } else {

@@ -4,7 +4,6 @@ import type { Writable } from 'node:stream'
 import { runCli } from './cli.ts'
 import { ignoringErrors } from './command/io.ts'
 import { watchOutput } from './command/watch-output.ts'
-import { missingFlags, restartWith } from './v8-flags.ts'
 
 /**
  * Exit codes after a second signal, as shells report them. SIGHUP is sent when the terminal is
@@ -19,8 +18,6 @@ const exitCodeOfSignal = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
 const duplicateSignalMs = 500
 
 export async function runProcess(): Promise<void> {
-  // Before signals are caught: a restart would lose one that has come.
-  restartWith(missingFlags(process.argv.slice(2), process.execArgv), process.env)
   const stop = new AbortController()
   let stoppedMs = 0
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {

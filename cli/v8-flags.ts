@@ -6,11 +6,34 @@ export const nodeV8Flags: readonly string[] = ['--expose-gc', '--initial-old-spa
 
 /** Those that this command line needs; a value that the user has given stays. */
 export function missingFlags(args: readonly string[], argv: readonly string[]): string[] {
-  const isNode = args[0] === 'node' || args[0] === 'dev'
   // For serve/keep-small.ts.
-  const flags = isNode ? nodeV8Flags : args[0] === 'console' ? ['--expose-gc'] : []
+  const flags = isNode(args) ? nodeV8Flags : args[0] === 'console' ? ['--expose-gc'] : []
   const nameOf = (flag: string) => flag.replace(/=.*/, '').replaceAll('_', '-')
   return flags.filter((flag) => !argv.map(nameOf).includes(nameOf(flag)))
+}
+
+/**
+ * Limits the young generation to what V8 chooses by itself for 1 GiB of memory. With more memory it
+ * would grow to four times that in the first burst, and gain no speed. `givenFlags` include those
+ * of NODE_OPTIONS.
+ */
+export function youngGenerationFlags(givenFlags: string, constrainedBytes: number): string[] {
+  const isSmall = constrainedBytes > 0 && constrainedBytes <= 2 ** 30
+  const isChosen = /--max[-_](semi[-_]space|heap)[-_]size/.test(givenFlags)
+  return isSmall || isChosen ? [] : ['--max-semi-space-size=16']
+}
+
+/** Call before anything is loaded, as that would be loaded twice. */
+export function restartWithMissingFlags(): void {
+  const { argv, execArgv, env } = process
+  const args = argv.slice(2)
+  const givenFlags = [env['NODE_OPTIONS'], ...execArgv].join(' ')
+  const young = isNode(args) ? youngGenerationFlags(givenFlags, process.constrainedMemory()) : []
+  restartWith([...missingFlags(args, execArgv), ...young], env)
+}
+
+function isNode([command]: readonly string[]): boolean {
+  return command === 'node' || command === 'dev'
 }
 
 /** Call before anything is opened. Returns only if there is nothing to add, or no way to. */

@@ -22,6 +22,7 @@ import { watchBacklogs } from '../queues/backlog/backlog-checks.ts'
 import type { HeldTopics } from '../queues/held/held-topics.ts'
 import { expireInBackground } from '../queues/share-groups/expiry.ts'
 import { collectAll } from '../runtime/garbage.ts'
+import { thisProcess, trimAfterBursts } from '../runtime/memory-trimmer.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 import { makeClientServer } from './client-server.ts'
 import { nodeDescription } from './describe-node.ts'
@@ -185,6 +186,8 @@ export class BrokerRole {
     await server.open()
     await opened.add(keepMetadataCopies(parts, logs))
     await this.#collectStartupGarbage(server)
+    const trimmed = thisProcess()
+    if (trimmed !== null) await opened.add(trimAfterBursts(trimmed, systemTimers))
     return { ports, grpcPort, restoreReport }
   }
 

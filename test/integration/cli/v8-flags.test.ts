@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { missingFlags, nodeV8Flags } from '../../../cli/v8-flags.ts'
+import { missingFlags, nodeV8Flags, youngGenerationFlags } from '../../../cli/v8-flags.ts'
 import { writeNodeConfig } from '../../support/cli/node-config.ts'
 import { SamsaProcess } from '../../support/cli/samsa-process.ts'
 
@@ -23,6 +23,22 @@ it("other commands get none, and the user's value stays", () => {
   expect(missingFlags(['node'], ['--initial_old_space_size=9'])).toEqual(['--expose-gc'])
 })
 
+it.each([
+  ['', 0, true],
+  ['--expose-gc', 2 ** 64, true],
+  ['--max-old-space-size=512', 2 ** 31, true],
+  ['', 2 ** 30, false],
+  ['--max_semi_space_size=4', 0, false],
+  ['--max-heap-size=900', 0, false],
+])(
+  'with "%s" and a limit of %i, the young generation is limited: %s',
+  (given, bytes, isLimited) => {
+    expect(youngGenerationFlags(given, bytes)).toEqual(
+      isLimited ? ['--max-semi-space-size=16'] : [],
+    )
+  },
+)
+
 describe.runIf(process.platform === 'linux')('samsa node', { timeout: 90_000 }, () => {
   /** Runs a shell's line, in which "$@" is the program and $0 a configuration. */
   function start(line: string, ...settings: string[]): SamsaProcess {
@@ -40,7 +56,8 @@ describe.runIf(process.platform === 'linux')('samsa node', { timeout: 90_000 }, 
     const node = start('exec "$@" node --config "$0"')
     await node.ready()
     const args = readFileSync(`/proc/${node.child.pid}/cmdline`, 'utf8').split('\0')
-    expect(args.filter((arg) => arg.startsWith('--'))).toEqual([...nodeV8Flags, '--config'])
+    const flags = [...nodeV8Flags, ...youngGenerationFlags('', process.constrainedMemory())]
+    expect(args.filter((arg) => arg.startsWith('--'))).toEqual([...flags, '--config'])
     expect([await node.stop(), node.stderr]).toEqual([0, ''])
   })
 
