@@ -57,6 +57,18 @@ async function upgradeThroughReleases(): Promise<void> {
   await helmInstall({ values: ['replicas=1'] })
 }
 
+/** Each upgrade creates the admission policies anew, and the API server loads them every second. */
+async function untilDefinitionsGuarded(): Promise<void> {
+  const schema = '/spec/versions/0/schema/openAPIV3Schema'
+  const patch = JSON.stringify([
+    { op: 'add', path: `${schema}/title`, value: '0.0.0' },
+    { op: 'add', path: `${schema}/properties/other`, value: { type: 'string' } },
+  ])
+  const args = ['patch', 'crd', 'kafkatopics.samsa.io', '--dry-run=server', '--type=json']
+  const tryOlder = () => kubectl(...args, '-p', patch).catch(String)
+  await expect.poll(tryOlder, patiently).toContain("Samsa's definitions stay")
+}
+
 conformanceSuite('a cluster that Git runs', ['minio'], () => {
   beforeAll(async () => {
     work = mkdtempSync(join(tmpdir(), 'samsa-charts-'))
@@ -159,6 +171,7 @@ conformanceSuite('a cluster that Git runs', ['minio'], () => {
     expect(await version()).toBe(before)
     // Helm would compare the next rollback with the one that has failed.
     await helmInstall({ values: ['replicas=1'] })
+    await untilDefinitionsGuarded()
     await expect(rollBack('2')).rejects.toThrow("Samsa's definitions stay")
     await helmInstall({ from: chartOf('9b81077'), values: ['replicas=1', 'crds.install=false'] })
     expect(await topicOf('keep')).toMatchObject({

@@ -308,6 +308,8 @@ export const differences: readonly Difference[] = [
         publish({ retain: true }),
         subscribe(name),
         publish({ retain: true }),
+        // Waits until the newer message is copied.
+        subscribe(name, {}, 2),
       ),
     ],
     avoids: ({ after, messages }) =>
