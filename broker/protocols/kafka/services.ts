@@ -2,7 +2,6 @@
 
 import type { BrokerServices } from '../shared/services.ts'
 import type { AdminOperations } from './admin/admin-operations.ts'
-import type { FencedBrokers } from './fenced-brokers.ts'
 import type { FetchSessions } from './fetch-sessions/fetch-sessions.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
 
@@ -21,7 +20,6 @@ export interface SupportedFeature {
 export interface Services extends BrokerServices {
   /** Incremental fetch sessions of consumers (KIP-227). */
   readonly fetchSessions: FetchSessions
-  readonly fencedBrokers: FencedBrokers
   /** Metrics pushed by clients. */
   readonly telemetry: ClientTelemetry
   readonly adminOperations: AdminOperations

@@ -137,8 +137,7 @@ async function call(
     request: AnyMessage
     response: AnyMessage
   }
-  const caller = { listener: 'PLAINTEXT', clientId: 'test', connection: { client: null } }
-  const context = { apiVersion: version, ...caller, ...given }
+  const context = { apiVersion: version, listener: 'PLAINTEXT', clientId: 'test', ...given }
   const decoded = throughCodec(requestMessage, version, request)
   const handle = registration.handle as (...rest: unknown[]) => unknown
   const response = await handle(decoded, services, context)
