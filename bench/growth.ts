@@ -20,7 +20,7 @@ Usage: npm run bench -- growth [options]
   --kinds NAME,...  by default all:
 ${rows.join('\n')}
   --scale X         multiplies the numbers (default 1)
-  --seconds N       of the idle measurement, after as many to settle (default 5)
+  --seconds N       of the idle measurement, after as many to settle (default 15)
 
 The columns are: the time and the node's CPU time to create one more; the node's CPU time
 while it is idle; its resident memory; and the time and CPU time from a start after kill -9
@@ -30,7 +30,7 @@ const { values: options } = parseArgs({
   options: {
     kinds: { type: 'string', default: Object.keys(kinds).join() },
     scale: { type: 'string', default: '1' },
-    seconds: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '15' },
     help: { type: 'boolean', default: false },
   },
 })
