@@ -9,8 +9,8 @@ import { steadyRecordBytes as recordBytes } from './rows.ts'
 import { SteadyLoad } from './steady-load.ts'
 import { createTopic } from './topics.ts'
 
-const help = `Raises a steady load of 1 KiB records with acks=all step by step, and prints the highest rate at
-which p99 stayed within the limit. It ends after three steps in a row beyond the limit.
+const help = `Raises a steady load of 1 KiB records with acks=all step by step, and prints
+the highest rate at which p99 stayed within the limit. It ends after three misses in a row.
 
 Usage: npm run bench -- capacity [options]
 

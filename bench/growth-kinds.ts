@@ -70,7 +70,7 @@ async function connectMqtt(node: ClusterNode, clientId: string): Promise<RawClie
 
 async function subscribe(client: RawClient, filter: string): Promise<void> {
   const reasonCode = await client.subscribe(filter)
-  if (reasonCode !== 1) throw new Error(`SUBSCRIBE was refused with ${reasonCode}`)
+  if (reasonCode !== 1) throw new Error(`SUBSCRIBE was refused with ${Number(reasonCode)}`)
 }
 
 function overMqtt(create: (client: RawClient, index: number) => Promise<unknown>) {

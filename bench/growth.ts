@@ -1,5 +1,5 @@
-// `npm run bench -- growth`: whether ten times as many topics, queues, sessions and so on cost a node
-// no more than ten times as much.
+// `npm run bench -- growth`: whether ten times as many topics, queues, sessions and so on cost a
+// node no more than ten times as much.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'

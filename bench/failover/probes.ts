@@ -48,7 +48,7 @@ export function startKafkaProbe(
   bootstrap: string,
   topic: string,
 ): Probe {
-  const [program = '', ...args] = [...command, bootstrap, topic]
+  const [program, ...args] = [...command, bootstrap, topic]
   const client = startDialog(program, [...args, String(partitions.length), String(pauseMs)])
   const progress = new Progress()
   let isClosed = false

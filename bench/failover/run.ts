@@ -13,8 +13,8 @@ import { gatewayClients, kafkaClients, type Probe, partitions, startKafkaProbe }
 import { actions } from './progress.ts'
 
 const clientNames = [...Object.keys(kafkaClients), ...Object.keys(gatewayClients)]
-const help = `Restarts, kills and freezes the nodes of a cluster in turn, under clients with their default
-settings. Prints the median and the worst of the longest wait on any partition, in seconds.
+const help = `Restarts, kills and freezes the nodes of a cluster in turn, under clients with
+default settings. Prints the median and the worst of the longest wait on any partition, in seconds.
 
 Usage: npm run bench -- failover [options]
 
@@ -25,9 +25,9 @@ Usage: npm run bench -- failover [options]
   --verbose           prints each round
 
 A restart or a kill counts until the node is in sync and leads its partitions again. A freeze counts
-until the clients have recovered, for at most 15 seconds; then the node is killed and started. Kafka's
-clients wait on the socket of a frozen leader, so for them only the partitions of the other nodes
-count. AMQP and MQTT clients use a node that stays up. Needs the set-ups java and clients.`
+until the clients have recovered, for at most 15 seconds; then the node is killed and started.
+Kafka's clients wait on the socket of a frozen leader, so for them only the partitions of the other
+nodes count. AMQP and MQTT clients use a node that stays up. Needs the set-ups java and clients.`
 
 const { values: options } = parseArgs({
   options: {

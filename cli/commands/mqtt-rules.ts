@@ -38,8 +38,8 @@ async function warnOfLoss(io: Io, cluster: Cluster, topic: string): Promise<void
 export const mqttRules = defineClientCommand({
   positionals: '',
   options: {},
-  notes: `The first rule that matches an MQTT topic gives the Kafka topic, and the LEVELS of the MQTT
-topic choose the partition. Other MQTT topics are stored in the Kafka topic mqtt.`,
+  notes: `The first rule that matches an MQTT topic gives the Kafka topic, and the LEVELS of the
+MQTT topic choose the partition. Other MQTT topics are stored in the Kafka topic mqtt.`,
   async run({ cluster, io, json }) {
     const rules = await listRules(cluster)
     await printRules(io, json, rules)

@@ -74,7 +74,8 @@ export class IsrChanges {
     } catch (error) {
       const isLasting = ++this.#failuresInRow % failuresPerWarning === 0
       const severity = isInterrupted(error) && !isLasting ? 'info' : 'warn'
-      logger[severity]({ partitions: changes.length, error }, 'ISR changes could not be sent to the controller')
+      const partitions = changes.length
+      logger[severity]({ partitions, error }, 'ISR changes could not be sent to the controller')
     }
     for (const { topicId, partitionIndex, onResponse } of changes) {
       // Without a response it is unknown whether the change was made.

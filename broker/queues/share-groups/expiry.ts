@@ -37,7 +37,7 @@ export function expireInBackground(services: Services, { client, logger }: Expir
   /** Set from the start of a pause to the end of the check that follows it. */
   let timer: { cancel(): void } | null = null
   const check = async () => {
-    for (const groupId of [...groups]) {
+    for (const groupId of groups) {
       if (signal.aborted || (services.metadata().features.get(shareVersion.name) ?? 0) < 1) break
       await expire(groupId, services, signal).catch((error: unknown) => {
         logger.warn({ groupId, error }, 'the expired messages of a share group were not checked')

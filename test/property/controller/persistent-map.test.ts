@@ -8,12 +8,14 @@ const changes = fc.array(
   fc.tuple(fc.string({ maxLength: 3 }), fc.option(fc.integer(), { nil: undefined })),
 )
 
+const byValue = (a: number, b: number) => a - b
+
 function sorted<V>(entries: Iterable<[string, V]>): [string, V][] {
   return [...entries].sort(([a], [b]) => (a < b ? -1 : Number(a > b)))
 }
 
 describe('PersistentMap', () => {
-  const byDigits = (value: number) => [...String(value)]
+  const byDigits = (value: number) => String(value).split('')
 
   it('finds values by a secondary key as a search does, in new and old versions', () => {
     fc.assert(
@@ -55,8 +57,8 @@ describe('PersistentMap', () => {
           [...one].filter(([key, value]) => other.get(key) !== value).map(([, value]) => value)
         for (const from of [before, new Map(before)]) {
           const { removed, added } = changedValues(from, after)
-          expect(removed.sort()).toEqual(only(before, after).sort())
-          expect(added.sort()).toEqual(only(after, before).sort())
+          expect(removed.sort(byValue)).toEqual(only(before, after).sort(byValue))
+          expect(added.sort(byValue)).toEqual(only(after, before).sort(byValue))
         }
       }),
     )

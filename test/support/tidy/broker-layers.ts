@@ -42,6 +42,7 @@ const common = [
   'iteration-end',
   'memory-budget',
   'prometheus',
+  'set-map',
   'thread-entry',
   'time-slices',
   'token-bucket',
@@ -77,6 +78,7 @@ const runtime = [
       'node:worker_threads',
     ],
   ),
+  part('runtime/memory-trimmer.ts', ['proto/record/native.ts'], ['node:v8']),
   part('runtime/prometheus.ts', [], ['@prometheus-io/client']),
   part('runtime/pattern-thread', threads, ['node:worker_threads', 're2js']),
 ]
@@ -156,7 +158,7 @@ const access = [
     ['jose', 'node:http', 'node:https', 'node:url'],
   ),
   // Pure; the metadata and the time are passed in.
-  part('access/authorization', ['controller/topic-names.ts']),
+  part('access/authorization', ['controller/image/persistent-map.ts', 'controller/topic-names.ts']),
   part('access/quota'),
   // Formats audit events as lines; does not know where they are written.
   part('access/audit'),

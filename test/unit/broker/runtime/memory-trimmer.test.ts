@@ -18,26 +18,26 @@ function started() {
   return { time, node, stop }
 }
 
-it('trims once after a burst, and not during it', async () => {
+it('trims once after a burst, and not during it', () => {
   const { time, node, stop } = started()
   Object.assign(node, { freedMb: 100, busy: 0.9 })
-  await time.advance(60_000)
+  time.advance(60_000)
   expect(node.trims).toBe(0)
   node.busy = 0.2
-  await time.advance(60_000)
+  time.advance(60_000)
   expect(node).toMatchObject({ freedMb: 0, trims: 1 })
   stop()
   expect(time.pending).toBe(0)
 })
 
-it('does not keep trimming memory that is in use, and notices when that is freed again', async () => {
+it('does not keep trimming memory that is in use, and notices when that is freed again', () => {
   const { time, node } = started()
   node.usedMb = 200
-  await time.advance(60_000)
+  time.advance(60_000)
   expect(node.trims).toBe(1)
   node.usedMb = 60
-  await time.advance(10_000)
+  time.advance(10_000)
   node.freedMb = 20
-  await time.advance(10_000)
+  time.advance(10_000)
   expect(node).toMatchObject({ freedMb: 0, trims: 2 })
 })
