@@ -6,7 +6,7 @@ import { native } from '@samsa/proto/record/native'
 import type { Timers } from './clock.ts'
 
 const checkEveryMs = 10_000
-/** Less is not worth the pause, which is some 10 ms for 100 MB. */
+/** Less is not worth it: trimming blocks the event loop. */
 const trimmedBytesMin = 8 * 1024 * 1024
 /** A busier node would soon take the memory again. */
 const busyFractionMax = 0.5

@@ -49,6 +49,7 @@ interface Entry extends AccessControlEntry {
 
 /** The entries about topics, with their filters parsed. */
 class TopicEntries {
+  /** Not by resource, as in the authorizer: a fleet has many users on one topic. */
   readonly byPrincipal = new EntryLists<Entry>(({ principal }) => principal)
   /** The distinct filters of all principals, with + for user names and client ids. */
   readonly guarded = new Map<string, { readonly levels: Levels; count: number }>()

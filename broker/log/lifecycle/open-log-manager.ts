@@ -444,11 +444,9 @@ class DiskLogManager implements LogManager {
   }
 
   updateConfigs(configs: ReadonlyMap<string, LogConfig>): void {
-    for (const directory of this.#directories) {
-      for (const log of directory.logs.values()) {
-        const config = configs.get(log.topic)
-        if (config !== undefined) log.setConfig(config)
-      }
+    for (const log of this.all()) {
+      const config = configs.get(log.topic)
+      if (config !== undefined) log.setConfig(config)
     }
     for (const requested of this.#requested)
       requested.config = configs.get(requested.topic) ?? requested.config
