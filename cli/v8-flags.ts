@@ -13,14 +13,17 @@ export function missingFlags(args: readonly string[], argv: readonly string[]): 
 }
 
 /**
- * Limits the young generation to what V8 chooses by itself for 1 GiB of memory. With more memory it
- * would grow to four times that in the first burst, and gain no speed. `givenFlags` include those
- * of NODE_OPTIONS.
+ * A larger young generation gains no speed; with up to 512 MiB of memory V8 chooses a smaller one.
+ * With pretenuring, V8 may allocate the objects of messages in the old generation for good, where
+ * their garbage keeps buffers alive. `givenFlags` include those of NODE_OPTIONS.
  */
 export function youngGenerationFlags(givenFlags: string, constrainedBytes: number): string[] {
-  const isSmall = constrainedBytes > 0 && constrainedBytes <= 2 ** 30
-  const isChosen = /--max[-_](semi[-_]space|heap)[-_]size/.test(givenFlags)
-  return isSmall || isChosen ? [] : ['--max-semi-space-size=16']
+  const isSmall = constrainedBytes > 0 && constrainedBytes <= 2 ** 29
+  const isSized = /--max[-_](semi[-_]space|heap)[-_]size/.test(givenFlags)
+  return [
+    ...(isSmall || isSized ? [] : ['--max-semi-space-size=8']),
+    ...(/site[-_]pretenuring/.test(givenFlags) ? [] : ['--no-allocation-site-pretenuring']),
+  ]
 }
 
 /** Call before anything is loaded, as that would be loaded twice. */

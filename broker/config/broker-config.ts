@@ -454,6 +454,7 @@ function samsaFields(values: BrokerValues) {
     logDirReserveBytes: values.isSet('samsa.log.dir.reserve.bytes')
       ? values.number('samsa.log.dir.reserve.bytes')
       : null,
+    gatewayLingerMs: values.number('samsa.gateway.linger.ms'),
     logRecoverySnapshotIntervalMs: values.number('samsa.log.recovery.snapshot.interval.ms'),
     logRecoverySnapshotBytesMin: values.number('samsa.log.recovery.snapshot.min.bytes'),
     logScrubBytesPerSecond: values.number('samsa.log.scrub.bytes.per.second'),

@@ -47,7 +47,8 @@ export class PushConnection {
   readonly #stream: Duplex
   readonly #handler: PushHandler
   readonly #timers: Timers
-  #gathered: Buffer[] = []
+  /** Null between writes: an array that has waited long would keep its later buffers alive. */
+  #gathered: Buffer[] | null = null
   /** Gathered, or written and not yet taken by the operating system. */
   #unsentBytes = 0
   /** Of answers since the congestion began. */
@@ -111,7 +112,9 @@ export class PushConnection {
   push(bytes: Buffer): void {
     if (this.#isEnding) return
     this.#unsentBytes += bytes.length
-    if (this.#gathered.push(bytes) === 1) atIterationEnd(() => this.#flush())
+    if (this.#gathered !== null) return void this.#gathered.push(bytes)
+    this.#gathered = [bytes]
+    atIterationEnd(() => this.#flush())
   }
 
   /** Stops `onData`. The client's silence does not count meanwhile. */
@@ -151,7 +154,7 @@ export class PushConnection {
 
   #stop(): void {
     this.#isEnding = true
-    this.#gathered = []
+    this.#gathered = null
     this.#closeTimer?.cancel()
     this.#sendTimer?.cancel()
   }
@@ -177,13 +180,13 @@ export class PushConnection {
   }
 
   #flush(): void {
-    if (this.#gathered.length === 0) return
+    if (this.#gathered === null) return
     const stream = this.#stream
     const isSocket = stream instanceof Socket
     const buffers = isSocket ? joinedIfTiny(this.#gathered) : this.#gathered
     const bytes = bytesOf(buffers)
     const onSent = (error?: Error | null) => (error ? this.destroy() : this.#onSent(bytes))
-    this.#gathered = []
+    this.#gathered = null
     this.#hasSent = true
     // This calls back at once. With `onRoom` due, a fast client could keep the event loop here.
     if (isSocket && !this.isCongested) return sendBuffers(stream, buffers, onSent)

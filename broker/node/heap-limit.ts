@@ -10,7 +10,7 @@ export function heapBytesMax(nodeOptions: string): number {
 
 /**
  * V8 only reports the limit of both generations together. By default the young one is a small part
- * of it, but --max-old-space-size leaves it at its size: up to 48 MiB (cli/v8-flags.ts).
+ * of it, but --max-old-space-size leaves it at its size: up to 24 MiB (cli/v8-flags.ts).
  */
 export function oldGenerationBytesMax(flags: string, bothBytesMax: number): number {
   const last = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)

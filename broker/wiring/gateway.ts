@@ -53,8 +53,9 @@ export class GatewayService {
   load(): Promise<Loaded> {
     this.#loading ??= import('../peer/gateway/partitions.ts').then(({ servePartitions }) => {
       const { replicas, appends } = this.#services
-      const { image, producerIds, logger, client } = this.#parts
-      const options = { image, replicas, appends, producerIds, logger, clock, timers }
+      const { image, producerIds, logger, client, config } = this.#parts
+      const lingerMs = () => config.broker.gatewayLingerMs
+      const options = { image, replicas, appends, producerIds, logger, clock, timers, lingerMs }
       const { producer, read } = servePartitions(this.#gateway, options)
       // Deferred, so that those who wait for records of a deleted topic know that it is gone.
       this.#unsubscribe = client.subscribe((_, delta) =>

@@ -1,6 +1,6 @@
 // Samsa's own broker configs. All start with `samsa.`.
 
-import { atLeast, hostAndPort, listOf, oneOf } from '../checks.ts'
+import { atLeast, between, hostAndPort, listOf, oneOf } from '../checks.ts'
 import { type ConfigDefinition, flag, int, list, long, password, string } from '../definition.ts'
 
 /** The kinds of audit events. */
@@ -72,6 +72,14 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     effective:
       'HTTP/2 implementation with which this broker follows leaders: builtin, or grpc-js, which ' +
       'uses more CPU time.',
+  }),
+  int('samsa.gateway.linger.ms', 2, 'low', {
+    check: between(0, 100),
+    dynamic: 'cluster-wide',
+    effective:
+      'How long a steady stream of AMQP, STOMP or MQTT messages is gathered into one batch, ' +
+      'which saves CPU time. The broker stops waiting when that gathers nothing, as with ' +
+      'a publisher that waits for each acknowledgement. 0 disables the wait.',
   }),
   long('samsa.log.dir.reserve.bytes', 268_435_456, 'medium', {
     check: atLeast(0),

@@ -5,6 +5,7 @@ import { errorByCode } from '@samsa/proto/kafka/errors'
 import type { Logger } from '@samsa/proto/logger'
 import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError, errorCodeOf } from '../../runtime/errors.ts'
+import { InFlightMap } from '../../runtime/in-flight-map.ts'
 import { callTimeoutMs, waitingBytesMax } from './limits.ts'
 import type { Link, Payload, Service } from './service.ts'
 import type { Shape } from './shapes.ts'
@@ -49,7 +50,7 @@ export class Connection {
   readonly #options: ConnectionOptions
   readonly #carrier: Carrier
   readonly #links = new Map<string, AnyLink>()
-  readonly #calls = new Map<number, (response: Payload | BrokerError) => void>()
+  readonly #calls = new InFlightMap<number, (response: Payload | BrokerError) => void>()
   #lastCallId = 0
   /** What has arrived while a service is being loaded. */
   #waiting: { readonly envelopes: Envelope[]; bytes: number } | null = null

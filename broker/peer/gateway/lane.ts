@@ -10,7 +10,15 @@ import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { atIterationEnd } from '../../runtime/iteration-end.ts'
 import type { AppendCall, AppendResponse, TopicIdPartition } from './leader.ts'
-import { attemptMs, batchBytes, deliveryTimeoutMs, retryMsMax, retryMsMin } from './limits.ts'
+import {
+  attemptMs,
+  batchBytes,
+  deliveryTimeoutMs,
+  lingerRecordsMax,
+  retryMsMax,
+  retryMsMin,
+} from './limits.ts'
+import { Linger } from './linger.ts'
 import { type AppendResult, type OnAppended, PendingBatch } from './pending-batch.ts'
 import type { Links } from './service.ts'
 
@@ -20,6 +28,7 @@ export interface LaneHost {
   readonly timers: Timers
   /** The lanes that have records. */
   readonly busy: Set<Lane>
+  lingerMs(): number
   /** Null while the node has none. */
   producerId(): number | null
   /** -1 if it has none; undefined if the partition does not exist. */
@@ -48,6 +57,9 @@ export class Lane {
   #attemptsMax = producerBatchesMax
   #leader = -1
   #pause: { cancel(): void } | null = null
+  readonly #linger = new Linger()
+  /** Whether the pause is a wait for more records. */
+  #isLingering = false
   #retryMs = retryMsMin
   /** Records wait for room on a disk however long it takes: their time runs from then. */
   #noRoomMs = Number.NEGATIVE_INFINITY
@@ -65,22 +77,50 @@ export class Lane {
   }
 
   append(record: RecordInput, onDone: OnAppended): void {
+    const nowMs = this.#host.clock.monotonicMs()
     let batch = this.#batches.at(-1)
     if (batch?.isOpen !== true || batch.sizeBytes + (record.value?.length ?? 0) > batchBytes) {
-      const deadlineMs = this.#host.clock.monotonicMs() + deliveryTimeoutMs
+      const deadlineMs = nowMs + deliveryTimeoutMs
       batch = new PendingBatch({ firstSerial: this.#nextSerial, deadlineMs }, this.#lastBatchBytes)
       this.#batches.push(batch)
       this.#host.busy.add(this)
-      atIterationEnd(this.#send)
-    }
+      this.#sendSoon(nowMs)
+    } else this.#linger.onFurtherRecord(nowMs)
     batch.add(record, onDone)
     this.#nextSerial++
+    if (batch.waiters.length === lingerRecordsMax) this.#stopLingering()
+  }
+
+  #sendSoon(nowMs: number): void {
+    const lingerMs = this.#host.lingerMs()
+    const holdsUpNone = this.#pause === null && this.#batches.length === this.#attempts.length + 1
+    if (this.#linger.onFirstRecord(nowMs, lingerMs) && holdsUpNone) {
+      this.#pauseFor(lingerMs)
+      this.#isLingering = true
+    } else if (this.#isLingering) this.#stopLingering()
+    else atIterationEnd(this.#send)
+  }
+
+  #stopLingering(): void {
+    if (!this.#isLingering) return
+    this.#endPause()
+    atIterationEnd(this.#send)
+  }
+
+  #pauseFor(delayMs: number): void {
+    this.#endPause()
+    this.#pause = this.#host.timers.schedule(delayMs, this.resume)
+  }
+
+  #endPause(): void {
+    this.#pause?.cancel()
+    this.#pause = null
+    this.#isLingering = false
   }
 
   /** Ends a pause, and the wait for a former leader. */
   readonly resume = (): void => {
-    this.#pause?.cancel()
-    this.#pause = null
+    this.#endPause()
     this.#send()
   }
 
@@ -133,8 +173,9 @@ export class Lane {
         this.#onRefused(this.#batches[0] as PendingBatch, refusal)
       }
     }
+    if (this.#batches.length === 0) this.#host.busy.delete(this)
     // A leader on this node may refuse without I/O, and must not keep the event loop.
-    setImmediate(this.#send)
+    else if (this.#pause === null) setImmediate(this.#send)
   }
 
   /** A number is the `alikeCount` of a full queue. */
@@ -154,9 +195,8 @@ export class Lane {
   }
 
   #retryLater(reason: string): void {
-    const { clock, timers } = this.#host
-    const nowMs = clock.monotonicMs()
-    this.#pause = timers.schedule(this.#retryMs, this.resume)
+    const nowMs = this.#host.clock.monotonicMs()
+    this.#pauseFor(this.#retryMs)
     this.#retryMs = Math.min(this.#retryMs * 2, retryMsMax)
     // Later records get their own deadline.
     const last = this.#batches.at(-1)
@@ -177,8 +217,7 @@ export class Lane {
 
   /** Gives up all records. */
   end(result: AppendResult): void {
-    this.#pause?.cancel()
-    this.#pause = null
+    this.#endPause()
     this.#attempts = []
     this.#host.busy.delete(this)
     for (const onDone of this.#batches.splice(0).flatMap(({ waiters }) => waiters)) onDone(result)

@@ -4,6 +4,7 @@
 import type { MetadataImage, PartitionImage } from '@samsa/controller/image'
 import type { Clock, Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
+import { InFlightSet } from '../../runtime/in-flight-map.ts'
 import type { TopicIdPartition } from './leader.ts'
 import { leaderTimeoutMs, retryMsMax, retryMsMin } from './limits.ts'
 
@@ -15,7 +16,7 @@ export interface LeadersOptions {
 
 export class Leaders {
   readonly #options: LeadersOptions
-  readonly #checks = new Set<() => void>()
+  readonly #checks = new InFlightSet<() => void>()
   #isClosed = false
 
   constructor(options: LeadersOptions) {

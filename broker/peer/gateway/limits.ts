@@ -16,6 +16,8 @@ export const leaderTimeoutMs = 30_000
 
 /** A batch grows to about this size; a larger record is alone. */
 export const batchBytes = mebibyte / 2
+/** A batch with this many records waits for no more. */
+export const lingerRecordsMax = 16
 /** Time for one attempt to append a batch. */
 export const attemptMs = 10_000
 /** Time after which a record is given up: twice what a leader waits for a silent follower. */

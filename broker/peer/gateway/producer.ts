@@ -11,7 +11,7 @@ import { Lane, type LaneHost } from './lane.ts'
 import type { TopicIdPartition } from './leader.ts'
 import type { OnAppended } from './pending-batch.ts'
 
-export interface ProducerOptions extends Pick<LaneHost, 'links' | 'clock' | 'timers'> {
+export interface ProducerOptions extends Pick<LaneHost, 'links' | 'clock' | 'timers' | 'lingerMs'> {
   readonly image: () => MetadataImage
   readonly producerIds: Pick<ProducerIds, 'next'>
   readonly logger: Logger

@@ -27,17 +27,23 @@ it.each([
   ['', 0, true],
   ['--expose-gc', 2 ** 64, true],
   ['--max-old-space-size=512', 2 ** 31, true],
-  ['', 2 ** 30, false],
+  ['', 768 * 2 ** 20, true],
+  ['', 2 ** 29, false],
   ['--max_semi_space_size=4', 0, false],
   ['--max-heap-size=900', 0, false],
 ])(
   'with "%s" and a limit of %i, the young generation is limited: %s',
   (given, bytes, isLimited) => {
-    expect(youngGenerationFlags(given, bytes)).toEqual(
-      isLimited ? ['--max-semi-space-size=16'] : [],
-    )
+    expect(youngGenerationFlags(given, bytes)).toEqual([
+      ...(isLimited ? ['--max-semi-space-size=8'] : []),
+      '--no-allocation-site-pretenuring',
+    ])
   },
 )
+
+it('a node that has restarted with its flags needs no more', () => {
+  expect(youngGenerationFlags(youngGenerationFlags('', 0).join(' '), 0)).toEqual([])
+})
 
 describe.runIf(process.platform === 'linux')('samsa node', { timeout: 90_000 }, () => {
   /** Runs a shell's line, in which "$@" is the program and $0 a configuration. */

@@ -5,6 +5,7 @@ import { LimitedTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import type { Clock } from '../../../runtime/clock.ts'
+import { InFlightMap } from '../../../runtime/in-flight-map.ts'
 import * as limits from './limits.ts'
 import { startOf } from './naming.ts'
 import type { Namings } from './namings.ts'
@@ -30,7 +31,7 @@ export class LogFeed implements Feed {
   readonly #recent: PageCache
   readonly #ranges: PageCache
   /** By source and offset. */
-  readonly #polls = new Map<string, Promise<Page | null>>()
+  readonly #polls = new InFlightMap<string, Promise<Page | null>>()
   readonly #rangeReads = new Map<SourceId, LimitedTasks>()
 
   constructor(options: LogFeedOptions) {

@@ -120,6 +120,8 @@ export class PageCache {
   readonly #clock: Clock
   #entries: { readonly page: ParsedPage; readonly untilMs: number }[] = []
   #sizeBytes = 0
+  /** No page goes beyond them, so readers at the end of a log need no search. */
+  readonly #ends = new Map<SourceId, number>()
 
   constructor(bytesMax: number, clock: Clock) {
     this.#bytesMax = bytesMax
@@ -127,6 +129,7 @@ export class PageCache {
   }
 
   find(id: SourceId, offset: number): Page | undefined {
+    if (offset >= (this.#ends.get(id) ?? 0)) return undefined
     const found = this.#entries.findLast(
       ({ page: { source, from, to } }) => offset < to && from <= offset && source === id,
     )
@@ -140,10 +143,12 @@ export class PageCache {
     }
     this.#entries.push({ page, untilMs: this.#clock.monotonicMs() + cachedMs })
     this.#sizeBytes += page.sizeBytes
+    this.#ends.set(page.source, Math.max(page.to, this.#ends.get(page.source) ?? 0))
   }
 
   clear(): void {
     this.#entries = []
+    this.#ends.clear()
     this.#sizeBytes = 0
   }
 }

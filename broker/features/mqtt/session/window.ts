@@ -3,6 +3,7 @@
 
 import type { Delivery, Message, Qos } from '@samsa/proto/mqtt/message'
 import { isFailure } from '@samsa/proto/mqtt/reasons'
+import { InFlightMap } from '../../../runtime/in-flight-map.ts'
 import { ownPacketIdMax, unackedMax } from './limits.ts'
 import type { Progress, Stage } from './protocol.ts'
 import type { DeliveryOptions } from './subscriptions.ts'
@@ -29,7 +30,7 @@ interface Waiting {
 export class Window {
   readonly #socket: ClientSocket
   readonly #size: number
-  #unacked: Map<number, Unacked> | null = null
+  #unacked: InFlightMap<number, Unacked> | null = null
   /** Several senders together can exceed the window. The credit of each bounds this. */
   readonly #waiting: Waiting[] = []
   #lastPacketId = 0
@@ -80,13 +81,13 @@ export class Window {
     const { qos, packetId } = delivery
     const isSent = this.#socket.deliver(message, delivery)
     if (qos === 0) return
-    this.#unacked ??= new Map()
+    this.#unacked ??= new InFlightMap()
     if (isSent) this.#unacked.set(packetId, { remote, qos, stage: 'sent' })
     else remote?.onAcknowledged('done', packetId)
   }
 
   release(remote: Remote | null, packetId: number): void {
-    this.#unacked ??= new Map()
+    this.#unacked ??= new InFlightMap()
     this.#unacked.set(packetId, { remote, qos: 2, stage: 'released' })
     this.#socket.release(packetId)
   }
@@ -131,7 +132,7 @@ export class Window {
 
   unackedOf(remote: Remote | null): Progress['unacked'] {
     const found: [number, Stage][] = []
-    for (const [packetId, one] of this.#unacked ?? []) {
+    for (const [packetId, one] of this.#unacked?.entries() ?? []) {
       if (one.remote === remote) found.push([packetId, one.stage])
     }
     for (const one of this.#waiting) {
@@ -143,7 +144,7 @@ export class Window {
   /** Completes by itself what has come from a shared subscription that the client has left. */
   adopt(remote: Remote): void {
     for (const one of this.#waiting) if (one.remote === remote) one.remote = null
-    for (const [packetId, one] of this.#unacked ?? []) {
+    for (const [packetId, one] of this.#unacked?.entries() ?? []) {
       if (one.remote !== remote) continue
       one.remote = null
       if (one.stage === 'received') this.release(null, packetId)

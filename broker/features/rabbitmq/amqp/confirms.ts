@@ -2,12 +2,13 @@
 // of the event loop, in as few frames as it can. A slow queue delays no confirm for another.
 
 import type { MethodInput } from '@samsa/proto/amqp/methods'
+import { InFlightSet } from '../../../runtime/in-flight-map.ts'
 import { atIterationEnd } from '../../../runtime/iteration-end.ts'
 
 export class Confirms {
   readonly #send: (method: MethodInput) => void
   /** In ascending order. */
-  readonly #pending = new Set<number>()
+  readonly #pending = new InFlightSet<number>()
   #stored: number[] = []
   #lastTag = 0
 

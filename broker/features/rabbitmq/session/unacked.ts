@@ -2,6 +2,7 @@
 
 import type { Lock } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
+import { InFlightMap } from '../../../runtime/in-flight-map.ts'
 import { preconditionFailed } from '../errors.ts'
 import { overdueCheckMs } from './limits.ts'
 
@@ -21,7 +22,7 @@ export class Unacked {
   readonly #time: Time
   readonly #onOverdue: (timeoutMs: number) => void
   /** In the order of the tags. */
-  #byTag = new Map<number, Unsettled>()
+  #byTag = new InFlightMap<number, Unsettled>()
   #lastTag = 0
   #timer: { cancel(): void } | undefined
   #checkAtMs = Number.POSITIVE_INFINITY
@@ -68,14 +69,14 @@ export class Unacked {
   restore(taken: readonly Unsettled[]): void {
     if (taken.length === 0) return
     const all = [...taken, ...this.#byTag.values()].sort((a, b) => a.tag - b.tag)
-    this.#byTag = new Map(all.map((each) => [each.tag, each]))
+    this.#byTag = new InFlightMap(all.map((each) => [each.tag, each]))
     for (const { dueMs } of taken) this.#checkBy(dueMs)
   }
 
   close(): void {
     this.#timer?.cancel()
     this.#checkAtMs = Number.NEGATIVE_INFINITY
-    this.#byTag.clear()
+    this.#byTag = new InFlightMap()
   }
 
   #checkBy(dueMs: number): void {

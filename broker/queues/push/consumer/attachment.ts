@@ -5,6 +5,7 @@
 import { assertNever } from '../../../runtime/assert.ts'
 import type { Clock } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { InFlightSet } from '../../../runtime/in-flight-map.ts'
 import { atIterationEnd } from '../../../runtime/iteration-end.ts'
 import type {
   Address,
@@ -59,7 +60,7 @@ export class Attachment {
   readonly #options: AttachmentOptions
   readonly #consumers = new Map<number, AttachedConsumer>()
   readonly #granting = new Set<AttachedConsumer>()
-  readonly #locks = new Set<Held>()
+  readonly #locks = new InFlightSet<Held>()
   readonly #requests = new Map<number, Pending>()
   /** Outcomes that were sent, by the sequence of their update. */
   readonly #unstored = new Map<number, Changes['settled']>()

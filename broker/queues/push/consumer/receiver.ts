@@ -4,6 +4,7 @@
 import { withTimeout } from '@samsa/proto/with-timeout'
 import type { Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
+import { InFlightSet } from '../../../runtime/in-flight-map.ts'
 import { atIterationEnd } from '../../../runtime/iteration-end.ts'
 import type { LockBudget } from '../budgets.ts'
 import { closeMsMax, overrunBytesMax, requestMsMax } from '../limits.ts'
@@ -44,7 +45,7 @@ export class QueueReceiver implements Receiver, SubscriptionHost {
   readonly prefetch = new Prefetch()
   readonly #options: ReceiverOptions
   readonly #subscriptions = new Set<Subscription>()
-  readonly #locks = new Set<HeldLock>()
+  readonly #locks = new InFlightSet<HeldLock>()
   /** Those for which `close` waits. */
   readonly #queues = new Set<QueueClient>()
   #isRefillDue = false
@@ -142,7 +143,7 @@ export class QueueReceiver implements Receiver, SubscriptionHost {
   async close(): Promise<void> {
     this.#isClosed = true
     for (const subscription of this.#subscriptions) subscription.cancel()
-    for (const lock of this.#locks) lock.settle('requeue')
+    for (const lock of [...this.#locks]) lock.settle('requeue')
     if (this.#queues.size > 0) await untilStored(this.#queues, this.#options.timers)
   }
 }

@@ -3,6 +3,7 @@
 // has told its state; meanwhile it keeps its locks and consumers.
 
 import type { Clock } from '../../../runtime/clock.ts'
+import { InFlightSet } from '../../../runtime/in-flight-map.ts'
 import { absenceMsMax } from '../limits.ts'
 import type {
   Address,
@@ -32,7 +33,7 @@ export interface NodesOptions {
 export class Node {
   readonly id: number
   readonly #address: Address
-  readonly held = new Set<number>()
+  readonly held = new InFlightSet<number>()
   readonly consumers = new Map<number, Consumer<Node>>()
   readonly requests = new Map<number, Request>()
   session = 0

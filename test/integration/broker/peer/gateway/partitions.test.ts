@@ -43,6 +43,7 @@ async function start() {
       image: () => cluster.controller.image,
       appends: new ClientAppends({ largeBatches, mayWrite: () => true, onProduced() {} }),
       producerIds: { next: async () => nodeId },
+      lingerMs: () => 2,
     })
     onTestFinished(() => {
       served.producer.close()

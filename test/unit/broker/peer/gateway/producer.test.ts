@@ -33,6 +33,7 @@ class Stage {
   readonly producer: Producer
   room = Number.POSITIVE_INFINITY
   failures = 0
+  lingerMs = 0
   isDiskFull = false
   #committed = 0
   #waits: PromiseWithResolvers<AppendResponse>[] = []
@@ -47,6 +48,7 @@ class Stage {
       links: serve(1),
       image: () => this as unknown as MetadataImage,
       producerIds: { next: async () => 7 },
+      lingerMs: () => this.lingerMs,
       clock: this.time,
       timers: this.time,
       logger: this.logger,
@@ -109,6 +111,46 @@ class Stage {
     return this.results
   }
 }
+
+describe('with a linger time', () => {
+  /** Sends records at intervals; returns the sizes of their batches. */
+  async function stream(stage: Stage, count: number, gapMs: number): Promise<number[]> {
+    stage.partition.leader = 1
+    for (let index = 0; index < count; index++) {
+      stage.send(String(index))
+      await turns(3)
+      stage.commit()
+      stage.time.advance(gapMs)
+    }
+    await stage.until(count)
+    expect(stage.values).toEqual(Array.from({ length: count }, (_, index) => String(index)))
+    return stage.batches.map((batch) => valuesIn(batch).length)
+  }
+  const stageWith = (lingerMs: number) => Object.assign(new Stage(), { lingerMs })
+
+  it.each([
+    { lingerMs: 2, gapMs: 0.5, size: 4 },
+    { lingerMs: 0, gapMs: 0.5, size: 1 },
+    { lingerMs: 2, gapMs: 3, size: 1 },
+    { lingerMs: 100, gapMs: 2, size: 16 },
+  ])('of $lingerMs ms, records $gapMs ms apart make batches of $size', async (row) => {
+    const sizes = await stream(stageWith(row.lingerMs), 200, row.gapMs)
+    expect(new Set(sizes.slice(2, -1))).toEqual(new Set([row.size]))
+  })
+
+  it.each([1, 3])('%i publishers that wait for their results are seldom delayed', async (count) => {
+    const stage = stageWith(2)
+    stage.partition.leader = 1
+    for (let round = 1; round <= 200; round++) {
+      stage.send(...Array<string>(count).fill('x'))
+      await turns(3)
+      if (stage.batches.length < round) stage.time.advance(2)
+      await stage.until(round * count, 0)
+    }
+    expect(stage.results).toHaveLength(200 * count)
+    expect(stage.time.monotonicMs()).toBeLessThan(200 * 2 * 0.15)
+  })
+})
 
 describe("a node's producer", () => {
   it('stores what fits of a batch, and fails a bad record alone', async () => {
@@ -203,8 +245,9 @@ describe("a node's producer", () => {
     const step = fc.tuple(fc.constantFrom(...kinds), fc.nat(4), fc.nat(3))
     const property = fc.asyncProperty(
       fc.array(step, { minLength: 40, maxLength: 80 }),
-      async (steps) => {
-        const stage = new Stage()
+      fc.constantFrom(0, 2, 50),
+      async (steps, lingerMs) => {
+        const stage = Object.assign(new Stage(), { lingerMs })
         const sent: string[] = []
         for (const [kind, count, waits] of steps) {
           const before = sent.length
