@@ -20,6 +20,7 @@ import type { Clock, Timers } from '../runtime/clock.ts'
 import { atIterationEnd } from '../runtime/iteration-end.ts'
 import type { YoungMemory } from '../runtime/young-memory.ts'
 import { OutgoingCall } from './direct-grpc/outgoing-call.ts'
+import type { Failovers } from './failovers.ts'
 import { PeerWarnings } from './peer-warnings.ts'
 import { isThrottledReplica } from './throttle.ts'
 
@@ -37,6 +38,7 @@ export interface LeaderLinkOptions {
   readonly timers: Timers
   readonly logger: Logger
   readonly memory: Pick<YoungMemory, 'shortLived'>
+  readonly failovers?: Pick<Failovers, 'begin' | 'end'>
   /** Makes the TLS handshake with a broker; null for plaintext. */
   readonly secure: ((socket: Socket, brokerId: BrokerId) => Promise<Socket>) | null
   /** Replaces the call of direct-grpc/. */
@@ -110,6 +112,7 @@ export class LeaderLink implements PeerLink {
     if (subscription === undefined) return
     this.#subscriptions.delete(subscriber)
     this.#endSlot(subscription)
+    if (this.#subscriptions.size === 0) this.#options.failovers?.end(this.#options.leaderId)
   }
 
   follow(subscriber: LinkSubscriber, follow: number, start: FollowStart): void {
@@ -262,11 +265,7 @@ export class LeaderLink implements PeerLink {
     this.#events = []
     this.#progressed = []
     stream.cancel()
-    if (error !== null)
-      this.#warnings.failed(this.#options.leaderId, {
-        address: this.#address,
-        reason: error.message,
-      })
+    if (error !== null) this.#onFailed(error)
     for (const subscription of this.#bySlot.values()) {
       subscription.slot = 0
       subscription.channel = 0
@@ -276,6 +275,12 @@ export class LeaderLink implements PeerLink {
     this.#byChannel.clear()
     for (const subscriber of this.#subscriptions.keys()) subscriber.onDisconnected()
     this.#connectLater()
+  }
+
+  #onFailed({ message: reason }: Error): void {
+    const { leaderId, failovers } = this.#options
+    this.#warnings.failed(leaderId, { address: this.#address, reason })
+    if (this.#hasResponse && this.#subscriptions.size > 0) failovers?.begin(leaderId)
   }
 
   /** Call after config changes of these topics: throttled replicas or rates may have changed. */
@@ -312,7 +317,10 @@ export class LeaderLink implements PeerLink {
   #onMessage(stream: LeaderStream, message: LeaderMessage): void {
     if (this.#stream !== stream) return
     this.#reconnectMs = reconnectMsMin
-    if (!this.#hasResponse) this.#warnings.worked(this.#options.leaderId)
+    if (!this.#hasResponse) {
+      this.#warnings.worked(this.#options.leaderId)
+      this.#options.failovers?.end(this.#options.leaderId)
+    }
     this.#hasResponse = true
     this.#responseDue?.cancel()
     this.#responseDue = null

@@ -258,6 +258,7 @@ export class BrokerRole {
       raiseLeaderEpoch: (request) => client.raiseLeaderEpoch(request),
       inContact: () => this.#inContact(),
       leadership: coordinators,
+      failovers: this.#parts.failovers,
       grpc,
       secure: this.#options.keys.secureToBroker,
       credentials: this.#options.keys.toBrokers,

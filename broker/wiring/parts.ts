@@ -14,6 +14,7 @@ import { AuditTopic } from '../peer/audit-topic.ts'
 import { BrokerCalls } from '../peer/broker-calls.ts'
 import { BrokerClients } from '../peer/broker-clients.ts'
 import { ClusterTime } from '../peer/cluster-time.ts'
+import { Failovers } from '../peer/failovers.ts'
 import { GrpcServer } from '../peer/grpc-server.ts'
 import { FetchSessions } from '../protocols/kafka/fetch-sessions/fetch-sessions.ts'
 import { ClientTelemetry } from '../protocols/kafka/telemetry/client-telemetry.ts'
@@ -88,6 +89,7 @@ export function makeParts(options: PartsOptions, replicas: () => ReplicaManager)
       clientWindows: staticConfig.quotaWindows,
       controllerWindows: staticConfig.controllerQuotaWindows,
     }),
+    failovers: new Failovers(systemTimers),
     fetchSessions: new FetchSessions({
       slots: () => config.broker.fetchSessionsMax,
       random: Math.random,

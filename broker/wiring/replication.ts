@@ -13,6 +13,7 @@ import {
 import { type EpochRaiserOptions, epochRaiser } from '../partition/replica/other-recovery.ts'
 import { ReplicaManager, type ReplicaManagerOptions } from '../partition/replica/replica-manager.ts'
 import { Scrubber } from '../partition/replica/scrubber.ts'
+import type { Failovers } from '../peer/failovers.ts'
 import { GrpcJsCall } from '../peer/grpc-js-call.ts'
 import type { GrpcServer } from '../peer/grpc-server.ts'
 import { ReplicationClient, type ReplicationClientOptions } from '../peer/replication-client.ts'
@@ -34,6 +35,7 @@ export interface ReplicationOptions extends Pick<ReplicaManagerOptions, FromNode
   readonly logs: LogManager
   readonly config: CurrentConfig
   readonly grpc: GrpcServer
+  readonly failovers: Failovers
   readonly logger: Logger
   readonly secure: ReplicationClientOptions['secure']
   readonly credentials: NodeCredentials
@@ -56,6 +58,7 @@ export class Replication {
     this.#links = new ReplicationClient({
       ...shared,
       secure: options.secure,
+      failovers: options.failovers,
       openStream: config.broker.followsByGrpcJs
         ? (address, leaderId) => new GrpcJsCall(address, options.credentials(leaderId))
         : undefined,

@@ -85,6 +85,7 @@ export function makeServices(
     transactionJoins: transactions.joins,
     producerIds: parts.producerIds,
     fetchSessions: parts.fetchSessions,
+    failovers: parts.failovers,
     ...shares,
     isGroupIdTaken: (groupId) => isGroupIdTaken(queueGroupsOptions(parts), groupId),
     gateway: new GatewayService({ replicas, ...appends }, parts, (name) =>

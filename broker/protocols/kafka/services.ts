@@ -1,5 +1,6 @@
 // The services of Kafka's request handlers: those of the broker, and this protocol's own state.
 
+import type { Failovers } from '../../peer/failovers.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import type { AdminOperations } from './admin/admin-operations.ts'
 import type { FetchSessions } from './fetch-sessions/fetch-sessions.ts'
@@ -20,6 +21,7 @@ export interface SupportedFeature {
 export interface Services extends BrokerServices {
   /** Incremental fetch sessions of consumers (KIP-227). */
   readonly fetchSessions: FetchSessions
+  readonly failovers: Pick<Failovers, 'ended'>
   /** Metrics pushed by clients. */
   readonly telemetry: ClientTelemetry
   readonly adminOperations: AdminOperations

@@ -2,7 +2,7 @@
 // 1) or, from v6 on, a share partition (key type 2, KIP-932). Several keys at once from v4 on, each
 // with its own error (KIP-699). The first request creates the coordinator's internal topic.
 // Differs from Kafka: the request that creates the internal topic waits for it, where Kafka returns
-// COORDINATOR_NOT_AVAILABLE.
+// COORDINATOR_NOT_AVAILABLE. Like Metadata, it waits for the successor of a leader that has died.
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { offsetsTopic, shareStateTopic, transactionTopic } from '@samsa/controller/topic-names'
@@ -64,6 +64,7 @@ interface Found {
 export const findCoordinator: Handler<'findCoordinator'> = async (request, services, context) => {
   const isBatched = context.apiVersion >= batchedSince
   const keys = isBatched ? request.coordinatorKeys : [request.key]
+  if (services.failovers.ended !== null) await services.failovers.ended
   const find = await finder(request.keyType, keys, services, context)
   const found = await mapInTimeSlices(keys, (key) => ({ key, ...find(key) }))
   const [only] = found

@@ -5,7 +5,8 @@
 // Differs from Kafka: the response contains topics that it created, where Kafka's clients must ask
 // again; controllerId is the active controller if that is a broker, too, where Kafka returns any
 // broker. The response always has at least one broker, if necessary this one (with none, librdkafka
-// 2.10 to 2.16 never reconnects).
+// 2.10 to 2.16 never reconnects). Right after a leader has died, the response waits for the new
+// leaders (peer/failovers.ts).
 
 import type { TopicImage } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'
@@ -33,6 +34,7 @@ export const metadata: Handler<'metadata'> = async (
   { apiVersion, listener },
 ) => {
   const { topics } = request
+  if (services.failovers.ended !== null) await services.failovers.ended
   let image = services.metadata()
   const { internalTopics } = services.config()
   let view = new ListenerView(image, listener, services.nodeId)
