@@ -28,11 +28,13 @@ export interface Kind {
   connect(node: ClusterNode): Promise<Client>
 }
 
-function checked(row: { errorCode: number; errorMessage?: string | null } | undefined): void {
+export function checked(
+  row: { errorCode: number; errorMessage?: string | null } | undefined,
+): void {
   if (row?.errorCode !== 0) throw new Error(`error ${row?.errorCode} ${row?.errorMessage ?? ''}`)
 }
 
-function overKafka(create: (client: KafkaClient, index: number) => Promise<unknown>) {
+export function overKafka(create: (client: KafkaClient, index: number) => Promise<unknown>) {
   return async ({ port }: ClusterNode): Promise<Client> => {
     const client = await KafkaClient.connect({ port })
     await client.send('metadata', 9, { topics: [{ name: 'shared' }], allowAutoTopicCreation: true })
@@ -41,7 +43,7 @@ function overKafka(create: (client: KafkaClient, index: number) => Promise<unkno
   }
 }
 
-function overAmqp(create: (channel: ConfirmChannel, index: number) => Promise<unknown>) {
+export function overAmqp(create: (channel: ConfirmChannel, index: number) => Promise<unknown>) {
   return async (node: ClusterNode): Promise<Client> => {
     const connection = await connectAmqp(amqpUrl(node.bootstrapOf('AMQP')), { noDelay: true })
     const channel = await connection.createConfirmChannel()

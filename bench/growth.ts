@@ -3,9 +3,9 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { type Cluster, startCluster } from '../test/support/conformance/cluster.ts'
-import { waitFor } from '../test/support/conformance/wait.ts'
+import type { Cluster } from '../test/support/conformance/cluster.ts'
 import { type Kind, kinds } from './growth-kinds.ts'
+import { restart, startNode } from './growth-node.ts'
 import { chosen, printMachine } from './micro.ts'
 import { cpuSeconds, memory } from './process-stats.ts'
 
@@ -35,22 +35,6 @@ const { values: options } = parseArgs({
   },
 })
 const idleMs = 1_000 * Number(options.seconds)
-const protocols = ['AMQP', 'MQTT', 'REGISTRY']
-
-function startNode(): Promise<Cluster> {
-  return startCluster({
-    kind: 'samsa',
-    nodes: 1,
-    listeners: Object.fromEntries(protocols.map((name) => [name, 'PLAINTEXT'])),
-    configs: {
-      'samsa.listener.protocol.map': protocols.map((one) => `${one}:${one.toLowerCase()}`).join(),
-      'samsa.guest.enable': 'true',
-      'samsa.mqtt.anonymous.listeners': 'MQTT',
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'allow.everyone.if.no.acl.found': 'true',
-    },
-  })
-}
 
 /** Creates things until there are `count`; the last `timedCount` are timed. */
 async function grow(node: Cluster, kind: Kind, from: number, count: number, timedCount: number) {
@@ -68,24 +52,6 @@ async function idle({ pid }: Cluster) {
   const cpuBefore = cpuSeconds(pid)
   await delay(idleMs)
   return [(1e6 * (cpuSeconds(pid) - cpuBefore)) / idleMs, memory(pid).residentMb]
-}
-
-async function restart(node: Cluster, kind: Kind, index: number) {
-  await node.kill9()
-  const startMs = performance.now()
-  await node.first.start()
-  const createOne = async () => {
-    const client = await kind.connect(node.first)
-    await client.create(index)
-    return client
-  }
-  const client = await waitFor(() => createOne().catch(() => undefined), {
-    what: 'the restarted node',
-    timeoutMs: 300_000,
-  })
-  const figures = [(performance.now() - startMs) / 1000, cpuSeconds(node.pid)]
-  await client.close()
-  return figures
 }
 
 function print(name: string, cells: readonly string[]): void {

@@ -91,6 +91,7 @@ const benches: TaskGroup['tasks'] = {
   held: withHelp('bench/held-records.ts', 'cost and lateness of delayed records'),
   scale: withHelp('bench/scale.ts', 'many partitions, topics, consumers and groups'),
   growth: withHelp('bench/growth.ts', 'ten times as many topics, queues, sessions, users and more'),
+  limits: withHelp('bench/limits.ts', 'queues, sessions, groups and more, until a node refuses'),
   failover: withHelp('bench/failover/run.ts', "each client's wait in restarts, kills and freezes"),
   capacity: withHelp('bench/capacity.ts', 'the highest rate with a p99 under 50 ms, beside Kafka'),
   fetch: withHelp('bench/fetch-sessions.ts', 'fetch sessions with thousands of partitions'),

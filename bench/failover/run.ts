@@ -22,6 +22,9 @@ Usage: npm run bench -- failover [options]
   --clients NAME,...  ${clientNames.join(', ')} (default all)
   --systems NAME,...  samsa, kafka (default both)
   --rounds N          of each fault; every other one hits the active controller (default 20)
+  --rest N            seconds before each fault, and before a killed node gets its partitions
+                      back (default 10; a cluster by itself takes up to 300). With less, franz-go's
+                      limit on refreshing metadata and librdkafka's backoff carry over
   --verbose           prints each round
 
 A restart or a kill counts until the node is in sync and leads its partitions again. A freeze counts
@@ -35,11 +38,13 @@ const { values: options } = parseArgs({
     clients: { type: 'string', default: clientNames.join() },
     systems: { type: 'string', default: 'samsa,kafka' },
     rounds: { type: 'string', default: '20' },
+    rest: { type: 'string', default: '10' },
     verbose: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 })
 const clients = options.clients.split(',')
+const restMs = 1_000 * Number(options.rest)
 const frozenMsMax = 15_000
 const recoveryMsMax = 120_000
 
@@ -103,7 +108,7 @@ class Rounds {
     const { leader } = await this.#admin.quorum(recoveryMsMax)
     const node = this.#cluster.node(round % 2 === 0 ? leader : 1 + (leader % 3))
     const watched = await this.#watch(node, fault === 'freeze')
-    await untilSteady(watched)
+    await Promise.all([untilSteady(watched), delay(restMs)])
     const fromMs = performance.now()
     const toMs = await chosen(this.#faults, fault)(node, watched)
     const gaps = new Map<string, number>()
@@ -125,8 +130,8 @@ class Rounds {
 
   /** Each returns when its measurement ended. */
   readonly #faults: Record<string, (node: ClusterNode, all: Watched[]) => Promise<number>> = {
-    restart: (node, watched) => this.#replace(node, node.stop(), watched),
-    kill: (node, watched) => this.#replace(node, node.kill9(), watched),
+    restart: (node, watched) => this.#replace(node, node.stop(), watched, 0),
+    kill: (node, watched) => this.#replace(node, node.kill9(), watched, restMs),
     freeze: async (node, watched) => {
       node.pause()
       // A client that does not recover shows in its figure.
@@ -140,10 +145,15 @@ class Rounds {
     },
   }
 
-  async #replace(node: ClusterNode, ended: Promise<unknown>, watched: Watched[]): Promise<number> {
+  async #replace(
+    node: ClusterNode,
+    ended: Promise<unknown>,
+    watched: Watched[],
+    waitMs: number,
+  ): Promise<number> {
     await ended
     await untilSteady(watched)
-    await node.start()
+    await Promise.all([node.start(), delay(waitMs)])
     await this.#untilBalanced()
     await untilSteady(watched)
     return performance.now()

@@ -12,6 +12,7 @@ import type { OwnAppends } from '../peer/own-appends.ts'
 import { AdminOperations } from '../protocols/kafka/admin/admin-operations.ts'
 import { describeNode } from '../protocols/kafka/admin/describe-node.ts'
 import { alterStrayLogs } from '../protocols/kafka/admin/stray-logs.ts'
+import { FencedBrokers } from '../protocols/kafka/fenced-brokers.ts'
 import { handlers } from '../protocols/kafka/handlers/registry.ts'
 import { advertised } from '../protocols/kafka/request/api-table.ts'
 import type { Services } from '../protocols/kafka/services.ts'
@@ -62,6 +63,8 @@ export function makeServices(
   })
   const shares: Shares = makeShares(parts, { replicas, held, lookUps, ...appends })
   const access = makeAccess(parts)
+  const fencedBrokers = new FencedBrokers(image(), systemClock)
+  client.subscribe((changed) => fencedBrokers.onMetadata(changed))
   const core = { config: () => config.broker, controller: client, replicas }
   const operations = [
     { row: alterStrayLogs, service: core },
@@ -86,6 +89,7 @@ export function makeServices(
     producerIds: parts.producerIds,
     fetchSessions: parts.fetchSessions,
     failovers: parts.failovers,
+    fencedBrokers,
     ...shares,
     isGroupIdTaken: (groupId) => isGroupIdTaken(queueGroupsOptions(parts), groupId),
     gateway: new GatewayService({ replicas, ...appends }, parts, (name) =>

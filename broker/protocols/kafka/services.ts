@@ -3,6 +3,7 @@
 import type { Failovers } from '../../peer/failovers.ts'
 import type { BrokerServices } from '../shared/services.ts'
 import type { AdminOperations } from './admin/admin-operations.ts'
+import type { FencedBrokers } from './fenced-brokers.ts'
 import type { FetchSessions } from './fetch-sessions/fetch-sessions.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
 
@@ -22,6 +23,7 @@ export interface Services extends BrokerServices {
   /** Incremental fetch sessions of consumers (KIP-227). */
   readonly fetchSessions: FetchSessions
   readonly failovers: Pick<Failovers, 'ended'>
+  readonly fencedBrokers: FencedBrokers
   /** Metrics pushed by clients. */
   readonly telemetry: ClientTelemetry
   readonly adminOperations: AdminOperations

@@ -101,6 +101,7 @@ export async function startLocalNode(
     fenced: false,
   })
   const services = {
+    failovers: { ended: null },
     nodeId: 1,
     config: () => current.broker,
     topicConfig: (topic: string) => current.topic(topic),
@@ -137,7 +138,8 @@ async function call(
     request: AnyMessage
     response: AnyMessage
   }
-  const context = { apiVersion: version, listener: 'PLAINTEXT', clientId: 'test', ...given }
+  const caller = { listener: 'PLAINTEXT', clientId: 'test', connection: { client: null } }
+  const context = { apiVersion: version, ...caller, ...given }
   const decoded = throughCodec(requestMessage, version, request)
   const handle = registration.handle as (...rest: unknown[]) => unknown
   const response = await handle(decoded, services, context)

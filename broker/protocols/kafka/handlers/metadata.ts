@@ -5,8 +5,9 @@
 // Differs from Kafka: the response contains topics that it created, where Kafka's clients must ask
 // again; controllerId is the active controller if that is a broker, too, where Kafka returns any
 // broker. The response always has at least one broker, if necessary this one (with none, librdkafka
-// 2.10 to 2.16 never reconnects). Right after a leader has died, the response waits for the new
-// leaders (peer/failovers.ts).
+// 2.10 to 2.16 never reconnects). When a leader has just died, the response waits up to 0.5 s for
+// the election. For two seconds after a broker has failed, librdkafka still finds it among the
+// brokers when it asks for a topic with a replica there.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'
@@ -16,6 +17,7 @@ import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { InternalTopics } from '../../../config/internal-topics.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
 import { autoCreateTopics } from '../../shared/auto-create.ts'
+import { type FencedBrokers, isLibrdkafka } from '../fenced-brokers.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestOf, ResponseOf } from './handler.ts'
 import { allClusterOperations, allTopicOperations } from './shared/authorized-operations.ts'
@@ -31,7 +33,7 @@ const topicIdsSince = 12
 export const metadata: Handler<'metadata'> = async (
   request,
   services,
-  { apiVersion, listener },
+  { apiVersion, listener, connection },
 ) => {
   const { topics } = request
   if (services.failovers.ended !== null) await services.failovers.ended
@@ -43,6 +45,7 @@ export const metadata: Handler<'metadata'> = async (
     const asTopic = topicBuilder(view, internalTopics, request, apiVersion)
     return response(view, request, await mapInTimeSlices([...image.topicsByName.values()], asTopic))
   }
+  const formerLeaders = isLibrdkafka(connection.client) ? services.fencedBrokers : null
   const { ids, names } = await requestedTopics(topics)
   if (apiVersion < topicIdsSince && names.has(null)) {
     return response(
@@ -58,7 +61,7 @@ export const metadata: Handler<'metadata'> = async (
       const topic = image.topicsById.get(id)
       return topic === undefined ? withoutName(errorCodes.UNKNOWN_TOPIC_ID, id) : asTopic(topic)
     })
-    return response(view, request, found)
+    return response(view, request, found, formerLeaders)
   }
   if (await createMissing(services, request, names)) {
     image = services.metadata()
@@ -70,7 +73,7 @@ export const metadata: Handler<'metadata'> = async (
     const topic = image.topicsByName.get(name)
     return topic === undefined ? missing(name, request, internalTopics) : asTopic(topic)
   })
-  return response(view, request, found)
+  return response(view, request, found, formerLeaders)
 }
 
 /** The distinct ids and names. */
@@ -83,9 +86,17 @@ async function requestedTopics(topics: NonNullable<Request['topics']>) {
   return { ids, names }
 }
 
-function response(view: ListenerView, request: Request, topics: Topic[]): ResponseOf<'metadata'> {
+function response(
+  view: ListenerView,
+  request: Request,
+  topics: Topic[],
+  formerLeaders: FencedBrokers | null = null,
+): ResponseOf<'metadata'> {
+  const hasReplica = (id: number) =>
+    topics.some(({ partitions }) => partitions.some((one) => one.replicaNodes.includes(id)))
+  const fenced = view.fencedBrokers(formerLeaders?.recent().filter(hasReplica) ?? [])
   return {
-    brokers: view.aliveBrokers().map(({ broker, endpoint }) => ({
+    brokers: [...view.aliveBrokers(), ...fenced].map(({ broker, endpoint }) => ({
       nodeId: broker.id,
       host: endpoint.host,
       port: endpoint.port,

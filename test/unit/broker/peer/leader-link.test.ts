@@ -2,6 +2,7 @@
 
 import { EventEmitter } from 'node:events'
 import type { LinkSubscriber } from '@samsa/broker/partition/replica/peer-link'
+import { Failovers } from '@samsa/broker/peer/failovers'
 import { LeaderLink } from '@samsa/broker/peer/leader-link'
 import type { Timers } from '@samsa/broker/runtime/clock'
 import { grpcListenerName } from '@samsa/controller/image'
@@ -17,7 +18,9 @@ function following(timers: Timers) {
   const image = { clusterId: 'c', brokers: new Map([[1, { fenced: false, endpoints }]]) }
   const throttle = { rate: 1_000, replicas: ['*'] }
   const nothing = () => {}
+  const failovers = new Failovers(timers)
   const link = new LeaderLink({
+    failovers,
     nodeId: 4,
     leaderId: 1,
     image: () => image as never,
@@ -51,7 +54,7 @@ function following(timers: Timers) {
   } as unknown as LinkSubscriber
   link.add(subscriber)
   onTestFinished(() => link.close())
-  return { link, told, throttle, streams }
+  return { link, told, throttle, streams, failovers, subscriber }
 }
 
 it('resubscribes when the throttle rate is raised or the replica is unthrottled', async () => {
@@ -82,4 +85,18 @@ it('connects again to a leader that never answers', () => {
   const { streams } = following(time)
   time.advance(6_000)
   expect(streams).toHaveLength(2)
+})
+
+it('reports a failover from the break of a working stream until it works, or is not needed', () => {
+  const time = new FakeTime()
+  const { link, streams, failovers, subscriber } = following(time)
+  const isFailoverAfter = (event: 'data' | 'error') => {
+    time.advance(100)
+    streams.at(-1)?.emit(event, event === 'data' ? { events: [] } : new Error('reset'))
+    return failovers.ended !== null
+  }
+  const events = ['error', 'data', 'error', 'error', 'data', 'error'] as const
+  expect(events.map(isFailoverAfter)).toEqual([false, false, true, true, false, true])
+  link.remove(subscriber)
+  expect(failovers.ended).toBeNull()
 })

@@ -56,6 +56,15 @@ export class ListenerView {
     return [...this.#alive.values()]
   }
 
+  /** Those of the given brokers that have the listener, but are not alive. */
+  fencedBrokers(ids: readonly BrokerId[]): BrokerView[] {
+    return ids.flatMap((id) => {
+      const broker = this.#alive.has(id) ? undefined : this.image.brokers.get(id)
+      const endpoint = broker && endpointOf(broker, this.listener)
+      return broker && endpoint ? [{ broker, endpoint }] : []
+    })
+  }
+
   /**
    * The broker to which clients send requests for the controller: the quorum's leader if it is a
    * broker, otherwise any.

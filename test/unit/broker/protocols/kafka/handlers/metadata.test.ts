@@ -1,11 +1,14 @@
 // Metadata beyond the recorded responses: auto-creation and unavailable brokers.
 
+import { Failovers, failoverMsMax } from '@samsa/broker/peer/failovers'
+import { FencedBrokers } from '@samsa/broker/protocols/kafka/fenced-brokers'
 import type { Services } from '@samsa/broker/protocols/kafka/services'
 import type { BrokerImage, MetadataImage } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { type LocalNode, startLocalNode } from '../../../../../support/admin/local-node.ts'
 import { FakeTime } from '../../../../../support/fake-time.ts'
+import { turns } from '../../../../../support/turns.ts'
 
 let node: LocalNode
 afterEach(() => node.close())
@@ -151,5 +154,106 @@ describe('Metadata', () => {
     expect((await call(11, [{ name: null }])).topics).toMatchObject([
       { errorCode: errorCodes.INVALID_REQUEST },
     ])
+  })
+})
+
+describe('Metadata after a broker was fenced', () => {
+  const librdkafka = { name: 'librdkafka', version: '2.16.0' }
+  const [alive, fenced] = [withSecondBroker({}), withSecondBroker({ fenced: true }, 1)]
+
+  async function fence() {
+    node = await startLocalNode({ services: { metadata: () => fenced() } })
+    await createTopic('t')
+    const clock = { nowMs: 0, monotonicMs: () => clock.nowMs }
+    const fencedBrokers = new FencedBrokers(alive(), clock)
+    fencedBrokers.onMetadata(fenced())
+    Object.assign(node.services, { fencedBrokers })
+    return { clock, fencedBrokers }
+  }
+
+  async function brokersFor(client: object | null, topics: object[] | null = [{ name: 't' }]) {
+    const context = { connection: { client } } as never
+    const request = { topics, allowAutoTopicCreation: false }
+    const response = (await node.call('metadata', 12, request, context)) as Response
+    return response.brokers.map(({ nodeId }) => nodeId)
+  }
+
+  it.each([
+    librdkafka,
+    { name: 'confluent-kafka-python', version: '2.16.0-rdkafka-2.16.0' },
+    { name: 'confluent-kafka-go', version: 'v2.16.0' },
+    { name: 'rust-rdkafka', version: '0.38.0' },
+  ])('still lists it for $name, for two seconds', async (client) => {
+    const { clock, fencedBrokers } = await fence()
+    clock.nowMs = 1_999
+    fencedBrokers.onMetadata(fenced())
+    expect(await brokersFor(client)).toEqual([1, 2])
+    clock.nowMs = 2_000
+    expect(await brokersFor(client)).toEqual([1])
+  })
+
+  it('omits it for other clients', async () => {
+    await fence()
+    expect(await brokersFor({ name: 'apache-kafka-java', version: '4.3.1' })).toEqual([1])
+    expect(await brokersFor(null)).toEqual([1])
+  })
+
+  it('omits it from the requests of admin clients: for no topic, all, or others', async () => {
+    await fence()
+    for (const topics of [[], null, [{ name: 'other' }]]) {
+      expect(await brokersFor(librdkafka, topics)).toEqual([1])
+    }
+  })
+
+  it.each([
+    [9_999, [1]],
+    [10_000, [1, 2]],
+  ])('if it fails again after %i ms, librdkafka finds %j', async (aliveMs, listed) => {
+    const { clock, fencedBrokers } = await fence()
+    fencedBrokers.onMetadata(alive())
+    clock.nowMs += aliveMs
+    fencedBrokers.onMetadata(fenced())
+    expect(await brokersFor(librdkafka)).toEqual(listed)
+  })
+
+  it('omits a broker that was shut down, which had handed over its partitions', async () => {
+    const { clock } = await fence()
+    const stopped = new FencedBrokers(withSecondBroker({ inControlledShutdown: true })(), clock)
+    stopped.onMetadata(fenced())
+    expect(stopped.recent()).toEqual([])
+  })
+
+  it('waits for the election, and responds with the metadata of then', async () => {
+    await fence()
+    const failovers = new Failovers(new FakeTime())
+    Object.assign(node.services, { failovers, metadata: alive })
+    failovers.begin(2)
+    const response = brokersFor(null)
+    await turns(5)
+    Object.assign(node.services, { metadata: fenced })
+    failovers.end(2)
+    expect(await response).toEqual([1])
+  })
+
+  it('waits no longer than the limit, also if other leaders are lost meanwhile', async () => {
+    await fence()
+    const time = new FakeTime()
+    const failovers = new Failovers(time)
+    Object.assign(node.services, { failovers, metadata: alive })
+    failovers.begin(2)
+    const response = brokersFor(null)
+    time.advance(failoverMsMax - 1)
+    failovers.begin(3)
+    time.advance(1)
+    expect(await response).toEqual([1, 2])
+  })
+
+  it('forgets a broker that is back, and never knew one that was fenced all along', async () => {
+    const { clock, fencedBrokers } = await fence()
+    fencedBrokers.onMetadata(alive())
+    expect(fencedBrokers.recent()).toEqual([])
+    const late = new FencedBrokers(fenced(), clock)
+    late.onMetadata(fenced())
+    expect(late.recent()).toEqual([])
   })
 })
