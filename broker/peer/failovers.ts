@@ -8,6 +8,9 @@ import type { Timers } from '../runtime/clock.ts'
 /** Enough to elect a controller and then leaders. Later responses on a connection wait, too. */
 export const failoverMsMax = 500
 
+/** A dying process closes its sockets one by one, so a client may notice this much sooner. */
+const newsMs = 25
+
 export class Failovers {
   readonly #timers: Timers
   readonly #lost = new Set<BrokerId>()
@@ -21,6 +24,11 @@ export class Failovers {
   /** Resolves when the failovers in progress are over, or overdue; null if there is none. */
   get ended(): Promise<void> | null {
     return this.#wait?.ended.promise ?? null
+  }
+
+  /** Resolves when a death that a client has noticed by now would be known here, too. */
+  afterNews(): Promise<void> {
+    return new Promise((resolve) => this.#timers.schedule(newsMs, resolve))
   }
 
   /** A working stream from this leader has broken. */

@@ -22,7 +22,7 @@ export interface SupportedFeature {
 export interface Services extends BrokerServices {
   /** Incremental fetch sessions of consumers (KIP-227). */
   readonly fetchSessions: FetchSessions
-  readonly failovers: Pick<Failovers, 'ended'>
+  readonly failovers: Pick<Failovers, 'ended' | 'afterNews'>
   readonly fencedBrokers: FencedBrokers
   /** Metrics pushed by clients. */
   readonly telemetry: ClientTelemetry

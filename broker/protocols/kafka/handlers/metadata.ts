@@ -6,8 +6,9 @@
 // again; controllerId is the active controller if that is a broker, too, where Kafka returns any
 // broker. The response always has at least one broker, if necessary this one (with none, librdkafka
 // 2.10 to 2.16 never reconnects). When a leader has just died, the response waits up to 0.5 s for
-// the election. For two seconds after a broker has failed, librdkafka still finds it among the
-// brokers when it asks for a topic with a replica there.
+// the election, and franz-go always waits 25 ms for such news. For two seconds after a broker has
+// failed, librdkafka still finds it among the brokers when it asks for a topic with a replica
+// there.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'
@@ -36,6 +37,8 @@ export const metadata: Handler<'metadata'> = async (
   { apiVersion, listener, connection },
 ) => {
   const { topics } = request
+  // franz-go asks again only after five seconds, and on a connection where nothing else waits.
+  if (connection.client?.name === 'kgo') await services.failovers.afterNews()
   if (services.failovers.ended !== null) await services.failovers.ended
   let image = services.metadata()
   const { internalTopics } = services.config()

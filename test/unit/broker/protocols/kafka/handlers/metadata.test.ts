@@ -235,6 +235,22 @@ describe('Metadata after a broker was fenced', () => {
     expect(await response).toEqual([1])
   })
 
+  it('lets franz-go wait for a failover that this broker notices a moment later', async () => {
+    await fence()
+    const time = new FakeTime()
+    const failovers = new Failovers(time)
+    Object.assign(node.services, { failovers, metadata: alive })
+    const response = brokersFor({ name: 'kgo', version: 'v1.22.2' })
+    await turns(5)
+    time.advance(10)
+    failovers.begin(2)
+    time.advance(100)
+    await turns(5)
+    Object.assign(node.services, { metadata: fenced })
+    failovers.end(2)
+    expect(await response).toEqual([1])
+  })
+
   it('waits no longer than the limit, also if other leaders are lost meanwhile', async () => {
     await fence()
     const time = new FakeTime()
