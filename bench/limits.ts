@@ -10,7 +10,7 @@ import { chosen, printMachine } from './micro.ts'
 import { memory } from './process-stats.ts'
 
 interface Limited extends Pick<Kind, 'connect'> {
-  /** The things belong to one connection. */
+  /** The things belong to a connection, which a refusal may close. */
   readonly hasOneClient?: boolean
 }
 
@@ -25,7 +25,15 @@ const kinds: Readonly<Record<string, Limited>> = {
     connect: overAmqp((channel, index) => channel.assertExchange(`exchange-${index}`, 'topic')),
   },
   bindings: chosen(growthKinds, 'bindings'),
-  consumers: { connect: overAmqp((channel) => channel.consume('shared', () => undefined)) },
+  'direct-bindings': {
+    connect: overAmqp((channel, index) =>
+      channel.bindQueue('shared', 'amq.direct', `key-${index}`),
+    ),
+  },
+  consumers: {
+    connect: overAmqp((channel) => channel.consume('shared', () => undefined)),
+    hasOneClient: true,
+  },
   vhosts: {
     connect: async (node) => ({
       async create(index) {

@@ -185,8 +185,8 @@ export interface LogManager {
    * creations and releases. The files of a deleted log are removed after file.delete.delay.ms.
    */
   release(topic: string, partition: number, actionOf: LogActionOf): Promise<void>
-  /** By topic; also for logs that are being created. Each call visits all logs. */
-  updateConfigs(configs: ReadonlyMap<string, LogConfig>): void
+  /** For the logs of the topic's partitions, also those that are being created. */
+  updateConfig(topic: string, partitionCount: number, config: LogConfig): void
   describe(): Promise<LogDirectoryDescription[]>
   /** Called once for each directory that goes offline, after its logs refuse requests. */
   onDirectoryFailure(listener: (directoryId: string, error: Error) => void): void

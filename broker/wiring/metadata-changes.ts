@@ -72,6 +72,10 @@ export class MetadataChanges {
   }
 
   #configureLogs(topics: readonly string[]): void {
-    this.#logs?.updateConfigs(new Map(topics.map((name) => [name, this.#parts.config.topic(name)])))
+    const { image, config } = this.#parts
+    for (const name of topics) {
+      const partitionCount = image().topicsByName.get(name)?.partitions.length ?? 0
+      this.#logs?.updateConfig(name, partitionCount, config.topic(name))
+    }
   }
 }

@@ -443,13 +443,13 @@ class DiskLogManager implements LogManager {
     if (this.#closing !== null) throw storageError('the logs are being closed')
   }
 
-  updateConfigs(configs: ReadonlyMap<string, LogConfig>): void {
-    for (const log of this.all()) {
-      const config = configs.get(log.topic)
-      if (config !== undefined) log.setConfig(config)
+  updateConfig(topic: string, partitionCount: number, config: LogConfig): void {
+    for (let partition = 0; partition < partitionCount; partition++) {
+      const placed = this.#findAll(partitionDirectoryName(topic, partition))
+      for (const { log } of placed) log.setConfig(config)
     }
     for (const requested of this.#requested)
-      requested.config = configs.get(requested.topic) ?? requested.config
+      if (requested.topic === topic) requested.config = config
   }
 
   async describe(): Promise<LogDirectoryDescription[]> {

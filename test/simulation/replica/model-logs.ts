@@ -97,7 +97,7 @@ export class ModelLogs implements LogManager {
 
   markAssigned(): void {}
 
-  updateConfigs(): void {}
+  updateConfig(): void {}
 
   describe(): Promise<LogDirectoryDescription[]> {
     return Promise.resolve([])

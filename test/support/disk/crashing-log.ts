@@ -231,9 +231,9 @@ class CrashingLog {
     this.#batches = afterCleaning(this.#batches)
     const cleanupPolicy = { compact: true, delete: true }
     const compacted = { ...config, cleanupPolicy, minCleanableDirtyRatio: 0 }
-    this.#manager.updateConfigs(new Map([['events', compacted]]))
+    this.#manager.updateConfig('events', 1, compacted)
     await this.#manager.cleaner?.cleanAll()
-    this.#manager.updateConfigs(new Map([['events', config]]))
+    this.#manager.updateConfig('events', 1, config)
   }
 
   async restart(): Promise<void> {

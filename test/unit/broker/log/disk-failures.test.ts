@@ -170,7 +170,7 @@ describe('a disk that runs full', () => {
 
   it('removes the segments that were begun for refused batches', async () => {
     const { disk, log, time, manager } = await open()
-    manager.updateConfigs(new Map([['events', { ...logConfig, segmentBytes: 400 }]]))
+    manager.updateConfig('events', 1, { ...logConfig, segmentBytes: 400 })
     const values = Array.from({ length: 20 }, (_, index) => `${index}-${'x'.repeat(100)}`)
     // Two batches fit in a segment; the disk runs full within the second segment.
     disk.capacityBytes = disk.usedBytes + 500

@@ -274,7 +274,7 @@ describe('compaction', () => {
       ]),
     ])
     await roll(log)
-    manager.updateConfigs(new Map([['events', { ...log.config, compressionType: 'zstd' }]]))
+    manager.updateConfig('events', 1, { ...log.config, compressionType: 'zstd' })
     await cleanAll(manager)
     const batches = await batchesOf(log)
     expect(attributes(batches[0]?.bytes ?? Buffer.alloc(61), 0) & 7).toBe(4)

@@ -38,7 +38,7 @@ it('cleans a segment with more aborted transactions than a call can have argumen
   }
   await log.flush()
   const before = log.sizeBytes
-  manager.updateConfigs(new Map([['events', { ...log.config, segmentBytes: 1000 }]]))
+  manager.updateConfig('events', 1, { ...log.config, segmentBytes: 1000 })
   await roll(log)
   await cleanAll(manager)
   expect(manager.cleaner?.uncleanable.count).toBe(0)
@@ -53,7 +53,7 @@ it('cleans a batch that unpacks to as much as max.message.bytes allows', async (
   const { now: timestampMs } = new FakeTime()
   const record = { key: Buffer.from('a'), value: Buffer.alloc(129 * mebibyte), timestampMs }
   await appendAll(log, [encodeBatch([record], { compression: 'zstd' }), keyed([['a', 'small']])])
-  manager.updateConfigs(new Map([['events', { ...log.config, segmentBytes: 1000 }]]))
+  manager.updateConfig('events', 1, { ...log.config, segmentBytes: 1000 })
   await roll(log)
   await cleanAll(manager)
   expect(manager.cleaner?.uncleanable.count).toBe(0)

@@ -391,12 +391,12 @@ describe('periodic log maintenance', () => {
   })
 })
 
-describe('updateConfigs', () => {
+describe('updateConfig', () => {
   it('reaches every partition of the topic and no other', async () => {
     const manager = await openManager(new MemoryDisk())
     const log = await openLog(manager)
     const other = await manager.getOrCreate('other', otherTopicId, 0, logConfig)
-    manager.updateConfigs(new Map([['events', { ...logConfig, maxMessageBytes: 100 }]]))
+    manager.updateConfig('events', 1, { ...logConfig, maxMessageBytes: 100 })
     expect(() => log.append(batchOf(['x'.repeat(200)]), client)).toThrow(
       expect.objectContaining({ kafkaError: 'MESSAGE_TOO_LARGE' }),
     )
@@ -406,7 +406,7 @@ describe('updateConfigs', () => {
   it('reaches logs that are still being created', async () => {
     const manager = await openManager(new MemoryDisk())
     const creating = [openLog(manager), openLog(manager), openLog(manager, {}, 1)]
-    manager.updateConfigs(new Map([['events', { ...logConfig, retentionMs: -1 }]]))
+    manager.updateConfig('events', 1, { ...logConfig, retentionMs: -1 })
     const logs = await Promise.all(creating)
     expect(logs.map(({ config }) => config.retentionMs)).toEqual([-1, -1, -1])
   })
