@@ -28,9 +28,13 @@ export function decodeDefinition(bytes: Buffer): Definition {
   throw new MetadataRecordError(`a '${record.type}' record is no definition`)
 }
 
+const noArguments = Buffer.alloc(0)
+
 /** A view would keep its whole batch or snapshot in memory, and a pooled copy its pool. */
 export function detached(definition: Definition): Definition {
-  return { ...definition, arguments: Buffer.from(new Uint8Array(definition.arguments).buffer) }
+  const { arguments: view } = definition
+  const own = view.length === 0 ? noArguments : Buffer.from(new Uint8Array(view).buffer)
+  return { ...definition, arguments: own }
 }
 
 /** Nothing refers to it, so a new one takes its place. */
