@@ -1,6 +1,7 @@
 // `npm run bench -- rabbit`: RabbitMQ's PerfTest on Samsa and on quorum queues, and the memory that
 // a backlog takes. On one node both sync a message before its confirm; on three only RabbitMQ does.
 
+import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { connect } from 'amqplib'
 import { Admin } from '../test/support/chaos/admin.ts'
@@ -28,6 +29,7 @@ Usage: npm run bench -- rabbit [options]
   --rows NAME,...     by default all:
     one               one node: at full speed, then at a fixed rate for the latency
     three             the same on three, with the clients at the leader, then at a follower
+    burst             Samsa's memory before full speed, during it, and two minutes later
     backlog           Samsa's memory with a tenth of the backlog, and with all (11 GB of disk)
   --systems NAME,...  samsa, rabbitmq (default both)
   --seconds N         of each measurement, after as many to warm up (default 20)
@@ -39,7 +41,7 @@ A p99 is the median of those of each second. Data goes to TMPDIR, which should b
 
 const { values: options } = parseArgs({
   options: {
-    rows: { type: 'string', default: 'one,three,backlog' },
+    rows: { type: 'string', default: 'one,three,burst,backlog' },
     systems: { type: 'string', default: 'samsa,rabbitmq' },
     seconds: { type: 'string', default: '20' },
     rate: { type: 'string', default: '2000' },
@@ -182,7 +184,31 @@ async function measureBacklog(): Promise<void> {
   }
 }
 
-const rows = { one: () => compare(1), three: () => compare(3), backlog: measureBacklog }
+async function measureBurst(): Promise<void> {
+  const [system, queue] = [await systems.samsa(1), 'burst']
+  const node = nodeAt(system, 0)
+  const residentAfter = async (seconds: number) => {
+    await delay(1_000 * seconds)
+    return `${Math.round(memory(node.pid).residentMb)} MB`
+  }
+  try {
+    await declare(system, queue)
+    // The node loads its code for queues.
+    await run('java', perfTest(node, queue, ['--pmessages', '10', '--cmessages', '10']))
+    console.log(`  idle: ${await residentAfter(30)}`)
+    console.log(`  at full speed: ${await measure(system, perfTest(node, queue, []))}`)
+    console.log(`  two minutes later: ${await residentAfter(120)}`)
+  } finally {
+    await system.close()
+  }
+}
+
+const rows = {
+  one: () => compare(1),
+  three: () => compare(3),
+  burst: measureBurst,
+  backlog: measureBacklog,
+}
 
 if (options.help) console.log(help)
 else {
