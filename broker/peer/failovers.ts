@@ -1,6 +1,6 @@
-// Knows when a leader has probably just died, before the metadata says so. Its clients notice at the
-// same moment and ask for the leaders. If they got the dead one again, they would back off: franz-go
-// for five seconds. So such requests wait for the new leaders.
+// Knows when a leader has probably just died, before the metadata says so. Its clients notice at
+// the same moment and ask for the leaders. If they got the dead one again, they would back off:
+// franz-go for five seconds. So such requests wait for the new leaders.
 
 import type { BrokerId } from '@samsa/controller/image'
 import type { Timers } from '../runtime/clock.ts'

@@ -39,6 +39,7 @@ const common = [
   'file-range',
   'free-buffer',
   'garbage',
+  'in-flight-map',
   'iteration-end',
   'memory-budget',
   'prometheus',
@@ -477,6 +478,7 @@ const protocols = [
     ...belowProtocols,
     'broker/access/authorization',
     'broker/access/security/sasl/scram.ts',
+    kafka('fenced-brokers.ts'),
     kafka('fetch-sessions'),
     ...[
       'consumer/describe',
@@ -488,6 +490,7 @@ const protocols = [
     ].map(group),
   ]),
   part('protocols/kafka/handlers/registry.ts', [kafka('handlers'), kafka('request/api-table.ts')]),
+  part('protocols/kafka/fenced-brokers.ts'),
   part('protocols/kafka/fetch-sessions'),
   // Knows neither requests nor connections.
   part('protocols/kafka/telemetry', ['broker/config', 'proto/record'], ['re2js']),

@@ -6,9 +6,8 @@
 // again; controllerId is the active controller if that is a broker, too, where Kafka returns any
 // broker. The response always has at least one broker, if necessary this one (with none, librdkafka
 // 2.10 to 2.16 never reconnects). When a leader has just died, the response waits up to 0.5 s for
-// the election, and franz-go always waits 25 ms for such news. For two seconds after a broker has
-// failed, librdkafka still finds it among the brokers when it asks for a topic with a replica
-// there.
+// the election; franz-go always waits 25 ms for such news. For 2 s after a broker has failed,
+// librdkafka still finds it among the brokers when it asks for a topic with a replica there.
 
 import type { TopicImage } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'

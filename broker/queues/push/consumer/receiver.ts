@@ -143,7 +143,7 @@ export class QueueReceiver implements Receiver, SubscriptionHost {
   async close(): Promise<void> {
     this.#isClosed = true
     for (const subscription of this.#subscriptions) subscription.cancel()
-    for (const lock of [...this.#locks]) lock.settle('requeue')
+    for (const lock of this.#locks) lock.settle('requeue')
     if (this.#queues.size > 0) await untilStored(this.#queues, this.#options.timers)
   }
 }

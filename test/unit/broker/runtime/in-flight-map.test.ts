@@ -1,3 +1,5 @@
+// The map and the set for messages in flight, against a plain Map.
+
 import { InFlightMap, InFlightSet } from '@samsa/broker/runtime/in-flight-map'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
