@@ -77,9 +77,8 @@ export const samsaConfigs: readonly ConfigDefinition[] = [
     check: between(0, 100),
     dynamic: 'cluster-wide',
     effective:
-      'How long a steady stream of AMQP, STOMP or MQTT messages is gathered into one batch, ' +
-      'which saves CPU time. The broker stops waiting when that gathers nothing, as with ' +
-      'a publisher that waits for each acknowledgement. 0 disables the wait.',
+      'How long a steady stream of AMQP, STOMP or MQTT messages is gathered into a batch, to save ' +
+      'CPU time. 0 is off.',
   }),
   long('samsa.log.dir.reserve.bytes', 268_435_456, 'medium', {
     check: atLeast(0),
