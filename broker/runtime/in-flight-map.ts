@@ -39,7 +39,7 @@ export class InFlightMap<Key, Value> {
     return this.#map.delete(key)
   }
 
-  /** In the order of their arrival. Entries may be deleted meanwhile, but none may be set. */
+  /** In the order of their arrival. After a `set`, a running iteration may miss all changes. */
   values(): MapIterator<Value> {
     return this.#map.values()
   }
