@@ -6,6 +6,7 @@ import { shareStateTopic } from '@samsa/controller/topic-names'
 import { type BrokerConfig, withDynamicConfigs } from './broker-config.ts'
 import type { Overrides } from './layers.ts'
 import { shareStateBytesMax } from './limits.ts'
+import { queueTopicDefaults, topicsOfChangedQueues } from './queues.ts'
 import { resolveTopicConfig, type TopicConfig } from './topic-configs.ts'
 
 interface KnownTopic {
@@ -38,6 +39,8 @@ export class CurrentConfig {
   topic(name: string): TopicConfig {
     const image = this.#image()
     if (image !== this.#lastImage) {
+      const before = (this.#lastImage ?? image).queuesByGroup
+      for (const topic of topicsOfChangedQueues(before, image.queuesByGroup)) this.forget(topic)
       this.#lastImage = image
       this.#imageCount++
     }
@@ -52,7 +55,8 @@ export class CurrentConfig {
       known.imageCount = imageCount
       return known.config
     }
-    let config = resolveTopicConfig(this.#broker, overrides, { isMirror })
+    const ofQueues = queueTopicDefaults(image, name, this.#broker)
+    let config = resolveTopicConfig(this.#broker, overrides, { isMirror, ofQueues })
     if (name === shareStateTopic && config.maxMessageBytes < shareStateBytesMax) {
       config = { ...config, maxMessageBytes: shareStateBytesMax }
     }

@@ -57,12 +57,20 @@ export interface ConfigRow {
   readonly synonyms: readonly ConfigSynonymRow[]
 }
 
-export function describeTopic(broker: BrokerConfig, overrides: Overrides): ConfigRow[] {
+/** `ofQueues`: see queues.ts. */
+export function describeTopic(
+  broker: BrokerConfig,
+  overrides: Overrides,
+  ofQueues: Overrides = new Map(),
+): ConfigRow[] {
+  const all = new Map([...ofQueues, ...overrides])
   return shown(topicConfigs.definitions).map((definition) => {
     const { name } = definition
     const server = topicServerDefaults[name]
-    const inherited = server === undefined ? [] : brokerSynonymRows(broker, server, false)
-    const value = topicText(broker, overrides, name)
+    const inherited =
+      queueRows(name, ofQueues) ??
+      (server === undefined ? [] : brokerSynonymRows(broker, server, false))
+    const value = topicText(broker, all, name)
     const own = { name, value, source: configSources.topic }
     return row(definition, value, overrides.has(name) ? [own, ...inherited] : inherited)
   })
@@ -89,15 +97,21 @@ export function describeBrokerDefaults(broker: BrokerConfig): ConfigRow[] {
   })
 }
 
-export function describeGroup(broker: BrokerConfig, overrides: Overrides): ConfigRow[] {
+export function describeGroup(
+  broker: BrokerConfig,
+  overrides: Overrides,
+  ofQueues: Overrides = new Map(),
+): ConfigRow[] {
+  const all = new Map([...ofQueues, ...overrides])
   return shown(groupConfigs.definitions).map((definition) => {
     const { name } = definition
-    const value = formatConfig(definition, groupValue(broker, overrides, name))
+    const value = formatConfig(definition, groupValue(broker, all, name))
     const server = groupServerDefault(name)
     const inherited =
-      server === undefined
+      queueRows(name, ofQueues) ??
+      (server === undefined
         ? [{ name, value: defaultText(definition), source: configSources.default }]
-        : brokerSynonymRows(broker, server, false)
+        : brokerSynonymRows(broker, server, false))
     const own = { name, value, source: configSources.group }
     return row(definition, value, overrides.has(name) ? [own, ...inherited] : inherited)
   })
@@ -110,6 +124,11 @@ export function describeClientMetrics(overrides: Overrides): ConfigRow[] {
     if (own === undefined) return row(definition, defaultText(definition), [])
     return row(definition, own, [{ name, value: own, source: configSources.clientMetrics }])
   })
+}
+
+function queueRows(name: string, ofQueues: Overrides): ConfigSynonymRow[] | null {
+  const value = ofQueues.get(name)
+  return value === undefined ? null : [{ name, value, source: configSources.default }]
 }
 
 function shown(definitions: readonly ConfigDefinition[]): readonly ConfigDefinition[] {

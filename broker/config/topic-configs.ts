@@ -81,7 +81,7 @@ export interface DeliveryQuestions {
 
 /** Longs above 2^53, such as Kafka's "no limit", become Number.MAX_SAFE_INTEGER. */
 export interface TopicConfig {
-  /** Null without queue.groups. */
+  /** Null unless the topic has a queue: see queues.ts. */
   readonly backlog: BacklogConfig | null
   readonly cleanupPolicy: { readonly compact: boolean; readonly delete: boolean }
   readonly compressionType: CompressionType
@@ -141,9 +141,12 @@ export interface TopicConfig {
  */
 export function resolveTopicConfig(
   broker: BrokerConfig,
-  overrides: Overrides,
-  { isMirror = false } = {},
+  own: Overrides,
+  { isMirror = false, ofQueues = new Map() as Overrides } = {},
 ): TopicConfig {
+  const overrides = new Map([...ofQueues, ...own])
+  const allGroups = ofQueues.get('queue.groups')
+  if (allGroups !== undefined) overrides.set('queue.groups', allGroups)
   const value = (name: string) => topicValue(broker, overrides, name)
   const number = (name: string) => toNumber(value(name)) ?? 0
   const policy = value('cleanup.policy') as readonly string[]

@@ -10,6 +10,7 @@ import { MisplacedGroups } from '@samsa/proto/grpc/gen/misplaced-groups'
 import {
   type GroupId,
   type PartitionCount,
+  QueueReplicas,
   ShareCounts,
   ShareGroups,
   ShareLeaders,
@@ -209,6 +210,18 @@ const declared = {
   checkShareGroupId: unary(ShareGroups.checkGroupId, {
     ...toShareGroupCoordinator,
     request: asIs<GroupId>(),
+  }),
+  emptyShare: unary(QueueReplicas.empty, {
+    ...toShareGroupCoordinator,
+    request: asIs<SharePartitionKey>(),
+  }),
+  syncReplica: unary(QueueReplicas.sync, {
+    ...toShareGroupCoordinator,
+    request: asIs<{ topicId: string; partition: number }>(),
+  }),
+  catchUp: unary(QueueReplicas.catchUp, {
+    ...toShareGroupCoordinator,
+    request: field<'offset', number>('offset'),
   }),
   askShareCoordinator: unary(ShareState.ask, {
     // After a timeout the caller retries; the first request may still be carried out.

@@ -1,6 +1,8 @@
 // Passes changes of the metadata on to the parts of a broker, in the order that they rely on.
 
 import { type MetadataDelta, type MetadataImage } from '@samsa/controller/image'
+import { PersistentMap } from '@samsa/controller/image/persistent-map'
+import { topicsOfChangedQueues } from '../config/queues.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import { systemClock } from '../runtime/system-time.ts'
 import type { BrokerParts } from './parts.ts'
@@ -11,6 +13,7 @@ export class MetadataChanges {
   readonly #onLogLevel: (level: string) => void
   #logs: LogManager | null = null
   #mirrorTopics: MetadataImage['mirrorTopics'] = new Map()
+  #queues: MetadataImage['queuesByGroup'] = PersistentMap.empty()
 
   constructor(parts: BrokerParts, onLogLevel: (level: string) => void) {
     this.#parts = parts
@@ -23,6 +26,7 @@ export class MetadataChanges {
     this.#logs = replication.replicas.logs
     this.refreshConfig()
     this.#configureMirrors(image())
+    this.#configureQueues(image())
     coordinators.start(image())
     quotas.update(image().clientQuotas, systemClock.monotonicMs())
     const started = replication.replicas.start(image())
@@ -42,6 +46,7 @@ export class MetadataChanges {
     })
     if (changed.length > 0) this.#configureLogs(changed)
     this.#configureMirrors(image)
+    this.#configureQueues(image)
     if (delta.deletedTopics.length === 0) return
     for (const { name } of delta.deletedTopics) {
       this.#parts.config.forget(name)
@@ -69,6 +74,12 @@ export class MetadataChanges {
       (name) => topicsByName.has(name) && before.get(name) !== mirrorTopics.get(name),
     )
     if (changed.length > 0) this.#configureLogs(changed)
+  }
+
+  #configureQueues({ queuesByGroup, topicsByName }: MetadataImage): void {
+    const changed = topicsOfChangedQueues(this.#queues, queuesByGroup)
+    this.#queues = queuesByGroup
+    this.#configureLogs(changed.filter((name) => topicsByName.has(name)))
   }
 
   #configureLogs(topics: readonly string[]): void {

@@ -4,6 +4,7 @@ import { supportedFeatures } from '@samsa/controller/features'
 import type { NodeDescription } from '@samsa/proto/kafka/describe-node'
 import { Admissions } from '../access/security/admissions.ts'
 import { PasswordLogIn } from '../access/security/password/log-in.ts'
+import { textOfKey } from '../coordinator/share/events.ts'
 import type { FeatureServices } from '../features/feature.ts'
 import { LookUps } from '../partition/io/look-up.ts'
 import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
@@ -20,6 +21,7 @@ import type { Services } from '../protocols/kafka/services.ts'
 import { Lengths } from '../queues/backlog/lengths.ts'
 import { serveCountShares } from '../queues/share-groups/counts.ts'
 import { isGroupIdTaken, serveQueueGroups } from '../queues/share-groups/queue-groups.ts'
+import { serveQueueReplicas } from '../queues/share-groups/queue-replicas.ts'
 import { serveSettleShares } from '../queues/share-groups/settle.ts'
 import { makeDeadLetterTopics } from '../queues/share-partition/dead-letters/letter-topics.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
@@ -168,6 +170,12 @@ function makeShares(
     createShareState: createState,
     sharePartitions,
     lengths,
+    queueReplicas: serveQueueReplicas({
+      ...queueGroupsOptions(parts),
+      replicas,
+      sharePartitions,
+      statePartitionOf: (key) => shareState.coordinator.led.partitionFor(textOfKey(key)),
+    }),
     settleShares: serveSettleShares({ calls, image, sharePartitions }),
     countShares: serveCountShares({ calls, replicas, sharePartitions, held }),
   }

@@ -33,7 +33,8 @@ export function makeSharePartitions(
   config: CurrentConfig,
   { image, replicas, lookUps, persister, createState, deadLetters, logger }: SharePartitionsWiring,
 ): SharePartitions {
-  const settings = new SettingsCache()
+  const ofQueues = new SettingsCache({ areQueues: true })
+  const ofOthers = new SettingsCache({ areQueues: false })
   return new SharePartitions({
     persister,
     replicas,
@@ -47,7 +48,11 @@ export function makeSharePartitions(
       const { maxMessageBytes, segmentBytes } = config.topic(shareStateTopic)
       return Math.min(maxMessageBytes, segmentBytes)
     },
-    settings: (groupId) => settings.of(groupId, config.broker, image()),
+    settings: (groupId, topic, isKept) => {
+      const isQueue =
+        isKept || (topic !== undefined && config.topic(topic).backlog?.groups.includes(groupId))
+      return (isQueue ? ofQueues : ofOthers).of(groupId, config.broker, image())
+    },
     queue: (topic) => config.topic(topic).queue,
     sessionsMax: () => config.broker.shareGroups.maxShareSessions,
     clock: systemClock,

@@ -1,5 +1,6 @@
 // Definitions in the metadata: their replay, and what follows from them for topics.
 
+import { decodeTable } from '@samsa/proto/amqp/field-table'
 import { Refusal } from '../decision.ts'
 import type { MetadataDraft } from '../image/draft.ts'
 import type { ConfigOverrides, MetadataImage } from '../image.ts'
@@ -40,9 +41,24 @@ export function removalOf(definition: Definition): Definition {
   return { ...definition, arguments: Buffer.alloc(0), isRemoved: true }
 }
 
+/** The groups in a topic's own queue.groups. */
+export function namedGroups(overrides: ConfigOverrides): string[] {
+  const named = overrides.get('queue.groups')?.split(',') ?? []
+  return named.map((group) => group.trim()).filter((group) => group !== '')
+}
+
+/** A view (`x-topic`) only reads a topic, and asks nothing of it. */
+export function isView(queue: RecordOf<'queue'>): boolean {
+  return decodeTable(queue.arguments).has('x-topic')
+}
+
+export function queuesOnTopic({ queuesByGroup }: MetadataImage, topic: string) {
+  return queuesByGroup.valuesBy(byTopic, topic)
+}
+
 /** The queue that was created with the topic. */
-export function ownerOfTopic({ queuesByGroup }: MetadataImage, topic: string) {
-  return queuesByGroup.valuesBy(byTopic, topic).find(ownsTopic)
+export function ownerOfTopic(image: MetadataImage, topic: string) {
+  return queuesOnTopic(image, topic).find(ownsTopic)
 }
 
 /** The topics that were created with a queue. */
@@ -57,21 +73,23 @@ export function queueReplicaTargets(image: MetadataImage) {
   return topics.map((topic) => ({ topic, replicationFactor: queueReplicas }))
 }
 
-/** Without its group in queue.groups, retention would delete the messages of a queue. */
+/** No change of a topic's configs may take its messages from an AMQP queue. */
 export function checkQueueConfigs(
-  { queuesByGroup }: MetadataImage,
+  image: MetadataImage,
   topic: string,
   { before, after }: { readonly before: ConfigOverrides; readonly after: ConfigOverrides },
 ): void {
-  const groupsOf = (configs: ConfigOverrides) =>
-    configs
-      .get('queue.groups')
-      ?.split(',')
-      .map((group) => group.trim()) ?? []
-  for (const group of groupsOf(before)) {
-    const queue = queuesByGroup.get(group)
+  const compacts = (configs: ConfigOverrides) => configs.get('cleanup.policy')?.includes('compact')
+  const isNewlyCompacted = compacts(after) && !compacts(before)
+  const [stored] = isNewlyCompacted ? queuesOnTopic(image, topic).filter((one) => !isView(one)) : []
+  if (stored !== undefined) {
+    const why = `compaction would remove messages of the queue '${stored.name}': delete that first`
+    throw new Refusal('POLICY_VIOLATION', `Topic ${topic} needs cleanup.policy=delete, as ${why}.`)
+  }
+  for (const group of namedGroups(before)) {
+    const queue = image.queuesByGroup.get(group)
     if (queue?.topic !== topic || queue.isAdopted) continue
-    if (groupsOf(after).includes(group) && after.get('queue.enable') === 'true') continue
+    if (namedGroups(after).includes(group) && after.get('queue.enable') === 'true') continue
     const fix = `keep queue.enable=true, and ${group} in queue.groups`
     throw new Refusal('POLICY_VIOLATION', `Topic ${topic} belongs to a queue: ${fix}.`)
   }

@@ -3,6 +3,7 @@
 // are adopted: they stay until the specification names them. If nothing has changed, it costs a
 // single call of ClusterAdmin.
 
+import { queueConfigs } from '@samsa/broker/config/queues'
 import { catalog } from '@samsa/broker/features/table'
 import { claimConfig, claimedConfigs } from '@samsa/controller/schemas-topic'
 import { configTexts, type SpecConfigs } from '../config-texts.ts'
@@ -17,6 +18,9 @@ import {
 import { recordLoss } from './record-loss.ts'
 
 type Configs = Readonly<Record<string, string>>
+
+/** A client can declare a queue at any time, and without these its messages would be lost. */
+const ofDeclarations = queueConfigs('')
 
 export interface DesiredTopic {
   readonly name: string
@@ -149,8 +153,9 @@ function knownOf(
 ): KnownTopic {
   const named = configTexts(provided)
   const found = before.topicId === topicId ? (before.adoptedConfigs ?? {}) : config
-  const adopted = Object.entries(config).filter(([key]) => key in found && !(key in named))
-  if (pruneAdopted || adopted.length === 0) return { topicId }
+  const stays = (key: string) => key in ofDeclarations || (key in found && !pruneAdopted)
+  const adopted = Object.entries(config).filter(([key]) => stays(key) && !(key in named))
+  if (adopted.length === 0) return { topicId }
   return { topicId, adoptedConfigs: Object.fromEntries(adopted) }
 }
 

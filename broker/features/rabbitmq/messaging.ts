@@ -15,6 +15,7 @@ import type { Gateway } from '../../peer/gateway/service.ts'
 import { registerQueueMetrics } from '../../queues/push/metrics.ts'
 import { Push, type PushOptions } from '../../queues/push/push.ts'
 import type { QueueSpec, Queues } from '../../queues/push/types.ts'
+import type { QueueReplicas } from '../../queues/share-groups/queue-replicas.ts'
 import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
 import { Streams, type StreamsOptions } from '../../queues/stream/streams.ts'
 import type { Clock, Timers } from '../../runtime/clock.ts'
@@ -48,6 +49,7 @@ export interface MessagingOptions extends RightsOptions, Pick<StreamsOptions, 'r
   readonly sharePartitions: SharePartitions
   readonly lengths: Pick<Push, 'set' | 'remove'>
   readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
+  readonly queueReplicas: Pick<QueueReplicas, 'empty'>
   readonly isDiskFull: () => boolean
   readonly stats: () => Promise<ProcessStats>
   readonly mqtt: MqttSide

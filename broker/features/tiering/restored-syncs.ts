@@ -4,7 +4,6 @@
 import type { RestorePart } from '@samsa/controller/bucket/fields'
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import { mqttTopic } from '@samsa/controller/topic-names'
-import { ownsTopic } from '@samsa/controller/topology/definitions'
 import type { InternalTopics } from '../../config/internal-topics.ts'
 
 type Topic = RestorePart['topics'][number]
@@ -17,11 +16,9 @@ export function syncsAlone(
   brokerCount: number,
   internalTopics: InternalTopics,
 ): (topic: Topic) => Topic {
-  const queues = [...backup.queuesByGroup.values()].filter((one) => ownsTopic(one) && one.isDurable)
   const names = new Set(
     internalTopics.all().flatMap((row) => (row.syncsWithOneReplica ? row.name : [])),
   )
-  for (const { topic } of queues) names.add(topic)
   // A user may have created it, without that promise.
   const inSyncMin = configOverrides(backup, 'topic', mqttTopic).get('min.insync.replicas')
   if (Number(inSyncMin) > 1) names.add(mqttTopic)

@@ -24,6 +24,7 @@ import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
 import type { EndOffsets } from '../../peer/end-offsets.ts'
 import type { HeldTopics } from '../../queues/held/held-topics.ts'
 import type { CountShares } from '../../queues/share-groups/counts.ts'
+import type { QueueReplicas } from '../../queues/share-groups/queue-replicas.ts'
 import type { SettleShares } from '../../queues/share-groups/settle.ts'
 import type { LoadOptions } from '../../queues/share-partition/load.ts'
 import type { SharePartitions } from '../../queues/share-partition/share-partitions.ts'
@@ -61,6 +62,7 @@ export interface BrokerServices {
   readonly sharePersister: Persister
   /** Creates the state of a share partition, and its group, without a member. */
   readonly createShareState: LoadOptions['createState']
+  readonly queueReplicas: QueueReplicas
   readonly producerIds: ProducerIds
   /** Null: no authorizer, everything is allowed. */
   authorizer(): Authorizer | null

@@ -2,8 +2,11 @@
 // through the group's coordinator, which would otherwise replace the state when a member joins.
 
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
+import type { RecordOf } from '@samsa/controller/records/record'
 import { offsetsTopic } from '@samsa/controller/topic-names'
+import { namedGroups } from '@samsa/controller/topology/state'
 import { errorByCode, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
+import { keepsMessages } from '../../config/queues.ts'
 import type { GroupCaller, GroupCoordinator } from '../../coordinator/group/group-coordinator.ts'
 import type { SharePartitionKey } from '../../coordinator/share/persister.ts'
 import type { StatePersister } from '../../coordinator/share/state-persister.ts'
@@ -57,14 +60,16 @@ export async function isGroupIdTaken(
   return (await retry(timers, check).catch(() => null)) === 'INCONSISTENT_GROUP_PROTOCOL'
 }
 
-async function retry(
+/** Repeats an attempt while its error may pass. Resolves with the last error, or null. */
+export async function retry(
   timers: Timers,
   attempt: () => Promise<KafkaErrorName>,
+  lastPauseMs = retryMsMax,
 ): Promise<KafkaErrorName | null> {
   for (let retryMs = 10; ; retryMs *= 2) {
     const error = await attempt()
     if (error === 'NONE') return null
-    if (!isPassing(error) || retryMs > retryMsMax) return error
+    if (!isPassing(error) || retryMs > lastPauseMs) return error
     await new Promise<void>((resolve) => timers.schedule(retryMs, resolve))
   }
 }
@@ -112,16 +117,17 @@ function deleteWithQueues({ client, image, groups }: QueueGroupsOptions): void {
     const errorCode = await groups.checkShareGroupId(groupId, brokerCaller())
     if (errorCode === errorCodes.NONE) await groups.deleteGroups([groupId], brokerCaller())
   }
-  // A new group would begin at the start of such a topic, and get its finished messages again.
-  const isKeptByTopic = (groupId: string, topic: string) => {
-    const named = configOverrides(image(), 'topic', topic).get('queue.groups') ?? ''
-    return image().topicsByName.has(topic) && named.split(',').some((one) => one.trim() === groupId)
+  // A new group would begin at the start of a topic that stays, and get the old messages again.
+  const outlives = (queue: RecordOf<'queue'> | undefined) => {
+    if (queue === undefined || !image().topicsById.has(queue.topicId)) return false
+    const named = namedGroups(configOverrides(image(), 'topic', queue.topic))
+    return keepsMessages(queue) || named.includes(queue.groupId)
   }
   let known = image().queuesByGroup
   client.subscribe(({ queuesByGroup }) => {
     if (queuesByGroup === known) return
     const gone = [...queuesByGroup.keysChangedSince(known)].filter(
-      (id) => !queuesByGroup.has(id) && !isKeptByTopic(id, known.get(id)?.topic ?? ''),
+      (id) => !queuesByGroup.has(id) && !outlives(known.get(id)),
     )
     known = queuesByGroup
     // After the other subscribers, which give the coordinator this image. It never rejects.

@@ -3,6 +3,7 @@
 import { configOverrides, type MetadataImage } from '@samsa/controller/image'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import type { Overrides } from '../../config/layers.ts'
+import { queueGroupDefaults } from '../../config/queues.ts'
 import { type ShareGroupSettings, shareGroupSettings } from '../../config/share-groups.ts'
 
 export class SettingsCache {
@@ -10,8 +11,13 @@ export class SettingsCache {
     Overrides,
     { readonly broker: BrokerConfig; readonly settings: ShareGroupSettings }
   >()
+  readonly #areQueues: boolean
   /** Saves the look-up of the overrides, which builds and hashes a string. */
   #last: LastSettings | null = null
+
+  constructor({ areQueues }: { readonly areQueues: boolean }) {
+    this.#areQueues = areQueues
+  }
 
   of(groupId: string, broker: BrokerConfig, image: MetadataImage): ShareGroupSettings {
     const last = this.#last
@@ -25,7 +31,8 @@ export class SettingsCache {
   #resolve(broker: BrokerConfig, overrides: Overrides): ShareGroupSettings {
     const known = this.#known.get(overrides)
     if (known?.broker === broker) return known.settings
-    const settings = shareGroupSettings(broker, overrides)
+    const defaults = this.#areQueues ? queueGroupDefaults(overrides) : []
+    const settings = shareGroupSettings(broker, new Map([...defaults, ...overrides]))
     this.#known.set(overrides, { broker, settings })
     return settings
   }

@@ -328,12 +328,13 @@ export class SharePartition implements AdvanceListener, ReadsHost {
   }
 
   /** Finishes all that no consumer has, and returns the number; null while it is paused. */
-  purge(): number | null {
-    if (this.isPaused) return null
+  purge({ isEnding = false } = {}): number | null {
+    if (this.isPaused && !isEnding) return null
     const refused = this.#letters?.dropRefused?.() ?? []
-    return this.change((core) => {
+    return this.change((core, settings) => {
       if (refused.length > 0) core.endLetters(refused)
       const count = refused.length + core.purge(this.reads.visibleEnd)
+      if (isEnding) core.giveUp({ first: 0, last: this.reads.visibleEnd - 1 }, 'purged', settings)
       if (count > 0) this.#options.partition.leading?.log.undo?.purged()
       return count
     })

@@ -33,7 +33,11 @@ export interface SharePartitionsOptions
   readonly persister: Persister
   readonly replicas: Pick<ReplicaManager, 'writable' | 'find'>
   readonly lookUps: Pick<LookUps, 'find' | 'decompressorOf'>
-  readonly settings: (groupId: string) => ShareGroupSettings
+  /**
+   * A group has other defaults in a topic whose queue it is. So has one that is kept: only queues
+   * are, and their first request can be faster than the news of their declaration.
+   */
+  readonly settings: (groupId: string, topic?: string, isKept?: boolean) => ShareGroupSettings
   /** Returns the queue config of a topic, by name. */
   readonly queue: (topic: string) => QueueConfig
   readonly deadLetters: DeadLetterTopics
@@ -100,8 +104,15 @@ export class SharePartitions {
     for (const partitions of this.#groups.values()) yield* partitions.values()
   }
 
-  settingsOf(groupId: string): ShareGroupSettings {
-    return this.#options.settings(groupId)
+  /** The isolation and the limit of deliveries are right only with the topic. */
+  settingsOf(groupId: string, topic?: string): ShareGroupSettings {
+    return this.#options.settings(groupId, topic, this.#isKept(groupId))
+  }
+
+  #isKept(groupId: string): boolean {
+    const pins = this.#pins.get(groupId)
+    if (pins !== undefined) for (const { creates } of pins) if (creates) return true
+    return false
   }
 
   existing(groupId: string, topicId: string, index: number): SharePartition | undefined {
@@ -133,11 +144,11 @@ export class SharePartitions {
       clock: anchored(this.#options.clock),
       budget: this.#budget,
       errorRoom: this.#errorRoom,
-      isKept: () => [...(this.#pins.get(groupId) ?? [])].some(({ creates }) => creates),
+      isKept: () => this.#isKept(groupId),
       terms: [...(this.#pins.get(groupId) ?? [])].find(({ terms }) => terms)?.terms,
       key,
       partition,
-      settings: () => this.#options.settings(groupId),
+      settings: () => this.settingsOf(groupId, partition.topic),
       queue: () => this.#options.queue(partition.topic),
       traceSink: () => this.#traceSink,
       metrics: this.metrics,
@@ -286,19 +297,25 @@ export class SharePartitions {
     }
   }
 
-  /** Finishes all that no consumer has. Resolves with the number once that is stored. */
+  /**
+   * Finishes all that no consumer has; for a queue that `isEnding`, also what they have. Resolves
+   * with the number once that is stored.
+   */
   async purge(
     groupId: string,
     topic: TopicImage | undefined,
     index: number,
+    { isEnding = false } = {},
   ): Promise<number | KafkaErrorName> {
     this.#refresh(groupId)
-    const release = this.#keep(groupId, { creates: false })
+    const release = this.#keep(groupId, { creates: isEnding })
     try {
       const found = this.find(groupId, topic, index)
       if (typeof found === 'string') return found
       await found.loaded
-      const count = found.purge()
+      // A release that is being stored would bring its record back.
+      if (isEnding) await found.stored()
+      const count = found.purge({ isEnding })
       if (count !== null && (await found.stored())) return count
       return found.error ?? 'COORDINATOR_LOAD_IN_PROGRESS'
     } finally {

@@ -1,6 +1,7 @@
 // Exports queues, exchanges with their bindings, and policies. What goes away with its clients is
 // left out, because the operator would declare it again.
 
+import { durableConfigs } from '@samsa/broker/config/queues'
 import { ownTopicConfigs } from '@samsa/broker/features/rabbitmq/topology/new-records'
 import { defaultVhost, reservedPrefix } from '@samsa/controller/topology/definitions'
 import type { Cluster } from '@samsa/kafka-client/cluster'
@@ -137,8 +138,10 @@ function changedConfigs(queue: QueueInfo, { facts }: Topics): PlainObject | unde
   if (topic === undefined) return undefined
   const table = tableFromJson({ ...queue.arguments, 'x-queue-type': queue.type })
   const usual: Record<string, unknown> = {
-    ...ownTopicConfigs(queue.samsa_store?.group ?? '', table, 1),
-    ...(topic.partitions[0]?.replicas.length === 1 && { 'flush.messages': 1 }),
+    ...ownTopicConfigs(queue.samsa_store?.group ?? '', table),
+    ...durableConfigs(topic.partitions[0]?.replicas.length ?? 0, 1),
+    // Every durable queue has it, as a default or from its declaration.
+    ...(queue.durable && { 'flush.messages': 1 }),
   }
   // Those of a stream follow its arguments and policies.
   const ofStream =

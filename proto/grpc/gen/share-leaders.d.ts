@@ -2,6 +2,24 @@
 import type * as grpc from '@grpc/grpc-js'
 import type { Codec, Method } from '../service.ts'
 
+export type Replica = {
+  topicId: string
+  partition: number
+}
+export interface ReplicaInit {
+  readonly topicId?: string | null
+  readonly partition?: number | null
+}
+export const Replica: Codec<ReplicaInit, Replica>
+
+export type MetadataOffset = {
+  offset: number
+}
+export interface MetadataOffsetInit {
+  readonly offset?: number | null
+}
+export const MetadataOffset: Codec<MetadataOffsetInit, MetadataOffset>
+
 export type GroupId = {
   groupId: string
 }
@@ -119,4 +137,15 @@ export const ShareGroups: {
 export type ShareGroupsHandlers = {
   createState: grpc.handleUnaryCall<SharePartition, CreatedInit>
   checkGroupId: grpc.handleUnaryCall<GroupId, CreatedInit>
+}
+
+export const QueueReplicas: {
+  readonly empty: Method<SharePartitionInit, SharePartition, CreatedInit, Created>
+  readonly sync: Method<ReplicaInit, Replica, CreatedInit, Created>
+  readonly catchUp: Method<MetadataOffsetInit, MetadataOffset, CreatedInit, Created>
+}
+export type QueueReplicasHandlers = {
+  empty: grpc.handleUnaryCall<SharePartition, CreatedInit>
+  sync: grpc.handleUnaryCall<Replica, CreatedInit>
+  catchUp: grpc.handleUnaryCall<MetadataOffset, CreatedInit>
 }

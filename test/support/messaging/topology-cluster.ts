@@ -18,6 +18,7 @@ import type { Decision } from '@samsa/controller/decision'
 import { updateFeatures } from '@samsa/controller/feature-updates'
 import { featureRecord, shareVersion } from '@samsa/controller/features'
 import type { MetadataImage } from '@samsa/controller/image'
+import { isMirrored } from '@samsa/controller/image'
 import type { NewRecord } from '@samsa/controller/records/record'
 import { createTopics } from '@samsa/controller/topics'
 import { define, undefine } from '@samsa/controller/topology/changes'
@@ -170,6 +171,7 @@ export class TopologyCluster {
     const store = new DefinitionStore({
       ...shared,
       heapBytesMax: this.#heapBytesMax,
+      queueReplicas: { empty: async () => null },
       gateway: this.gateways.of(nodeId),
       controller: {
         image,
@@ -189,6 +191,7 @@ export class TopologyCluster {
       topicConfig: (topic) => ({
         cleanupPolicy: { compact: topic === 'compacted', delete: true },
         deliveryTarget: '',
+        isMirror: isMirrored(this.image, topic),
       }),
       isGroupIdTaken: async () => false,
       config: () => ({ defaultReplicationFactor: 1, minInsyncReplicas: 1 }),

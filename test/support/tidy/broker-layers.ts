@@ -92,6 +92,7 @@ const config = [
     ['controller/image.ts', 'controller/topic-names.ts', 'proto/schedule-times.ts'],
     ['node:net'],
   ),
+  part('config/queues.ts', ['broker/config', 'controller', 'proto/amqp']),
   part('config/schedules.ts', ['broker/config', 'proto/record', 'proto/schedule-times.ts']),
 ]
 
@@ -346,7 +347,9 @@ const queues = [
     'broker/config',
     'broker/queues/share-partition',
     'controller',
+    'proto/grpc/status-codes.ts',
     'proto/kafka/errors.ts',
+    'proto/with-timeout.ts',
   ]),
   // Knows records, but neither exchanges nor a client's protocol.
   part('queues/push', [

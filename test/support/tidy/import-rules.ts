@@ -82,6 +82,7 @@ const controller: readonly Layer[] = [
     path: 'controller',
     values: [
       'proto/wire',
+      'proto/amqp/field-table.ts',
       'proto/kafka/errors.ts',
       'proto/mqtt/acl-filters.ts',
       'proto/record/jobs.ts',
@@ -364,6 +365,7 @@ const cli: readonly Layer[] = [
   {
     path: 'cli/kube',
     values: [
+      'broker/config/queues.ts',
       'cli',
       'kafka-client',
       'operator/kube',

@@ -75,6 +75,7 @@ export const operator: readonly Layer[] = [
     path: 'operator/cluster',
     values: [
       featureTable,
+      'broker/config/queues.ts',
       'operator/config-texts.ts',
       'kafka-client',
       'proto/kafka',

@@ -4,6 +4,7 @@ import { delayedTopic } from '@samsa/controller/topic-names'
 import { queueReplicas } from '@samsa/controller/topology/state'
 import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import type { InternalTopic } from '../../../config/internal-topics.ts'
+import { queueConfigs } from '../../../config/queues.ts'
 import { delayMsMax } from './limits.ts'
 
 export const delayedGroup = delayedTopic + queueGroupSuffix
@@ -13,7 +14,6 @@ const mebibyte = 1024 * 1024
 export const delayedMessages: InternalTopic = {
   name: delayedTopic,
   contents: 'the messages of delayed exchanges',
-  syncsWithOneReplica: true,
   readRight: 'explicit, or no denial',
   writer: 'any broker',
   // A tool could reach any queue.
@@ -28,8 +28,7 @@ export const delayedMessages: InternalTopic = {
       'compression.type': 'producer',
       'delivery.delay.max.ms': delayMsMax,
       'max.message.bytes': 18 * mebibyte,
-      'queue.enable': true,
-      'queue.groups': delayedGroup,
+      ...queueConfigs(delayedGroup),
       // Records that still wait are copied forward when their segment is that old.
       'retention.ms': 3_600_000,
       'segment.bytes': 64 * mebibyte,

@@ -5,7 +5,6 @@ import type { MetadataImage } from '@samsa/controller/image'
 import type { RecordOf } from '@samsa/controller/records/record'
 import { unifiedName } from '@samsa/controller/topic-names'
 import type { Define } from '@samsa/controller/topology/methods'
-import { queueReplicas } from '@samsa/controller/topology/state'
 import {
   emptyTable,
   encodeTable,
@@ -15,7 +14,12 @@ import {
 import { integerOf, textOf, valueToJson } from '@samsa/proto/amqp/field-values'
 import { queueGroupSuffix } from '@samsa/proto/record/jobs'
 import { zeroUuid } from '@samsa/proto/wire/types'
-import { initialReplicationFactor } from '../../../config/internal-topics.ts'
+import {
+  type Configs,
+  durableTopic,
+  queueConfigs,
+  type ReplicaDefaults,
+} from '../../../config/queues.ts'
 import { randomUuid } from '../../../runtime/uuid.ts'
 import { queueType } from './declarations.ts'
 import type { Actor, BindingDeclaration, Exchange, Queue, QueueDeclaration } from './model.ts'
@@ -67,38 +71,22 @@ export function queueRecord(
   }
 }
 
-export interface TopicDefaults {
-  readonly defaultReplicationFactor: number
-  readonly minInsyncReplicas: number
-}
-
-/** The cluster's defaults count where they are safer. */
 export function ownTopic(
-  { groupId, isDurable }: RecordOf<'queue'>,
+  { groupId }: RecordOf<'queue'>,
   table: FieldTable,
   image: MetadataImage,
-  defaults: TopicDefaults,
+  defaults: ReplicaDefaults,
 ): Define['topic'] {
   const isStream = queueType(table) === 'stream'
   const sizeKey = isStream ? 'x-initial-cluster-size' : 'x-quorum-initial-group-size'
   const requested = integerOf(table.get(sizeKey)) ?? 0
-  const replicationFactor = initialReplicationFactor(
-    Math.max(queueReplicas, defaults.defaultReplicationFactor, requested),
-    image,
-  )
-  const configs = {
-    ...ownTopicConfigs(groupId, table, defaults.minInsyncReplicas),
-    ...(replicationFactor === 1 && isDurable ? { 'flush.messages': 1 } : {}),
-  }
-  const entries = Object.entries(configs).map(([name, value]) => ({ name, value: String(value) }))
-  return { replicationFactor, configs: entries }
+  return durableTopic(image, defaults, ownTopicConfigs(groupId, table), requested)
 }
 
-export function ownTopicConfigs(groupId: string, table: FieldTable, minInsyncReplicas: number) {
+export function ownTopicConfigs(groupId: string, table: FieldTable): Configs {
   const isStream = queueType(table) === 'stream'
   const ofQueue = {
-    'queue.enable': true,
-    'queue.groups': groupId,
+    ...queueConfigs(groupId),
     // What is acknowledged stays a little, for Kafka's consumers.
     'retention.ms': 600_000,
     'retention.bytes': 256 * mebibyte,
@@ -106,13 +94,9 @@ export function ownTopicConfigs(groupId: string, table: FieldTable, minInsyncRep
   }
   return {
     ...(isStream ? retentionOf({ arguments: table, policy: null, operatorPolicy: null }) : ofQueue),
-    'cleanup.policy': 'delete',
     'compression.type': 'producer',
     // RabbitMQ's largest message, and its properties.
     'max.message.bytes': 17 * mebibyte,
-    // A confirm means two replicas, or with only one its disk.
-    'min.insync.replicas': Math.max(2, minInsyncReplicas),
-    'unclean.leader.election.enable': false,
   }
 }
 

@@ -1,9 +1,9 @@
 // Declares and deletes queues for topology.ts, and ends exclusive ones with their connections.
 
-import { isMirrored, type MetadataImage } from '@samsa/controller/image'
+import type { MetadataImage } from '@samsa/controller/image'
 import type { RecordOf } from '@samsa/controller/records/record'
 import type { FieldTable } from '@samsa/proto/amqp/field-table'
-import type { TopicConfig } from '../../../config/topic-configs.ts'
+import { type ReplicaDefaults, unfitness } from '../../../config/queues.ts'
 import type { Queues } from '../../../queues/push/types.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
@@ -16,7 +16,7 @@ import { checkOnePartition, checkQueue, queueType } from './declarations.ts'
 import { Declarers } from './declarers.ts'
 import { countTimeoutMs, declareAttemptsMax } from './limits.ts'
 import type { Actor, Queue, QueueDeclaration } from './model.ts'
-import { ownTopic, queueRecord, type TopicDefaults } from './new-records.ts'
+import { ownTopic, queueRecord } from './new-records.ts'
 import type { DefinitionStore } from './store.ts'
 import { pause } from './waits.ts'
 
@@ -29,8 +29,8 @@ export interface TopologyOptions {
   readonly clock: Clock
   readonly timers: Timers
   readonly image: () => MetadataImage
-  readonly topicConfig: (topic: string) => Pick<TopicConfig, 'cleanupPolicy' | 'deliveryTarget'>
-  readonly config: () => TopicDefaults
+  readonly topicConfig: (topic: string) => Parameters<typeof unfitness>[0]
+  readonly config: () => ReplicaDefaults
   /** Whether a group that is no share group has the id. */
   readonly isGroupIdTaken: (groupId: string) => Promise<boolean>
 }
@@ -165,13 +165,11 @@ export class QueueChanges {
     if (record.topic === '' || record.topic.startsWith('__')) {
       throw invalidArgument('x-topic', described(queue), 'expected a topic that is not internal')
     }
-    const { cleanupPolicy, deliveryTarget } = topicConfig(record.topic)
-    const isUnfit =
-      cleanupPolicy.compact || deliveryTarget !== '' || isMirrored(image(), record.topic)
-    if (isUnfit && !table.has('x-topic')) {
+    const unfit = table.has('x-topic') ? null : unfitness(topicConfig(record.topic))
+    if (unfit !== null) {
       throw preconditionFailed(
-        `${described(queue)} cannot adopt a topic that is compacted, is a mirror or has a ` +
-          'delivery.target: choose another name, or only read the topic by x-topic',
+        `${described(queue)} cannot adopt a topic that ${unfit}: choose another name, or only ` +
+          'read the topic by x-topic',
       )
     }
     if (queueType(table) === 'stream') {

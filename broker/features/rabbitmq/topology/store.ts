@@ -5,13 +5,17 @@
 import type { Controller } from '@samsa/controller/controller'
 import { ControllerError } from '@samsa/controller/errors'
 import { queueVersion } from '@samsa/controller/features'
+import { configOverrides, isRestingQueue } from '@samsa/controller/image'
 import { PersistentMap } from '@samsa/controller/image/persistent-map'
 import type { Outcome } from '@samsa/controller/requests'
 import { type Definition, definitionKey, detached } from '@samsa/controller/topology/definitions'
 import type { Define } from '@samsa/controller/topology/methods'
+import { namedGroups } from '@samsa/controller/topology/state'
 import { FairTasks } from '@samsa/proto/limited-tasks'
 import type { Logger } from '@samsa/proto/logger'
+import { keepsMessages } from '../../../config/queues.ts'
 import type { Gateway } from '../../../peer/gateway/service.ts'
+import type { QueueReplicas } from '../../../queues/share-groups/queue-replicas.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { MessagingError } from '../errors.ts'
@@ -36,6 +40,7 @@ export interface StoreOptions {
   readonly heapBytesMax: number
   readonly controller: Pick<Controller, 'image' | 'define' | 'undefine' | 'updateFeatures'>
   readonly rights: Pick<Rights, 'changed'>
+  readonly queueReplicas: Pick<QueueReplicas, 'empty'>
   readonly gateway: Gateway
   readonly clock: Clock
   readonly timers: Timers
@@ -123,12 +128,34 @@ export class DefinitionStore {
     const { controller } = this.#options
     const owner = this.#ownerOf(definition)
     if (owner === null) {
+      await this.#emptyAdopted(definition, { isAutomatic: requester === null })
       await this.#audited(requester, definition, () =>
         controller.undefine({ definition, ifUnused }),
       )
     }
     await this.#finish(owner, [{ ...definition, isRemoved: true }])
     if (definition.type === 'queue') this.deletedQueues++
+  }
+
+  /**
+   * An adopted topic outlives its queue, and the next queue of that name must not get its messages.
+   * This comes first: afterwards it could hit those of the new queue, or be lost in a crash.
+   */
+  async #emptyAdopted(removed: Definition, { isAutomatic }: { readonly isAutomatic: boolean }) {
+    const { controller, queueReplicas } = this.#options
+    const image = controller.image()
+    const all = removed.type === 'vhost' ? image.queuesByGroup.values() : [removed]
+    for (const queue of all) {
+      if (queue.type !== 'queue' || queue.vhost !== removed.vhost || !queue.isAdopted) continue
+      if (!keepsMessages(queue) || isRestingQueue(image, queue.groupId)) continue
+      // The workers of other protocols do not count as a use.
+      const named = namedGroups(configOverrides(image, 'topic', queue.topic))
+      if (isAutomatic && named.includes(queue.groupId)) continue
+      const error = await queueReplicas.empty(queue)
+      if (error === null) continue
+      const why = `the queue '${queue.name}' stays, as its messages cannot be discarded: ${error}`
+      throw new MessagingError('INTERNAL_ERROR', `${why}. Try again, or delete its topic`)
+    }
   }
 
   /** For a request that changes nothing: the same change by another may still be under way. */

@@ -32,7 +32,7 @@ export class JobCancellations {
     this.#search = new JobSearch(services)
   }
 
-  /** Resolves with true once it is stored that a job with this id does not run. */
+  /** Resolves with true once it is synced that a job with this id does not run. */
   cancel(request: Cancellation): Promise<boolean> {
     return withShares(this.#services, request, (shares) => this.#cancel(shares, request))
   }
@@ -58,6 +58,10 @@ export class JobCancellations {
     // Not after the state is stored: a failure in between would keep the id of a job that is gone.
     if (outcome > 0) await this.#freeId(shares, request, (offsets.at(-1) ?? 0) + 1)
     if (!(await shares.stored())) throw unavailable(shares)
+    const error = outcome > 0 ? await this.#services.queueReplicas.syncState(shares.key) : null
+    if (error !== null) {
+      throw new StorageError(error, `the job ${id} is cancelled, but that is not on all disks yet`)
+    }
     // A delayed job that has fallen due meanwhile is at the end of the log.
     return outcome > 0 || (wasDelayed && offsets.every((offset) => offset < end))
   }

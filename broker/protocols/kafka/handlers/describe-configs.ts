@@ -22,6 +22,7 @@ import {
   describeGroup,
   describeTopic,
 } from '../../../config/describe.ts'
+import { isQueueGroup, queueGroupDefaults, queueTopicDefaults } from '../../../config/queues.ts'
 import { assertNever } from '../../../runtime/assert.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
@@ -97,7 +98,7 @@ class Descriptions {
         if (problem !== null) refuse('INVALID_TOPIC_EXCEPTION', problem)
         const isThere = this.#services.metadata().topicsByName.has(name)
         if (!isThere) refuse('UNKNOWN_TOPIC_OR_PARTITION', '')
-        return this.#overridden(type, name, (overrides) => describeTopic(config, overrides))
+        return this.#overridden(type, name, (...own) => describeTopic(config, ...own))
       }
       case 'broker':
         if (name === '') return this.#shown(describeBrokerDefaults(config))
@@ -105,7 +106,7 @@ class Descriptions {
         return this.#shown(describeBroker(config))
       case 'group':
         if (name === '') refuse('INVALID_REQUEST', 'Group name must not be empty')
-        return this.#overridden(type, name, (overrides) => describeGroup(config, overrides))
+        return this.#overridden(type, name, (...own) => describeGroup(config, ...own))
       case 'client-metrics':
         if (name === '') {
           refuse('INVALID_REQUEST', 'Client metrics subscription name must not be empty')
@@ -123,17 +124,24 @@ class Descriptions {
   #overridden(
     type: ConfigResourceType,
     name: string,
-    rowsOf: (overrides: ConfigOverrides) => ConfigRow[],
+    rowsOf: (overrides: ConfigOverrides, ofQueues?: ConfigOverrides) => ConfigRow[],
   ): readonly Config[] {
     const overrides = configOverrides(this.#services.metadata(), type, name)
     const inherited = this.#inherited.get(type) ?? this.#shown(rowsOf(new Map()))
     this.#inherited.set(type, inherited)
-    if (overrides.size === 0) return inherited
+    const ofQueues = this.#queueDefaults(type, name, overrides)
+    if (overrides.size + ofQueues.size === 0) return inherited
     // Only the configs that differ take memory until the response is encoded.
-    return this.#shown(rowsOf(overrides)).map((own, index) => {
+    return this.#shown(rowsOf(overrides, ofQueues)).map((own, index) => {
       const shared = inherited[index]
       return shared?.value === own.value && !overrides.has(own.name) ? shared : own
     })
+  }
+
+  #queueDefaults(type: ConfigResourceType, name: string, own: ConfigOverrides): ConfigOverrides {
+    const image = this.#services.metadata()
+    if (type === 'topic') return queueTopicDefaults(image, name, this.#services.config())
+    return type === 'group' && isQueueGroup(image, name) ? queueGroupDefaults(own) : new Map()
   }
 
   #shown(rows: readonly ConfigRow[]): Config[] {

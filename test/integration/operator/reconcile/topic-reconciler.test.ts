@@ -100,6 +100,22 @@ describe('a KafkaTopic', () => {
     expect(cluster.topics.get('t')?.config).toEqual({})
   })
 
+  it.each([false, true])(
+    'keeps a queue that a client has declared (pruneAdopted: %s)',
+    async (pruneAdopted) => {
+      create('t', { clusterRef, pruneAdopted })
+      await pass('t')
+      const declared = { 'queue.enable': 'true', 'queue.groups': 't.queue' }
+      await cluster.setTopicConfig('t', { ...declared, 'segment.ms': '5' })
+      expect(await pass('t')).toBe('Ready')
+      expect(cluster.topics.get('t')?.config).toEqual(declared)
+      expect(topic('t').status?.adoptedConfigs).toEqual(declared)
+      server.store.mergePatch(target('t'), { spec: { config: { 'queue.groups': '' } } })
+      await pass('t')
+      expect(cluster.topics.get('t')?.config).toEqual({ ...declared, 'queue.groups': '' })
+    },
+  )
+
   it('stays Ready under fewer partitions, says so, and follows the rest of its spec', async () => {
     create('t', { clusterRef, partitions: 6 })
     await pass('t')

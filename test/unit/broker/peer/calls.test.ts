@@ -51,6 +51,9 @@ const newer = [
   'stream-uses',
   '/samsa.heldleaders.HeldLeaders/CountWaiting',
   '/samsa.misplacedgroups.MisplacedGroups/Take',
+  '/samsa.shareleaders.QueueReplicas/CatchUp',
+  '/samsa.shareleaders.QueueReplicas/Empty',
+  '/samsa.shareleaders.QueueReplicas/Sync',
   '/samsa.shareleaders.ShareGroups/CheckGroupId',
 ]
 

@@ -7,21 +7,14 @@ import { Metadata } from '../../../../support/tiering/model-metadata.ts'
 import { World } from '../../../../support/tiering/world.ts'
 
 it.each([
-  [1, ['__delayed_messages', '__mqtt_sessions', 'mqtt', 'orders']],
+  [1, ['__mqtt_sessions', 'mqtt']],
   [2, []],
 ])('a restore of three replicas onto %i syncs %j', (brokerCount, expected) => {
   const old = new Metadata(new World(), [1, 2, 3])
-  for (const name of ['mqtt', '__mqtt_sessions', '__delayed_messages', 'orders', 'adopted']) {
+  for (const name of ['mqtt', '__mqtt_sessions', 'orders']) {
     old.createTopic({ 'min.insync.replicas': 2 }, name)
   }
-  const queues = ['orders', 'adopted'].map((topic) => {
-    return [
-      topic,
-      { type: 'queue', topic, isDurable: true, isAdopted: topic === 'adopted' },
-    ] as const
-  })
-  const backup = { ...old.image, queuesByGroup: new Map(queues) } as unknown as typeof old.image
-  const synced = [...restoreParts(backup, brokerCount, [], catalog.internalTopics)]
+  const synced = [...restoreParts(old.image, brokerCount, [], catalog.internalTopics)]
     .flatMap(({ topics }) => topics)
     .filter(({ configs }) => configs.some(({ name }) => name === 'flush.messages'))
   expect(synced.map(({ name }) => name).sort()).toEqual(expected)

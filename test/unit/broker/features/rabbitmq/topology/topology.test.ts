@@ -16,14 +16,14 @@ import {
 
 describe('the topic of a queue', () => {
   it.each([
-    [[1], 1, '1'],
-    [[1, 2, 3, 4], 3, undefined],
-  ])('on the brokers %j has %i replicas', async (ids, count, flush) => {
+    [[1], 1],
+    [[1, 2, 3, 4], 3],
+  ])('on the brokers %j has %i replicas', async (ids, count) => {
     const cluster = new TopologyCluster(ids)
     await cluster.run(cluster.at(1).topology.declareQueue(admin, durable('orders')))
     const configs = configOverrides(cluster.image, 'topic', 'orders')
     expect(cluster.image.topicsByName.get('orders')?.partitions[0]?.replicas).toHaveLength(count)
-    expect(configs.get('flush.messages')).toBe(flush)
+    expect(configs.get('min.insync.replicas')).toBe('2')
     expect(configs.get('queue.groups')).toBe('orders.queue')
   })
 
