@@ -133,6 +133,23 @@ describe('files', () => {
     expectNone(found.map(([path, where]) => `${path}${where}`))
   })
 
+  it('leave rights, the audit log, quotas and new topics to protocols/shared/rules', () => {
+    // Kafka's fast paths neither refuse nor record: they leave that to the general path.
+    const owners = /^broker\/protocols\/(?:shared\/rules\/|kafka\/request\/fast-path\/rights\.ts)/
+    const isProtocol = (path: string) =>
+      /^broker\/(?:protocols|features)\//.test(path) && !owners.test(path)
+    const calls = [
+      /\bauthorizer(?:\(\)(?!: )|\??\.(?!class|enable|ts))/,
+      /\baudit\.record\(/,
+      /\bquotas\.(?:enter\w+|spend|mutate|refund|leave|fetchBytesMax)\(/,
+      /\bcontroller\.createTopics\(/,
+    ]
+    const code = new RegExp(
+      `^(?!\\s*(?://|/?\\*)).*(?:${calls.map((one) => one.source).join('|')})`,
+    )
+    expectNone(matches(code, isProtocol).map(([path, where]) => `${path}${where}`))
+  })
+
   it('contain no markers of unfinished work', () => {
     const unfinished = new RegExp(['\\bTO', 'DO\\b|\\bFIX', 'ME\\b|\\bXX', 'X\\b'].join(''))
     const notThere = new RegExp(['not (yet ', ')?implemented'].join(''), 'i')

@@ -43,6 +43,8 @@ export interface InternalTopic extends PresetTopic {
   /** Whether Produce is open to Kafka's repair tools, whose client id is `__admin_client`. */
   readonly isRepairable: boolean
   readonly hasFixedPartitions?: true
+  /** Any topic may ask its questions here: they are passed only to that topic's writers. */
+  readonly routesQuestions?: true
   /** Its coordinators need all of it on the disk. */
   readonly refusesTiering?: true
   /** `like others`: if it is compacted, or if all topics are backed up. */

@@ -133,7 +133,7 @@ export function makeAuthorizer({
   return new Authorizer({
     entries: () => image().accessControlEntries,
     internalTopics: staticConfig.internalTopics,
-    queueOf: (topic) => resources.map((resourceOf) => resourceOf(topic)).find(Boolean),
+    aliasOf: (topic) => resources.map((resourceOf) => resourceOf(topic)).find(Boolean),
     superUsers: staticConfig.superUsers,
     allowIfNoneFound: staticConfig.allowEveryoneIfNoAclFound,
   })

@@ -72,7 +72,7 @@ export function makeServices(
   const operations = [
     { row: alterStrayLogs, service: core },
     { row: describeNode, service: describe },
-    ...accessKeyOperations({ ...core, metadata: image, audit: access.audit }),
+    ...accessKeyOperations({ ...core, ...access, metadata: image }),
     ...features.adminOperations(),
   ]
   return {

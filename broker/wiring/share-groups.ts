@@ -1,7 +1,7 @@
 // Connects the share groups of queues to the coordinators of a broker.
 
 import { offsetsTopic } from '@samsa/controller/topic-names'
-import { autoCreateTopics } from '../protocols/shared/auto-create.ts'
+import { tryOwnTopic } from '../protocols/shared/rules/topics.ts'
 import type { QueueGroupsOptions } from '../queues/share-groups/queue-groups.ts'
 import { systemTimers as timers } from '../runtime/system-time.ts'
 import type { BrokerParts } from './parts.ts'
@@ -10,7 +10,7 @@ export function queueGroupsOptions(parts: BrokerParts): QueueGroupsOptions {
   const { image, client, calls, config } = parts
   const { groups, shareState } = parts.coordinators
   const services = { config: () => config.broker, metadata: image, controller: client, timers }
-  const createOffsetsTopic = () => autoCreateTopics(services, [offsetsTopic])
+  const createOffsetsTopic = () => tryOwnTopic(services, offsetsTopic)
   return {
     image,
     client,

@@ -12,7 +12,7 @@ import type { ReplicaManager } from '../partition/replica/replica-manager.ts'
 import type { BrokerCalls } from '../peer/broker-calls.ts'
 import { respondToAll } from '../peer/share-state-messages.ts'
 import type { Services } from '../protocols/kafka/services.ts'
-import { autoCreateTopics } from '../protocols/shared/auto-create.ts'
+import { tryOwnTopic } from '../protocols/shared/rules/topics.ts'
 import { systemClock, systemTimers } from '../runtime/system-time.ts'
 
 export interface NodeShareStateOptions {
@@ -91,11 +91,8 @@ export class NodeShareState {
 
   async #createTopic(): Promise<void> {
     if (this.#services === null) return
-    const result = await autoCreateTopics(this.#services, [shareStateTopic])
-    const outcome = result.type === 'refused' ? result.outcome : result.response[0]
-    if (outcome === undefined || outcome.error === 'NONE') return
-    if (outcome.error === 'TOPIC_ALREADY_EXISTS') return
-    const { logger } = this.#options
-    logger.warn({ topic: shareStateTopic, ...outcome }, 'the topic cannot be made yet')
+    const reason = await tryOwnTopic(this.#services, shareStateTopic)
+    if (reason === null) return
+    this.#options.logger.warn({ topic: shareStateTopic, reason }, 'the topic cannot be made yet')
   }
 }

@@ -42,8 +42,7 @@ export class RegistryDriver implements Basis {
   readonly restoredTexts = new WeakMap()
   readonly isMirror = false
   principal = ''
-  rights: Basis['rights'] = null
-  isDenied: Basis['isDenied'] = () => false
+  caller: Basis['caller'] = null
   bytesMax = 2 ** 30
   state = new State()
   log: Change[] = []

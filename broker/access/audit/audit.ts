@@ -3,7 +3,6 @@
 // disk nor slows the node. The output is passed in.
 
 import type { Timers } from '../../runtime/clock.ts'
-import type { Watched } from '../authorization/authorizer.ts'
 import type { AuditEvent, AuditKind, AuditLine } from './event.ts'
 import { coarseMax, distinctMax, failedChangesMax, fieldCharsMax, repeatMs } from './limits.ts'
 import { Repeats } from './repeats.ts'
@@ -31,12 +30,6 @@ export class Audit {
     this.#byKind = new Map([...kinds].map((kind) => [kind, new Repeats(distinctMax[kind], emit)]))
     this.#failedChanges = new Repeats(failedChangesMax, emit)
     this.#coarse = new Repeats(coarseMax, emit)
-  }
-
-  /** Which decisions of the authorizer are recorded. */
-  get watched(): Watched {
-    if (this.isEnabledFor('allowed')) return 'all'
-    return this.isEnabledFor('denied') ? 'denied' : 'none'
   }
 
   isEnabledFor(kind: AuditKind): boolean {

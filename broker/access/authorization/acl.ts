@@ -1,6 +1,6 @@
 // Access control entries: the protocol's codes for their fields. Pure.
 
-import { rocketMqChecksTopic } from '@samsa/controller/topic-names'
+import type { InternalTopics } from '../../config/internal-topics.ts'
 
 export const resourceTypes = {
   ANY: 1,
@@ -51,10 +51,10 @@ export const deliveryTargetConfigs = ['delivery.target', 'delivery.questions.top
 export function topicWrittenBy(
   topic: string,
   { name, value }: { readonly name: string; readonly value: string | null },
+  internalTopics: Pick<InternalTopics, 'get'>,
 ): string | null {
   if (!value) return null
   if (name === 'queue.schedules') return topic
-  // Brokers pass these questions only to the writers of the topic that asks.
-  if (name === 'delivery.questions.topic' && value === rocketMqChecksTopic) return null
+  if (name === 'delivery.questions.topic' && internalTopics.get(value)?.routesQuestions) return null
   return deliveryTargetConfigs.includes(name) ? value : null
 }

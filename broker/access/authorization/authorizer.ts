@@ -5,7 +5,6 @@
 import type { AccessControlEntry } from '@samsa/controller/image'
 import type { InternalTopics } from '../../config/internal-topics.ts'
 import {
-  clusterResource,
   type Operation,
   operations,
   patternTypes,
@@ -17,7 +16,7 @@ import {
 } from './acl.ts'
 import { AclIndex } from './acl-index.ts'
 
-export interface Caller {
+export interface User {
   /** In Kafka's form, `User:alice`. */
   readonly principal: string
   readonly host: string
@@ -26,8 +25,8 @@ export interface Caller {
 export interface AuthorizerOptions {
   readonly entries: () => ReadonlyMap<string, AccessControlEntry>
   readonly internalTopics: Pick<InternalTopics, 'get'>
-  /** The resource of the queue whose messages a topic holds under another name. */
-  readonly queueOf?: (topic: string) => string | undefined
+  /** Another resource whose ACLs also count for reading and writing a topic that begins with _. */
+  readonly aliasOf?: (topic: string) => string | undefined
   readonly superUsers: ReadonlySet<string>
   /** `allow.everyone.if.no.acl.found`. */
   readonly allowIfNoneFound: boolean
@@ -47,7 +46,7 @@ export class Authorizer {
     this.#options = options
   }
 
-  allows(caller: Caller, operation: Operation, type: ResourceType, name: string): boolean {
+  allows(caller: User, operation: Operation, type: ResourceType, name: string): boolean {
     if (this.#options.superUsers.has(caller.principal)) return true
     let found = false
     let allowed = false
@@ -65,16 +64,16 @@ export class Authorizer {
     if (operation === 'READ' && readRight === 'explicit, or no denial')
       return this.#readsCopies(caller, name)
     const hasMessages = operation === 'READ' || operation === 'WRITE'
-    const queue = hasMessages ? this.#options.queueOf?.(name) : undefined
-    if (queue === undefined) return true
-    if (!allowed) return this.allows(caller, operation, type, queue)
+    const alias = hasMessages ? this.#options.aliasOf?.(name) : undefined
+    if (alias === undefined) return true
+    if (!allowed) return this.allows(caller, operation, type, alias)
     return !this.#entries()
-      .about(resourceTypes.TOPIC, queue)
+      .about(resourceTypes.TOPIC, alias)
       .some((entry) => denies(entry, caller, operation))
   }
 
   /** A wildcard or prefix must not open copies of what a denial protects. */
-  #readsCopies(caller: Caller, topic: string): boolean {
+  #readsCopies(caller: User, topic: string): boolean {
     const entries = [caller.principal, wildcardPrincipal]
       .flatMap((principal) => this.#entries().ofPrincipal(principal))
       .filter((entry) => entry.resourceType === resourceTypes.TOPIC && concerns(entry, caller))
@@ -83,7 +82,7 @@ export class Authorizer {
   }
 
   /** Whether a DENY forbids the operation, and not only the lack of an ALLOW. */
-  denies(caller: Caller, operation: Operation, type: ResourceType, name: string): boolean {
+  denies(caller: User, operation: Operation, type: ResourceType, name: string): boolean {
     if (this.#options.superUsers.has(caller.principal)) return false
     for (const entry of this.#entries().about(resourceTypes[type], name)) {
       const isDenial = entry.permissionType === permissionTypes.DENY
@@ -98,7 +97,7 @@ export class Authorizer {
   }
 
   /** Whether there may be a resource of this type for which the operation is allowed. */
-  allowsAny(caller: Caller, operation: Operation, type: ResourceType): boolean {
+  allowsAny(caller: User, operation: Operation, type: ResourceType): boolean {
     // As in Kafka: a name that has no entries of its own, so that only wildcards match.
     if (this.allows(caller, operation, type, 'hardcode')) return true
     const entries = this.#entries()
@@ -117,7 +116,7 @@ export class Authorizer {
    * Whether the caller has a right on the cluster, or on a topic whose name begins with `prefix`.
    * For deciding what to keep for a client before its request is known, so it errs towards yes.
    */
-  allowsSomething(caller: Caller, prefix = ''): boolean {
+  allowsSomething(caller: User, prefix = ''): boolean {
     if (this.#options.superUsers.has(caller.principal)) return true
     const entries = this.#entries()
     let isAllowed = this.#options.allowIfNoneFound
@@ -139,7 +138,7 @@ export class Authorizer {
    * Has bit n set if the operation with code n is allowed, as in the fields of authorized
    * operations.
    */
-  allowedBits(caller: Caller, required: number, type: ResourceType, name: string): number {
+  allowedBits(caller: User, required: number, type: ResourceType, name: string): number {
     let bits = 0
     for (const operation of names) {
       const bit = 1 << operations[operation]
@@ -158,7 +157,7 @@ const names = (Object.keys(operations) as (keyof typeof operations)[]).filter(
   (name): name is Operation => name !== 'ANY' && name !== 'ALL',
 )
 
-function concerns({ principal, host }: AccessControlEntry, caller: Caller): boolean {
+function concerns({ principal, host }: AccessControlEntry, caller: User): boolean {
   const isCaller = principal === caller.principal || principal === wildcardPrincipal
   return isCaller && (host === caller.host || host === wildcard)
 }
@@ -167,7 +166,7 @@ function isOf(entry: AccessControlEntry, operation: Operation): boolean {
   return entry.operation === operations.ALL || entry.operation === operations[operation]
 }
 
-function denies(entry: AccessControlEntry, caller: Caller, operation: Operation): boolean {
+function denies(entry: AccessControlEntry, caller: User, operation: Operation): boolean {
   const isDenial = entry.permissionType === permissionTypes.DENY
   return isDenial && concerns(entry, caller) && isOf(entry, operation)
 }
@@ -194,86 +193,4 @@ function covers(denial: AccessControlEntry, entry: AccessControlEntry): boolean 
   }
   const isSame = denial.resourceName === entry.resourceName
   return isSame && entry.patternType === patternTypes.LITERAL
-}
-
-export interface Rights {
-  can(operation: Operation, type: ResourceType, name: string): boolean
-  canOnCluster(operation: Operation): boolean
-  canOnAny(operation: Operation, type: ResourceType): boolean
-  bits(required: number, type: ResourceType, name: string): number
-  /**
-   * The same checks without audit events: for filters, and where one of several rights suffices.
-   */
-  readonly quietly: Rights
-}
-
-/** A decision of the authorizer. */
-export interface Decision {
-  readonly operation: Operation
-  readonly type: ResourceType
-  readonly name: string
-  readonly isAllowed: boolean
-}
-
-/** Most decisions recorded per request; the audit log would not list more. */
-const decisionsMax = 1_000
-
-/** Which decisions are recorded. */
-export type Watched = 'none' | 'denied' | 'all'
-
-/** The rights of one caller, for one request. */
-export class CallerRights implements Rights {
-  readonly #authorizer: Authorizer
-  readonly #caller: Caller
-  #watched: Watched
-  #decisions: Decision[] | null = null
-
-  constructor(authorizer: Authorizer, caller: Caller, watched: Watched = 'none') {
-    this.#authorizer = authorizer
-    this.#caller = caller
-    this.#watched = watched
-  }
-
-  can(operation: Operation, type: ResourceType, name: string): boolean {
-    const isAllowed = this.#authorizer.allows(this.#caller, operation, type, name)
-    return this.#decided(operation, type, name, isAllowed)
-  }
-
-  canOnCluster(operation: Operation): boolean {
-    return this.can(operation, 'CLUSTER', clusterResource)
-  }
-
-  canOnAny(operation: Operation, type: ResourceType): boolean {
-    const isAllowed = this.#authorizer.allowsAny(this.#caller, operation, type)
-    return this.#decided(operation, type, wildcard, isAllowed)
-  }
-
-  bits(required: number, type: ResourceType, name: string): number {
-    return this.#authorizer.allowedBits(this.#caller, required, type, name)
-  }
-
-  get quietly(): Rights {
-    return this.#watched === 'none' ? this : new CallerRights(this.#authorizer, this.#caller)
-  }
-
-  /** Returns the recorded decisions, null if there are none, and stops recording. */
-  takeDecisions(): readonly Decision[] | null {
-    this.#watched = 'none'
-    return this.#decisions
-  }
-
-  #decided(operation: Operation, type: ResourceType, name: string, isAllowed: boolean): boolean {
-    if (this.#watched === 'all' || (!isAllowed && this.#watched === 'denied')) {
-      this.#decisions ??= []
-      if (this.#decisions.length < decisionsMax) {
-        this.#decisions.push({ operation, type, name, isAllowed })
-      }
-    }
-    return isAllowed
-  }
-}
-
-/** The rights of one caller. */
-export function rightsOf(authorizer: Authorizer, caller: Caller): Rights {
-  return new CallerRights(authorizer, caller)
 }

@@ -8,7 +8,7 @@ import type {
   MirrorSourceResponse,
   MirrorsResponse,
 } from '@samsa/proto/kafka/mirrors'
-import { autoCreateTopics } from '../../protocols/shared/auto-create.ts'
+import { tryOwnTopic } from '../../protocols/shared/rules/topics.ts'
 import type { FeatureContext, FeatureService } from '../feature.ts'
 import { mqtt } from '../mqtt/feature.ts'
 import { OnFirstUse } from '../on-first-use.ts'
@@ -86,9 +86,7 @@ export class MirrorService implements FeatureService {
       ...services,
       logger: this.#node.logger,
       onBytes: this.#onBytes,
-      createOffsetsTopic: async () =>
-        services.metadata().topicsByName.has(offsetsTopic) ||
-        autoCreateTopics(services, [offsetsTopic]),
+      createOffsetsTopic: () => tryOwnTopic(services, offsetsTopic),
       startMqtt: async () => (await this.#node.serviceOf(mqtt).open()).ready(),
       loadDefinitionCheck: async () => (await import('../rabbitmq/topology/check.ts')).checkForeign,
       loadResourceNames: async () => (await import('../rabbitmq/topology/names.ts')).resourcesOf,

@@ -7,6 +7,7 @@ import type { Outcome } from '@samsa/controller/requests'
 import { mqttTopic } from '@samsa/controller/topic-names'
 import type { BrokerConfig } from '../../config/broker-config.ts'
 import { Leaders } from '../../peer/gateway/leaders.ts'
+import { createTopics } from '../../protocols/shared/rules/topics.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { gaugesIn, type MetricsRegistry } from '../../runtime/prometheus.ts'
 import { mqttConfig } from './config.ts'
@@ -79,7 +80,7 @@ export class MqttLog {
       demand(raised, 'Upgrade all nodes before you use MQTT.')
     }
     const topics = newMqttTopics(config(), image())
-    const result = await controller.createTopics({ topics, validateOnly: false })
+    const result = await createTopics({ ...this.#options, metadata: image }, topics)
     demand(result, "MQTT's topics cannot be created.")
   }
 

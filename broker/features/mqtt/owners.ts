@@ -3,11 +3,10 @@
 
 import type { MetadataImage } from '@samsa/controller/image'
 import { hasPassword } from '@samsa/controller/scram-credentials'
-import type { Authorizer } from '../../access/authorization/authorizer.ts'
+import { Caller, type CallerServices } from '../../protocols/shared/rules/caller.ts'
 import type { Actor } from './rights.ts'
 
-export interface OwnersServices {
-  authorizer(): Authorizer | null
+export interface OwnersServices extends CallerServices {
   metadata(): MetadataImage
 }
 
@@ -21,7 +20,7 @@ export class Owners {
   }
 
   hasRights(actor: Actor): boolean {
-    return this.#services.authorizer()?.allowsSomething(actor) ?? true
+    return new Caller(this.#services, actor).hasRights()
   }
 
   mayTakeOver(incoming: Actor, holder: Actor): boolean {

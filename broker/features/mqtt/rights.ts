@@ -11,7 +11,6 @@ import {
   mqttResourcePrefix,
   userLevel,
 } from '@samsa/proto/mqtt/acl-filters'
-import type { Audit } from '../../access/audit/audit.ts'
 import {
   operations,
   patternTypes,
@@ -20,23 +19,25 @@ import {
   wildcard,
   wildcardPrincipal,
 } from '../../access/authorization/acl.ts'
-import type { Authorizer, Caller } from '../../access/authorization/authorizer.ts'
 import { EntryLists } from '../../access/authorization/entry-lists.ts'
 import type { BrokerConfig } from '../../config/broker-config.ts'
+import {
+  Caller,
+  type CallerServices,
+  hasAuthorizer,
+  type Identity,
+} from '../../protocols/shared/rules/caller.ts'
 import { plainAddress } from '../../runtime/address.ts'
 
-export interface Actor extends Caller {
-  readonly listener: string
+export interface Actor extends Identity {
   readonly clientId: string
   /** Its password is in the metadata, so its removal can be seen. Sessions of 0.3.0 lack this. */
   readonly isStoredUser?: boolean
 }
 
-export interface RightsServices {
-  authorizer(): Authorizer | null
+export interface RightsServices extends CallerServices {
   config(): Pick<BrokerConfig, 'superUsers' | 'allowEveryoneIfNoAclFound'>
   metadata(): { readonly accessControlEntries: ReadonlyMap<string, AccessControlEntry> }
-  readonly audit: Pick<Audit, 'record' | 'isEnabledFor'>
 }
 
 type Access = 'READ' | 'WRITE'
@@ -87,13 +88,13 @@ export class Rights {
   }
 
   mayPublish(actor: Actor, name: string, topic: string): boolean {
-    if (this.#services.authorizer() === null) return true
+    if (!hasAuthorizer(this.#services)) return true
     return this.#audited(actor, 'WRITE', name, this.#allows(actor, 'WRITE', name, topic))
   }
 
   /** Whether some name under the filter may be received from one of the topics. */
   maySubscribe(actor: Actor, filter: string, topics: Iterable<string>): boolean {
-    if (this.#services.authorizer() === null) return true
+    if (!hasAuthorizer(this.#services)) return true
     const isAllowed = [...topics].some((topic) => this.#allows(actor, 'READ', filter, topic))
     return this.#audited(actor, 'READ', filter, isAllowed)
   }
@@ -116,15 +117,14 @@ export class Rights {
 
   /** `requested` is a name or a filter. */
   #allows(actor: Actor, access: Access, requested: string, topic: string): boolean {
-    const authorizer = this.#services.authorizer()
-    if (authorizer === null) return true
+    if (!hasAuthorizer(this.#services)) return true
     const { superUsers, allowEveryoneIfNoAclFound } = this.#services.config()
     if (superUsers.has(actor.principal)) return true
     const verdict = this.#verdict(actor, access, requested, topic)
     if (verdict !== verdicts.none || !allowEveryoneIfNoAclFound) return verdict === verdicts.allowed
     for (const { levels } of this.#index.guarded.values())
       if (reaches(levels, 'all', requested, actor)) return false
-    return authorizer.allows(actor, access, 'TOPIC', topic)
+    return new Caller(this.#services, actor).mayQuietly(access, 'TOPIC', topic)
   }
 
   #verdict(actor: Actor, access: Access, requested: string, topic: string): number {
@@ -137,15 +137,12 @@ export class Rights {
   }
 
   #audited(actor: Actor, operation: Access, requested: string, isAllowed: boolean): boolean {
-    const { audit } = this.#services
-    const event = isAllowed ? 'allowed' : 'denied'
-    if (audit.isEnabledFor(event)) {
-      const { principal, host, listener } = actor
-      const api = operation === 'WRITE' ? 'PUBLISH' : 'SUBSCRIBE'
-      const resource = `TOPIC:${mqttResourcePrefix}${requested}`
-      audit.record({ event, principal, host, listener, api, operation, resource })
-    }
-    return isAllowed
+    const caller = new Caller(
+      this.#services,
+      actor,
+      operation === 'WRITE' ? 'PUBLISH' : 'SUBSCRIBE',
+    )
+    return caller.decided(isAllowed, operation, 'TOPIC', mqttResourcePrefix + requested)
   }
 }
 

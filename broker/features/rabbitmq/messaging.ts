@@ -12,6 +12,7 @@ import { createInternalTopic } from '../../config/create-internal-topic.ts'
 import type { TopicConfig } from '../../config/topic-configs.ts'
 import type { Producer } from '../../peer/gateway/producer.ts'
 import type { Gateway } from '../../peer/gateway/service.ts'
+import type { CallerServices } from '../../protocols/shared/rules/caller.ts'
 import { registerQueueMetrics } from '../../queues/push/metrics.ts'
 import { Push, type PushOptions } from '../../queues/push/push.ts'
 import type { QueueSpec, Queues } from '../../queues/push/types.ts'
@@ -25,7 +26,7 @@ import { listenersOf, type NodeStats, type ProcessStats } from './admin/node-sta
 import { MessagingError } from './errors.ts'
 import type { MqttSide } from './publish/mqtt-target.ts'
 import { Publisher } from './publish/publisher.ts'
-import { Rights, type RightsOptions } from './rights.ts'
+import { Rights } from './rights.ts'
 import { PublishGate } from './routing/publish-gate.ts'
 import { Sessions } from './session/sessions.ts'
 import { RetentionReconciler } from './stream/retention-reconciler.ts'
@@ -36,7 +37,7 @@ import type { Actor } from './topology/model.ts'
 import { DefinitionStore } from './topology/store.ts'
 import { Topology } from './topology/topology.ts'
 
-export interface MessagingOptions extends RightsOptions, Pick<StreamsOptions, 'read' | 'lookUps'> {
+export interface MessagingOptions extends CallerServices, Pick<StreamsOptions, 'read' | 'lookUps'> {
   readonly nodeId: number
   readonly config: () => BrokerConfig
   readonly heapBytesMax: number

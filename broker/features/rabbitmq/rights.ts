@@ -1,8 +1,7 @@
-// RabbitMQ's permissions as Kafka's ACLs, and their entries in the audit log. Queues and exchanges
-// are topic resources (topology/names.ts).
+// Translates RabbitMQ's permissions to ACLs. Queues and exchanges are topic resources
+// (topology/names.ts).
 
 import { queueGroupSuffix } from '@samsa/proto/record/jobs'
-import type { Audit } from '../../access/audit/audit.ts'
 import type { AuditEvent } from '../../access/audit/event.ts'
 import {
   clusterResource,
@@ -10,7 +9,12 @@ import {
   type ResourceType,
   wildcard,
 } from '../../access/authorization/acl.ts'
-import type { Authorizer, Caller } from '../../access/authorization/authorizer.ts'
+import {
+  Caller,
+  type CallerServices,
+  hasAuthorizer,
+  type Identity,
+} from '../../protocols/shared/rules/caller.ts'
 import { described, MessagingError, type Named } from './errors.ts'
 import type { Catalog } from './topology/catalog.ts'
 import type { Actor, Queue } from './topology/model.ts'
@@ -23,10 +27,9 @@ export type Guarded = Named & Partial<Pick<Queue, 'topic' | 'isAdopted'>>
 
 /** A right on `instead` does as well, unless either is denied. */
 type RequiredRight = readonly [Operation, ResourceType, name: string, instead?: string | null]
-type Audited = Omit<Actor, 'vhost'>
 
 /** Has only what allow.everyone.if.no.acl.found gives. */
-const nobody: Caller = { principal: '', host: '' }
+const nobody: Identity = { principal: '', host: '', listener: '' }
 
 const operations = {
   describe: 'DESCRIBE',
@@ -53,69 +56,62 @@ function needsOf(access: Access, what: Guarded): RequiredRight[] {
   return needs
 }
 
-function meets(authorizer: Authorizer, caller: Caller, need: RequiredRight): boolean {
-  const [operation, type, name, instead] = need
-  if (authorizer.allows(caller, operation, type, name)) {
-    return !instead || !authorizer.denies(caller, operation, type, instead)
-  }
-  if (!instead || authorizer.denies(caller, operation, type, name)) return false
-  // Or allow.everyone.if.no.acl.found would open a queue that has ACLs under its plain name.
-  return authorizer.hasEntries(type, instead) && authorizer.allows(caller, operation, type, instead)
-}
-
-export interface RightsOptions {
-  authorizer(): Authorizer | null
-  readonly audit: Pick<Audit, 'record' | 'isEnabledFor'>
+function meets(caller: Caller, [operation, type, name, instead]: RequiredRight): boolean {
+  if (!instead) return caller.mayQuietly(operation, type, name)
+  return caller.mayQuietlyByEither(operation, type, name, instead)
 }
 
 export class Rights {
-  readonly #options: RightsOptions
+  readonly #services: CallerServices
 
-  constructor(options: RightsOptions) {
-    this.#options = options
+  constructor(services: CallerServices) {
+    this.#services = services
+  }
+
+  /** `api` names the request for the audit log. */
+  callerOf(who: Identity, api?: string): Caller {
+    return new Caller(this.#services, who, api)
   }
 
   /** For filters: leaves nothing in the audit log. */
-  may(caller: Caller, access: Access, what: Guarded): boolean {
-    const authorizer = this.#options.authorizer()
-    if (authorizer === null) return true
-    return needsOf(access, what).every((need) => meets(authorizer, caller, need))
+  may(who: Identity, access: Access, what: Guarded): boolean {
+    if (!hasAuthorizer(this.#services)) return true
+    return needsOf(access, what).every((need) => meets(this.callerOf(who), need))
   }
 
   /** Whether a new queue may have its own name as a topic and a group, among those of Kafka. */
-  mayTakeName(caller: Caller, queue: Omit<Named, 'kind'>): boolean {
+  mayTakeName(who: Identity, queue: Omit<Named, 'kind'>): boolean {
     const resource = resourceName({ ...queue, kind: 'queue' })
-    return this.#options.authorizer()?.allows(caller, 'CREATE', 'TOPIC', resource) ?? true
+    return this.callerOf(who).mayQuietly('CREATE', 'TOPIC', resource)
   }
 
   /** Whether the actor may do anything at all in its vhost. */
   hasAny(actor: Actor): boolean {
-    return this.#options.authorizer()?.allowsSomething(actor, vhostPrefix(actor.vhost)) ?? true
+    return this.callerOf(actor).hasRights(vhostPrefix(actor.vhost))
   }
 
-  mayOnCluster(caller: Caller, operation: Operation): boolean {
-    return this.#options.authorizer()?.allows(caller, operation, 'CLUSTER', clusterResource) ?? true
+  mayOnCluster(who: Identity, operation: Operation): boolean {
+    return this.callerOf(who).mayQuietly(operation, 'CLUSTER')
   }
 
   /** Whether an ACL or `super.users` lets it change ACLs, or there are none. */
-  isAdministrator(caller: Caller): boolean {
-    if (this.#options.authorizer() === null) return true
-    return this.mayOnCluster(caller, 'ALTER') && !this.mayOnCluster(nobody, 'ALTER')
+  isAdministrator(who: Identity): boolean {
+    if (!hasAuthorizer(this.#services)) return true
+    return this.mayOnCluster(who, 'ALTER') && !this.mayOnCluster(nobody, 'ALTER')
   }
 
-  /** `api` names the request for the audit log. */
-  check(actor: Audited, access: Access, what: Guarded, api: string): void {
-    if (this.#options.authorizer() === null) return
+  check(who: Identity, access: Access, what: Guarded, api: string): void {
+    if (!hasAuthorizer(this.#services)) return
     for (const need of needsOf(access, what)) {
-      if (this.#decide(actor, need, api)) continue
+      if (this.#decide(who, need, api)) continue
       const permission = access === 'read' || access === 'write' ? access : 'configure'
-      throw refusal(actor, `${permission} access to ${described(what)}`, need)
+      throw refusal(who, `${permission} access to ${described(what)}`, need)
     }
   }
 
-  checkOnCluster(actor: Audited, operation: Operation, api: string): void {
-    const need: RequiredRight = [operation, 'CLUSTER', clusterResource]
-    if (!this.#decide(actor, need, api)) throw refusal(actor, `access to ${api}`, need)
+  checkOnCluster(who: Identity, operation: Operation, api: string): void {
+    if (this.callerOf(who, api).may(operation, 'CLUSTER')) return
+    throw refusal(who, `access to ${api}`, [operation, 'CLUSTER', clusterResource])
   }
 
   /**
@@ -125,14 +121,13 @@ export class Rights {
   checkForwarding(actor: Actor, exchange: string, catalog: Pick<Catalog, 'queues'>, api: string) {
     const { vhost } = actor
     const target = { kind: 'exchange', vhost, name: exchange } as const
-    const authorizer = this.#options.authorizer()
     if (exchange !== '') this.check(actor, 'write', target, api)
-    if (exchange !== '' || authorizer === null) return
+    if (exchange !== '' || !hasAuthorizer(this.#services)) return
     const any = vhostPrefix(vhost) + wildcard
     const all: RequiredRight = ['WRITE', 'TOPIC', any, any === wildcard ? queueOnlyPrefix : null]
     if (!this.#decide(actor, all, api)) throw refusal(actor, 'forwarding to any queue', all)
     // So much must not follow from allow.everyone.if.no.acl.found, nor override a denial.
-    if (meets(authorizer, nobody, all)) this.checkOnCluster(actor, 'ALTER', api)
+    if (meets(this.callerOf(nobody), all)) this.checkOnCluster(actor, 'ALTER', api)
     const denied = catalog
       .queues(vhost)
       .find((queue) => !queue.isReadOnly && !this.may(actor, 'write', queue))
@@ -140,25 +135,15 @@ export class Rights {
   }
 
   changed(
-    { principal, host, listener }: Audited,
-    change: Pick<AuditEvent, 'api' | 'resource' | 'change' | 'error'>,
+    who: Identity,
+    { api, ...change }: Pick<AuditEvent, 'api' | 'resource' | 'change' | 'error'>,
   ): void {
-    this.#options.audit.record({ event: 'change', principal, host, listener, ...change })
+    this.callerOf(who, api).record({ event: 'change', ...change })
   }
 
-  #decide(actor: Audited, need: RequiredRight, api: string): boolean {
-    const [operation, type, name] = need
-    const { audit } = this.#options
-    const authorizer = this.#options.authorizer()
-    if (authorizer === null) return true
-    const isAllowed = meets(authorizer, actor, need)
-    const event = isAllowed ? 'allowed' : 'denied'
-    if (audit.isEnabledFor(event)) {
-      const { principal, host, listener } = actor
-      const resource = `${type}:${name}`
-      audit.record({ event, principal, host, listener, api, operation, resource })
-    }
-    return isAllowed
+  #decide(who: Identity, need: RequiredRight, api: string): boolean {
+    const [caller, [operation, type, name]] = [this.callerOf(who, api), need]
+    return caller.decided(meets(caller, need), operation, type, name)
   }
 }
 
@@ -169,7 +154,7 @@ export function withoutRights({ principal, vhost }: Actor, what: string): Messag
   return new MessagingError('NOT_ALLOWED', why)
 }
 
-function refusal({ principal }: Caller, access: string, [operation, type, name]: RequiredRight) {
+function refusal({ principal }: Identity, access: string, [operation, type, name]: RequiredRight) {
   const user = principal.replace(/^User:/, '')
   const fix = `it needs ${operation} on the ${type.toLowerCase()} '${name}'`
   return new MessagingError('ACCESS_REFUSED', `${access} refused for user '${user}': ${fix}`)

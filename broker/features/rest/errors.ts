@@ -61,14 +61,21 @@ export function refuse(reason: keyof typeof codes, message: string): never {
 
 const ofKafka: Partial<Record<KafkaErrorName, number>> = {
   BROKER_NOT_AVAILABLE: codes.unavailable,
+  CLUSTER_AUTHORIZATION_FAILED: codes.denied,
   CORRUPT_MESSAGE: codes.invalid,
+  GROUP_AUTHORIZATION_FAILED: codes.denied,
   INCONSISTENT_GROUP_PROTOCOL: codes.conflict,
+  INVALID_CONFIG: codes.conflict,
+  INVALID_PARTITIONS: codes.conflict,
   INVALID_RECORD: codes.invalid,
+  INVALID_REPLICATION_FACTOR: codes.conflict,
   INVALID_TIMESTAMP: codes.invalid,
   INVALID_TOPIC_EXCEPTION: codes.conflict,
   MESSAGE_TOO_LARGE: codes.tooLarge,
   POLICY_VIOLATION: codes.conflict,
   RECORD_LIST_TOO_LARGE: codes.tooLarge,
+  THROTTLING_QUOTA_EXCEEDED: codes.quota,
+  TOPIC_AUTHORIZATION_FAILED: codes.denied,
 }
 
 export function fromBroker(error: BrokerError): RestError {

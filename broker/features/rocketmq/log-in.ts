@@ -8,6 +8,7 @@ import { refuse } from '@samsa/proto/rocketmq/codes'
 import type { Admission, Admitted } from '../../access/security/admissions.ts'
 import { isSameSecret } from '../../access/security/digest.ts'
 import type { Peer } from '../../network/protocol-server.ts'
+import { Caller } from '../../protocols/shared/rules/caller.ts'
 import type { BrokerServices } from '../../protocols/shared/services.ts'
 import { nameCharsMax } from './limits.ts'
 
@@ -41,7 +42,7 @@ export class LogIn implements Admitted {
 
   /** The principal, or a promise that rejects after the delay that slows down guessing. */
   userOf({ accessKey: name, signature, sign }: Signed): string | Promise<never> {
-    const { config, admissions, audit } = this.#services
+    const { config, admissions } = this.#services
     const { host, listener, certified } = this.#peer
     if (config().listenerSecurity(listener).sasl === null) return certified
     const key = this.#find(name)
@@ -50,7 +51,10 @@ export class LogIn implements Admitted {
     const principal = `User:${key.user}`
     if (name !== this.#accessKey) {
       this.#accessKey = name
-      audit.record({ event: 'log-in', principal, host, listener, mechanism })
+      new Caller(this.#services, { principal, host, listener }).record({
+        event: 'log-in',
+        mechanism,
+      })
       admissions.watch(this, key.admission)
     }
     return principal
@@ -82,7 +86,7 @@ export class LogIn implements Admitted {
   }
 
   async #refuse(name: string): Promise<never> {
-    const { audit, config, timers, metadata } = this.#services
+    const { config, timers, metadata } = this.#services
     const { host, listener } = this.#peer
     const text = name === '' ? 'the request has no access key' : 'wrong access key or secret key'
     // Not for the client, which must not learn which users exist.
@@ -91,7 +95,8 @@ export class LogIn implements Admitted {
       ? "the user has no access key: use 'samsa user add --access-key'"
       : text
     const principal = `User:${name.slice(0, nameCharsMax)}`
-    audit.record({ event: 'failed-log-in', principal, host, listener, mechanism, reason })
+    const caller = new Caller(this.#services, { principal, host, listener })
+    caller.record({ event: 'failed-log-in', mechanism, reason })
     const delayMs = config().connectionFailedAuthenticationDelayMs
     await new Promise<void>((resolve) => timers.schedule(delayMs, resolve))
     return refuse('NO_PERMISSION', text)

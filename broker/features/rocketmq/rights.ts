@@ -1,23 +1,16 @@
-// The rights and quotas of one request of either protocol.
+// One request of either protocol: translates RocketMQ's names to the rights that they need.
 
 import type { TopicImage } from '@samsa/controller/image'
-import type { Outcome } from '@samsa/controller/requests'
 import { topicNameProblem } from '@samsa/controller/topic-names'
 import { refuse } from '@samsa/proto/rocketmq/codes'
-import {
-  clusterResource,
-  type Operation,
-  type ResourceType,
-} from '../../access/authorization/acl.ts'
-import type { ApiCaller } from '../../network/http-api.ts'
-import { errorText } from '../../protocols/shared/call-controller.ts'
-import type { ConnectionQuota, Use } from '../../protocols/shared/connection-quota.ts'
+import type { Operation } from '../../access/authorization/acl.ts'
+import { Caller, type Identity } from '../../protocols/shared/rules/caller.ts'
+import type { ConnectionQuota, RequestQuota } from '../../protocols/shared/rules/quota.ts'
+import { ensureTopic, refuseInternal, topicForUse } from '../../protocols/shared/rules/topics.ts'
 import { nameCharsMax } from './limits.ts'
 import type { Queue } from './messages/locator.ts'
 import { defaultTopic, groupOfRetries, topicNameOf } from './messages/names.ts'
 import type { RocketMq } from './rocketmq.ts'
-
-export const done: Outcome = { error: 'NONE', message: null }
 
 /** The name of a group or a client. */
 export function checkedName(what: string, name: unknown): string {
@@ -27,42 +20,23 @@ export function checkedName(what: string, name: unknown): string {
 
 export class Rights {
   readonly rocketMq: RocketMq
-  readonly caller: ApiCaller
-  /** For the audit log. */
-  readonly api: string
-  readonly #quota: ConnectionQuota
+  readonly caller: Caller
+  readonly quota: RequestQuota
 
   constructor(
-    connection: { readonly rocketMq: RocketMq; readonly quota: ConnectionQuota },
-    caller: ApiCaller,
+    { rocketMq, quota }: { readonly rocketMq: RocketMq; readonly quota: ConnectionQuota },
+    identity: Identity,
     request: string,
   ) {
-    this.rocketMq = connection.rocketMq
-    this.caller = caller
-    this.api = `rocketmq.${request}`
-    this.#quota = connection.quota
-  }
-
-  /** Leaves nothing in the audit log. */
-  may(operation: Operation, type: ResourceType, name: string): boolean {
-    return this.rocketMq.services.authorizer()?.allows(this.caller, operation, type, name) ?? true
-  }
-
-  demand(operation: Operation, type: ResourceType, name: string): void {
-    const { services } = this.rocketMq
-    if (services.authorizer() === null) return
-    const isAllowed = this.may(operation, type, name)
-    const [event, resource] = [isAllowed ? 'allowed' : 'denied', `${type}:${name}`] as const
-    services.audit.record({ event, ...this.caller, api: this.api, operation, resource })
-    if (isAllowed) return
-    const text = `${this.caller.principal} needs an ACL that allows ${operation} on ${resource}`
-    refuse('NO_PERMISSION', text)
+    this.rocketMq = rocketMq
+    this.caller = new Caller(rocketMq.services, identity, `rocketmq.${request}`)
+    this.quota = quota.of(identity.principal)
   }
 
   /** The group, if the caller has this right to it. */
   group(operation: Operation, name: unknown): string {
     const group = checkedName('a group', name)
-    this.demand(operation, 'GROUP', group)
+    this.caller.require(operation, 'GROUP', group)
     return group
   }
 
@@ -77,7 +51,7 @@ export class Rights {
     const group = groupOfRetries(name)
     if (group !== null && operation === 'DESCRIBE') this.group('DESCRIBE', group)
     else if (group !== null && ['READ', 'WRITE'].includes(operation)) this.group('READ', group)
-    else this.demand(operation, 'TOPIC', topic)
+    else this.caller.require(operation, 'TOPIC', topic)
     return topic
   }
 
@@ -90,34 +64,22 @@ export class Rights {
 
   demandWrite(name: string): void {
     const topic = this.topicName('WRITE', name)
-    if (this.rocketMq.services.config().internalTopics.has(topic) || topic === defaultTopic) {
-      refuse('NO_PERMISSION', `only brokers write to the topic ${topic}`)
-    }
+    refuseInternal(this.rocketMq.services, topic)
+    if (topic === defaultTopic) refuse('NO_PERMISSION', `only brokers write to the topic ${topic}`)
   }
 
-  /** For a client that uses a missing topic. */
-  async createTopic(name: string, partitions: number): Promise<TopicImage> {
-    if (!this.may('CREATE', 'CLUSTER', clusterResource)) this.topicName('CREATE', name)
-    const topic = await this.rocketMq.topics.ensure(name, partitions)
-    this.recordChange(`TOPIC:${topic.name}`, `created: partitions=${topic.partitions.length}`)
-    return topic
+  /** Creates a missing topic if auto.create.topics.enable and the caller's ACLs allow that. */
+  async topicOrNew(name: string, partitions: number): Promise<TopicImage> {
+    const { services, topics } = this.rocketMq
+    const ensured = await topicForUse(services, this, topics.wanted(name, partitions))
+    return ensured?.topic ?? refuse('TOPIC_NOT_EXIST', `the topic ${name} does not exist`)
   }
 
-  /** Writes the change to the audit log, and refuses the request if it has failed. */
-  recordChange(resource: string, change: string, outcome: Outcome = done): void {
-    const { error } = outcome
-    const event = { event: 'change', ...this.caller, api: this.api, resource, change } as const
-    this.rocketMq.services.audit.record(error === 'NONE' ? event : { ...event, error })
-    if (error !== 'NONE') refuse('SYSTEM_ERROR', errorText(outcome))
-  }
-
-  /** How long the quotas make the request wait. */
-  throttleMs(use: Use): number {
-    return this.#quota.waitMs(this.caller.principal, use)
-  }
-
-  charge(use: Use, amount: number): void {
-    this.#quota.charge(this.caller.principal, use, amount)
+  /** That of the retries or the dead letters of a group to which the caller has a right. */
+  async groupTopic(name: string): Promise<TopicImage> {
+    const { services, topics } = this.rocketMq
+    const ensuring = () => ensureTopic(services, this, topics.wanted(name, 1), { isGranted: true })
+    return topics.find(name) ?? (await ensuring()).topic
   }
 }
 

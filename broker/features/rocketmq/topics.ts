@@ -13,6 +13,7 @@ export const checks: InternalTopic = {
   writer: 'any broker',
   isRepairable: false,
   hasFixedPartitions: true,
+  routesQuestions: true,
   // A question that is lost is asked again.
   backup: 'never',
   isMirrored: false,

@@ -4,9 +4,8 @@
 import { ControllerError } from '@samsa/controller/errors'
 import { schemasTopic } from '@samsa/controller/topic-names'
 import { FairTasks } from '@samsa/proto/limited-tasks'
-import type { Audit } from '../../access/audit/audit.ts'
-import { type Authorizer, CallerRights } from '../../access/authorization/authorizer.ts'
 import type { ReplicaManager } from '../../partition/replica/replica-manager.ts'
+import { Caller, type CallerServices, hasAuthorizer } from '../../protocols/shared/rules/caller.ts'
 import { BrokerError, isRetriable } from '../../runtime/errors.ts'
 import { type Basis, type Decision, decide, type Reply } from './core/decide.ts'
 import { State } from './core/state.ts'
@@ -16,10 +15,11 @@ import type { Ownership, OwnershipOptions } from './ownership.ts'
 import { Store, type StoreOptions } from './store.ts'
 import type { OperationName, RegistryCaller, RequestOf } from './types.ts'
 
-export interface LeaderOptions extends StoreOptions, Pick<OwnershipOptions, 'image'> {
+export interface LeaderOptions
+  extends CallerServices,
+    StoreOptions,
+    Pick<OwnershipOptions, 'image'> {
   readonly replicas: Pick<ReplicaManager, 'leader' | 'mayWrite'>
-  readonly authorizer: () => Authorizer | null
-  readonly audit: Pick<Audit, 'record' | 'isEnabledFor'>
   readonly threads: Basis['threads']
 }
 
@@ -46,15 +46,12 @@ export class Leader {
 
   /** The refusal 'noLeader' means that nothing was changed, and that it is worth asking again. */
   async respond(question: Question): Promise<Reply> {
-    const { threads, bytesMax, audit } = this.#options
-    const { caller, name, request } = question
-    const principal = caller?.principal ?? ''
-    const authorizer = this.#options.authorizer()
-    const watched = audit.isEnabledFor('allowed') ? 'all' : 'denied'
-    const rights = authorizer && caller && new CallerRights(authorizer, caller, watched)
-    const isDenied: Basis['isDenied'] = (operation, resource) =>
-      caller !== null && authorizer?.denies(caller, operation, 'TOPIC', resource) === true
-    const basis = { rights, isDenied, principal, threads, bytesMax, ...this.#parsed }
+    const { threads, bytesMax } = this.#options
+    const { caller: identity, name, request } = question
+    const principal = identity?.principal ?? ''
+    const isChecked = identity !== null && hasAuthorizer(this.#options)
+    const caller = isChecked ? new Caller(this.#options, identity, `registry.${name}`) : null
+    const basis = { caller, principal, threads, bytesMax, ...this.#parsed }
     try {
       if (this.#count(principal, 1) > requestsPerUserMax) {
         refuse('noLeader', 'The registry is busy with other requests of this user.')
@@ -66,7 +63,6 @@ export class Leader {
       return this.#failure(error)
     } finally {
       this.#count(principal, -1)
-      if (caller && rights) this.#audit(caller, name, rights)
     }
   }
 
@@ -135,15 +131,5 @@ export class Leader {
       return { refusal: 'noLeader', message }
     this.#options.logger.warn({ error }, 'a request to the schema registry failed')
     return { refusal: 'store', message }
-  }
-
-  /** The last decision is the one that refused the request, or the one that let it through. */
-  #audit(caller: RegistryCaller, api: string, rights: CallerRights): void {
-    const last = rights.takeDecisions()?.at(-1)
-    if (last === undefined) return
-    const { operation, type, name, isAllowed } = last
-    const event = isAllowed ? 'allowed' : 'denied'
-    const resource = `${type}:${name}`
-    this.#options.audit.record({ event, ...caller, api: `registry.${api}`, operation, resource })
   }
 }

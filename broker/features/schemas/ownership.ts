@@ -18,6 +18,8 @@ import type { GroupCoordinator } from '../../coordinator/group/group-coordinator
 import type { Leading } from '../../partition/replica/leading.ts'
 import type { Gateway, LinksOf } from '../../peer/gateway/service.ts'
 import type { TypeOf } from '../../peer/gateway/shapes.ts'
+import { createTopics } from '../../protocols/shared/rules/topics.ts'
+import type { Timers } from '../../runtime/clock.ts'
 import { BrokerError } from '../../runtime/errors.ts'
 import { calls } from './calls.ts'
 import { refuse } from './errors.ts'
@@ -25,7 +27,8 @@ import { surveyTimeoutMs } from './limits.ts'
 
 export interface OwnershipOptions {
   readonly image: () => MetadataImage
-  readonly config: () => Pick<BrokerConfig, 'defaultReplicationFactor' | 'minInsyncReplicas'>
+  readonly config: () => BrokerConfig
+  readonly timers: Timers
   readonly controller: Pick<Controller, 'createTopics' | 'incrementalAlterConfigs'>
   readonly groups: Pick<GroupCoordinator, 'listGroups' | 'led'>
   readonly gateway: Gateway
@@ -114,7 +117,7 @@ export class Ownership {
   }
 
   #create() {
-    const { controller, config, image } = this.#options
+    const { config, image } = this.#options
     const required = Math.max(schemasReplicas, config().defaultReplicationFactor)
     const topic = {
       name: schemasTopic,
@@ -123,7 +126,7 @@ export class Ownership {
       assignments: [],
       configs: this.#configs(),
     }
-    return controller.createTopics({ topics: [topic], validateOnly: false })
+    return createTopics({ ...this.#options, metadata: image }, [topic])
   }
 
   #adopt() {

@@ -81,8 +81,8 @@ export class SchemaService implements FeatureService {
   async #loadRestApi(): Promise<RegistryApi> {
     const { RegistryApi } = await import('./rest-api/api.ts')
     const { registry: metrics, logger, metadata } = this.#node
-    const { audit } = this.#node.services()
-    return new RegistryApi({ schemas: this.call, metrics, audit, logger, metadata })
+    const { audit, authorizer } = this.#node.services()
+    return new RegistryApi({ schemas: this.call, metrics, audit, authorizer, logger, metadata })
   }
 
   /** It has its own threads, so that no request to the registry delays producers. */

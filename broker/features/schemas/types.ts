@@ -2,11 +2,9 @@
 
 import type { Schema as Source } from '@samsa/proto/schema/schema'
 import type { Reference, SubjectVersion } from '@samsa/proto/schema/subjects'
-import type { Caller } from '../../access/authorization/authorizer.ts'
+import type { Identity } from '../../protocols/shared/rules/caller.ts'
 
-export interface RegistryCaller extends Caller {
-  readonly listener: string
-}
+export type RegistryCaller = Identity
 
 export interface Metadata {
   readonly tags?: Readonly<Record<string, readonly string[]>>

@@ -2,7 +2,6 @@
 // queue. The controller validates both, and the audit log records them. On the port for nodes
 // callers do not log in, so nothing here may change an existing or internal topic, or a broker.
 
-import type { Outcome } from '@samsa/controller/requests'
 import type {
   Config,
   ConfigureGroupRequest,
@@ -10,53 +9,29 @@ import type {
   CreateTopicRequest,
   CreateTopicResponseInit,
 } from '@samsa/proto/grpc/gen/storage'
-import { groupConfigs } from '../../config/group-configs.ts'
-import { topicConfigs } from '../../config/topic-configs.ts'
-import { callController, errorText } from '../shared/call-controller.ts'
-import type { Call } from './calls/call.ts'
+import { type ConfigValue, changeConfigs } from '../shared/rules/changes.ts'
+import { type Asking, ensureTopic, refuseInternal, topicForUse } from '../shared/rules/topics.ts'
 import type { Caller } from './calls/caller.ts'
 import { StorageError } from './failure.ts'
-import { controllerTimeoutMs, itemsMax } from './limits.ts'
+import { itemsMax } from './limits.ts'
 import type { Services } from './services.ts'
 
 export async function createTopic(
   services: Services,
   request: CreateTopicRequest,
-  { caller, quotaClient }: Pick<Call<unknown, unknown>, 'caller' | 'quotaClient'>,
+  asking: Asking,
 ): Promise<CreateTopicResponseInit> {
   const { topic: name, partitions, replicationFactor } = request
-  const { internalTopics, autoCreateTopicsEnable, numPartitions } = services.config()
-  if (internalTopics.has(name)) {
-    throw new StorageError('INVALID_TOPIC_EXCEPTION', `${name} is an internal topic`)
-  }
-  if (services.metadata().topicsByName.has(name)) return { created: false }
-  if (request.isAutomatic && !autoCreateTopicsEnable) {
-    throw new StorageError('POLICY_VIOLATION', 'auto.create.topics.enable is false')
-  }
-  const topic = {
+  refuseInternal(services, name)
+  const wanted = {
     name,
-    numPartitions: partitions === 0 ? -1 : partitions,
-    replicationFactor: replicationFactor === 0 ? -1 : replicationFactor,
-    assignments: [],
+    numPartitions: partitions || -1,
+    replicationFactor: replicationFactor || -1,
     configs: entriesOf(request.configs).filter(({ value }) => value !== null),
   }
-  const { quotas, clock } = services
-  const cost = { partitions: Math.max(0, partitions) || numPartitions, strict: true }
-  const { allowed, waitMs } = quotas.mutate(quotaClient, cost, clock.monotonicMs())
-  if (!allowed) {
-    const text = `controller_mutation_rate is used up: try again in ${Math.ceil(waitMs)} ms`
-    throw new StorageError('THROTTLING_QUOTA_EXCEEDED', text)
-  }
-  const outcome = await outcomeOf(services, () =>
-    services.controller.createTopics({ topics: [topic], validateOnly: false }),
-  )
-  if (outcome.error !== 'NONE' && quotas.enforced) {
-    quotas.refund(quotaClient, cost.partitions, clock.monotonicMs())
-  }
-  if (outcome.error === 'TOPIC_ALREADY_EXISTS') return { created: false }
-  const change = ['created', ...topic.configs.map(shown)].join(' ')
-  finish(caller, { resource: `TOPIC:${name}`, change }, outcome)
-  return { created: true }
+  const ensured = await (request.isAutomatic ? topicForUse : ensureTopic)(services, asking, wanted)
+  if (ensured !== null) return { created: ensured.isNew }
+  throw new StorageError('POLICY_VIOLATION', 'auto.create.topics.enable is false')
 }
 
 export async function configureGroup(
@@ -65,55 +40,13 @@ export async function configureGroup(
   caller: Caller,
 ): Promise<ConfigureGroupResponseInit> {
   if (groupId === '') throw new StorageError('INVALID_GROUP_ID', 'no group is named')
-  const changes = entriesOf(configs).map(
-    ({ name, value }) => ({ name, value, operation: value === null ? 'delete' : 'set' }) as const,
-  )
-  const resources = [{ type: 'group', name: groupId, changes } as const]
-  const outcome = await outcomeOf(services, () =>
-    services.controller.incrementalAlterConfigs({ resources, validateOnly: false }),
-  )
-  const change = changes.map(shown).join(' ')
-  finish(caller, { resource: `GROUP:${groupId}`, change }, outcome)
+  await changeConfigs(services, caller, { type: 'group', name: groupId }, entriesOf(configs))
   return {}
 }
 
-interface Entry {
-  readonly name: string
-  readonly value: string | null
-}
-
-function entriesOf(configs: readonly Config[]): Entry[] {
+function entriesOf(configs: readonly Config[]): ConfigValue[] {
   if (configs.length > itemsMax) {
     throw new StorageError('INVALID_REQUEST', `more than ${itemsMax} configs in a request`)
   }
   return configs.map(({ name, value }) => ({ name, value: value ?? null }))
-}
-
-/** The value of an unknown config may be a secret. */
-function shown({ name, value }: Entry): string {
-  if (value === null) return `${name} deleted`
-  const definition = topicConfigs.get(name) ?? groupConfigs.get(name)
-  const isSecret = definition === undefined || definition.type === 'password'
-  return `${name}=${isSecret ? '(hidden)' : value}`
-}
-
-/** The outcome of a request with one item. */
-export async function outcomeOf(
-  services: Services,
-  call: () => Promise<readonly Outcome[]>,
-): Promise<Outcome> {
-  const result = await callController(services, controllerTimeoutMs, call)
-  if (result.type === 'refused') return result.outcome
-  return result.response[0] ?? { error: 'UNKNOWN_SERVER_ERROR', message: null }
-}
-
-/** Records the change in the audit log, and throws if it has failed. */
-export function finish(
-  caller: Caller,
-  { resource, change }: Readonly<Record<'resource' | 'change', string>>,
-  outcome: Outcome,
-): void {
-  const { error } = outcome
-  caller.recordChange(resource, change, error)
-  if (error !== 'NONE') throw new StorageError(error, errorText(outcome))
 }

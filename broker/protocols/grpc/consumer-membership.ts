@@ -5,8 +5,8 @@
 import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { Commit, ConsumerRequest, ConsumerResponseInit } from '@samsa/proto/grpc/gen/storage'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { autoCreateTopics } from '../shared/auto-create.ts'
 import { servesConsumerGroups } from '../shared/group-features.ts'
+import { tryOwnTopic } from '../shared/rules/topics.ts'
 import type { Call } from './calls/call.ts'
 import { fetchHere } from './committed-offsets.ts'
 import { failureOf, kafkaErrorOf, StorageError, stopping } from './failure.ts'
@@ -115,10 +115,7 @@ export class ConsumerMembership {
   async #stay(): Promise<void> {
     const [services, call] = [this.#services, this.#call]
     let pauseMs = 0
-    void this.#inTurn(async () => {
-      if (services.metadata().topicsByName.has(offsetsTopic)) return
-      await autoCreateTopics(services, [offsetsTopic])
-    })
+    void this.#inTurn(async () => void (await tryOwnTopic(services, offsetsTopic)))
     while (!call.signal.aborted) {
       await this.#inTurn(async () => void (pauseMs = await this.#heartbeat()))
       await call.wait(Math.min(pauseMs, consumerHeartbeatMsMax))

@@ -10,7 +10,8 @@ import type {
   ReadRequest,
   WorkRequest,
 } from '@samsa/proto/grpc/gen/storage'
-import { type Operation, topicWrittenBy } from '../../access/authorization/acl.ts'
+import type { Operation } from '../../access/authorization/acl.ts'
+import { requireCreation } from '../shared/rules/topics.ts'
 import type { StreamAppendMessage } from './append-decoding.ts'
 import type { Caller } from './calls/caller.ts'
 import type { Guard } from './calls/rules.ts'
@@ -66,17 +67,13 @@ export class Guards {
   /** describe-topics.ts leaves out or refuses each topic that the caller may not describe. */
   readonly describeTopics: Guard<DescribeTopicsRequest> = ({ topics }) => checkCount(topics)
 
-  /** A request that will create nothing needs what Kafka's Metadata needs to learn as much. */
-  readonly createTopic: Guard<CreateTopicRequest> = ({ topic, configs, isAutomatic }, caller) => {
+  /** The creation checks its own rights. Without one, the caller learns what Metadata tells. */
+  readonly createTopic: Guard<CreateTopicRequest> = ({ topic, isAutomatic }, caller) => {
     const { metadata, config } = this.#services
     const createsNothing =
       metadata().topicsByName.has(topic) || (isAutomatic && !config().autoCreateTopicsEnable)
-    if (createsNothing && caller.mayQuietly('DESCRIBE', 'TOPIC', topic)) return
-    if (!caller.mayQuietly('CREATE', 'CLUSTER')) caller.require('CREATE', 'TOPIC', topic)
-    for (const config of configs) {
-      const target = topicWrittenBy(topic, config)
-      if (target !== null) caller.require('WRITE', 'TOPIC', target)
-    }
+    if (!createsNothing || caller.mayQuietly('DESCRIBE', 'TOPIC', topic)) return
+    requireCreation(this.#services, caller, { name: topic })
   }
 
   readonly configureGroup: Guard<ConfigureGroupRequest> = ({ groupId }, caller) =>

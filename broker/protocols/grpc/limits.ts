@@ -46,9 +46,6 @@ export const pageSizeDefault = 1000
 export const appendTimeoutMsDefault = 30_000
 export const appendTimeoutMsMax = 600_000
 
-/** How long a new topic or a change of configs waits for the controller. */
-export const controllerTimeoutMs = 20_000
-
 /** Timeout of requests forwarded to another broker. */
 export const peerTimeoutMs = 5_000
 

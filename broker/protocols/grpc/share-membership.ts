@@ -6,8 +6,8 @@ import { offsetsTopic } from '@samsa/controller/topic-names'
 import type { JoinShareGroupRequest, ShareAssignmentInit } from '@samsa/proto/grpc/gen/storage'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import type { ShareHeartbeatResponse } from '../../coordinator/group/messages.ts'
-import { autoCreateTopics } from '../shared/auto-create.ts'
 import { servesShareGroups } from '../shared/group-features.ts'
+import { tryOwnTopic } from '../shared/rules/topics.ts'
 import type { Call } from './calls/call.ts'
 import { StorageError } from './failure.ts'
 import { groupError } from './partitions.ts'
@@ -47,9 +47,7 @@ export class ShareMembership {
   /** Resolves when the caller disconnects; rejects if the group refuses the member or has moved. */
   async run(): Promise<void> {
     const { call, services } = this.#options
-    if (!services.metadata().topicsByName.has(offsetsTopic)) {
-      await autoCreateTopics(services, [offsetsTopic])
-    }
+    await tryOwnTopic(services, offsetsTopic)
     this.#topicsFromEnd = await this.#findTopicsFromEnd()
     try {
       while (!call.signal.aborted) await call.wait(await this.#heartbeat())

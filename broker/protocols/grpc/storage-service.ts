@@ -149,7 +149,7 @@ export class StorageService implements ApiService {
       listener: call.caller.identity.listener,
       signal: call.signal,
       send: (response) => call.send(response),
-      shareBytes: () => Math.min(this.#shareBytes('reading'), call.fetchBytesMax),
+      shareBytes: () => Math.min(this.#shareBytes('reading'), call.quota.fetchBytesMax),
       committedOffset: async (groupId, { topic, index }) => {
         const asked = { groupId, partitions: [{ topic, partition: index }] }
         const [found] = await fetchCommittedOffsets({ services, relay }, asked, call)
@@ -170,7 +170,7 @@ export class StorageService implements ApiService {
   #work(call: WorkCall): WorkStream {
     this.#count('working', call)
     const shareBytes = () =>
-      Math.min(responseBytesDefault, this.#shareBytes('working'), call.fetchBytesMax)
+      Math.min(responseBytesDefault, this.#shareBytes('working'), call.quota.fetchBytesMax)
     return new WorkStream(call, { services: this.#services, shareBytes })
   }
 

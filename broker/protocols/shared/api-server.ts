@@ -2,21 +2,17 @@
 // Every request to the API that a web page makes is refused.
 
 import type { IncomingMessage } from 'node:http'
-import {
-  type ApiCaller,
-  type ApiResponse,
-  type HttpApi,
-  HttpError,
-} from '../../network/http-api.ts'
+import { type ApiResponse, type HttpApi, HttpError } from '../../network/http-api.ts'
 import type { Peer } from '../../network/protocol-server.ts'
 import { type HttpUser, loginFailed } from './http-log-in.ts'
 import { type Exchange, HttpServer } from './http-server.ts'
+import { Caller } from './rules/caller.ts'
 import type { BrokerServices } from './services.ts'
 
-export type ApiServices = Pick<BrokerServices, 'admissions' | 'authorizer'>
+export type ApiServices = Pick<BrokerServices, 'admissions' | 'audit' | 'authorizer'>
 
 export interface ServedApi {
-  bodyBytesMax(caller: ApiCaller): number
+  bodyBytesMax(caller: Caller): number
   readonly respond: HttpApi
   /** Throws an HttpError, before the body is read. */
   admit(request: IncomingMessage, peer: Peer): Promise<HttpUser>
@@ -55,13 +51,13 @@ async function respond(exchange: Exchange, api: ServedApi, services: ApiServices
     throw new HttpError(403, 'requests of web pages are refused')
   }
   const { principal, admission } = await api.admit(request, peer)
-  const caller = { principal, host: peer.host, listener: peer.listener }
+  const caller = new Caller(services, { principal, host: peer.host, listener: peer.listener })
   exchange.principal = principal
-  const body = await exchange.read(caller, api.bodyBytesMax(caller), services.authorizer())
+  const body = await exchange.read(caller, api.bodyBytesMax(caller))
   // An upload can take a minute.
   if (admission && !services.admissions.holds(admission)) throw loginFailed()
   const isRead = method === 'GET' || method === 'HEAD'
-  const response = await api.respond(caller, {
+  const response = await api.respond(caller.identity, {
     method: isRead ? 'GET' : method,
     url,
     body,

@@ -3,8 +3,7 @@
 
 import type { IncomingMessage, OutgoingHttpHeaders, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import type { Authorizer } from '../../access/authorization/authorizer.ts'
-import { type ApiCaller, HttpError } from '../../network/http-api.ts'
+import { HttpError } from '../../network/http-api.ts'
 import type { Peer, ProtocolServer } from '../../network/protocol-server.ts'
 import { UserShares } from '../../runtime/user-shares.ts'
 import {
@@ -16,6 +15,7 @@ import {
   requestTimeoutMs,
   timeoutCheckMs,
 } from './limits.ts'
+import type { Caller } from './rules/caller.ts'
 
 /** Must end the response. If it rejects, as when the client goes away, the socket is destroyed. */
 export type HandleExchange = (exchange: Exchange) => Promise<void>
@@ -158,13 +158,13 @@ export class Exchange {
   }
 
   /** The whole body. Throws an HttpError, and rejects if the client goes away. */
-  async read(caller: ApiCaller, bytesMax: number, authorizer: Authorizer | null): Promise<Buffer> {
+  async read(caller: Caller, bytesMax: number): Promise<Buffer> {
     const { request } = this
     const endMs = performance.now() + requestTimeoutMs
     const checkSize = (bytes: number) => {
-      const mayKeep =
-        bytes <= bodyBytesWithoutRightsMax || authorizer?.allowsSomething(caller) !== false
-      if (!mayKeep) throw new HttpError(403, `${caller.principal} has no rights: it needs an ACL`)
+      if (bytes > bodyBytesWithoutRightsMax && !caller.hasRights()) {
+        throw new HttpError(403, `${caller.identity.principal} has no rights: it needs an ACL`)
+      }
       if (bytes > bytesMax) throw new HttpError(413, `the body has more than ${bytesMax} bytes`)
       this.checkRoom()
     }

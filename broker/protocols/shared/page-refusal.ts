@@ -3,16 +3,17 @@
 
 import { originRefusal } from '../../access/security/http/origins.ts'
 import type { Peer } from '../../network/protocol-server.ts'
+import { Caller } from './rules/caller.ts'
 import type { BrokerServices } from './services.ts'
 
 export function pageRefusal(
-  services: Pick<BrokerServices, 'audit' | 'config'>,
+  services: Pick<BrokerServices, 'audit' | 'authorizer' | 'config'>,
   headers: Parameters<typeof originRefusal>[0],
   { host, listener }: Peer,
 ): string | null {
   const reason = originRefusal(headers, services.config())
   if (reason !== null) {
-    services.audit.record({ event: 'denied', principal: '', host, listener, reason })
+    new Caller(services, { principal: '', host, listener }).record({ event: 'denied', reason })
   }
   return reason
 }

@@ -20,6 +20,7 @@ import {
 import type { Gateway } from '../../../broker/peer/gateway/service.ts'
 import { BrokerError } from '../../../broker/runtime/errors.ts'
 import { type MetricsRegistry, Registry } from '../../../broker/runtime/prometheus.ts'
+import { noAudit } from '../../support/rights/fake-caller.ts'
 import { drain } from '../shared/drain.ts'
 import { EventQueue } from '../shared/event-queue.ts'
 import { Random } from '../shared/random.ts'
@@ -165,7 +166,7 @@ export class Cluster {
       sysStats: { messages: async () => [] },
       publisher: this.topics.publisher(call),
       producerIds: { next: () => call(() => ++this.#lastId, 'unsure') },
-      owners: new Owners({ authorizer: () => null, metadata: () => image }),
+      owners: new Owners({ authorizer: () => null, audit: noAudit, metadata: () => image }),
       rights: { mayPublish: () => true, mayReceive: () => true },
       clock: { nowMs: () => Math.floor(process.nowMs), monotonicMs: () => process.nowMs },
       reachedMs: () => process.nowMs,

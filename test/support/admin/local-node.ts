@@ -19,6 +19,7 @@ import { MemoryDirectory } from '../../unit/raft/driver/memory-directory.ts'
 import { loadBrokerConfig } from '../broker-config.ts'
 import { soleVoterLog } from '../controller/controllers.ts'
 import { matchPattern } from '../match-pattern.ts'
+import { noAudit } from '../rights/fake-caller.ts'
 
 export const brokerPort = 25_002
 const properties = `
@@ -108,6 +109,7 @@ export async function startLocalNode(
     metadata: () => controller.image(),
     controller,
     producerIds: new ProducerIds(1, controller),
+    audit: noAudit,
     quotas: new ClientQuotas({
       clientWindows: config.quotaWindows,
       controllerWindows: config.controllerQuotaWindows,

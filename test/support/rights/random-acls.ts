@@ -9,7 +9,7 @@ import {
   permissionTypes,
   resourceTypes,
 } from '@samsa/broker/access/authorization/acl'
-import { Authorizer, type Watched } from '@samsa/broker/access/authorization/authorizer'
+import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
 import { catalog } from '@samsa/broker/features/table'
 import type { AccessControlEntry } from '@samsa/controller/image'
 import * as fc from 'fast-check'
@@ -67,7 +67,7 @@ export const accessSetup = fc.record({
   hasAuthorizer: fc.constantFrom(true, true, true, false),
   isSuperUser: fc.nat({ max: 9 }).map((drawn) => drawn === 5),
   allowIfNoneFound: fc.boolean(),
-  watched: fc.constantFrom<Watched>('denied', 'denied', 'denied', 'none', 'none', 'all'),
+  watched: fc.constantFrom('denied', 'denied', 'denied', 'none', 'none', 'all'),
   acls,
 })
 export type AccessSetup = typeof accessSetup extends fc.Arbitrary<infer T> ? T : never
@@ -86,7 +86,8 @@ export class Access {
       ? new Authorizer({ ...options, internalTopics: catalog.internalTopics })
       : null
     const record = (event: AuditEvent) => void this.audited.push(event)
-    this.services = { authorizer: () => this.authorizer, audit: { watched, record } }
+    const isEnabledFor = (kind: string) => watched === 'all' || watched === kind
+    this.services = { authorizer: () => this.authorizer, audit: { isEnabledFor, record } }
     this.replace(first)
   }
 

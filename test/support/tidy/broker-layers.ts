@@ -510,6 +510,7 @@ const onMessaging = [
 const sockets = ['node:crypto', 'node:net', 'node:stream']
 const protocols = [
   part('protocols/shared', belowProtocols),
+  part('protocols/shared/rules', [...belowProtocols, 'broker/access/authorization/acl.ts']),
   part(
     'protocols/shared/receives',
     [...belowProtocols, 'broker/peer/gateway', 'proto/with-timeout.ts'],

@@ -36,7 +36,9 @@ export function forbidden(
     }
     return `${layer.path} may not use ${imported.target}`
   }
-  const allowed = [...values, ...everywhere, ...(imported.isType ? types : [])]
+  // Open to all protocols and features. The order of the rooms keeps out those below.
+  const rules = from.startsWith('broker/') ? ['broker/protocols/shared/rules'] : []
+  const allowed = [...values, ...rules, ...everywhere, ...(imported.isType ? types : [])]
   if ([layer.path, ...allowed].some((path) => isWithin(imported.target, path))) return undefined
   const how = imported.isType ? 'types of ' : ''
   return `${layer.path} may not import ${how}${imported.target}`

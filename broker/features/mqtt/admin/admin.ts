@@ -10,6 +10,7 @@ import { type Message, noProperties } from '@samsa/proto/mqtt/message'
 import { isValidFilter, sharedOf } from '@samsa/proto/mqtt/names'
 import { type MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Gateway } from '../../../peer/gateway/service.ts'
+import { Caller } from '../../../protocols/shared/rules/caller.ts'
 import type { Clock } from '../../../runtime/clock.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { Feed, LogMessage, Publishing, RetainedPage } from '../feed/types.ts'
@@ -169,14 +170,14 @@ export class Admin {
   }
 
   async #audited<T>(caller: AdminCaller, change: string, resource: string, work: Promise<T>) {
-    const event = { event: 'change', ...caller, api: 'DescribeCluster', resource, change } as const
+    const audited = new Caller(this.#options, caller, 'DescribeCluster')
     try {
       const result = await work
-      this.#options.audit.record(event)
+      audited.recordChange(resource, change)
       return result
     } catch (cause) {
       const error = cause instanceof BrokerError ? cause.kafkaError : 'UNKNOWN_SERVER_ERROR'
-      this.#options.audit.record({ ...event, error })
+      audited.recordChange(resource, change, error)
       throw cause
     }
   }

@@ -9,16 +9,15 @@ import { parseMosquittoHash } from '@samsa/controller/mosquitto-hashes'
 import { hasPassword } from '@samsa/controller/scram-credentials'
 import type { ImportedUser, ImportUsers } from '@samsa/proto/kafka/mqtt-admin'
 import { filterOfResource } from '@samsa/proto/mqtt/acl-filters'
-import type { Audit } from '../../../access/audit/audit.ts'
 import { permissionTypes } from '../../../access/authorization/acl.ts'
 import type { BrokerConfig } from '../../../config/broker-config.ts'
+import { Caller, type CallerServices } from '../../../protocols/shared/rules/caller.ts'
 import type { AdminCaller } from './types.ts'
 
-export interface ImportUsersOptions {
+export interface ImportUsersOptions extends CallerServices {
   metadata(): MetadataImage
   readonly config: () => BrokerConfig
   readonly controller: Pick<Controller, 'setPasswordHash'>
-  readonly audit: Pick<Audit, 'record'>
 }
 
 type Hash = Omit<PasswordHash, 'name'>
@@ -82,19 +81,18 @@ function isSame(hash: Hash, known: Hash | undefined): boolean {
 }
 
 async function store(
-  { controller, audit }: ImportUsersOptions,
+  options: ImportUsersOptions,
   caller: AdminCaller,
   name: string,
   hash: Hash,
 ): Promise<Outcome> {
-  const { error, message } = await controller
+  const { error, message } = await options.controller
     .setPasswordHash({ name, hash })
     .catch((cause: unknown) => {
       if (!(cause instanceof ControllerError)) throw cause
-      return { error: 'REQUEST_TIMED_OUT', message: cause.message }
+      return { error: 'REQUEST_TIMED_OUT', message: cause.message } as const
     })
-  const change = { api: 'DescribeCluster', resource: `USER:${name}`, change: 'import-user' }
-  audit.record({ event: 'change', ...caller, ...change, ...(error !== 'NONE' && { error }) })
+  new Caller(options, caller, 'DescribeCluster').recordChange(`USER:${name}`, 'import-user', error)
   if (error === 'NONE') return { outcome: 'new', remark: null }
   return { outcome: 'failed', remark: message ?? error }
 }

@@ -15,7 +15,15 @@ import type { Traffic } from './traffic.ts'
 export interface MqttOptions {
   readonly services: Pick<
     BrokerServices,
-    'admissions' | 'audit' | 'clock' | 'config' | 'logIn' | 'passwordLogIn' | 'quotas' | 'timers'
+    | 'admissions'
+    | 'audit'
+    | 'authorizer'
+    | 'clock'
+    | 'config'
+    | 'logIn'
+    | 'passwordLogIn'
+    | 'quotas'
+    | 'timers'
   >
   readonly mqtt: Pick<
     Mqtt,

@@ -6,6 +6,7 @@ import { MqttError, reasons } from '@samsa/proto/mqtt/reasons'
 import type { Sender } from '../../../network/arrivals.ts'
 import { responseTakenMaxMs } from '../../../network/limits.ts'
 import type { PushConnection } from '../../../network/push-connection.ts'
+import { Quota, type Use } from '../../../protocols/shared/rules/quota.ts'
 import type { Actor } from '../rights.ts'
 import type { NodeContext } from './context.ts'
 import { inputFreeBytes, tickMs } from './limits.ts'
@@ -25,6 +26,7 @@ export class Flow implements Sender {
   readonly #stream: Duplex
   readonly #host: FlowHost
   #actor: Actor | null = null
+  #quota: Quota | null = null
   #inputBytes = 0
   #isBackedUp = false
   /** For how long it has had unsent bytes while the node had too many. */
@@ -65,6 +67,8 @@ export class Flow implements Sender {
   onLoggedIn(actor: Actor): void {
     this.#arrivals.set(this, 0)
     this.#actor = actor
+    const { principal, clientId } = actor
+    this.#quota = new Quota(this.#node.services, { connection: this, principal, clientId })
   }
 
   /** A connection that waits is still read a little, to notice when its client leaves. */
@@ -91,17 +95,9 @@ export class Flow implements Sender {
     this.#host.end(new MqttError(reasons.serverBusy, reason))
   }
 
-  charge(kind: 'produceBytes' | 'fetchBytes' | 'busyMs', amount: number): void {
-    const { quotas, clock } = this.#node.services
-    if (!quotas.enforced || this.#actor === null) return
-    const { principal, clientId } = this.#actor
-    const cost = { produceBytes: 0, fetchBytes: 0, busyMs: 0 }
-    cost[kind] = amount
-    const delayMs = quotas.spend(
-      { connection: this, principal, clientId },
-      cost,
-      clock.monotonicMs(),
-    )
+  charge(kind: Use, amount: number): void {
+    if (!this.#quota?.isEnforced) return
+    const delayMs = this.#quota.spend({ [kind]: amount })
     if (delayMs <= 0) return
     // What a running delay does not cover stays owed.
     if (kind === 'fetchBytes') this.#delayDeliveries(delayMs)
@@ -132,11 +128,11 @@ export class Flow implements Sender {
   }
 
   close(): void {
-    const { quotas, clock } = this.#node.services
     this.#requestDelay?.cancel()
     this.#deliveryDelay?.cancel()
     this.#arrivals.set(this, 0)
     this.#actor = null
-    quotas.leave(this, clock.monotonicMs())
+    this.#quota?.leave()
+    this.#quota = null
   }
 }

@@ -2,10 +2,10 @@
 
 import type { Controller } from '@samsa/controller/controller'
 import type { MetadataImage } from '@samsa/controller/image'
-import type { Authorizer } from '../../../access/authorization/authorizer.ts'
 import { guest } from '../../../access/security/password/log-in.ts'
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 import type { TopicConfig } from '../../../config/topic-configs.ts'
+import type { CallerServices } from '../../../protocols/shared/rules/caller.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import type { MatchPattern } from '../../../runtime/pattern-thread/patterns.ts'
 import type { Messaging } from '../messaging.ts'
@@ -13,12 +13,11 @@ import type { Actor } from '../topology/model.ts'
 import type { Counts } from './counts.ts'
 import { Fields } from './fields.ts'
 
-export interface AdminServices {
+export interface AdminServices extends CallerServices {
   readonly nodeId: number
   config(): BrokerConfig
   topicConfig(topic: string): TopicConfig
   metadata(): MetadataImage
-  authorizer(): Authorizer | null
   readonly controller: Controller
   readonly replicas: { readonly isCutOff: boolean }
   readonly matchPattern: MatchPattern

@@ -6,6 +6,7 @@ import { aclKey } from '@samsa/controller/acls'
 import type { AclBinding, Outcome } from '@samsa/controller/requests'
 import { ownedTopics } from '@samsa/controller/topology/state'
 import { permissionTypes, resourceTypes, wildcard } from '../../../access/authorization/acl.ts'
+import { hasAuthorizer } from '../../../protocols/shared/rules/caller.ts'
 import { digestOf, vhostPrefix } from '../topology/names.ts'
 import type { Patterns } from '../topology/user-settings.ts'
 import {
@@ -107,7 +108,7 @@ function rightsMark(call: Call, user: string, acls: readonly AclBinding[]): stri
 }
 
 function isFree({ services }: Call, user: string): boolean {
-  return services.authorizer() === null || services.config().superUsers.has(`User:${user}`)
+  return !hasAuthorizer(services) || services.config().superUsers.has(`User:${user}`)
 }
 
 function actualPatterns(call: Call, user: string, acls: readonly AclBinding[]): Patterns | null {
@@ -120,7 +121,7 @@ export const notEnforced =
   'ACLs do not limit users here: set authorizer.class.name, without allow.everyone.if.no.acl.found'
 
 export function enforcesAcls({ services }: Call): boolean {
-  return services.authorizer() !== null && !services.config().allowEveryoneIfNoAclFound
+  return hasAuthorizer(services) && !services.config().allowEveryoneIfNoAclFound
 }
 
 function isLimited(call: Call, user: string): boolean {

@@ -1,6 +1,5 @@
 // RabbitMQ's management API over HTTP: passes the requests of users to admin.ts.
 
-import { clusterResource } from '../../../access/authorization/acl.ts'
 import { type HttpApi, HttpError } from '../../../network/http-api.ts'
 import {
   ApiServer,
@@ -18,10 +17,8 @@ type Services = ApiServices & Pick<BrokerServices, 'passwordLogIn' | 'config'>
 
 export function managementServer(services: Services, respond: HttpApi) {
   const api: ServedApi = {
-    bodyBytesMax(caller) {
-      const mayImport = services.authorizer()?.allows(caller, 'ALTER', 'CLUSTER', clusterResource)
-      return mayImport === false ? bodyBytesMax : definitionsBytesMax
-    },
+    bodyBytesMax: (caller) =>
+      caller.mayQuietly('ALTER', 'CLUSTER') ? definitionsBytesMax : bodyBytesMax,
     respond,
     admit({ url, headers }, peer) {
       if (url?.startsWith('/api/')) return basicLogIn(services.passwordLogIn, headers, peer)

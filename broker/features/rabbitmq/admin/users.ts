@@ -197,7 +197,7 @@ function existing(call: Call, name: string) {
 }
 
 function view({ actor, messaging: { rights } }: Call, name: string) {
-  const user = { principal: `User:${name}`, host: actor.host }
+  const user = { principal: `User:${name}`, host: actor.host, listener: actor.listener }
   if (rights.mayOnCluster(user, 'ALTER')) return { name, tags: ['administrator'] }
   return { name, tags: [rights.mayOnCluster(user, 'DESCRIBE') ? 'monitoring' : 'management'] }
 }

@@ -1,8 +1,8 @@
 // The flow control of one connection: whether it is read, and whether it gets deliveries. A lack of
 // memory or disk stops a connection only when it publishes, so that consumers can end that lack.
 
-import type { ClientQuotas, QuotaClient } from '../../../access/quota/client-quotas.ts'
 import type { Arrivals, Sender } from '../../../network/arrivals.ts'
+import { Quota, type QuotaServices, type Use } from '../../../protocols/shared/rules/quota.ts'
 import type { Clock, Timers } from '../../../runtime/clock.ts'
 import type { YoungMemory } from '../../../runtime/young-memory.ts'
 import type { Publishing } from '../publish/publishing.ts'
@@ -15,12 +15,11 @@ import {
 } from './limits.ts'
 import type { Client, Transport } from './types.ts'
 
-export interface FlowServices {
+export interface FlowServices extends QuotaServices {
   readonly publishing: Publishing
   readonly arrivals: Arrivals
   /** Only under a memory limit: it saves memory, but costs processor time. */
   readonly youngMemory: YoungMemory | null
-  readonly quotas: ClientQuotas
   readonly clock: Clock
   readonly timers: Timers
   isDiskFull(): boolean
@@ -35,15 +34,13 @@ interface FlowEvents extends Pick<Transport, 'roomBytes' | 'onFlow'>, Pick<Sende
 /** A quota that delays reading or deliveries, or the node's lack of memory or disk. */
 type Wait = 'reading' | 'deliveries' | 'shortage'
 
-const noCost = { produceBytes: 0, fetchBytes: 0, busyMs: 0 }
-
 export class Flow {
   isPaused = false
   /** The reason for connection.blocked. */
   blockedBy: string | null = null
   readonly #services: FlowServices
   readonly #events: FlowEvents
-  readonly #client: QuotaClient
+  readonly #quota: Quota
   readonly #sender: Sender
   readonly #waits = new Map<Wait, { readonly delayMs: number; cancel(): void }>()
   #unstoredBytes = 0
@@ -60,7 +57,8 @@ export class Flow {
     const { connection_name: name } = properties
     this.#services = services
     this.#events = events
-    this.#client = { connection: this, principal, clientId: typeof name === 'string' ? name : null }
+    const clientId = typeof name === 'string' ? name : null
+    this.#quota = new Quota(services, { connection: this, principal, clientId })
     this.#sender = {
       principal,
       update: () => this.#update(),
@@ -134,7 +132,7 @@ export class Flow {
   onPublished(bytes: number): void {
     this.#services.youngMemory?.shortLived(bytes)
     this.#unstoredBytes += bytes + messageOverheadBytes
-    this.#charge('reading', { produceBytes: bytes })
+    this.#charge('reading', 'produceBytes', bytes)
     this.#update()
   }
 
@@ -146,35 +144,32 @@ export class Flow {
 
   onDelivered(bytes: number): void {
     this.#services.youngMemory?.shortLived(bytes)
-    this.#charge('deliveries', { fetchBytes: bytes })
+    this.#charge('deliveries', 'fetchBytes', bytes)
   }
 
   /** For the quota of processor time. */
   onBusy(busyMs: number): void {
-    this.#charge('reading', { busyMs })
+    this.#charge('reading', 'busyMs', busyMs)
   }
 
   /** A queue's topic was created or deleted. */
   onMutation(): void {
-    const { quotas, clock } = this.#services
-    const cost = { partitions: 1, strict: false }
-    this.#throttle('reading', quotas.mutate(this.#client, cost, clock.monotonicMs()).waitMs)
+    const mutations = this.#quota.mutations({ isStrict: false })
+    mutations.refusal(1)
+    this.#throttle('reading', mutations.throttleTimeMs)
   }
 
   close(): void {
-    const { arrivals, quotas, clock } = this.#services
     this.#isClosed = true
     for (const timer of this.#waits.values()) timer.cancel()
-    arrivals.set(this.#sender, 0)
-    quotas.leave(this, clock.monotonicMs())
+    this.#services.arrivals.set(this.#sender, 0)
+    this.#quota.leave()
     this.#resumed?.resolve()
     this.#room?.resolve()
   }
 
-  #charge(wait: Wait, cost: Partial<typeof noCost>): void {
-    const { quotas, clock } = this.#services
-    if (!quotas.enforced) return
-    this.#throttle(wait, quotas.spend(this.#client, { ...noCost, ...cost }, clock.monotonicMs()))
+  #charge(wait: Wait, use: Use, amount: number): void {
+    if (this.#quota.isEnforced) this.#throttle(wait, this.#quota.spend({ [use]: amount }))
   }
 
   #throttle(wait: Wait, delayMs: number): void {

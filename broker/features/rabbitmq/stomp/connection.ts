@@ -23,7 +23,7 @@ import { inputBytesWithoutLogInMax } from './limits.ts'
 export interface StompOptions {
   readonly services: Pick<
     BrokerServices,
-    'admissions' | 'audit' | 'clock' | 'config' | 'passwordLogIn' | 'timers'
+    'admissions' | 'audit' | 'authorizer' | 'clock' | 'config' | 'passwordLogIn' | 'timers'
   >
   readonly messaging: Pick<Messaging, 'catalog' | 'sessions'>
   readonly logger: Logger

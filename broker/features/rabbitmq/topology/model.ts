@@ -2,12 +2,11 @@
 // The objects never change: a new policy replaces them, and keeps their ids. Types only.
 
 import type { FieldTable } from '@samsa/proto/amqp/field-table'
-import type { Caller } from '../../../access/authorization/authorizer.ts'
+import type { Identity } from '../../../protocols/shared/rules/caller.ts'
 import type { QueueSpec } from '../../../queues/push/types.ts'
 
 /** Who asks, and in which vhost. */
-export interface Actor extends Caller {
-  readonly listener: string
+export interface Actor extends Identity {
   readonly vhost: string
   /** Unique on this node. Without it there are no exclusive queues. */
   readonly connectionId?: string

@@ -2,12 +2,12 @@
 
 import type { TopicImage } from '@samsa/controller/image'
 import { topicNameProblem } from '@samsa/controller/topic-names'
-import type { Operation, ResourceType } from '../../../access/authorization/acl.ts'
+import type { Operation } from '../../../access/authorization/acl.ts'
 import type { Admission, Admitted } from '../../../access/security/admissions.ts'
-import type { ApiCaller } from '../../../network/http-api.ts'
-import type { ConnectionQuota, Use } from '../../../protocols/shared/connection-quota.ts'
 import { loginFailed } from '../../../protocols/shared/http-log-in.ts'
 import type { Exchange } from '../../../protocols/shared/http-server.ts'
+import { Caller } from '../../../protocols/shared/rules/caller.ts'
+import type { ConnectionQuota, RequestQuota, Use } from '../../../protocols/shared/rules/quota.ts'
 import { pause } from '../../../runtime/pause.ts'
 import { refuse } from '../errors.ts'
 import { bodyBytesMax, pageBytes, recordHeldBytes } from '../limits.ts'
@@ -28,9 +28,9 @@ export interface CallOptions {
 export class Call implements Admitted {
   readonly rest: Rest
   readonly exchange: Exchange
-  readonly caller: ApiCaller
+  readonly caller: Caller
   readonly parameters: Parameters
-  readonly quota: ConnectionQuota
+  readonly quota: RequestQuota
   readonly #options: CallOptions
   #ending: AbortController | null = null
   #hasEnded = false
@@ -41,13 +41,9 @@ export class Call implements Admitted {
     this.rest = options.rest
     this.exchange = options.exchange
     this.parameters = options.parameters
-    this.quota = options.quota
-    this.caller = { principal, host: peer.host, listener: peer.listener }
-  }
-
-  /** For the audit log. */
-  get api(): string {
-    return `http.${this.#options.routeName}`
+    this.quota = options.quota.of(principal)
+    const identity = { principal, host: peer.host, listener: peer.listener }
+    this.caller = new Caller(options.rest.services, identity, `http.${options.routeName}`)
   }
 
   /** Without parameters, in lower case. */
@@ -83,30 +79,12 @@ export class Call implements Admitted {
     return this.#options.names.get(part)
   }
 
-  /** Leaves nothing in the audit log. */
-  may(operation: Operation, type: ResourceType, name: string): boolean {
-    return this.rest.services.authorizer()?.allows(this.caller, operation, type, name) ?? true
-  }
-
-  demand(operation: Operation, type: ResourceType, name: string): void {
-    const { services } = this.rest
-    if (services.authorizer() === null) return
-    const isAllowed = this.may(operation, type, name)
-    const [event, resource] = [isAllowed ? 'allowed' : 'denied', `${type}:${name}`] as const
-    services.audit.record({ event, ...this.caller, api: this.api, operation, resource })
-    if (isAllowed) return
-    refuse(
-      'denied',
-      `${this.caller.principal} needs an ACL that allows ${operation} on ${resource}`,
-    )
-  }
-
   /** The name of the path's topic or queue, if the caller has this right to it. */
   topicName(operation: Operation): string {
     const name = this.name('topic') ?? this.name('queue') ?? ''
     const problem = topicNameProblem(name)
     if (problem !== null) refuse('malformed', problem)
-    this.demand(operation, 'TOPIC', name)
+    this.caller.require(operation, 'TOPIC', name)
     return name
   }
 
@@ -118,7 +96,7 @@ export class Call implements Admitted {
 
   async body(bytesMax = bodyBytesMax): Promise<Buffer> {
     const { services } = this.rest
-    const body = await this.exchange.read(this.caller, bytesMax, services.authorizer())
+    const body = await this.exchange.read(this.caller, bytesMax)
     const { admission } = this.#options
     // An upload can take a minute.
     if (admission && !services.admissions.holds(admission)) throw loginFailed()
@@ -138,19 +116,15 @@ export class Call implements Admitted {
 
   /** Waits as the quotas demand. Only a stream waits for long: other requests are refused. */
   async throttle(use: Use): Promise<void> {
-    const waitMs = this.quota.waitMs(this.caller.principal, use)
+    const waitMs = this.quota.waitMs(use)
     if (waitMs <= 0) return
     if (!this.exchange.response.headersSent) refuseLongWait(waitMs)
     await pause(this.rest.services.timers, waitMs, this.signal)
   }
 
-  charge(use: Use, amount: number): void {
-    this.quota.charge(this.caller.principal, use, amount)
-  }
-
   /** The size at which a response with records is complete. */
   get pageBytes(): number {
-    return Math.min(pageBytes, this.quota.fetchBytesMax(this.caller.principal))
+    return Math.min(pageBytes, this.quota.fetchBytesMax)
   }
 
   /** Begins a response that `write` continues. */

@@ -4,10 +4,10 @@
 import type { Socket } from 'node:net'
 import type { Logger } from '@samsa/proto/logger'
 import type { Peer, ProtocolServer } from '../../../network/protocol-server.ts'
-import { ConnectionQuota } from '../../../protocols/shared/connection-quota.ts'
 import { listenerLogIn } from '../../../protocols/shared/http-log-in.ts'
 import { type Exchange, HttpServer } from '../../../protocols/shared/http-server.ts'
-import { BusyTime } from '../../../runtime/busy-time.ts'
+import { Caller } from '../../../protocols/shared/rules/caller.ts'
+import { ConnectionQuota } from '../../../protocols/shared/rules/quota.ts'
 import { InFlightSet } from '../../../runtime/in-flight-map.ts'
 import { Counter, gaugesIn, type MetricsRegistry } from '../../../runtime/prometheus.ts'
 import { originsKey, restConfig } from '../config.ts'
@@ -129,21 +129,15 @@ export class RestServer implements ProtocolServer {
       admission,
       quota,
     })
-    return this.#run(call, () => route.handle(call))
-  }
-
-  async #run(call: Call, handle: () => Promise<Reply | null> | Reply): Promise<Reply | null> {
-    const busy = this.#rest.services.quotas.enforced ? new BusyTime() : null
-    call.quota.retain()
+    quota.retain()
     this.#calls.add(call)
     if (this.#isDraining) call.end()
     try {
-      if (busy === null) return await handle()
+      if (!call.quota.isEnforced) return await route.handle(call)
       await call.throttle('busyMs')
-      return await busy.ofAll(handle)
+      return await call.quota.timed(() => route.handle(call))
     } finally {
-      if (busy !== null) call.charge('busyMs', busy.ms)
-      call.quota.release()
+      quota.release()
       this.#calls.delete(call)
     }
   }
@@ -159,7 +153,8 @@ export class RestServer implements ProtocolServer {
 
   /** The reason also goes to the audit log, because browsers show nobody the body. */
   #refusePage({ peer: { host, listener }, principal }: Exchange, reason: string): never {
-    this.#rest.services.audit.record({ event: 'denied', principal, host, listener, reason })
+    const caller = new Caller(this.#rest.services, { principal, host, listener })
+    caller.record({ event: 'denied', reason })
     return refuse('origin', reason)
   }
 

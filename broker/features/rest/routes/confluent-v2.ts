@@ -275,7 +275,7 @@ async function schemaOf(
     )
   }
   const name = id === undefined ? { subject: `${topic}-${part}`, type, text: text ?? '' } : { id }
-  const schema = await rest.schemas.find(caller, name)
+  const schema = await rest.schemas.find(caller.identity, name)
   if (schema.source.type === type) return schema
   return refuse('invalidSchema', `schema ${schema.id} is ${schema.source.type}, and not ${type}`)
 }

@@ -151,7 +151,7 @@ async function produceStream(call: Call) {
       exchange.checkRoom()
       exchange.hold(chunk.length)
       leftBytes -= chunk.length
-      call.charge('produceBytes', chunk.length)
+      call.quota.charge('produceBytes', chunk.length)
       const complete = counted(() => objects.push(isFirst ? withoutBom(chunk) : chunk))
       isFirst = false
       if (complete.length > 0) {
@@ -311,12 +311,16 @@ async function schemaOf(
   } else {
     if (type === undefined) return data.refuse('schema', 'needs a type', 'invalid')
     if (strategy !== 'TOPIC_NAME') {
-      const recordName = await rest.schemas.recordNameOf(caller, { type, text, references: [] })
+      const recordName = await rest.schemas.recordNameOf(caller.identity, {
+        type,
+        text,
+        references: [],
+      })
       subject = strategy === 'RECORD_NAME' ? recordName : `${place.topic}-${recordName}`
     }
     name = { subject, type, text }
   }
-  const schema = await rest.schemas.find(caller, name)
+  const schema = await rest.schemas.find(caller.identity, name)
   if (type === undefined || schema.source.type === type) return schema
   return refuse('invalidSchema', `schema ${schema.id} is ${schema.source.type}, and not ${type}`)
 }

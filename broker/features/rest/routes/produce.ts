@@ -5,17 +5,13 @@ import { configOverrides, type TopicImage } from '@samsa/controller/image'
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { javaUtf8 } from '@samsa/proto/schema/java'
 import type { Dialect } from '@samsa/proto/schema/schema'
-import { clusterResource } from '../../../access/authorization/acl.ts'
-import { autoCreateTopics } from '../../../protocols/shared/auto-create.ts'
-import { callController, errorText } from '../../../protocols/shared/call-controller.ts'
 import { durableTopic, queueConfigs } from '../../../protocols/shared/queue-topics.ts'
-import { BrokerError } from '../../../runtime/errors.ts'
-import { pause } from '../../../runtime/pause.ts'
+import { changeConfigs } from '../../../protocols/shared/rules/changes.ts'
+import { refuseInternal, topicForUse } from '../../../protocols/shared/rules/topics.ts'
 import { RestError, refuse } from '../errors.ts'
 import type { Call } from '../http/call.ts'
 import type { Fields } from '../json/fields.ts'
 import { asJackson } from '../json/jackson.ts'
-import { patienceMs, retryMs } from '../limits.ts'
 import type { FoundSchema } from '../schemas.ts'
 import type { NewRecord } from '../write/writer.ts'
 
@@ -25,84 +21,37 @@ export const parts = ['key', 'value'] as const
 /** Returns the topic's name. Call it before the body is read. */
 export async function admitWrite(call: Call): Promise<string> {
   const name = call.topicName('WRITE')
-  refuseInternal(call, name)
+  refuseInternal(call.rest.services, name)
   await call.throttle('produceBytes')
   return name
 }
 
 export async function bodyToWrite(call: Call, bytesMax?: number): Promise<Buffer> {
   const body = await call.body(bytesMax)
-  call.charge('produceBytes', body.length)
+  call.quota.charge('produceBytes', body.length)
   return body
-}
-
-export function refuseInternal({ rest }: Call, name: string): void {
-  if (!rest.services.config().internalTopics.has(name)) return
-  refuse('conflict', `only the brokers write to ${name}, and work on it`)
 }
 
 /** Creates a missing topic if auto.create.topics.enable and the caller's ACLs allow that. */
 export async function topicOrNew(call: Call, name: string): Promise<TopicImage> {
   const { services } = call.rest
-  const find = () => services.metadata().topicsByName.get(name)
-  if (find() === undefined) await create(call, name)
-  // Another node may have created it, and hear of it sooner.
-  for (let waitedMs = 0; find() === undefined && waitedMs < patienceMs; waitedMs += retryMs) {
-    await pause(services.timers, retryMs)
-  }
-  return find() ?? refuse('unavailable', `the topic ${name} is being created: try again`)
-}
-
-async function create(call: Call, name: string): Promise<void> {
-  const { services } = call.rest
-  const { autoCreateTopicsEnable, numPartitions: partitions } = services.config()
-  if (!autoCreateTopicsEnable) {
-    refuse('noTopic', `the topic ${name} does not exist: create it with samsa topic create`)
-  }
-  if (!call.may('CREATE', 'CLUSTER', clusterResource)) call.demand('CREATE', 'TOPIC', name)
-  const { quotas, clock, audit } = services
-  const client = { connection: call.quota, principal: call.caller.principal, clientId: null }
-  if (!quotas.mutate(client, { partitions, strict: true }, clock.monotonicMs()).allowed) {
-    refuse('quota', "the user's quota for new partitions is used up: try again later")
-  }
+  const found = services.metadata().topicsByName.get(name)
+  if (found !== undefined) return found
   const isQueue = call.name('queue') !== undefined
-  const settings = isQueue
-    ? durableTopic(services, queueConfigs(jobGroupOf(name)))
-    : { configs: [] }
-  if (isQueue) await liftDeliveryLimit(call, name)
-  const result = await autoCreateTopics(services, [name], settings)
-  const outcome = result.type === 'refused' ? result.outcome : result.response[0]
-  if (outcome?.error === 'NONE') {
-    const shown = settings.configs.map((one) => ` ${one.name}=${one.value}`).join('')
-    const change = `created: partitions=${partitions}${shown}`
-    const { api, caller } = call
-    return audit.record({ event: 'change', ...caller, api, resource: `TOPIC:${name}`, change })
+  const settings = isQueue ? durableTopic(services, queueConfigs(jobGroupOf(name))) : {}
+  const ensured = await topicForUse(services, call, { name, ...settings })
+  if (ensured === null) {
+    return refuse('noTopic', `the topic ${name} does not exist: create it with samsa topic create`)
   }
-  if (quotas.enforced) quotas.refund(client, partitions, clock.monotonicMs())
-  if (outcome === undefined || outcome.error === 'TOPIC_ALREADY_EXISTS') return
-  const text = `the topic ${name} cannot be created: ${errorText(outcome)}`
-  if (result.type === 'refused') throw new BrokerError(outcome.error, text)
-  refuse('conflict', text)
+  if (isQueue) await liftDeliveryLimit(call, jobGroupOf(name))
+  return ensured.topic
 }
 
 /** A new queue has no dead letters, so at the limit its messages would be lost. */
-async function liftDeliveryLimit({ rest, api, caller }: Call, queue: string): Promise<void> {
-  const { services } = rest
-  const name = jobGroupOf(queue)
+async function liftDeliveryLimit({ rest: { services }, caller }: Call, name: string) {
   if (configOverrides(services.metadata(), 'group', name).size > 0) return
   const config = { name: 'share.delivery.count.limit.enable', value: 'false' }
-  const resources = [{ type: 'group', name, changes: [{ ...config, operation: 'set' }] } as const]
-  const result = await callController(services, patienceMs, () =>
-    services.controller.incrementalAlterConfigs({ resources, validateOnly: false }),
-  )
-  const outcome = result.type === 'refused' ? result.outcome : result.response[0]
-  if (outcome !== undefined && outcome.error !== 'NONE') {
-    const text = `the queue ${queue} cannot be created: ${errorText(outcome)}`
-    if (result.type === 'refused') throw new BrokerError(outcome.error, text)
-    refuse('conflict', text)
-  }
-  const change = `${config.name}=${config.value}`
-  services.audit.record({ event: 'change', ...caller, api, resource: `GROUP:${name}`, change })
+  await changeConfigs(services, caller, { type: 'group', name }, [config])
 }
 
 export interface Encoding {
@@ -126,7 +75,9 @@ export async function encodePart(
   const chosen = triesNull ? records : records.filter((record) => record[part] !== null)
   if (chosen.length === 0) return
   const texts = chosen.map((record) => record[part] ?? jsonNull)
-  for (const [at, bytes] of (await rest.schemas.encode(caller, schema, texts, dialect)).entries()) {
+  for (const [at, bytes] of (
+    await rest.schemas.encode(caller.identity, schema, texts, dialect)
+  ).entries()) {
     const record = chosen[at] as NewRecord
     if (typeof bytes !== 'string') record[part] = bytes
     else if (record[part] !== null) {

@@ -3,6 +3,7 @@
 
 import { jobGroupOf } from '@samsa/proto/record/jobs'
 import { servesShareGroups } from '../../../protocols/shared/group-features.ts'
+import { refuseInternal } from '../../../protocols/shared/rules/topics.ts'
 import { releaseDelayLimit } from '../../../protocols/shared/share-requests.ts'
 import { codes, RestError, refuse, topicGone } from '../errors.ts'
 import type { Call } from '../http/call.ts'
@@ -13,7 +14,7 @@ import { kindOf, textOf } from '../json/scan.ts'
 import { groupCharsMax, lockMsMin, recordsPerPageMax } from '../limits.ts'
 import type { Outcome } from '../queues/outcomes.ts'
 import { Receipts } from '../queues/receipt.ts'
-import { listReply, refuseInternal, topicOrNew } from './produce.ts'
+import { listReply, topicOrNew } from './produce.ts'
 import { format, max, showAll, waitMs } from './read.ts'
 import { integer, json, listOf, named, request, response, text } from './shapes.ts'
 
@@ -73,8 +74,8 @@ export const queueRoutes: readonly Route[] = [
 function admit(call: Call) {
   const name = call.topicName('READ')
   const groupId = call.parameters.text('group') ?? jobGroupOf(name)
-  call.demand('READ', 'GROUP', groupId)
-  refuseInternal(call, name)
+  call.caller.require('READ', 'GROUP', groupId)
+  refuseInternal(call.rest.services, name)
   if (!servesShareGroups(call.rest.services)) {
     refuse('conflict', 'queues need the feature level share.version=1: finalize the upgrade')
   }
@@ -91,7 +92,7 @@ async function receive(call: Call) {
   await call.throttle('fetchBytes')
   const queue = { topicId: (await topicOrNew(call, name)).id, groupId }
   const size = { recordsMax: parameters.number('max') ?? 1, bytesMax: call.pageBytes }
-  const take = { ...queue, ...size, lockMs, memberId: `http@${caller.host}` }
+  const take = { ...queue, ...size, lockMs, memberId: `http@${caller.identity.host}` }
   const messages = await rest.receiver.receive(take, parameters.number('waitMs') ?? 0, signal)
   if (messages === null) throw topicGone()
   try {

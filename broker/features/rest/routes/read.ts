@@ -87,7 +87,8 @@ export const readRoutes: readonly Route[] = [
 /** Each as the members of a JSON object. Charges the caller's quota. */
 export async function showAll(call: Call, topic: string, records: readonly PartitionRecord[]) {
   const form = (call.parameters.text('format') ?? 'json') as Format
-  const decoded = form === 'json' ? await call.rest.schemas.decode(call.caller, topic, records) : []
+  const decoded =
+    form === 'json' ? await call.rest.schemas.decode(call.caller.identity, topic, records) : []
   function* steps() {
     const shown: string[] = []
     for (const [at, record] of records.entries()) {
@@ -97,7 +98,7 @@ export async function showAll(call: Call, topic: string, records: readonly Parti
     return shown
   }
   const shown = await inTimeSlices(steps())
-  call.charge(
+  call.quota.charge(
     'fetchBytes',
     shown.reduce((sum, { length }) => sum + length, 0),
   )
@@ -113,7 +114,7 @@ function readerOf(call: Call): Reader {
 /** Throws an HttpError while the responses that wait for their clients take too much memory. */
 function nextPage(call: Call, reader: Reader, recordsMax: number) {
   const { rest, caller, exchange } = call
-  return rest.pages.run(caller.principal, async () => {
+  return rest.pages.run(caller.identity.principal, async () => {
     exchange.checkRoom()
     const room = { records: recordsMax, bytes: call.pageBytes }
     const records = await reader.read(room)
@@ -187,7 +188,7 @@ async function sendEvents(call: Call, reader: Reader): Promise<void> {
     if (exchange.hasRoom) await reader.wait(heartbeatDueMs - clock.monotonicMs(), signal)
     else await pause(timers, retryMs, signal)
     if (signal.aborted) return
-    if (!call.may('READ', 'TOPIC', topic.name)) call.demand('READ', 'TOPIC', topic.name)
+    call.caller.require('READ', 'TOPIC', topic.name)
     if (clock.monotonicMs() >= heartbeatDueMs) {
       heartbeatDueMs = clock.monotonicMs() + heartbeatMs
       await call.write(':\n\n')

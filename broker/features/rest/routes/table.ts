@@ -29,7 +29,7 @@ const describing: readonly Route[] = [
       const { services } = call.rest
       const { internalTopics } = services.config()
       const isShown = (name: string) =>
-        !internalTopics.has(name) && call.may('DESCRIBE', 'TOPIC', name)
+        !internalTopics.has(name) && call.caller.mayQuietly('DESCRIBE', 'TOPIC', name)
       call.exchange.checkRoom()
       return { json: [...services.metadata().topicsByName.keys()].filter(isShown).sort() }
     },

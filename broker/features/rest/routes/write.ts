@@ -214,7 +214,7 @@ async function store(call: Call, name: string, drafts: readonly Draft[], body: B
   if (key === undefined) return rest.writer.write(topic, drafts)
   // Not the records themselves, whose trace and latest schema may differ for a repeated request.
   const form = JSON.stringify([drafts.length, ...forOne.map((one) => parameters.all(one.name))])
-  const once = { name: JSON.stringify([caller.principal, key]), content: [form, body] }
+  const once = { name: JSON.stringify([caller.identity.principal, key]), content: [form, body] }
   return rest.writer.write(topic, drafts, { once })
 }
 
@@ -235,7 +235,10 @@ async function encodeAll(call: Call, topic: TopicImage, part: Part, drafts: read
   if (given === undefined && rule?.strategy !== nameStrategies.topic) return
   const chosen = given === undefined ? drafts.filter((one) => one.jsonParts.includes(part)) : drafts
   if (chosen.length === 0) return
-  const schema = await rest.schemas.find(caller, schemaNameOf(given ?? `${topic.name}-${part}`))
+  const schema = await rest.schemas.find(
+    caller.identity,
+    schemaNameOf(given ?? `${topic.name}-${part}`),
+  )
   const nameOf = drafts.length > 1 ? partIn(drafts, part) : undefined
   await encodePart(call, chosen, { schema, part, dialect: 'readable', nameOf })
 }

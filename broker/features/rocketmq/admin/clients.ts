@@ -2,7 +2,6 @@
 
 import { refuse, requestCodes, responseCodes } from '@samsa/proto/rocketmq/codes'
 import { encodeStored } from '@samsa/proto/rocketmq/message'
-import { clusterResource } from '../../../access/authorization/acl.ts'
 import type { ClientView, ConsumerView } from '../calls.ts'
 import { isByTags } from '../messages/filters.ts'
 import { brokerName } from '../messages/names.ts'
@@ -49,7 +48,7 @@ export async function consumerConnections(call: Call): Promise<Reply> {
 
 /** No ACL names a group of producers. */
 export async function producerConnections(call: Call): Promise<Reply> {
-  call.demand('DESCRIBE', 'CLUSTER', clusterResource)
+  call.caller.require('DESCRIBE', 'CLUSTER')
   const group = checkedName('a group', call.text('producerGroup'))
   const clients = await call.rocketMq.clients.list(group, { isOfProducers: true })
   if (clients.length === 0) refuse('SYSTEM_ERROR', `the producer group[${group}] not exist`)

@@ -37,7 +37,7 @@ export async function runtimeInfo(call: Call): Promise<Reply> {
 /** Whether the client has just sent the same request to the other broker of its route. */
 export async function isSecondOfRoute(call: Call): Promise<boolean> {
   if (brokersOf(call).length === 1) return false
-  const { principal, host } = call.caller
+  const { principal, host } = call.caller.identity
   const fields = [...call.command.fields].map((field) => field.join('=')).sort()
   const digest = hash('sha1', JSON.stringify([principal, host, call.name, fields]), 'base64')
   return await call.rocketMq.admin.isSecond(digest)

@@ -3,6 +3,7 @@
 
 import { errorByName } from '@samsa/proto/kafka/errors'
 import { refuse } from '@samsa/proto/rocketmq/codes'
+import { finishChange } from '../../../protocols/shared/rules/changes.ts'
 import { anyLeader } from '../../../protocols/shared/share-lags.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import type { QueueOffset } from '../calls.ts'
@@ -16,10 +17,9 @@ import {
   ownConfigs,
   settingsOf,
 } from '../share-groups/settings.ts'
-import { listed } from './changes.ts'
 import { askedSettings, groupConfigOf } from './group-settings.ts'
 import { mayDescribe, visibleGroups } from './rights.ts'
-import { bodyReply, offsetTable, rowsOf, timeBefore } from './tables.ts'
+import { bodyReply, listed, offsetTable, rowsOf, timeBefore } from './tables.ts'
 
 export async function groupsOfTopic(call: Call): Promise<Reply> {
   const topic = call.topicName('DESCRIBE', call.text('topic'))
@@ -73,7 +73,7 @@ export async function deleteGroup(call: Call): Promise<Reply> {
   const error = await admin.deleteGroup(group)
   if (error === 'GROUP_ID_NOT_FOUND') return {}
   const message = `${group}: ${errorByName(error).text}`
-  call.recordChange(`GROUP:${group}`, 'deleted', { error, message })
+  finishChange(call.caller, `GROUP:${group}`, 'deleted', { error, message })
   return {}
 }
 

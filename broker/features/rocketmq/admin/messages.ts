@@ -11,12 +11,12 @@ import { foundMessagesMax, searchMs } from './limits.ts'
 import type { Found, Query } from './node/search.ts'
 
 function requireQuota(call: Call): void {
-  if (call.throttleMs('fetchBytes') > 0) refuse('FLOW_CONTROL', "the user's quota is used up")
+  if (call.quota.waitMs('fetchBytes') > 0) refuse('FLOW_CONTROL', "the user's quota is used up")
 }
 
 function encoded(call: Call, messages: readonly StoredMessage[]): Buffer {
   const body = encodeStored(messages)
-  call.charge('fetchBytes', body.length)
+  call.quota.charge('fetchBytes', body.length)
   return body
 }
 
@@ -50,7 +50,7 @@ export async function queryMessages(call: Call): Promise<Reply> {
   for (const { properties } of groupOfRetries(name) === null ? [] : messages) {
     const origin = properties.get('RETRY_TOPIC')
     // The right to a group must not open the copies of another topic's messages.
-    if (origin !== undefined) call.demand('READ', 'TOPIC', topicNameOf(origin))
+    if (origin !== undefined) call.caller.require('READ', 'TOPIC', topicNameOf(origin))
   }
   const fields = { indexLastUpdateTimestamp: nowMs, indexLastUpdatePhyoffset: 0 }
   return { fields, body: encoded(call, messages), ...(hasGivenUp && { remark }) }

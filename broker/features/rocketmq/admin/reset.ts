@@ -44,7 +44,7 @@ export async function resetOffsets(call: Call): Promise<Reply> {
   else if (consumers.length > 0) await admin.resetRunning(group, topic.id, offsets)
   else await groups.call(group, { type: 'commit', offsets })
   const change = `offsets of ${offsets.length} partitions of ${topic.name} reset`
-  call.recordChange(`GROUP:${group}`, change)
+  call.caller.recordChange(`GROUP:${group}`, change)
   return await offsetTable(rows, ({ queue }) => results.get(queue.partition))
 }
 

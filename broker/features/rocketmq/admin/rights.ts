@@ -1,19 +1,18 @@
 // What lists may show to the caller. These checks leave nothing in the audit log.
 
-import { clusterResource } from '../../../access/authorization/acl.ts'
 import { groupOfRetries, topicNameOf } from '../messages/names.ts'
 import type { Call } from '../remoting/call.ts'
 
 /** By RocketMQ's name of the topic. */
 export function mayDescribe(call: Call, name: string): boolean {
   const group = groupOfRetries(name)
-  if (group !== null) return call.may('DESCRIBE', 'GROUP', group)
-  return call.may('DESCRIBE', 'TOPIC', topicNameOf(name))
+  if (group !== null) return call.caller.mayQuietly('DESCRIBE', 'GROUP', group)
+  return call.caller.mayQuietly('DESCRIBE', 'TOPIC', topicNameOf(name))
 }
 
 /** With the name of a topic in the cluster: those that have offsets for it. */
 export async function visibleGroups(call: Call, topic: string | null): Promise<string[]> {
   const all = await call.rocketMq.admin.groups(topic)
-  if (call.may('DESCRIBE', 'CLUSTER', clusterResource)) return all
-  return all.filter((group) => call.may('DESCRIBE', 'GROUP', group))
+  if (call.caller.mayQuietly('DESCRIBE', 'CLUSTER')) return all
+  return all.filter((group) => call.caller.mayQuietly('DESCRIBE', 'GROUP', group))
 }

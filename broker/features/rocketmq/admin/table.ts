@@ -45,7 +45,8 @@ function logged(handle: Handler['handle']): Handler['handle'] {
     } catch (error) {
       const reason = refusalOf(error)?.message.slice(0, 1_000)
       const text = `RocketMQ's request ${call.name} was refused`
-      if (reason !== undefined) call.rocketMq.warn({ remoteHost: call.caller.host, reason }, text)
+      if (reason !== undefined)
+        call.rocketMq.warn({ remoteHost: call.caller.identity.host, reason }, text)
       throw error
     }
   }

@@ -5,7 +5,8 @@ import { refuse } from '@samsa/proto/rocketmq/codes'
 import type { Queue } from '../messages/locator.ts'
 import { brokerName } from '../messages/names.ts'
 import type { Call, Reply } from '../remoting/call.ts'
-import { concurrentQueuesMax, responseBytesMax } from './limits.ts'
+import { itemsOf } from '../remoting/call.ts'
+import { concurrentQueuesMax, itemsPerRequestMax, responseBytesMax } from './limits.ts'
 
 export interface Row {
   /** RocketMQ's name of the topic. */
@@ -50,4 +51,11 @@ export async function timeBefore(call: Call, queue: Queue, offset: number): Prom
     if (record?.offset === at) return Number(record.timestampMs)
   }
   return 0
+}
+
+/** The items of a request that changes several. */
+export function listed(call: Call, field: string): Record<string, unknown>[] {
+  const items = itemsOf(call.json()[field])
+  if (items.length <= itemsPerRequestMax) return items
+  return refuse('INVALID_PARAMETER', `${call.name} can have ${itemsPerRequestMax} items`)
 }

@@ -2,7 +2,8 @@
 
 import { isMirrored, type TopicImage } from '@samsa/controller/image'
 import { refuse } from '@samsa/proto/rocketmq/codes'
-import { clusterResource } from '../../../access/authorization/acl.ts'
+import { askController, finishChange, untilKnown } from '../../../protocols/shared/rules/changes.ts'
+import { forwardMs } from '../limits.ts'
 import {
   brokerName,
   groupOfRetries,
@@ -11,7 +12,6 @@ import {
   topicNameOf,
 } from '../messages/names.ts'
 import { type Call, jsonReply, type Reply } from '../remoting/call.ts'
-import { askController, untilKnown, withinQuota } from './changes.ts'
 import { mayDescribe, visibleGroups } from './rights.ts'
 import { bodyReply, offsetTable, rowsOf, timeBefore } from './tables.ts'
 import { readAndWrite } from './topic-settings.ts'
@@ -91,7 +91,7 @@ export async function deleteTopic(call: Call): Promise<Reply> {
   const { services, topics } = call.rocketMq
   const name = call.text('topic')
   const topic = topics.find(name)
-  if (!call.may('DELETE', 'CLUSTER', clusterResource)) {
+  if (!call.caller.mayQuietly('DELETE', 'CLUSTER')) {
     call.topicName(topic === undefined && mayDescribe(call, name) ? 'DESCRIBE' : 'DELETE', name)
   }
   if (topic === undefined) return {}
@@ -101,15 +101,21 @@ export async function deleteTopic(call: Call): Promise<Reply> {
     refuse('INVALID_PARAMETER', `the topic ${name} belongs to the brokers`)
   }
   const request = { topics: [{ name: null, topicId: topic.id }] }
-  const outcome = await withinQuota(call, topic.partitions.length, () =>
-    askController(call, () => services.controller.deleteTopics(request)),
-  )
+  const outcome = await call.quota
+    .mutations()
+    .within(topic.partitions.length, () =>
+      askController(services, () => services.controller.deleteTopics(request)),
+    )
   // Otherwise another request was faster.
   if (outcome.error !== 'UNKNOWN_TOPIC_ID') {
-    call.recordChange(`TOPIC:${topic.name}`, 'deleted', outcome)
+    finishChange(call.caller, `TOPIC:${topic.name}`, 'deleted', outcome)
   }
-  await untilKnown(call, () => topics.find(name)?.id !== topic.id)
   return {}
+}
+
+/** Another node may have made the change a moment ago. Tools wait 3 s for a response. */
+function isSoonKnown(call: Call, isKnown: () => boolean): Promise<boolean> {
+  return untilKnown(call.rocketMq.services, isKnown, forwardMs / 2)
 }
 
 /** Tools tell every name server after the broker. A route goes with its topic, and only then. */
@@ -121,7 +127,7 @@ async function goneWithTopic(call: Call, name: string): Promise<Reply> {
   if (!mayDescribe(call, name)) return {}
   const id = call.rocketMq.topics.find(name)?.id
   if (id === undefined) return {}
-  if (await untilKnown(call, () => call.rocketMq.topics.find(name)?.id !== id)) return {}
+  if (await isSoonKnown(call, () => call.rocketMq.topics.find(name)?.id !== id)) return {}
   return refuse('ILLEGAL_OPERATION', `the topic ${name} exists, so it has a route: use deleteTopic`)
 }
 
@@ -149,7 +155,7 @@ export async function putOrder(call: Call): Promise<Reply> {
     const count = call.rocketMq.topics.find(name)?.partitions.length
     return value === `${brokerName}:${count}`
   }
-  await untilKnown(call, isKnown)
+  await isSoonKnown(call, isKnown)
   const fixed = fixedQueues(call)
   return value === fixed ? {} : refuse('INVALID_PARAMETER', `the queues of the topic are ${fixed}`)
 }

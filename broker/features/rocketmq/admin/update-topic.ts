@@ -2,14 +2,19 @@
 // applications at every start, so one that changes nothing succeeds.
 
 import { configOverrides } from '@samsa/controller/image'
-import type { Outcome } from '@samsa/controller/requests'
-import { RocketMqError, refuse } from '@samsa/proto/rocketmq/codes'
-import { clusterResource } from '../../../access/authorization/acl.ts'
+import { refuse } from '@samsa/proto/rocketmq/codes'
+import {
+  askController,
+  changeConfigs,
+  finishChange,
+  untilKnown,
+} from '../../../protocols/shared/rules/changes.ts'
+import { ensureTopic, requireCreation } from '../../../protocols/shared/rules/topics.ts'
 import { deadLetterPrefix, defaultTopic, groupOfRetries, topicNameOf } from '../messages/names.ts'
 import { type Call, type Reply } from '../remoting/call.ts'
-import { checkedName, done } from '../rights.ts'
-import { askController, listed, untilKnown, withinQuota } from './changes.ts'
+import { checkedName } from '../rights.ts'
 import { mayDescribe } from './rights.ts'
+import { listed } from './tables.ts'
 import { settingsOf, type TopicSettings } from './topic-settings.ts'
 
 export async function updateTopic(call: Call): Promise<Reply> {
@@ -46,10 +51,9 @@ export async function updateTopics(call: Call): Promise<Reply> {
 async function apply(call: Call, name: string, settings: TopicSettings): Promise<void> {
   const { services, topics } = call.rocketMq
   const topic = topicNameOf(name)
-  const mayCreateAll = call.may('CREATE', 'CLUSTER', clusterResource)
   // For a caller without either right, the refusal does not tell whether the topic exists.
-  if (!mayCreateAll && (topics.find(name) === undefined || !mayDescribe(call, name))) {
-    call.topicName('CREATE', name)
+  if (topics.find(name) === undefined || !mayDescribe(call, name)) {
+    requireCreation(services, call.caller, { name: topic })
   }
   if (services.config().internalTopics.has(topic) || name === defaultTopic) {
     refuse('INVALID_PARAMETER', `the topic ${name} belongs to the brokers`)
@@ -61,8 +65,8 @@ async function apply(call: Call, name: string, settings: TopicSettings): Promise
   }
   // Rights are checked early, so that the request is not carried out by half.
   if (topics.find(name) === undefined) {
-    if (settings.configs.get('retention.ms')) call.demand('ALTER_CONFIGS', 'TOPIC', topic)
-    await create(call, name, partitions)
+    if (settings.configs.get('retention.ms')) call.caller.require('ALTER_CONFIGS', 'TOPIC', topic)
+    await ensureTopic(services, call, topics.wanted(name, partitions))
   }
   const count = topics.find(name)?.partitions.length ?? partitions
   if (partitions < count) {
@@ -70,23 +74,15 @@ async function apply(call: Call, name: string, settings: TopicSettings): Promise
     refuse('INVALID_PARAMETER', `${name} has ${count} queues, and cannot have fewer: ${fix}`)
   }
   const own = configOverrides(services.metadata(), 'topic', topic)
-  const configs = [...settings.configs].filter(([key, value]) => (own.get(key) ?? null) !== value)
-  if (partitions > count) call.demand('ALTER', 'TOPIC', topic)
-  if (configs.length > 0) call.demand('ALTER_CONFIGS', 'TOPIC', topic)
-  if (partitions > count) await grow(call, name, partitions - count)
-  if (configs.length > 0) await configure(call, topic, configs)
-}
-
-async function create(call: Call, name: string, partitions: number): Promise<void> {
-  const topic = topicNameOf(name)
-  const failed = (error: unknown): Outcome => {
-    if (!(error instanceof RocketMqError)) throw error
-    return { error: 'INVALID_REQUEST', message: error.message }
-  }
-  const outcome = await withinQuota(call, partitions, () =>
-    call.rocketMq.topics.ensure(name, partitions).then(() => done, failed),
+  const configs = Array.from(settings.configs, ([key, value]) => ({ name: key, value })).filter(
+    (one) => (own.get(one.name) ?? null) !== one.value,
   )
-  call.recordChange(`TOPIC:${topic}`, `created: partitions=${partitions}`, outcome)
+  if (partitions > count) call.caller.require('ALTER', 'TOPIC', topic)
+  if (configs.length > 0) call.caller.require('ALTER_CONFIGS', 'TOPIC', topic)
+  if (partitions > count) await grow(call, name, partitions - count)
+  if (configs.length > 0) {
+    await changeConfigs(services, call.caller, { type: 'topic', name: topic }, configs)
+  }
 }
 
 async function grow(call: Call, name: string, added: number): Promise<void> {
@@ -98,27 +94,14 @@ async function grow(call: Call, name: string, added: number): Promise<void> {
   const { holdsRecords } = services.topicConfig(topic)
   const outcome =
     (holdsRecords ? await services.held()?.growthRefusal(topic) : null) ??
-    (await withinQuota(call, added, () =>
-      askController(call, () => services.controller.createPartitions(request)),
-    ))
+    (await call.quota
+      .mutations()
+      .within(added, () =>
+        askController(services, () => services.controller.createPartitions(request)),
+      ))
   const mayHaveGrown = outcome.error === 'NONE' || outcome.error === 'INVALID_PARTITIONS'
-  const hasGrown = mayHaveGrown && (await untilKnown(call, () => countNow() === count))
+  const hasGrown = mayHaveGrown && (await untilKnown(services, () => countNow() === count))
   // The other broker of the route has done it.
   if (hasGrown && outcome.error !== 'NONE') return
-  call.recordChange(`TOPIC:${topic}`, `partitions=${count}`, outcome)
-}
-
-async function configure(call: Call, topic: string, configs: [string, string | null][]) {
-  const { controller, metadata } = call.rocketMq.services
-  const changes = configs.map(
-    ([name, value]) => ({ name, value, operation: value === null ? 'delete' : 'set' }) as const,
-  )
-  const resources = [{ type: 'topic', name: topic, changes } as const]
-  const outcome = await askController(call, () =>
-    controller.incrementalAlterConfigs({ resources, validateOnly: false }),
-  )
-  const shown = configs.map(([name, value]) => name + (value === null ? ' deleted' : `=${value}`))
-  call.recordChange(`TOPIC:${topic}`, shown.join(' '), outcome)
-  const valueOf = (name: string) => configOverrides(metadata(), 'topic', topic).get(name) ?? null
-  await untilKnown(call, () => configs.every(([name, value]) => valueOf(name) === value))
+  finishChange(call.caller, `TOPIC:${topic}`, `partitions=${count}`, outcome)
 }

@@ -15,6 +15,7 @@ import {
   type StoredMessage,
   sysFlags,
 } from '@samsa/proto/rocketmq/message'
+import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import type { Forward } from '../calls.ts'
 import { rocketMqConfig } from '../config.ts'
@@ -65,7 +66,7 @@ export class Checks {
     for (const configs of services.metadata().configs.values()) {
       if (configs.get('delivery.questions.topic') !== rocketMqChecksTopic) continue
       // The next tick tries again.
-      return void topics.ensure(rocketMqChecksTopic).catch(() => undefined)
+      return void ensureOwnTopic(services, { name: rocketMqChecksTopic }).catch(() => undefined)
     }
   }
 

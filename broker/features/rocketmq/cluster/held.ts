@@ -7,6 +7,7 @@ import { delayHeaders } from '@samsa/proto/record/delay'
 import type { RecordHeader } from '@samsa/proto/record/record-cursor'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import type { SentMessage } from '@samsa/proto/rocketmq/message'
+import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'
 import { recallKey } from '../config.ts'
 import { delayOf, dueProperty, heldName, recallHandle, recallOf } from '../messages/holds.ts'
 import { offsetSpan } from '../messages/locator.ts'
@@ -48,7 +49,7 @@ export function delay(
 
 /** Adds the properties that checks need, except the producer group. */
 export async function makeHalf(
-  { services, topics, config }: RocketMq,
+  { services, config }: RocketMq,
   { topic, partition, name }: Target,
   { properties }: SentMessage,
 ): Promise<Hold> {
@@ -66,7 +67,7 @@ export async function makeHalf(
     refuse('MESSAGE_ILLEGAL', 'a transactional message cannot be delayed')
   }
   const messageId = checkedName('the id of a transactional message', properties.get('UNIQ_KEY'))
-  await topics.ensure(rocketMqChecksTopic)
+  await ensureOwnTopic(services, { name: rocketMqChecksTopic })
   properties.set('REAL_TOPIC', name).set('REAL_QID', String(partition))
   const nonce = randomInt(offsetSpan)
   return { nonce, headers: [header(delayHeaders.half, heldName(messageId, nonce))] }

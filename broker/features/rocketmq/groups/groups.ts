@@ -6,6 +6,7 @@ import { SerialTasks } from '@samsa/proto/limited-tasks'
 import type { Leaders } from '../../../peer/gateway/leaders.ts'
 import { requireNewCalls } from '../../../peer/gateway/new-calls.ts'
 import type { LinksOf } from '../../../peer/gateway/service.ts'
+import { ensureOwnTopic } from '../../../protocols/shared/rules/topics.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { BrokerError, isRetriable } from '../../../runtime/errors.ts'
 import type { calls, GroupAction, GroupResult, QueueOffset } from '../calls.ts'
@@ -108,8 +109,8 @@ export class Groups {
   }
 
   async #call(group: string, action: GroupAction): Promise<GroupResult> {
-    const { services, leaders, links, topics, clients } = this.#options
-    const { id: topicId } = await topics.ensure(offsetsTopic)
+    const { services, leaders, links, clients } = this.#options
+    const { id: topicId } = await ensureOwnTopic(services, { name: offsetsTopic })
     const call = async ({ leader }: { leader: number }) => {
       requireNewCalls(services.metadata(), leader)
       const request = { group, topics: clients.topicsOf(group), action }

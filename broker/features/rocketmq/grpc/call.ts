@@ -4,7 +4,7 @@ import type { Resource } from '@samsa/proto/grpc/gen/rocketmq'
 import type { Codec } from '@samsa/proto/grpc/service'
 import type { Peer } from '../../../network/protocol-server.ts'
 import type { Wire } from '../../../protocols/grpc/calls/wire.ts'
-import type { ConnectionQuota, Use } from '../../../protocols/shared/connection-quota.ts'
+import type { ConnectionQuota, Use } from '../../../protocols/shared/rules/quota.ts'
 import type { ByteBudget } from '../../../runtime/byte-budget.ts'
 import { pause } from '../../../runtime/pause.ts'
 import { grpcRequestBytesMax, nameCharsMax } from '../limits.ts'
@@ -114,7 +114,7 @@ export class Call extends Rights {
 
   /** Waits as the quotas demand. */
   async throttle(use: Use): Promise<void> {
-    for (let waitMs = this.throttleMs(use); waitMs > 0; waitMs = this.throttleMs(use)) {
+    for (let waitMs = this.quota.waitMs(use); waitMs > 0; waitMs = this.quota.waitMs(use)) {
       if (this.signal.aborted) refuse('TOO_MANY_REQUESTS', "the user's quota is used up")
       await pause(this.rocketMq.services.timers, waitMs, this.signal)
     }

@@ -2,6 +2,7 @@
 // settled. When the connection breaks, the locks run out: the client may go on at another node.
 
 import type { QueueId } from '../../../protocols/shared/receives/shapes.ts'
+import type { Caller } from '../../../protocols/shared/rules/caller.ts'
 import type { LockChanges } from '../calls.ts'
 import { leaseBytes, leasedMsMax, leaseMs, nameCharsMax } from '../limits.ts'
 import type { RocketMq } from '../rocketmq.ts'
@@ -10,7 +11,7 @@ import { Handles } from './handles.ts'
 
 interface Holder {
   readonly clientId: string
-  readonly caller: { readonly principal: string }
+  readonly caller: Caller
 }
 
 /** One response to a receive. */
@@ -44,7 +45,12 @@ export class Leases {
   }
 
   add(
-    { clientId, caller: { principal } }: Holder,
+    {
+      clientId,
+      caller: {
+        identity: { principal },
+      },
+    }: Holder,
     { queue: { topicId, groupId }, attemptId }: { queue: QueueId; attemptId: string },
     locks: readonly Lock[],
   ): void {
@@ -90,7 +96,8 @@ export class Leases {
   /** The client has stopped, so others can have its messages at once. */
   async endOf({ clientId, caller }: Holder): Promise<void> {
     const own = [...this.#leases.values()].filter(
-      ({ attempt }) => attempt.clientId === clientId && attempt.principal === caller.principal,
+      ({ attempt }) =>
+        attempt.clientId === clientId && attempt.principal === caller.identity.principal,
     )
     // A lease of no length, so that a retry that the client has asked for keeps its delay.
     await this.#end(own, 'renew')

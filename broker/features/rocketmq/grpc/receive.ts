@@ -36,10 +36,10 @@ export async function receive(call: Call): Promise<void> {
   const { locks, totals, services, config } = rocketMq
   const waitsUntilMs = services.clock.monotonicMs() + waitMsOf(call, request)
   const { topic, name, take } = await admit(call, request)
-  const { leases, quota } = connection
+  const { leases } = connection
   await leases.returnAttempt(request.attemptId)
   await call.throttle('fetchBytes')
-  const bytesMax = Math.min(pullBytes, quota.fetchBytesMax(call.caller.principal))
+  const bytesMax = Math.min(pullBytes, call.quota.fetchBytesMax)
   const waitMs = Math.max(0, Math.ceil(waitsUntilMs - services.clock.monotonicMs()))
   const found = await locks.receiver.receive({ ...take, bytesMax }, waitMs, signal)
   const messages = found ?? topicGone()
@@ -104,7 +104,7 @@ async function admit(call: Call, request: ReceiveMessageRequest) {
     throw error
   })
   const recordsMax = Math.min(batchSize, grpcItemsMax)
-  const memberId = call.clientId || call.caller.host
+  const memberId = call.clientId || call.caller.identity.host
   const take = { topicId: topic.id, groupId, recordsMax, lockMs, isLease, filter, memberId }
   return { topic, name, take }
 }
@@ -120,5 +120,5 @@ function claim(
   call.topic('READ', name)
   const sizeBytes = messages.reduce((sum, one) => sum + sizeOf(one), 0)
   call.hold(sizeBytes)
-  call.charge('fetchBytes', sizeBytes)
+  call.quota.charge('fetchBytes', sizeBytes)
 }

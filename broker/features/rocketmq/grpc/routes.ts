@@ -20,7 +20,7 @@ const { NORMAL, FIFO, DELAY, TRANSACTION } = MessageType
 export async function queryRoute(call: Call): Promise<void> {
   const request = await call.request(QueryRouteRequest)
   const { services, topics } = call.rocketMq
-  const { autoCreateTopicsEnable, numPartitions, internalTopics } = services.config()
+  const { numPartitions, internalTopics } = services.config()
   const name = call.nameOf(request.topic)
   const queue = queueOf(request, 0)
   const isReserved =
@@ -28,8 +28,8 @@ export async function queryRoute(call: Call): Promise<void> {
     name.startsWith('%') ||
     name === defaultTopic
   if (topics.find(name) === undefined) {
-    if (isReserved || !autoCreateTopicsEnable) call.topic('DESCRIBE', name)
-    else await call.createTopic(name, numPartitions)
+    if (isReserved) call.topic('DESCRIBE', name)
+    else await call.topicOrNew(name, numPartitions)
   }
   call.send(QueryRouteResponse, { status: ok, messageQueues: [queue] })
 }

@@ -54,7 +54,7 @@ export async function send(call: Call): Promise<void> {
   call.demandWrite(name)
   const topic = call.topic('WRITE', name)
   await call.throttle('produceBytes')
-  call.charge('produceBytes', bytes.length)
+  call.quota.charge('produceBytes', bytes.length)
   await decompress(call, messages)
   const prepared = []
   for (const message of messages) prepared.push(await prepare(call, { topic, name }, message))
@@ -93,7 +93,7 @@ async function decompress(call: Call, messages: readonly Message[]): Promise<voi
     if (message.systemProperties?.bodyEncoding === Encoding.GZIP) {
       const body = await plainBody(message.body, sysFlags.compressed)
       call.hold(body.length)
-      call.charge('produceBytes', Math.max(0, body.length - message.body.length))
+      call.quota.charge('produceBytes', Math.max(0, body.length - message.body.length))
       message.body = body
     }
     if (message.body.length === 0) refuse('MESSAGE_BODY_EMPTY', 'a message must have a body')

@@ -13,8 +13,7 @@ import {
 } from '../../../protocols/grpc/listener/connections.ts'
 import type { Http2Wire } from '../../../protocols/grpc/listener/http2-wire.ts'
 import { RequestMemory } from '../../../protocols/grpc/listener/request-memory.ts'
-import { ConnectionQuota } from '../../../protocols/shared/connection-quota.ts'
-import { BusyTime } from '../../../runtime/busy-time.ts'
+import { ConnectionQuota } from '../../../protocols/shared/rules/quota.ts'
 import { ByteBudget } from '../../../runtime/byte-budget.ts'
 import { accessKeysMax, requestOverheadBytes } from '../limits.ts'
 import { LogIn, type Signed } from '../log-in.ts'
@@ -139,10 +138,9 @@ function end(connection: Connection): void {
 
 async function run(method: Method, call: Call): Promise<void> {
   call.hold(requestOverheadBytes)
-  if (!call.rocketMq.services.quotas.enforced) return await method.handle(call)
+  if (!call.quota.isEnforced) return await method.handle(call)
   await call.throttle('busyMs')
-  const busy = new BusyTime()
-  await busy.ofAll(() => method.handle(call)).finally(() => call.charge('busyMs', busy.ms))
+  await call.quota.timed(() => method.handle(call))
 }
 
 function userOf(connection: Connection, wire: Http2Wire): string | Promise<never> {

@@ -58,7 +58,7 @@ function settingsFor(call: Call, { clientType, subscription }: Settings): Settin
   const common = { clientType, metric: { on: false } }
   if (subscription === null) return { ...common, ...ofProducers }
   const group = call.nameOf(subscription.group)
-  const isShown = group.length <= nameCharsMax && call.may('READ', 'GROUP', group)
+  const isShown = group.length <= nameCharsMax && call.caller.mayQuietly('READ', 'GROUP', group)
   const { isOrdered, delaysMs, attemptsMax } = settingsOf(call.rocketMq, isShown ? group : '')
   const longPollingTimeout = timeOf(receiveWaitMsMax)
   return {
@@ -91,7 +91,7 @@ class CommandStream {
   }
 
   may(operation: 'READ' | 'WRITE', topic: string): boolean {
-    return this.#call.may(operation, 'TOPIC', topic)
+    return this.#call.caller.mayQuietly(operation, 'TOPIC', topic)
   }
 
   /** A client that does not read gets no more checks. They are asked again. */

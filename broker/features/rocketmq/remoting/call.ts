@@ -4,7 +4,7 @@ import { type RequestName, type ResponseName, refuse } from '@samsa/proto/rocket
 import type { Command, Fields } from '@samsa/proto/rocketmq/command'
 import { jsonBytesMax } from '@samsa/proto/rocketmq/limits'
 import type { Operation } from '../../../access/authorization/acl.ts'
-import type { ConnectionQuota } from '../../../protocols/shared/connection-quota.ts'
+import type { ConnectionQuota } from '../../../protocols/shared/rules/quota.ts'
 import type { Queue } from '../messages/locator.ts'
 import { groupOfRetries } from '../messages/names.ts'
 import type { Source } from '../messages/records.ts'

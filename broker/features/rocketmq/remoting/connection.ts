@@ -15,8 +15,7 @@ import { CommandParser } from '@samsa/proto/rocketmq/parser'
 import type { Arrivals, Sender } from '../../../network/arrivals.ts'
 import type { Peer } from '../../../network/protocol-server.ts'
 import { PushConnection, type PushHandler } from '../../../network/push-connection.ts'
-import { ConnectionQuota } from '../../../protocols/shared/connection-quota.ts'
-import { BusyTime } from '../../../runtime/busy-time.ts'
+import { ConnectionQuota } from '../../../protocols/shared/rules/quota.ts'
 import type { ByteBudget } from '../../../runtime/byte-budget.ts'
 import { isTurnOver, nextTurn } from '../../../runtime/turns.ts'
 import { refusalOf } from '../errors.ts'
@@ -177,8 +176,9 @@ export class Connection implements PushHandler, Sender, CallHost {
         refuse('REQUEST_CODE_NOT_SUPPORTED', text)
       }
       const call = new Call(this, { name, command, principal })
-      const { enforced } = this.rocketMq.services.quotas
-      reply = await (enforced ? this.#handleMetered(handler, call) : handler.handle(call))
+      reply = await (call.quota.isEnforced
+        ? this.#handleMetered(handler, call)
+        : handler.handle(call))
     } catch (error) {
       reply = this.#refusal(command, error)
     }
@@ -191,19 +191,17 @@ export class Connection implements PushHandler, Sender, CallHost {
 
   /** For request_percentage. As in Kafka, the next requests of the connection pay for this one. */
   async #handleMetered(handler: Handler, call: Call): Promise<Reply> {
-    const busy = new BusyTime()
     try {
-      return await busy.ofAll(() => handler.handle(call))
+      return await call.quota.timed(() => handler.handle(call))
     } finally {
-      call.charge('busyMs', busy.ms)
       // It never rejects.
-      if (call.throttleMs('busyMs') > 0) void this.inOrder(this.#payForTime(call))
+      if (call.quota.waitMs('busyMs') > 0) void this.inOrder(this.#payForTime(call))
     }
   }
 
   async #payForTime(call: Call): Promise<void> {
-    while (call.throttleMs('busyMs') > 0 && !this.isEnding) {
-      await this.waiters.wait(call.throttleMs('busyMs'))
+    while (call.quota.waitMs('busyMs') > 0 && !this.isEnding) {
+      await this.waiters.wait(call.quota.waitMs('busyMs'))
     }
   }
 

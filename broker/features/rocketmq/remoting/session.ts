@@ -8,6 +8,7 @@ import { type Command, encodeHead, flags } from '@samsa/proto/rocketmq/command'
 import { hostBytes } from '@samsa/proto/rocketmq/host'
 import type { Peer } from '../../../network/protocol-server.ts'
 import type { PushConnection } from '../../../network/push-connection.ts'
+import { Caller } from '../../../protocols/shared/rules/caller.ts'
 import type { ClientView, ConsumerView, Forward } from '../calls.ts'
 import type { Client } from '../cluster/clients.ts'
 import { forwardMs, groupsPerClientMax, replyWaitMsMax } from '../limits.ts'
@@ -74,8 +75,8 @@ export class Session implements Client {
 
   may(operation: 'READ' | 'WRITE', topic: string): boolean {
     const { rocketMq, peer } = this.#host
-    const caller = { principal: this.#principal, host: peer.host, listener: peer.listener }
-    return rocketMq.services.authorizer()?.allows(caller, operation, 'TOPIC', topic) ?? true
+    const identity = { principal: this.#principal, host: peer.host, listener: peer.listener }
+    return new Caller(rocketMq.services, identity).mayQuietly(operation, 'TOPIC', topic)
   }
 
   wake(): void {

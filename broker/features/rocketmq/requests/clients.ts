@@ -23,9 +23,9 @@ export async function heartbeat(call: Call): Promise<Reply> {
     session.addProducer(checkedName('a group', groupName))
   }
   // One group without a right does not stop the client's others.
-  const allowed = all.filter(([group]) => call.may('READ', 'GROUP', group))
+  const allowed = all.filter(([group]) => call.caller.mayQuietly('READ', 'GROUP', group))
   await session.setConsumers(clientId, new Map(allowed))
-  for (const [group] of all) call.demand('READ', 'GROUP', group)
+  for (const [group] of all) call.caller.require('READ', 'GROUP', group)
   return {}
 }
 

@@ -56,7 +56,7 @@ export async function pull(call: Call): Promise<Reply> {
 }
 
 function isHeldUp(call: Call): boolean {
-  return call.connection.wire.isCongested || call.throttleMs('fetchBytes') > 0
+  return call.connection.wire.isCongested || call.quota.waitMs('fetchBytes') > 0
 }
 
 /** Waits until the socket has room and the quota allows it. "No messages" would not be true. */
@@ -69,7 +69,7 @@ async function turn(call: Call, waitMs: number): Promise<void> {
     if (leftMs <= 0 || connection.isEnding) {
       refuse('FLOW_CONTROL', "the user's quota is used up, or the client does not read")
     }
-    await connection.waiters.wait(Math.min(leftMs, call.throttleMs('fetchBytes') || leftMs))
+    await connection.waiters.wait(Math.min(leftMs, call.quota.waitMs('fetchBytes') || leftMs))
   }
 }
 
@@ -111,7 +111,7 @@ function* found(call: Call, queue: Queue, page: Page, filter: MessageFilter) {
     const properties = propertiesOf(record, source)
     const origin = isOfRetries ? properties.get('RETRY_TOPIC') : undefined
     // The right to a group must not open the copies of another topic's messages.
-    if (origin !== undefined) call.demand('READ', 'TOPIC', topicNameOf(origin))
+    if (origin !== undefined) call.caller.require('READ', 'TOPIC', topicNameOf(origin))
     if (filter(properties)) messages.push(messageOf(record, source, properties))
     else roomBytes += sizeOf(record)
     yield
@@ -119,7 +119,7 @@ function* found(call: Call, queue: Queue, page: Page, filter: MessageFilter) {
   const fields = fieldsOf(nextOffset, page)
   if (messages.length === 0) return { code: 'PULL_RETRY_IMMEDIATELY', fields } satisfies Reply
   const body = encodeStored(messages)
-  call.charge('fetchBytes', body.length)
+  call.quota.charge('fetchBytes', body.length)
   totals.messages.pulled += messages.length
   return { remark: 'FOUND', fields, body }
 }

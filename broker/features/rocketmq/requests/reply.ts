@@ -19,7 +19,7 @@ export async function reply(call: Call): Promise<Reply> {
     refuse('MESSAGE_ILLEGAL', `the body has more than ${bodyBytesMax} bytes`)
   }
   await throttle(call)
-  call.charge('produceBytes', command.body.length)
+  call.quota.charge('produceBytes', command.body.length)
   const nowMs = String(rocketMq.services.clock.nowMs())
   const response = await rocketMq.clients.forward({
     to: { type: 'requester', correlationId },

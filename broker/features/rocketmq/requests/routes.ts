@@ -19,13 +19,9 @@ const standbyName = 'samsa-standby'
 export const permissions = { read: 4, write: 2 }
 
 export async function route(call: Call): Promise<Reply> {
-  const { services, topics } = call.rocketMq
   const name = call.text('topic')
-  const isMissing = name === traceTopic && topics.find(name) === undefined
   // Go's client sends no trace without a route, so no first message would create the topic.
-  if (isMissing && services.config().autoCreateTopicsEnable) {
-    await call.createTopic(call.topicName('DESCRIBE', name), 1)
-  }
+  if (name === traceTopic) await call.topicOrNew(call.topicName('DESCRIBE', name), 1)
   const queues = queueCountOf(call, name)
   const brokers = brokersOf(call)
   return jsonReply({

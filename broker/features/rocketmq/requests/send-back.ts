@@ -39,8 +39,8 @@ export async function sendBack(call: Call): Promise<Reply> {
     .set('DELAY', String(level))
   const copy = copyOf(record, message, added)
   if (!isDead) copy.headers.push(levelDelay(level, config.delayLevelsMs).header)
-  call.charge('produceBytes', sizeOf(copy))
-  const topic = await topics.ensure((isDead ? deadLetterPrefix : retryPrefix) + group)
+  call.quota.charge('produceBytes', sizeOf(copy))
+  const topic = await call.groupTopic((isDead ? deadLetterPrefix : retryPrefix) + group)
   if (!isDead) topics.requireDelays(topic)
   await queues.append({ topic, partition: 0 }, copy)
   totals.messages[isDead ? 'dead_lettered' : 'retried']++

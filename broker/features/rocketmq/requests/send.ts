@@ -58,7 +58,7 @@ async function start(call: Call, sent: SendHeader): Promise<Started> {
   const { flag, properties } = sent
   const body = await plainBody(command.body, sent.sysFlag)
   const propertiesText = command.fields.get('i') ?? command.fields.get('properties') ?? ''
-  call.charge('produceBytes', body.length + propertiesText.length)
+  call.quota.charge('produceBytes', body.length + propertiesText.length)
   if (!sent.isBatch && (await isGivenUp(call, sent))) return deadLetter(call, sent, body)
   const topic = rocketMq.topics.find(sent.topic) ?? (await created(call, sent))
   const queue = queueOf(topic, sent.queueId < 0 ? randomInt(topic.partitions.length) : sent.queueId)
@@ -72,20 +72,19 @@ async function start(call: Call, sent: SendHeader): Promise<Started> {
 /** Waits as the quota of producers demands. */
 export async function throttle(call: Call): Promise<void> {
   const { connection } = call
-  for (let waitMs = call.throttleMs('produceBytes'); waitMs > 0; ) {
+  for (let waitMs = call.quota.waitMs('produceBytes'); waitMs > 0; ) {
     // Or a producer would escape its quota by a connection for each message.
     if (connection.isEnding) refuse('SYSTEM_BUSY', "the user's producer_byte_rate is used up")
     await connection.waiters.wait(waitMs)
-    waitMs = call.throttleMs('produceBytes')
+    waitMs = call.quota.waitMs('produceBytes')
   }
 }
 
-async function created(call: Call, sent: SendHeader): Promise<TopicImage> {
-  const { services, topics } = call.rocketMq
-  if (groupOfRetries(sent.topic) !== null) return topics.ensure(sent.topic)
-  if (!services.config().autoCreateTopicsEnable) call.topic('WRITE', sent.topic)
+function created(call: Call, sent: SendHeader): Promise<TopicImage> {
+  if (groupOfRetries(sent.topic) !== null) return call.groupTopic(sent.topic)
   const count = Math.min(sent.defaultTopicQueueNums, defaultQueuesMax)
-  return await call.createTopic(sent.topic, count > 0 ? count : services.config().numPartitions)
+  const { numPartitions } = call.rocketMq.services.config()
+  return call.topicOrNew(sent.topic, count > 0 ? count : numPartitions)
 }
 
 function recordFor({ connection }: Call, sent: SendHeader, message: SentMessage): NewRecord {
@@ -159,8 +158,8 @@ async function isGivenUp({ rocketMq }: Call, sent: SendHeader): Promise<boolean>
 }
 
 async function deadLetter(call: Call, sent: SendHeader, body: Buffer): Promise<Started> {
-  const { topics, totals } = call.rocketMq
-  const topic = await topics.ensure(deadLetterPrefix + groupOfRetries(sent.topic))
+  const { totals } = call.rocketMq
+  const topic = await call.groupTopic(deadLetterPrefix + groupOfRetries(sent.topic))
   sent.properties.delete('DELAY')
   totals.messages.dead_lettered++
   return appended(call, { topic, partition: 0 }, recordFor(call, sent, { ...sent, body }))

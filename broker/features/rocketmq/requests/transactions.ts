@@ -28,10 +28,10 @@ export async function endTransaction(call: Call): Promise<Reply> {
   const found = queuesAt(locator, services.metadata(), named ? [named] : []).filter(({ topic }) =>
     holdsRecords(call.rocketMq, topic.name),
   )
-  const allowed = found.filter(({ topic }) => call.may('WRITE', 'TOPIC', topic.name))
+  const allowed = found.filter(({ topic }) => call.caller.mayQuietly('WRITE', 'TOPIC', topic.name))
   const { topic } =
     allowed[0] ?? found[0] ?? refuse('SYSTEM_ERROR', 'there is no such half message')
-  call.demand('WRITE', 'TOPIC', topic.name)
+  call.caller.require('WRITE', 'TOPIC', topic.name)
   const record = { key: null, value: null, headers: [header(decision, name)] }
   await Promise.all(allowed.map((queue) => queues.append(queue, record)))
   return {}

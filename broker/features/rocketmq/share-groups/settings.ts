@@ -6,7 +6,7 @@ import { configOverrides } from '@samsa/controller/image'
 import { refuse } from '@samsa/proto/rocketmq/codes'
 import { retryDelayMsMax } from '../../../config/retry-delays.ts'
 import { servesShareGroups } from '../../../protocols/shared/group-features.ts'
-import { askController, untilKnown } from '../admin/changes.ts'
+import { changeConfigs } from '../../../protocols/shared/rules/changes.ts'
 import { reconsumeTimesDefault } from '../limits.ts'
 import { deadLetterPrefix, topicNameOf } from '../messages/names.ts'
 import type { Rights } from '../rights.ts'
@@ -57,7 +57,7 @@ export function delaysText(delaysMs: readonly number[]): string {
 /** A group that names its dead-letter topic counts as set up. Configs that it has stay. */
 export async function setUp(call: Rights, group: string): Promise<void> {
   const { rocketMq } = call
-  const { services, topics } = rocketMq
+  const { services } = rocketMq
   if (!servesShareGroups(services)) {
     refuse('ILLEGAL_OPERATION', 'gRPC consumers need share.version=1: finalize the upgrade')
   }
@@ -68,14 +68,14 @@ export async function setUp(call: Rights, group: string): Promise<void> {
   const named = ownConfigs(rocketMq, group).get(deadLettersKey)
   if (named !== undefined) {
     // `mqadmin deleteSubGroup` deletes it.
-    if (named === topicNameOf(deadLetters)) await topics.ensure(deadLetters)
+    if (named === topicNameOf(deadLetters)) await call.groupTopic(deadLetters)
     return
   }
   if (await services.isGroupIdTaken(group)) {
     const fix = `name another group, or delete this one with 'samsa group delete ${group}'`
     refuse('INVALID_PARAMETER', `${group} has been used by consumers of another protocol: ${fix}`)
   }
-  const { name } = await topics.ensure(deadLetters)
+  const { name } = await call.groupTopic(deadLetters)
   const own = ownConfigs(rocketMq, group)
   const defaults = Object.entries({
     [deadLettersKey]: name,
@@ -92,22 +92,10 @@ export async function configure(
   group: string,
   configs: ReadonlyMap<string, string | null>,
 ): Promise<void> {
-  const { rocketMq } = call
-  const differing = () =>
-    [...configs].filter(
-      ([name, value]) => (ownConfigs(rocketMq, group).get(name) ?? null) !== value,
-    )
-  const changes = differing().map(
-    ([name, value]) => ({ name, value, operation: value === null ? 'delete' : 'set' }) as const,
+  const own = ownConfigs(call.rocketMq, group)
+  const changes = Array.from(configs, ([name, value]) => ({ name, value })).filter(
+    ({ name, value }) => (own.get(name) ?? null) !== value,
   )
   if (changes.length === 0) return
-  const resources = [{ type: 'group', name: group, changes } as const]
-  const outcome = await askController(call, () =>
-    rocketMq.services.controller.incrementalAlterConfigs({ resources, validateOnly: false }),
-  )
-  const shown = changes.map(({ name, value }) =>
-    value === null ? `${name} deleted` : `${name}=${value}`,
-  )
-  call.recordChange(`GROUP:${group}`, shown.join(' '), outcome)
-  await untilKnown(call, () => differing().length === 0)
+  await changeConfigs(call.rocketMq.services, call.caller, { type: 'group', name: group }, changes)
 }

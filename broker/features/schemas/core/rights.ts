@@ -9,7 +9,7 @@ import {
   topicOfSubject,
 } from '@samsa/proto/schema/subjects'
 import type { Operation } from '../../../access/authorization/acl.ts'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
+import type { Caller } from '../../../protocols/shared/rules/caller.ts'
 import { refuse } from '../errors.ts'
 import type { Schema, Version } from '../types.ts'
 import { bareName } from './names.ts'
@@ -25,25 +25,23 @@ function resourceOf(subject: string): string {
 
 export interface RightsBasis {
   /** Null allows everything. */
-  readonly rights: Rights | null
-  /** Whether a DENY forbids the caller an operation on a topic resource. */
-  readonly isDenied: (operation: Operation, resource: string) => boolean
+  readonly caller: Caller | null
   readonly principal: string
   readonly state: State
 }
 
 export class SubjectRights {
-  readonly #rights: Rights | null
-  readonly #basis: RightsBasis
+  readonly #caller: Caller | null
+  readonly #state: State
 
-  constructor(basis: RightsBasis) {
-    this.#rights = basis.rights
-    this.#basis = basis
+  constructor({ caller, state }: RightsBasis) {
+    this.#caller = caller
+    this.#state = state
   }
 
   /** Whom a new version's record names, if it has references. */
   get author(): string | undefined {
-    return this.#rights === null ? undefined : this.#basis.principal
+    return this.#caller?.identity.principal
   }
 
   /** Whether the caller may read at least some of the subject's versions. */
@@ -56,7 +54,7 @@ export class SubjectRights {
     return this.#isAllowedByReferrer(
       'DESCRIBE',
       subjectVersion.subject,
-      this.#basis.state.referrersTo(subjectVersion),
+      this.#state.referrersTo(subjectVersion),
     )
   }
 
@@ -73,7 +71,7 @@ export class SubjectRights {
 
   /** Whether the caller has the right to some subject that needs this one, also through others. */
   reaches(operation: Operation, subject: string): boolean {
-    return this.#isAllowedByReferrer(operation, subject, this.#basis.state.referrersOf(subject))
+    return this.#isAllowedByReferrer(operation, subject, this.#state.referrersOf(subject))
   }
 
   demandRead(subject: string): void {
@@ -94,14 +92,14 @@ export class SubjectRights {
     { isSecret = false, added }: { isSecret?: boolean; added?: Schema } = {},
   ): void {
     const resource = this.#resourceFor(operation, subject, added)
-    if (this.#rights?.can(operation, 'TOPIC', resource) !== false) return
+    if (this.#caller?.may(operation, 'TOPIC', resource) !== false) return
     const what = isSecret ? 'a subject of this schema' : `the topic resource '${resource}'`
     refuse('denied', `Not authorized: this needs an ACL that allows ${operation} on ${what}.`)
   }
 
   /** For what concerns a whole context, such as its ids. */
   demandCluster(): void {
-    if (this.#rights?.canOnCluster('ALTER_CONFIGS') !== false) return
+    if (this.#caller?.may('ALTER_CONFIGS', 'CLUSTER') !== false) return
     refuse('denied', 'Not authorized: this needs an ACL that allows ALTER_CONFIGS on the cluster.')
   }
 
@@ -111,31 +109,34 @@ export class SubjectRights {
     subject: string,
     referrers: readonly Version[],
   ): boolean {
-    const [{ isDenied }, resource] = [this.#basis, resourceOf(subject)]
-    if (isDenied('READ', resource) || isDenied('DESCRIBE', resource)) return false
+    if (this.#isShut('DESCRIBE', resourceOf(subject))) return false
     const seen = new Set(referrers)
     for (const one of seen) {
-      if (one.registeredBy !== this.#basis.principal && this.#has(operation, one.subject))
-        return true
-      for (const further of this.#basis.state.referrersTo(one)) seen.add(further)
+      if (one.registeredBy !== this.author && this.#has(operation, one.subject)) return true
+      for (const further of this.#state.referrersTo(one)) seen.add(further)
     }
     return false
   }
 
   #has(operation: Operation, subject: string): boolean {
     const resource = this.#resourceFor(operation, subject)
-    return this.#rights?.quietly.can(operation, 'TOPIC', resource) ?? true
+    return this.#caller?.mayQuietly(operation, 'TOPIC', resource) ?? true
   }
 
   /** A topic's rights also count for a subject that begins with a record of the name that it has. */
   #resourceFor(operation: Operation, subject: string, added?: Schema): string {
-    const [{ state, isDenied }, own] = [this.#basis, resourceOf(subject)]
+    const own = resourceOf(subject)
     const named = isOfTopic(subject) ? undefined : topicAndRecordOf(bareName(subject))
-    if (!named || !this.#rights?.quietly.can(operation, 'TOPIC', named.topic)) return own
-    const [first = added] = state.versionsOf(subject)
+    if (!named || !this.#caller?.mayQuietly(operation, 'TOPIC', named.topic)) return own
+    const [first = added] = this.#state.versionsOf(subject)
     // Without a version there is nothing to read, but settings would outlast the question.
     const isTopics = first ? declaresRecord(first, named.record) : operation !== 'ALTER_CONFIGS'
-    const isShut = isDenied(operation, own) || (operation === 'DESCRIBE' && isDenied('READ', own))
-    return isTopics && !isShut ? named.topic : own
+    return isTopics && !this.#isShut(operation, own) ? named.topic : own
+  }
+
+  /** Whether a DENY forbids the operation. One of READ also hides the schemas. */
+  #isShut(operation: Operation, resource: string): boolean {
+    const isDenied = (one: Operation) => this.#caller?.isDenied(one, 'TOPIC', resource) === true
+    return isDenied(operation) || (operation === 'DESCRIBE' && isDenied('READ'))
   }
 }

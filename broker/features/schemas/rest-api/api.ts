@@ -12,6 +12,7 @@ import {
   pathParts,
   routeOf,
 } from '../../../network/http-api.ts'
+import { Caller } from '../../../protocols/shared/rules/caller.ts'
 import type { BrokerServices } from '../../../protocols/shared/services.ts'
 import { Counter, type MetricsRegistry } from '../../../runtime/prometheus.ts'
 import { RegistryError } from '../errors.ts'
@@ -20,7 +21,8 @@ import { bodyBytesMax, concurrentRequestsMax, requestsWaitingMax, urlCharsMax } 
 import { parametersOf } from './parameters.ts'
 import { type Call, routes } from './routes.ts'
 
-export interface RegistryApiOptions extends Pick<BrokerServices, 'audit' | 'metadata'> {
+export interface RegistryApiOptions
+  extends Pick<BrokerServices, 'audit' | 'authorizer' | 'metadata'> {
   readonly schemas: CallRegistry
   readonly metrics: MetricsRegistry
   readonly logger: Logger
@@ -82,18 +84,19 @@ export class RegistryApi {
   }
 
   async #call<Name extends OperationName>(caller: ApiCaller, name: Name, request: RequestOf<Name>) {
-    const { audit, schemas } = this.#options
+    const { schemas } = this.#options
+    const audited = new Caller(this.#options, caller, 'the schema registry')
     // Serializers register their schemas at every start, which mostly changes nothing.
     let hasChanged = false
     try {
       const response = await schemas(caller, name, request, () => {
         hasChanged = true
       })
-      if (hasChanged) audit.record(changeOf(caller, name, { ...request, ...Object(response) }))
+      if (hasChanged) audited.recordChange(...changeOf(name, { ...request, ...Object(response) }))
       return response
     } catch (error) {
       if (error instanceof RegistryError && /^(register|set|delete)/.test(name)) {
-        audit.record({ ...changeOf(caller, name, request), error: String(error.code) })
+        audited.recordChange(...changeOf(name, request), `${error.code}`)
       }
       throw error
     }
@@ -103,12 +106,10 @@ export class RegistryApi {
 /** Not schemas, metadata or rules, which may hold secrets. */
 const auditedFields = ['version', 'id', 'permanent', 'mode', 'compatibilityLevel', 'alias']
 
-function changeOf(caller: ApiCaller, name: string, all: object) {
+function changeOf(name: string, all: object): [resource: string, change: string] {
   const fields = all as Record<string, string | number | boolean | undefined>
   const details = auditedFields.flatMap((key) => (fields[key] ? `${key}=${fields[key]}` : []))
-  const change = [name, ...details].join(' ')
-  const resource = `SUBJECT:${fields.subject ?? ':.:'}`
-  return { event: 'change', ...caller, api: 'the schema registry', resource, change } as const
+  return [`SUBJECT:${fields.subject ?? ':.:'}`, [name, ...details].join(' ')]
 }
 
 /** Confluent's code was 409 up to 8.1, and franz-go's `sr` 1.9 takes 40901 for an unknown error. */

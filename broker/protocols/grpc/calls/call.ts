@@ -4,7 +4,7 @@
 
 import { EventEmitter } from 'node:events'
 import { messageBytesMax } from '@samsa/proto/grpc/options'
-import type { QuotaClient } from '../../../access/quota/client-quotas.ts'
+import { Quota } from '../../shared/rules/quota.ts'
 import { kafkaErrorOf, StorageError, statusOf, tooLarge } from '../failure.ts'
 import { plainRequestBytesMax } from '../limits.ts'
 import type { Services } from '../services.ts'
@@ -23,14 +23,12 @@ export function requestBytesMax({ produces }: { readonly produces?: boolean }): 
   return produces === true ? messageBytesMax : plainRequestBytesMax
 }
 
-const noCost = { produceBytes: 0, fetchBytes: 0, busyMs: 0 }
-
 /** Emits 'data' for each request, and 'end' when the caller has closed its side. */
 export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end: [] }> {
   readonly caller: Caller
   /** Aborts when the call has ended, by either side. */
   readonly signal: AbortSignal
-  readonly quotaClient: QuotaClient
+  readonly quota: Quota
   readonly #method: MethodRules<Request, Response>
   readonly #wire: Wire
   readonly #options: CallOptions
@@ -41,13 +39,12 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
     this.caller = options.caller
     this.signal = wire.signal
     const { principal, clientId } = options.caller.identity
-    this.quotaClient = { connection: this, principal, clientId }
+    this.quota = new Quota(options.services, { connection: this, principal, clientId })
     this.#method = method
     this.#wire = wire
     this.#options = options
-    const { quotas, clock } = options.services
     this.onClosed(() => {
-      quotas.leave(this, clock.monotonicMs())
+      this.quota.leave()
       this.resume()
     })
   }
@@ -83,7 +80,7 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
     if (this.signal.aborted) return
     const isFetched = this.#method.fetches?.(response) === true
     const message = this.#method.responseSerialize(response)
-    const delayMs = isFetched ? this.#spend({ fetchBytes: message.length }) : 0
+    const delayMs = isFetched ? this.quota.spend({ fetchBytes: message.length }) : 0
     if (delayMs === 0) return this.#wire.write(message, done)
     const delayed = this.wait(delayMs)
     this.#wire.write(message, () => void delayed.then(() => this.signal.aborted || done()))
@@ -100,12 +97,6 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
     const { timers } = this.#options.services
     await this.#untilClosed((done) => (timer = timers.schedule(durationMs, done)))
     timer?.cancel()
-  }
-
-  /** The largest response that keeps the delays of the caller's quota short. */
-  get fetchBytesMax(): number {
-    const { quotas, clock } = this.#options.services
-    return quotas.fetchBytesMax(this.quotaClient, clock.monotonicMs())
   }
 
   end(): void {
@@ -127,7 +118,7 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
       if (bytes === null && isDuplex) return void this.emit('end')
       if (bytes === null) throw new StorageError('INVALID_REQUEST', 'the call has no request')
       const produceBytes = this.#method.produces === true ? bytes.length : 0
-      const delayMs = Math.max(owedMs, this.#spend({ produceBytes }))
+      const delayMs = Math.max(owedMs, this.quota.spend({ produceBytes }))
       if (delayMs > 0) await this.wait(delayMs)
       while (this.#paused !== null) await this.#paused.promise
       if (this.signal.aborted) return
@@ -140,11 +131,8 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
 
   /** The delay of a new call: it waits for what the caller's earlier calls owe. */
   #enter(): number {
-    const { quotas, clock } = this.#options.services
-    if (!quotas.enforced) return 0
-    const fetches = this.#method.fetches !== undefined
-    const fetchMs = fetches ? quotas.enterFetch(this.quotaClient, clock.monotonicMs()) : 0
-    return Math.max(fetchMs, quotas.enterRequest(this.quotaClient, clock.monotonicMs()))
+    const fetchMs = this.#method.fetches === undefined ? 0 : this.quota.enter('fetchBytes')
+    return Math.max(fetchMs, this.quota.enter('busyMs'))
   }
 
   /** Returns the delay for the processor time that it has taken. */
@@ -154,7 +142,7 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
     const request = this.#decode(bytes)
     this.#method.guard(request, this.caller, isFirst)
     this.emit('data', request)
-    return this.#spend({ busyMs: monotonicMs() - beganMs })
+    return this.quota.spend({ busyMs: monotonicMs() - beganMs })
   }
 
   #decode(bytes: Buffer): Request {
@@ -166,12 +154,6 @@ export class Call<Request, Response> extends EventEmitter<{ data: [Request]; end
       const reason = error instanceof Error ? error.message : String(error)
       throw new StorageError('INVALID_REQUEST', `the request cannot be read: ${reason}`)
     }
-  }
-
-  #spend(cost: Partial<typeof noCost>): number {
-    const { quotas, clock } = this.#options.services
-    if (!quotas.enforced) return 0
-    return quotas.spend(this.quotaClient, { ...noCost, ...cost }, clock.monotonicMs())
   }
 
   #untilClosed(begin: (done: () => void) => void): Promise<void> {

@@ -13,7 +13,7 @@ import { StorageError } from '../failure.ts'
 import type { Services } from '../services.ts'
 import { beginPartitions } from './counts.ts'
 
-type Asking = Pick<Call<unknown, unknown>, 'caller' | 'quotaClient'>
+type Asking = Pick<Call<unknown, unknown>, 'caller' | 'quota'>
 
 const mebibyte = 1024 * 1024
 /** Concerns only finished jobs. Their ids count for this time, whatever the size. */

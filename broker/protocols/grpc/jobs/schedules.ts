@@ -14,7 +14,7 @@ import {
   schedulesText,
 } from '../../../config/schedules.ts'
 import { ConfigError } from '../../../config/value.ts'
-import { finish, outcomeOf } from '../admin.ts'
+import { askController, finishChange } from '../../shared/rules/changes.ts'
 import type { Caller } from '../calls/caller.ts'
 import { StorageError } from '../failure.ts'
 import type { Services } from '../services.ts'
@@ -51,7 +51,7 @@ export class ScheduleChanges {
     // Applications set their schedules at every start.
     if (schedulesText(after) === schedulesText(before)) return old !== undefined
     const change = `schedule ${given.name} ${remove ? 'removed' : `set to ${given.cron}`}`
-    finish(caller, { resource: `TOPIC:${queue}`, change }, await this.#store(queue, after))
+    finishChange(caller, `TOPIC:${queue}`, change, await this.#store(queue, after))
     return old !== undefined
   }
 
@@ -61,7 +61,7 @@ export class ScheduleChanges {
       { name: schedulesConfig, value, operation: value === null ? 'delete' : 'set' } as const,
     ]
     const resources = [{ type: 'topic', name: queue, changes } as const]
-    return outcomeOf(this.#services, () =>
+    return askController(this.#services, () =>
       this.#services.controller.incrementalAlterConfigs({ resources, validateOnly: false }),
     )
   }

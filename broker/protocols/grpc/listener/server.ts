@@ -7,7 +7,7 @@ import type { Socket } from 'node:net'
 import { authorizationKey, clientIdKey } from '@samsa/proto/grpc/metadata'
 import type { Peer, ProtocolServer } from '../../../network/protocol-server.ts'
 import { UserShares } from '../../../runtime/user-shares.ts'
-import type { Identity } from '../calls/caller.ts'
+import { Caller, type Identity } from '../calls/caller.ts'
 import type { Dispatcher } from '../calls/dispatcher.ts'
 import { kafkaErrorOf, StorageError, statusOf } from '../failure.ts'
 import * as limits from '../limits.ts'
@@ -89,7 +89,7 @@ export class ListenerServer implements ProtocolServer {
 
   #reserveFor(identity: Identity): Reserve {
     return async (bytes, signal) => {
-      if (this.#options.services.authorizer()?.allowsSomething(identity) === false) {
+      if (!new Caller(this.#options.services, identity).hasRights()) {
         const text = `${identity.principal} has no rights: it needs an ACL`
         throw new StorageError('TOPIC_AUTHORIZATION_FAILED', text)
       }

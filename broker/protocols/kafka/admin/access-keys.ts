@@ -19,19 +19,18 @@ import {
   type SetAccessKey,
   setAccessKeyName,
 } from '@samsa/proto/kafka/access-keys'
-import type { Audit } from '../../../access/audit/audit.ts'
 import { permissionTypes } from '../../../access/authorization/acl.ts'
 import { isSameSecret } from '../../../access/security/digest.ts'
 import type { BrokerConfig } from '../../../config/broker-config.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { errorText } from '../../shared/call-controller.ts'
+import { Caller, type CallerServices } from '../../shared/rules/caller.ts'
 import type { NamedOperation } from './operation.ts'
 
-interface Users {
+interface Users extends CallerServices {
   metadata(): MetadataImage
   config(): BrokerConfig
   readonly controller: Pick<Controller, 'setPasswordHash'>
-  readonly audit: Pick<Audit, 'record'>
 }
 
 const saltBytes = 24
@@ -66,8 +65,7 @@ const importAccessKey: NamedOperation<Users, ImportAccessKey, ImportedAccessKey>
     if (remark !== null) return { outcome: 'left out', remark }
     if (request.execute) {
       await store(users, request)
-      const resource = `USER:${request.user}`
-      users.audit.record({ event: 'change', ...caller, api: 'DescribeCluster', resource, change })
+      new Caller(users, caller, 'DescribeCluster').recordChange(`USER:${request.user}`, change)
     }
     return { outcome: 'new', remark: null }
   },

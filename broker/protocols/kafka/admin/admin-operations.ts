@@ -5,10 +5,9 @@ import { ControllerError } from '@samsa/controller/errors'
 import { adminOperationBytesMax } from '@samsa/proto/kafka/admin-operation'
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import type { Audit } from '../../../access/audit/audit.ts'
-import { type Authorizer, CallerRights } from '../../../access/authorization/authorizer.ts'
 import { BrokerError } from '../../../runtime/errors.ts'
-import { recordChanges, recordDecisions } from '../audit/requests.ts'
+import { Caller, type CallerServices } from '../../shared/rules/caller.ts'
+import { recordChanges } from '../audit/change.ts'
 import type { AdminOperation, ErrorFields, FieldOperation, NamedOperation } from './operation.ts'
 
 /** A row with the service that it acts on. */
@@ -23,19 +22,14 @@ export interface AdminCaller {
   readonly listener: string
 }
 
-interface Options {
-  authorizer(): Authorizer | null
-  readonly audit: Audit
-}
-
 type Fields = Readonly<Record<string, unknown>>
 
 export class AdminOperations {
-  readonly #options: Options
+  readonly #options: CallerServices
   readonly #inFields: BoundOperation<FieldOperation<unknown>>[] = []
   readonly #byName = new Map<string, BoundOperation<NamedOperation<unknown>>>()
 
-  constructor(operations: readonly BoundOperation[], options: Options) {
+  constructor(operations: readonly BoundOperation[], options: CallerServices) {
     this.#options = options
     for (const { row, service } of operations) {
       if ('name' in row) this.#byName.set(row.name, { row, service })
@@ -44,29 +38,35 @@ export class AdminOperations {
   }
 
   /** Returns the fields to add to the response of the API with this name. */
-  async respond(api: string, decoded: unknown, caller: AdminCaller): Promise<Fields> {
+  async respond(api: string, decoded: unknown, client: AdminCaller): Promise<Fields> {
+    const { principal, clientHost: host, listener } = client
+    const caller = new Caller(this.#options, { principal, host, listener }, api)
     const request = decoded as Fields
     const responses: Record<string, unknown> = {}
     for (const bound of this.#inFields) {
       const { row } = bound
       const own = apis[row.api].name === api && request[row.requestField]
       if (!own) continue
-      responses[row.responseField] = await this.#runInField(bound, own, { api, caller })
+      responses[row.responseField] = await this.#runInField(bound, own, caller)
     }
     const named = request['samsaOperation'] as { name: string; body: Buffer } | null | undefined
-    if (named) responses['samsaOperation'] = await this.#runNamed(named, { api, caller })
+    if (named) responses['samsaOperation'] = await this.#runNamed(named, caller)
     return responses
   }
 
-  async #runInField(bound: BoundOperation<FieldOperation<unknown>>, request: unknown, call: Call) {
-    const response = await this.#run(bound, request, call).catch((error: unknown) =>
+  async #runInField(
+    bound: BoundOperation<FieldOperation<unknown>>,
+    request: unknown,
+    caller: Caller,
+  ) {
+    const response = await this.#run(bound, request, caller).catch((error: unknown) =>
       bound.row.refusal(errorFieldsOf(error), request),
     )
-    this.#record(bound, request, call, response as Partial<ErrorFields>)
+    this.#record(bound, request, caller, response as Partial<ErrorFields>)
     return response
   }
 
-  async #runNamed({ name, body }: { name: string; body: Buffer }, call: Call) {
+  async #runNamed({ name, body }: { name: string; body: Buffer }, caller: Caller) {
     const refusal = (error: unknown) => ({ ...errorFieldsOf(error), body: null })
     const bound = this.#byName.get(name)
     if (bound === undefined) {
@@ -78,45 +78,30 @@ export class AdminOperations {
     } catch (error) {
       return refusal(error)
     }
-    const response = await this.#run(bound, request, call).then((result) => {
+    const response = await this.#run(bound, request, caller).then((result) => {
       const json = Buffer.from(JSON.stringify(result ?? null))
       return { errorCode: errorCodes.NONE, errorMessage: null, body: json }
     }, refusal)
-    this.#record(bound, request, call, response)
+    this.#record(bound, request, caller, response)
     return response
   }
 
-  async #run({ row, service }: BoundOperation, request: unknown, { api, caller }: Call) {
-    const { principal, clientHost: host, listener } = caller
-    const { audit } = this.#options
-    const [authorizer, right] = [this.#options.authorizer(), row.right(request)]
-    if (authorizer !== null && right !== null) {
-      const rights = new CallerRights(authorizer, { principal, host }, audit.watched)
-      const isAllowed = rights.canOnCluster(right)
-      recordDecisions(audit, api, caller, rights.takeDecisions() ?? [])
-      if (!isAllowed) {
-        throw new BrokerError('CLUSTER_AUTHORIZATION_FAILED', `this needs ${right} on the cluster`)
-      }
-    }
-    return await row.run(service, request, { principal, host, listener })
+  async #run({ row, service }: BoundOperation, request: unknown, caller: Caller) {
+    const right = row.right(request)
+    if (right !== null) caller.require(right, 'CLUSTER')
+    return await row.run(service, request, caller.identity)
   }
 
   #record(
     { row, service }: BoundOperation,
     request: unknown,
-    { api, caller }: Call,
+    caller: Caller,
     { errorCode = errorCodes.NONE }: { readonly errorCode?: number },
   ): void {
-    const { audit } = this.#options
-    if (!audit.isEnabledFor('change')) return
+    if (!this.#options.audit.isEnabledFor('change')) return
     const changes = row.changes(request, service).map((change) => ({ ...change, errorCode }))
-    recordChanges(audit, api, caller, changes)
+    recordChanges(caller, changes)
   }
-}
-
-interface Call {
-  readonly api: string
-  readonly caller: AdminCaller
 }
 
 /** Any other error is a bug, and closes the connection. */

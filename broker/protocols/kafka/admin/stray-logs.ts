@@ -4,9 +4,9 @@
 import type { Outcome } from '@samsa/controller/requests'
 import { BrokerError } from '../../../runtime/errors.ts'
 import { errorFields, refusable } from '../../shared/call-controller.ts'
+import { shownConfig } from '../../shared/rules/changes.ts'
 import type { BrokerServices } from '../../shared/services.ts'
 import { cluster } from '../audit/change.ts'
-import { shownConfig } from '../audit/changes.ts'
 import { taggedOperation } from './operation.ts'
 
 type Services = Pick<BrokerServices, 'config' | 'controller' | 'replicas'>

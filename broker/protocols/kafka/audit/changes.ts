@@ -1,6 +1,6 @@
 // Describes the changes of admin requests for the audit log, per API. Only fields named here are
 // logged, so that no secret is included by accident; config values are left out if they are
-// passwords or unknown.
+// passwords or unknown. New topics are recorded where they are created, for all protocols.
 
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import {
@@ -10,8 +10,7 @@ import {
   resourceTypes,
 } from '../../../access/authorization/acl.ts'
 import type { ConfigCatalog } from '../../../config/catalog.ts'
-import { clientMetricsConfigs, groupConfigs } from '../../../config/group-configs.ts'
-import { topicConfigs } from '../../../config/topic-configs.ts'
+import { type ConfigValue, shownConfig } from '../../shared/rules/changes.ts'
 import type { RequestOf, ResponseOf } from '../handlers/handler.ts'
 import { type Change, cluster } from './change.ts'
 
@@ -22,19 +21,6 @@ type ChangesOf<N extends ApiName> = (
 ) => readonly Change[]
 
 export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
-  createTopics: ({ topics, validateOnly }, response, catalog) => {
-    const requested = new Map(topics.map((topic) => [topic.name, topic]))
-    return response.topics
-      .map(({ name, errorCode, numPartitions, replicationFactor }) => {
-        const counts = `created: partitions=${numPartitions} replicas=${replicationFactor}`
-        const change = [
-          counts,
-          ...(requested.get(name)?.configs ?? []).map((one) => shownConfig(one, catalog)),
-        ].join(' ')
-        return { resource: `TOPIC:${name}`, change, errorCode }
-      })
-      .filter(() => !validateOnly)
-  },
   deleteTopics: (_, { responses }) =>
     responses.map(({ name, topicId, errorCode }) => ({
       resource: `TOPIC:${name ?? topicId}`,
@@ -193,21 +179,6 @@ export const changes: { readonly [N in ApiName]?: ChangesOf<N> } = {
   expireDelegationToken: (_, { errorCode }) => [
     { resource: 'DELEGATION_TOKEN', change: 'expired', errorCode },
   ],
-}
-
-interface ConfigValue {
-  readonly name: string
-  readonly value: string | null
-}
-
-export function shownConfig({ name, value }: ConfigValue, catalog: ConfigCatalog): string {
-  const definition =
-    topicConfigs.get(name) ??
-    catalog.definitionOf(name) ??
-    groupConfigs.get(name) ??
-    clientMetricsConfigs.get(name)
-  const isSecret = definition === undefined || definition.type === 'password'
-  return `${name}=${isSecret ? '(hidden)' : value}`
 }
 
 function shownAlteration(

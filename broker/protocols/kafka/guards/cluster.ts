@@ -9,35 +9,35 @@ import { clusterOperations } from './topics.ts'
 const errorCode = errorCodes.CLUSTER_AUTHORIZATION_FAILED
 const errorMessage = errorByName('CLUSTER_AUTHORIZATION_FAILED').text
 
-export const describeCluster: Guard<'describeCluster'> = (request, rights) => ({
+export const describeCluster: Guard<'describeCluster'> = (request, caller) => ({
   request,
   complete: (response) => ({
     ...response,
-    ...clusterOperations(response.clusterAuthorizedOperations, rights),
+    ...clusterOperations(response.clusterAuthorizedOperations, caller),
   }),
 })
 
-export const describeAcls: Guard<'describeAcls'> = (request, rights) =>
-  rights.canOnCluster('DESCRIBE')
+export const describeAcls: Guard<'describeAcls'> = (request, caller) =>
+  caller.may('DESCRIBE', 'CLUSTER')
     ? { request }
     : { response: { errorCode, errorMessage, resources: [] } }
 
-export const createAcls: Guard<'createAcls'> = (request, rights) =>
-  rights.canOnCluster('ALTER')
+export const createAcls: Guard<'createAcls'> = (request, caller) =>
+  caller.may('ALTER', 'CLUSTER')
     ? { request }
     : { response: { results: request.creations.map(() => ({ errorCode, errorMessage })) } }
 
-export const deleteAcls: Guard<'deleteAcls'> = (request, rights) => {
-  if (rights.canOnCluster('ALTER')) return { request }
+export const deleteAcls: Guard<'deleteAcls'> = (request, caller) => {
+  if (caller.may('ALTER', 'CLUSTER')) return { request }
   const refusal = { errorCode, errorMessage, matchingAcls: [] }
   return { response: { filterResults: request.filters.map(() => refusal) } }
 }
 
-export const describeLogDirs: Guard<'describeLogDirs'> = (request, rights) =>
-  rights.canOnCluster('DESCRIBE') ? { request } : { response: { errorCode, results: [] } }
+export const describeLogDirs: Guard<'describeLogDirs'> = (request, caller) =>
+  caller.may('DESCRIBE', 'CLUSTER') ? { request } : { response: { errorCode, results: [] } }
 
-export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, rights) => {
-  if (request.dirs.length === 0 || rights.canOnCluster('ALTER')) return { request }
+export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, caller) => {
+  if (request.dirs.length === 0 || caller.may('ALTER', 'CLUSTER')) return { request }
   const topics = request.dirs.flatMap((directory) => directory.topics)
   const results = topics.map(({ name, partitions }) => ({
     topicName: name,
@@ -46,8 +46,8 @@ export const alterReplicaLogDirs: Guard<'alterReplicaLogDirs'> = (request, right
   return { response: { results } }
 }
 
-export const electLeaders: Guard<'electLeaders'> = (request, rights) => {
-  if (rights.canOnCluster('ALTER')) return { request }
+export const electLeaders: Guard<'electLeaders'> = (request, caller) => {
+  if (caller.may('ALTER', 'CLUSTER')) return { request }
   // Null means all partitions; listing them would reveal topics that the caller may not see.
   const requested = request.topicPartitions ?? []
   const replicaElectionResults = requested.map(({ topic, partitions }) => ({
@@ -59,9 +59,9 @@ export const electLeaders: Guard<'electLeaders'> = (request, rights) => {
 
 export const alterPartitionReassignments: Guard<'alterPartitionReassignments'> = (
   request,
-  rights,
+  caller,
 ) => {
-  if (rights.canOnCluster('ALTER')) return { request }
+  if (caller.may('ALTER', 'CLUSTER')) return { request }
   const responses = request.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => ({
@@ -73,54 +73,54 @@ export const alterPartitionReassignments: Guard<'alterPartitionReassignments'> =
   return { response: { errorCode, errorMessage, responses } }
 }
 
-export const listPartitionReassignments: Guard<'listPartitionReassignments'> = (request, rights) =>
-  rights.canOnCluster('DESCRIBE')
+export const listPartitionReassignments: Guard<'listPartitionReassignments'> = (request, caller) =>
+  caller.may('DESCRIBE', 'CLUSTER')
     ? { request }
     : { response: { errorCode, errorMessage, topics: [] } }
 
-export const describeQuorum: Guard<'describeQuorum'> = (request, rights) =>
-  rights.canOnCluster('DESCRIBE')
+export const describeQuorum: Guard<'describeQuorum'> = (request, caller) =>
+  caller.may('DESCRIBE', 'CLUSTER')
     ? { request }
     : { response: { errorCode, errorMessage, topics: [], nodes: [] } }
 
-export const updateFeatures: Guard<'updateFeatures'> = (request, rights) =>
-  rights.canOnCluster('ALTER')
+export const updateFeatures: Guard<'updateFeatures'> = (request, caller) =>
+  caller.may('ALTER', 'CLUSTER')
     ? { request }
     : { response: { errorCode, errorMessage, results: [] } }
 
 /** For requests that one right decides and whose response has only an error code. */
 export const altersCluster: Guard<'unregisterBroker' | 'addRaftVoter' | 'removeRaftVoter'> = (
   request,
-  rights,
-) => (rights.canOnCluster('ALTER') ? { request } : { response: { errorCode, errorMessage } })
+  caller,
+) => (caller.may('ALTER', 'CLUSTER') ? { request } : { response: { errorCode, errorMessage } })
 
 export const describeUserScramCredentials: Guard<'describeUserScramCredentials'> = (
   request,
-  rights,
+  caller,
 ) =>
-  rights.canOnCluster('DESCRIBE')
+  caller.may('DESCRIBE', 'CLUSTER')
     ? { request }
     : { response: { errorCode, errorMessage, results: [] } }
 
-export const alterUserScramCredentials: Guard<'alterUserScramCredentials'> = (request, rights) => {
-  if (rights.canOnCluster('ALTER')) return { request }
+export const alterUserScramCredentials: Guard<'alterUserScramCredentials'> = (request, caller) => {
+  if (caller.may('ALTER', 'CLUSTER')) return { request }
   const users = new Set([...request.deletions, ...request.upsertions].map(({ name }) => name))
   const results = [...users].map((user) => ({ user, errorCode, errorMessage }))
   return { response: { results } }
 }
 
-export const listConfigResources: Guard<'listConfigResources'> = (request, rights) =>
-  rights.canOnCluster('DESCRIBE_CONFIGS')
+export const listConfigResources: Guard<'listConfigResources'> = (request, caller) =>
+  caller.may('DESCRIBE_CONFIGS', 'CLUSTER')
     ? { request }
     : { response: { errorCode, configResources: [] } }
 
-export const describeClientQuotas: Guard<'describeClientQuotas'> = (request, rights) =>
-  rights.canOnCluster('DESCRIBE_CONFIGS')
+export const describeClientQuotas: Guard<'describeClientQuotas'> = (request, caller) =>
+  caller.may('DESCRIBE_CONFIGS', 'CLUSTER')
     ? { request }
     : { response: { errorCode, errorMessage, entries: null } }
 
-export const alterClientQuotas: Guard<'alterClientQuotas'> = (request, rights) => {
-  if (rights.canOnCluster('ALTER_CONFIGS')) return { request }
+export const alterClientQuotas: Guard<'alterClientQuotas'> = (request, caller) => {
+  if (caller.may('ALTER_CONFIGS', 'CLUSTER')) return { request }
   const entries = request.entries.map(({ entity }) => ({ errorCode, errorMessage, entity }))
   return { response: { entries } }
 }

@@ -2,7 +2,7 @@
 
 import { errorByName, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { Operation } from '../../../access/authorization/acl.ts'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
+import type { Caller } from '../../shared/rules/caller.ts'
 import { mayDeliver, targetDenied } from './delivery-target.ts'
 import { type Guard, type GuardContext, split } from './guard.ts'
 
@@ -15,10 +15,10 @@ interface Resource {
   readonly resourceName: string
 }
 
-function may(operation: Operation, { resourceType, resourceName }: Resource, rights: Rights) {
-  if (resourceType === topicResource) return rights.can(operation, 'TOPIC', resourceName)
-  if (resourceType === groupResource) return rights.can(operation, 'GROUP', resourceName)
-  return rights.canOnCluster(operation)
+function may(operation: Operation, { resourceType, resourceName }: Resource, caller: Caller) {
+  if (resourceType === topicResource) return caller.may(operation, 'TOPIC', resourceName)
+  if (resourceType === groupResource) return caller.may(operation, 'GROUP', resourceName)
+  return caller.may(operation, 'CLUSTER')
 }
 
 function refusal({ resourceType, resourceName }: Resource) {
@@ -30,9 +30,9 @@ function refusal({ resourceType, resourceName }: Resource) {
   return { resourceType, resourceName, errorCode: code, errorMessage: text }
 }
 
-export const describeConfigs: Guard<'describeConfigs'> = (request, rights) => {
+export const describeConfigs: Guard<'describeConfigs'> = (request, caller) => {
   const [resources, denied] = split(request.resources, (resource) =>
-    may('DESCRIBE_CONFIGS', resource, rights),
+    may('DESCRIBE_CONFIGS', resource, caller),
   )
   const refused = denied.map((resource) => ({ ...refusal(resource), configs: [] }))
   return {
@@ -41,8 +41,8 @@ export const describeConfigs: Guard<'describeConfigs'> = (request, rights) => {
   }
 }
 
-export const alterConfigs: Guard<'alterConfigs'> = (request, rights, context) => {
-  const { resources, refused } = alterable(request.resources, rights, context)
+export const alterConfigs: Guard<'alterConfigs'> = (request, caller, context) => {
+  const { resources, refused } = alterable(request.resources, caller, context)
   return {
     request: { ...request, resources },
     complete: (response) => ({ ...response, responses: [...response.responses, ...refused] }),
@@ -51,10 +51,10 @@ export const alterConfigs: Guard<'alterConfigs'> = (request, rights, context) =>
 
 export const incrementalAlterConfigs: Guard<'incrementalAlterConfigs'> = (
   request,
-  rights,
+  caller,
   context,
 ) => {
-  const { resources, refused } = alterable(request.resources, rights, context)
+  const { resources, refused } = alterable(request.resources, caller, context)
   return {
     request: { ...request, resources },
     complete: (response) => ({ ...response, responses: [...response.responses, ...refused] }),
@@ -65,10 +65,10 @@ interface Altered extends Resource {
   readonly configs: readonly { readonly name: string; readonly value: string | null }[]
 }
 
-function alterable<R extends Altered>(all: readonly R[], rights: Rights, context: GuardContext) {
-  const [allowed, denied] = split(all, (resource) => may('ALTER_CONFIGS', resource, rights))
+function alterable<R extends Altered>(all: readonly R[], caller: Caller, context: GuardContext) {
+  const [allowed, denied] = split(all, (resource) => may('ALTER_CONFIGS', resource, caller))
   const [resources, undeliverable] = split(allowed, ({ resourceType, resourceName, configs }) => {
-    return resourceType !== topicResource || mayDeliver(resourceName, configs, rights, context)
+    return resourceType !== topicResource || mayDeliver(resourceName, configs, caller, context)
   })
   const refused = [
     ...denied.map(refusal),

@@ -4,7 +4,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { deliveryTargetConfigs, topicWrittenBy } from '../../../access/authorization/acl.ts'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
+import type { Caller } from '../../shared/rules/caller.ts'
 import type { GuardContext } from './guard.ts'
 
 interface RequestedConfig {
@@ -16,13 +16,13 @@ interface RequestedConfig {
 export function mayDeliver(
   topic: string,
   configs: readonly RequestedConfig[],
-  rights: Rights,
-  { image }: Pick<GuardContext, 'image'>,
+  caller: Caller,
+  { image, internalTopics }: GuardContext,
 ): boolean {
   const before = image.configs.get(`topic:${topic}`)
   return configs.every(({ name, value }) => {
-    const target = topicWrittenBy(topic, { name, value })
-    return target === null || value === before?.get(name) || rights.can('WRITE', 'TOPIC', target)
+    const target = topicWrittenBy(topic, { name, value }, internalTopics)
+    return target === null || value === before?.get(name) || caller.may('WRITE', 'TOPIC', target)
   })
 }
 

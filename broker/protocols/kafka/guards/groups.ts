@@ -2,7 +2,7 @@
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { operationsNotRequested } from '../../../access/authorization/acl.ts'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
+import type { Caller } from '../../shared/rules/caller.ts'
 import type { ResponseOf } from '../handlers/handler.ts'
 import { type Guard, type GuardContext, split, topicNameOf, withRefusedTopics } from './guard.ts'
 
@@ -13,30 +13,30 @@ const topicErrorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
 /** First version of JoinGroup in which the response may have no protocol. */
 const protocolNullableSince = 7
 
-function mayRead(groupId: string, rights: Rights): boolean {
-  return rights.can('READ', 'GROUP', groupId)
+function mayRead(groupId: string, caller: Caller): boolean {
+  return caller.may('READ', 'GROUP', groupId)
 }
 
-function maySee(groupId: string, rights: Rights): boolean {
-  return rights.can('DESCRIBE', 'GROUP', groupId)
+function maySee(groupId: string, caller: Caller): boolean {
+  return caller.may('DESCRIBE', 'GROUP', groupId)
 }
 
-export const joinGroup: Guard<'joinGroup'> = (request, rights, { apiVersion }) => {
-  if (mayRead(request.groupId, rights)) return { request }
+export const joinGroup: Guard<'joinGroup'> = (request, caller, { apiVersion }) => {
+  if (mayRead(request.groupId, caller)) return { request }
   const protocolName = apiVersion >= protocolNullableSince ? null : ''
   return { response: { errorCode, leader: '', protocolName, memberId: '', members: [] } }
 }
 
-export const syncGroup: Guard<'syncGroup'> = (request, rights) =>
-  mayRead(request.groupId, rights)
+export const syncGroup: Guard<'syncGroup'> = (request, caller) =>
+  mayRead(request.groupId, caller)
     ? { request }
     : { response: { errorCode, assignment: Buffer.alloc(0) } }
 
-export const heartbeat: Guard<'heartbeat'> = (request, rights) =>
-  mayRead(request.groupId, rights) ? { request } : { response: { errorCode } }
+export const heartbeat: Guard<'heartbeat'> = (request, caller) =>
+  mayRead(request.groupId, caller) ? { request } : { response: { errorCode } }
 
-export const leaveGroup: Guard<'leaveGroup'> = (request, rights) =>
-  mayRead(request.groupId, rights) ? { request } : { response: { errorCode, members: [] } }
+export const leaveGroup: Guard<'leaveGroup'> = (request, caller) =>
+  mayRead(request.groupId, caller) ? { request } : { response: { errorCode, members: [] } }
 
 /** Errors indexed by FindCoordinator's key type; share partitions (2) exist from version 6 on. */
 const refusedCoordinators: readonly KafkaErrorName[] = [
@@ -45,12 +45,12 @@ const refusedCoordinators: readonly KafkaErrorName[] = [
   'CLUSTER_AUTHORIZATION_FAILED',
 ]
 
-export const findCoordinator: Guard<'findCoordinator'> = (request, rights, { apiVersion }) => {
+export const findCoordinator: Guard<'findCoordinator'> = (request, caller, { apiVersion }) => {
   if (request.keyType === 2 && apiVersion < 6) return { request }
   const may = (key: string) => {
-    if (request.keyType === 0) return maySee(key, rights)
-    if (request.keyType === 1) return rights.can('DESCRIBE', 'TRANSACTIONAL_ID', key)
-    return rights.canOnCluster('CLUSTER_ACTION')
+    if (request.keyType === 0) return maySee(key, caller)
+    if (request.keyType === 1) return caller.may('DESCRIBE', 'TRANSACTIONAL_ID', key)
+    return caller.may('CLUSTER_ACTION', 'CLUSTER')
   }
   const error = errorByName(refusedCoordinators[request.keyType] ?? 'GROUP_AUTHORIZATION_FAILED')
   const refusal = {
@@ -74,8 +74,8 @@ export const findCoordinator: Guard<'findCoordinator'> = (request, rights, { api
   }
 }
 
-export const describeGroups: Guard<'describeGroups'> = (request, rights) => {
-  const [groups, hidden] = split(request.groups, (groupId) => maySee(groupId, rights))
+export const describeGroups: Guard<'describeGroups'> = (request, caller) => {
+  const [groups, hidden] = split(request.groups, (groupId) => maySee(groupId, caller))
   const refused = hidden.map((groupId) => ({
     errorCode,
     groupId,
@@ -88,7 +88,7 @@ export const describeGroups: Guard<'describeGroups'> = (request, rights) => {
     request: { ...request, groups },
     complete: (response) => ({
       ...response,
-      groups: [...response.groups.map((group) => withOperations(group, rights)), ...refused],
+      groups: [...response.groups.map((group) => withOperations(group, caller)), ...refused],
     }),
   }
 }
@@ -116,12 +116,12 @@ function topicsOfMembers({ members }: ConsumerGroup): string[] {
 }
 
 /** A group is hidden from callers who may not describe all topics that its members read. */
-export const consumerGroupDescribe: Guard<'consumerGroupDescribe'> = (request, rights) => {
-  const [groupIds, hidden] = split(request.groupIds, (groupId) => maySee(groupId, rights))
+export const consumerGroupDescribe: Guard<'consumerGroupDescribe'> = (request, caller) => {
+  const [groupIds, hidden] = split(request.groupIds, (groupId) => maySee(groupId, caller))
   const refused = hidden.map((groupId) => ({ ...denied, ...nothingOfGroup, groupId }))
   const shown = (group: ConsumerGroup) =>
-    topicsOfMembers(group).every((name) => rights.can('DESCRIBE', 'TOPIC', name))
-      ? withOperations(group, rights)
+    topicsOfMembers(group).every((name) => caller.may('DESCRIBE', 'TOPIC', name))
+      ? withOperations(group, caller)
       : { ...topicsDenied, ...nothingOfGroup, groupId: group.groupId }
   return {
     request: { ...request, groupIds },
@@ -134,13 +134,13 @@ export const consumerGroupDescribe: Guard<'consumerGroupDescribe'> = (request, r
 
 function withOperations<
   T extends { readonly groupId: string; readonly authorizedOperations?: number | undefined },
->(group: T, rights: Rights): T {
+>(group: T, caller: Caller): T {
   const { groupId, authorizedOperations: requested } = group
   if (requested === undefined || requested === operationsNotRequested) return group
-  return { ...group, authorizedOperations: rights.bits(requested, 'GROUP', groupId) }
+  return { ...group, authorizedOperations: caller.allowedBits(requested, 'GROUP', groupId) }
 }
 
-export const consumerGroupHeartbeat: Guard<'consumerGroupHeartbeat'> = (request, rights) => {
+export const consumerGroupHeartbeat: Guard<'consumerGroupHeartbeat'> = (request, caller) => {
   const refuse = (error: 'GROUP_AUTHORIZATION_FAILED' | 'TOPIC_AUTHORIZATION_FAILED') => ({
     response: {
       errorCode: errorCodes[error],
@@ -149,27 +149,27 @@ export const consumerGroupHeartbeat: Guard<'consumerGroupHeartbeat'> = (request,
       heartbeatIntervalMs: 0,
     },
   })
-  if (!mayRead(request.groupId, rights)) return refuse('GROUP_AUTHORIZATION_FAILED')
+  if (!mayRead(request.groupId, caller)) return refuse('GROUP_AUTHORIZATION_FAILED')
   const topics = request.subscribedTopicNames ?? []
-  return topics.every((name) => rights.can('DESCRIBE', 'TOPIC', name))
+  return topics.every((name) => caller.may('DESCRIBE', 'TOPIC', name))
     ? { request }
     : refuse('TOPIC_AUTHORIZATION_FAILED')
 }
 
-export const listGroups: Guard<'listGroups'> = (request, rights) => {
-  if (rights.quietly.canOnCluster('DESCRIBE')) return { request }
+export const listGroups: Guard<'listGroups'> = (request, caller) => {
+  if (caller.mayQuietly('DESCRIBE', 'CLUSTER')) return { request }
   return {
     request,
     complete: (response) => ({
       ...response,
-      groups: response.groups.filter(({ groupId }) => maySee(groupId, rights)),
+      groups: response.groups.filter(({ groupId }) => maySee(groupId, caller)),
     }),
   }
 }
 
-export const deleteGroups: Guard<'deleteGroups'> = (request, rights) => {
+export const deleteGroups: Guard<'deleteGroups'> = (request, caller) => {
   const [groupsNames, refused] = split(request.groupsNames, (groupId) =>
-    rights.can('DELETE', 'GROUP', groupId),
+    caller.may('DELETE', 'GROUP', groupId),
   )
   return {
     request: { ...request, groupsNames },
@@ -188,18 +188,18 @@ interface TopicOfOffsets {
 function mayUse(
   operation: 'READ' | 'DESCRIBE',
   topic: TopicOfOffsets,
-  rights: Rights,
+  caller: Caller,
   context: GuardContext,
 ): boolean {
   const name = topicNameOf(topic, context)
-  return name === null || rights.can(operation, 'TOPIC', name)
+  return name === null || caller.may(operation, 'TOPIC', name)
 }
 
-export const offsetCommit: Guard<'offsetCommit'> = (request, rights, context) => {
-  const mayCommit = mayRead(request.groupId, rights)
+export const offsetCommit: Guard<'offsetCommit'> = (request, caller, context) => {
+  const mayCommit = mayRead(request.groupId, caller)
   const [topics, hidden] = split(
     request.topics,
-    (topic) => mayCommit && mayUse('READ', topic, rights, context),
+    (topic) => mayCommit && mayUse('READ', topic, caller, context),
   )
   const code = mayCommit ? topicErrorCode : errorCode
   const refused = hidden.map(({ name, topicId, partitions }) => ({
@@ -214,10 +214,10 @@ export const offsetCommit: Guard<'offsetCommit'> = (request, rights, context) =>
   }
 }
 
-export const offsetDelete: Guard<'offsetDelete'> = (request, rights) => {
-  if (!rights.can('DELETE', 'GROUP', request.groupId))
+export const offsetDelete: Guard<'offsetDelete'> = (request, caller) => {
+  if (!caller.may('DELETE', 'GROUP', request.groupId))
     return { response: { errorCode, topics: [] } }
-  const [topics, hidden] = split(request.topics, ({ name }) => rights.can('READ', 'TOPIC', name))
+  const [topics, hidden] = split(request.topics, ({ name }) => caller.may('READ', 'TOPIC', name))
   const refused = hidden.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map((partition) => ({ ...partition, errorCode: topicErrorCode })),
@@ -235,13 +235,13 @@ const noOffset = {
   errorCode: topicErrorCode,
 }
 
-export const offsetFetch: Guard<'offsetFetch'> = (request, rights, context) => {
-  if (context.apiVersion < 8) return oldOffsetFetch(request, rights, context)
-  const [visible, hidden] = split(request.groups, ({ groupId }) => maySee(groupId, rights))
+export const offsetFetch: Guard<'offsetFetch'> = (request, caller, context) => {
+  if (context.apiVersion < 8) return oldOffsetFetch(request, caller, context)
+  const [visible, hidden] = split(request.groups, ({ groupId }) => maySee(groupId, caller))
   const refusedTopics = visible.map(({ groupId, topics }) => ({
     groupId,
     topics: (topics ?? [])
-      .filter((topic) => !mayUse('DESCRIBE', topic, rights, context))
+      .filter((topic) => !mayUse('DESCRIBE', topic, caller, context))
       .map(({ name, topicId, partitionIndexes }) => ({
         name,
         topicId,
@@ -250,7 +250,7 @@ export const offsetFetch: Guard<'offsetFetch'> = (request, rights, context) => {
   }))
   const groups = visible.map((group) => ({
     ...group,
-    topics: group.topics?.filter((topic) => mayUse('DESCRIBE', topic, rights, context)) ?? null,
+    topics: group.topics?.filter((topic) => mayUse('DESCRIBE', topic, caller, context)) ?? null,
   }))
   const refused = hidden.map(({ groupId }) => ({ groupId, topics: [], errorCode }))
   return {
@@ -260,7 +260,7 @@ export const offsetFetch: Guard<'offsetFetch'> = (request, rights, context) => {
       const shown = (response.groups ?? []).map((group) => ({
         ...group,
         topics: group.topics.filter(({ name = '', topicId = '' }) =>
-          mayUse('DESCRIBE', { name, topicId }, rights, context),
+          mayUse('DESCRIBE', { name, topicId }, caller, context),
         ),
       }))
       return { ...response, groups: [...withRefusedTopics(shown, refusedTopics), ...refused] }
@@ -270,11 +270,11 @@ export const offsetFetch: Guard<'offsetFetch'> = (request, rights, context) => {
 
 const oldOffsetFetch = (
   request: Parameters<Guard<'offsetFetch'>>[0],
-  rights: Rights,
+  caller: Caller,
   { apiVersion }: GuardContext,
 ): ReturnType<Guard<'offsetFetch'>> => {
-  const may = ({ name }: { readonly name: string }) => rights.can('DESCRIBE', 'TOPIC', name)
-  if (!maySee(request.groupId, rights)) {
+  const may = ({ name }: { readonly name: string }) => caller.may('DESCRIBE', 'TOPIC', name)
+  if (!maySee(request.groupId, caller)) {
     // From version 2 on, the response has an error field for the group.
     const named = apiVersion >= 2 ? [] : (request.topics ?? [])
     const topics = named.map(({ name, partitionIndexes }) => ({

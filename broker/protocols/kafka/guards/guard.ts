@@ -5,7 +5,8 @@
 import type { MetadataImage } from '@samsa/controller/image'
 import type { ApiName } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
+import type { InternalTopics } from '../../../config/internal-topics.ts'
+import type { Caller } from '../../shared/rules/caller.ts'
 import type { RequestOf, ResponseOf } from '../handlers/handler.ts'
 
 export interface GuardContext {
@@ -13,6 +14,7 @@ export interface GuardContext {
   readonly image: MetadataImage
   /** `auto.create.topics.enable` */
   readonly autoCreateTopicsEnable: boolean
+  readonly internalTopics: InternalTopics
 }
 
 export type Guarded<N extends ApiName> =
@@ -26,7 +28,7 @@ export type Guarded<N extends ApiName> =
 
 export type Guard<N extends ApiName> = (
   request: RequestOf<N>,
-  rights: Rights,
+  caller: Caller,
   context: GuardContext,
 ) => Guarded<N>
 

@@ -15,14 +15,14 @@ function hasTransactional({ partitionData }: Produced): boolean {
   )
 }
 
-export const produce: Guard<'produce'> = (request, rights, context) => {
+export const produce: Guard<'produce'> = (request, caller, context) => {
   const { transactionalId, topicData } = request
   const mayTransact =
     !topicData.some(hasTransactional) ||
-    (transactionalId !== null && rights.can('WRITE', 'TRANSACTIONAL_ID', transactionalId))
+    (transactionalId !== null && caller.may('WRITE', 'TRANSACTIONAL_ID', transactionalId))
   const [allowed, denied] = split(topicData, (topic) => {
     const name = topicNameOf(topic, context)
-    return mayTransact && (name === null || rights.can('WRITE', 'TOPIC', name))
+    return mayTransact && (name === null || caller.may('WRITE', 'TOPIC', name))
   })
   if (denied.length === 0) return { request }
   if (request.acks === 0) throw new UnansweredRefusal('a record was produced without the right to')
@@ -42,26 +42,26 @@ export const produce: Guard<'produce'> = (request, rights, context) => {
 }
 
 /** Checks all topics that the client fetches, including those of its fetch session (KIP-227). */
-export const fetch: Guard<'fetch'> = (request, rights, context) => {
+export const fetch: Guard<'fetch'> = (request, caller, context) => {
   // Fetching as a replica requires CLUSTER_ACTION (CVE-2018-1288).
   const isReplica = request.replicaId >= 0 || request.replicaState.replicaId >= 0
-  const mayReplicate = isReplica && rights.canOnCluster('CLUSTER_ACTION')
+  const mayReplicate = isReplica && caller.may('CLUSTER_ACTION', 'CLUSTER')
   // Held records are hidden from those who may only read.
-  const isRefused = request.samsaStored && !rights.canOnCluster('DESCRIBE_CONFIGS')
+  const isRefused = request.samsaStored && !caller.may('DESCRIBE_CONFIGS', 'CLUSTER')
   const [, refusedTopics] = split(request.topics, (topic) => {
     if (isReplica) return mayReplicate
     if (isRefused) return false
     const name = topicNameOf({ name: topic.topic, topicId: topic.topicId }, context)
-    return name === null || rights.can('READ', 'TOPIC', name)
+    return name === null || caller.may('READ', 'TOPIC', name)
   })
   // The topics stay in the client's fetch session, with an error in each response.
   const authorized = { ...request, refusedTopics }
   return { request: authorized }
 }
 
-export const listOffsets: Guard<'listOffsets'> = (request, rights) => {
+export const listOffsets: Guard<'listOffsets'> = (request, caller) => {
   const [topics, denied] = split(request.topics, ({ name }) =>
-    rights.can('DESCRIBE', 'TOPIC', name),
+    caller.may('DESCRIBE', 'TOPIC', name),
   )
   const refused = denied.map(({ name, partitions }) => ({
     name,
@@ -76,11 +76,11 @@ export const listOffsets: Guard<'listOffsets'> = (request, rights) => {
   }
 }
 
-export const offsetForLeaderEpoch: Guard<'offsetForLeaderEpoch'> = (request, rights) => {
-  const mayReplicate = rights.quietly.canOnCluster('CLUSTER_ACTION')
+export const offsetForLeaderEpoch: Guard<'offsetForLeaderEpoch'> = (request, caller) => {
+  const mayReplicate = caller.mayQuietly('CLUSTER_ACTION', 'CLUSTER')
   const [topics, denied] = split(
     request.topics,
-    ({ topic }) => mayReplicate || rights.can('DESCRIBE', 'TOPIC', topic),
+    ({ topic }) => mayReplicate || caller.may('DESCRIBE', 'TOPIC', topic),
   )
   const refused = denied.map(({ topic, partitions }) => ({
     topic,
@@ -95,8 +95,8 @@ export const offsetForLeaderEpoch: Guard<'offsetForLeaderEpoch'> = (request, rig
   }
 }
 
-export const deleteRecords: Guard<'deleteRecords'> = (request, rights) => {
-  const [topics, denied] = split(request.topics, ({ name }) => rights.can('DELETE', 'TOPIC', name))
+export const deleteRecords: Guard<'deleteRecords'> = (request, caller) => {
+  const [topics, denied] = split(request.topics, ({ name }) => caller.may('DELETE', 'TOPIC', name))
   const refused = denied.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => ({
@@ -111,8 +111,8 @@ export const deleteRecords: Guard<'deleteRecords'> = (request, rights) => {
   }
 }
 
-export const describeProducers: Guard<'describeProducers'> = (request, rights) => {
-  const [topics, denied] = split(request.topics, ({ name }) => rights.can('READ', 'TOPIC', name))
+export const describeProducers: Guard<'describeProducers'> = (request, caller) => {
+  const [topics, denied] = split(request.topics, ({ name }) => caller.may('READ', 'TOPIC', name))
   const refused = denied.map(({ name, partitionIndexes }) => ({
     name,
     partitions: partitionIndexes.map((partitionIndex) => ({

@@ -16,13 +16,13 @@ function isRefused({ errorCode }: { readonly errorCode?: number }): boolean {
   return (errorCode ?? errorCodes.NONE) !== errorCodes.NONE
 }
 
-export const shareGroupHeartbeat: Guard<'shareGroupHeartbeat'> = (request, rights) => {
+export const shareGroupHeartbeat: Guard<'shareGroupHeartbeat'> = (request, caller) => {
   const refuse = (error: 'GROUP_AUTHORIZATION_FAILED' | 'TOPIC_AUTHORIZATION_FAILED') => ({
     response: { errorCode: errorCodes[error], memberEpoch: 0, heartbeatIntervalMs: 0 },
   })
-  if (!rights.can('READ', 'GROUP', request.groupId)) return refuse('GROUP_AUTHORIZATION_FAILED')
+  if (!caller.may('READ', 'GROUP', request.groupId)) return refuse('GROUP_AUTHORIZATION_FAILED')
   const topics = request.subscribedTopicNames ?? []
-  return topics.every((name) => rights.can('DESCRIBE', 'TOPIC', name))
+  return topics.every((name) => caller.may('DESCRIBE', 'TOPIC', name))
     ? { request }
     : refuse('TOPIC_AUTHORIZATION_FAILED')
 }
@@ -38,19 +38,19 @@ const nothingOfGroup = {
 }
 
 /** A group is hidden from callers who may not describe all topics that its members read. */
-export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, rights) => {
+export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, caller) => {
   const [groupIds, hidden] = split(request.groupIds, (groupId) =>
-    rights.can('DESCRIBE', 'GROUP', groupId),
+    caller.may('DESCRIBE', 'GROUP', groupId),
   )
   const refused = hidden.map((groupId) => ({ ...nothingOfGroup, ...groupDenied, groupId }))
   const shown = (group: ShareGroup): ShareGroup => {
     const { groupId, members, authorizedOperations: requested } = group
     const topics = members.flatMap(({ assignment }) => assignment.topicPartitions)
-    if (!topics.every(({ topicName }) => rights.can('DESCRIBE', 'TOPIC', topicName))) {
+    if (!topics.every(({ topicName }) => caller.may('DESCRIBE', 'TOPIC', topicName))) {
       return { ...nothingOfGroup, ...topicDenied, groupId }
     }
     if (requested === undefined || requested === operationsNotRequested) return group
-    return { ...group, authorizedOperations: rights.bits(requested, 'GROUP', groupId) }
+    return { ...group, authorizedOperations: caller.allowedBits(requested, 'GROUP', groupId) }
   }
   return {
     request: { ...request, groupIds },
@@ -62,9 +62,9 @@ export const shareGroupDescribe: Guard<'shareGroupDescribe'> = (request, rights)
 }
 
 /** Unauthorized topics stay in the member's session, with an error in each response. */
-export const shareFetch: Guard<'shareFetch'> = (request, rights, context) => {
+export const shareFetch: Guard<'shareFetch'> = (request, caller, context) => {
   const { groupId } = request
-  if (groupId !== null && !rights.can('READ', 'GROUP', groupId)) {
+  if (groupId !== null && !caller.may('READ', 'GROUP', groupId)) {
     const nothing = { acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] }
     return { response: { ...groupDenied, ...nothing } }
   }
@@ -72,20 +72,20 @@ export const shareFetch: Guard<'shareFetch'> = (request, rights, context) => {
     .map(({ topicId }) => topicId)
     .filter((topicId) => {
       const name = topicNameOf({ name: null, topicId }, context)
-      return name !== null && !rights.can('READ', 'TOPIC', name)
+      return name !== null && !caller.may('READ', 'TOPIC', name)
     })
   const authorized = { ...request, refusedTopics }
   return { request: authorized }
 }
 
-export const shareAcknowledge: Guard<'shareAcknowledge'> = (request, rights, context) => {
+export const shareAcknowledge: Guard<'shareAcknowledge'> = (request, caller, context) => {
   const { groupId } = request
-  if (groupId !== null && !rights.can('READ', 'GROUP', groupId)) {
+  if (groupId !== null && !caller.may('READ', 'GROUP', groupId)) {
     return { response: { ...groupDenied, responses: [], nodeEndpoints: [] } }
   }
   const [topics, hidden] = split(request.topics, ({ topicId }) => {
     const name = topicNameOf({ name: null, topicId }, context)
-    return name === null || rights.can('READ', 'TOPIC', name)
+    return name === null || caller.may('READ', 'TOPIC', name)
   })
   const refused = hidden.map(({ topicId, partitions }) => ({
     topicId,
@@ -104,11 +104,11 @@ export const shareAcknowledge: Guard<'shareAcknowledge'> = (request, rights, con
   }
 }
 
-export const describeShareGroupOffsets: Guard<'describeShareGroupOffsets'> = (request, rights) => {
+export const describeShareGroupOffsets: Guard<'describeShareGroupOffsets'> = (request, caller) => {
   const mayDescribe = ({ topicName }: { readonly topicName: string }) =>
-    rights.can('DESCRIBE', 'TOPIC', topicName)
+    caller.may('DESCRIBE', 'TOPIC', topicName)
   const [visible, hidden] = split(request.groups, ({ groupId }) =>
-    rights.can('DESCRIBE', 'GROUP', groupId),
+    caller.may('DESCRIBE', 'GROUP', groupId),
   )
   const refusedTopics = visible.map(({ groupId, topics }) => ({
     groupId,
@@ -152,14 +152,14 @@ const noTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 export const alterShareGroupOffsets: Guard<'alterShareGroupOffsets'> = (
   request,
-  rights,
+  caller,
   { image },
 ) => {
-  if (!rights.can('READ', 'GROUP', request.groupId)) {
+  if (!caller.may('READ', 'GROUP', request.groupId)) {
     return { response: { ...groupDenied, responses: [] } }
   }
   const [topics, hidden] = split(request.topics, ({ topicName }) =>
-    rights.can('READ', 'TOPIC', topicName),
+    caller.may('READ', 'TOPIC', topicName),
   )
   if (hidden.some(({ samsaPurge }) => samsaPurge >= 0)) {
     return { response: { ...topicDenied, responses: [] } }
@@ -178,12 +178,12 @@ export const alterShareGroupOffsets: Guard<'alterShareGroupOffsets'> = (
   }
 }
 
-export const deleteShareGroupOffsets: Guard<'deleteShareGroupOffsets'> = (request, rights) => {
-  if (!rights.can('DELETE', 'GROUP', request.groupId)) {
+export const deleteShareGroupOffsets: Guard<'deleteShareGroupOffsets'> = (request, caller) => {
+  if (!caller.may('DELETE', 'GROUP', request.groupId)) {
     return { response: { ...groupDenied, responses: [] } }
   }
   const [topics, hidden] = split(request.topics, ({ topicName }) =>
-    rights.can('READ', 'TOPIC', topicName),
+    caller.may('READ', 'TOPIC', topicName),
   )
   const refused = hidden.map(({ topicName }) => ({ topicName, topicId: noTopicId, ...topicDenied }))
   return {

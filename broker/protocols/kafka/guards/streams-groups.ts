@@ -18,7 +18,7 @@ const denied = {
  * checked here, because any member may cause the creation. Differs from Kafka: these checks come
  * before the topic names are validated.
  */
-export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, rights, context) => {
+export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, caller, context) => {
   const refuse = (error: Refusal) => ({
     response: {
       errorCode: errorCodes[error],
@@ -32,24 +32,24 @@ export const streamsGroupHeartbeat: Guard<'streamsGroupHeartbeat'> = (request, r
       status: [],
     },
   })
-  if (!rights.can('READ', 'GROUP', request.groupId)) return refuse('GROUP_AUTHORIZATION_FAILED')
+  if (!caller.may('READ', 'GROUP', request.groupId)) return refuse('GROUP_AUTHORIZATION_FAILED')
   const subtopologies = request.topology?.subtopologies ?? []
   const names = subtopologies.flatMap((one) => [...topicsOf(one), ...one.repartitionSinkTopics])
   const mayUse =
-    names.every((name) => rights.can('DESCRIBE', 'TOPIC', name)) &&
+    names.every((name) => caller.may('DESCRIBE', 'TOPIC', name)) &&
     subtopologies
       .flatMap((one) => [...one.repartitionSourceTopics, ...one.stateChangelogTopics])
       .every(({ name, topicConfigs }) => {
         const configs = topicConfigs.map(({ key, value }) => ({ name: key, value }))
-        return mayDeliver(name, configs, rights, context)
+        return mayDeliver(name, configs, caller, context)
       })
   return mayUse ? { request } : refuse('TOPIC_AUTHORIZATION_FAILED')
 }
 
 /** A group is hidden from callers who may not describe all its source and changelog topics. */
-export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, rights) => {
+export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, caller) => {
   const [groupIds, hidden] = split(request.groupIds, (groupId) =>
-    rights.can('DESCRIBE', 'GROUP', groupId),
+    caller.may('DESCRIBE', 'GROUP', groupId),
   )
   const refused = hidden.map((groupId) => ({ ...none, ...denied, groupId }))
   return {
@@ -58,12 +58,12 @@ export const streamsGroupDescribe: Guard<'streamsGroupDescribe'> = (request, rig
       ...response,
       groups: [
         ...response.groups.map((group) => {
-          if (!topicsOfGroup(group).every((name) => rights.can('DESCRIBE', 'TOPIC', name))) {
+          if (!topicsOfGroup(group).every((name) => caller.may('DESCRIBE', 'TOPIC', name))) {
             return { ...none, ...topicDenied, groupId: group.groupId }
           }
           const { groupId, authorizedOperations: requested } = group
           if (requested === undefined || requested === operationsNotRequested) return group
-          return { ...group, authorizedOperations: rights.bits(requested, 'GROUP', groupId) }
+          return { ...group, authorizedOperations: caller.allowedBits(requested, 'GROUP', groupId) }
         }),
         ...refused,
       ],

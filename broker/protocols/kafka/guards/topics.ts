@@ -3,7 +3,7 @@
 
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import { clusterResource, operationsNotRequested } from '../../../access/authorization/acl.ts'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
+import type { Caller } from '../../shared/rules/caller.ts'
 import type { ResponseOf } from '../handlers/handler.ts'
 import { mayDeliver, targetDenied } from './delivery-target.ts'
 import { type Guard, split, topicNameOf } from './guard.ts'
@@ -17,18 +17,18 @@ function failure(error: KafkaErrorName) {
   return { errorCode: errorCodes[error], errorMessage: errorByName(error).text }
 }
 
-export const metadata: Guard<'metadata'> = (request, rights, context) => {
+export const metadata: Guard<'metadata'> = (request, caller, context) => {
   const requested = request.topics ?? []
   const [visible, hidden] = split(requested, (topic) => {
     const name = topicNameOf(topic, context)
-    return name === null || rights.can('DESCRIBE', 'TOPIC', name)
+    return name === null || caller.may('DESCRIBE', 'TOPIC', name)
   })
   const isCreated = request.allowAutoTopicCreation && context.autoCreateTopicsEnable
-  const mayCreateAll = rights.quietly.canOnCluster('CREATE')
+  const mayCreateAll = caller.mayQuietly('CREATE', 'CLUSTER')
   const [topics, notCreated] = split(visible, ({ name }) => {
     const isMissing = name !== null && name !== '' && !context.image.topicsByName.has(name)
     if (!isMissing || !isCreated || mayCreateAll) return true
-    return rights.can('CREATE', 'TOPIC', name)
+    return caller.may('CREATE', 'TOPIC', name)
   })
   const refused = [...hidden, ...notCreated].map(({ name, topicId }) => {
     // The name is left out if the caller only sent the id.
@@ -45,23 +45,23 @@ export const metadata: Guard<'metadata'> = (request, rights, context) => {
     request: isAll ? request : { ...request, topics },
     complete: (response) => ({
       ...response,
-      ...clusterOperations(response.clusterAuthorizedOperations, rights),
+      ...clusterOperations(response.clusterAuthorizedOperations, caller),
       topics: [
         // In version 0 an empty list requests all topics: the response must not contain them if all
         // requested ones were removed.
         ...(isAll || topics.length > 0 ? response.topics : []).filter((topic) =>
-          mayShow(topic, rights),
+          mayShow(topic, caller),
         ),
         ...refused,
-      ].map((topic) => withOperations(topic, rights)),
+      ].map((topic) => withOperations(topic, caller)),
     }),
   }
 }
 
 type TopicMetadata = ResponseOf<'metadata'>['topics'][number]
 
-function mayShow({ name }: TopicMetadata, rights: Rights): boolean {
-  return name === null || name === undefined || rights.can('DESCRIBE', 'TOPIC', name)
+function mayShow({ name }: TopicMetadata, caller: Caller): boolean {
+  return name === null || name === undefined || caller.may('DESCRIBE', 'TOPIC', name)
 }
 
 function withOperations<
@@ -69,7 +69,7 @@ function withOperations<
     readonly name?: string | null | undefined
     readonly topicAuthorizedOperations?: number | undefined
   },
->(topic: T, rights: Rights): T {
+>(topic: T, caller: Caller): T {
   const { name, topicAuthorizedOperations: requested } = topic
   if (
     name === null ||
@@ -79,37 +79,39 @@ function withOperations<
   ) {
     return topic
   }
-  return { ...topic, topicAuthorizedOperations: rights.bits(requested, 'TOPIC', name) }
+  return { ...topic, topicAuthorizedOperations: caller.allowedBits(requested, 'TOPIC', name) }
 }
 
 /**
  * The response's field of authorized cluster operations, if it was requested: 0 for a caller who
  * may not describe the cluster.
  */
-export function clusterOperations(requested: number | undefined, rights: Rights) {
+export function clusterOperations(requested: number | undefined, caller: Caller) {
   if (requested === undefined || requested === operationsNotRequested) return {}
-  const maySee = rights.canOnCluster('DESCRIBE')
+  const maySee = caller.may('DESCRIBE', 'CLUSTER')
   return {
-    clusterAuthorizedOperations: maySee ? rights.bits(requested, 'CLUSTER', clusterResource) : 0,
+    clusterAuthorizedOperations: maySee
+      ? caller.allowedBits(requested, 'CLUSTER', clusterResource)
+      : 0,
   }
 }
 
 export const describeTopicPartitions: Guard<'describeTopicPartitions'> = (
   request,
-  rights,
+  caller,
   { image },
 ) => {
   const all = request.topics.length === 0
   const [topics, hidden] = all
     ? [
         [...image.topicsByName.keys()].filter((name) =>
-          rights.quietly.can('DESCRIBE', 'TOPIC', name),
+          caller.mayQuietly('DESCRIBE', 'TOPIC', name),
         ),
         [],
       ]
     : split(
         request.topics.map(({ name }) => name),
-        (name) => rights.can('DESCRIBE', 'TOPIC', name),
+        (name) => caller.may('DESCRIBE', 'TOPIC', name),
       )
   const refused = hidden.map((name) => ({
     errorCode: topicDenied.errorCode,
@@ -123,19 +125,19 @@ export const describeTopicPartitions: Guard<'describeTopicPartitions'> = (
     request: { ...request, topics: topics.map((name) => ({ name })) },
     complete: (response) => ({
       ...response,
-      topics: [...response.topics.map((topic) => withOperations(topic, rights)), ...refused],
+      topics: [...response.topics.map((topic) => withOperations(topic, caller)), ...refused],
     }),
   }
 }
 
-export const createTopics: Guard<'createTopics'> = (request, rights, context) => {
-  const mayCreateAll = rights.quietly.canOnCluster('CREATE')
+export const createTopics: Guard<'createTopics'> = (request, caller, context) => {
+  const mayCreateAll = caller.mayQuietly('CREATE', 'CLUSTER')
   const [allowed, denied] = split(
     request.topics,
-    ({ name }) => mayCreateAll || rights.can('CREATE', 'TOPIC', name),
+    ({ name }) => mayCreateAll || caller.may('CREATE', 'TOPIC', name),
   )
   const [topics, undeliverable] = split(allowed, ({ name, configs }) =>
-    mayDeliver(name, configs, rights, context),
+    mayDeliver(name, configs, caller, context),
   )
   const refused = [
     ...denied.map(({ name }) => ({ name, ...topicDenied })),
@@ -145,15 +147,15 @@ export const createTopics: Guard<'createTopics'> = (request, rights, context) =>
     request: { ...request, topics },
     complete: (response) => ({
       ...response,
-      topics: [...response.topics.map((topic) => withoutConfigs(topic, rights)), ...refused],
+      topics: [...response.topics.map((topic) => withoutConfigs(topic, caller)), ...refused],
     }),
   }
 }
 
 /** The configs of a new topic are returned only to callers who may describe them (KIP-525). */
-function withoutConfigs(topic: ResponseOf<'createTopics'>['topics'][number], rights: Rights) {
+function withoutConfigs(topic: ResponseOf<'createTopics'>['topics'][number], caller: Caller) {
   const isCreated = topic.errorCode === errorCodes.NONE
-  if (!isCreated || rights.can('DESCRIBE_CONFIGS', 'TOPIC', topic.name)) return topic
+  if (!isCreated || caller.may('DESCRIBE_CONFIGS', 'TOPIC', topic.name)) return topic
   return {
     ...topic,
     topicConfigErrorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
@@ -163,17 +165,17 @@ function withoutConfigs(topic: ResponseOf<'createTopics'>['topics'][number], rig
   }
 }
 
-export const deleteTopics: Guard<'deleteTopics'> = (request, rights, context) => {
-  if (rights.quietly.canOnCluster('DELETE')) return { request }
-  const maySee = (name: string) => rights.quietly.can('DESCRIBE', 'TOPIC', name)
+export const deleteTopics: Guard<'deleteTopics'> = (request, caller, context) => {
+  if (caller.mayQuietly('DELETE', 'CLUSTER')) return { request }
+  const maySee = (name: string) => caller.mayQuietly('DESCRIBE', 'TOPIC', name)
   // A topic missing here may be known to the controller, which does not check rights: so only
   // topics that the caller may delete are passed on.
   const refusalOf = (name: string) => {
     const isMissing = !context.image.topicsByName.has(name)
     if (isMissing && maySee(name)) {
-      return rights.quietly.can('DELETE', 'TOPIC', name) ? null : unknownTopic
+      return caller.mayQuietly('DELETE', 'TOPIC', name) ? null : unknownTopic
     }
-    return rights.can('DELETE', 'TOPIC', name) && maySee(name) ? null : topicDenied
+    return caller.may('DELETE', 'TOPIC', name) && maySee(name) ? null : topicDenied
   }
   const refused: ResponseOf<'deleteTopics'>['responses'][number][] = []
   const topicNames = request.topicNames.filter((name) => {
@@ -195,8 +197,8 @@ export const deleteTopics: Guard<'deleteTopics'> = (request, rights, context) =>
   }
 }
 
-export const createPartitions: Guard<'createPartitions'> = (request, rights) => {
-  const [topics, denied] = split(request.topics, ({ name }) => rights.can('ALTER', 'TOPIC', name))
+export const createPartitions: Guard<'createPartitions'> = (request, caller) => {
+  const [topics, denied] = split(request.topics, ({ name }) => caller.may('ALTER', 'TOPIC', name))
   const refused = denied.map(({ name }) => ({ name, ...topicDenied }))
   return {
     request: { ...request, topics },

@@ -7,12 +7,12 @@ const errorCode = errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 const topicErrorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
 const groupErrorCode = errorCodes.GROUP_AUTHORIZATION_FAILED
 
-export const initProducerId: Guard<'initProducerId'> = (request, rights) => {
+export const initProducerId: Guard<'initProducerId'> = (request, caller) => {
   const { transactionalId } = request
   const may =
     transactionalId === null
-      ? rights.quietly.canOnCluster('IDEMPOTENT_WRITE') || rights.canOnAny('WRITE', 'TOPIC')
-      : rights.can('WRITE', 'TRANSACTIONAL_ID', transactionalId)
+      ? caller.mayQuietly('IDEMPOTENT_WRITE', 'CLUSTER') || caller.mayOnAny('WRITE', 'TOPIC')
+      : caller.may('WRITE', 'TRANSACTIONAL_ID', transactionalId)
   if (may) return { request }
   const code = transactionalId === null ? errorCodes.CLUSTER_AUTHORIZATION_FAILED : errorCode
   return { response: { errorCode: code, producerId: -1, producerEpoch: -1 } }
@@ -20,20 +20,20 @@ export const initProducerId: Guard<'initProducerId'> = (request, rights) => {
 
 export const addPartitionsToTxn: Guard<'addPartitionsToTxn'> = (
   request,
-  rights,
+  caller,
   { apiVersion },
 ) => {
   if (apiVersion >= 4) {
     // From version 4 on, a request has several transactions, and only brokers send it.
-    if (rights.canOnCluster('CLUSTER_ACTION')) return { request }
+    if (caller.may('CLUSTER_ACTION', 'CLUSTER')) return { request }
     const code = errorCodes.CLUSTER_AUTHORIZATION_FAILED
     return {
       response: { errorCode: code, resultsByTransaction: [], resultsByTopicV3AndBelow: [] },
     }
   }
   const topics = request.v3AndBelowTopics
-  const mayTransact = rights.can('WRITE', 'TRANSACTIONAL_ID', request.v3AndBelowTransactionalId)
-  const deniedTopics = new Set(topics.filter(({ name }) => !rights.can('WRITE', 'TOPIC', name)))
+  const mayTransact = caller.may('WRITE', 'TRANSACTIONAL_ID', request.v3AndBelowTransactionalId)
+  const deniedTopics = new Set(topics.filter(({ name }) => !caller.may('WRITE', 'TOPIC', name)))
   if (mayTransact && deniedTopics.size === 0) return { request }
   // All or nothing: the other partitions are not attempted.
   const codeOf = (topic: (typeof topics)[number]) => {
@@ -57,26 +57,26 @@ export const addPartitionsToTxn: Guard<'addPartitionsToTxn'> = (
   }
 }
 
-export const addOffsetsToTxn: Guard<'addOffsetsToTxn'> = (request, rights) => {
-  if (!rights.can('WRITE', 'TRANSACTIONAL_ID', request.transactionalId)) {
+export const addOffsetsToTxn: Guard<'addOffsetsToTxn'> = (request, caller) => {
+  if (!caller.may('WRITE', 'TRANSACTIONAL_ID', request.transactionalId)) {
     return { response: { errorCode } }
   }
-  return rights.can('READ', 'GROUP', request.groupId)
+  return caller.may('READ', 'GROUP', request.groupId)
     ? { request }
     : { response: { errorCode: groupErrorCode } }
 }
 
-export const endTxn: Guard<'endTxn'> = (request, rights) =>
-  rights.can('WRITE', 'TRANSACTIONAL_ID', request.transactionalId)
+export const endTxn: Guard<'endTxn'> = (request, caller) =>
+  caller.may('WRITE', 'TRANSACTIONAL_ID', request.transactionalId)
     ? { request }
     : { response: { errorCode } }
 
-export const txnOffsetCommit: Guard<'txnOffsetCommit'> = (request, rights) => {
-  const mayTransact = rights.can('WRITE', 'TRANSACTIONAL_ID', request.transactionalId)
-  const mayCommit = rights.can('READ', 'GROUP', request.groupId)
+export const txnOffsetCommit: Guard<'txnOffsetCommit'> = (request, caller) => {
+  const mayTransact = caller.may('WRITE', 'TRANSACTIONAL_ID', request.transactionalId)
+  const mayCommit = caller.may('READ', 'GROUP', request.groupId)
   const [topics, denied] = split(
     request.topics,
-    ({ name }) => mayTransact && mayCommit && rights.can('READ', 'TOPIC', name),
+    ({ name }) => mayTransact && mayCommit && caller.may('READ', 'TOPIC', name),
   )
   let code: number = topicErrorCode
   if (!mayTransact) code = errorCode
@@ -93,8 +93,8 @@ export const txnOffsetCommit: Guard<'txnOffsetCommit'> = (request, rights) => {
 }
 
 /** Markers end other clients' transactions: they require CLUSTER_ACTION or ALTER on the cluster. */
-export const writeTxnMarkers: Guard<'writeTxnMarkers'> = (request, rights) => {
-  if (rights.quietly.canOnCluster('CLUSTER_ACTION') || rights.canOnCluster('ALTER'))
+export const writeTxnMarkers: Guard<'writeTxnMarkers'> = (request, caller) => {
+  if (caller.mayQuietly('CLUSTER_ACTION', 'CLUSTER') || caller.may('ALTER', 'CLUSTER'))
     return { request }
   const code = errorCodes.CLUSTER_AUTHORIZATION_FAILED
   return {
@@ -113,9 +113,9 @@ export const writeTxnMarkers: Guard<'writeTxnMarkers'> = (request, rights) => {
   }
 }
 
-export const describeTransactions: Guard<'describeTransactions'> = (request, rights) => {
+export const describeTransactions: Guard<'describeTransactions'> = (request, caller) => {
   const [transactionalIds, denied] = split(request.transactionalIds, (id) =>
-    rights.can('DESCRIBE', 'TRANSACTIONAL_ID', id),
+    caller.may('DESCRIBE', 'TRANSACTIONAL_ID', id),
   )
   const refused = denied.map((transactionalId) => ({
     errorCode,
@@ -134,7 +134,7 @@ export const describeTransactions: Guard<'describeTransactions'> = (request, rig
       transactionStates: [
         ...response.transactionStates.map((state) => ({
           ...state,
-          topics: state.topics.filter(({ topic }) => rights.can('DESCRIBE', 'TOPIC', topic)),
+          topics: state.topics.filter(({ topic }) => caller.may('DESCRIBE', 'TOPIC', topic)),
         })),
         ...refused,
       ],
@@ -142,12 +142,12 @@ export const describeTransactions: Guard<'describeTransactions'> = (request, rig
   }
 }
 
-export const listTransactions: Guard<'listTransactions'> = (request, rights) => ({
+export const listTransactions: Guard<'listTransactions'> = (request, caller) => ({
   request,
   complete: (response) => ({
     ...response,
     transactionStates: response.transactionStates.filter(({ transactionalId }) =>
-      rights.can('DESCRIBE', 'TRANSACTIONAL_ID', transactionalId),
+      caller.may('DESCRIBE', 'TRANSACTIONAL_ID', transactionalId),
     ),
   }),
 })

@@ -3,13 +3,14 @@
 
 import type { AclBinding } from '@samsa/controller/requests'
 import { callController, errorFields } from '../../shared/call-controller.ts'
+import { hasAuthorizer } from '../../shared/rules/caller.ts'
 import type { Handler } from './handler.ts'
 import { authorizerDisabled } from './shared/acl-responses.ts'
 
 const timeoutMs = 60_000
 
 export const createAcls: Handler<'createAcls'> = async ({ creations }, services) => {
-  if (services.authorizer() === null) {
+  if (!hasAuthorizer(services)) {
     return { results: creations.map(() => errorFields(authorizerDisabled)) }
   }
   const bindings: AclBinding[] = creations.map(

@@ -5,10 +5,10 @@
 // users; there are at most 1,000 tokens per requester and 50,000 in all (POLICY_VIOLATION).
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { rightsOf } from '../../../access/authorization/authorizer.ts'
 import { callController } from '../../shared/call-controller.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext, RequestOf } from './handler.ts'
+import { callerOf } from './shared/asking.ts'
 import {
   boundedMs,
   noTime,
@@ -79,13 +79,9 @@ function refusal(
 ): number {
   const error = tokenRequestError(services, context)
   if (error === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED) return error
-  const { principal, clientHost: host } = context
-  const authorizer = services.authorizer()
-  if (owner !== principal && authorizer !== null) {
-    const rights = rightsOf(authorizer, { principal, host })
-    if (!rights.can('CREATE_TOKENS', 'USER', owner)) {
-      return errorCodes.DELEGATION_TOKEN_AUTHORIZATION_FAILED
-    }
+  const caller = callerOf(services, context, 'CreateDelegationToken')
+  if (owner !== context.principal && !caller.may('CREATE_TOKENS', 'USER', owner)) {
+    return errorCodes.DELEGATION_TOKEN_AUTHORIZATION_FAILED
   }
   const types = [...renewers, principalParts(owner)].map(({ principalType }) => principalType)
   if (types.some((type) => type !== userType)) return errorCodes.INVALID_PRINCIPAL_TYPE

@@ -6,7 +6,7 @@
 import type { Outcome } from '@samsa/controller/requests'
 import { callController, errorFields } from '../../shared/call-controller.ts'
 import type { Handler } from './handler.ts'
-import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
+import { mutationsOf } from './shared/asking.ts'
 
 /** First version with THROTTLING_QUOTA_EXCEEDED. */
 const strictSince = 3
@@ -17,7 +17,7 @@ const fixed: Outcome = {
 
 export const createPartitions: Handler<'createPartitions'> = async (request, services, context) => {
   const { validateOnly, timeoutMs } = request
-  const quota = new MutationQuota(services, context, strictSince)
+  const quota = mutationsOf(services, context, strictSince)
   const known = services.metadata().topicsByName
   const added = (name: string, count: number) => {
     const before = known.get(name)?.partitions.length
@@ -32,9 +32,8 @@ export const createPartitions: Handler<'createPartitions'> = async (request, ser
       held.set(name, (await services.held()?.growthRefusal(name)) ?? null)
     }
     const isFixed = services.config().internalTopics.get(name)?.hasFixedPartitions === true
-    const refusal = isFixed ? fixed : held.get(name)
+    const refusal = isFixed ? fixed : (held.get(name) ?? quota.refusal(added(name, count)))
     if (refusal) refusals.set(topic, refusal)
-    else if (!quota.allows(added(name, count))) refusals.set(topic, quotaExceeded)
   }
   const topics = request.topics
     .filter((topic) => !refusals.has(topic))

@@ -4,6 +4,7 @@
 
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { callController, errorFields } from '../../shared/call-controller.ts'
+import { hasAuthorizer } from '../../shared/rules/caller.ts'
 import type { Handler } from './handler.ts'
 import { authorizerDisabled, filterOf } from './shared/acl-responses.ts'
 
@@ -13,7 +14,7 @@ export const deleteAcls: Handler<'deleteAcls'> = async (request, services) => {
   const refuse = (outcome: typeof authorizerDisabled) => ({
     filterResults: request.filters.map(() => ({ ...errorFields(outcome), matchingAcls: [] })),
   })
-  if (services.authorizer() === null) return refuse(authorizerDisabled)
+  if (!hasAuthorizer(services)) return refuse(authorizerDisabled)
   const filters = request.filters.map(filterOf)
   const result = await callController(services, timeoutMs, () =>
     services.controller.deleteAcls({ filters }),

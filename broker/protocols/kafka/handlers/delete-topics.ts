@@ -8,9 +8,10 @@ import type { DeleteTopicResult, Outcome, TopicReference } from '@samsa/controll
 import { zeroUuid } from '@samsa/proto/wire/types'
 import type { InternalTopics } from '../../../config/internal-topics.ts'
 import { callController, errorFields } from '../../shared/call-controller.ts'
+import type { Mutations } from '../../shared/rules/quota.ts'
 import type { Handler, RequestOf } from './handler.ts'
+import { mutationsOf } from './shared/asking.ts'
 import { atMostTwice } from './shared/distinct.ts'
-import { MutationQuota, quotaExceeded } from './shared/mutation-quota.ts'
 
 type RequestedTopic = RequestOf<'deleteTopics'>['topics'][number]
 
@@ -31,7 +32,7 @@ export const deleteTopics: Handler<'deleteTopics'> = async (request, services, c
     return { responses: requested.map((topic) => response({ ...topic, ...disabled })) }
   }
   const image = services.metadata()
-  const quota = new MutationQuota(services, context, strictSince)
+  const quota = mutationsOf(services, context, strictSince)
   const refused: DeleteTopicResult[] = []
   const references: TopicReference[] = []
   for (const topic of await atMostTwice(requested, ({ name, topicId }) => name ?? topicId)) {
@@ -55,14 +56,10 @@ export const deleteTopics: Handler<'deleteTopics'> = async (request, services, c
   return { throttleTimeMs: quota.throttleTimeMs, responses }
 }
 
-function exceeded(
-  image: MetadataImage,
-  topic: RequestedTopic,
-  quota: MutationQuota,
-): Outcome | null {
+function exceeded(image: MetadataImage, topic: RequestedTopic, quota: Mutations): Outcome | null {
   const { name, topicId } = topic
   const found = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
-  return quota.allows(found?.partitions.length ?? 0) ? null : quotaExceeded
+  return quota.refusal(found?.partitions.length ?? 0)
 }
 
 function refusal(

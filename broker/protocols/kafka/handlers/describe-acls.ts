@@ -4,11 +4,12 @@
 import { matchesFilter } from '@samsa/controller/acls'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { errorFields } from '../../shared/call-controller.ts'
+import { hasAuthorizer } from '../../shared/rules/caller.ts'
 import type { Handler } from './handler.ts'
 import { authorizerDisabled, filterOf } from './shared/acl-responses.ts'
 
 export const describeAcls: Handler<'describeAcls'> = (request, services) => {
-  if (services.authorizer() === null) return { ...errorFields(authorizerDisabled), resources: [] }
+  if (!hasAuthorizer(services)) return { ...errorFields(authorizerDisabled), resources: [] }
   const filter = filterOf(request)
   const found = [...services.metadata().accessControlEntries.values()].filter((entry) =>
     matchesFilter(entry, filter),

@@ -5,8 +5,8 @@
 
 import type { DelegationToken } from '@samsa/controller/image'
 import { errorCodes } from '@samsa/proto/kafka/errors'
-import { rightsOf } from '../../../access/authorization/authorizer.ts'
 import type { Handler } from './handler.ts'
+import { callerOf } from './shared/asking.ts'
 import { principalParts, principalText, tokenRequestError } from './shared/token-requests.ts'
 
 export const describeDelegationToken: Handler<'describeDelegationToken'> = (
@@ -16,16 +16,13 @@ export const describeDelegationToken: Handler<'describeDelegationToken'> = (
 ) => {
   const errorCode = tokenRequestError(services, context)
   if (errorCode !== errorCodes.NONE) return { errorCode, tokens: [] }
-  const { principal, clientHost: host } = context
-  const authorizer = services.authorizer()
-  const rights = authorizer === null ? null : rightsOf(authorizer, { principal, host })
+  const caller = callerOf(services, context)
   const requested = request.owners === null ? null : new Set(request.owners.map(principalText))
-  const own = new Set([principal])
+  const own = new Set([context.principal])
   const mayBeSeen = (token: DelegationToken) =>
     concerns(token, own) ||
-    rights === null ||
-    rights.can('DESCRIBE', 'DELEGATION_TOKEN', token.tokenId) ||
-    rights.can('DESCRIBE_TOKENS', 'USER', token.owner)
+    caller.mayQuietly('DESCRIBE', 'DELEGATION_TOKEN', token.tokenId) ||
+    caller.mayQuietly('DESCRIBE_TOKENS', 'USER', token.owner)
   const tokens = [...services.delegationTokens.all()]
     .filter((token) => requested === null || concerns(token, requested))
     .filter(mayBeSeen)

@@ -9,8 +9,7 @@ import { offsetsTopic, shareStateTopic, transactionTopic } from '@samsa/controll
 import { errorByName, errorCodes, type KafkaErrorName } from '@samsa/proto/kafka/errors'
 import type { CoordinatorPartitions } from '../../../coordinator/led-partitions.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
-import { autoCreateTopics } from '../../shared/auto-create.ts'
-import { errorText } from '../../shared/call-controller.ts'
+import { tryOwnTopic } from '../../shared/rules/topics.ts'
 import type { Services } from '../services.ts'
 import type { Handler, RequestContext } from './handler.ts'
 import { endpointOf } from './shared/topic-view.ts'
@@ -87,7 +86,7 @@ async function finder(
   }
   if (!keys.some(coordinator.isKey)) return () => invalidKey
   const { topic } = coordinator
-  const problem = await topicProblem(topic, services)
+  const problem = await tryOwnTopic(services, topic)
   if (problem !== null) return () => notFound('COORDINATOR_NOT_AVAILABLE', problem)
   const led = coordinator.led(services)
   await untilServed(topic, led, keys.slice(0, awaitedKeysMax), services)
@@ -126,14 +125,4 @@ function keeperOf(
   }
   const { host, port } = endpoint
   return { errorCode: errorCodes.NONE, errorMessage: '', nodeId: broker.id, host, port }
-}
-
-/** Creates the topic if it is missing. Returns the error message if that fails, else null. */
-async function topicProblem(name: string, services: Services): Promise<string | null> {
-  if (services.metadata().topicsByName.has(name)) return null
-  const result = await autoCreateTopics(services, [name])
-  const outcome = result.type === 'refused' ? result.outcome : result.response[0]
-  if (outcome === undefined || outcome.error === 'NONE') return null
-  // A concurrent request may have created it first.
-  return outcome.error === 'TOPIC_ALREADY_EXISTS' ? null : errorText(outcome)
 }

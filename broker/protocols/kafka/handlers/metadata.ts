@@ -16,10 +16,11 @@ import { zeroUuid } from '@samsa/proto/wire/types'
 import { operationsNotRequested } from '../../../access/authorization/acl.ts'
 import type { InternalTopics } from '../../../config/internal-topics.ts'
 import { mapInTimeSlices } from '../../../runtime/time-slices.ts'
-import { autoCreateTopics } from '../../shared/auto-create.ts'
+import { createTopics, implicitWithinMs, withDefaults } from '../../shared/rules/topics.ts'
 import { type FencedBrokers, isLibrdkafka } from '../fenced-brokers.ts'
 import type { Services } from '../services.ts'
-import type { Handler, RequestOf, ResponseOf } from './handler.ts'
+import type { Handler, RequestContext, RequestOf, ResponseOf } from './handler.ts'
+import { callerOf, mutationsOf } from './shared/asking.ts'
 import { allClusterOperations, allTopicOperations } from './shared/authorized-operations.ts'
 import { ListenerView, missingTopicFields, topicFields } from './shared/topic-view.ts'
 
@@ -30,11 +31,8 @@ type Partition = Topic['partitions'][number]
 /** First version with topic ids in requests. */
 const topicIdsSince = 12
 
-export const metadata: Handler<'metadata'> = async (
-  request,
-  services,
-  { apiVersion, listener, connection },
-) => {
+export const metadata: Handler<'metadata'> = async (request, services, context) => {
+  const { apiVersion, listener, connection } = context
   const { topics } = request
   // franz-go asks again only after five seconds, and on a connection where nothing else waits.
   if (connection.client?.name === 'kgo') await services.failovers.afterNews()
@@ -65,7 +63,7 @@ export const metadata: Handler<'metadata'> = async (
     })
     return response(view, request, found, formerLeaders)
   }
-  if (await createMissing(services, request, names)) {
+  if (await createMissing(services, context, request, names)) {
     image = services.metadata()
     view = new ListenerView(image, listener, services.nodeId)
   }
@@ -177,6 +175,7 @@ function withoutName(errorCode: number, topicId = zeroUuid): Topic {
 /** Creates missing topics; true if there were any. They exist now, or could not be created. */
 async function createMissing(
   services: Services,
+  context: RequestContext,
   request: Request,
   names: ReadonlySet<string | null>,
 ): Promise<boolean> {
@@ -188,6 +187,14 @@ async function createMissing(
   )
   if (creatable.length === 0) return false
   // If that fails, the client's next request tries again.
-  await autoCreateTopics(services, creatable)
+  await createTopics(
+    services,
+    creatable.map((name) => withDefaults(services, { name })),
+    {
+      caller: callerOf(services, context, 'Metadata'),
+      mutations: mutationsOf(services, context),
+      timeoutMs: implicitWithinMs,
+    },
+  )
   return true
 }

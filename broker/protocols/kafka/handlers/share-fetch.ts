@@ -15,6 +15,7 @@ import {
   type SessionPartition,
   type ShareSession,
 } from '../../../queues/share-partition/share-sessions.ts'
+import { Quota } from '../../shared/rules/quota.ts'
 import {
   type AcknowledgedPartition,
   acknowledge,
@@ -180,10 +181,8 @@ class ShareFetchWork {
   }
 
   #maxBytes(): number {
-    const { quotas, clock } = this.#services
     const most = Math.min(this.#request.maxBytes, this.#services.config().fetchMaxBytes)
-    if (!quotas.enforced) return most
-    return Math.min(most, quotas.fetchBytesMax(this.#context, clock.monotonicMs()))
+    return Math.min(most, new Quota(this.#services, this.#context).fetchBytesMax)
   }
 
   #findAll(): void {

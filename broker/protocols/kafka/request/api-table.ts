@@ -2,8 +2,8 @@
 
 import { type ApiName, advertisedVersions, apis } from '@samsa/proto/kafka/apis'
 import type { Message } from '@samsa/proto/wire/message'
-import type { Rights } from '../../../access/authorization/authorizer.ts'
 import type { ConfigCatalog } from '../../../config/catalog.ts'
+import type { Caller } from '../../shared/rules/caller.ts'
 import { carrierApis } from '../admin/operation.ts'
 import type { Change } from '../audit/change.ts'
 import { changes } from '../audit/changes.ts'
@@ -42,7 +42,7 @@ export interface ServedApi {
 
 type AnyGuard = (
   request: unknown,
-  rights: Rights,
+  caller: Caller,
   context: GuardContext,
 ) =>
   | { readonly response: unknown }

@@ -6,11 +6,6 @@ import { apis } from '@samsa/proto/kafka/apis'
 import { requestHeader, requestHeaderVersion } from '@samsa/proto/kafka/headers'
 import { messageElementsMax, textBytesMax } from '@samsa/proto/wire/limits'
 import { Reader } from '@samsa/proto/wire/reader'
-import {
-  type Authorizer,
-  CallerRights,
-  rightsOf,
-} from '../../../access/authorization/authorizer.ts'
 import type { SaslSession } from '../../../access/security/sasl/session.ts'
 import type { ChunkPool } from '../../../network/chunk-pool.ts'
 import type {
@@ -22,8 +17,11 @@ import type {
 import { BusyTime, counted } from '../../../runtime/busy-time.ts'
 import type { ResponsePart } from '../../../runtime/file-range.ts'
 import { inTimeSlices } from '../../../runtime/time-slices.ts'
-import { recordChanges, recordDecisions } from '../audit/requests.ts'
+import { hasAuthorizer } from '../../shared/rules/caller.ts'
+import { Quota } from '../../shared/rules/quota.ts'
+import { recordChanges } from '../audit/change.ts'
 import type { RequestContext } from '../handlers/handler.ts'
+import { callerOf } from '../handlers/shared/asking.ts'
 import { producedElementsMax } from '../handlers/shared/limits.ts'
 import type { Services } from '../services.ts'
 import type { ServedApi } from './api-table.ts'
@@ -122,14 +120,14 @@ export class Dispatcher implements ConnectionService {
 
   /** While its quota is overdrawn, a connection's first Produce or Fetch request is held back. */
   heldBackMs(frame: Buffer, connection: Connection): number {
-    const { quotas, logIn, clock } = this.#options.services
+    const { services } = this.#options
+    const { quotas, logIn } = services
     if (!quotas.enforced || frame.length < fixedHeaderBytes || !logIn.isOpen(connection)) return 0
     const apiKey = frame.readInt16BE(0)
     if (apiKey !== apis.produce.key && !fetchApis.has(apiKey)) return 0
     const client = { connection, principal: connection.principal, clientId: clientIdOf(frame) }
-    const nowMs = clock.monotonicMs()
-    if (fetchApis.has(apiKey)) return quotas.enterFetch(client, nowMs)
-    return quotas.enterProduce(client, frame.length, nowMs)
+    const use = fetchApis.has(apiKey) ? 'fetchBytes' : 'produceBytes'
+    return new Quota(services, client).enter(use, frame.length)
   }
 
   serve(incoming: IncomingRequest): Promise<OutgoingResponse> {
@@ -191,12 +189,8 @@ export class Dispatcher implements ConnectionService {
       const handled = counted(() => this.#handle(api, request, context))
       let response = (await handled) as object | null
       if (api.changes !== null && services.audit.isEnabledFor('change')) {
-        recordChanges(
-          services.audit,
-          api.name,
-          context,
-          api.changes(request, response, services.config().catalog),
-        )
+        const changes = api.changes(request, response, services.config().catalog)
+        recordChanges(callerOf(services, context, api.name), changes)
       }
       if (api.isCarrier) {
         const responses = counted(() =>
@@ -232,10 +226,11 @@ export class Dispatcher implements ConnectionService {
       readonly busyMs: number
     },
   ): number {
-    const { quotas, logIn, clock } = this.#options.services
+    const { services } = this.#options
     const { api, response, chunks, busyMs } = work
-    if (!logIn.isOpen(connection)) return 0
-    if (api.key === exemptApi && this.#isNode(context)) return 0
+    if (!services.logIn.isOpen(connection)) return 0
+    const isNode = () => callerOf(services, context).mayQuietly('CLUSTER_ACTION', 'CLUSTER')
+    if (api.key === exemptApi && isNode()) return 0
     const cost = {
       produceBytes: api.key === apis.produce.key ? frame.length : 0,
       fetchBytes: fetchApis.has(api.key) ? bytesOf(chunks) : 0,
@@ -243,16 +238,8 @@ export class Dispatcher implements ConnectionService {
     }
     // A handler may throttle its client, too; its response says for how long.
     const request = (response as { readonly throttleTimeMs?: number } | null)?.throttleTimeMs ?? 0
-    const owed = quotas.spend(context, cost, clock.monotonicMs())
+    const owed = new Quota(services, context).spend(cost)
     return Math.min(throttleTimeMaxMs, Math.max(request, owed))
-  }
-
-  #isNode({ principal, clientHost: host }: RequestContext): boolean {
-    const authorizer = this.#options.services.authorizer()
-    return (
-      authorizer === null ||
-      rightsOf(authorizer, { principal, host }).canOnCluster('CLUSTER_ACTION')
-    )
   }
 
   /** Runs the guard of the API first where an authorizer is configured. */
@@ -260,33 +247,21 @@ export class Dispatcher implements ConnectionService {
     const { services } = this.#options
     const untilIdsKnown = untilTopicsKnown(api.key, request, { by: 'id', services })
     if (untilIdsKnown !== null) await untilIdsKnown
-    const authorizer = services.authorizer()
-    if (authorizer === null) return this.#handleAllowed(api, request, context)
-    if (api.complete === null) return this.#handleGuarded(api, request, context, authorizer)
+    if (!hasAuthorizer(services)) return this.#handleAllowed(api, request, context)
+    if (api.complete === null) return this.#handleGuarded(api, request, context)
     const whole = await api.complete(request, services, context)
-    return counted(() => this.#handleGuarded(api, whole, context, authorizer))
+    return counted(() => this.#handleGuarded(api, whole, context))
   }
 
-  async #handleGuarded(
-    api: ServedApi,
-    request: unknown,
-    context: RequestContext,
-    authorizer: Authorizer,
-  ): Promise<unknown> {
+  async #handleGuarded(api: ServedApi, request: unknown, context: RequestContext) {
     const { services } = this.#options
-    const { apiVersion, principal, clientHost: host } = context
     if (api.guard === null) throw new InvalidRequestError(`${api.name} is guarded by nothing`)
-    const { audit } = services
-    const rights = new CallerRights(authorizer, { principal, host }, audit.watched)
-    let guarded: ReturnType<typeof api.guard>
-    try {
-      const { autoCreateTopicsEnable } = services.config()
-      const image = services.metadata()
-      guarded = api.guard(request, rights, { apiVersion, image, autoCreateTopicsEnable })
-    } finally {
-      const decisions = rights.takeDecisions()
-      if (decisions !== null) recordDecisions(audit, api.name, context, decisions)
-    }
+    const caller = callerOf(services, context, api.name)
+    const { autoCreateTopicsEnable, internalTopics } = services.config()
+    const [{ apiVersion }, image] = [context, services.metadata()]
+    const known = { apiVersion, image, autoCreateTopicsEnable, internalTopics }
+    const guarded = api.guard(request, caller, known)
+    caller.beginFiltering()
     if ('response' in guarded) return guarded.response
     const response = await this.#handleAllowed(api, guarded.request, context)
     if (response === null || guarded.complete === undefined) return response

@@ -4,6 +4,7 @@
 
 import { apis } from '@samsa/proto/kafka/apis'
 import { zeroUuid } from '@samsa/proto/wire/types'
+import { untilKnown } from '../../shared/rules/changes.ts'
 import type { Services } from '../services.ts'
 
 /** Requests behind this one on the connection wait, too, even if the topic does not exist. */
@@ -40,7 +41,7 @@ export function untilTopicsKnown(
   apiKey: number,
   request: unknown,
   { by, services }: { readonly by: 'id' | 'name'; readonly services: Services },
-): Promise<void> | null {
+): Promise<unknown> | null {
   if (!naming.has(apiKey)) return null
   const {
     topics,
@@ -57,18 +58,9 @@ export function untilTopicsKnown(
   // With a single broker, no other can have announced the topic.
   if (isKnown(image, first) || image.brokers.size < 2) return null
   if (topicData.some((topic) => isKnown(image, topic))) return null
-  return new Promise((resolve) => {
-    const end = () => {
-      timer.cancel()
-      unsubscribe()
-      resolve()
-    }
-    const timer = services.timers.schedule(waitMaxMs, end)
-    const unsubscribe = services.controller.subscribe((changed) => {
-      // End the wait at once: a later request no longer waits, and would overtake this one.
-      if (topicData.some((topic) => isKnown(changed, topic))) end()
-    })
-  })
+  // The wait ends at once: a later request no longer waits, and would overtake this one.
+  const isAnyKnown = () => topicData.some((topic) => isKnown(services.metadata(), topic))
+  return untilKnown(services, isAnyKnown, waitMaxMs)
 }
 
 function knowsId(image: Image, { topicId = zeroUuid }: Named): boolean {

@@ -8,6 +8,7 @@ import { wholeLog } from '../../../../log/partition-log.ts'
 import { visibleEnd } from '../../../../partition/io/read.ts'
 import type { Partition } from '../../../../partition/replica/partition.ts'
 import { TimeSlices } from '../../../../runtime/time-slices.ts'
+import { Quota } from '../../../shared/rules/quota.ts'
 import type {
   FetchedPartition,
   FetchedTopic,
@@ -147,10 +148,9 @@ export function isQuiet(
 
 /** The size limit of the response; small for clients with a quota, to keep their delay short. */
 export function bytesMax({ request, services, context }: FetchWork): number {
-  const { quotas, clock } = services
   const most = Math.min(request.maxBytes, services.config().fetchMaxBytes)
-  if (!quotas.enforced) return most
-  return Math.min(most, quotas.fetchBytesMax(context, clock.monotonicMs()))
+  if (!services.quotas.enforced) return most
+  return Math.min(most, new Quota(services, context).fetchBytesMax)
 }
 
 /**

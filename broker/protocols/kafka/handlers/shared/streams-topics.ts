@@ -2,12 +2,11 @@
 // the member whose heartbeat found them missing.
 
 import type { NewTopic } from '@samsa/controller/requests'
-import { clusterResource } from '../../../../access/authorization/acl.ts'
-import { type Rights, rightsOf } from '../../../../access/authorization/authorizer.ts'
 import type { InternalTopic } from '../../../../coordinator/group/streams/heartbeat-result.ts'
-import { callController } from '../../../shared/call-controller.ts'
+import { createTopics } from '../../../shared/rules/topics.ts'
 import type { Services } from '../../services.ts'
 import type { RequestContext } from '../handler.ts'
+import { callerOf, mutationsOf } from './asking.ts'
 
 /** The heartbeat's response waits at most this long; the creation continues. */
 const waitMsMax = 500
@@ -15,14 +14,13 @@ const waitMsMax = 500
 /** Why some topics could not be created; null if they were, or will be. */
 export async function makeInternalTopics(
   services: Services,
-  { principal, clientHost: host }: Pick<RequestContext, 'principal' | 'clientHost'>,
+  context: RequestContext,
   missing: readonly InternalTopic[],
 ): Promise<string | null> {
-  const authorizer = services.authorizer()
-  if (authorizer !== null) {
-    const denied = notAllowed(rightsOf(authorizer, { principal, host }), missing)
-    if (denied.length > 0) return `Unauthorized to CREATE on topics ${denied.join(', ')}.`
-  }
+  const caller = callerOf(services, context, 'StreamsGroupHeartbeat')
+  const names = caller.mayQuietly('CREATE', 'CLUSTER') ? [] : missing.map(({ name }) => name)
+  const denied = names.filter((name) => !caller.may('CREATE', 'TOPIC', name))
+  if (denied.length > 0) return `Unauthorized to CREATE on topics ${denied.join(', ')}.`
   const topics = missing.map(
     ({ name, partitionCount, replicationFactor, configs }): NewTopic => ({
       name,
@@ -33,22 +31,12 @@ export async function makeInternalTopics(
       configs: [...configs],
     }),
   )
-  const result = await callController(services, waitMsMax, () =>
-    services.controller.createTopics({ topics, validateOnly: false }),
-  )
-  if (result.type === 'refused') {
-    const { error, message } = result.outcome
-    return error === 'REQUEST_TIMED_OUT' ? null : `Creation failed: ${message ?? error}.`
-  }
-  const failed = result.response.filter(
-    ({ error }) => error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS',
+  const mutations = mutationsOf(services, context)
+  const results = await createTopics(services, topics, { caller, mutations, timeoutMs: waitMsMax })
+  const failed = results.filter(
+    ({ error }) => !['NONE', 'TOPIC_ALREADY_EXISTS', 'REQUEST_TIMED_OUT'].includes(error),
   )
   if (failed.length === 0) return null
   const reasons = failed.map(({ name, error, message }) => `${name} (${message ?? error})`)
   return `Creation failed: ${reasons.join(', ')}.`
-}
-
-function notAllowed(rights: Rights, topics: readonly InternalTopic[]): string[] {
-  if (rights.can('CREATE', 'CLUSTER', clusterResource)) return []
-  return topics.map(({ name }) => name).filter((name) => !rights.can('CREATE', 'TOPIC', name))
 }

@@ -18,6 +18,7 @@ import { RecordsWait } from '../../../../partition/io/wait.ts'
 import type { Partition } from '../../../../partition/replica/partition.ts'
 import type { ResponsePart } from '../../../../runtime/file-range.ts'
 import { atOnce } from '../../../../runtime/time-slices.ts'
+import { hasAuthorizer } from '../../../shared/rules/caller.ts'
 import { fetched } from '../../handlers/fetch.ts'
 import type { RequestOf, ResponseOf } from '../../handlers/handler.ts'
 import {
@@ -107,9 +108,7 @@ function fastPathRequest(
   if (isLogIn || !logIn.isOpen(connection)) return null
   const request = decoded(frame)
   if (request === null || !isPlain(request, services)) return null
-  return services.authorizer() === null || mayReadAll(request, connection, services)
-    ? request
-    : null
+  return !hasAuthorizer(services) || mayReadAll(request, connection, services) ? request : null
 }
 
 /** Null for an invalid request, too: the general path reports the error. */

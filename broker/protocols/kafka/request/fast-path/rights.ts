@@ -14,6 +14,6 @@ export function isAllowedOnFastPath(
 ): boolean {
   const authorizer = services.authorizer()
   if (authorizer === null) return true
-  if (services.audit.watched === 'all') return false
+  if (services.audit.isEnabledFor('allowed')) return false
   return authorizer.allows({ principal, host }, operation, 'TOPIC', topic)
 }

@@ -89,7 +89,7 @@ describe('a listener with SASL', () => {
       'content-type': `application/${type}json`,
     })
     expect([status, json.error_code]).toEqual([403, 40301])
-    expect(json.message).toContain(`User:ann needs an ACL that allows ${operation} on TOPIC:`)
+    expect(json.message).toContain(`User:ann needs an ACL that allows ${operation} on the topic `)
   })
 
   it('grants what the ACLs allow, and records refusals and new topics', async () => {
@@ -98,7 +98,9 @@ describe('a listener with SASL', () => {
     await allow('ann', 'read', '--topic orders')
     await ann.call('POST /topics/orders', '2')
     expect(await ann.call('GET /topics')).toEqual(['orders'])
-    expect((await ann.send('POST /topics/new', '1')).json.message).toContain('CREATE on TOPIC:new')
+    expect((await ann.send('POST /topics/new', '1')).json.message).toContain(
+      'CREATE on the topic new',
+    )
     await allow('ann', 'create', '--topic new')
     await ann.call('POST /topics/new', '1')
     expect((await ann.send('POST /queues/orders/receive')).json.message).toContain(

@@ -182,7 +182,7 @@ describe('writing', () => {
     ['POST /topics/orders?partition=1', '1', 404, 'partitions 0 to 0'],
     ['POST /topics/orders?delayMs=1', '1', 409, 'queue.enable=true --topic orders'],
     ['POST /topics/a%20b', '1', 400, 'Topic name is invalid'],
-    ['POST /topics/__consumer_offsets', '1', 409, 'only the brokers'],
+    ['POST /topics/__consumer_offsets', '1', 409, 'only brokers write'],
     ['POST /topics/orders', `"${'x'.repeat(1_100_000)}"`, 413, 'max.message.bytes'],
     ['POST /topics/orders', 'x'.repeat(bodyBytesMax + 1), 413, 'the body has more'],
     ['POST /topics/orders/batch', '{"records":[]}', 400, 'records must be an array of 1'],

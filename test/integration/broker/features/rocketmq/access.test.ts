@@ -49,7 +49,7 @@ async function user(name: string, ...rights: string[]): Promise<WireClient> {
 
 /** The right that a refusal asks for, in the form of `acl`. */
 function missingIn({ code, remark }: Response): string {
-  const [, operation = '', type = '', name] = /allows (\w+) on (\w+):(.*)$/.exec(remark) ?? []
+  const [, operation = '', type = '', name] = /allows (\w+) on the (\w+) (.*)$/.exec(remark) ?? []
   expect([code, name], remark).toEqual(['NO_PERMISSION', expect.any(String)])
   return `${operation[0]}${operation.slice(1).toLowerCase()} ${type.toLowerCase()} ${name}`
 }

@@ -124,39 +124,43 @@ it('needs the rights of the counterparts in Kafka', async () => {
   const msgId = offset.toString(16).padStart(32, '0')
   const consumer = { consumerGroup: 'shop-a', clientId: 'a' }
   const cases: [string, RequestName, Fields, object?][] = [
-    ['CREATE on TOPIC:new', 'UPDATE_AND_CREATE_TOPIC', topicOf('new')],
-    ['CREATE on TOPIC:bank', 'UPDATE_AND_CREATE_TOPIC', topicOf('bank')],
-    ['ALTER on TOPIC:seen', 'UPDATE_AND_CREATE_TOPIC', topicOf('seen', 2)],
+    ['CREATE on the topic new', 'UPDATE_AND_CREATE_TOPIC', topicOf('new')],
+    ['CREATE on the topic bank', 'UPDATE_AND_CREATE_TOPIC', topicOf('bank')],
+    ['ALTER on the topic seen', 'UPDATE_AND_CREATE_TOPIC', topicOf('seen', 2)],
     [
-      'ALTER_CONFIGS on TOPIC:seen',
+      'ALTER_CONFIGS on the topic seen',
       'UPDATE_AND_CREATE_TOPIC',
       topicOf('seen', 1, '+reserve.time=1'),
     ],
-    ['DELETE on TOPIC:seen', 'DELETE_TOPIC_IN_BROKER', { topic: 'seen' }],
-    ['DELETE on TOPIC:missing', 'DELETE_TOPIC_IN_BROKER', { topic: 'missing' }],
-    ['DESCRIBE on TOPIC:bank', 'GET_TOPIC_STATS_INFO', { topic: 'bank' }],
-    ['DESCRIBE on TOPIC:bank', 'GET_TOPIC_CONFIG', { topic: 'bank' }],
-    ['DESCRIBE on TOPIC:bank', 'QUERY_TOPIC_CONSUME_BY_WHO', { topic: 'bank' }],
-    ['DESCRIBE on GROUP:bank', 'GET_CONSUME_STATS', { consumerGroup: 'bank' }],
-    ['DESCRIBE on GROUP:bank', 'GET_CONSUMER_CONNECTION_LIST', { consumerGroup: 'bank' }],
-    ['DESCRIBE on CLUSTER', 'GET_PRODUCER_CONNECTION_LIST', { producerGroup: 'shop-a' }],
-    ['READ on GROUP:seen', 'GET_CONSUMER_RUNNING_INFO', { consumerGroup: 'seen', clientId: 'a' }],
+    ['DELETE on the topic seen', 'DELETE_TOPIC_IN_BROKER', { topic: 'seen' }],
+    ['DELETE on the topic missing', 'DELETE_TOPIC_IN_BROKER', { topic: 'missing' }],
+    ['DESCRIBE on the topic bank', 'GET_TOPIC_STATS_INFO', { topic: 'bank' }],
+    ['DESCRIBE on the topic bank', 'GET_TOPIC_CONFIG', { topic: 'bank' }],
+    ['DESCRIBE on the topic bank', 'QUERY_TOPIC_CONSUME_BY_WHO', { topic: 'bank' }],
+    ['DESCRIBE on the group bank', 'GET_CONSUME_STATS', { consumerGroup: 'bank' }],
+    ['DESCRIBE on the group bank', 'GET_CONSUMER_CONNECTION_LIST', { consumerGroup: 'bank' }],
+    ['DESCRIBE on the cluster', 'GET_PRODUCER_CONNECTION_LIST', { producerGroup: 'shop-a' }],
     [
-      'ALTER_CONFIGS on GROUP:seen',
+      'READ on the group seen',
+      'GET_CONSUMER_RUNNING_INFO',
+      { consumerGroup: 'seen', clientId: 'a' },
+    ],
+    [
+      'ALTER_CONFIGS on the group seen',
       'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP',
       {},
       { groupName: 'seen' },
     ],
-    ['DELETE on GROUP:seen', 'DELETE_SUBSCRIPTIONGROUP', { groupName: 'seen' }],
+    ['DELETE on the group seen', 'DELETE_SUBSCRIPTIONGROUP', { groupName: 'seen' }],
     [
-      'READ on GROUP:seen',
+      'READ on the group seen',
       'INVOKE_BROKER_TO_RESET_OFFSET',
       { group: 'seen', topic: 'shop-orders' },
     ],
-    ['READ on TOPIC:seen', 'INVOKE_BROKER_TO_RESET_OFFSET', { group: 'shop-a', topic: 'seen' }],
-    ['READ on TOPIC:seen', 'QUERY_MESSAGE', searchOf('seen', 'key')],
-    ['READ on TOPIC:seen', 'VIEW_MESSAGE_BY_ID', { offset }],
-    ['READ on TOPIC:seen', 'CONSUME_MESSAGE_DIRECTLY', { ...consumer, msgId }],
+    ['READ on the topic seen', 'INVOKE_BROKER_TO_RESET_OFFSET', { group: 'shop-a', topic: 'seen' }],
+    ['READ on the topic seen', 'QUERY_MESSAGE', searchOf('seen', 'key')],
+    ['READ on the topic seen', 'VIEW_MESSAGE_BY_ID', { offset }],
+    ['READ on the topic seen', 'CONSUME_MESSAGE_DIRECTLY', { ...consumer, msgId }],
   ]
   for (const [right, name, fields, body] of cases) {
     const { code, remark } = await shop.request(name, fields, body)
@@ -185,7 +189,7 @@ it('writes its changes to the audit log', async () => {
   await expect
     .poll(changes, patience)
     .toEqual([
-      `User:shop TOPIC:${topic} created: partitions=1`,
+      expect.stringContaining(`User:shop TOPIC:${topic} created: partitions=1 replicas=3`),
       `User:shop TOPIC:${topic} partitions=2`,
       `User:shop TOPIC:${topic} retention.ms=7200000`,
       `User:shop GROUP:${group} offsets of 2 partitions of ${topic} reset`,

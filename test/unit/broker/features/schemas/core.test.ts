@@ -7,12 +7,14 @@ import {
   permissionTypes,
   resourceTypes,
 } from '@samsa/broker/access/authorization/acl'
-import { Authorizer, rightsOf } from '@samsa/broker/access/authorization/authorizer'
+import { Authorizer } from '@samsa/broker/access/authorization/authorizer'
 import type { Refusal } from '@samsa/broker/features/schemas/errors'
 import { catalog } from '@samsa/broker/features/table'
+import { Caller } from '@samsa/broker/protocols/shared/rules/caller'
 import type { AccessControlEntry } from '@samsa/controller/image'
 import { describe, expect, it } from 'vitest'
 import { avroSchema, foreignVersion, RegistryDriver } from '../../../../support/registry-driver.ts'
+import { noAudit } from '../../../../support/rights/fake-caller.ts'
 
 const subject = 'orders-value'
 const [one, two] = [avroSchema(1), avroSchema(2)]
@@ -215,7 +217,7 @@ describe('rights', () => {
     resourceName: string,
     { principal = 'User:alice', denied }: { principal?: string; denied?: string } = {},
   ) {
-    const caller = { principal, host: '127.0.0.1' }
+    const caller = { principal, host: '127.0.0.1', listener: '' }
     const entry = {
       ...caller,
       id: '',
@@ -237,8 +239,7 @@ describe('rights', () => {
     }
     const authorizer = new Authorizer({ ...options, internalTopics: catalog.internalTopics })
     registry.principal = caller.principal
-    registry.rights = rightsOf(authorizer, caller)
-    registry.isDenied = (what, resource) => authorizer.denies(caller, what, 'TOPIC', resource)
+    registry.caller = new Caller({ authorizer: () => authorizer, audit: noAudit }, caller)
     return registry
   }
 

@@ -131,7 +131,7 @@ it("allows no other name, vhost or topic of Kafka's", () => {
       superUsers: new Set(),
       allowIfNoneFound: false,
     })
-    const ann = { principal: 'User:ann', host: '' }
+    const ann = { principal: 'User:ann', host: '', listener: '' }
     const audit = { record() {}, isEnabledFor: () => false }
     const rights = new Rights({ authorizer: () => authorizer, audit })
     for (const name of kafkaTopics) {

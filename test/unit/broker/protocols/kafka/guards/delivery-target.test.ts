@@ -1,28 +1,22 @@
 // Setting delivery.target requires WRITE on the target topic.
 
-import type { Rights } from '@samsa/broker/access/authorization/authorizer'
 import { alterConfigs, incrementalAlterConfigs } from '@samsa/broker/protocols/kafka/guards/configs'
 import { createTopics } from '@samsa/broker/protocols/kafka/guards/topics'
 import { emptyImage } from '@samsa/controller/image/draft'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { describe, expect, it } from 'vitest'
+import { callerWho, guardContext } from '../../../../../support/rights/fake-caller.ts'
 
 const image = {
   ...emptyImage,
   configs: new Map([['topic:old', new Map([['delivery.target', 'b']])]]),
 }
-const context = { apiVersion: 7, image, autoCreateTopicsEnable: false }
+const context = guardContext(7, image)
 
 /** May do anything but write to `b`. */
-const rights: Rights = {
-  can: (operation, _, name) => operation !== 'WRITE' || name !== 'b',
-  canOnCluster: () => false,
-  canOnAny: () => false,
-  bits: () => 0,
-  get quietly() {
-    return rights
-  },
-}
+const rights = callerWho(
+  (operation, type, name) => type !== 'CLUSTER' && (operation !== 'WRITE' || name !== 'b'),
+)
 
 const denied = errorCodes.TOPIC_AUTHORIZATION_FAILED
 const targets = [

@@ -1,22 +1,13 @@
 // OffsetFetch may name a group several times, each time with other topics.
 
-import type { Rights } from '@samsa/broker/access/authorization/authorizer'
 import { offsetFetch } from '@samsa/broker/protocols/kafka/guards/groups'
-import { emptyImage } from '@samsa/controller/image/draft'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { expect, it } from 'vitest'
+import { callerWho, guardContext } from '../../../../../support/rights/fake-caller.ts'
 
-const context = { apiVersion: 9, image: emptyImage, autoCreateTopicsEnable: true }
-const rights: Rights = {
-  can: (_, type, name) => type === 'GROUP' || name === 'orders',
-  canOnCluster: () => false,
-  canOnAny: () => false,
-  bits: () => 0,
-  get quietly() {
-    return rights
-  },
-}
+const context = guardContext(9)
+const rights = callerWho((_, type, name) => type === 'GROUP' || name === 'orders')
 
 /** The topics of each row of the response. A row with a member epoch is refused as stale. */
 function fetched(...rows: readonly { names: string[] | null; memberEpoch?: number }[]): string[][] {

@@ -1,7 +1,6 @@
 // Fetching and acknowledging in a share group requires READ on the group and on each topic;
 // describing its offsets requires DESCRIBE.
 
-import type { Rights } from '@samsa/broker/access/authorization/authorizer'
 import {
   describeShareGroupOffsets,
   shareAcknowledge,
@@ -10,6 +9,7 @@ import {
 import { emptyImage } from '@samsa/controller/image/draft'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { describe, expect, it } from 'vitest'
+import { callerWith, guardContext } from '../../../../../support/rights/fake-caller.ts'
 
 const [orders, bills, gone] = ['AAAAAAAAAAAAAAAAAAAAAQ', 'AAAAAAAAAAAAAAAAAAAAAg', 'gone']
 const topic = (name: string, id: string) => ({ name, id, partitions: [] })
@@ -20,23 +20,7 @@ const image = {
     [bills, topic('bills', bills)],
   ]),
 }
-const context = { apiVersion: 2, image, autoCreateTopicsEnable: true }
-
-function rightsOf(...allowed: readonly string[]): Rights {
-  const none = () => false
-  const can: Rights['can'] = (operation, type, name) =>
-    allowed.includes(`${operation} ${type} ${name}`)
-  const rights: Rights = {
-    can,
-    canOnCluster: none,
-    canOnAny: none,
-    bits: () => 0,
-    get quietly() {
-      return rights
-    },
-  }
-  return rights
-}
+const context = guardContext(2, image)
 
 const topics = [orders, bills, gone].map((topicId) => ({
   topicId,
@@ -55,19 +39,19 @@ const fetch = {
 }
 
 it('refuses ShareFetch and ShareAcknowledge without READ on the group', () => {
-  const rights = rightsOf('READ TOPIC orders')
+  const rights = callerWith('READ TOPIC orders')
   const refused = { response: { errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED } }
   expect(shareFetch(fetch, rights, context)).toMatchObject(refused)
   expect(shareAcknowledge(member, rights, context)).toMatchObject(refused)
 })
 
 it('marks unauthorized topics of a ShareFetch as refused, but keeps them in the request', () => {
-  const guarded = shareFetch(fetch, rightsOf('READ GROUP g', 'READ TOPIC orders'), context)
+  const guarded = shareFetch(fetch, callerWith('READ GROUP g', 'READ TOPIC orders'), context)
   expect(guarded).toMatchObject({ request: { topics, refusedTopics: [bills] } })
 })
 
 it('returns TOPIC_AUTHORIZATION_FAILED for unauthorized topics of a ShareAcknowledge', () => {
-  const rights = rightsOf('READ GROUP g', 'READ TOPIC orders')
+  const rights = callerWith('READ GROUP g', 'READ TOPIC orders')
   const guarded = shareAcknowledge(member, rights, context)
   if (!('request' in guarded)) throw new Error('the handler is not asked')
   expect(guarded.request.topics.map(({ topicId }) => topicId)).toEqual([orders, gone])
@@ -85,7 +69,7 @@ describe('DescribeShareGroupOffsets that names a group several times', () => {
       groupId: 'g',
       topics: names?.map((topicName) => ({ topicName, partitions: [0] })) ?? null,
     }))
-    const rights = rightsOf('DESCRIBE GROUP g', 'DESCRIBE TOPIC orders')
+    const rights = callerWith('DESCRIBE GROUP g', 'DESCRIBE TOPIC orders')
     const guarded = describeShareGroupOffsets({ groups, samsaBacklog: false }, rights, context)
     if (!('request' in guarded)) throw new Error('the handler is not asked')
     const partitions = [{ partitionIndex: 0, startOffset: 7, leaderEpoch: 0, errorCode: 0 }]

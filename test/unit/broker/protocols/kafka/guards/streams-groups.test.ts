@@ -1,14 +1,13 @@
 // Joining a Kafka Streams group requires the rights to read the group and to describe every topic
 // in its topology.
 
-import type { Rights } from '@samsa/broker/access/authorization/authorizer'
 import { streamsGroupHeartbeat } from '@samsa/broker/protocols/kafka/guards/streams-groups'
-import { emptyImage } from '@samsa/controller/image/draft'
 import { apis } from '@samsa/proto/kafka/apis'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { Reader } from '@samsa/proto/wire/reader'
 import { Writer } from '@samsa/proto/wire/writer'
 import { describe, expect, it } from 'vitest'
+import { callerWith, guardContext } from '../../../../../support/rights/fake-caller.ts'
 import { internalTopic, wordCount } from '../../../../../support/streams-member.ts'
 
 const everything = ['READ GROUP g', 'DESCRIBE TOPIC words', 'DESCRIBE TOPIC by-word']
@@ -16,16 +15,7 @@ const counts = 'DESCRIBE TOPIC counts'
 
 /** The result of a join with the `allowed` rights; the default topology is word count. */
 function join(allowed: readonly string[], topology: typeof wordCount | null = wordCount) {
-  const can: Rights['can'] = (operation, type, name) =>
-    allowed.includes(`${operation} ${type} ${name}`)
-  const none = () => false
-  const unheard = { can, canOnCluster: none, canOnAny: none, bits: () => 0 }
-  const rights: Rights = {
-    ...unheard,
-    get quietly() {
-      return rights
-    },
-  }
+  const rights = callerWith(...allowed)
   const { request } = apis.streamsGroupHeartbeat
   const writer = new Writer()
   request.encode(
@@ -34,7 +24,7 @@ function join(allowed: readonly string[], topology: typeof wordCount | null = wo
     0,
   )
   const asked = request.decode(new Reader(writer.toBuffer()), 0)
-  const context = { apiVersion: 0, image: emptyImage, autoCreateTopicsEnable: true }
+  const context = guardContext(0)
   const guarded = streamsGroupHeartbeat(asked, rights, context)
   return 'response' in guarded ? guarded.response.errorCode : errorCodes.NONE
 }

@@ -1,26 +1,12 @@
 // Topic guards for topics that this node does not know, or not yet.
 
-import type { Rights } from '@samsa/broker/access/authorization/authorizer'
 import { deleteTopics, metadata } from '@samsa/broker/protocols/kafka/guards/topics'
-import { emptyImage } from '@samsa/controller/image/draft'
 import { errorCodes } from '@samsa/proto/kafka/errors'
 import { zeroUuid } from '@samsa/proto/wire/types'
 import { describe, expect, it } from 'vitest'
+import { callerWith, guardContext } from '../../../../../support/rights/fake-caller.ts'
 
-const context = { apiVersion: 6, image: emptyImage, autoCreateTopicsEnable: true }
-
-function rightsTo(...allowed: string[]): Rights {
-  const rights: Rights = {
-    can: (operation, type, name) => allowed.includes(`${operation} ${type} ${name}`),
-    canOnCluster: () => false,
-    canOnAny: () => false,
-    bits: () => 0,
-    get quietly() {
-      return rights
-    },
-  }
-  return rights
-}
+const context = guardContext(6)
 
 describe('DeleteTopics', () => {
   const topicId = 'A'.repeat(21).concat('Q')
@@ -36,7 +22,7 @@ describe('DeleteTopics', () => {
   }
 
   it('forwards a locally unknown topic to the controller only if the caller may delete it', () => {
-    const rights = rightsTo('DESCRIBE TOPIC seen', 'DESCRIBE TOPIC own', 'DELETE TOPIC own')
+    const rights = callerWith('DESCRIBE TOPIC seen', 'DESCRIBE TOPIC own', 'DELETE TOPIC own')
     const guarded = deleteTopics(request, rights, context)
     if ('response' in guarded) throw new Error('nothing was asked')
     expect(guarded.request.topics).toEqual([{ name: 'own', topicId: zeroUuid }])
@@ -61,7 +47,7 @@ describe('Metadata', () => {
       includeTopicAuthorizedOperations: false,
     }
     const settings = { ...context, apiVersion: 12, autoCreateTopicsEnable: isCreated }
-    const guarded = metadata(request, rightsTo('DESCRIBE TOPIC later'), settings)
+    const guarded = metadata(request, callerWith('DESCRIBE TOPIC later'), settings)
     if ('response' in guarded) throw new Error('nothing was asked')
     expect(guarded.request.topics?.map(({ name }) => name)).toEqual(passedOn)
   })

@@ -32,7 +32,7 @@ const produce = (...names: string[]) => ({ topicData: names.map((name) => ({ nam
 const toCome = (request: unknown, key: number = apis.produce.key) =>
   untilTopicsKnown(key, request, { by: 'name', services })
 
-async function isOver(waiting: Promise<void> | null): Promise<boolean> {
+async function isOver(waiting: Promise<unknown> | null): Promise<boolean> {
   let over = false
   void waiting?.then(() => {
     over = true
